@@ -6,7 +6,7 @@ export interface Disk {
   /** Names in a directory, unsorted. A missing directory is an error. */
   list(directory: string): Promise<readonly string[]>;
   /** Opens for reading and writing, creating if asked to; fails if `create` and it exists. */
-  open(path: string, options: { readonly create: boolean }): Promise<DiskFile>;
+  open(path: string, options: OpenOptions): Promise<DiskFile>;
   /** Creates one directory, mode 0700. Its parent must exist; that it exists already is an error. */
   makeDirectory(path: string): Promise<void>;
   /** Atomic; replaces a file that has the new name. */
@@ -14,6 +14,12 @@ export interface Disk {
   remove(path: string): Promise<void>;
   /** Makes creations, renames and removals in a directory durable. */
   syncDirectory(path: string): Promise<void>;
+}
+
+export interface OpenOptions {
+  readonly create: boolean;
+  /** Only zeros lie behind each durable write, and writes come one at a time: a disk may then write whole blocks. Default false. */
+  readonly isLog?: boolean;
 }
 
 export interface DiskFile {

@@ -3,6 +3,8 @@ import { constants } from "node:fs";
 import { access, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
+import { closeFile, openFile, writeFully, writeFullyNow } from "./descriptors.ts";
+import { DirectFile } from "./direct-file.ts";
 import type { Disk, DiskFile } from "./disk.ts";
 import { DataDirectoryError, errorCode } from "./errors.ts";
 
@@ -15,8 +17,6 @@ const DIRECTORY_MODE = 0o700;
  */
 const DURABLE_WRITE_FLAG = process.platform === "linux" ? fs.constants.O_DSYNC : undefined;
 
-const closeFile = promisify(fs.close);
-const openFile = promisify(fs.open);
 const syncData = promisify(fs.fdatasync);
 const syncFile = promisify(fs.fsync);
 const truncateFile = promisify(fs.ftruncate);
@@ -24,13 +24,15 @@ const truncateFile = promisify(fs.ftruncate);
 /** The real file system, over raw descriptors. */
 export const nodeDisk: Disk = {
   list: (directory) => fs.promises.readdir(directory),
-  async open(path, { create }) {
+  async open(path, { create, isLog = false }) {
     const { O_RDWR, O_CREAT, O_EXCL } = fs.constants;
     const flags = create ? O_RDWR | O_CREAT | O_EXCL : O_RDWR;
     const descriptor = await openFile(path, flags, FILE_MODE);
     if (DURABLE_WRITE_FLAG === undefined) return new NodeDiskFile(path, descriptor, null);
     try {
-      return new NodeDiskFile(path, descriptor, await openFile(path, O_RDWR | DURABLE_WRITE_FLAG));
+      const durableDescriptor = await openFile(path, O_RDWR | DURABLE_WRITE_FLAG);
+      const file = new NodeDiskFile(path, descriptor, durableDescriptor);
+      return isLog ? await DirectFile.over(file) : file;
     } catch (error) {
       await closeFile(descriptor);
       throw error;
@@ -120,11 +122,7 @@ class NodeDiskFile implements DiskFile {
 
   writeDurablyNow(offset: number, bytes: Uint8Array): void {
     const descriptor = this.#durableDescriptor ?? this.#descriptor;
-    for (let done = 0; done < bytes.length; ) {
-      const count = fs.writeSync(descriptor, bytes, done, bytes.length - done, offset + done);
-      if (count === 0) throw new Error(`the disk wrote no bytes of ${this.path}`);
-      done += count;
-    }
+    writeFullyNow(descriptor, bytes, offset);
     if (this.#durableDescriptor === null) fs.fdatasyncSync(descriptor);
   }
 
@@ -142,23 +140,6 @@ function readAt(descriptor: number, bytes: Uint8Array, at: number, offset: numbe
   return new Promise<number>((resolve, reject) => {
     fs.read(descriptor, bytes, at, bytes.length - at, offset, (error, count) => {
       if (error) reject(error);
-      else resolve(count);
-    });
-  });
-}
-
-/** A write may take less than it was given (signals, a disk about to be full): it goes on until all is taken. */
-async function writeFully(descriptor: number, bytes: Uint8Array, offset: number): Promise<void> {
-  for (let done = 0; done < bytes.length; ) {
-    done += await writeAt(descriptor, bytes, done, offset + done);
-  }
-}
-
-function writeAt(descriptor: number, bytes: Uint8Array, at: number, offset: number) {
-  return new Promise<number>((resolve, reject) => {
-    fs.write(descriptor, bytes, at, bytes.length - at, offset, (error, count) => {
-      if (error) reject(error);
-      else if (count === 0) reject(new Error("the disk wrote no bytes"));
       else resolve(count);
     });
   });

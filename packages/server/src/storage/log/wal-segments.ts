@@ -69,7 +69,7 @@ export class WalSegments {
     await this.#setAside(names, replay.voidNames);
     const summary = this.#summaries.at(-1);
     if (replay.tail !== null && summary !== undefined) {
-      const file = await this.#disk.open(this.#path(summary.name), { create: false });
+      const file = await this.#disk.open(this.#path(summary.name), { create: false, isLog: true });
       await repairTail(file, replay.tail);
       this.#current = { file, summary, seed: replay.tail.seed };
     }
@@ -151,7 +151,7 @@ export class WalSegments {
   }
 
   async #makePrepared(): Promise<DiskFile> {
-    const file = await this.#disk.open(this.#path(PREPARED_NAME), { create: true });
+    const file = await this.#disk.open(this.#path(PREPARED_NAME), { create: true, isLog: true });
     // Synced in steps, so that the appends going on beside it never wait behind one long flush.
     for (let at = 0; at < this.#options.segmentBytes; at += FILL_CHUNK_BYTES) {
       const chunkBytes = Math.min(FILL_CHUNK_BYTES, this.#options.segmentBytes - at);

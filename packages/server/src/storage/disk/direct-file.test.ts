@@ -1,0 +1,87 @@
+import { constants, statfsSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { nextBelow, nextChance, seededPrng } from "@conclave/base";
+import { testSeeds } from "@conclave/base/testing";
+import { describe, expect, test, vi } from "vitest";
+import { temporaryDirectory } from "../testing/directory-run.ts";
+import { openFile } from "./descriptors.ts";
+import { BLOCK_BYTES, DIRECT_BYTES_MAX, DirectFile, FILE_SYSTEMS } from "./direct-file.ts";
+import type { DiskFile } from "./disk.ts";
+import { nodeDisk } from "./node-disk.ts";
+
+const isLinux = process.platform === "linux";
+const hasDirectWrites = isLinux && FILE_SYSTEMS.includes(statfsSync(tmpdir()).type);
+
+async function newFile(): Promise<Required<DiskFile>> {
+  const path = join(await temporaryDirectory(), "log");
+  return (await nodeDisk.open(path, { create: true })) as Required<DiskFile>;
+}
+
+describe("a file of the log", () => {
+  test.each(testSeeds(1, 4))(
+    "holds what was appended, and zeros behind it, over restarts, CONCLAVE_SEED=%i",
+    async (seed) => {
+      const prng = seededPrng(seed);
+      const path = join(await temporaryDirectory(), "log");
+      let file = await nodeDisk.open(path, { create: true, isLog: true });
+      await file.write(0, [new Uint8Array(3 * BLOCK_BYTES), new Uint8Array(100)]);
+      const appended: Buffer[] = [];
+      let end = 0;
+      for (let nth = 0; nth < 60; nth += 1) {
+        const sizes = [8, 400, BLOCK_BYTES - (end % BLOCK_BYTES), BLOCK_BYTES, 9_000];
+        const size = nextChance(prng, 0.05)
+          ? DIRECT_BYTES_MAX + nextBelow(prng, 2)
+          : sizes[nextBelow(prng, sizes.length)]!;
+        const bytes = Buffer.alloc(size, `write ${nth} `);
+        if (nextChance(prng, 0.5)) await file.writeDurably(end, bytes);
+        else file.writeDurablyNow!(end, bytes);
+        appended.push(bytes);
+        end += size;
+        if (!nextChance(prng, 0.15)) continue;
+        await file.close();
+        file = await nodeDisk.open(path, { create: false, isLog: true });
+      }
+      await file.close();
+      const found = await readFile(path);
+      expect(found.equals(Buffer.concat(appended, Math.max(end, found.length)))).toBe(true);
+    },
+  );
+
+  test.skipIf(!hasDirectWrites)(
+    "passes the page cache once a write reached a new block (needs ext4 or XFS)",
+    async () => {
+      const cached = await newFile();
+      const file = await DirectFile.over(cached);
+      const throughCache = vi.spyOn(cached, "writeDurably");
+      for (let at = 1_000; at < 5 * BLOCK_BYTES; at += 1_000) {
+        await file.writeDurably(at, Buffer.alloc(1_000, "x"));
+      }
+      expect(throughCache.mock.calls.map(([offset]) => offset)).toEqual([1000, 2000, 3000, 4000]);
+      await file.close();
+    },
+  );
+
+  test.skipIf(!isLinux)(
+    "goes through the page cache when the kernel refuses direct writes (needs Linux)",
+    async () => {
+      // This file answers EINVAL to all but a number.
+      const refusing = await openFile("/proc/self/oom_score_adj", constants.O_WRONLY);
+      const file = new DirectFile(await newFile(), refusing);
+      file.writeDurablyNow(0, Buffer.from("first "));
+      await file.writeDurably(6, Buffer.from("second"));
+      await file.close();
+      expect(await readFile(file.path, "utf8")).toBe("first second");
+    },
+  );
+
+  test("fails with any other error of a direct write, and does not try the page cache", async () => {
+    const cached = await newFile();
+    const file = new DirectFile(cached, await openFile(cached.path, constants.O_RDONLY));
+    expect(() => file.writeDurablyNow(0, Buffer.from("a"))).toThrow("EBADF");
+    await expect(file.writeDurably(0, Buffer.from("a"))).rejects.toThrow("EBADF");
+    expect(await file.size()).toBe(0);
+    await file.close();
+  });
+});

@@ -1,0 +1,152 @@
+import { constants } from "node:fs";
+import { statfs } from "node:fs/promises";
+import { closeFile, openFile, writeFully, writeFullyNow } from "./descriptors.ts";
+import type { DiskFile } from "./disk.ts";
+import { errorCode } from "./errors.ts";
+
+/** Direct writes begin and end at multiples of this, as those of the page cache do. Bytes. */
+export const BLOCK_BYTES = 4096;
+/** A longer write goes through the page cache. Bytes. */
+export const DIRECT_BYTES_MAX = 1024 * 1024;
+/** ext4 and XFS, as statfs(2) names them. Other file systems refuse O_DIRECT, ignore it, or were not tested. */
+export const FILE_SYSTEMS: readonly number[] = [0xef53, 0x58465342];
+
+/** A file whose durable writes block the caller if asked to. */
+type CachedFile = Required<DiskFile>;
+
+/**
+ * A file of the log, written past the page cache (O_DIRECT in open(2)). Nobody reads a log until the next start, and the cache costs a small
+ * write a quarter of its CPU. The disk gets the same blocks either way: the last one again, with more in it.
+ *
+ * A write that cannot be direct goes to the cached file. The kernel keeps both coherent, since one write follows the other.
+ *
+ * Requires: one write at a time, and only zeros behind each durable write.
+ */
+export class DirectFile implements DiskFile {
+  readonly path: string;
+  readonly #cached: CachedFile;
+  readonly #descriptor: number;
+  readonly #blocks = alignedBytes(DIRECT_BYTES_MAX + BLOCK_BYTES);
+  /** The bytes of the file's block before this offset are at the start of `#blocks`. Null: they are not known. */
+  #end: number | null = null;
+  /** The kernel wants another alignment, as for a device with larger sectors. */
+  #isRefused = false;
+
+  constructor(cached: CachedFile, descriptor: number) {
+    this.path = cached.path;
+    this.#cached = cached;
+    this.#descriptor = descriptor;
+  }
+
+  /** @returns the cached file itself where there are no direct writes */
+  static async over(cached: CachedFile): Promise<DiskFile> {
+    if (process.platform !== "linux") return cached;
+    try {
+      if (!FILE_SYSTEMS.includes((await statfs(cached.path)).type)) return cached;
+      const { O_WRONLY, O_DSYNC, O_DIRECT } = constants;
+      return new DirectFile(cached, await openFile(cached.path, O_WRONLY | O_DSYNC | O_DIRECT));
+    } catch {
+      return cached; // a disk that fails says so at the first write
+    }
+  }
+
+  size(): Promise<number> {
+    return this.#cached.size();
+  }
+
+  read(offset: number, length: number): Promise<Uint8Array> {
+    return this.#cached.read(offset, length);
+  }
+
+  /** Whole blocks are written directly: the zeros of a new segment would push what is read out of the cache. */
+  async write(offset: number, chunks: readonly Uint8Array[]): Promise<void> {
+    this.#end = null;
+    let position = offset;
+    for (const chunk of chunks) {
+      const isWhole = position % BLOCK_BYTES === 0 && chunk.length % BLOCK_BYTES === 0;
+      if (isWhole) await this.writeDurably(position, chunk);
+      else await this.#cached.write(position, [chunk]);
+      position += chunk.length;
+    }
+  }
+
+  sync(): Promise<void> {
+    return this.#cached.sync();
+  }
+
+  async writeDurably(offset: number, bytes: Uint8Array): Promise<void> {
+    const blocks = this.#blocksFor(offset, bytes);
+    try {
+      if (blocks !== null) await writeFully(this.#descriptor, blocks, blockStart(offset));
+    } catch (error) {
+      this.#onFailure(error);
+    }
+    if (blocks === null || this.#isRefused) await this.#cached.writeDurably(offset, bytes);
+    this.#keepLastBlock(offset, bytes);
+  }
+
+  writeDurablyNow(offset: number, bytes: Uint8Array): void {
+    const blocks = this.#blocksFor(offset, bytes);
+    try {
+      if (blocks !== null) writeFullyNow(this.#descriptor, blocks, blockStart(offset));
+    } catch (error) {
+      this.#onFailure(error);
+    }
+    if (blocks === null || this.#isRefused) this.#cached.writeDurablyNow(offset, bytes);
+    this.#keepLastBlock(offset, bytes);
+  }
+
+  truncate(sizeBytes: number): Promise<void> {
+    this.#end = null;
+    return this.#cached.truncate(sizeBytes);
+  }
+
+  async close(): Promise<void> {
+    await closeFile(this.#descriptor);
+    await this.#cached.close();
+  }
+
+  /** The blocks that a write changes, as they are to be. Null: it cannot be direct. */
+  #blocksFor(offset: number, bytes: Uint8Array): Uint8Array | null {
+    if (this.#isRefused || bytes.length > DIRECT_BYTES_MAX || !this.#knowsBefore(offset)) {
+      return null;
+    }
+    const from = offset % BLOCK_BYTES;
+    const to = from + bytes.length;
+    const paddedTo = blockStart(to + BLOCK_BYTES - 1);
+    this.#blocks.set(bytes, from);
+    this.#blocks.fill(0, to, paddedTo);
+    return this.#blocks.subarray(0, paddedTo);
+  }
+
+  #knowsBefore(offset: number): boolean {
+    return offset === this.#end || offset % BLOCK_BYTES === 0;
+  }
+
+  /** Keeps what the next write has to repeat. After a start that is known once a write reaches a new block. */
+  #keepLastBlock(offset: number, bytes: Uint8Array): void {
+    const end = offset + bytes.length;
+    const start = blockStart(end);
+    if (start > offset) this.#blocks.set(bytes.subarray(start - offset));
+    this.#end = start > offset || this.#knowsBefore(offset) ? end : null;
+  }
+
+  /** EINVAL is the answer to a wrong alignment, before anything is written. Any other error is the disk's. */
+  #onFailure(error: unknown): void {
+    if (errorCode(error) !== "EINVAL") throw error;
+    this.#isRefused = true;
+  }
+}
+
+function blockStart(offset: number): number {
+  return offset - (offset % BLOCK_BYTES);
+}
+
+/** V8 maps a buffer that may grow by whole pages. Node has no other way to ask for aligned memory. */
+function alignedBytes(sizeBytes: number): Uint8Array {
+  const Growable = ArrayBuffer as new (
+    sizeBytes: number,
+    options: { readonly maxByteLength: number },
+  ) => ArrayBuffer;
+  return new Uint8Array(new Growable(sizeBytes, { maxByteLength: sizeBytes }), 0, sizeBytes);
+}
