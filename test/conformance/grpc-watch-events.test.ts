@@ -53,6 +53,21 @@ describeEachServer("gRPC Watch: events", (server) => {
       ]);
     });
 
+    test("of a busy range reach each of 200 watchers once and in order, the last one too", async () => {
+      const { client, at, range, stream } = watched();
+      using _ = stream;
+      const seen = new Map<unknown, number[]>();
+      while (seen.size < 200) seen.set((await stream.create(range)).watch_id, []);
+      const revisions: number[] = [];
+      while (revisions.length < 40) revisions.push(await put(client, `${at}k`, "v"));
+      for (let left = seen.size * revisions.length; left > 0; ) {
+        const { watch_id, events } = await stream.next();
+        seen.get(watch_id)!.push(...events.map(({ kv }) => kv.mod_revision));
+        left -= events.length;
+      }
+      expect([...seen.values()]).toEqual(Array(seen.size).fill(revisions));
+    });
+
     test("of one transaction come in one response, in the order of its operations", async () => {
       const { client, at, range, stream } = watched();
       using _ = stream;

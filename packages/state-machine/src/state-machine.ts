@@ -333,7 +333,7 @@ export class StateMachine {
       const result = this.#executor.execute(reader, entry.term, wantsResult);
       if (wantsResult) observer.onResult(origin, sequence, result);
     }
-    this.watchHub.flush();
+    this.watchHub.sendPublished();
     this.#appliedIndex = entry.index;
     this.#appliedTerm = entry.term;
     this.#store.put(META.applied, encodeCounts(entry.index, entry.term, this.revision));

@@ -12,8 +12,8 @@ import type { ByteLink } from "./link.ts";
 
 /** Size of the chunks that output is collected in: two of the largest frames we send. */
 const OUTPUT_CHUNK_BYTES = 2 * (FRAME_HEADER_BYTES + FRAME_BYTES_DEFAULT);
-/** Chunks kept for reuse by all connections of the process: 2 MiB. */
-const POOLED_CHUNKS_MAX = 64;
+/** Chunks kept for reuse by all connections of the process: 8 MiB, what sixteen busy ones hold together. */
+const POOLED_CHUNKS_MAX = 256;
 
 const pool: Buffer[] = [];
 const EMPTY = Buffer.alloc(0);

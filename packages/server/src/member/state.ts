@@ -5,6 +5,7 @@ import type { ResponseHeader } from "@conclave/wire";
 import type { StateInstall } from "../storage/state/state-install.ts";
 import type { DurableStateStore } from "../storage/state/state-store.ts";
 import { CompactionSweeper } from "./compaction-sweeper.ts";
+import { CrowdPace } from "./crowd-pace.ts";
 import { defragment } from "./defragment.ts";
 import { LongReads } from "./long-reads.ts";
 import type { MemberOptions } from "./member-options.ts";
@@ -50,6 +51,7 @@ export class MemberState {
   readonly #o: MemberStateOptions;
   readonly #raft: Pick<Raft, "term" | "isRecovering">;
   readonly #loading: StateLoading;
+  readonly #crowdPace: CrowdPace;
   #listeners: readonly StateListener[] = [];
   /** Bounded by the calls that clients may have open. */
   #awaitingLoad: (() => void)[] = [];
@@ -73,8 +75,13 @@ export class MemberState {
       leaseTtlSecondsMin: 1,
       ...(valueCacheBytesMax === undefined ? {} : { valueCacheBytesMax }),
       founders,
-      watch: { header: () => this.header(0), onCatchUpNeeded: () => this.#catchUp() },
+      watch: {
+        header: () => this.header(0),
+        onCatchUpNeeded: () => this.#catchUp(),
+        onCrowdServed: (watchers) => this.#crowdPace.onServed(watchers),
+      },
     });
+    this.#crowdPace = new CrowdPace(clock, () => this.machine.watchHub.releaseCrowds());
     this.sweeper = new CompactionSweeper({ machine: this.machine, store, defer });
     this.longReads = new LongReads({
       slowRequests,
@@ -112,6 +119,7 @@ export class MemberState {
   stop(): void {
     this.#isStopped = true;
     this.#progressTimer?.cancel();
+    this.#crowdPace.stop();
     this.sweeper.stop();
     this.longReads.close();
   }

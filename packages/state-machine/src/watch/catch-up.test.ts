@@ -1,6 +1,7 @@
 import { FilterType } from "@conclave/wire";
 import { describe, expect, test, vi } from "vitest";
 import { Member, memberWithHistory } from "../testing/member.ts";
+import { CATCH_UP_BYTES_MAX } from "./catch-up.ts";
 import { EventBatch } from "./event-codec.ts";
 
 /** Empties the memory of recent changes, so that history has to be looked up in the index. */
@@ -227,7 +228,7 @@ describe("a full stream", () => {
     const member = new Member();
     const crowd = Array.from({ length: 2 }, () => member.openStream(1));
     for (const stream of crowd) stream.create("a", "z");
-    member.put("a", "x".repeat(100_000));
+    member.put("a", "x".repeat(3 * CATCH_UP_BYTES_MAX));
     const encodings = vi.spyOn(EventBatch.prototype, "bytes", "get");
     for (const stream of crowd) {
       stream.drain();

@@ -8,13 +8,10 @@ import type { CatchUpPlan, Watcher } from "./watch-stream.ts";
 
 /** Events in one catch-up response; more only to complete a revision. Count. */
 const CATCH_UP_EVENTS_MAX = 1_000;
-/**
- * Bytes of events from which a catch-up response takes no further revision: a message of more than 32 KiB is a large object of its
- * own in the heap of Go's clients.
- */
-export const CATCH_UP_BYTES_MAX = 30 * 1024;
+/** Bytes of events from which a catch-up response takes no further revision. */
+export const CATCH_UP_BYTES_MAX = 128 * 1024;
 /** Batches of recent changes kept for others that miss the same. Count. */
-const SHARED_BATCHES_MAX = 16;
+const SHARED_BATCHES_MAX = 32;
 /** A batch of one great revision is not kept: they may be as long as a transaction. Bytes. */
 const SHARED_BYTES_MAX = 2 * CATCH_UP_BYTES_MAX;
 /** Revisions that a plan remembers; twice as many while it is made, more only to complete a revision. Count. */

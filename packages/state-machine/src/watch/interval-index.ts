@@ -63,6 +63,11 @@ export class IntervalIndex {
     else this.#replaceInNode(watcher, next);
   }
 
+  /** The first watcher of exactly this range; null: it has none. */
+  firstOf(range: KeyRange): Watcher | null {
+    return (range.isSingle ? this.#singles.get(range.key) : this.#find(range)?.first) ?? null;
+  }
+
   /** Visits every range that holds `key`, in the shape of the first of its watchers. */
   visit(key: ByteString, visit: (first: Watcher) => void): void {
     const single = this.#singles.get(key);

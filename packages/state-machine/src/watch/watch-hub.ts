@@ -2,8 +2,10 @@ import { assert } from "@conclave/base";
 import type { HeaderFacts } from "../header-encoder.ts";
 import type { Change, MvccStore } from "../mvcc/store.ts";
 import { HistoryReader } from "./catch-up.ts";
-import { EventBatch, WatchResponseEncoder } from "./event-codec.ts";
+import { type EventBatch, WatchResponseEncoder } from "./event-codec.ts";
+import { eventBytesOf, HeldChanges } from "./held-changes.ts";
 import { IntervalIndex } from "./interval-index.ts";
+import { RangeDeliveries } from "./range-deliveries.ts";
 import { CHANGES_MAX, RecentChanges } from "./recent-changes.ts";
 import type { Watcher, WatcherStream } from "./watch-stream.ts";
 import { type WatchRegistry, type WatchSink, WatchStream } from "./watch-stream.ts";
@@ -15,8 +17,8 @@ export const FRAGMENT_BYTES_MAX = 2 * 1024 * 1024;
  * HTTP/2. One revision that is larger goes whole. Bytes.
  */
 const RESPONSE_BYTES_MAX = 15 * 1024;
-/** What an event takes beside its pair, at most, unless it brings the pair before. Bytes. */
-const EVENT_OVERHEAD_BYTES = 12;
+/** Watchers of one range that are a crowd: changes may gather for them. Count. */
+export const CROWD_WATCHERS_MIN = 128;
 /** Lagging watchers whose looked-up history is kept at a time; others look theirs up again. Count. */
 const PLANS_MAX = 64;
 
@@ -25,6 +27,8 @@ export interface WatchHubOptions {
   readonly header?: () => HeaderFacts;
   /** Called when there is something to catch up with and there was not before: call `catchUp` soon. */
   readonly onCatchUpNeeded?: () => void;
+  /** Called when a crowd of so many watchers was told of changes. True: the next ones gather until `releaseCrowds`. Default: never. */
+  readonly onCrowdServed?: (watchers: number) => boolean;
   /** Default {@link FRAGMENT_BYTES_MAX}. */
   readonly fragmentBytesMax?: number;
 }
@@ -35,6 +39,8 @@ const NO_HEADER: HeaderFacts = { clusterId: 0n, memberId: 0n, raftTerm: 0 };
  * Brings changes to watchers. A watcher in step gets each revision with the end of the entry that made it; one whose stream is
  * full, or that began in the past, is a cursor in a queue, and reads what it missed as soon as its stream takes more. There is no
  * timer, which would make a watcher wait though its stream has room.
+ *
+ * Only a crowd may wait. While its range is busy, changes are held and go out together.
  */
 export class WatchHub implements WatchRegistry {
   readonly encoder: WatchResponseEncoder;
@@ -48,11 +54,15 @@ export class WatchHub implements WatchRegistry {
   /** Watchers with a plan, the oldest plan first. */
   readonly #planned = new Set<Watcher>();
   readonly #onCatchUpNeeded: () => void;
+  readonly #onCrowdServed: (watchers: number) => boolean;
   readonly #fragmentBytesMax: number;
   /** Published and not yet sent: the first watcher of each range with changes in it, and those changes. */
   readonly #touched = new Map<Watcher, Change[]>();
   /** About how many bytes those changes are. */
   #pendingBytes = 0;
+  /** Older than what is published. */
+  readonly #held = new HeldChanges();
+  #isHolding = false;
   #watcherCount = 0;
   /** Since the start. */
   eventsSent = 0;
@@ -66,6 +76,7 @@ export class WatchHub implements WatchRegistry {
     this.encoder = new WatchResponseEncoder(options.header ?? (() => NO_HEADER));
     this.#history = new HistoryReader(mvcc, this.#recent);
     this.#onCatchUpNeeded = options.onCatchUpNeeded ?? (() => {});
+    this.#onCrowdServed = options.onCrowdServed ?? (() => false);
     this.#fragmentBytesMax = options.fragmentBytesMax ?? FRAGMENT_BYTES_MAX;
   }
 
@@ -101,18 +112,20 @@ export class WatchHub implements WatchRegistry {
 
   /** Progress for all streams' watchers that asked for it; the caller decides how often. */
   notifyProgress(): void {
+    this.flush();
     for (const stream of this.#streams) stream.notifyProgress();
   }
 
-  /** Takes the changes of one revision for the watchers in step: {@link flush} sends them. */
+  /** Takes the changes of one revision for the watchers in step: {@link sendPublished} sends them. */
   publish(changes: readonly Change[]): void {
     if (this.#watcherCount === 0) {
       this.#publishToNobody(changes);
       return;
     }
     this.#unwatchedChanges = 0;
-    const bytes = sizeOf(changes);
-    if (this.#pendingBytes > 0 && this.#pendingBytes + bytes > RESPONSE_BYTES_MAX) this.flush();
+    const bytes = eventBytesOf(changes);
+    const isFull = this.#pendingBytes > 0 && this.#pendingBytes + bytes > RESPONSE_BYTES_MAX;
+    if (isFull) this.sendPublished();
     for (const change of changes) {
       this.#recent.add(change);
       this.#index.visit(change.key, (first) => {
@@ -133,14 +146,28 @@ export class WatchHub implements WatchRegistry {
   }
 
   /**
-   * Sends what was published. Whoever applies calls it before anything else can happen to the state or to a watcher: what a
-   * crowd has written together, its watchers are told together.
+   * Sends what was published, or holds it for a crowd. The state machine calls it at the end of each entry: what was written
+   * together, watchers are told together.
    */
-  flush(): void {
+  sendPublished(): void {
     if (this.#touched.size === 0) return;
-    for (const [first, touching] of this.#touched) this.#deliver(first, touching);
+    for (const [first, touching] of this.#touched) {
+      if (!this.#maybeHold(first, touching)) this.#deliver(first, touching);
+    }
     this.#touched.clear();
     this.#pendingBytes = 0;
+  }
+
+  /** Sends all that is published or held: before history or rights are taken away, and before a watcher is told how far it is. */
+  flush(): void {
+    this.sendPublished();
+    this.#deliverHeld();
+  }
+
+  /** Ends the wait that `onCrowdServed` asked for. */
+  releaseCrowds(): void {
+    this.#isHolding = false;
+    this.flush();
   }
 
   /**
@@ -183,7 +210,7 @@ export class WatchHub implements WatchRegistry {
   /** The streams': a watcher ends. */
   remove(watcher: Watcher): void {
     // An answer may cost a client its connection: others of its range are told of what was published all the same.
-    if (this.#touched.has(watcher)) this.flush();
+    if (this.#touched.has(watcher)) this.sendPublished();
     this.#index.remove(watcher);
     this.#planned.delete(watcher);
     this.#watcherCount -= 1;
@@ -199,6 +226,7 @@ export class WatchHub implements WatchRegistry {
 
   /** The state is about to be replaced by a snapshot: every watcher becomes a cursor at what it has seen (etcd #15271). */
   beforeReset(): void {
+    this.flush();
     const { revision } = this;
     for (const stream of this.#streams) {
       for (const watcher of stream.watchers()) {
@@ -222,19 +250,35 @@ export class WatchHub implements WatchRegistry {
     if (this.#ready.length > 0) this.#onCatchUpNeeded();
   }
 
+  /** @returns whether the changes wait for more of their range */
+  #maybeHold(first: Watcher, changes: readonly Change[]): boolean {
+    const isBehindHeld = this.#held.has(first);
+    if (!isBehindHeld && !(this.#isHolding && isCrowd(first))) return false;
+    if (this.#held.maybeAdd(first, changes)) return true;
+    this.#deliverHeld();
+    return this.#held.maybeAdd(first, changes);
+  }
+
+  #deliverHeld(): void {
+    for (const { range, changes } of this.#held.takeAll()) {
+      const first = this.#index.firstOf(range);
+      if (first !== null) this.#deliver(first, changes);
+    }
+  }
+
   /** To all watchers of one range, whose first is given. */
   #deliver(first: Watcher, changes: readonly Change[]): void {
     const deliveries = new RangeDeliveries(this.#mvcc, changes);
-    const { firstRevision, lastRevision } = deliveries;
+    let watchers = 0;
     for (let watcher: Watcher | null = first; watcher !== null; watcher = watcher.nextOfRange) {
-      if (watcher.isLagging || lastRevision < watcher.startRevision) continue;
-      if (watcher.stream.isClosed) continue;
+      watchers += 1;
+      if (watcher.isLagging || watcher.stream.isClosed) continue;
       const events = deliveries.eventsFor(watcher);
       if (events === null) continue;
-      if (!watcher.stream.isWritable) {
-        this.#fallBehind(watcher, Math.max(firstRevision, watcher.startRevision));
-      } else this.#send(watcher, lastRevision, events);
+      if (watcher.stream.isWritable) this.#send(watcher, deliveries.lastRevision, events);
+      else this.#fallBehind(watcher, deliveries.firstRevisionFor(watcher));
     }
+    if (watchers >= CROWD_WATCHERS_MIN) this.#isHolding = this.#onCrowdServed(watchers);
   }
 
   /** Everything goes out at once: fragments do not wait for each other, however full the stream gets. */
@@ -319,47 +363,10 @@ export class WatchHub implements WatchRegistry {
   }
 }
 
-/** Collects what the watchers of one range get of revisions that follow each other: each form of it once. */
-class RangeDeliveries {
-  readonly firstRevision: number;
-  readonly lastRevision: number;
-  readonly #mvcc: MvccStore;
-  readonly #changes: readonly Change[];
-  /** By what a watcher wants; null: no change is left. */
-  readonly #batches: (EventBatch | null | undefined)[] = [];
-
-  constructor(mvcc: MvccStore, changes: readonly Change[]) {
-    this.#mvcc = mvcc;
-    this.#changes = changes;
-    this.firstRevision = changes[0]!.revision;
-    this.lastRevision = changes.at(-1)!.revision;
+function isCrowd(first: Watcher): boolean {
+  let watcher: Watcher | null = first;
+  for (let count = 1; count < CROWD_WATCHERS_MIN && watcher !== null; count += 1) {
+    watcher = watcher.nextOfRange;
   }
-
-  eventsFor(watcher: Watcher): EventBatch | null {
-    // It began in the middle of these revisions: nobody else gets the same.
-    if (watcher.startRevision > this.firstRevision) return this.#collect(watcher);
-    const { eventForm } = watcher;
-    let batch = this.#batches[eventForm];
-    if (batch === undefined) {
-      batch = this.#collect(watcher);
-      this.#batches[eventForm] = batch;
-    }
-    return batch;
-  }
-
-  #collect(watcher: Watcher): EventBatch | null {
-    const batch = new EventBatch();
-    for (const change of this.#changes) {
-      if (change.revision < watcher.startRevision || !watcher.wants(change.isDelete)) continue;
-      const prevPair = watcher.wantsPrevKv ? this.#mvcc.pairBefore(change) : null;
-      batch.add(change.pair, change.isDelete, prevPair);
-    }
-    return batch.count > 0 ? batch : null;
-  }
-}
-
-function sizeOf(changes: readonly Change[]): number {
-  let bytes = 0;
-  for (const { pair } of changes) bytes += pair.length + EVENT_OVERHEAD_BYTES;
-  return bytes;
+  return watcher !== null;
 }

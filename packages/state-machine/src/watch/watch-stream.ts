@@ -53,6 +53,9 @@ const BITS = {
   busy: 128,
 } as const;
 
+/** Values that {@link Watcher.eventForm} takes. Count. */
+export const EVENT_FORMS = 8;
+
 /**
  * One subscription, and the range that it is to. It is either in step, and gets every event as it is published; or it
  * lags, and then it is no more than a cursor: what it has not been sent is read again later.
@@ -69,7 +72,7 @@ export class Watcher implements KeyRange {
   /** Of {@link BITS}. */
   #bits: number;
 
-  /** Valid only while lagging: everything below this revision was sent. */
+  /** Everything below this revision was sent. It moves only while the watcher lags. */
   cursor = 0;
   /** Valid only while lagging: history that was looked up and not sent yet. */
   plan: CatchUpPlan | null = null;
@@ -132,7 +135,7 @@ export class Watcher implements KeyRange {
     this.#bits = wasBusy ? this.#bits | BITS.busy : this.#bits & ~BITS.busy;
   }
 
-  /** What decides how events are encoded for the watcher: those with the same form share the bytes. 0 to 7. */
+  /** What decides how events are encoded for the watcher: those with the same form share the bytes. */
   get eventForm(): number {
     return this.#bits & (BITS.puts | BITS.deletes | BITS.prevKv);
   }
@@ -156,6 +159,8 @@ export interface WatchSink {
 export interface WatchRegistry {
   readonly revision: number;
   readonly encoder: WatchResponseEncoder;
+  /** Sends the watchers in step all changes up to `revision`. */
+  flush(): void;
   add(watcher: Watcher): void;
   remove(watcher: Watcher): void;
   onStreamReady(stream: WatcherStream): void;
@@ -322,8 +327,14 @@ export class WatchStream implements WatcherStream {
     this.#hub.remove(watcher);
   }
 
+  get #isProgressDue(): boolean {
+    return this.#isProgressPending && this.#isWritable && this.lagging.size === 0;
+  }
+
   #maybeSendProgress(): void {
-    if (!this.#isProgressPending || !this.#isWritable || this.lagging.size > 0) return;
+    if (!this.#isProgressDue) return;
+    this.#hub.flush();
+    if (!this.#isProgressDue) return; // those events filled the stream
     this.#isProgressPending = false;
     const { revision } = this.#hub;
     for (const watcher of this.#watchers.values()) {

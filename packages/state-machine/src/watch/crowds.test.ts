@@ -1,0 +1,165 @@
+import { nextBelow, nextChance, seededPrng } from "@conclave/base";
+import { testSeeds } from "@conclave/base/testing";
+import { describe, expect, test } from "vitest";
+import { Member, type TestStream, text } from "../testing/member.ts";
+import { HELD_BYTES_MAX } from "./held-changes.ts";
+import { CROWD_WATCHERS_MIN } from "./watch-hub.ts";
+
+/** A member whose crowd watches `[a, c)`, and was told of revision 2: later changes are held. */
+function busyCrowd(watchers = CROWD_WATCHERS_MIN) {
+  const member = new Member({ watch: { onCrowdServed: () => true } });
+  const [others, observed] = [member.openStream(), member.openStream()];
+  for (let count = 1; count < watchers; count += 1) others.create("a", "c");
+  observed.create("a", "c", { prevKv: true, progressNotify: true });
+  member.put("a", "2");
+  observed.take();
+  return { member, hub: member.machine.watchHub, others, observed };
+}
+
+describe("changes for a busy crowd", () => {
+  test("gather, and go out in one response when the crowd is released", () => {
+    const { member, hub, observed } = busyCrowd();
+    member.put("a", "3");
+    member.put("b", "4");
+    expect(observed.story()).toEqual([]);
+    hub.releaseCrowds();
+    expect(observed.story()).toEqual(["#0 @4 [3 a=3 was 2] [4 b=4]"]);
+  });
+
+  test("do not gather for one watcher less", () => {
+    const { member, observed } = busyCrowd(CROWD_WATCHERS_MIN - 1);
+    member.put("b", "3");
+    expect(observed.story()).toEqual(["#0 @3 [3 b=3]"]);
+  });
+
+  test("reach a watcher of another range at once", () => {
+    const { member } = busyCrowd();
+    const lone = member.openStream();
+    lone.create("b");
+    member.put("b", "3");
+    expect(lone.story()).toEqual(["#0 @2 created", "#0 @3 [3 b=3]"]);
+  });
+
+  test("are not overtaken when the crowd has left meanwhile", () => {
+    const { member, hub, others, observed } = busyCrowd();
+    member.put("b", "3");
+    others.stream.close();
+    member.put("b", "4");
+    hub.releaseCrowds();
+    expect(observed.story()).toEqual(["#0 @4 [3 b=3] [4 b=4 was 3]"]);
+  });
+
+  test("are sent once to a watcher that caught up, or began, while they were held", () => {
+    const { member, hub } = busyCrowd();
+    member.put("b", "3");
+    const late = member.openStream();
+    late.create("a", "c", { startRevision: 2 });
+    late.create("a", "c");
+    expect(late.story()).toEqual(["#0 @3 created", "#1 @3 created", "#0 @3 [2 a=2] [3 b=3]"]);
+    member.put("b", "4");
+    hub.releaseCrowds();
+    expect(late.story().sort()).toEqual(["#0 @4 [4 b=4]", "#1 @4 [4 b=4]"]);
+  });
+
+  test("go out before the answer to a progress request", () => {
+    const { member, observed } = busyCrowd();
+    member.put("b", "3");
+    observed.stream.requestProgress();
+    expect(observed.story()).toEqual(["#0 @3 [3 b=3]", "#-1 @3"]);
+  });
+
+  test("go out instead of periodic progress", () => {
+    const { member, hub, observed } = busyCrowd();
+    hub.notifyProgress();
+    member.put("b", "3");
+    hub.notifyProgress();
+    expect(observed.story()).toEqual(["#0 @3 [3 b=3]"]);
+  });
+
+  test("go out before a compaction, which ends no watch", () => {
+    const { member, observed } = busyCrowd();
+    member.put("a", "3");
+    member.put("a", "4");
+    member.compact(4);
+    member.sweep();
+    expect(observed.story()).toEqual(["#0 @4 [3 a=3 was 2] [4 a=4 was 3]"]);
+  });
+
+  test("go out before a snapshot replaces the state", () => {
+    const { member, observed } = busyCrowd();
+    member.put("b", "3");
+    member.machine.reset();
+    member.load();
+    expect(observed.story()).toEqual(["#0 @3 [3 b=3]"]);
+  });
+
+  test("go out in order when no more can be held", () => {
+    const { member, observed } = busyCrowd();
+    const revisions = () =>
+      observed.take().map(({ events }) => events.map(({ kv }) => kv!.modRevision));
+    member.put("b", "3");
+    member.put("b1", "x".repeat(HELD_BYTES_MAX / 2));
+    member.put("b2", "x".repeat(HELD_BYTES_MAX / 2));
+    expect(revisions()).toEqual([[3, 4]]);
+    member.put("b3", "x".repeat(HELD_BYTES_MAX));
+    expect(revisions()).toEqual([[5], [6]]);
+  });
+});
+
+test.each(testSeeds(1, 12))(
+  "each watcher of a crowd gets each event once and in order, and no progress before them, CONCLAVE_SEED=%i",
+  (seed) => {
+    const prng = seededPrng(seed);
+    const member = new Member({ watch: { onCrowdServed: () => nextChance(prng, 0.9) } });
+    const hub = member.machine.watchHub;
+    const ranges = [
+      ["a", "c"],
+      ["b", ""],
+    ] as const;
+    const crowd = member.openStream();
+    for (let count = 2; count < CROWD_WATCHERS_MIN; count += 1) {
+      for (const [key, end] of ranges) crowd.create(key, end);
+    }
+    /** The key of each revision, from revision 2 on. */
+    const written: string[] = [];
+    const clients: { stream: TestStream; from: number; keys: string }[] = [];
+    const anyStream = () => clients[nextBelow(prng, clients.length)]!.stream;
+    const join = (): void => {
+      const stream = member.openStream(1 + nextBelow(prng, 4));
+      const [key, end] = ranges[nextBelow(prng, ranges.length)]!;
+      const from = Math.max(2, written.length + 4 - nextBelow(prng, 6));
+      stream.create(key, end, { startRevision: from, progressNotify: true });
+      clients.push({ stream, from, keys: end === "" ? "b" : "ab" });
+    };
+    const write = (): void => {
+      written.push("abc"[nextBelow(prng, 3)]!);
+      member.put(written.at(-1)!);
+    };
+    const steps = [
+      ...[write, write, write, write, join],
+      () => anyStream().drain(),
+      () => anyStream().drain(),
+      () => anyStream().stream.requestProgress(),
+      () => hub.catchUp(1 + nextBelow(prng, 5)),
+      () => (nextChance(prng, 0.8) ? hub.releaseCrowds() : hub.notifyProgress()),
+    ];
+    join();
+    for (let step = 0; step < 150; step += 1) steps[nextBelow(prng, steps.length)]!();
+    hub.releaseCrowds();
+    while (hub.laggingCount > 0) {
+      for (const { stream } of clients) stream.drain();
+      hub.catchUp(1_000);
+    }
+    for (const { stream, from, keys } of clients) {
+      const due = written.flatMap((key, at) =>
+        at + 2 >= from && keys.includes(key) ? [[at + 2, key] as const] : [],
+      );
+      const seen: (readonly [number, string])[] = [];
+      for (const { header, events, created } of stream.take()) {
+        for (const { kv } of events) seen.push([kv!.modRevision, text(kv!.key)]);
+        if (!created) expect(seen).toEqual(due.filter(([each]) => each <= header!.revision));
+      }
+      expect(seen).toEqual(due);
+    }
+  },
+);

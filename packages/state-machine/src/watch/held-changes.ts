@@ -1,0 +1,55 @@
+import type { KeyRange } from "../mvcc/range.ts";
+import type { Change } from "../mvcc/store.ts";
+
+/** Changes that are held, over all ranges. What does not fit is sent at once. Bytes. */
+export const HELD_BYTES_MAX = 256 * 1024;
+/** What an event takes beside its pair, at most, unless it brings the pair before. Bytes. */
+const EVENT_OVERHEAD_BYTES = 12;
+
+/** Changes of one range that its watchers in step were not sent yet, in order. */
+export interface HeldRange {
+  readonly range: KeyRange;
+  readonly changes: Change[];
+}
+
+/** Changes that wait for the next ones of their range, so that each watcher of a crowd gets one response for all of them. */
+export class HeldChanges {
+  readonly #ranges = new Map<string, HeldRange>();
+  #bytes = 0;
+
+  /** Whether changes of this range wait: later ones must not overtake them. */
+  has(range: KeyRange): boolean {
+    return this.#ranges.size > 0 && this.#ranges.has(nameOf(range));
+  }
+
+  /** @returns false, and takes nothing, if they do not fit */
+  maybeAdd({ key, end, isSingle }: KeyRange, changes: readonly Change[]): boolean {
+    const bytes = this.#bytes + eventBytesOf(changes);
+    if (bytes > HELD_BYTES_MAX) return false;
+    this.#bytes = bytes;
+    const range = { key, end, isSingle };
+    const name = nameOf(range);
+    const held = this.#ranges.get(name);
+    if (held === undefined) this.#ranges.set(name, { range, changes: [...changes] });
+    else held.changes.push(...changes);
+    return true;
+  }
+
+  takeAll(): readonly HeldRange[] {
+    const all = [...this.#ranges.values()];
+    this.#ranges.clear();
+    this.#bytes = 0;
+    return all;
+  }
+}
+
+/** About how long the events of these changes are. */
+export function eventBytesOf(changes: readonly Change[]): number {
+  let bytes = 0;
+  for (const { pair } of changes) bytes += pair.length + EVENT_OVERHEAD_BYTES;
+  return bytes;
+}
+
+function nameOf({ key, end, isSingle }: KeyRange): string {
+  return isSingle ? `=${key}` : `${key.length} ${end === null ? ">" : "<"}${key}${end ?? ""}`;
+}

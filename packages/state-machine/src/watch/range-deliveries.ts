@@ -1,0 +1,47 @@
+import type { Change, MvccStore } from "../mvcc/store.ts";
+import { EventBatch } from "./event-codec.ts";
+import { EVENT_FORMS, type Watcher } from "./watch-stream.ts";
+
+/** Collects what the watchers of one range get of revisions that follow each other: each form of it once. */
+export class RangeDeliveries {
+  readonly lastRevision: number;
+  readonly #firstRevision: number;
+  readonly #mvcc: MvccStore;
+  readonly #changes: readonly Change[];
+  /** By where a watcher begins and what it wants; null: no change is left. */
+  readonly #batches = new Map<number, EventBatch | null>();
+
+  constructor(mvcc: MvccStore, changes: readonly Change[]) {
+    this.#mvcc = mvcc;
+    this.#changes = changes;
+    this.#firstRevision = changes[0]!.revision;
+    this.lastRevision = changes.at(-1)!.revision;
+  }
+
+  /** A watcher may have begun, or caught up, in the middle of these revisions. */
+  firstRevisionFor({ startRevision, cursor }: Watcher): number {
+    return Math.max(this.#firstRevision, startRevision, cursor);
+  }
+
+  eventsFor(watcher: Watcher): EventBatch | null {
+    const from = this.firstRevisionFor(watcher);
+    if (from > this.lastRevision) return null;
+    const kind = (from - this.#firstRevision) * EVENT_FORMS + watcher.eventForm;
+    let batch = this.#batches.get(kind);
+    if (batch === undefined) {
+      batch = this.#collect(watcher, from);
+      this.#batches.set(kind, batch);
+    }
+    return batch;
+  }
+
+  #collect(watcher: Watcher, from: number): EventBatch | null {
+    const batch = new EventBatch();
+    for (const change of this.#changes) {
+      if (change.revision < from || !watcher.wants(change.isDelete)) continue;
+      const prevPair = watcher.wantsPrevKv ? this.#mvcc.pairBefore(change) : null;
+      batch.add(change.pair, change.isDelete, prevPair);
+    }
+    return batch.count > 0 ? batch : null;
+  }
+}
