@@ -2,10 +2,20 @@
 import { constants, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
-import { eventLoopTurn, RpcServer, type UnaryCall } from "@conclave/rpc";
-import { KV, PutResponse, RangeResponse, TxnResponse } from "@conclave/wire";
+import { eventLoopTurn, RpcServer, type ServerStream, type UnaryCall } from "@conclave/rpc";
+import {
+  KV,
+  PutRequest,
+  PutResponse,
+  RangeResponse,
+  TxnResponse,
+  Watch,
+  WatchResponse,
+} from "@conclave/wire";
 
 const FILE_BYTES = 32 * 1024 * 1024;
+/** As long as Conclave gathers events for a thousand watchers. */
+const GATHER_MS = 20;
 const PAGE = new Uint8Array(4096);
 
 const [port, directory = "", fileCount] = process.argv.slice(2);
@@ -44,8 +54,46 @@ const found = { header, kvs: [{ key: new Uint8Array(16), value: new Uint8Array(2
 const responses = [{ responsePut: { header } }, { responseRange: found }];
 const rangeAnswer = RangeResponse.encode(found);
 
+/** Each watcher is told of every put. */
+const watchers = new Set<{ readonly stream: ServerStream; readonly head: Uint8Array }>();
+const gathered: Uint8Array[] = [];
+let revision = header.revision;
+
+function gather(body: Uint8Array): void {
+  const { key, value } = PutRequest.decode(body);
+  revision += 1;
+  const kv = { key, value, createRevision: header.revision, modRevision: revision, version: 1 };
+  if (gathered.push(WatchResponse.encode({ events: [{ kv }] })) === 1) setTimeout(tell, GATHER_MS);
+}
+
+function tell(): void {
+  const events = Buffer.concat(gathered.splice(0));
+  for (const { stream, head } of watchers) stream.send(head, events);
+}
+
 const server = new RpcServer({ atTurnEnd });
 server.unary(KV.Range.path, (call) => call.reply(rangeAnswer));
-server.unary(KV.Put.path, logged(PutResponse.encode({ header })));
+const put = logged(PutResponse.encode({ header }));
+server.unary(KV.Put.path, (call, body) => {
+  if (watchers.size > 0) gather(body);
+  put(call, body);
+});
+server.stream(Watch.Watch.path, (stream) => {
+  let watchId = 0;
+  return {
+    onMessage() {
+      watchers.add({ stream, head: WatchResponse.encode({ header, watchId }) });
+      stream.send(
+        WatchResponse.encode({ header: { ...header, revision }, watchId, created: true }),
+      );
+      watchId += 1;
+    },
+    onCancel() {
+      for (const watcher of watchers) if (watcher.stream === stream) watchers.delete(watcher);
+    },
+    onHalfClose() {},
+    onDrain() {},
+  };
+});
 server.unary(KV.Txn.path, logged(TxnResponse.encode({ header, succeeded: true, responses })));
 createServer((socket) => server.acceptSocket(socket)).listen(Number(port), "127.0.0.1");

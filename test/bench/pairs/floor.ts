@@ -10,7 +10,7 @@ const SERVER = fileURLToPath(new URL("./bare-server.mjs", import.meta.url));
 const CROWD = { connections: 16, callers: 256 } as const;
 
 function row(name: string, title: string, members: 1 | 3, load: LoadSettings = CROWD): PairRow {
-  const [workload = ""] = name.split("-");
+  const workload = name.replace(/-(lone|3)$/, "");
   return {
     name,
     title,
@@ -37,7 +37,7 @@ export const floorSection = pairSection({
   notes: [
     "A write needs two messages, one write and one `fdatasync`. A bare server does just that, on Conclave's transport: it syncs the requests of a",
     "turn to a file, and sends a fixed answer. It has no consensus and no keys. For three members it syncs three files, and sends nothing between them.",
-    "The load is that of the first table.",
+    "It sends watchers the same bytes every 20 ms, and queues what they do not take. The load is that of the first table.",
   ],
   contestants: ["Conclave", "bare server"],
   rows: [
@@ -46,5 +46,6 @@ export const floorSection = pairSection({
     row("put-3", "Put, 3 members", 3),
     row("txn", "Transaction, 1 member", 1),
     row("get-3", "Get, 3 members", 3),
+    row("fan-out", "Events at 1,000 watchers", 1, { callers: 64, watchers: 1_000 }),
   ],
 });

@@ -7,7 +7,8 @@ export const backupSection = serverSection({
   notes: [
     [
       "Sixteen callers put without a pause into a store of a million keys, first alone, then while `etcdctl snapshot save` writes all of it to the",
-      "disk that the server uses, too. The second p99 is that of the puts between the start and the end of `etcdctl`.",
+      "disk that the server uses, too. `etcdctl` runs twice: with the priority of the callers, with whom it shares the cores, and with `nice -n 19`.",
+      "The first run also measures how long the callers wait for `etcdctl`. The second is nearer to a backup that another machine takes.",
       "The puts stay in the history, so the faster server has more pairs to save. The goal for the p99 counts as missed if one round misses it.",
     ].join("\n"),
   ],

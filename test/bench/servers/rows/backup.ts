@@ -6,7 +6,7 @@ import type { Deployment } from "../../../support/server-process.ts";
 import { etcdctl } from "../../../support/tools.ts";
 import type { Effort } from "../../section.ts";
 import { fillQuickly, loadTimes, measureLoad, quantileMs } from "../measure-load.ts";
-import type { ServerRow } from "../row.ts";
+import type { Figure, Sample, ServerRow } from "../row.ts";
 
 const CALLERS = { connections: 4, callers: 16 } as const;
 /** As long as a backup takes, or about. */
@@ -21,14 +21,10 @@ export const backup: ServerRow = {
   members: 1,
   needs: etcdctl,
   figures: [
-    { name: "save", title: "backup, s", isBetter: "less" },
-    { name: "saveMillion", title: "that for a million pairs, s", isBetter: "less", ratioGoal: 1 },
-    { name: "alone", title: "p99 of puts without it, ms", isBetter: "less" },
-    { name: "during", title: "p99 of puts during it, ms", isBetter: "less" },
-    { name: "growth", title: "the second p99 ÷ the first", isBetter: "less", valueGoal: 2 },
-    { name: "rateAlone", title: "puts/s without it", isBetter: "more" },
-    { name: "rateDuring", title: "puts/s during it", isBetter: "more" },
-    { name: "cpu", title: "CPU of the server during it, s", isBetter: "less" },
+    ...figuresOf("", "backup"),
+    ...figuresOf("Nice", "backup by `nice etcdctl`"),
+    { name: "alone", title: "p99 of puts without a backup, ms", isBetter: "less" },
+    { name: "rateAlone", title: "puts/s without a backup", isBetter: "more" },
   ],
   prepare: (deployment, effort) => fillQuickly(deployment, keysFor(effort)),
   async measure(deployment, effort) {
@@ -38,28 +34,44 @@ export const backup: ServerRow = {
       ...load,
       seconds: seconds * ALONE_TIMES_LONGER,
     });
-    let saveMs = 0;
-    let pairs = 0;
-    const during = await measureLoad(deployment, "put", { ...load, seconds: 0 }, async () => {
-      pairs = await putsSoFar(deployment);
-      saveMs = await saveMsOf(deployment);
-    });
-    const [alone, meanwhile] = [quantileMs(lone, 0.99), quantileMs(during, 0.99)];
-    return {
-      quantiles: during.quantiles,
-      figures: {
-        save: saveMs / 1000,
-        saveMillion: (1000 * saveMs) / pairs,
-        alone,
-        during: meanwhile,
-        growth: meanwhile / alone,
-        rateAlone: lone.operations / lone.seconds,
-        rateDuring: during.operations / during.seconds,
-        cpu: during.serverCpuMicros / 1e6,
-      },
+    const alone = quantileMs(lone, 0.99);
+    const save = async (suffix: string, niceness: number): Promise<Required<Sample>> => {
+      let saveMs = 0;
+      let pairs = 0;
+      const during = await measureLoad(deployment, "put", { ...load, seconds: 0 }, async () => {
+        pairs = await putsSoFar(deployment);
+        saveMs = await saveMsOf(deployment, niceness);
+      });
+      return {
+        quantiles: during.quantiles,
+        figures: {
+          [`save${suffix}`]: saveMs / 1000,
+          [`saveMillion${suffix}`]: (1000 * saveMs) / pairs,
+          [`during${suffix}`]: quantileMs(during, 0.99),
+          [`growth${suffix}`]: quantileMs(during, 0.99) / alone,
+          [`rate${suffix}`]: during.operations / during.seconds,
+          [`cpu${suffix}`]: during.serverCpuMicros / 1e6,
+        },
+      };
     };
+    const equal = await save("", 0);
+    const nice = await save("Nice", 19);
+    const rateAlone = lone.operations / lone.seconds;
+    return { ...equal, figures: { ...equal.figures, ...nice.figures, alone, rateAlone } };
   },
 };
+
+function figuresOf(suffix: string, title: string): Figure[] {
+  const figures: readonly Figure[] = [
+    { name: "save", title: `${title}, s`, isBetter: "less" },
+    { name: "saveMillion", title: "… for a million pairs, s", isBetter: "less", ratioGoal: 1 },
+    { name: "during", title: "… p99 of puts during it, ms", isBetter: "less" },
+    { name: "growth", title: "… that p99 ÷ the p99 without it", isBetter: "less", valueGoal: 2 },
+    { name: "rate", title: "… puts/s during it", isBetter: "more" },
+    { name: "cpu", title: "… CPU of the server during it, s", isBetter: "less" },
+  ];
+  return figures.map((figure) => ({ ...figure, name: figure.name + suffix }));
+}
 
 /** Nothing is compacted, so each put is a pair in the backup. */
 async function putsSoFar({ endpoints }: Deployment): Promise<number> {
@@ -68,13 +80,16 @@ async function putsSoFar({ endpoints }: Deployment): Promise<number> {
 }
 
 /** How long `etcdctl` takes for a snapshot, its own `fsync` included. */
-async function saveMsOf({ endpoints }: Deployment): Promise<number> {
+async function saveMsOf({ endpoints }: Deployment, niceness: number): Promise<number> {
   const directory = await mkdtemp(join(tmpdir(), "bench-backup-"));
   try {
     const args = ["--endpoints", endpoints[0]!, "snapshot", "save", join(directory, "saved.db")];
     const env = { ...process.env, ETCDCTL_API: "3" };
     const startedMs = performance.now();
-    const saved = await runCommand(etcdctl.path, args, { env, timeoutMs: SAVE_TIMEOUT_MS });
+    const saved = await runCommand("nice", ["-n", `${niceness}`, etcdctl.path, ...args], {
+      env,
+      timeoutMs: SAVE_TIMEOUT_MS,
+    });
     const tookMs = performance.now() - startedMs;
     if (saved.code !== 0) throw new Error(`etcdctl snapshot save: ${saved.stderr}`);
     return tookMs;
