@@ -1,4 +1,5 @@
-import { cp, readFile, rename, rm } from "node:fs/promises";
+import { cp, readdir, readFile, rename, rm, stat } from "node:fs/promises";
+import { join } from "node:path";
 import { describe, expect, onTestFailed, test } from "vitest";
 import { MemberProcess } from "../support/member-process.ts";
 import { runCommand } from "../support/run-command.ts";
@@ -80,6 +81,37 @@ test.skipIf(missing.length > 0)(
     }
     await cluster.grow("m4", "m3");
     expect(await cluster.get("before the copy of m3", "m4")).toBe("1");
+  },
+  TIMEOUT_MS,
+);
+
+/** Each file and folder, with when it or its attributes were last changed. */
+async function changeTimesIn(directory: string): Promise<Record<string, number>> {
+  const times: Record<string, number> = {};
+  for (const name of [".", ...(await readdir(directory, { recursive: true }))]) {
+    times[name] = (await stat(join(directory, name))).ctimeMs;
+  }
+  return times;
+}
+
+test.skipIf(missing.length > 0)(
+  `\`conclave inspect\` refuses a directory in use, and changes no file of a stopped member${reason}`,
+  async () => {
+    await using cluster = await GrowingCluster.formed(1);
+    await cluster.put("kept", "here", "m1");
+    const directory = cluster.dataDirectoryOf("m1");
+    const refused = await conclave("inspect", "--data-dir", directory);
+    expect(refused.stderr).toContain(`${directory} is in use by another process`);
+    await cluster.member("m1").kill();
+    const expectUnchanged = async (): Promise<void> => {
+      const before = await changeTimesIn(directory);
+      const { stdout } = await conclave("inspect", "--data-dir", directory, "-w", "json");
+      expect(JSON.parse(stdout)).toMatchObject({ name: "m1", keys: 1 });
+      expect(await changeTimesIn(directory)).toEqual(before);
+    };
+    await expectUnchanged();
+    await rm(join(directory, "member", "lock"), { recursive: true });
+    await expectUnchanged();
   },
   TIMEOUT_MS,
 );

@@ -3,8 +3,8 @@ import { access, copyFile, mkdir, mkdtemp, readdir, rm, symlink } from "node:fs/
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { ClusterMember } from "@conclave/state-machine";
-import { DataDirectory, identityOf, MEMBER } from "../storage/data-directory.ts";
-import { DataDirectoryError, errorCode, textOf } from "../storage/disk/errors.ts";
+import { identityOf, LOCK, MEMBER, takeLock } from "../storage/data-directory.ts";
+import { DataDirectoryError, errorCode } from "../storage/disk/errors.ts";
 import { nodeDisk } from "../storage/disk/node-disk.ts";
 import { levelDatabases } from "../storage/state/level-database.ts";
 import { OfflineMember, type OfflineOptions } from "./offline-member.ts";
@@ -45,7 +45,7 @@ export async function inspectDirectory(
   }
   const copy = await mkdtemp(join(tmpdir(), "conclave-inspect-"));
   try {
-    const release = await hold(path);
+    const release = await hold(path, join(copy, ".lock"));
     try {
       await copyMember(resolve(path, MEMBER), join(copy, MEMBER));
     } finally {
@@ -81,22 +81,21 @@ export function reportOf({ identity, storage, machine }: OfflineMember): Directo
   };
 }
 
-/** Keeps a member from starting meanwhile. On a medium that nobody can write there is nothing to keep. */
-async function hold(path: string): Promise<() => Promise<void>> {
-  const isWritable = await access(path, constants.W_OK).then(
+/**
+ * Keeps a member from starting meanwhile. Opening the directory's own lock would rewrite its files, perhaps as another user. So a LevelDB in
+ * `scratch` takes the lock through a link. No member runs where the file is missing, or on a medium that nobody can write.
+ */
+async function hold(path: string, scratch: string): Promise<() => Promise<void>> {
+  const file = resolve(path, MEMBER, LOCK, "LOCK");
+  const isLockable = await access(file, constants.W_OK).then(
     () => true,
-    (error: unknown) => errorCode(error) !== "EROFS",
+    (error: unknown) => errorCode(error) !== "EROFS" && errorCode(error) !== "ENOENT",
   );
-  const identity = isWritable ? await identityOf(nodeDisk, path) : null;
-  if (identity === null) return async () => {};
-  try {
-    const directory = await DataDirectory.claim(nodeDisk, levelDatabases, path, identity);
-    return () => directory.release();
-  } catch (error) {
-    // A full disk has no room for the lock's own file. Nobody starts there either.
-    if (!/No space left/.test(textOf(error))) throw error;
-    return async () => {};
-  }
+  if (!isLockable) return async () => {};
+  await mkdir(scratch);
+  await symlink(file, join(scratch, "LOCK"));
+  const lock = await takeLock(nodeDisk, levelDatabases, path, scratch);
+  return () => lock.close();
 }
 
 /** LevelDB never changes a table that it has written, so a link to it will do. */

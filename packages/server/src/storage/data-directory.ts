@@ -13,7 +13,7 @@ import { type DatabaseHost, isCorruption, type LevelDatabase } from "./state/lev
 
 /** The part of the directory that is ours. */
 export const MEMBER = "member";
-const LOCK = "lock";
+export const LOCK = "lock";
 /** Where a restore makes a member before it takes its place. No server starts on a directory that holds this. */
 export const UNFINISHED_RESTORE = "restoring";
 
@@ -195,7 +195,8 @@ async function clearLock(disk: Disk, lockPath: string): Promise<void> {
   }
 }
 
-async function takeLock(
+/** Opens the empty LevelDB at `lockPath`. @throws DataDirectoryError about `path`: it is in use, or cannot be locked */
+export async function takeLock(
   disk: Disk,
   databases: DatabaseHost,
   path: string,
