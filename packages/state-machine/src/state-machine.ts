@@ -329,7 +329,7 @@ export class StateMachine {
       const { origin, sequence } = reader;
       const wantsResult = observer.wantsResults?.(origin) ?? true;
       // Watchers are told of what was before: the pairs that changes replaced are there still.
-      if (reader.kind === CommandKind.COMPACT) this.watchHub.flush();
+      if (reader.kind === CommandKind.COMPACT) this.watchHub.beforeCompaction();
       const result = this.#executor.execute(reader, entry.term, wantsResult);
       if (wantsResult) observer.onResult(origin, sequence, result);
     }

@@ -2,7 +2,7 @@ import { nextBelow, nextChance, seededPrng } from "@conclave/base";
 import { testSeeds } from "@conclave/base/testing";
 import { describe, expect, test } from "vitest";
 import { Member, type TestStream, text } from "../testing/member.ts";
-import { HELD_BYTES_MAX } from "./held-changes.ts";
+import { HELD_BYTES_MAX, HELD_PREVIOUS_BYTES_MAX } from "./held-changes.ts";
 import { CROWD_WATCHERS_MIN } from "./watch-hub.ts";
 
 /** A member whose crowd watches `[a, c)`, and was told of revision 2: later changes are held. */
@@ -83,6 +83,31 @@ describe("changes for a busy crowd", () => {
     member.compact(4);
     member.sweep();
     expect(observed.story()).toEqual(["#0 @4 [3 a=3 was 2] [4 a=4 was 3]"]);
+  });
+
+  test("overfill a stream that has room rather than lose its watchers to a compaction", () => {
+    const { member } = busyCrowd();
+    const [roomy, full] = [member.openStream(3), member.openStream(1)];
+    for (const stream of [roomy, roomy, full]) stream.create("a", "c");
+    for (const stream of [roomy, full]) stream.take();
+    member.put("a", "3");
+    member.put("a", "4");
+    member.compact(4);
+    for (const stream of [roomy, full]) stream.drain();
+    expect(roomy.story().sort()).toEqual(["#0 @4 [3 a=3] [4 a=4]", "#1 @4 [3 a=3] [4 a=4]"]);
+    expect(full.story()).toEqual(["#0 @0 canceled compacted 4"]);
+  });
+
+  test("go out when the pairs that they replaced are many bytes", () => {
+    const { member, others, observed } = busyCrowd();
+    others.stream.close();
+    const large = "x".repeat(HELD_PREVIOUS_BYTES_MAX / 2);
+    const quiet = member.openStream(1);
+    for (let count = 1; count < CROWD_WATCHERS_MIN; count += 1) quiet.create("a", "c");
+    for (const key of ["b1", "b2"]) member.put(key, large);
+    observed.take();
+    for (const key of ["b1", "b2"]) member.delete(key);
+    expect(observed.take().map(({ events }) => events.length)).toEqual([1]);
   });
 
   test("go out before a snapshot replaces the state", () => {

@@ -1,8 +1,11 @@
 import type { KeyRange } from "../mvcc/range.ts";
-import type { Change } from "../mvcc/store.ts";
+import { NO_SLOT } from "../mvcc/revision.ts";
+import type { Change, MvccStore } from "../mvcc/store.ts";
 
 /** Changes that are held, over all ranges. What does not fit is sent at once. Bytes. */
 export const HELD_BYTES_MAX = 256 * 1024;
+/** The pairs that they replaced, which watchers may ask for: gRPC's clients take 4 MiB by default. Bytes. */
+export const HELD_PREVIOUS_BYTES_MAX = 1024 * 1024;
 /** What an event takes beside its pair, at most, unless it brings the pair before. Bytes. */
 const EVENT_OVERHEAD_BYTES = 12;
 
@@ -15,7 +18,13 @@ export interface HeldRange {
 /** Changes that wait for the next ones of their range, so that each watcher of a crowd gets one response for all of them. */
 export class HeldChanges {
   readonly #ranges = new Map<string, HeldRange>();
+  readonly #mvcc: MvccStore;
   #bytes = 0;
+  #previousBytes = 0;
+
+  constructor(mvcc: MvccStore) {
+    this.#mvcc = mvcc;
+  }
 
   /** Whether changes of this range wait: later ones must not overtake them. */
   has(range: KeyRange): boolean {
@@ -25,8 +34,10 @@ export class HeldChanges {
   /** @returns false, and takes nothing, if they do not fit */
   maybeAdd({ key, end, isSingle }: KeyRange, changes: readonly Change[]): boolean {
     const bytes = this.#bytes + eventBytesOf(changes);
-    if (bytes > HELD_BYTES_MAX) return false;
+    const previousBytes = this.#previousBytes + this.#previousBytesOf(changes);
+    if (bytes > HELD_BYTES_MAX || previousBytes > HELD_PREVIOUS_BYTES_MAX) return false;
     this.#bytes = bytes;
+    this.#previousBytes = previousBytes;
     const range = { key, end, isSingle };
     const name = nameOf(range);
     const held = this.#ranges.get(name);
@@ -39,7 +50,18 @@ export class HeldChanges {
     const all = [...this.#ranges.values()];
     this.#ranges.clear();
     this.#bytes = 0;
+    this.#previousBytes = 0;
     return all;
+  }
+
+  #previousBytesOf(changes: readonly Change[]): number {
+    const { revisions } = this.#mvcc.index;
+    let bytes = 0;
+    for (const { slot, revision } of changes) {
+      const previous = revisions.atRevision(slot, revision - 1);
+      if (previous !== NO_SLOT) bytes += this.#mvcc.pairBytesAt(previous);
+    }
+    return bytes;
   }
 }
 

@@ -61,7 +61,7 @@ export class WatchHub implements WatchRegistry {
   /** About how many bytes those changes are. */
   #pendingBytes = 0;
   /** Older than what is published. */
-  readonly #held = new HeldChanges();
+  readonly #held: HeldChanges;
   #isHolding = false;
   #watcherCount = 0;
   /** Since the start. */
@@ -74,6 +74,7 @@ export class WatchHub implements WatchRegistry {
   constructor(mvcc: MvccStore, options: WatchHubOptions = {}) {
     this.#mvcc = mvcc;
     this.encoder = new WatchResponseEncoder(options.header ?? (() => NO_HEADER));
+    this.#held = new HeldChanges(mvcc);
     this.#history = new HistoryReader(mvcc, this.#recent);
     this.#onCatchUpNeeded = options.onCatchUpNeeded ?? (() => {});
     this.#onCrowdServed = options.onCrowdServed ?? (() => false);
@@ -158,10 +159,16 @@ export class WatchHub implements WatchRegistry {
     this.#pendingBytes = 0;
   }
 
-  /** Sends all that is published or held: before history or rights are taken away, and before a watcher is told how far it is. */
+  /** Sends all that is published or held: before rights are taken away, and before a watcher is told how far it is. */
   flush(): void {
     this.sendPublished();
     this.#deliverHeld();
+  }
+
+  /** As {@link flush}, but held changes may overfill a stream that has room: a watcher that fell behind by them now would be compacted. */
+  beforeCompaction(): void {
+    this.sendPublished();
+    this.#deliverHeld(new Set());
   }
 
   /** Ends the wait that `onCrowdServed` asked for. */
@@ -259,24 +266,30 @@ export class WatchHub implements WatchRegistry {
     return this.#held.maybeAdd(first, changes);
   }
 
-  #deliverHeld(): void {
+  #deliverHeld(hadRoom?: Set<WatcherStream>): void {
     for (const { range, changes } of this.#held.takeAll()) {
       const first = this.#index.firstOf(range);
-      if (first !== null) this.#deliver(first, changes);
+      if (first !== null) this.#deliver(first, changes, hadRoom);
     }
   }
 
-  /** To all watchers of one range, whose first is given. */
-  #deliver(first: Watcher, changes: readonly Change[]): void {
+  /**
+   * To all watchers of one range, whose first is given.
+   * @param hadRoom collects the streams that had room at their first response: they get all others, too
+   */
+  #deliver(first: Watcher, changes: readonly Change[], hadRoom?: Set<WatcherStream>): void {
     const deliveries = new RangeDeliveries(this.#mvcc, changes);
     let watchers = 0;
     for (let watcher: Watcher | null = first; watcher !== null; watcher = watcher.nextOfRange) {
       watchers += 1;
-      if (watcher.isLagging || watcher.stream.isClosed) continue;
+      const { stream } = watcher;
+      if (watcher.isLagging || stream.isClosed) continue;
       const events = deliveries.eventsFor(watcher);
       if (events === null) continue;
-      if (watcher.stream.isWritable) this.#send(watcher, deliveries.lastRevision, events);
-      else this.#fallBehind(watcher, deliveries.firstRevisionFor(watcher));
+      if (stream.isWritable || hadRoom?.has(stream)) {
+        hadRoom?.add(stream);
+        this.#send(watcher, deliveries.lastRevision, events);
+      } else this.#fallBehind(watcher, deliveries.firstRevisionFor(watcher));
     }
     if (watchers >= CROWD_WATCHERS_MIN) this.#isHolding = this.#onCrowdServed(watchers);
   }
