@@ -13,8 +13,8 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: HUB,
-        find: "this.#fallBehind(watcher, Math.max(firstRevision, watcher.startRevision));",
-        replace: "this.#fallBehind(watcher, Math.max(firstRevision, watcher.startRevision) + 1);",
+        find: "this.#fallBehind(watcher, deliveries.firstRevisionFor(watcher));",
+        replace: "this.#fallBehind(watcher, deliveries.firstRevisionFor(watcher) + 1);",
       },
     ],
   },
@@ -52,8 +52,8 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: STREAM,
-        find: "if (!this.#isProgressPending || !this.#isWritable || this.lagging.size > 0) return;",
-        replace: "if (!this.#isProgressPending || !this.#isWritable) return;",
+        find: "return this.#isProgressPending && this.#isWritable && this.lagging.size === 0;",
+        replace: "return this.#isProgressPending && this.#isWritable;",
       },
       {
         file: STREAM,
@@ -95,14 +95,9 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     simulator: "cluster",
     edits: [
       {
-        file: HUB,
-        find: "if (watcher.isLagging || lastRevision < watcher.startRevision) continue;",
-        replace: "if (watcher.isLagging) continue;",
-      },
-      {
-        file: HUB,
-        find: "if (change.revision < watcher.startRevision || !watcher.wants(change.isDelete)) continue;",
-        replace: "if (!watcher.wants(change.isDelete)) continue;",
+        file: "packages/state-machine/src/watch/range-deliveries.ts",
+        find: "Math.max(this.#firstRevision, startRevision, cursor)",
+        replace: "Math.max(this.#firstRevision, cursor)",
       },
     ],
   },
