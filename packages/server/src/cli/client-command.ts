@@ -157,6 +157,9 @@ const COMMANDS: Readonly<Record<ClientCommandName, (work: Work) => Promise<numbe
 
   async snapshot({ client, args, stop, host, print }) {
     const [, path = ""] = args.words;
+    if (existsSync(path) && statSync(path).isDirectory()) {
+      throw new UsageError(`${path} is a directory; name the file to save to`);
+    }
     const since = args.since === "" ? undefined : backupEndMessage(endOfFile(args.since, path));
     using line = new ProgressLine(host, `saving ${path}`);
     const { onProgress } = line;

@@ -295,6 +295,16 @@ test("conclave snapshot status tells the size of an increment alone", async () =
   expect(JSON.parse(output).totalSize).toBe((await readFile(next)).length - checksumBytes);
 });
 
+test("conclave snapshot save refuses a directory before it asks for the snapshot", async () => {
+  const { server } = await runningMember();
+  const endpoints = ["--endpoints", server.clientUrls[0]!];
+  expect(await runConclave(...endpoints, "snapshot", "save", directory)).toEqual({
+    code: 2,
+    output: "",
+    errors: `conclave: ${directory} is a directory; name the file to save to\n`,
+  });
+});
+
 test("conclave snapshot save names the file that does not fit on the disk", async () => {
   const { server } = await runningMember();
   await symlink("/dev/full", `${file}.part`);
