@@ -1,5 +1,5 @@
 import type { ByteString } from "@conclave/base";
-import { OrderedMap } from "../store/ordered-map.ts";
+import { KeyTree } from "../store/key-tree.ts";
 import { NO_SLOT, RevisionTable } from "./revision.ts";
 
 /**
@@ -9,7 +9,7 @@ import { NO_SLOT, RevisionTable } from "./revision.ts";
 export class KeyIndex {
   readonly revisions = new RevisionTable();
   /** What counts of it are the keys that exist now. */
-  readonly #newest = new OrderedMap<number>((newest) => !this.revisions.isTombstone(newest));
+  readonly #newest = new KeyTree();
   #latest = 0;
 
   /** Keys that exist now. */
@@ -24,12 +24,12 @@ export class KeyIndex {
 
   /** Newest revision of a key, tombstones included, or {@link NO_SLOT}. */
   newest(key: ByteString): number {
-    return this.#newest.find(key) ? this.#newest.foundValue() : NO_SLOT;
+    return this.#newest.find(key) ? this.#newest.foundNumber() : NO_SLOT;
   }
 
   /** As {@link newest}, for keys that come about in order. */
   newestNear(key: ByteString): number {
-    return this.#newest.findNear(key) ? this.#newest.foundValue() : NO_SLOT;
+    return this.#newest.findNear(key) ? this.#newest.foundNumber() : NO_SLOT;
   }
 
   /** Newest revision of a key not after `at` if the key existed then, or {@link NO_SLOT}. */
@@ -51,8 +51,8 @@ export class KeyIndex {
     bytes: number,
   ): number {
     const slot = this.revisions.add(main, sub, create, version, bytes, newest);
-    if (newest === NO_SLOT) this.#newest.insertFound(key, slot);
-    else this.#newest.setFound(slot);
+    if (newest === NO_SLOT) this.#newest.insertFound(key, slot, version !== 0);
+    else this.#newest.setFound(slot, version !== 0);
     if (main > this.#latest) this.#latest = main;
     return slot;
   }

@@ -19,11 +19,8 @@ export class MemoryStateStore implements StateStore {
   }
 
   put(key: string, value: Uint8Array): void {
-    const known = this.#records.find(key);
-    if (!this.#before.has(key))
-      this.#before.set(key, known ? this.#records.foundValue() : undefined);
-    if (known) this.#records.setFound(value);
-    else this.#records.insertFound(key, value);
+    if (!this.#before.has(key)) this.#before.set(key, this.#records.get(key));
+    this.#records.set(key, value);
   }
 
   delete(key: string): void {

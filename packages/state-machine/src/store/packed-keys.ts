@@ -1,32 +1,58 @@
 import { assert, type ByteString, byteStringOf } from "@conclave/base";
 
-/** Keys that one list holds at most. Count. */
-export const PACKED_KEYS_MAX = 65;
 const WORD_BYTES = 4;
-const TABLE_BYTES = PACKED_KEYS_MAX * WORD_BYTES;
+/** A row: where the key lies (4 bytes), its number (4), whether it counts (1). */
+const NUMBER_AT = 4;
+const COUNTED_AT = 8;
+const ROW_BYTES = 9;
 /** Room for more keys in a new buffer, at least. Bytes. */
 const SPARE_BYTES_MIN = 128;
 const NO_BYTES = new Uint8Array(0);
 
 /**
- * A short sorted list of byte strings in one buffer. As strings, ten million keys are ten million objects: a full collection then marks for
- * half a second, and requests wait behind it.
+ * A sorted list of byte strings in one buffer, each with a number of 32 bits and a mark that it counts. As objects, ten million keys
+ * take a full collection half a second, and requests wait behind it.
  *
- * The buffer begins with a table of where each key lies, in the order of the keys. Keys follow in the order of their arrival, each behind its
+ * Rows fill the buffer from its start, in the order of the keys. Keys fill it from its end, in the order of their arrival, each behind its
  * length. A removed key leaves a gap until the buffer is replaced.
  */
 export class PackedKeys {
   count = 0;
+  /** Keys that count. */
+  counted = 0;
+  /** What the rows and keys take, without gaps. */
+  sizeBytes = 0;
   #bytes: Uint8Array = NO_BYTES;
-  /** Where the next key goes. */
-  #end = TABLE_BYTES;
-  /** Of the keys that are in the list, with their lengths. */
-  #keyBytes = 0;
+  /** Where the key that arrived last begins. */
+  #keysStart = 0;
 
   keyAt(at: number): ByteString {
     const bytes = this.#bytes;
-    const place = wordAt(bytes, at * WORD_BYTES);
+    const place = wordAt(bytes, at * ROW_BYTES);
     return byteStringOf(bytes, place + WORD_BYTES, place + WORD_BYTES + wordAt(bytes, place));
+  }
+
+  numberAt(at: number): number {
+    return wordAt(this.#bytes, at * ROW_BYTES + NUMBER_AT);
+  }
+
+  isCountedAt(at: number): boolean {
+    return this.#bytes[at * ROW_BYTES + COUNTED_AT] === 1;
+  }
+
+  /** How many of the keys at `[from, to)` count. */
+  countedBetween(from: number, to: number): number {
+    const bytes = this.#bytes;
+    let counted = 0;
+    for (let at = from; at < to; at += 1) counted += bytes[at * ROW_BYTES + COUNTED_AT]!;
+    return counted;
+  }
+
+  /** The first position of `[from, to)` whose key counts, or `to`. */
+  nextCounted(from: number, to: number): number {
+    const bytes = this.#bytes;
+    for (let at = from; at < to; at += 1) if (bytes[at * ROW_BYTES + COUNTED_AT] === 1) return at;
+    return to;
   }
 
   hasAt(at: number, key: string): boolean {
@@ -55,11 +81,29 @@ export class PackedKeys {
     return low;
   }
 
-  /** Requires: the list stays sorted. */
+  /** @returns by how much {@link counted} has changed */
+  setAt(at: number, number: number, isCounted: boolean): number {
+    const bytes = this.#bytes;
+    const row = at * ROW_BYTES;
+    const mark = isCounted ? 1 : 0;
+    const difference = mark - bytes[row + COUNTED_AT]!;
+    setWord(bytes, row + NUMBER_AT, number);
+    bytes[row + COUNTED_AT] = mark;
+    this.counted += difference;
+    return difference;
+  }
+
+  /** Adds a key that does not count, until {@link setAt} gives it a number. Requires: the list stays sorted. */
   insertKey(at: number, key: string): void {
     const { length } = key;
-    const place = this.#makeRoom(at, WORD_BYTES + length);
+    const size = ROW_BYTES + WORD_BYTES + length;
+    if (this.count * ROW_BYTES + size > this.#keysStart) this.#repack(size);
     const bytes = this.#bytes;
+    const row = at * ROW_BYTES;
+    const place = this.#keysStart - WORD_BYTES - length;
+    if (at < this.count) bytes.copyWithin(row + ROW_BYTES, row, this.count * ROW_BYTES);
+    setWord(bytes, row, place);
+    bytes[row + COUNTED_AT] = 0;
     setWord(bytes, place, length);
     let letters = 0;
     for (let i = 0; i < length; i += 1) {
@@ -68,26 +112,25 @@ export class PackedKeys {
       bytes[place + WORD_BYTES + i] = letter;
     }
     assert(letters <= 0xff, "a key is a byte string");
+    this.#keysStart = place;
+    this.count += 1;
+    this.sizeBytes += size;
   }
 
   /** Removes the keys at `[from, to)`. */
   removeKeys(from: number, to: number): void {
-    this.#keyBytes -= this.#sizeOf(from, to);
-    this.#bytes.copyWithin(from * WORD_BYTES, to * WORD_BYTES, this.count * WORD_BYTES);
+    this.sizeBytes -= this.#sizeOf(from, to);
+    this.counted -= this.countedBetween(from, to);
+    this.#bytes.copyWithin(from * ROW_BYTES, to * ROW_BYTES, this.count * ROW_BYTES);
     this.count -= to - from;
-    if (this.#bytes.length > 2 * capacityFor(this.#keyBytes)) this.#repack(0);
+    if (this.#bytes.length > 2 * capacityFor(this.sizeBytes)) this.#repack(0);
   }
 
-  /** Moves the keys at `[from, to)` into another list, from its position `at` on. Requires: that list stays sorted. */
-  moveKeys(from: number, to: number, target: PackedKeys, at: number): void {
-    const bytes = this.#bytes;
-    target.#repack(this.#sizeOf(from, to));
-    for (let i = from; i < to; i += 1) {
-      const size = this.#sizeOf(i, i + 1);
-      const place = target.#makeRoom(at + i - from, size);
-      copy(bytes, wordAt(bytes, i * WORD_BYTES), size, target.#bytes, place);
-    }
-    this.removeKeys(from, to);
+  /** Moves the keys from `from` on to the end of another list. Requires: that list stays sorted. */
+  moveKeys(from: number, target: PackedKeys): void {
+    target.#repack(this.#sizeOf(from, this.count));
+    target.#append(this.#bytes, from, this.count);
+    this.removeKeys(from, this.count);
   }
 
   /**
@@ -96,7 +139,7 @@ export class PackedKeys {
    */
   #compare(at: number, key: string, shared: number): number {
     const bytes = this.#bytes;
-    const place = wordAt(bytes, at * WORD_BYTES);
+    const place = wordAt(bytes, at * ROW_BYTES);
     const length = wordAt(bytes, place);
     const shorter = Math.min(length, key.length);
     for (let i = shared; i < shorter; i += 1) {
@@ -109,44 +152,46 @@ export class PackedKeys {
 
   #sizeOf(from: number, to: number): number {
     const bytes = this.#bytes;
-    let size = 0;
-    for (let at = from; at < to; at += 1)
-      size += WORD_BYTES + wordAt(bytes, wordAt(bytes, at * WORD_BYTES));
+    let size = (to - from) * (ROW_BYTES + WORD_BYTES);
+    for (let at = from; at < to; at += 1) size += wordAt(bytes, wordAt(bytes, at * ROW_BYTES));
     return size;
-  }
-
-  /** Enters a key of `size` bytes into the table. @returns where to write it */
-  #makeRoom(at: number, size: number): number {
-    assert(this.count < PACKED_KEYS_MAX, "the table has room for the key");
-    if (this.#end + size > this.#bytes.length) this.#repack(size);
-    const place = this.#end;
-    const row = at * WORD_BYTES;
-    if (at < this.count) this.#bytes.copyWithin(row + WORD_BYTES, row, this.count * WORD_BYTES);
-    setWord(this.#bytes, row, place);
-    this.count += 1;
-    this.#end += size;
-    this.#keyBytes += size;
-    return place;
   }
 
   /** Copies the keys into a new buffer without gaps, with room for `moreBytes` at least. */
   #repack(moreBytes: number): void {
-    const bytes = new Uint8Array(capacityFor(this.#keyBytes + moreBytes));
-    let end = TABLE_BYTES;
-    for (let at = 0; at < this.count; at += 1) {
-      const size = this.#sizeOf(at, at + 1);
-      setWord(bytes, at * WORD_BYTES, end);
-      copy(this.#bytes, wordAt(this.#bytes, at * WORD_BYTES), size, bytes, end);
-      end += size;
+    const { count } = this;
+    const before = this.#bytes;
+    this.#bytes = new Uint8Array(capacityFor(this.sizeBytes + moreBytes));
+    this.#keysStart = this.#bytes.length;
+    this.count = 0;
+    this.counted = 0;
+    this.sizeBytes = 0;
+    this.#append(before, 0, count);
+  }
+
+  /** Copies the rows `[from, to)` of another buffer, and their keys. Requires: there is room for them. */
+  #append(source: Uint8Array, from: number, to: number): void {
+    const bytes = this.#bytes;
+    const end = this.count + to - from;
+    copy(source, from * ROW_BYTES, (to - from) * ROW_BYTES, bytes, this.count * ROW_BYTES);
+    let place = this.#keysStart;
+    for (let row = this.count * ROW_BYTES; row < end * ROW_BYTES; row += ROW_BYTES) {
+      const sourcePlace = wordAt(bytes, row);
+      const size = WORD_BYTES + wordAt(source, sourcePlace);
+      place -= size;
+      copy(source, sourcePlace, size, bytes, place);
+      setWord(bytes, row, place);
     }
-    this.#bytes = bytes;
-    this.#end = end;
+    assert(place >= end * ROW_BYTES, "rows and keys do not overlap");
+    this.sizeBytes += (to - from) * ROW_BYTES + this.#keysStart - place;
+    this.counted += this.countedBetween(this.count, end);
+    this.#keysStart = place;
+    this.count = end;
   }
 }
 
-/** The half of a list that was split can fill up again without a new buffer. */
-function capacityFor(keyBytes: number): number {
-  return TABLE_BYTES + keyBytes + Math.max(SPARE_BYTES_MIN, keyBytes);
+function capacityFor(sizeBytes: number): number {
+  return sizeBytes + Math.max(SPARE_BYTES_MIN, Math.floor(sizeBytes / 2));
 }
 
 /** Most keys are short: a view for `set` would cost more than the loop. */

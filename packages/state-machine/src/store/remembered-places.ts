@@ -1,6 +1,6 @@
 import type { PackedKeys } from "./packed-keys.ts";
 
-/** Places that are remembered. Count; a power of two. They take 9 bytes each. */
+/** Places that are remembered. Count; a power of two. They take 10 bytes each. */
 const PLACES = 1 << 15;
 /** Letters at the end of a key that its slot follows from: keys mostly begin alike. Count. */
 const SLOT_LETTERS = 16;
@@ -12,7 +12,7 @@ const SLOT_LETTERS = 16;
  */
 export class RememberedPlaces<Leaf extends PackedKeys> {
   readonly #leaves = new Array<Leaf | null>(PLACES).fill(null);
-  readonly #positions = new Uint8Array(PLACES);
+  readonly #positions = new Uint16Array(PLACES);
 
   /** Where a key's place is kept, and that of others with it: the last one found. */
   slotOf(key: string): number {
@@ -33,7 +33,7 @@ export class RememberedPlaces<Leaf extends PackedKeys> {
     return this.#positions[slot]!;
   }
 
-  /** Requires: `position` is below 256. */
+  /** Requires: `position` is below 65,536. */
   remember(slot: number, leaf: Leaf, position: number): void {
     this.#leaves[slot] = leaf;
     this.#positions[slot] = position;

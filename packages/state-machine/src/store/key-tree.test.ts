@@ -1,0 +1,185 @@
+import { nextBelow, seededPrng } from "@conclave/base";
+import { testSeed } from "@conclave/base/testing";
+import { describe, expect, test } from "vitest";
+import { KeyTree } from "./key-tree.ts";
+
+function isEven(number: number): boolean {
+  return number % 2 === 0;
+}
+
+/** Even numbers count. */
+function set(tree: KeyTree, key: string, number: number): void {
+  if (tree.find(key)) tree.setFound(number, isEven(number));
+  else tree.insertFound(key, number, isEven(number));
+}
+
+function get(tree: KeyTree, key: string): number | undefined {
+  return tree.find(key) ? tree.foundNumber() : undefined;
+}
+
+function inOrder(model: ReadonlyMap<string, number>): [string, number][] {
+  return [...model].sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
+describe.each([
+  { keys: "short keys, in wide leaves", tail: "" },
+  { keys: "long keys, in a deep tree", tail: "-".repeat(250) },
+])("a tree of $keys", ({ tail }) => {
+  const keyOf = (number: number) => `k${String(number).padStart(5, "0")}${tail}`;
+
+  test("agrees with a sorted Map through random inserts and deletes", () => {
+    const prng = seededPrng(testSeed(4711));
+    const tree = new KeyTree();
+    const model = new Map<string, number>();
+    for (const deletesInTen of [1, 9, 2, 8]) {
+      for (let step = 0; step < 16_000; step += 1) {
+        const key = keyOf(nextBelow(prng, 10_000));
+        if (nextBelow(prng, 10) < deletesInTen) expect(tree.delete(key)).toBe(model.delete(key));
+        else {
+          set(tree, key, 2 ** 32 - 1 - step);
+          model.set(key, 2 ** 32 - 1 - step);
+        }
+      }
+      const sorted = inOrder(model);
+      expect(tree.size).toBe(model.size);
+      expect([...tree.entries()]).toEqual(sorted);
+      const seen: [string, number][] = [];
+      tree.visitRange("k02", "k03", (key, number) => seen.push([key, number]) > 0);
+      expect(seen).toEqual(sorted.filter(([key]) => key.startsWith("k02")));
+      expect(sorted.map(([key]) => get(tree, key))).toEqual(tree.numbers());
+    }
+    // In order: an empty leaf then stands beside a full one.
+    for (const [key] of inOrder(model)) expect(tree.delete(key)).toBe(true);
+    expect([tree.size, tree.counted, [...tree.entries()]]).toEqual([0, 0, []]);
+  });
+
+  test("counts and visits what counts, in any range", () => {
+    const prng = seededPrng(testSeed(4713));
+    const tree = new KeyTree();
+    const model = new Map<string, number>();
+    for (let phase = 0; phase < 6; phase += 1) {
+      const deletesInTen = phase % 2 === 0 ? 2 : 7;
+      for (let step = 0; step < 8_000; step += 1) {
+        const nth = phase < 2 ? step : nextBelow(prng, 12_000);
+        const key = keyOf(nth);
+        if (nextBelow(prng, 10) < deletesInTen) {
+          tree.delete(key);
+          model.delete(key);
+          continue;
+        }
+        // Long runs of one kind, and now and then the other.
+        const number =
+          2 * nextBelow(prng, 9) + ((nth >> 11) % 2 || nextBelow(prng, 50) === 0 ? 1 : 0);
+        set(tree, key, number);
+        model.set(key, number);
+      }
+      const counted = inOrder(model).filter(([, number]) => isEven(number));
+      expect(tree.counted).toBe(counted.length);
+      for (let round = 0; round < 30; round += 1) {
+        const start = keyOf(nextBelow(prng, 12_000));
+        const end = round % 5 === 0 ? null : keyOf(nextBelow(prng, 12_000));
+        const expected = counted.filter(([key]) => key >= start && (end === null || key < end));
+        expect(tree.countRange(start, end)).toBe(expected.length);
+        const seen: [string, number][] = [];
+        const stopAt = round % 3 === 0 ? 1 + nextBelow(prng, 100) : Number.POSITIVE_INFINITY;
+        tree.visitCounted(start, end, (key, number) => seen.push([key, number]) < stopAt);
+        expect(seen).toEqual(expected.slice(0, stopAt));
+      }
+    }
+  });
+
+  test("keeps all keys and counts when a leaf that is nearly empty stands between full ones", () => {
+    const tree = new KeyTree();
+    const model = new Map<string, number>();
+    for (let nth = 0; nth < 6_000; nth += 1) {
+      set(tree, keyOf(nth), nth);
+      model.set(keyOf(nth), nth);
+    }
+    for (let nth = 1_000; nth < 5_000; nth += 1) {
+      expect(get(tree, keyOf(nth + 1))).toBe(nth + 1);
+      tree.delete(keyOf(nth));
+      model.delete(keyOf(nth));
+    }
+    expect([...tree.entries()]).toEqual(inOrder(model));
+    expect(tree.countRange(keyOf(500), keyOf(5_500))).toBe(500);
+  });
+
+  test("finds and places a key from where the last search ended as it does from the top", () => {
+    const prng = seededPrng(testSeed(4712));
+    const tree = new KeyTree();
+    const model = new Map<string, number>();
+    let before = "";
+    for (let step = 0; step < 36_000; step += 1) {
+      // About in order, now and then from anywhere, and over and over again.
+      const around = nextBelow(prng, 20) === 0 ? nextBelow(prng, 9_000) : step % 9_000;
+      const key = keyOf(around + nextBelow(prng, 40));
+      if (nextBelow(prng, 10) < (step < 18_000 ? 2 : 6)) {
+        expect(tree.delete(key)).toBe(model.delete(key));
+        continue;
+      }
+      const isKnown = tree.findNear(key);
+      expect(isKnown ? tree.foundNumber() : undefined).toBe(model.get(key));
+      if (isKnown) tree.setFound(step, true);
+      else tree.insertFound(key, step, true);
+      model.set(key, step);
+      if (nextBelow(prng, 4) === 0) expect(get(tree, before)).toBe(model.get(before));
+      before = key;
+    }
+    expect(tree.size).toBe(model.size);
+    expect([...tree.entries()]).toEqual(inOrder(model));
+  });
+
+  test("finds nothing of what it held once it was emptied, however much it holds since", () => {
+    const tree = new KeyTree();
+    const fill = (first: number) => {
+      for (let nth = first; nth < first + 2_000; nth += 1) set(tree, keyOf(nth), nth);
+    };
+    fill(0);
+    expect(get(tree, keyOf(7))).toBe(7);
+    tree.clear();
+    fill(2_000);
+    expect(get(tree, keyOf(7))).toBeUndefined();
+    expect(get(tree, keyOf(2_007))).toBe(2_007);
+  });
+});
+
+test("a visit can stop early", () => {
+  const tree = new KeyTree();
+  for (let nth = 0; nth < 10_000; nth += 1) set(tree, String(nth).padStart(6, "0"), nth);
+  const seen: number[] = [];
+  tree.visitRange("005000", null, (_key, number) => seen.push(number) < 3);
+  expect(seen).toEqual([5000, 5001, 5002]);
+});
+
+test("the place of a key that was searched for is not that of another, searched for near it since", () => {
+  const tree = new KeyTree();
+  for (const [at, key] of ["a", "b", "c"].entries()) set(tree, key, at);
+  expect(tree.find("a")).toBe(true);
+  expect(tree.findNear("c")).toBe(true);
+  set(tree, "a", 10);
+  expect(tree.numbers()).toEqual([10, 1, 2]);
+});
+
+test("keys of any bytes and lengths keep their order, also when one begins with another", () => {
+  const prng = seededPrng(testSeed(4714));
+  const parts = ["\0", "a", "\xff", "a".repeat(300)];
+  const draw = () =>
+    Array.from({ length: nextBelow(prng, 7) }, () => parts[nextBelow(prng, 4)]).join("");
+  const tree = new KeyTree();
+  const model = new Map([["a".repeat(70_000), 0]]);
+  for (const [key, number] of model) set(tree, key, number);
+  for (const deletesInTen of [1, 9, 5, 10]) {
+    for (let step = 0; step < 8_000; step += 1) {
+      const key = draw();
+      if (nextBelow(prng, 10) < deletesInTen) expect(tree.delete(key)).toBe(model.delete(key));
+      else {
+        set(tree, key, 2 * step);
+        model.set(key, 2 * step);
+      }
+    }
+    const sorted = inOrder(model);
+    expect([...tree.entries()]).toEqual(sorted);
+    const start = draw();
+    expect(tree.countRange(start, "\u0100")).toBe(sorted.filter(([key]) => key >= start).length);
+  }
+});

@@ -1,0 +1,438 @@
+import { assert } from "@conclave/base";
+import { PackedKeys } from "./packed-keys.ts";
+import { RememberedPlaces } from "./remembered-places.ts";
+
+/** Children of a branch, at most. A leaf may hold as many keys, however long they are. Count. */
+const NODE_ENTRIES_MAX = 64;
+/** A node below this after a removal is evened out with a neighbour. Count. */
+const NODE_ENTRIES_MIN = NODE_ENTRIES_MAX / 4;
+/** A leaf takes more keys until it has this size. The time of a full collection grows with the number of leaves. Bytes. */
+const LEAF_BYTES_MAX = 16 * 1024;
+
+class Leaf extends PackedKeys {
+  next: Leaf | null = null;
+
+  get isOverfull(): boolean {
+    return this.sizeBytes > LEAF_BYTES_MAX && this.count > NODE_ENTRIES_MAX;
+  }
+
+  /** Moves the keys from `cut` on into a new leaf behind this one. */
+  splitAt(cut: number): Leaf {
+    const right = new Leaf();
+    this.moveKeys(cut, right);
+    right.next = this.next;
+    this.next = right;
+    return right;
+  }
+}
+
+/** `keys[i]` is not above any key below `children[i + 1]`, and above every key below `children[i]`. */
+class Branch {
+  keys: string[] = [];
+  children: TreeNode[] = [];
+  /** Entries below it that count. */
+  counted = 0;
+}
+
+type TreeNode = Leaf | Branch;
+
+/** First position whose key is `key` or after it. */
+function lowerBound(keys: readonly string[], key: string): number {
+  let low = 0;
+  let high = keys.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (keys[middle]! < key) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** First position whose key is after `key`: the child of a branch that holds `key`. */
+function upperBound(keys: readonly string[], key: string): number {
+  let low = 0;
+  let high = keys.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (key < keys[middle]!) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}
+
+/** Inserts by hand: `splice` would allocate the array of what it removed. */
+function insertAt<T>(items: T[], at: number, item: T): void {
+  items.push(item);
+  for (let i = items.length - 1; i > at; i -= 1) items[i] = items[i - 1]!;
+  items[at] = item;
+}
+
+function removeAt<T>(items: T[], at: number): void {
+  for (let i = at + 1; i < items.length; i += 1) items[i - 1] = items[i]!;
+  items.pop();
+}
+
+function countedBelow(children: readonly TreeNode[]): number {
+  let counted = 0;
+  for (const child of children) counted += child.counted;
+  return counted;
+}
+
+/**
+ * Byte strings in the order of their bytes, each with a number of 32 bits (a B+ tree). It has no hash table to grow,
+ * so an insert costs the same at one key and at ten million, and never stalls the loop.
+ *
+ * The caller says of each entry whether it counts. Every node knows how many entries below it do. So they are counted without a
+ * visit, and a visit passes over a node in which none counts.
+ */
+export class KeyTree {
+  #root: TreeNode = new Leaf();
+  /** Branches above a leaf. */
+  #height = 0;
+  #size = 0;
+  /** No place: an empty leaf. */
+  readonly #nowhere = new Leaf();
+  /** Where the last search ended; see {@link find}. Nowhere once nodes were split or joined: the path has changed. */
+  #foundLeaf: Leaf = this.#root as Leaf;
+  #foundAt = 0;
+  /** The key of the last search, while the place is still its own; and whether it was there. */
+  #foundKey: string | null = null;
+  #isFound = false;
+  /** The branches above the place, and the child taken in each; of an earlier search where the place was remembered. */
+  readonly #path: Branch[] = [];
+  readonly #pathAt: number[] = [];
+  #isPathKnown = true;
+  /** Null while there is one leaf, where a search is short. */
+  #places: RememberedPlaces<Leaf> | null = null;
+
+  get size(): number {
+    return this.#size;
+  }
+
+  /** Entries that count. */
+  get counted(): number {
+    return this.#root.counted;
+  }
+
+  /** Whether the key is there. Remembers the place for {@link foundNumber} and {@link setFound} until the next call. */
+  find(key: string): boolean {
+    // One write asks for its key several times.
+    if (key === this.#foundKey) return this.#isFound;
+    if (this.#height === 0) return this.#descend(key);
+    this.#places ??= new RememberedPlaces<Leaf>();
+    const places = this.#places;
+    const slot = places.slotOf(key);
+    const remembered = places.leafOf(key, slot);
+    if (remembered !== null) {
+      this.#foundLeaf = remembered;
+      this.#foundAt = places.positionAt(slot);
+      this.#foundKey = key;
+      this.#isFound = true;
+      this.#isPathKnown = false;
+      return true;
+    }
+    const isFound = this.#descend(key);
+    if (isFound) places.remember(slot, this.#foundLeaf, this.#foundAt);
+    return isFound;
+  }
+
+  #descend(key: string): boolean {
+    let node = this.#root;
+    for (let level = 0; level < this.#height; level += 1) {
+      const branch = node as Branch;
+      const at = upperBound(branch.keys, key);
+      this.#path[level] = branch;
+      this.#pathAt[level] = at;
+      node = branch.children[at]!;
+    }
+    this.#isPathKnown = true;
+    return this.#findIn(node as Leaf, key);
+  }
+
+  /** Whoever changes more than a number needs the way to the place just found. */
+  #knowPath(): void {
+    if (!this.#isPathKnown) this.#descend(this.#foundKey!);
+  }
+
+  /** As {@link find}. Quicker if the key lies near the last one searched for, as it mostly does when keys come about in order. */
+  findNear(key: string): boolean {
+    const level = this.#height - 1;
+    const parent = this.#path[level];
+    if (parent === undefined || this.#foundLeaf === this.#nowhere || !this.#isPathKnown) {
+      return this.#descend(key);
+    }
+    const { keys, children } = parent;
+    const last = keys.length - 1;
+    if (key < keys[0]!) return this.#descend(key);
+    if (key >= keys[last]! && (children[last + 1] as Leaf).next !== null) {
+      return this.#descend(key);
+    }
+    const at = upperBound(keys, key);
+    this.#pathAt[level] = at;
+    return this.#findIn(children[at] as Leaf, key);
+  }
+
+  #findIn(leaf: Leaf, key: string): boolean {
+    const at = leaf.lowerBound(key);
+    this.#foundLeaf = leaf;
+    this.#foundAt = at;
+    this.#foundKey = key;
+    this.#isFound = leaf.hasAt(at, key);
+    return this.#isFound;
+  }
+
+  /** Requires: the last search was {@link find}, and it was true. */
+  foundNumber(): number {
+    return this.#foundLeaf.numberAt(this.#foundAt);
+  }
+
+  /** Replaces the number of the key just found. Requires: the last search was {@link find}, and it was true. */
+  setFound(number: number, isCounted: boolean): void {
+    const difference = this.#foundLeaf.setAt(this.#foundAt, number, isCounted);
+    if (difference !== 0) this.#countAbove(difference);
+  }
+
+  /** Adds the key just searched for. Requires: the last search was `find(key)`, and it was false. */
+  insertFound(key: string, number: number, isCounted: boolean): void {
+    const leaf = this.#foundLeaf;
+    leaf.insertKey(this.#foundAt, key);
+    this.setFound(number, isCounted);
+    this.#size += 1;
+    this.#isFound = true;
+    if (leaf.isOverfull) this.#splitLeaf(leaf);
+  }
+
+  delete(key: string): boolean {
+    if (!this.find(key)) return false;
+    this.#knowPath();
+    const leaf = this.#foundLeaf;
+    this.#foundKey = null;
+    if (leaf.isCountedAt(this.#foundAt)) this.#countAbove(-1);
+    leaf.removeKeys(this.#foundAt, this.#foundAt + 1);
+    this.#size -= 1;
+    if (leaf.count < NODE_ENTRIES_MIN) this.#evenOutUpwards();
+    return true;
+  }
+
+  clear(): void {
+    const leaf = new Leaf();
+    this.#root = leaf;
+    this.#foundLeaf = leaf;
+    this.#foundAt = 0;
+    this.#foundKey = null;
+    this.#height = 0;
+    this.#size = 0;
+    this.#path.length = 0;
+    this.#pathAt.length = 0;
+    this.#isPathKnown = true;
+    this.#places = null;
+  }
+
+  /**
+   * Visits entries in order, from the first key not before `start`, up to but without `end` (null: to the last), until
+   * `visit` returns false. The tree must not change meanwhile.
+   */
+  visitRange(
+    start: string,
+    end: string | null,
+    visit: (key: string, number: number) => boolean,
+  ): void {
+    this.find(start);
+    let leaf: Leaf | null = this.#foundLeaf;
+    let at = this.#foundAt;
+    while (leaf !== null) {
+      for (; at < leaf.count; at += 1) {
+        const key = leaf.keyAt(at);
+        if (end !== null && key >= end) return;
+        if (!visit(key, leaf.numberAt(at))) return;
+      }
+      leaf = leaf.next;
+      at = 0;
+    }
+  }
+
+  /** As {@link visitRange}, but only of entries that count. It passes over a node that has none. */
+  visitCounted(
+    start: string,
+    end: string | null,
+    visit: (key: string, number: number) => boolean,
+  ): void {
+    this.#visitCountedBelow(this.#root, 0, start, end, visit);
+  }
+
+  /** @returns whether to go on behind the node */
+  #visitCountedBelow(
+    node: TreeNode,
+    level: number,
+    start: string,
+    end: string | null,
+    visit: (key: string, number: number) => boolean,
+  ): boolean {
+    if (node.counted === 0) return true;
+    if (level === this.#height) {
+      const leaf = node as Leaf;
+      const last = end === null ? leaf.count : leaf.lowerBound(end);
+      let at = leaf.nextCounted(leaf.lowerBound(start), last);
+      for (; at < last; at = leaf.nextCounted(at + 1, last)) {
+        if (!visit(leaf.keyAt(at), leaf.numberAt(at))) return false;
+      }
+      return last === leaf.count;
+    }
+    const { keys, children } = node as Branch;
+    const first = upperBound(keys, start);
+    for (let at = first; at < children.length; at += 1) {
+      if (at > first && end !== null && keys[at - 1]! >= end) return false;
+      if (!this.#visitCountedBelow(children[at]!, level + 1, start, end, visit)) return false;
+    }
+    return true;
+  }
+
+  /** Entries that count of those from `start` up to but without `end` (null: to the last); logarithmic in their number. */
+  countRange(start: string, end: string | null): number {
+    return this.#countBelow(this.#root, 0, start, end);
+  }
+
+  #countBelow(node: TreeNode, level: number, start: string, end: string | null): number {
+    if (node.counted === 0) return 0;
+    if (level === this.#height) {
+      const leaf = node as Leaf;
+      const last = end === null ? leaf.count : leaf.lowerBound(end);
+      return leaf.countedBetween(leaf.lowerBound(start), last);
+    }
+    const { keys, children } = node as Branch;
+    const first = upperBound(keys, start);
+    const last = end === null ? keys.length : lowerBound(keys, end);
+    if (first > last) return 0;
+    if (first === last) return this.#countBelow(children[first]!, level + 1, start, end);
+    let counted = this.#countBelow(children[first]!, level + 1, start, null);
+    for (let at = first + 1; at < last; at += 1) counted += children[at]!.counted;
+    return counted + this.#countBelow(children[last]!, level + 1, "", end);
+  }
+
+  /** Adds to what the branches count on the way to where the last search ended. */
+  #countAbove(difference: number): void {
+    this.#knowPath();
+    for (let level = 0; level < this.#height; level += 1) {
+      this.#path[level]!.counted += difference;
+    }
+  }
+
+  /** All numbers, in the order of their keys. */
+  numbers(): number[] {
+    this.find("");
+    const numbers: number[] = [];
+    for (let leaf: Leaf | null = this.#foundLeaf; leaf !== null; leaf = leaf.next) {
+      for (let at = 0; at < leaf.count; at += 1) numbers.push(leaf.numberAt(at));
+    }
+    return numbers;
+  }
+
+  /** Entries in order, for callers that may be slow; the tree must not change while it is read. */
+  *entries(start = "", end: string | null = null): IterableIterator<[string, number]> {
+    this.find(start);
+    let leaf: Leaf | null = this.#foundLeaf;
+    let at = this.#foundAt;
+    while (leaf !== null) {
+      for (; at < leaf.count; at += 1) {
+        const key = leaf.keyAt(at);
+        if (end !== null && key >= end) return;
+        yield [key, leaf.numberAt(at)];
+      }
+      leaf = leaf.next;
+      at = 0;
+    }
+  }
+
+  /** An append at the end leaves the full leaf full, so that keys arriving in order do not leave half-empty leaves. */
+  #splitLeaf(leaf: Leaf): void {
+    this.#foundKey = null;
+    const size = leaf.count;
+    const isAppend = leaf.next === null && this.#foundAt === size - 1;
+    const right = leaf.splitAt(isAppend ? size - 1 : size >>> 1);
+    this.#foundLeaf = this.#nowhere;
+    this.#insertUpwards(right.keyAt(0), right);
+  }
+
+  /** Hangs `child` in beside the node the path ends at, splitting branches that overflow. */
+  #insertUpwards(firstKey: string, firstChild: TreeNode): void {
+    let key = firstKey;
+    let child = firstChild;
+    for (let level = this.#height - 1; level >= 0; level -= 1) {
+      const branch = this.#path[level]!;
+      const at = this.#pathAt[level]!;
+      insertAt(branch.keys, at, key);
+      insertAt(branch.children, at + 1, child);
+      if (branch.children.length <= NODE_ENTRIES_MAX) return;
+      const right = new Branch();
+      const cut = branch.children.length >>> 1;
+      right.children = branch.children.splice(cut);
+      right.keys = branch.keys.splice(cut);
+      right.counted = countedBelow(right.children);
+      branch.counted -= right.counted;
+      key = branch.keys.pop()!;
+      child = right;
+    }
+    const root = new Branch();
+    root.keys.push(key);
+    root.children.push(this.#root, child);
+    root.counted = countedBelow(root.children);
+    this.#root = root;
+    this.#height += 1;
+  }
+
+  #evenOutUpwards(): void {
+    this.#foundLeaf = this.#nowhere;
+    for (let level = this.#height - 1; level >= 0; level -= 1) {
+      const branch = this.#path[level]!;
+      const left = Math.max(0, this.#pathAt[level]! - 1);
+      if (level === this.#height - 1) this.#evenOutLeaves(branch, left);
+      else this.#evenOutBranches(branch, left);
+      if (branch.children.length >= NODE_ENTRIES_MIN) break;
+    }
+    while (this.#height > 0 && (this.#root as Branch).children.length === 1) {
+      this.#root = (this.#root as Branch).children[0]!;
+      this.#height -= 1;
+    }
+  }
+
+  #evenOutLeaves(branch: Branch, at: number): void {
+    const left = branch.children[at] as Leaf;
+    const right = branch.children[at + 1] as Leaf | undefined;
+    assert(right !== undefined, "a branch has at least two children");
+    // The right leaf leaves the tree without keys: it may be remembered.
+    right.moveKeys(0, left);
+    left.next = right.next;
+    if (left.isOverfull) {
+      const half = left.splitAt(left.count >>> 1);
+      branch.keys[at] = half.keyAt(0);
+      branch.children[at + 1] = half;
+      return;
+    }
+    removeAt(branch.keys, at);
+    removeAt(branch.children, at + 1);
+  }
+
+  #evenOutBranches(branch: Branch, at: number): void {
+    const left = branch.children[at] as Branch;
+    const right = branch.children[at + 1] as Branch | undefined;
+    assert(right !== undefined, "a branch has at least two children");
+    const keys = left.keys.concat(branch.keys[at]!, right.keys);
+    const children = left.children.concat(right.children);
+    left.counted += right.counted;
+    if (children.length <= NODE_ENTRIES_MAX) {
+      left.keys = keys;
+      left.children = children;
+      removeAt(branch.keys, at);
+      removeAt(branch.children, at + 1);
+      return;
+    }
+    const cut = children.length >>> 1;
+    right.children = children.splice(cut);
+    right.keys = keys.splice(cut);
+    right.counted = countedBelow(right.children);
+    left.counted -= right.counted;
+    branch.keys[at] = keys.pop()!;
+    left.keys = keys;
+    left.children = children;
+  }
+}
