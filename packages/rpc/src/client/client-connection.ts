@@ -118,7 +118,7 @@ export class ClientConnection extends Connection implements CallConnection {
     call.sendWindow = this.outflow.initialStreamWindow;
     call.receiveWindow = this.limits.streamWindowBytes;
     call.reader.reset(this.limits.messageBytesMax);
-    this.streams.set(call.id, call);
+    this.streams.add(call.id, call);
     call.onSent(this);
     if (this.#nextStreamId > STREAM_ID_MAX) this.#stopOpening("stream ids used up");
   }
@@ -249,7 +249,7 @@ export class ClientConnection extends Connection implements CallConnection {
     this.#goAwayReason = `server sent GOAWAY ${said}`;
     if (debugText === TOO_MANY_PINGS) this.#owner.onTooManyPings();
     this.#stopOpening(this.#goAwayReason);
-    for (const stream of [...this.streams.values()]) {
+    for (const stream of this.streams.values()) {
       if (stream.id <= lastStreamId || this.streams.get(stream.id) !== stream) continue;
       this.loseStream(stream, { kind: "unseen", message: this.#goAwayReason });
     }

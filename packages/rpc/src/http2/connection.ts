@@ -12,6 +12,7 @@ import type { ByteLink, LinkReceiver } from "./link.ts";
 import type { OutputBudget } from "./output-budget.ts";
 import { applySettings } from "./settings.ts";
 import type { Stream, StreamLoss } from "./stream.ts";
+import { StreamTable } from "./stream-table.ts";
 import type { AtTurnEnd } from "./turn.ts";
 
 const KEEPALIVE_PING = Buffer.from("alive?\0\0", "latin1");
@@ -51,7 +52,7 @@ export abstract class Connection implements LinkReceiver {
   protected readonly clock: Clock;
   protected readonly limits: ConnectionLimits;
   protected readonly decoder: HpackDecoder;
-  protected readonly streams = new Map<number, Stream>();
+  protected readonly streams = new StreamTable<Stream>();
   protected readonly resets: ResetLedger;
   readonly controlBudget: TokenBucket;
   /** Highest stream id that the peer opened. */
@@ -552,7 +553,7 @@ export abstract class Connection implements LinkReceiver {
   }
 
   #loseAll(reason: string): void {
-    for (const stream of [...this.streams.values()]) {
+    for (const stream of this.streams.values()) {
       if (this.streams.get(stream.id) !== stream) continue;
       this.#lose(stream, { kind: "disconnected", message: reason });
     }

@@ -205,7 +205,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
     call.remoteClosed = endStream;
     call.reader.reset(this.#limits.messageBytesMax);
     call.reader.encoding = head.encoding;
-    this.streams.set(id, call);
+    this.streams.add(id, call);
     if (head.timeoutMs === null) {
       call.deadlineMs = Number.POSITIVE_INFINITY;
     } else {
@@ -272,7 +272,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
     call.openedAtRead = this.reads;
     call.bodyBytesLeft = head.contentLength;
     call.remoteClosed = endStream;
-    this.streams.set(id, call);
+    this.streams.add(id, call);
     onWebRequest(call);
     if (endStream && call.id === id) this.endRemote(call);
   }
