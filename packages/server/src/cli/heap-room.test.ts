@@ -28,9 +28,9 @@ test.each([
   expect(percentsFor(usedBytes)).toEqual([percent]);
 });
 
-test("a heap that is large, or has become so, is left to V8", () => {
-  expect(percentsFor(100 * MIB)).toEqual([]);
-  expect(percentsFor(16 * MIB, 100 * MIB, 16 * MIB)).toEqual([200, 0, 200]);
+test("a heap that is large, or has become so, may grow by half", () => {
+  expect(percentsFor(100 * MIB)).toEqual([50]);
+  expect(percentsFor(16 * MIB, 100 * MIB, 16 * MIB)).toEqual([200, 50, 200]);
 });
 
 test("nothing is set anew while nothing changes", () => {

@@ -6,8 +6,8 @@ import type { Clock } from "@conclave/base";
  * 10 MiB, it went through all of it five times a second, for an eighth of the CPU of a put. Bytes.
  */
 export const HEAP_ROOM_BYTES = 32 * 1024 * 1024;
-/** A heap as large as this has room enough by V8's own reckoning, and would pay for more with memory. Bytes. */
-const SMALL_HEAP_BYTES = HEAP_ROOM_BYTES;
+/** V8 gives a large heap a tenth of itself, as long as collections take less than 3 % of the time. */
+const GROWING_PERCENT_MIN = 50;
 const GROWING_PERCENT_MAX = 400;
 /** Steps, so that it is seldom set. */
 const PERCENT_STEP = 50;
@@ -17,7 +17,7 @@ const LOOK_MS = 1_000;
 /** The heap of V8, without its young generation. */
 export interface Heap {
   usedBytes(): number;
-  /** By how much of itself it grows before the next full collection; 0: as V8 sees fit. */
+  /** By how much of itself it grows before the next full collection. */
   setGrowingPercent(percent: number): void;
 }
 
@@ -34,9 +34,8 @@ export function giveHeapRoom(heap: Heap, clock: Clock): void {
 }
 
 function growingPercentOf(usedBytes: number): number {
-  if (usedBytes >= SMALL_HEAP_BYTES) return 0;
   const percent = Math.floor((100 * HEAP_ROOM_BYTES) / usedBytes / PERCENT_STEP) * PERCENT_STEP;
-  return Math.min(percent, GROWING_PERCENT_MAX);
+  return Math.max(GROWING_PERCENT_MIN, Math.min(percent, GROWING_PERCENT_MAX));
 }
 
 /** What is read only is no part of it, nor what is collected apart. */

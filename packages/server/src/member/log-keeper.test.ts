@@ -47,6 +47,9 @@ function logOf100(
       },
     },
     store: {
+      get durableIndex() {
+        return store.durableIndex;
+      },
       sync: async () => {
         store.syncs += 1;
         return store.durableIndex;
@@ -156,6 +159,18 @@ test("a member without others keeps nothing behind the cut", async () => {
   const { applied, raft } = logOf100({ keptEntriesMax: 7 }, 10, membershipOf([1n], []));
   await applied(50);
   expect(raft.firstIndex).toBe(51);
+});
+
+test("a member without others keeps a short log whole, and of a longer one only what the state lacks", async () => {
+  const alone = membershipOf([1n], []);
+  const { keeper, applied, raft, released } = logOf100({ cutBytes: 9 * MEGABYTE }, 50, alone);
+  await applied(20, 15);
+  expect(raft.firstIndex).toBe(1);
+  keeper.onAppended([{ index: 101, term: 1, kind: "command", data: new Uint8Array(2 * MEGABYTE) }]);
+  await applied(30, 25);
+  expect([raft.firstIndex, released]).toEqual([26, []]);
+  await applied(50);
+  expect([raft.firstIndex, released]).toEqual([51, [50]]);
 });
 
 test("one cut at a time", async () => {

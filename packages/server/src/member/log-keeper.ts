@@ -31,6 +31,8 @@ export const DEFAULT_LOG_LIMITS: LogLimits = {
 };
 
 const STRETCHES_KEPT = 4;
+/** A member without others keeps its whole log in memory up to this size: a member that joins then needs no snapshot. Bytes. */
+const WHOLE_LOG_BYTES_MAX = 1024 * 1024;
 
 /**
  * Keeps the log short: now and then the state is made durable and what it covers is dropped, from the disk at once and
@@ -40,7 +42,7 @@ const STRETCHES_KEPT = 4;
 export class LogKeeper {
   readonly #raft: Raft;
   readonly #wal: Pick<Wal, "release">;
-  readonly #store: Pick<DurableStateStore, "sync">;
+  readonly #store: Pick<DurableStateStore, "sync" | "durableIndex">;
   readonly #entriesMax: number;
   readonly #isLost: (member: MemberId) => boolean;
   readonly #limits: LogLimits;
@@ -56,7 +58,7 @@ export class LogKeeper {
   constructor(options: {
     raft: Raft;
     wal: Pick<Wal, "release">;
-    store: Pick<DurableStateStore, "sync">;
+    store: Pick<DurableStateStore, "sync" | "durableIndex">;
     entriesMax: number;
     /** Nobody could reach this member for a while: nothing is kept for it. */
     isLost: (member: MemberId) => boolean;
@@ -86,6 +88,7 @@ export class LogKeeper {
 
   /** Called after entries were applied. */
   onApplied(appliedIndex: LogIndex): void {
+    this.#dropIfAlone(appliedIndex);
     const isDue =
       appliedIndex - this.#floorIndex >= this.#entriesMax ||
       this.#bytesSinceCut >= this.#limits.cutBytes;
@@ -103,7 +106,7 @@ export class LogKeeper {
     const durableIndex = await this.#store.sync();
     // A snapshot may have been installed meanwhile: the log then begins after it already.
     if (this.#isStopped || durableIndex <= this.#floorIndex) return;
-    if (durableIndex < this.#raft.firstIndex) return;
+    if (durableIndex < this.#raft.firstIndex - 1) return;
     this.#floorIndex = durableIndex;
     await this.#wal.release(this.#raft.snapshotMark(durableIndex));
     this.#drop();
@@ -119,10 +122,22 @@ export class LogKeeper {
     if (index >= this.#raft.firstIndex) this.#raft.compactLog(index);
   }
 
+  /** Entries that stay until the cut are moved to the old generation of the heap, and cause a full collection every second or two. */
+  #dropIfAlone(appliedIndex: LogIndex): void {
+    const { firstIndex } = this.#raft;
+    const index = Math.min(this.#store.durableIndex, appliedIndex);
+    if (index < firstIndex || !this.#isAlone) return;
+    if (firstIndex > 1 || this.#bytesSinceCut > WHOLE_LOG_BYTES_MAX) this.#raft.compactLog(index);
+  }
+
+  get #isAlone(): boolean {
+    const { voters, learners } = this.#raft.membership;
+    return voters.length + learners.length === 1;
+  }
+
   /** Last entry that need not stay in memory behind a cut. */
   #dropUpTo(cutIndex: LogIndex): LogIndex {
-    const { voters, learners } = this.#raft.membership;
-    if (voters.length + learners.length === 1) return cutIndex;
+    if (this.#isAlone) return cutIndex;
     const { keptEntriesMax, neededEntriesMax } = this.#limits;
     const usual = this.#beginOf(STRETCHES_KEPT, cutIndex - keptEntriesMax);
     const least = this.#beginOf(this.#stretchesNeededMax, cutIndex - neededEntriesMax);
