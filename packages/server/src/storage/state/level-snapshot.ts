@@ -1,9 +1,10 @@
+import { byteStringOf } from "@conclave/base";
 import type { LogIndex } from "@conclave/raft";
 import { META } from "@conclave/state-machine";
 import type { RecordVisitor } from "../level-files/read-tables.ts";
 import type { LevelDatabase, LevelView } from "./level-database.ts";
 import { RESERVED_KEYS, type StateSnapshot } from "./state-store.ts";
-import { isMilestone, isMilestoneBytes } from "./write-chain.ts";
+import { isMilestone, isMilestoneBytes, type WriteChain } from "./write-chain.ts";
 
 /** A scan hands over at most so much at once: the loop gets a turn between two chunks. */
 const CHUNK_RECORDS_MAX = 1000;
@@ -26,11 +27,13 @@ export class LevelSnapshot implements StateSnapshot {
   readonly #level: LevelDatabase;
   readonly #view: LevelView;
   readonly #facts: SnapshotFacts;
+  readonly #chain: WriteChain;
 
-  constructor(level: LevelDatabase, facts: SnapshotFacts) {
+  constructor(level: LevelDatabase, facts: SnapshotFacts, chain: WriteChain) {
     this.#level = level;
     this.#view = level.snapshot();
     this.#facts = facts;
+    this.#chain = chain;
   }
 
   get appliedIndex(): LogIndex {
@@ -47,8 +50,9 @@ export class LevelSnapshot implements StateSnapshot {
     if (!isAsOpened) return false;
     if (applied !== null) visit(APPLIED_KEY, APPLIED_KEY.length, applied, 0, applied.length);
     const visitState: RecordVisitor = (key, keyLength, source, start, end) => {
-      if (isOwnRecord(key, keyLength)) return;
-      visit(key, keyLength, source, start, end);
+      if (isMilestoneBytes(key, keyLength)) {
+        this.#chain.onMilestoneRead(byteStringOf(key, 0, keyLength));
+      } else if (!isOldAppliedRecord(key, keyLength)) visit(key, keyLength, source, start, end);
     };
     return (await this.#level.readTables?.(RESERVED_KEYS, visitState)) ?? false;
   }
@@ -74,6 +78,7 @@ export class LevelSnapshot implements StateSnapshot {
         // LevelDB reads the next chunk on its own thread while this one is worked on.
         next = iterator.nextv(CHUNK_RECORDS_MAX);
         next.catch(() => {}); // heard where it is awaited, if it still is
+        for (const [key] of records) if (isMilestone(key)) this.#chain.onMilestoneRead(key);
         yield records.filter(([key]) => key !== META.applied && !isMilestone(key));
       }
     } finally {
@@ -90,8 +95,7 @@ function earlier(a: string, b: string): string {
   return a < b ? a : b;
 }
 
-/** Milestones, and the applied record as it was written before there were milestones. */
-function isOwnRecord(key: Uint8Array, keyLength: number): boolean {
-  if (isMilestoneBytes(key, keyLength)) return true;
+/** The applied record as it was written before there were milestones. */
+function isOldAppliedRecord(key: Uint8Array, keyLength: number): boolean {
   return keyLength === APPLIED_KEY.length && APPLIED_KEY.every((byte, at) => key[at] === byte);
 }

@@ -155,6 +155,24 @@ describe("on disk", () => {
     await store.close();
   });
 
+  test("the time of a small write counts from the write before it", async () => {
+    const clock = new VirtualClock();
+    const store = await openStore(await temporaryDirectory(), { clock, flushAfterMs: 100 });
+    store.put("a", Buffer.of(1));
+    store.seal(1);
+    clock.advance(90);
+    await store.sync();
+    store.put("b", Buffer.of(2));
+    store.seal(2);
+    clock.advance(99);
+    store.put("c", Buffer.of(3));
+    store.seal(3);
+    clock.advance(1);
+    await store.sync();
+    expect([store.durableIndex, store.writeDurations.count]).toEqual([3, 2]);
+    await store.close();
+  });
+
   test("beyond its limit it says so, and calls back when it is below again", async () => {
     const store = await openStore(await temporaryDirectory(), { overlayBytesMax: 50_000 });
     let index = 0;

@@ -187,7 +187,7 @@ export class LevelStore implements DurableStateStore {
     return this.#onceSealedIsDurable(() => {
       const isAsOpened = this.#chain.write === this.#openedWrites;
       const [appliedIndex, applied] = [this.#durableIndex, this.#durableApplied];
-      return new LevelSnapshot(this.#level, { appliedIndex, applied, isAsOpened });
+      return new LevelSnapshot(this.#level, { appliedIndex, applied, isAsOpened }, this.#chain);
     });
   }
 
@@ -252,11 +252,15 @@ export class LevelStore implements DurableStateStore {
     this.#wantsWrite = true;
     if (this.#writing !== null || this.#hasUnsealed || this.#writesHeld > 0) return;
     this.#wantsWrite = false;
+    // Left running, it would start a small write between two large ones: see WriteChain.
+    this.#flushTimer?.cancel();
+    this.#flushTimer = null;
     const appliedIndex = this.#appliedIndex;
     const applied = this.#filling.get(META.applied) ?? this.#durableApplied;
     const batch = this.#batch ?? this.#level.batch();
-    const [lastKey, sizeBytes] = [this.#filling.lastKey, this.#fillingBytes];
-    this.#chain.sign(batch, { appliedIndex, applied, lastKey, sizeBytes });
+    const { lastKey, lastDeletedKey } = this.#filling;
+    const sizeBytes = this.#fillingBytes;
+    this.#chain.sign(batch, { appliedIndex, applied, lastKey, lastDeletedKey, sizeBytes });
     const { write } = this.#chain;
     this.#batch = null;
     this.#startedIndex = appliedIndex;

@@ -9,6 +9,8 @@ export class Overlay {
   readonly #others = new Map<string, Uint8Array | null>();
   #lastKey = "";
   #lastOther = "";
+  /** The last key that was deleted; empty: there is none. */
+  lastDeletedKey = "";
 
   /** The last of all keys; empty: there is none. */
   get lastKey(): string {
@@ -39,6 +41,7 @@ export class Overlay {
 
   delete(key: string): void {
     this.#setOther(key, null);
+    if (key > this.lastDeletedKey) this.lastDeletedKey = key;
   }
 
   #setOther(key: string, value: Uint8Array | null): void {

@@ -10,11 +10,14 @@ import { temporaryDirectory } from "../testing/directory-run.ts";
 import { type DatabaseHost, type LevelBatch, openLevel } from "./level-database.ts";
 import { LevelStore, type LevelStoreOptions } from "./level-store.ts";
 import { memoryDatabases } from "./memory-database.ts";
-import { MILESTONES_MAX } from "./write-chain.ts";
+import { isMilestone, MILESTONES_MAX } from "./write-chain.ts";
 
 type OpenDatabase = DatabaseHost["open"];
 
 const KIB = 1024;
+/** Kinds of {@link Writer.write}. */
+const SMALL = 2;
+const LARGE = 3;
 
 function openStore(path: string, overrides: Partial<LevelStoreOptions>): Promise<LevelStore> {
   const onFatal = (error: Error): never => {
@@ -166,26 +169,100 @@ describe.each(testSeeds(1, 20))("writes of all sizes, CONCLAVE_SEED=%i", (seed) 
   });
 });
 
+/** Each order of so many writes: small ones, and large ones that put a revision. */
+function ordersOf(writes: number): number[][] {
+  const kindOf = (order: number, nth: number) => ((order >> nth) & 1 ? LARGE : SMALL);
+  return Array.from({ length: 2 ** writes }, (_, order) =>
+    Array.from({ length: writes }, (_, nth) => kindOf(order, nth)),
+  );
+}
+
+test.each([1, 2, 3, 4])(
+  "the loss of write %i of five is noticed, whatever their sizes",
+  async (lost) => {
+    for (const kinds of ordersOf(5)) {
+      const openDatabase = await emptyMemoryDatabase();
+      const writer = new Writer(seededPrng(1));
+      const store = await openStore(PATH, { openDatabase: losing(lost, openDatabase) });
+      for (const [at, kind] of kinds.entries()) await writer.write(store, at + 1, kind);
+      await store.close();
+      await expect(openStore(PATH, { openDatabase }), kinds.join()).rejects.toThrow(
+        StateCorruption,
+      );
+    }
+  },
+);
+
+async function milestonesIn(openDatabase: OpenDatabase): Promise<number> {
+  const level = await openDatabase(PATH);
+  const records = await level
+    .iterator({ gte: "k", fillCache: false, highWaterMarkBytes: 64 * KIB * KIB })
+    .nextv(10_000);
+  await level.close();
+  return records.filter(([key]) => isMilestone(key)).length;
+}
+
+/** Writes the revisions `[first, last]`, each in a large write of its own. */
+async function putRevisions(store: LevelStore, first: number, last: number): Promise<void> {
+  const value = Buffer.alloc(33 * KIB);
+  for (let revision = first; revision <= last; revision += 1) {
+    store.put(revisionKey(revision), value);
+    store.seal(revision);
+    await store.sync();
+  }
+}
+
 describe("milestones", () => {
-  test("are deleted once there are many, and a write lost from those after is noticed", async () => {
+  const MANY = MILESTONES_MAX + 3;
+
+  test("begin a new chain once there are many, and a write lost from it is noticed", async () => {
     const openDatabase = await emptyMemoryDatabase();
-    const writer = new Writer(seededPrng(1));
     let store = await openStore(PATH, { openDatabase });
-    const many = MILESTONES_MAX + 3;
-    for (let index = 1; index <= many; index += 1) await writer.write(store, index, 3);
+    await putRevisions(store, 1, MANY);
     await store.close();
-    const level = await openDatabase(PATH);
-    const records = await level
-      .iterator({ gte: "k", fillCache: false, highWaterMarkBytes: 1 })
-      .nextv(10_000);
-    const milestones = records.filter(([key]) => key.length > 13 && key < "\xff");
-    expect(milestones).toHaveLength(many - MILESTONES_MAX);
-    await level.close();
     store = await openStore(PATH, { openDatabase: losing(1, openDatabase) });
-    await checkHolds(store, writer.expected);
-    for (let index = many + 1; index <= many + 2; index += 1) await writer.write(store, index, 3);
+    await putRevisions(store, MANY + 1, MANY + 2);
     await store.close();
     await expect(openStore(PATH, { openDatabase })).rejects.toThrow(StateCorruption);
+  });
+
+  test.each([
+    { when: "at once", isRestarted: false },
+    { when: "after a restart", isRestarted: true },
+  ])("before the chain are deleted with the revisions around them, $when", async (row) => {
+    const openDatabase = await emptyMemoryDatabase();
+    let store = await openStore(PATH, { openDatabase });
+    await putRevisions(store, 1, MANY);
+    if (row.isRestarted) {
+      await store.close();
+      expect(await milestonesIn(openDatabase)).toBe(MANY);
+      store = await openStore(PATH, { openDatabase });
+      const snapshot = await store.snapshot();
+      for await (const _ of snapshot.scan());
+      await snapshot.close();
+    }
+    store.delete(revisionKey(101));
+    await putRevisions(store, MANY + 1, MANY + 1);
+    await store.close();
+    expect(await milestonesIn(openDatabase)).toBe(MANY + 1 - 100);
+    store = await openStore(PATH, { openDatabase });
+    expect(store.appliedIndex).toBe(MANY + 1);
+    await store.close();
+  });
+
+  test("before the chain are found by a start that reads LevelDB's tables", async () => {
+    const path = join(await temporaryDirectory(), "state");
+    let store = await openStore(path, {});
+    await putRevisions(store, 1, MANY);
+    await store.close();
+    store = await openStore(path, {});
+    const snapshot = await store.snapshot();
+    expect(await snapshot.visitAll?.(() => {})).toBe(true);
+    await snapshot.close();
+    store.delete(revisionKey(MANY));
+    await putRevisions(store, MANY + 1, MANY + 1);
+    await store.close();
+    expect(await milestonesIn(() => openLevel(path))).toBe(MANY + 1 - MILESTONES_MAX);
   });
 
   test("a database from before there were any opens, and goes on", async () => {
@@ -212,18 +289,22 @@ describe("milestones", () => {
     await store.close();
   });
 
-  test("LevelDB merges none of the tables that a busy server fills, and moves them down", async () => {
+  test("LevelDB merges no table of a busy server once the small writes of its start are behind", async () => {
     const path = join(await temporaryDirectory(), "state");
     const store = await openStore(path, {});
-    for (let revision = 1; revision <= 6_000; revision += 1) {
-      store.put(revisionKey(revision), Buffer.alloc(10 * KIB, revision));
-      store.put(META.applied, appliedRecord(revision));
+    const writer = new Writer(seededPrng(1));
+    for (let index = 1; index <= 3; index += 1) await writer.write(store, index, 0);
+    const value = Buffer.alloc(10 * KIB);
+    // More writes than a chain has milestones.
+    for (let revision = 4; revision <= 9_000; revision += 1) {
+      store.put(revisionKey(revision), value);
       store.seal(revision);
-      if (revision % 200 === 0) await store.sync();
+      if (revision % 25 === 0) await store.sync();
     }
     await store.close();
     const diary = await readFile(join(path, "LOG"), "utf8");
-    expect(diary.match(/Level-0 table #\d+: \d+ bytes OK/g)?.length).toBeGreaterThan(4);
-    expect(diary).not.toMatch(/Compacting/);
+    expect(diary.match(/Level-0 table #\d+: \d+ bytes OK/g)?.length).toBeGreaterThan(9);
+    // The first table holds the deleted markers. They lie behind all revisions, until one merge removes them.
+    expect(diary.match(/Compacting/g) ?? [], diary).toHaveLength(1);
   });
 });

@@ -1,5 +1,5 @@
 import type { LogIndex } from "@conclave/raft";
-import { META, REVISION_KEY_BYTES, TABLE } from "@conclave/state-machine";
+import { META, REVISION_KEY_BYTES, revisionKey, TABLE } from "@conclave/state-machine";
 import { StateCorruption } from "../disk/errors.ts";
 import { readUint53, writeUint53 } from "../log/wal-format.ts";
 import type { LevelBatch, LevelDatabase } from "./level-database.ts";
@@ -36,9 +36,14 @@ function isRevision(key: string): boolean {
   return key.length === REVISION_KEY_BYTES && key.startsWith(TABLE.revision);
 }
 
-/** Directly behind a revision: before all later ones. */
-function milestoneKey(revisionKey: string, write: number): string {
-  return revisionKey + numberText(write);
+/**
+ * A milestone must be the last key: that is how it is found. It lies directly behind the last revision, before all later ones.
+ * @returns null if `lastKey` lies behind the table of revisions
+ */
+function milestoneKey(lastKey: string, write: number): string | null {
+  if (lastKey < TABLE.revision) return revisionKey(0, 0) + numberText(write);
+  if (!isRevision(lastKey) && !isMilestone(lastKey)) return null;
+  return lastKey.slice(0, REVISION_KEY_BYTES) + numberText(write);
 }
 
 /** Whether a key below {@link RESERVED_KEYS} is the store's own all the same. */
@@ -119,7 +124,7 @@ function numberText(write: number): string {
 
 /** Writes from here on leave a milestone: it costs them less than a hundredth. Bytes. */
 const MILESTONE_WRITE_BYTES_MIN = 32 * 1024;
-/** The next one deletes all of them: they would stay for ever. Count. */
+/** Milestones in a chain, which a start follows. The next milestone retires them and begins a new chain. Count. */
 export const MILESTONES_MAX = 256;
 
 const NO_WRITE: WriteTrace = {
@@ -137,6 +142,8 @@ interface WriteSummary {
   readonly applied: Uint8Array | null;
   /** The last key that it puts or deletes; empty: none. */
   readonly lastKey: string;
+  /** The last key that it deletes; empty: none. */
+  readonly lastDeletedKey: string;
   readonly sizeBytes: number;
 }
 
@@ -144,15 +151,20 @@ interface WriteSummary {
  * Each write to LevelDB leaves a trace with its number, the applied index that it reaches, and the state's applied record. A trace
  * that is missing, or one too many, shows that a write in the middle was lost.
  *
- * A small write leaves a marker under a key of the store's own, and deletes the marker before: there is one at most, unless a
- * write was lost. A large write leaves a milestone, directly behind the last revision that it puts. So the tables of a busy server
- * cover nothing but revisions, one after the other, and LevelDB moves them down instead of merging each with all others
- * (docs/inside/decisions.md). Each names the marker of its time and the milestone before it.
+ * Every write deletes the marker that it finds: there is one at most, unless a write was lost. A small write leaves a new marker, under
+ * a key of the store's own. A large write leaves a milestone, directly behind the last revision that it puts. So the tables of a busy
+ * server cover nothing but revisions, one after the other, and LevelDB moves them down instead of merging them
+ * (docs/inside/decisions.md). Each trace names the marker of its time and the milestone before it.
+ *
+ * The loss of a small write that finds no marker would leave none behind. So that write leaves a milestone, and a marker in the name of
+ * the write before it.
  */
 export class WriteChain {
   #newest: WriteTrace;
-  /** Keys of those that are kept, oldest first. */
+  /** Keys of the milestones in the chain, oldest first. */
   readonly #milestones: string[];
+  /** Keys of the milestones before the chain, oldest first. Bounded by the size of the database: two for a large write at most. */
+  readonly #retired: string[] = [];
   /** The last key that there is, markers' aside; empty: there is none. */
   #lastKey: string;
 
@@ -198,25 +210,47 @@ export class WriteChain {
   }
 
   /** Adds its trace to a batch, which is the next write then. */
-  sign(batch: LevelBatch, { appliedIndex, applied, lastKey, sizeBytes }: WriteSummary): void {
-    const write = this.#newest.write + 1;
+  sign(batch: LevelBatch, summary: WriteSummary): void {
+    const { appliedIndex, applied, lastKey, lastDeletedKey, sizeBytes } = summary;
+    const before = this.#newest;
+    const write = before.write + 1;
     const isBehindAll = lastKey > this.#lastKey;
     if (isBehindAll) this.#lastKey = lastKey;
-    // A milestone must be the last key itself: that is how it is found.
-    if (isBehindAll && isRevision(lastKey) && sizeBytes >= MILESTONE_WRITE_BYTES_MIN) {
-      if (this.#milestones.length === MILESTONES_MAX) {
-        for (const key of this.#milestones.splice(0)) batch.del(key);
-      }
-      const { marker } = this.#newest;
-      this.#newest = { write, appliedIndex, marker, milestone: this.#milestone, applied };
-      this.#lastKey = milestoneKey(lastKey, write);
-      this.#milestones.push(this.#lastKey);
-      batch.put(this.#lastKey, encodeTrace(this.#newest));
+    const isLarge = isBehindAll && isRevision(lastKey) && sizeBytes >= MILESTONE_WRITE_BYTES_MIN;
+    const milestone = isLarge || before.marker === 0 ? milestoneKey(this.#lastKey, write) : null;
+    this.#deleteRetired(batch, lastDeletedKey);
+    if (before.marker !== 0) batch.del(markerKey(before.marker));
+    if (milestone === null) {
+      this.#newest = { write, appliedIndex, marker: write, milestone: this.#milestone, applied };
+      batch.put(markerKey(write), encodeTrace(this.#newest));
       return;
     }
-    if (this.#newest.marker !== 0) batch.del(markerKey(this.#newest.marker));
-    this.#newest = { write, appliedIndex, marker: write, milestone: this.#milestone, applied };
-    batch.put(markerKey(write), encodeTrace(this.#newest));
+    const marker = isLarge ? 0 : before.write;
+    if (marker !== 0) batch.put(markerKey(marker), encodeTrace({ ...before, marker }));
+    if (this.#milestones.length === MILESTONES_MAX) {
+      this.#retired.push(...this.#milestones.splice(0));
+    }
+    this.#newest = { write, appliedIndex, marker, milestone: this.#milestone, applied };
+    this.#lastKey = milestone;
+    this.#milestones.push(milestone);
+    batch.put(milestone, encodeTrace(this.#newest));
+  }
+
+  /** A reader of the database passed a milestone. Nothing names a retired milestone: after a start it is known this way only. */
+  onMilestoneRead(key: string): void {
+    const isRetired = key < (this.#milestones[0] ?? "");
+    if (isRetired && key > (this.#retired.at(-1) ?? "")) this.#retired.push(key);
+  }
+
+  /** A deletion makes LevelDB rewrite a table. So milestones go with the revisions around them, whose tables it rewrites anyway. */
+  #deleteRetired(batch: LevelBatch, lastDeletedKey: string): void {
+    const retired = this.#retired;
+    let count = 0;
+    while (count < Math.min(retired.length, MILESTONES_MAX) && retired[count]! < lastDeletedKey) {
+      batch.del(retired[count]!);
+      count += 1;
+    }
+    retired.splice(0, count);
   }
 
   get #milestone(): string | null {
