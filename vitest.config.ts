@@ -73,7 +73,7 @@ export default defineConfig(({ mode }) => {
       globalSetup: mode === "quick" ? ["./test/support/quick-servers.ts"] : [],
       pool: "forks",
       isolate: mode !== "quick", // a process for each file takes a second for each file
-      maxWorkers: 2,
+      maxWorkers: mode === "quick" ? 3 : 2, // quick tests wait for a third of their time
       testTimeout: 20_000,
       ...(mode in CHOICES
         ? { retry: 1, reporters: ["default", "./scripts/test-summary.mjs"] }
