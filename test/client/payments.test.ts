@@ -50,9 +50,11 @@ describeEachServer(
       const ended: RunningCommand[] = [];
       try {
         for (let round = 0; round < ENDED; round += 1) {
-          const worker = workers.shift()!;
-          const before = paysOf(worker.stdout);
-          await worker.waitForOutput((stdout) => paysOf(stdout) > before);
+          // The next one that pays: a worker that starts slowly may find all orders paid.
+          const before = workers.map(({ stdout }) => paysOf(stdout));
+          const paying = () => workers.findIndex(({ stdout }, at) => paysOf(stdout) > before[at]!);
+          await eventually(() => expect(paying()).not.toBe(-1), 30_000, 1);
+          const [worker] = workers.splice(paying(), 1) as [RunningCommand];
           await eventually(() => expect(payments.underWay).toBeGreaterThan(0), 10_000, 1);
           worker.kill(signal);
           ended.push(worker);
