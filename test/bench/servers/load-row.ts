@@ -11,6 +11,8 @@ export interface LoadRowOptions {
   readonly load: LoadSettings;
   /** What differs in the warm-up before the first round. */
   readonly warmUpLoad?: LoadSettings;
+  /** See {@link ServerRow.roundsFactor}. */
+  readonly roundsFactor?: number;
   /** What is counted. Default: calls. */
   readonly unit?: string;
   /** What Conclave ÷ etcd has to be. No row may have a longer tail than etcd's: `p99` is 1 by default. */
@@ -22,11 +24,12 @@ const QUICK_MAX = { connections: 4, callers: 16, keys: 200, watchers: 20, count:
 
 /** A row that is one load for a time. */
 export function loadRow(options: LoadRowOptions): ServerRow {
-  const { name, title, workload = name, members = 1, load } = options;
+  const { name, title, workload = name, members = 1, load, roundsFactor = 1 } = options;
   return {
     name,
     title,
     members,
+    roundsFactor,
     figures: figuresOf(options),
     // The members of a cluster share the cores: each needs its time until what is hot is compiled.
     async prepare(deployment, effort) {

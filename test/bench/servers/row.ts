@@ -34,6 +34,8 @@ export interface ServerRow {
   readonly needs?: Tool;
   /** Whether each round wants servers that nobody has used. Otherwise the rounds of a row share theirs. */
   readonly isFresh?: boolean;
+  /** So many times the rounds of other rows, if its rounds differ much. Default 1. */
+  readonly roundsFactor?: number;
   /** What a server needs before its first round. */
   prepare?(deployment: Deployment, effort: Effort): Promise<void>;
   measure(deployment: Deployment, effort: Effort): Promise<Sample>;

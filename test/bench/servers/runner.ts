@@ -33,11 +33,12 @@ export async function runRow(
   const shared = row.isFresh === true ? new Map<ServerKind, Deployment>() : await startAll(row);
   try {
     for (const deployment of shared.values()) await row.prepare?.(deployment, effort);
-    for (let round = 1; round <= effort.rounds; round++) {
+    const rounds = effort.rounds * (effort.isQuick ? 1 : (row.roundsFactor ?? 1));
+    for (let round = 1; round <= rounds; round++) {
       for (const [kind, ofKind] of samples) {
         const sample = await measure(row, kind, shared.get(kind), effort);
         ofKind.push(sample);
-        progress(`${row.name} ${round}/${effort.rounds} ${kind}: ${inWords(row, sample)}`);
+        progress(`${row.name} ${round}/${rounds} ${kind}: ${inWords(row, sample)}`);
       }
     }
   } finally {

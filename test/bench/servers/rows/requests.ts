@@ -95,7 +95,8 @@ export const requestRows: readonly ServerRow[] = [
   }),
   loadRow({
     name: "fan-out",
-    title: "Watch fan-out, 1,000 watchers of one prefix, 1,000 puts",
+    title: "Watch fan-out, 1,000 watchers of one prefix, 1,000 puts; three times the rounds",
+    roundsFactor: 3,
     load: { connections: 16, callers: 64, watchers: 1_000, count: 1_000 },
     unit: "events",
     goals: { rate: 1.5 },
