@@ -54,6 +54,8 @@ describeEachServer(
 
     test("requests that require a leader are refused at once", async () => {
       expect(await refusalOf(client.call("KV.Put", { key }, hasleader))).toEqual(noLeader);
+      const twice = { metadata: { hasleader: ["true", "true"] } };
+      expect(await refusalOf(client.call("KV.Put", { key }, twice))).toEqual(noLeader);
       expect(
         await refusalOf(client.call("KV.Range", { key, serializable: true }, hasleader)),
       ).toEqual(noLeader);

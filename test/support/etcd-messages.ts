@@ -200,6 +200,11 @@ export interface UnaryCalls {
   "Lease.LeaseLeases": Call<Nothing, Headed & { leases: readonly { ID: bigint }[] }>;
   "Cluster.MemberList": Call<{ linearizable?: boolean }, Headed & { members: readonly Member[] }>;
   "Cluster.MemberRemove": Call<{ ID?: bigint }, Headed>;
+  "Auth.UserAdd": Call<{ name: string; password: string }, Headed>;
+  "Auth.RoleAdd": Call<{ name: string }, Headed>;
+  "Auth.UserGrantRole": Call<{ user: string; role: string }, Headed>;
+  "Auth.AuthEnable": Call<Nothing, Headed>;
+  "Auth.Authenticate": Call<{ name: string; password: string }, Headed & { token: string }>;
   "Maintenance.Status": Call<Nothing, StatusResponse>;
   "Maintenance.Alarm": Call<
     { action?: "GET" | "ACTIVATE" | "DEACTIVATE"; memberID?: bigint; alarm?: string },

@@ -20,7 +20,7 @@ export class RpcError extends Error implements Refusal {
 }
 
 export interface CallOptions {
-  readonly metadata?: Readonly<Record<string, string>>;
+  readonly metadata?: Readonly<Record<string, string | readonly string[]>>;
   /** Default 10 s for unary calls, none for streams. */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
@@ -177,6 +177,8 @@ export async function refusalOf(call: Promise<unknown>): Promise<Refusal> {
 
 function metadataOf(options: CallOptions): grpc.Metadata {
   const metadata = new grpc.Metadata();
-  for (const [name, value] of Object.entries(options.metadata ?? {})) metadata.set(name, value);
+  for (const [name, values] of Object.entries(options.metadata ?? {})) {
+    for (const value of [values].flat()) metadata.add(name, value);
+  }
   return metadata;
 }

@@ -7,6 +7,13 @@ export interface Metadata {
   entries(): IterableIterator<readonly [string, string]>;
 }
 
+/** Of a name that came several times, the value that came first. Requires: a value of this name holds no ", ". */
+export function firstValueOf(metadata: Metadata, name: string): string | undefined {
+  const joined = metadata.get(name);
+  const end = joined?.indexOf(", ") ?? -1;
+  return end < 0 ? joined : joined?.slice(0, end);
+}
+
 /** What a header field means to this package; decided once, when the field enters a table. */
 export const FieldKind = {
   REGULAR: 0,

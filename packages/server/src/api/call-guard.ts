@@ -1,5 +1,11 @@
 import type { ByteString, StatusCode } from "@conclave/base";
-import type { Metadata, ServerStream, StreamOpener, UnaryHandler } from "@conclave/rpc";
+import {
+  firstValueOf,
+  type Metadata,
+  type ServerStream,
+  type StreamOpener,
+  type UnaryHandler,
+} from "@conclave/rpc";
 import type { EtcdError } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { failWith } from "./answers.ts";
@@ -183,5 +189,5 @@ class GuardedStream implements ServerStream {
 }
 
 function isRequired(metadata: Metadata): boolean {
-  return metadata.get(HEADER) === "true";
+  return firstValueOf(metadata, HEADER) === "true";
 }

@@ -1,5 +1,5 @@
 import { type ByteString, Status, utf8ByteString } from "@conclave/base";
-import type { Metadata, PeerAddress } from "@conclave/rpc";
+import { firstValueOf, type Metadata, type PeerAddress } from "@conclave/rpc";
 import type { StateMachine } from "@conclave/state-machine";
 import type { EtcdError } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
@@ -39,9 +39,14 @@ const WRONG_PASSWORD: EtcdError = {
 const BEARER = /^bearer /i;
 const BASIC = /^basic (.*)$/i;
 
+/** etcd reads the first of several values. python-etcd3 sends its token twice. */
+function proofIn(metadata: Metadata): string | undefined {
+  return firstValueOf(metadata, "token") ?? firstValueOf(metadata, "authorization");
+}
+
 /** The name in the credentials that HTTP's clients send, whether the password is right or not; null: there are none. */
 export function basicNameOf(metadata: Metadata): string | null {
-  const basic = BASIC.exec(metadata.get("token") ?? metadata.get("authorization") ?? "")?.[1];
+  const basic = BASIC.exec(proofIn(metadata) ?? "")?.[1];
   return basic === undefined ? null : namedIn(basic).name;
 }
 
@@ -63,7 +68,7 @@ export class Callers {
 
   /** Says so at once where it can. */
   identify({ metadata, peer }: Credentials): Caller | Promise<Caller> {
-    const text = metadata.get("token") ?? metadata.get("authorization");
+    const text = proofIn(metadata);
     if (text === undefined) return utf8ByteString(peer.certificateName ?? "");
     const known = this.#o.simple?.userOfKnown(text) ?? null;
     if (known !== null) return known;
