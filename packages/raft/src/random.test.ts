@@ -4,7 +4,7 @@ import { type RunReport, runSeed } from "./testing/random-run.ts";
 
 const seeds = testSeeds(1, 600);
 
-test(`seeds ${seeds[0]} to ${seeds.at(-1)}: whatever is lost, late, doubled, cut off or crashed, every invariant holds, and then the cluster heals`, {
+test(`seeds ${seeds[0]} to ${seeds.at(-1)}: whatever is lost, late, doubled, cut off, paused or crashed, every invariant holds, and then the cluster heals`, {
   timeout: 600_000,
 }, () => {
   const total: Record<keyof RunReport, number> = {

@@ -4,7 +4,7 @@ import type { RaftConfig } from "../config.ts";
 import type { MembershipChangeType } from "../membership.ts";
 import { isMember } from "../membership.ts";
 import type { MemberId, Message } from "../message.ts";
-import { Cluster } from "./cluster.ts";
+import { Cluster, type Flying } from "./cluster.ts";
 import type { SimulatedMember } from "./member.ts";
 
 /** What a run did, so that a test can demand that rare things did happen. */
@@ -37,6 +37,8 @@ interface Weather {
   readonly partition: number;
   /** A leader is cut off with proposals that nobody else has: the source of conflicts. */
   readonly stranding: number;
+  /** A leader stands still while the others go on: the source of stale reads. */
+  readonly pause: number;
   readonly membership: number;
   readonly compaction: number;
   readonly lazyTurn: number;
@@ -44,7 +46,16 @@ interface Weather {
   readonly diskSpeed: number;
 }
 
+/** A member that stands still, as a stopped process does. Messages to it wait and are not lost. */
+interface Pause {
+  readonly member: SimulatedMember;
+  readonly waiting: Flying[];
+}
+
 const EVENTS_MAX = 1_500;
+/** Of a pause, that it ends with an event: most pauses last until another member leads. */
+const WAKE_CHANCE = 0.002;
+const LATE_WAKE_CHANCE = 0.01;
 /** Messages remembered to arrive once more. Count. */
 const SENT_MAX = 64;
 /** Members that may ever be part of a run. */
@@ -61,6 +72,7 @@ export class RandomRun {
   readonly #config: Partial<RaftConfig>;
   /** Drawn from all messages sent, to arrive once more. Those of snapshots are left out: their content is gone. */
   readonly #sent: Message[] = [];
+  #pause: Pause | null = null;
   #traceHash = 0;
   #nextId: bigint;
   #elections = 0;
@@ -124,6 +136,7 @@ export class RandomRun {
     if (this.#chance(weather.crash)) this.#crashOrRestart();
     if (this.#chance(weather.partition)) this.#changeWeatherOfLinks();
     if (this.#chance(weather.stranding)) this.#strandLeader();
+    this.#pauseOrWake();
     if (this.#chance(weather.membership)) this.#changeMembership();
     if (this.#chance(weather.compaction)) this.#compact();
     if (this.#chance(weather.replay)) this.#replay();
@@ -148,6 +161,10 @@ export class RandomRun {
     const isReordered = this.#chance(this.#weather.reordering);
     const position = isReordered ? nextBelow(this.#prng, flying.length) : 0;
     const { message } = flying[position]!;
+    if (message.to === this.#pause?.member.id) {
+      this.#pause.waiting.push(...flying.splice(position, 1));
+      return;
+    }
     const isLost = this.#chance(this.#weather.loss);
     const again = this.#chance(this.#weather.duplication);
     this.#note(
@@ -167,7 +184,7 @@ export class RandomRun {
   /** TCP would not, but nothing in Raft relies on it: any message ever sent may arrive, again, at any time. */
   #replay(): void {
     const message = this.#sent[nextBelow(this.#prng, this.#sent.length || 1)];
-    if (message === undefined) return;
+    if (message === undefined || message.to === this.#pause?.member.id) return;
     this.#note(() => `replay ${JSON.stringify(message, bigints)}`);
     this.cluster.redeliver(message);
   }
@@ -207,7 +224,7 @@ export class RandomRun {
   }
 
   #transfer(): void {
-    const leader = this.cluster.leader;
+    const leader = this.#anyLeader();
     const target = this.#any();
     if (leader === null || target === null) return;
     this.#note(() => `transfer ${leader.id} -> ${target.id}`);
@@ -220,7 +237,7 @@ export class RandomRun {
   }
 
   #reportUnreachable(member: SimulatedMember): void {
-    const leader = this.cluster.leader;
+    const leader = this.#anyLeader();
     if (leader === null) return;
     this.#note(() => `unreachable ${member.id}`);
     this.cluster.act(leader.id, (raft) => raft.reportUnreachable(member.id));
@@ -290,6 +307,33 @@ export class RandomRun {
     for (let ticks = 0; ticks < 20; ticks += 1) this.#tick(heir);
   }
 
+  #pauseOrWake(): void {
+    const pause = this.#pause;
+    if (pause === null) {
+      if (this.#chance(this.#weather.pause)) this.#pauseLeader();
+      return;
+    }
+    const isLate = this.cluster.leader !== pause.member;
+    if (this.#chance(isLate ? LATE_WAKE_CHANCE : WAKE_CHANCE)) this.#wake(pause);
+  }
+
+  #pauseLeader(): void {
+    const leader = this.#anyLeader();
+    // Of fewer voters the others are no quorum, and nothing would happen meanwhile.
+    if (leader?.raft == null || leader.raft.membership.voters.length < 3) return;
+    this.#note(() => `pause ${leader.id}`);
+    this.#pause = { member: leader, waiting: [] };
+  }
+
+  /** The member finds a client's read before the answers that waited for it (etcd #20418). */
+  #wake({ member, waiting }: Pause): void {
+    const { cluster } = this;
+    this.#note(() => `wake ${member.id}`);
+    this.#pause = null;
+    cluster.flying.unshift(...waiting);
+    if (member.raft !== null) cluster.read(member.id);
+  }
+
   #command(): Uint8Array {
     return new Uint8Array(1 + nextBelow(this.#prng, 40)).map(() => nextBelow(this.#prng, 256));
   }
@@ -334,6 +378,7 @@ export class RandomRun {
   #recover(): void {
     const { cluster } = this;
     cluster.heal();
+    if (this.#pause !== null) this.#wake(this.#pause);
     this.#note(() => "recover");
     for (const member of cluster.members.values()) if (member.raft === null) this.#restart(member);
     const rounds = 20 * 10;
@@ -385,14 +430,18 @@ export class RandomRun {
     return true;
   }
 
+  #awake(): SimulatedMember[] {
+    return this.cluster.running.filter((member) => member !== this.#pause?.member);
+  }
+
   #any(): SimulatedMember | null {
-    const { running } = this.cluster;
-    return running[nextBelow(this.#prng, running.length || 1)] ?? null;
+    const awake = this.#awake();
+    return awake[nextBelow(this.#prng, awake.length || 1)] ?? null;
   }
 
   /** One that believes to lead; several may. */
   #anyLeader(): SimulatedMember | null {
-    const leaders = this.cluster.running.filter((member) => member.raft?.role === "leader");
+    const leaders = this.#awake().filter((member) => member.raft?.role === "leader");
     return leaders[nextBelow(this.#prng, leaders.length || 1)] ?? null;
   }
 
@@ -429,6 +478,7 @@ function drawWeather(prng: Prng): Weather {
     damage,
     partition: chance(0.03),
     stranding: chance(0.03),
+    pause: chance(0.02),
     // Of two voters each may have to wait for what the other lost.
     membership: damage > 0 ? 0 : chance(0.05),
     compaction: chance(0.1),
