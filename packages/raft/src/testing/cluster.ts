@@ -39,7 +39,7 @@ export class Cluster {
   /** Listens to every Ready, for scripts and traces. */
   onReady: (member: SimulatedMember, ready: Ready) => void = () => {};
   /** Listens to every message that leaves. */
-  onSend: (message: Message) => void = () => {};
+  onSend: (flying: Flying) => void = () => {};
   /** Reads that were neither served nor refused. */
   readonly openReads = new Map<number, OpenRead>();
   servedReads = 0;
@@ -152,10 +152,9 @@ export class Cluster {
     else this.#arrive(flying);
   }
 
-  /** A message that arrived before, or was lost, arrives. Requires: it carries no snapshot. */
-  redeliver(message: Message): void {
-    assert(message.type !== "install-snapshot", "a snapshot's content is not kept");
-    if (!this.isBlocked(message)) this.#arrive({ message, content: null });
+  /** A message that arrived before, or was lost, arrives. */
+  redeliver(flying: Flying): void {
+    if (!this.isBlocked(flying.message)) this.#arrive(flying);
   }
 
   lose(position: number): void {
@@ -185,15 +184,17 @@ export class Cluster {
 
   #onMessage(sender: SimulatedMember, message: Message): void {
     this.invariants.onSend(sender, message);
-    this.onSend(message);
-    if (message.type !== "install-snapshot") {
-      this.flying.push({ message, content: null });
-      return;
-    }
+    const flying = this.#withContent(sender, message);
+    this.onSend(flying);
+    this.flying.push(flying);
+  }
+
+  #withContent(sender: SimulatedMember, message: Message): Flying {
+    if (message.type !== "install-snapshot") return { message, content: null };
     // As a driver does it: the content is made when the transfer starts, and may be newer than what was asked for.
     const content = sender.snapshot();
     assert(content.mark.index >= message.snapshot.index, "a snapshot is not older than asked for");
-    this.flying.push({ message: { ...message, snapshot: content.mark }, content });
+    return { message: { ...message, snapshot: content.mark }, content };
   }
 
   #onReady(member: SimulatedMember, ready: Ready): void {

@@ -3,7 +3,7 @@ import { replayCommand } from "@conclave/base/testing";
 import type { RaftConfig } from "../config.ts";
 import type { MembershipChangeType } from "../membership.ts";
 import { isMember } from "../membership.ts";
-import type { MemberId, Message } from "../message.ts";
+import type { MemberId } from "../message.ts";
 import { Cluster, type Flying } from "./cluster.ts";
 import type { SimulatedMember } from "./member.ts";
 
@@ -70,8 +70,8 @@ export class RandomRun {
   /** Removed once, never part of the cluster again: ids are not reused. */
   readonly #removed = new Set<MemberId>();
   readonly #config: Partial<RaftConfig>;
-  /** Drawn from all messages sent, to arrive once more. Those of snapshots are left out: their content is gone. */
-  readonly #sent: Message[] = [];
+  /** Drawn from all messages sent, to arrive once more. */
+  readonly #sent: Flying[] = [];
   #pause: Pause | null = null;
   #traceHash = 0;
   #nextId: bigint;
@@ -92,7 +92,7 @@ export class RandomRun {
     this.#weather = drawWeather(prng);
     this.#config = drawConfig(prng);
     this.cluster = new Cluster({ seed: seed + 0.5, voters, config: this.#config });
-    this.cluster.onSend = (message) => this.#remember(message);
+    this.cluster.onSend = (flying) => this.#remember(flying);
     this.cluster.onReady = (member, ready) => {
       if (ready.isRecovered) this.#recoveries += 1;
       const { roleChange, snapshot, membership, entries } = ready;
@@ -175,18 +175,21 @@ export class RandomRun {
     else this.cluster.deliver(position, again);
   }
 
-  #remember(message: Message): void {
-    if (message.type === "install-snapshot") return;
-    if (this.#sent.length < SENT_MAX) this.#sent.push(message);
-    else if (this.#chance(0.2)) this.#sent[nextBelow(this.#prng, SENT_MAX)] = message;
+  #remember(flying: Flying): void {
+    const isSnapshot = flying.content !== null;
+    if (this.#sent.length < SENT_MAX) this.#sent.push(flying);
+    else if (isSnapshot || this.#chance(0.2)) this.#sent[nextBelow(this.#prng, SENT_MAX)] = flying;
   }
 
   /** TCP would not, but nothing in Raft relies on it: any message ever sent may arrive, again, at any time. */
   #replay(): void {
-    const message = this.#sent[nextBelow(this.#prng, this.#sent.length || 1)];
-    if (message === undefined || message.to === this.#pause?.member.id) return;
-    this.#note(() => `replay ${JSON.stringify(message, bigints)}`);
-    this.cluster.redeliver(message);
+    // Snapshots are few among the messages, and a late one can undo the most.
+    const snapshots = this.#sent.filter(({ content }) => content !== null);
+    const choice = snapshots.length > 0 && this.#chance(0.5) ? snapshots : this.#sent;
+    const flying = choice[nextBelow(this.#prng, choice.length || 1)];
+    if (flying === undefined || flying.message.to === this.#pause?.member.id) return;
+    this.#note(() => `replay ${JSON.stringify(flying.message, bigints)}`);
+    this.cluster.redeliver(flying);
   }
 
   #tick(member: SimulatedMember): void {

@@ -144,7 +144,7 @@ export class Script {
     });
     this.#cluster = cluster;
     cluster.onReady = (member, ready) => this.#onReady(member, ready);
-    cluster.onSend = (message) => {
+    cluster.onSend = ({ message }) => {
       if (this.#showsMessages) this.#lines.push(`  ${describe(message)}`);
     };
     const leader = options.get("leader");
