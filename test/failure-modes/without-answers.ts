@@ -58,7 +58,7 @@ async function work(): Promise<void> {
     if (outcome === "noticed") count.passed += 1;
     else {
       count.failed += 1;
-      console.log(`CONCLAVE_WITHOUT=${next}: ${outcome}`);
+      console.log(`failed: CONCLAVE_WITHOUT=${next}: ${outcome}`);
     }
   }
 }

@@ -1,14 +1,21 @@
 import type { Mutant } from "./mutant.ts";
 
-/** How many have their turn at a time. Count. */
-export const MUTANTS_A_TURN = 30;
+/** How many mutants of whole members have their turn at a time. Count. */
+const MUTANTS_A_TURN = 17;
 const DAY_MS = 24 * 60 * 60 * 1000;
 
-/** The mutants whose turn it is: each day those that follow the last day's, and after the last one the first again. */
+/**
+ * The mutants of one turn. Those of consensus take a second each, and are in every turn. Of the others, each turn has
+ * those that follow the last turn's, and after the last one the first again.
+ */
 export function partOf(mutants: readonly Mutant[], turn: number): readonly Mutant[] {
-  const count = Math.min(MUTANTS_A_TURN, mutants.length);
+  const slow = mutants.filter(({ simulator }) => simulator === "cluster");
+  const length = Math.min(MUTANTS_A_TURN, slow.length);
   const from = turn * MUTANTS_A_TURN;
-  return Array.from({ length: count }, (_, at) => mutants[(from + at) % mutants.length] as Mutant);
+  return [
+    ...Array.from({ length }, (_, at) => slow[(from + at) % slow.length] as Mutant),
+    ...mutants.filter(({ simulator }) => simulator === "consensus"),
+  ];
 }
 
 /** Whole days since 1970. */

@@ -38,7 +38,9 @@ function chosen(): readonly (typeof MUTANTS)[number][] {
 
 function lineOf({ mutant, outcome, seeds, reason, elapsedMs }: Verdict): string {
   const seconds = (elapsedMs / 1000).toFixed(1);
-  return `   ${outcome} ${mutant.id} (${mutant.bug}): ${seeds} seeds, ${seconds} s. ${reason}\n`;
+  // test-all.mjs repeats the lines that begin with "failed: " at its end.
+  const start = outcome === "killed" ? "   " : "failed: ";
+  return `${start}${outcome} ${mutant.id} (${mutant.bug}): ${seeds} seeds, ${seconds} s. ${reason}\n`;
 }
 
 const mutants = chosen();

@@ -36,9 +36,13 @@ test.each(HELD.map(({ id, heldBy = "" }) => [id, heldBy] as const))(
   },
 );
 
-test("thirty mutants have their turn at a time, and in turns that follow each other all that are not rare", () => {
+test("every turn has the mutants of consensus, and three turns in a row have all that are not rare", () => {
   const turns = [7, 8, 9].map((turn) => partOf(QUICKLY_HUNTED, turn));
-  for (const hunted of turns) expect(new Set(hunted).size).toBe(30);
+  const ofConsensus = QUICKLY_HUNTED.filter(({ simulator }) => simulator === "consensus");
+  for (const hunted of turns) {
+    expect(hunted).toEqual(expect.arrayContaining(ofConsensus));
+    expect(new Set(hunted).size).toBe(ofConsensus.length + 17);
+  }
   expect(new Set(turns.flat())).toEqual(new Set(QUICKLY_HUNTED));
 });
 
