@@ -137,8 +137,12 @@ class EventStream implements Watcher {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#heartbeat?.cancel();
-    if (this.#isBegun) this.#text.request.end();
-    else sayFailure(this.#text, error);
+    if (!this.#isBegun) {
+      sayFailure(this.#text, error);
+      return;
+    }
+    this.#write(`event: ended\ndata: ${JSON.stringify({ reason: error.message })}\n\n`);
+    this.#text.request.end();
   }
 }
 

@@ -188,7 +188,10 @@ const TEXT_PATHS: JsonObject = {
         query("after", "Starts after this revision."),
         header("Last-Event-ID", "Starts after this revision, whatever `after` says."),
       ],
-      responses: text("Server-Sent Events `put`, `delete` and `compacted`.", "text/event-stream"),
+      responses: text(
+        "Server-Sent Events `put`, `delete`, `compacted` and `ended`.",
+        "text/event-stream",
+      ),
     },
   },
 };

@@ -87,3 +87,21 @@ test("a browser is asked for name and password", async () => {
   expect((await fetch(`${url}/v3/text/watch?key=a`)).status).toBe(401);
   expect((await fetch(`${url}/v3/text/keys/a?wait`)).status).toBe(401);
 });
+
+test("a stream of events says why it ends, when the right to read is taken away", async () => {
+  const range = { key: base64("port/"), range_end: base64("port0") };
+  for (const [path, body] of [
+    ["user/add", { name: "reader", password: "secret" }],
+    ["role/add", { name: "ports" }],
+    ["role/grant", { name: "ports", perm: { permType: "READ", ...range } }],
+    ["user/grant", { user: "reader", role: "ports" }],
+  ] as const) {
+    expect(await post(`/v3/auth/${path}`, body, token)).toMatchObject({ status: 200 });
+  }
+  const headers = { authorization: `Basic ${base64("reader:secret")}` };
+  const events = await fetch(`${url}/v3/text/watch?prefix=port/`, { headers });
+  await post("/v3/auth/user/revoke", { name: "reader", role: "ports" }, token);
+  expect(await events.text()).toMatch(
+    /\n\nevent: ended\ndata: {"reason":"etcdserver: permission denied"}\n\n$/,
+  );
+});
