@@ -9,7 +9,8 @@ export interface Views {
   readonly frame: null;
   readonly overview: Overview;
   readonly queues: QueueList;
-  readonly queue: QueueDetail;
+  /** Null: the member still reads its locks. */
+  readonly queue: QueueDetail | null;
   readonly leases: LeaseList;
   readonly services: Rows<Instance>;
   readonly schedules: Rows<ScheduleRow>;
@@ -61,7 +62,8 @@ export interface Overview {
   readonly quotaBytes: number | null;
   /** Null: the member has just started. */
   readonly newest: Sample | null;
-  readonly locks: LockTotals;
+  /** Null: the member still reads them. */
+  readonly locks: LockTotals | null;
   readonly jobs: JobTroubles;
 }
 

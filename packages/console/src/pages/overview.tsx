@@ -3,7 +3,7 @@ import { bytes, count, rate } from "../format.ts";
 import { useLive } from "../live.ts";
 import { MembersTable } from "../members-table.tsx";
 import { Act, Empty, Page, Section, Since, Waiting, Who } from "../parts.tsx";
-import type { AlarmStatus, LockTotals, Overview } from "../protocol.ts";
+import type { AlarmStatus, Overview } from "../protocol.ts";
 import { addressOf, Link } from "../route.tsx";
 
 const HOUR_MS = 3_600_000;
@@ -95,8 +95,8 @@ function Totals({ view }: { readonly view: Overview }) {
       <Total name="Requests" value={rate(newest?.requests ?? 0)} unit="/s" />
       <Total name="Writes" value={rate(newest?.writes ?? 0)} unit="/s" />
       <Total name="Log sync, p99" value={rate(newest?.logWriteMs ?? 0)} unit=" ms" />
-      <Total name="Held" value={count(locks.held)} />
-      <Total name="Waiting" value={count(locks.waiting)} />
+      <Total name="Held" value={locks === null ? "…" : count(locks.held)} />
+      <Total name="Waiting" value={locks === null ? "…" : count(locks.waiting)} />
       <Total name="Keys" value={count(keys)} />
       <Total name="Leases" value={count(leases)} />
       <Total
@@ -150,7 +150,15 @@ function Total({ name, value, unit = "", tone = "plain" }: TotalProps) {
   );
 }
 
-function LongestWaits({ locks: { longest, waiting } }: { readonly locks: LockTotals }) {
+function LongestWaits({ locks }: Pick<Overview, "locks">) {
+  if (locks === null) {
+    return (
+      <Section title="Waiting longest">
+        <Waiting />
+      </Section>
+    );
+  }
+  const { longest, waiting } = locks;
   return (
     <Section
       title="Waiting longest"

@@ -14,7 +14,7 @@ interface QueuePageProps {
 /** One lock, or one election: who has it, whether that process still lives, and who waits. */
 export function QueuePage({ name, kind: expected }: QueuePageProps) {
   const update = useLive("queue", { name });
-  const view = update?.view;
+  const view = update?.view ?? undefined;
   const isFree = view?.held.length === 0 && view.waiting.length === 0;
   const kind = isFree ? expected : (view?.kind ?? expected);
   const list = kind === "lock" ? "Locks" : "Elections";

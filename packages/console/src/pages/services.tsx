@@ -13,7 +13,8 @@ const TONES = { up: "good", draining: "warning", unhealthy: "bad" } as const;
 export function ServicesPage() {
   const q = usePlace().query.get("q") ?? "";
   const [from, setFrom] = useState(0);
-  const list = useLive("services", { q, from: String(from) })?.view;
+  const view = useLive("services", { q, from: String(from) })?.view;
+  const list = view?.state === "reading" ? undefined : view;
   return (
     <Page
       title="Services"

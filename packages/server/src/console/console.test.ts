@@ -36,6 +36,27 @@ const act = (url: string, action: Action, headers: Record<string, string> = {}) 
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
+test("a member that still reads its locks tells no part of them as the whole", async () => {
+  await using server = await startServer(IN_MEMORY);
+  const url = server.clientUrls[0]!;
+  await using client = await connect(url);
+  const { leaseId } = await client.leases.grant("1m");
+  const names = Array.from({ length: 2_000 }, (_, at) => `seat-${at}`);
+  const keys = names.map((name) => `${name}/${leaseId.toString(16)}`);
+  for (let from = 0; from < keys.length; from += 500) {
+    await Promise.all(
+      keys.slice(from, from + 500).map((key) => client.kv.put(key, "", { leaseId })),
+    );
+  }
+  const totals = async () => (await readView(url, "overview"))!.view.locks;
+  const last = async () => (await readView(url, "queue", { name: names.at(-1)! }))!.view;
+  const [locks, queue] = await Promise.all([
+    vi.waitUntil(totals, 10_000),
+    vi.waitUntil(last, 10_000),
+  ]);
+  expect([locks.held, queue.held.length]).toEqual([names.length, 1]);
+});
+
 describe("the console of a cluster without users", () => {
   let server: RunningServer;
   let client: Client;
@@ -93,8 +114,8 @@ describe("the console of a cluster without users", () => {
 
   test("shows a lock as the SDK has it", async () => {
     await using held = await client.locks.acquire("orders/42", { label: "ship" });
-    const update = await readView(url, "queue", { name: "orders/42" });
-    const [holder] = update!.view.held;
+    const read = async () => (await readView(url, "queue", { name: "orders/42" }))!.view;
+    const [holder] = (await vi.waitUntil(read)).held;
     expect(holder).toMatchObject({
       owner: { pid: process.pid, label: "ship" },
       createRevision: Number(held.fence.revision),

@@ -37,7 +37,7 @@ export function readOverview(context: ViewContext): Overview {
       onces: troublesIn(context, ONCES),
       queues: troublesIn(context, JOB_QUEUES),
     },
-    locks: feed.remembered(`totals ${rights}`, () => totalsOf(context)),
+    locks: feed.isComplete ? feed.remembered(`totals ${rights}`, () => totalsOf(context)) : null,
   };
 }
 

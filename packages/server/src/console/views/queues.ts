@@ -53,7 +53,8 @@ function rowOf({ name, standing }: Queue): QueueRow {
   return row;
 }
 
-export function readQueue(context: ViewContext, query: URLSearchParams): QueueDetail {
+export function readQueue(context: ViewContext, query: URLSearchParams): QueueDetail | null {
+  if (!context.feed.isComplete) return null;
   const name = query.get("name") ?? "";
   const queue = readableQueue(context, name);
   const standing = queue?.standing ?? [];
