@@ -1,9 +1,27 @@
+import type { Client } from "@conclave/client";
 import { expect, test } from "vitest";
 import { clientsOf } from "../client/client-support.ts";
 import { describeEachServer } from "../support/each-server.ts";
+import { eventually } from "../support/eventually.ts";
 
 const TXN = "/etcdserverpb.KV/Txn";
 const RANGE = "/etcdserverpb.KV/Range";
+
+/** Each takes something below `job/` and gives it back. */
+const USES: Readonly<Record<string, (client: Client) => Promise<unknown>>> = {
+  "a lock": (client) => client.locks.request("job", () => {}),
+  "a lock if it is free": async (client) => (await client.locks.try("job"))?.release(),
+  "a term": async (client) => (await client.election("job").campaign()).resign(),
+  "a registration": async (client) =>
+    (await client.services.register("job", { addr: "10.0.0.1:80" }, { drain: 0 })).close(),
+  "an instance that falls ill": async (client) => {
+    let isHealthy = true;
+    const options = { health: () => isHealthy, healthInterval: 20 };
+    const registration = await client.services.register("job", { addr: "10.0.0.1:80" }, options);
+    isHealthy = false;
+    await eventually(() => expect(registration.state).toBe("unhealthy"));
+  },
+};
 
 describeEachServer(
   "failure mode 8, the orphan entry",
@@ -27,6 +45,28 @@ describeEachServer(
       const other = await clients.connect();
       await (await other.locks.acquire("job", { timeout: "3s" })).release();
     });
+
+    test.each(Object.keys(USES))(
+      "a request for %s that arrives after all is over leaves no key",
+      async (what) => {
+        const { client, faults } = await clients.connectFaulty({ session: { ttl: "60s" } });
+        await client.session.open();
+        faults.failNext(TXN, "hold-request");
+        await USES[what]!(client);
+        const other = await clients.connect();
+        const read = () => other.kv.getAll({ prefix: "job/" });
+        // What is cleaned away in the background is over before the request arrives.
+        await eventually(() => expect(faults.underWay).toBe(0));
+        const before = await read();
+        expect(await faults.sendHeld()).toBe(1);
+        // Two revisions: the key came, and went.
+        await eventually(
+          async () =>
+            expect(await read()).toMatchObject({ items: [], revision: before.revision + 2 }),
+          3_000,
+        );
+      },
+    );
   },
   { sizes: [1] },
 );

@@ -117,7 +117,9 @@ export async function arrive(
       }
     }
   } catch (error) {
-    const reason = abandoned(coordination, { session, leaseId }, [key], signal, error);
+    const reason = abandoned(coordination, { session, leaseId }, [key], signal, error, {
+      isOneRequest: !wasUncertain,
+    });
     throw isUnderWay && (signal.aborted || isUncertain(error))
       ? inDoubt(reason, TRIP_UNKNOWN)
       : reason;

@@ -3,7 +3,7 @@ import { EventType } from "@conclave/wire";
 import { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { KeyValue } from "../kv/key-value.ts";
-import { op } from "../kv/op.ts";
+import { type DeleteResult, op } from "../kv/op.ts";
 import type { Coordination } from "../ownership/coordination.ts";
 import type { Session } from "../session/session.ts";
 import type { Sessions } from "../session/sessions.ts";
@@ -17,6 +17,8 @@ interface PutOutcome {
   readonly holder: "ours" | "foreign";
   readonly revision: number;
 }
+
+type Removed = Pick<DeleteResult, "revision" | "deleted">;
 
 /**
  * The key of one registration. Every write is guarded by what was last seen there, so that it never replaces another's
@@ -68,14 +70,16 @@ export class RegistrationKey {
   }
 
   /** Deletes the key if it is ours. @throws ConclaveError; calling it again is safe */
-  async remove(signal: AbortSignal): Promise<void> {
-    if (!this.#mayExist) return;
-    for (;;) {
-      const found = await this.#coordination.kv.get(this.key, { signal });
-      if (found === null || !this.#isOurs(found) || (await this.#delete(found, signal))) break;
+  async remove(signal: AbortSignal): Promise<Removed> {
+    let removed: Removed | null = null;
+    while (removed === null) {
+      const { items, revision } = await this.#coordination.kv.getAll({ key: this.key }, { signal });
+      const own = items.find((pair) => this.#isOurs(pair));
+      removed = own === undefined ? { revision, deleted: 0 } : await this.#delete(own, signal);
     }
     this.#knownModRevision = 0;
     this.#mayExist = this.#wasUncertain;
+    return removed;
   }
 
   /** Calls back once when, after `revision`, the key is deleted or another's, or that can no longer be told. */
@@ -115,13 +119,14 @@ export class RegistrationKey {
     }
   }
 
-  async #delete(found: KeyValue, signal: AbortSignal): Promise<boolean> {
-    const { succeeded } = await this.#coordination
+  /** @returns null if it has changed since it was found */
+  async #delete(found: KeyValue, signal: AbortSignal): Promise<Removed | null> {
+    const { succeeded, revision } = await this.#coordination
       .txn()
       .if(compare({ key: this.key }).modRevision.eq(found.modRevision))
       .then(op.delete(this.key))
       .commit({ signal });
-    return succeeded;
+    return succeeded ? { revision, deleted: 1 } : null;
   }
 
   #isOurs(pair: KeyValue): boolean {

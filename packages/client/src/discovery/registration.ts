@@ -226,11 +226,7 @@ export class Registration implements AsyncDisposable {
     const { signal } = this.#leave;
     const value = this.#wanted();
     if (value === undefined) return this.#wake.promise;
-    if (value === null) {
-      await this.#key.remove(signal);
-      this.#settle(version, "unhealthy");
-      return this.#wake.promise;
-    }
+    if (value === null) return this.#withdraw(version);
     const session = this.#sessions.usable();
     const leaseId = await session.open({ signal });
     const { holder, revision } = await this.#put(value, leaseId, session);
@@ -242,6 +238,17 @@ export class Registration implements AsyncDisposable {
     stopListening();
     watching.close();
     if (version === this.#version && holder === "ours") this.#onDisturbed(session);
+  }
+
+  /** Resolves as {@link #makeSo} does: a put that was answered by silence may still bring the key back. */
+  async #withdraw(version: number): Promise<void> {
+    const removed = this.#key.mayExist ? await this.#key.remove(this.#leave.signal) : null;
+    this.#settle(version, "unhealthy");
+    if (removed === null || !this.#key.wasUncertain) return this.#wake.promise;
+    const wake = () => this.#wake.resolve();
+    const watching = this.#coordination.onWritten(this.key, removed.revision + 1, wake, wake);
+    await this.#wake.promise;
+    watching.close();
   }
 
   async #put(value: string, leaseId: bigint, session: Session) {
@@ -321,12 +328,15 @@ export class Registration implements AsyncDisposable {
     const { runtime } = this.#coordination;
     let failed = false;
     try {
-      await this.#key.remove(this.#closed);
+      if (this.#key.mayExist) await this.#key.remove(this.#closed);
     } catch {
       failed = true;
     }
     if (!failed && !this.#key.wasUncertain) return;
-    const pendingReleases = new PendingReleases(runtime, (_, signal) => this.#key.remove(signal));
+    const pendingReleases = new PendingReleases(runtime, {
+      delete: (_, signal) => this.#key.remove(signal),
+      onWritten: (...watch) => this.#coordination.onWritten(...watch),
+    });
     pendingReleases.add(this.#sessions.last, this.key, { again: this.#key.wasUncertain });
   }
 }

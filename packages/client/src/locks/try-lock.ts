@@ -112,7 +112,9 @@ async function enterIf(
   } catch (error) {
     const everyKey = [...keys, ...companionKeys];
     if (!isUncertain(error) || signal.aborted) {
-      throw abandoned(coordination, { session, leaseId }, everyKey, signal, error);
+      throw abandoned(coordination, { session, leaseId }, everyKey, signal, error, {
+        isOneRequest: true,
+      });
     }
     const createRevision = await settle(coordination, session, everyKey, signal);
     if (createRevision !== null) return entryOf(createRevision, true);
@@ -134,7 +136,8 @@ async function settle(
     return createRevision;
   } finally {
     if (createRevision === null) {
-      for (const key of keys) coordination.pendingReleases.add(session, key, { again: true });
+      for (const key of keys)
+        coordination.pendingReleases.add(session, key, { again: true, isOneRequest: true });
     }
   }
 }

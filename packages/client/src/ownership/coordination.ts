@@ -51,9 +51,10 @@ export class Coordination {
     this.closed = parts.closed;
     this.#transport = parts.transport;
     this.nonces = new EntryNonces(parts.runtime.prng);
-    this.pendingReleases = new PendingReleases(parts.runtime, (key, signal) =>
-      this.kv.delete(key, { signal }),
-    );
+    this.pendingReleases = new PendingReleases(parts.runtime, {
+      delete: (key, signal) => this.kv.delete(key, { signal }),
+      onWritten: (...watch) => this.onWritten(...watch),
+    });
   }
 
   txn(): Txn {
@@ -70,12 +71,32 @@ export class Coordination {
     onGone: () => void,
     onFailed: (error: ConclaveError) => void,
   ): Subscription {
+    return this.#onFirst(FilterType.NOPUT, key, startRevision, onGone, onFailed);
+  }
+
+  /** As {@link onDeleted}, for a put. */
+  onWritten(
+    key: Bytes,
+    startRevision: number,
+    onWritten: () => void,
+    onFailed: (error: ConclaveError) => void,
+  ): Subscription {
+    return this.#onFirst(FilterType.NODELETE, key, startRevision, onWritten, onFailed);
+  }
+
+  #onFirst(
+    filter: FilterType,
+    key: Bytes,
+    startRevision: number,
+    onEvent: () => void,
+    onFailed: (error: ConclaveError) => void,
+  ): Subscription {
     const subscription = this.hub.open(
-      { ...this.namespace.rangeOf({ key }), startRevision, filters: [FilterType.NOPUT] },
+      { ...this.namespace.rangeOf({ key }), startRevision, filters: [filter] },
       {
         onEvents: () => {
           subscription.close();
-          onGone();
+          onEvent();
         },
         onFailed,
       },

@@ -4,6 +4,7 @@ import { op } from "../kv/op.ts";
 import { Backoff } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
 import type { Coordination } from "./coordination.ts";
+import type { ReleaseOptions } from "./pending-releases.ts";
 
 /** How long the entry of a lost session is asked for, ms. If no member answers for as long, it goes with its lease. */
 const LOST_FOR_MS = 60_000;
@@ -26,7 +27,7 @@ export function discardEntry(
   coordination: Coordination,
   { session, leaseId }: Footing,
   key: string,
-  options: { readonly again: boolean },
+  options: Omit<ReleaseOptions, "onLost">,
 ): void {
   const onLost = () => void deleteFromLostLease(coordination, key, leaseId);
   coordination.pendingReleases.add(session, key, { ...options, onLost });

@@ -157,7 +157,7 @@ export async function enterQueue(
     const wasSent = local === null || local.key !== "";
     if (!wasSent) coordination.nonces.giveBack(session, nonce);
     const everyKey = wasSent ? [...keys, ...companionKeys] : [];
-    throw abandoned(coordination, entry, everyKey, signal, error);
+    throw abandoned(coordination, entry, everyKey, signal, error, { isOneRequest: !wasUncertain });
   }
 }
 
@@ -168,13 +168,14 @@ export function abandoned(
   keys: readonly string[],
   signal: AbortSignal,
   error: unknown,
+  { isOneRequest }: { readonly isOneRequest: boolean },
 ): unknown {
   const { session } = footing;
   if (error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND") {
     session.onLeaseNotFound();
     return session.signal.reason;
   }
-  for (const key of keys) discardEntry(coordination, footing, key, { again: true });
+  for (const key of keys) discardEntry(coordination, footing, key, { again: true, isOneRequest });
   return signal.aborted ? signal.reason : error;
 }
 

@@ -3,13 +3,14 @@ import type { CallOptions, ClientStream, ClientStreamHandler, UnaryCallback } fr
 import type { ClosableCaller } from "../transport/transport.ts";
 import { statusOf } from "./scripted-caller.ts";
 
-/** What to do to a unary call: drop it before it is sent, or drop its answer after it took effect. */
-export type UnaryFault = "drop-request" | "drop-answer";
+/** What to do to a unary call: drop it before it is sent, drop its answer after it took effect, or fail it and send it later. */
+export type UnaryFault = "drop-request" | "drop-answer" | "hold-request";
 
 /** A real caller whose calls a test can lose, and whose streams it can cut. */
 export class FaultyCaller implements ClosableCaller {
   readonly #inner: ClosableCaller;
   readonly #cuts = new Set<() => void>();
+  readonly #held: (() => Promise<unknown>)[] = [];
   /** Decides about each unary call by its path; undefined lets it pass. */
   faultOf: (path: string) => UnaryFault | undefined = () => undefined;
   #streamsAreCutOff = false;
@@ -17,6 +18,8 @@ export class FaultyCaller implements ClosableCaller {
   readonly calls = new Map<string, number>();
   /** Unary calls that were answered. */
   answers = 0;
+  /** Unary calls without a fault that wait for their answer. */
+  underWay = 0;
   /** Of all answers and messages that came. */
   bytesReceived = 0;
 
@@ -31,6 +34,13 @@ export class FaultyCaller implements ClosableCaller {
       this.faultOf = () => undefined;
       return fault;
     };
+  }
+
+  /** Sends what was held, one by one, as a member reads it that stood still. @returns how many requests that were */
+  async sendHeld(): Promise<number> {
+    const held = this.#held.splice(0);
+    for (const send of held) await send();
+    return held.length;
   }
 
   /** Ends every stream as a lost connection does. */
@@ -52,10 +62,16 @@ export class FaultyCaller implements ClosableCaller {
     this.calls.set(path, (this.calls.get(path) ?? 0) + 1);
     const fault = this.faultOf(path);
     const lose = () => callback(statusOf(Status.UNAVAILABLE, "connection lost"), null);
-    if (fault === "drop-request") setImmediate(lose);
+    if (fault === "hold-request") {
+      const bytes = Uint8Array.from(request);
+      this.#held.push(() => new Promise((done) => this.#inner.unary(path, bytes, {}, done)));
+      setImmediate(lose);
+    } else if (fault === "drop-request") setImmediate(lose);
     else if (fault === "drop-answer") this.#inner.unary(path, request, options, lose);
     else {
+      this.underWay += 1;
       this.#inner.unary(path, request, options, (status, answer) => {
+        this.underWay -= 1;
         this.answers += 1;
         this.bytesReceived += answer?.length ?? 0;
         callback(status, answer);

@@ -1,0 +1,93 @@
+import { setImmediate as turn } from "node:timers/promises";
+import { VirtualClock } from "@conclave/base";
+import { expect, test, vi } from "vitest";
+import { ConclaveError } from "../errors.ts";
+import { systemRuntime } from "../runtime.ts";
+import { PendingReleases, WATCHED_FOR_MS, WATCHED_KEYS_MAX } from "./pending-releases.ts";
+
+/** Pending releases over a set of keys, on a clock that the test moves. */
+function rig() {
+  const clock = new VirtualClock();
+  const lost = new AbortController();
+  const keys = new Set<string>();
+  const watches = new Map<string, { onWritten(): void; onFailed(error: ConclaveError): void }>();
+  const releases = new PendingReleases(
+    { ...systemRuntime(), clock },
+    {
+      delete: async (key) => ({ revision: 1, deleted: Number(keys.delete(key)) }),
+      onWritten(key, _, onWritten, onFailed) {
+        watches.set(key, { onWritten, onFailed });
+        return { close: () => watches.delete(key) };
+      },
+    },
+  );
+  const arrive = async (key: string) => {
+    keys.add(key);
+    watches.get(key)?.onWritten();
+    await turn();
+  };
+  const pass = async (ms: number) => {
+    await turn();
+    clock.advance(ms);
+    await turn();
+  };
+  return { releases, lost, keys, watches, arrive, pass };
+}
+
+test("a key is deleted whenever a late request creates it, for an hour", async () => {
+  const { releases, lost, keys, watches, arrive, pass } = rig();
+  releases.add(lost, "a", { again: true });
+  for (const ms of [20_000, WATCHED_FOR_MS - 20_001]) {
+    await pass(ms);
+    await arrive("a");
+    expect([keys.size, watches.size]).toEqual([0, 1]);
+  }
+  await pass(1);
+  expect(watches.size).toBe(0);
+});
+
+test("a key is not watched when no request can come, or the only one has", async () => {
+  const { releases, lost, keys, watches, arrive } = rig();
+  keys.add("certain").add("arrived");
+  releases.add(lost, "certain", { again: false });
+  for (const key of ["arrived", "late"])
+    releases.add(lost, key, { again: true, isOneRequest: true });
+  await turn();
+  expect([...watches.keys()]).toEqual(["late"]);
+  await arrive("late");
+  expect([keys.size, watches.size]).toEqual([0, 0]);
+});
+
+test("a key that cannot be watched is looked for every five seconds", async () => {
+  const { releases, lost, keys, watches, pass } = rig();
+  releases.add(lost, "a", { again: true });
+  await turn();
+  watches.get("a")!.onFailed(new ConclaveError("PERMISSION_DENIED", "not-applied", "refused"));
+  keys.add("a");
+  await pass(4_999);
+  expect(keys.size).toBe(1);
+  await pass(1);
+  expect(keys.size).toBe(0);
+});
+
+test("the watch ends with the session, and the key's owner is told", async () => {
+  const { releases, lost, watches } = rig();
+  const onLost = vi.fn();
+  releases.add(lost, "a", { again: true, onLost });
+  await turn();
+  lost.abort();
+  await turn();
+  expect([watches.size, onLost.mock.calls.length]).toEqual([0, 1]);
+});
+
+test("of more keys than are watched at a time the oldest is given up", async () => {
+  const { releases, lost, watches } = rig();
+  for (let key = 0; key <= WATCHED_KEYS_MAX; key += 1)
+    releases.add(lost, `${key}`, { again: true });
+  await turn();
+  expect([watches.size, watches.has("0"), watches.has("1")]).toEqual([
+    WATCHED_KEYS_MAX,
+    false,
+    true,
+  ]);
+});
