@@ -6,6 +6,7 @@ import { isMember } from "../membership.ts";
 import type { MemberId } from "../message.ts";
 import { Cluster, type Flying } from "./cluster.ts";
 import type { SimulatedMember } from "./member.ts";
+import { drawConfig, drawWeather, type Weather } from "./weather.ts";
 
 /** What a run did, so that a test can demand that rare things did happen. */
 export interface RunReport {
@@ -22,28 +23,6 @@ export interface RunReport {
   readonly recoveries: number;
   /** Hash of every event in order: the same seed must give the same (R20). */
   readonly traceHash: number;
-}
-
-/** The kinds of trouble of one run, each drawn from the seed. Chances per event, 0 to 1. */
-interface Weather {
-  readonly loss: number;
-  readonly duplication: number;
-  readonly reordering: number;
-  /** A message of long ago arrives once more. */
-  readonly replay: number;
-  readonly crash: number;
-  /** Of a crash, that its disk is damaged too. */
-  readonly damage: number;
-  readonly partition: number;
-  /** A leader is cut off with proposals that nobody else has: the source of conflicts. */
-  readonly stranding: number;
-  /** A leader stands still while the others go on: the source of stale reads. */
-  readonly pause: number;
-  readonly membership: number;
-  readonly compaction: number;
-  readonly lazyTurn: number;
-  /** Of all events, how many finish a write: low is a slow disk. */
-  readonly diskSpeed: number;
 }
 
 /** A member that stands still, as a stopped process does. Messages to it wait and are not lost. */
@@ -465,46 +444,6 @@ export class RandomRun {
 function bigints(_key: string, value: unknown): unknown {
   if (value instanceof Uint8Array) return value.length;
   return typeof value === "bigint" ? value.toString() : value;
-}
-
-function drawWeather(prng: Prng): Weather {
-  /** Often absent, at times heavy. */
-  const chance = (max: number) =>
-    nextChance(prng, 0.3) ? 0 : (nextBelow(prng, 1000) / 1000) ** 2 * max;
-  const damage = nextChance(prng, 0.5) ? 0.2 + nextBelow(prng, 80) / 100 : 0;
-  return {
-    loss: chance(0.3),
-    duplication: chance(0.2),
-    reordering: chance(1),
-    replay: chance(0.05),
-    crash: chance(0.03) + (damage > 0 ? 0.005 : 0),
-    damage,
-    partition: chance(0.03),
-    stranding: chance(0.03),
-    pause: chance(0.02),
-    // Of two voters each may have to wait for what the other lost.
-    membership: damage > 0 ? 0 : chance(0.05),
-    compaction: chance(0.1),
-    lazyTurn: chance(0.5),
-    diskSpeed: 0.1 + nextBelow(prng, 90) / 100,
-  };
-}
-
-function drawConfig(prng: Prng): Partial<RaftConfig> {
-  const electionTicks = 3 + nextBelow(prng, 8);
-  return {
-    electionTicks,
-    heartbeatTicks: 1,
-    preVote: nextChance(prng, 0.8),
-    checkQuorum: nextChance(prng, 0.8),
-    appendBytesMax: 1 + nextBelow(prng, 300),
-    smallAppendsMax: 1 + nextBelow(prng, 4),
-    inflightMessagesMax: 1 + nextBelow(prng, 8),
-    inflightBytesMax: 1 + nextBelow(prng, 1000),
-    uncommittedBytesMax: 200 + nextBelow(prng, 2000),
-    committedBytesMax: 1 + nextBelow(prng, 300),
-    pendingReadsMax: 1 + nextBelow(prng, 20),
-  };
 }
 
 /** Runs one seed; a failure tells the seed and the events that led to it. */
