@@ -80,15 +80,6 @@ importers:
         specifier: 4.1.12
         version: 4.1.12(@opentelemetry/api@1.9.0)(@types/node@20.19.25)(vite@7.3.8(@types/node@20.19.25)(yaml@2.9.1))
 
-  examples:
-    dependencies:
-      '@conclave/client':
-        specifier: workspace:*
-        version: link:../packages/client
-      '@conclave/server':
-        specifier: workspace:*
-        version: link:../packages/server
-
   packages/base: {}
 
   packages/client:

@@ -1,6 +1,5 @@
 packages:
   - packages/*
-  - examples
   - test
 
 # No dependency runs code at install time; what they need ships prebuilt inside their packages.

@@ -11,7 +11,7 @@ const STAMP = join(root, "node_modules/.conclave-installed");
 /** Everything that decides what ends up in node_modules. */
 function installFingerprint() {
   const packages = readdirSync(join(root, "packages")).map((name) => `packages/${name}`);
-  const manifests = [".", "test", "examples", ...packages].map((name) => `${name}/package.json`);
+  const manifests = [".", "test", ...packages].map((name) => `${name}/package.json`);
   return fingerprintOf([...manifests, "pnpm-lock.yaml", "pnpm-workspace.yaml", ".npmrc"]);
 }
 

@@ -145,10 +145,9 @@ describe.skipIf(missing !== null)(`the image${missing === null ? "" : ` (${missi
   test(
     "runs workers that are their own cluster",
     async () => {
-      // Installed from git, the packages are entries of one.
       const program = await readFile(pathOf("../worker-cluster/worker.mjs"), "utf8");
       const file = join(image.root, image.workingDirectory, "worker.mjs");
-      await writeFile(file, program.replaceAll("@conclave/", "conclave/"));
+      await writeFile(file, program);
       await job("pods", workers);
     },
     JOB_TIMEOUT_MS,

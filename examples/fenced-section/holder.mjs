@@ -1,6 +1,6 @@
 /** Takes the lock, and writes to the resource when told to: without looking at the lock again, which is the mistake. */
 import { once } from "node:events";
-import { connect } from "@conclave/client";
+import { connect } from "conclave/client";
 
 const [name, ...endpoints] = process.argv.slice(2);
 const client = await connect(endpoints, {

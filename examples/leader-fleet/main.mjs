@@ -1,7 +1,7 @@
 /** Starts three workers, watches whom they elect, kills the leader, and sees the next one take over. */
 import { fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { connect } from "@conclave/client";
+import { connect } from "conclave/client";
 import { useCluster } from "../shared/cluster.mjs";
 
 const cluster = await useCluster();

@@ -1,6 +1,6 @@
 /** One worker: waits to be elected, works while it leads, and stops at once when it does not. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect } from "@conclave/client";
+import { connect } from "conclave/client";
 
 const [name, ...endpoints] = process.argv.slice(2);
 const client = await connect(endpoints, {

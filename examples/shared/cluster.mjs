@@ -6,7 +6,7 @@ export async function useCluster() {
   const given = process.env.CONCLAVE_ENDPOINTS;
   if (given) return { endpoints: given.split(","), [Symbol.asyncDispose]: async () => {} };
 
-  const { startServer } = await import("@conclave/server");
+  const { startServer } = await import("conclave/server");
   const server = await startServer({
     dataDirectory: { inMemory: true },
     listenClientUrls: ["http://127.0.0.1:0"],

@@ -1,7 +1,7 @@
 /** One of several workers that are a cluster by themselves: no other service runs. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect } from "@conclave/client";
-import { startServer } from "@conclave/server";
+import { connect } from "conclave/client";
+import { startServer } from "conclave/server";
 
 // CLUSTER names every worker: worker-0=http://worker-0.workers:2380,worker-1=http://worker-1.workers:2380,…
 const { NAME = "", CLUSTER = "", DATA, HEALTH } = process.env;

@@ -3,6 +3,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import ts from "typescript";
 import { expect, test } from "vitest";
+import { onSources } from "../docs/examples.ts";
 import { describeEachServer } from "../support/each-server.ts";
 
 const readme = readFileSync(new URL("../../packages/client/README.md", import.meta.url), "utf8");
@@ -10,7 +11,7 @@ const readme = readFileSync(new URL("../../packages/client/README.md", import.me
 /** The first TypeScript block, for Node as it is. */
 function example(endpoint: string): string {
   const source = /```ts\n([\s\S]*?)```/.exec(readme)?.[1] ?? "";
-  const addressed = source.replace("http://127.0.0.1:2379", `http://${endpoint}`);
+  const addressed = onSources(source).replace("http://127.0.0.1:2379", `http://${endpoint}`);
   const { ES2022, ESNext } = { ES2022: ts.ScriptTarget.ES2022, ESNext: ts.ModuleKind.ESNext };
   const body = ts.transpileModule(addressed, {
     compilerOptions: { target: ES2022, module: ESNext },

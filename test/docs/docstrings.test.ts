@@ -28,6 +28,11 @@ test("the examples of guides and docstrings are right by their types", () => {
   expect(typeErrors(examples)).toEqual([]);
 }, 120_000);
 
+test("examples import the names that installing the package provides", () => {
+  const wrong = [...examples.sources.keys()].filter(({ source }) => source.includes("@conclave/"));
+  expect(wrong.map(({ title }) => title)).toEqual([]);
+});
+
 test("what an example says that it prints is checked with what it prints", () => {
   const example = { title: "", subject: "", source: "console.log(a, b); // true 7: for a reason" };
   expect(javaScriptOf(example, "")).toContain('printed("true 7", a, b)');

@@ -35,8 +35,7 @@ function guideExamples(): readonly Example[] {
     blocksOf(readFileSync(file, "utf8")).map((source, index) => ({
       title: `${relative(root, file)} ${index + 1}`,
       subject: relative(root, file),
-      // The README is for whoever installed the root package, which hands on what the others export.
-      source: source.replaceAll('from "conclave/', 'from "@conclave/'),
+      source,
     })),
   );
 }
@@ -48,6 +47,10 @@ function symbolExamples({ name, file, examples }: PublicSymbol): readonly Exampl
     source,
   }));
 }
+
+/** Examples import the installed package. Here they use the sources, which have the names of the workspace. */
+export const onSources = (source: string) =>
+  source.replaceAll('from "conclave/', 'from "@conclave/');
 
 /** Examples have a connected client at hand. */
 const SCOPE = `import type { Client } from "@conclave/client";
@@ -68,7 +71,7 @@ export function compiled(examples: readonly Example[]): ExampleProgram {
   const fileOf = (index: number) => join(import.meta.dirname, `example-${index}.ts`);
   const files = new Map([[join(import.meta.dirname, "example-scope.d.ts"), SCOPE]]);
   for (const [index, { source }] of examples.entries()) {
-    files.set(fileOf(index), `${source}\nexport {};\n`);
+    files.set(fileOf(index), `${onSources(source)}\nexport {};\n`);
   }
   const host = hostWith(files, options);
   const program = ts.createProgram([...publicEntries(), ...files.keys()], options, host);
@@ -114,7 +117,7 @@ const CLAIM = /console\.log\((.*)\); \/\/ ((?:(?:true|false|null|\d+)(?=[ :,]|$)
  * with what it prints.
  */
 export function javaScriptOf({ source }: Example, endpoint: string): string {
-  const addressed = source
+  const addressed = onSources(source)
     .replaceAll(EXAMPLE_ADDRESS, endpoint)
     .replaceAll(
       CLAIM,

@@ -370,7 +370,7 @@ export class Client implements AsyncDisposable {
    * @throws RangeError for a `grace` that is no duration
    * @example
    * ```ts
-   * import { connect } from "@conclave/client";
+   * import { connect } from "conclave/client";
    *
    * const worker = await connect("http://127.0.0.1:2379");
    * const lock = await worker.locks.acquire("nightly");
@@ -436,7 +436,7 @@ function isRefusal(error: ConclaveError): boolean {
  * @throws TypeError or RangeError for a wrong argument; ConclaveError UNAVAILABLE or TIMEOUT if no member answers
  * @example
  * ```ts
- * import { connect } from "@conclave/client";
+ * import { connect } from "conclave/client";
  *
  * await using client = await connect(["http://127.0.0.1:2379"], { namespace: "shop/" });
  * await client.kv.put("greeting", "hello");

@@ -10,7 +10,7 @@ export type Outcome = "not-applied" | "unknown";
  *
  * @example
  * ```ts
- * import { ERROR_CODES } from "@conclave/client";
+ * import { ERROR_CODES } from "conclave/client";
  *
  * const failures = new Map(ERROR_CODES.map((code) => [code, 0])); // a counter for each, from the start
  * console.log(failures.size);
@@ -60,7 +60,7 @@ export type ErrorCode = (typeof ERROR_CODES)[number];
  *
  * @example
  * ```ts
- * import { ConclaveError } from "@conclave/client";
+ * import { ConclaveError } from "conclave/client";
  *
  * try {
  *   await client.kv.put("stock/42", "7");
@@ -90,7 +90,7 @@ export class ConclaveError extends Error {
  *
  * @example
  * ```ts
- * import { CompactedError } from "@conclave/client";
+ * import { CompactedError } from "conclave/client";
  *
  * const { revision } = await client.kv.put("config", "1");
  * await client.kv.put("config", "2");
@@ -142,7 +142,7 @@ export type LossReason =
  *
  * @example
  * ```ts
- * import { SessionLostError } from "@conclave/client";
+ * import { SessionLostError } from "conclave/client";
  *
  * await client.session.open();
  * client.session.signal.addEventListener("abort", () => {
@@ -189,7 +189,7 @@ const REMEDY: Readonly<Partial<Record<LossReason, string>>> = {
  *
  * @example
  * ```ts
- * import { LockLostError } from "@conclave/client";
+ * import { LockLostError } from "conclave/client";
  *
  * try {
  *   await client.locks.request("order/42", async (lock) => {
@@ -229,7 +229,7 @@ export class LockLostError extends ConclaveError {
  *
  * @example
  * ```ts
- * import { DeadlockError } from "@conclave/client";
+ * import { DeadlockError } from "conclave/client";
  *
  * try {
  *   await client.locks.request("a", { label: "import" }, async (held) => {
@@ -272,7 +272,7 @@ const SHOWN_MAX = 10;
  *
  * @example
  * ```ts
- * import { DeadlockError } from "@conclave/client";
+ * import { DeadlockError } from "conclave/client";
  *
  * try {
  *   await client.locks.request("a", async (held) => {

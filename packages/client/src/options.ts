@@ -12,7 +12,7 @@ import type { TransportDefaults } from "./transport/transport.ts";
  *
  * @example
  * ```ts
- * import { connect } from "@conclave/client";
+ * import { connect } from "conclave/client";
  *
  * const stop = new AbortController();
  * await using client = await connect("http://127.0.0.1:2379", {
@@ -40,7 +40,7 @@ export interface ConnectOptions {
   readonly tls?: TlsOptions;
   /** Who the client is: a name and a password, or a function that provides tokens. Default: nobody. */
   readonly auth?: AuthOptions;
-  /** How calls are made. Default: the SDK's own gRPC; `@conclave/client/grpc-js` has another. */
+  /** How calls are made. Default: the SDK's own gRPC; `conclave/client/grpc-js` has another. */
   readonly transport?: OpenTransport;
   /** Closes the client when it aborts, as {@link Client.close} does. */
   readonly signal?: AbortSignal;

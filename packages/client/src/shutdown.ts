@@ -7,7 +7,7 @@ import { type Duration, durationMs } from "./limits.ts";
  *
  * @example
  * ```ts
- * import { closeOnSignals } from "@conclave/client/shutdown";
+ * import { closeOnSignals } from "conclave/client/shutdown";
  *
  * using shutdown = closeOnSignals([client], { signals: ["SIGTERM", "SIGHUP"], grace: "20s" });
  * void shutdown.closed.then(() => console.log("the locks are free, the process ends"));
@@ -41,7 +41,7 @@ const GRACE_DEFAULT: Duration = "5s";
  * @throws TypeError for what is no client; RangeError for a grace that is no duration
  * @example
  * ```ts
- * import { closeOnSignals } from "@conclave/client/shutdown";
+ * import { closeOnSignals } from "conclave/client/shutdown";
  *
  * using shutdown = closeOnSignals(client, { grace: "10s" });
  * shutdown.signal.addEventListener("abort", () => console.log("stops taking requests"));

@@ -1,5 +1,5 @@
 /**
- * A client in parts, for whoever gives it time, chance and network of their own: `@conclave/testing`; or reads and changes what clients store: the
+ * A client in parts, for whoever gives it time, chance and network of their own: `conclave/testing`; or reads and changes what clients store: the
  * server's console. No semver.
  */
 export { checkOptions, mustCount, type Rules } from "./arguments.ts";

@@ -20,7 +20,7 @@ export interface WebLock {
  *
  * @example
  * ```ts
- * import { webLocks } from "@conclave/client/web-locks";
+ * import { webLocks } from "conclave/client/web-locks";
  *
  * const locks = webLocks(client, { prefix: "app/" });
  * const giveUp = AbortSignal.timeout(60_000);
@@ -47,7 +47,7 @@ export interface WebLockOptions {
  *
  * @example
  * ```ts
- * import { webLocks } from "@conclave/client/web-locks";
+ * import { webLocks } from "conclave/client/web-locks";
  *
  * const locks = webLocks(client);
  * await locks.request("report", async () => {
@@ -156,7 +156,7 @@ export interface WebLocksOptions {
  *
  * @example
  * ```ts
- * import { webLocks } from "@conclave/client/web-locks";
+ * import { webLocks } from "conclave/client/web-locks";
  *
  * const locks = webLocks(client);
  * const answer = await locks.request("report", { mode: "shared" }, async (lock) => `${lock?.name} is held`);

@@ -14,7 +14,7 @@ interface Interval {
  *
  * @example
  * ```ts
- * import { mutualExclusion, simulate } from "@conclave/testing";
+ * import { mutualExclusion, simulate } from "conclave/testing";
  *
  * await simulate({ members: 1 }, async (sim) => {
  *   await sim.client().locks.request("job", async () => {});
@@ -42,7 +42,7 @@ export function mutualExclusion(name: string): Check {
  *
  * @example
  * ```ts
- * import { monotonicFences, simulate } from "@conclave/testing";
+ * import { monotonicFences, simulate } from "conclave/testing";
  *
  * await simulate({ members: 1 }, async (sim) => {
  *   await sim.client().locks.request("job", async () => {});
@@ -80,7 +80,7 @@ export function monotonicFences(): Check {
  *
  * @example
  * ```ts
- * import { watchComplete, simulate } from "@conclave/testing";
+ * import { watchComplete, simulate } from "conclave/testing";
  *
  * await simulate({ members: 1 }, async (sim) => {
  *   await sim.client().locks.request("job", async () => {});

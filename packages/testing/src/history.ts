@@ -21,7 +21,7 @@ export interface HoldRecord {
  *
  * @example
  * ```ts
- * import { type Check, simulate } from "@conclave/testing";
+ * import { type Check, simulate } from "conclave/testing";
  *
  * const neverNegative: Check = ({ changes }) => {
  *   const bad = changes.find(({ key, value }) => key.startsWith("stock/") && Number(value) < 0);
@@ -51,7 +51,7 @@ export interface ChangeRecord {
  *
  * @example
  * ```ts
- * import { type Check, simulate } from "@conclave/testing";
+ * import { type Check, simulate } from "conclave/testing";
  *
  * // A reader that waits was told of everything that is older than five seconds.
  * const toldInTime: Check = ({ watches, changes, nowMs }) => {
@@ -94,7 +94,7 @@ export interface WatchRecord {
  *
  * @example
  * ```ts
- * import { type Check, simulate } from "@conclave/testing";
+ * import { type Check, simulate } from "conclave/testing";
  *
  * // Nothing was let through but from whoever held the lock then.
  * const onlyFromHolders: Check = ({ accepted, holds }) => {
@@ -126,7 +126,7 @@ export interface AcceptedRecord {
  *
  * @example
  * ```ts
- * import { simulate } from "@conclave/testing";
+ * import { simulate } from "conclave/testing";
  *
  * await simulate({ members: 1 }, async (sim) => {
  *   const worker = sim.client();
@@ -176,7 +176,7 @@ const LINES_SHOWN = 40;
  *
  * @example
  * ```ts
- * import { HistoryError, simulate } from "@conclave/testing";
+ * import { HistoryError, simulate } from "conclave/testing";
  *
  * await simulate({ members: 1 }, async (sim) => {
  *   try {
@@ -196,7 +196,7 @@ export class HistoryError extends Error {
  *
  * @example
  * ```ts
- * import { monotonicFences, mutualExclusion, simulate } from "@conclave/testing";
+ * import { monotonicFences, mutualExclusion, simulate } from "conclave/testing";
  *
  * await simulate({ seed: 7 }, async (sim) => {
  *   const a = sim.client();
@@ -247,7 +247,7 @@ export class History implements Recorded {
    * Adds a line of your own.
    * @example
    * ```ts
-   * import { simulate } from "@conclave/testing";
+   * import { simulate } from "conclave/testing";
    *
    * await simulate({ members: 1, seed: 7 }, async (sim) => {
    *   sim.history.note("the deploy begins"); // shows up among the lines of a failed check

@@ -36,7 +36,7 @@ const STEPS_MAX = 1_000_000;
  *
  * @example
  * ```ts
- * import { linearizability, type SequentialModel } from "@conclave/testing";
+ * import { linearizability, type SequentialModel } from "conclave/testing";
  *
  * // A number to write, or null to read.
  * const register: SequentialModel<number, number | null, number> = {

@@ -6,7 +6,7 @@ import { replayOf, type SimulateOptions, Simulation } from "./simulation.ts";
  *
  * @example
  * ```ts
- * import { SimulationError, simulate } from "@conclave/testing";
+ * import { SimulationError, simulate } from "conclave/testing";
  *
  * const failing = simulate({ members: 1, seed: 1 }, async () => {
  *   throw new Error("the test's own");
@@ -25,7 +25,7 @@ export class SimulationError extends Error {
  * @throws RangeError for a wrong option; SimulationError for whatever `body` throws, as its cause
  * @example
  * ```ts
- * import { simulate } from "@conclave/testing";
+ * import { simulate } from "conclave/testing";
  *
  * await using sim = await simulate({ members: 1 });
  * const a = sim.client();

@@ -21,7 +21,7 @@ const afterTurn = setImmediate;
  *
  * @example
  * ```ts
- * import { simulate } from "@conclave/testing";
+ * import { simulate } from "conclave/testing";
  *
  * await using sim = await simulate({
  *   members: 5,
@@ -70,7 +70,7 @@ export type SimulatedClientOptions = Omit<ConnectOptions, "tls" | "auth" | "tran
  *
  * @example
  * ```ts
- * import { mutualExclusion, simulate } from "@conclave/testing";
+ * import { mutualExclusion, simulate } from "conclave/testing";
  *
  * await simulate({ members: 3, seed: 7 }, async (sim) => {
  *   const a = sim.client();
@@ -161,7 +161,7 @@ export class Simulation implements AsyncDisposable {
    * @throws RangeError for what is no duration; TypeError for a client of another simulation
    * @example
    * ```ts
-   * import { simulate } from "@conclave/testing";
+   * import { simulate } from "conclave/testing";
    *
    * await simulate({ members: 1 }, async (sim) => {
    *   const worker = sim.client();
@@ -200,7 +200,7 @@ export class Simulation implements AsyncDisposable {
    * Lets a paused client go on.
    * @example
    * ```ts
-   * import { simulate } from "@conclave/testing";
+   * import { simulate } from "conclave/testing";
    *
    * await simulate({ members: 1 }, async (sim) => {
    *   const worker = sim.client();
@@ -228,7 +228,7 @@ export class Simulation implements AsyncDisposable {
    * @throws TypeError for a client of another simulation
    * @example
    * ```ts
-   * import { simulate } from "@conclave/testing";
+   * import { simulate } from "conclave/testing";
    *
    * await simulate({ members: 1 }, async (sim) => {
    *   const client = sim.client();
@@ -252,7 +252,7 @@ export class Simulation implements AsyncDisposable {
    * Nothing passes between two parties, in either direction, until {@link Simulation.heal}.
    * @example
    * ```ts
-   * import { mutualExclusion, simulate } from "@conclave/testing";
+   * import { mutualExclusion, simulate } from "conclave/testing";
    *
    * await simulate({ members: 3, seed: 7 }, async (sim) => {
    *   const [a, b] = [sim.client(), sim.client()];
@@ -274,7 +274,7 @@ export class Simulation implements AsyncDisposable {
    * Nothing that `from` sends reaches `to`, until {@link Simulation.heal}.
    * @example
    * ```ts
-   * import { simulate } from "@conclave/testing";
+   * import { simulate } from "conclave/testing";
    *
    * await simulate({ members: 3, seed: 5 }, async (sim) => {
    *   const client = sim.client();
@@ -301,8 +301,8 @@ export class Simulation implements AsyncDisposable {
    * What the client sends arrives and takes effect; no answer reaches it. {@link Simulation.heal} breaks its connections.
    * @example
    * ```ts
-   * import { ConclaveError } from "@conclave/client";
-   * import { simulate } from "@conclave/testing";
+   * import { ConclaveError } from "conclave/client";
+   * import { simulate } from "conclave/testing";
    *
    * await simulate({ members: 1 }, async (sim) => {
    *   const [a, b] = [sim.client(), sim.client()];
@@ -332,7 +332,7 @@ export class Simulation implements AsyncDisposable {
    * Everything that a party sends and is sent takes so much longer; 0 ends it.
    * @example
    * ```ts
-   * import { simulate } from "@conclave/testing";
+   * import { simulate } from "conclave/testing";
    *
    * await simulate({ members: 3, seed: 7 }, async (sim) => {
    *   const far = sim.client();
@@ -354,7 +354,7 @@ export class Simulation implements AsyncDisposable {
    * @throws ConclaveError if no member answers
    * @example
    * ```ts
-   * import { simulate } from "@conclave/testing";
+   * import { simulate } from "conclave/testing";
    *
    * await simulate({ members: 1 }, async (sim) => {
    *   const worker = sim.client();
@@ -377,8 +377,8 @@ export class Simulation implements AsyncDisposable {
    * @throws CompactedError if that was done already; ConclaveError FUTURE_REVISION, or if no member answers
    * @example
    * ```ts
-   * import { CompactedError } from "@conclave/client";
-   * import { simulate } from "@conclave/testing";
+   * import { CompactedError } from "conclave/client";
+   * import { simulate } from "conclave/testing";
    *
    * await simulate({ members: 1 }, async (sim) => {
    *   const client = sim.client();
@@ -414,7 +414,7 @@ export class Simulation implements AsyncDisposable {
    * @throws Error if there is no leader within the simulation's `limit`
    * @example
    * ```ts
-   * import { simulate } from "@conclave/testing";
+   * import { simulate } from "conclave/testing";
    *
    * await simulate({ members: 3, seed: 7 }, async (sim) => {
    *   const lock = await sim.client().locks.acquire("job");
@@ -445,7 +445,7 @@ export class Simulation implements AsyncDisposable {
    * @throws Error if there is none within the simulation's `limit`; RangeError if there is no such member
    * @example
    * ```ts
-   * import { simulate } from "@conclave/testing";
+   * import { simulate } from "conclave/testing";
    *
    * await simulate({ members: 3, seed: 7 }, async (sim) => {
    *   const client = sim.client();
@@ -472,7 +472,7 @@ export class Simulation implements AsyncDisposable {
    * @throws Error if there is no leader within the simulation's `limit`
    * @example
    * ```ts
-   * import { simulate } from "@conclave/testing";
+   * import { simulate } from "conclave/testing";
    *
    * await simulate({ members: 1 }, async (sim) => {
    *   const client = sim.client();

@@ -16,7 +16,7 @@ export interface TestServer extends AsyncDisposable {
  *
  * @example
  * ```ts
- * import { startTestServer } from "@conclave/testing";
+ * import { startTestServer } from "conclave/testing";
  *
  * const server = await startTestServer({ data: "disk" }); // with its syncs, as in production
  * console.log(`etcdctl --endpoints ${server.endpoint} put greeting hello`);
@@ -35,8 +35,8 @@ export interface TestServerOptions
  * @throws ConfigError for a wrong option
  * @example
  * ```ts
- * import { connect } from "@conclave/client";
- * import { startTestServer } from "@conclave/testing";
+ * import { connect } from "conclave/client";
+ * import { startTestServer } from "conclave/testing";
  *
  * await using server = await startTestServer();
  * await using own = await connect(server.endpoint);

@@ -203,7 +203,7 @@ const GRACE_DEFAULT: Duration = "10s";
  *
  * @example
  * ```ts
- * import { CONCLAVE, ConclaveModule } from "@conclave/client/nestjs";
+ * import { CONCLAVE, ConclaveModule } from "conclave/client/nestjs";
  * import { Module } from "@nestjs/common";
  * import { NestFactory } from "@nestjs/core";
  *
@@ -229,7 +229,7 @@ export class ConclaveModule {
    * @throws what `connect` does, when the application starts
    * @example
    * ```ts
-   * import { ConclaveModule } from "@conclave/client/nestjs";
+   * import { ConclaveModule } from "conclave/client/nestjs";
    * import { Module } from "@nestjs/common";
    * import { NestFactory } from "@nestjs/core";
    *

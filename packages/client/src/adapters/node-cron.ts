@@ -29,7 +29,7 @@ interface RunCoordinator {
  *
  * @example
  * ```ts
- * import { nodeCronCoordinator } from "@conclave/client/node-cron";
+ * import { nodeCronCoordinator } from "conclave/client/node-cron";
  * import cron from "node-cron";
  *
  * cron.setRunCoordinator(nodeCronCoordinator(client, { prefix: "cron/", keep: "1d" }));

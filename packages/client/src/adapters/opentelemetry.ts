@@ -15,7 +15,7 @@ import { observe } from "./observe.ts";
  *
  * @example
  * ```ts
- * import { traceConclave } from "@conclave/client/opentelemetry";
+ * import { traceConclave } from "conclave/client/opentelemetry";
  * import { trace } from "@opentelemetry/api";
  *
  * const stop = traceConclave({ tracer: trace.getTracer("shop") });
@@ -47,7 +47,7 @@ const IN_JOB = createContextKey("conclave.job");
  * @returns the way to stop
  * @example
  * ```ts
- * import { traceConclave } from "@conclave/client/opentelemetry";
+ * import { traceConclave } from "conclave/client/opentelemetry";
  *
  * const stop = traceConclave();
  * await client.locks.request("order/42", async (lock) => lock.assert());
@@ -109,7 +109,7 @@ export function traceConclave(options: TraceOptions = {}): () => void {
  *
  * @example
  * ```ts
- * import { traceJobs } from "@conclave/client/opentelemetry";
+ * import { traceJobs } from "conclave/client/opentelemetry";
  *
  * const mails = client.queue<string>("mails");
  * await using worker = mails.work(traceJobs("mails", async (job) => console.log(job.value)));

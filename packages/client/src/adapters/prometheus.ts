@@ -47,7 +47,7 @@ const SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60, 600];
  * @returns the way to stop
  * @example
  * ```ts
- * import { meterConclave } from "@conclave/client/prometheus";
+ * import { meterConclave } from "conclave/client/prometheus";
  * import * as prometheus from "prom-client";
  *
  * const register = new prometheus.Registry();

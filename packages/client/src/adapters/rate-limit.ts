@@ -7,7 +7,7 @@ import type { Limiter, LimiterOptions, RatePermission } from "../rate-limits/lim
  *
  * @example
  * ```ts
- * import { expressRateLimitStore } from "@conclave/client/rate-limit";
+ * import { expressRateLimitStore } from "conclave/client/rate-limit";
  *
  * const store = expressRateLimitStore(client, { name: "search", unavailable: "allow", timeout: "200ms" });
  * ```
@@ -101,7 +101,7 @@ interface ExpressStore {
  *
  * @example
  * ```ts
- * import { expressRateLimitStore } from "@conclave/client/rate-limit";
+ * import { expressRateLimitStore } from "conclave/client/rate-limit";
  * import express from "express";
  * import { rateLimit } from "express-rate-limit";
  *
@@ -163,7 +163,7 @@ interface FastifySettings {
  * @example
  * ```ts
  * import rateLimit from "@fastify/rate-limit";
- * import { fastifyRateLimitStore } from "@conclave/client/rate-limit";
+ * import { fastifyRateLimitStore } from "conclave/client/rate-limit";
  * import fastify from "fastify";
  *
  * const app = fastify();
@@ -243,7 +243,7 @@ interface NestStorage {
  * @example
  * ```ts
  * import { ThrottlerModule } from "@nestjs/throttler";
- * import { nestThrottlerStorage } from "@conclave/client/rate-limit";
+ * import { nestThrottlerStorage } from "conclave/client/rate-limit";
  *
  * ThrottlerModule.forRoot({ throttlers: [{ ttl: 60_000, limit: 100 }], storage: nestThrottlerStorage(client) });
  * ```

@@ -15,7 +15,7 @@ type Callback<Result> = (error: Error | null, result?: Result) => void;
  *
  * @example
  * ```ts
- * import { LockError, RedlockV4 } from "@conclave/client/redlock";
+ * import { LockError, RedlockV4 } from "conclave/client/redlock";
  *
  * const redlock = new RedlockV4([client], { retryCount: 1, retryDelay: 10 });
  * const lock = await redlock.acquire("a", 1_000);
@@ -54,7 +54,7 @@ interface LockV4 {
  *
  * @example
  * ```ts
- * import { RedlockV4 as Redlock } from "@conclave/client/redlock";
+ * import { RedlockV4 as Redlock } from "conclave/client/redlock";
  *
  * const redlock = new Redlock([client], { retryCount: 10, retryDelay: 200, retryJitter: 200 });
  * redlock.on("clientError", (error) => console.error(error));

@@ -8,7 +8,7 @@ import type { Lock as HeldLock } from "../locks/locks.ts";
  *
  * @example
  * ```ts
- * import { Redlock, ResourceLockedError } from "@conclave/client/redlock";
+ * import { Redlock, ResourceLockedError } from "conclave/client/redlock";
  *
  * new Redlock([client]).on("error", (error) => {
  *   if (!(error instanceof ResourceLockedError)) console.error(error);
@@ -34,7 +34,7 @@ type Attempts = readonly Promise<ExecutionStats>[];
  *
  * @example
  * ```ts
- * import { ExecutionError, Redlock } from "@conclave/client/redlock";
+ * import { ExecutionError, Redlock } from "conclave/client/redlock";
  *
  * const redlock = new Redlock([client], { retryCount: 0 });
  * const lock = await redlock.acquire(["a"], 5_000);
@@ -83,7 +83,7 @@ const PREFIX = "redlock/";
  *
  * @example
  * ```ts
- * import { Redlock } from "@conclave/client/redlock";
+ * import { Redlock } from "conclave/client/redlock";
  *
  * const lock = await new Redlock([client]).acquire(["a"], 5_000);
  * const { redlock, attempts } = lock;
@@ -151,7 +151,7 @@ interface Held {
  *
  * @example
  * ```ts
- * import { Redlock } from "@conclave/client/redlock";
+ * import { Redlock } from "conclave/client/redlock";
  *
  * const redlock = new Redlock([client], {
  *   driftFactor: 0.01,

@@ -70,7 +70,7 @@ export interface Alarm {
  *
  * @example
  * ```ts
- * import { connect } from "@conclave/client";
+ * import { connect } from "conclave/client";
  *
  * await using one = await connect("http://127.0.0.1:2379");
  * const { sizeBytes, sizeInUseBytes } = await one.admin.status();
@@ -265,7 +265,7 @@ export class Admin {
    *   TIMEOUT, CANCELLED
    * @example
    * ```ts
-   * import { connect } from "@conclave/client";
+   * import { connect } from "conclave/client";
    *
    * const hashes = new Set<number>();
    * for (const endpoint of ["http://127.0.0.1:2379"]) { // every member's
@@ -297,7 +297,7 @@ export class Admin {
    *   with outcome `"unknown"` if the other has not taken over in time
    * @example
    * ```ts
-   * import { connect } from "@conclave/client";
+   * import { connect } from "conclave/client";
    *
    * // Before the machine of the leader is serviced.
    * async function moveLeaderFrom(endpoint: string) {

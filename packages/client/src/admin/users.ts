@@ -81,7 +81,7 @@ export class Users {
    * @throws ConclaveError PERMISSION_DENIED to whoever is not root
    * @example
    * ```ts
-   * import { connect } from "@conclave/client";
+   * import { connect } from "conclave/client";
    *
    * async function unprotect(password: string) {
    *   await using root = await connect("http://127.0.0.1:2379", {
@@ -100,7 +100,7 @@ export class Users {
    * @throws ConclaveError UNIMPLEMENTED before
    * @example
    * ```ts
-   * import { ConclaveError } from "@conclave/client";
+   * import { ConclaveError } from "conclave/client";
    *
    * try {
    *   const { isEnabled, revision } = await client.users.authState();

@@ -277,7 +277,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * @throws ConclaveError NO_ENDPOINT after `timeout` (default: the client's), CANCELLED, or why the view ended
    * @example
    * ```ts
-   * import { ConclaveError } from "@conclave/client";
+   * import { ConclaveError } from "conclave/client";
    *
    * await using mail = await client.services.use("mail");
    * try {

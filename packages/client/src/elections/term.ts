@@ -204,7 +204,7 @@ export class Term extends Hold {
    *   client (Go, `etcdctl`) waits before it, which cannot step back; LockLostError (code LEADERSHIP_LOST)
    * @example
    * ```ts
-   * import type { Leader } from "@conclave/client";
+   * import type { Leader } from "conclave/client";
    *
    * const election = client.election("billing");
    * const term = await election.campaign({ value: "old" });

@@ -6,7 +6,7 @@ import { must } from "./must.ts";
  *
  * @example
  * ```ts
- * import { type FenceStore, fenceGate } from "@conclave/client/fencing";
+ * import { type FenceStore, fenceGate } from "conclave/client/fencing";
  *
  * // In the cluster itself, for a resource that many processes guard.
  * const store: FenceStore = {
@@ -66,7 +66,7 @@ const RACES_MAX = 100;
  *
  * @example
  * ```ts
- * import { fenceGate, memoryFenceStore } from "@conclave/client/fencing";
+ * import { fenceGate, memoryFenceStore } from "conclave/client/fencing";
  *
  * const gate = fenceGate(memoryFenceStore());
  * await client.locks.request("printer/1", async (lock) => {
@@ -101,7 +101,7 @@ export function fenceGate(store: FenceStore): FenceGate {
  *
  * @example
  * ```ts
- * import { fenceGate, memoryFenceStore } from "@conclave/client/fencing";
+ * import { fenceGate, memoryFenceStore } from "conclave/client/fencing";
  *
  * const gate = fenceGate(memoryFenceStore());
  * await gate.admit("printer/1", 42);

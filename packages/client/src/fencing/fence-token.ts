@@ -11,7 +11,7 @@ const TEXT_DIGITS = 16;
  * @throws RangeError if it is none: a positive safe integer, or its decimal digits
  * @example
  * ```ts
- * import { fenceRevision } from "@conclave/client/fencing";
+ * import { fenceRevision } from "conclave/client/fencing";
  *
  * console.log(fenceRevision("0000000000000042")); // 42
  * ```
@@ -29,7 +29,7 @@ export function fenceRevision(token: FenceToken): number {
  * @throws RangeError if it is none
  * @example
  * ```ts
- * import { fenceText } from "@conclave/client/fencing";
+ * import { fenceText } from "conclave/client/fencing";
  *
  * await client.locks.request("printer/1", async (lock) => {
  *   console.log(`printed-by-${fenceText(lock.fence)}.pdf`); // names sort as the holders came
@@ -50,7 +50,7 @@ function numberOf(token: number | string): number {
  *
  * @example
  * ```ts
- * import { fenceGate, memoryFenceStore, StaleFenceError } from "@conclave/client/fencing";
+ * import { fenceGate, memoryFenceStore, StaleFenceError } from "conclave/client/fencing";
  *
  * const gate = fenceGate(memoryFenceStore());
  * await gate.admit("printer/1", 43);

@@ -21,7 +21,7 @@ const INTERNAL = 13;
  *
  * @example
  * ```ts
- * import { setFenceMetadata } from "@conclave/client/fencing";
+ * import { setFenceMetadata } from "conclave/client/fencing";
  * import { Metadata } from "@grpc/grpc-js";
  *
  * await client.locks.request("order/42", async (lock) => {
@@ -44,7 +44,7 @@ export function setFenceMetadata<M extends { set(key: string, value: string): vo
  *
  * @example
  * ```ts
- * import { fenceGate, grpcFenced, memoryFenceStore } from "@conclave/client/fencing";
+ * import { fenceGate, grpcFenced, memoryFenceStore } from "conclave/client/fencing";
  * import type { sendUnaryData, ServerUnaryCall } from "@grpc/grpc-js";
  *
  * type PayCall = ServerUnaryCall<{ readonly orderId: string }, { readonly paid: boolean }>;

@@ -7,7 +7,7 @@ import { must } from "./must.ts";
  *
  * @example
  * ```ts
- * import { FENCE_HEADER } from "@conclave/client/fencing";
+ * import { FENCE_HEADER } from "conclave/client/fencing";
  *
  * const request = new Request("http://orders.internal/42", { headers: { [FENCE_HEADER]: "42" } });
  * console.log(request.headers.get(FENCE_HEADER));
@@ -20,7 +20,7 @@ export const FENCE_HEADER = "fence-token";
  *
  * @example
  * ```ts
- * import { fenceHeaders } from "@conclave/client/fencing";
+ * import { fenceHeaders } from "conclave/client/fencing";
  *
  * await client.locks.request("order/42", async (lock) => {
  *   const request = { method: "PUT", headers: fenceHeaders(lock.fence), signal: lock.signal };
@@ -55,7 +55,7 @@ export interface FenceRefusal {
  * @throws what the gate's store throws
  * @example
  * ```ts
- * import { type FenceCheck, fenceGate, fenceRefusal, memoryFenceStore } from "@conclave/client/fencing";
+ * import { type FenceCheck, fenceGate, fenceRefusal, memoryFenceStore } from "conclave/client/fencing";
  *
  * const check: FenceCheck<Request> = {
  *   gate: fenceGate(memoryFenceStore()),
@@ -117,7 +117,7 @@ interface ExpressResponse {
  * @example
  * ```ts
  * import type { IncomingMessage } from "node:http";
- * import { expressFence, fenceGate, memoryFenceStore } from "@conclave/client/fencing";
+ * import { expressFence, fenceGate, memoryFenceStore } from "conclave/client/fencing";
  *
  * const gate = fenceGate(memoryFenceStore());
  * const fenced = expressFence({ gate, resource: ({ url }: IncomingMessage) => url ?? "" });
@@ -145,7 +145,7 @@ interface FastifyReply {
  * @example
  * ```ts
  * import type { IncomingMessage } from "node:http";
- * import { fastifyFence, fenceGate, memoryFenceStore } from "@conclave/client/fencing";
+ * import { fastifyFence, fenceGate, memoryFenceStore } from "conclave/client/fencing";
  *
  * const gate = fenceGate(memoryFenceStore());
  * const preHandler = fastifyFence({ gate, resource: ({ url }: IncomingMessage) => url ?? "" });
@@ -172,7 +172,7 @@ interface HonoContext {
  *
  * @example
  * ```ts
- * import { fenceGate, honoFence, memoryFenceStore } from "@conclave/client/fencing";
+ * import { fenceGate, honoFence, memoryFenceStore } from "conclave/client/fencing";
  *
  * interface OrderContext {
  *   readonly req: { header(name: string): string | undefined; param(name: "id"): string };

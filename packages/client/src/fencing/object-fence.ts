@@ -14,7 +14,7 @@ export interface FoundObject {
  *
  * @example
  * ```ts
- * import { objectPrecondition } from "@conclave/client/fencing";
+ * import { objectPrecondition } from "conclave/client/fencing";
  *
  * await client.locks.request("report.pdf", async (lock) => {
  *   // Google Cloud Storage: null, for getMetadata() found nothing; else its generation is the version.
@@ -40,7 +40,7 @@ export interface ObjectPrecondition {
  * @throws StaleFenceError if the object found was written with a greater fence; RangeError for what is no fence
  * @example
  * ```ts
- * import { type FoundObject, objectPrecondition } from "@conclave/client/fencing";
+ * import { type FoundObject, objectPrecondition } from "conclave/client/fencing";
  *
  * // What HeadObject of S3 says: its Metadata, and its ETag as the version. Null for 404.
  * const found: FoundObject = { metadata: { "fence-token": "0000000000000001" }, version: '"5eb6"' };

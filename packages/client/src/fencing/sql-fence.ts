@@ -29,7 +29,7 @@ export interface SqlFragment {
  *
  * @example
  * ```ts
- * import { sqlFence } from "@conclave/client/fencing";
+ * import { sqlFence } from "conclave/client/fencing";
  *
  * await client.locks.request("order/42", async (lock) => {
  *   const fenced = sqlFence(
@@ -73,7 +73,7 @@ export interface SqlFence {
  * @throws RangeError for what is no fence
  * @example
  * ```ts
- * import { sqlFence } from "@conclave/client/fencing";
+ * import { sqlFence } from "conclave/client/fencing";
  *
  * // Stands for a pool of pg, whose queries answer with the number of rows.
  * const pool = { query: async (text: string, values: unknown[]) => ({ rowCount: 1 }) };

@@ -18,8 +18,8 @@ import { GrpcEndpoint, GrpcStreamCall, GrpcUnaryCall } from "./grpc-call.ts";
  *
  * @example
  * ```ts
- * import { connect } from "@conclave/client";
- * import { grpcTransport } from "@conclave/client/grpc-js";
+ * import { connect } from "conclave/client";
+ * import { grpcTransport } from "conclave/client/grpc-js";
  * import { credentials } from "@grpc/grpc-js";
  *
  * const transport = grpcTransport({

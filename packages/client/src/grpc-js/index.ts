@@ -16,8 +16,8 @@ export { type GrpcResolverOptions, registerGrpcResolver } from "./resolver.ts";
  *
  * @example
  * ```ts
- * import { connect } from "@conclave/client";
- * import { grpcTransport } from "@conclave/client/grpc-js";
+ * import { connect } from "conclave/client";
+ * import { grpcTransport } from "conclave/client/grpc-js";
  *
  * const transport = grpcTransport({ channelOptions: { "grpc.max_receive_message_length": 64 * 2 ** 20 } });
  * await using overGrpc = await connect(["http://127.0.0.1:2379"], { transport });

@@ -9,7 +9,7 @@ import { copiesOfGrpc } from "./grpc-copies.ts";
  *
  * @example
  * ```ts
- * import { registerGrpcResolver } from "@conclave/client/grpc-js";
+ * import { registerGrpcResolver } from "conclave/client/grpc-js";
  * import { Client as GrpcClient, credentials } from "@grpc/grpc-js";
  *
  * registerGrpcResolver(client, { scheme: "shop", balance: "pick_first" });
@@ -128,7 +128,7 @@ class ServiceResolver implements experimental.Resolver {
  *
  * @example
  * ```ts
- * import { registerGrpcResolver } from "@conclave/client/grpc-js";
+ * import { registerGrpcResolver } from "conclave/client/grpc-js";
  * import { Client as GrpcClient, credentials } from "@grpc/grpc-js";
  *
  * registerGrpcResolver(client);

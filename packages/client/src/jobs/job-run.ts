@@ -12,7 +12,7 @@ const OPS_MAX = 100;
  *
  * @example
  * ```ts
- * import { op } from "@conclave/client";
+ * import { op } from "conclave/client";
  *
  * const sent = await client.once("invoices/2026-12", async (run) => {
  *   if (run.attempt > 1) console.log("an earlier attempt may have sent some");

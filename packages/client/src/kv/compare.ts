@@ -27,7 +27,7 @@ export interface Relations<Operand> {
  *
  * @example
  * ```ts
- * import { compare, op } from "@conclave/client";
+ * import { compare, op } from "conclave/client";
  *
  * const { leaseId } = await client.leases.grant("1m");
  * await client.kv.put("host/a", "up", { leaseId });
@@ -127,7 +127,7 @@ function given(operand: number, name: string): number {
  *
  * @example
  * ```ts
- * import { compare, op } from "@conclave/client";
+ * import { compare, op } from "conclave/client";
  *
  * const seen = await client.kv.put("stock/42", "7");
  * const sold = await client

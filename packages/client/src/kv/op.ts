@@ -286,7 +286,7 @@ export function deleteResult(
  *
  * @example
  * ```ts
- * import { op } from "@conclave/client";
+ * import { op } from "conclave/client";
  *
  * await client.kv.put("jobs/1", "resize");
  * const done = await client

@@ -35,7 +35,7 @@ type Branch = readonly Op<unknown>[];
  *
  * @example
  * ```ts
- * import { compare, op } from "@conclave/client";
+ * import { compare, op } from "conclave/client";
  *
  * const done = await client
  *   .txn()
@@ -123,7 +123,7 @@ export class Txn<
    * results are one result of the outer one.
    * @example
    * ```ts
-   * import { compare, op } from "@conclave/client";
+   * import { compare, op } from "conclave/client";
    *
    * const seat = client.txn().if(compare("seat/12").absent()).then(op.put("seat/12", "ada"));
    * const { results } = await client.txn().then(op.put("asked", "1"), seat.asOp()).commit();

@@ -14,7 +14,7 @@ export type StandardResult<T> =
  *
  * @example
  * ```ts
- * import type { StandardSchema } from "@conclave/client";
+ * import type { StandardSchema } from "conclave/client";
  *
  * // Where no library is wanted: a text of at most eight characters.
  * const shortText: StandardSchema<string> = {

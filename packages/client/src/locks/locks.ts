@@ -44,7 +44,7 @@ export class Locks {
    *   ConclaveError if the lock could not be had. A failure to release is never thrown: the lock frees itself
    * @example
    * ```ts
-   * import { fenceHeaders } from "@conclave/client/fencing";
+   * import { fenceHeaders } from "conclave/client/fencing";
    *
    * await client.locks.request("order/42", async (lock) => {
    *   const request = { headers: fenceHeaders(lock.fence), signal: lock.signal };

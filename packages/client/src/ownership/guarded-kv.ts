@@ -34,7 +34,7 @@ interface Guarded {
  * @throws LockLostError with outcome `"not-applied"` once the hold is lost
  * @example
  * ```ts
- * import { op } from "@conclave/client";
+ * import { op } from "conclave/client";
  *
  * await client.locks.request("order/42", async (lock) => {
  *   await lock.kv.put("orders/42/state", "paid");

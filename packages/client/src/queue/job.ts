@@ -37,7 +37,7 @@ class JobSignal extends JointSignal {
  *
  * @example
  * ```ts
- * import { op } from "@conclave/client";
+ * import { op } from "conclave/client";
  *
  * const payments = client.queue<{ order: string }>("payments");
  * await payments.add({ order: "42" }, { id: "42" });

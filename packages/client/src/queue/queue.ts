@@ -88,7 +88,7 @@ export class Queue<T> {
    * @throws as {@link add} does
    * @example
    * ```ts
-   * import { op } from "@conclave/client";
+   * import { op } from "conclave/client";
    *
    * const mails = client.queue<{ to: string }>("mails");
    * await client.txn().then(op.put("users/ada", "new"), mails.op({ to: "ada" })).commit();

@@ -6,7 +6,7 @@ import { type Duration, durationMs, leaseTtlMs } from "../limits.ts";
  *
  * @example
  * ```ts
- * import { connect } from "@conclave/client";
+ * import { connect } from "conclave/client";
  *
  * let progressAtMs = performance.now();
  * await using worker = await connect("http://127.0.0.1:2379", {

@@ -74,7 +74,7 @@ export interface TransactionPair<T> {
  *
  * @example
  * ```ts
- * import { compare, type Requirable } from "@conclave/client";
+ * import { compare, type Requirable } from "conclave/client";
  *
  * const shopIsOpen: Requirable = {
  *   guard: compare("shop/state").value.eq("open"),

@@ -103,7 +103,7 @@ export class TokenKeeper implements Tokens {
  *
  * @example
  * ```ts
- * import { connect } from "@conclave/client";
+ * import { connect } from "conclave/client";
  *
  * const passwordFromVault = async () => process.env.ETCD_PASSWORD ?? "not set";
  * await using alice = await connect("http://127.0.0.1:2379", {
@@ -125,7 +125,7 @@ export interface PasswordAuth {
  *
  * @example
  * ```ts
- * import { connect } from "@conclave/client";
+ * import { connect } from "conclave/client";
  *
  * const tokenFromIssuer = async () => process.env.ETCD_TOKEN ?? "not set"; // asked again before it ends
  * await using service = await connect("http://127.0.0.1:2379", {

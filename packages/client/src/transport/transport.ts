@@ -54,8 +54,8 @@ export function mayRetry(error: unknown, effect: Effect): boolean {
  *
  * @example
  * ```ts
- * import { connect, type OpenTransport } from "@conclave/client";
- * import { grpcTransport } from "@conclave/client/grpc-js";
+ * import { connect, type OpenTransport } from "conclave/client";
+ * import { grpcTransport } from "conclave/client/grpc-js";
  *
  * const open = grpcTransport();
  * const told: OpenTransport = (endpoints, tls) => {
