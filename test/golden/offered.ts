@@ -108,6 +108,7 @@ const ROUTES = [
   ...["/livez", "/readyz", "/livez?verbose", "/readyz?verbose"],
   ...["/livez/serializable_read", "/readyz/serializable_read"],
   ...["/readyz/data_corruption", "/readyz/linearizable_read"],
+  ...["/ui/", "/openapi.json", "/v3/text/keys/absent"],
 ];
 
 async function httpRoutes({ clientUrls: [url = ""] }: RunningServer): Promise<Names> {
@@ -115,7 +116,13 @@ async function httpRoutes({ clientUrls: [url = ""] }: RunningServer): Promise<Na
     const { status, headers } = await fetch(url + route);
     return [route, `${status} ${headers.get("content-type")}`] as const;
   });
-  return Object.fromEntries(await Promise.all(answers));
+  const { paths } = (await (await fetch(`${url}/openapi.json`)).json()) as {
+    readonly paths: Readonly<Record<string, object>>;
+  };
+  const described = Object.entries(paths).flatMap(([path, methods]) =>
+    Object.keys(methods).map((method) => [`${method} ${path}`, "in /openapi.json"] as const),
+  );
+  return Object.fromEntries([...(await Promise.all(answers)), ...described]);
 }
 
 async function metrics({ clientUrls: [url = ""] }: RunningServer): Promise<Names> {

@@ -76,6 +76,7 @@ const CODECS: Readonly<Record<string, readonly [request: Codec<unknown>, answer:
     ],
     [PeerPath.leaseRenew]: [leaseId, numbers],
     [PeerPath.leaseRemaining]: [leaseId, numbers],
+    [PeerPath.ping]: [nothing, nothing],
     [PeerPath.snapshot]: [stateRecords, nothing],
     [PeerPath.checkpoints]: [nothing, numbers],
     [PeerPath.stateWanted]: [numbers, nothing],

@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * `node test/golden/record.mjs CHECKOUT [alone] [cluster] [backups] [offered] [declarations]`: records what a commit stores, says and offers into
- * `test/golden/releases/COMMIT`, where the tests of this folder find it. All five parts, or those named.
+ * `node test/golden/record.mjs CHECKOUT [alone] [cluster] [backups] [offered] [declarations] [sdk]`: records what a commit stores, says and offers into
+ * `test/golden/releases/COMMIT`, where the tests of this folder find it. All six parts, or those named.
  *
  * Record a release, and each commit that writes a new format or offers something new that is to stay:
  *
@@ -18,14 +18,17 @@ import { isAbsolute, join, relative, resolve } from "node:path";
 import { build } from "esbuild";
 import { root, run } from "../../scripts/commands.mjs";
 import { recordDeclarations } from "./recorder/declarations.mjs";
+import { recordSdk } from "./recorder/sdk.mjs";
 
 const [checkoutPath = root, ...named] = process.argv.slice(2);
-const parts = named.length > 0 ? named : ["alone", "cluster", "backups", "offered", "declarations"];
+const parts =
+  named.length > 0 ? named : ["alone", "cluster", "backups", "offered", "declarations", "sdk"];
 const checkout = resolve(checkoutPath);
 const head = execFileSync("git", ["rev-parse", "--short=7", "HEAD"], { cwd: checkout });
 const target = join(root, "test/golden/releases", head.toString().trim());
 mkdirSync(target, { recursive: true });
 if (parts.includes("declarations")) recordDeclarations(checkout, target);
+if (parts.includes("sdk")) await recordSdk(checkout, target);
 
 /** @type {import("esbuild").Plugin} */
 const packagesOfCheckout = {
@@ -43,12 +46,14 @@ const packagesOfCheckout = {
   },
 };
 
-/** What is recorded runs in processes of its own; this one starts no threads. @type {import("esbuild").Plugin} */
+/** What is recorded runs in processes of its own; this one starts no threads and has an empty console page. @type {import("esbuild").Plugin} */
 const noThreads = {
   name: "no-threads",
   setup({ onResolve, onLoad }) {
-    onResolve({ filter: /\?script$/ }, ({ path }) => ({ path, namespace: "thread" }));
-    onLoad({ filter: /./, namespace: "thread" }, () => ({ contents: "export default '';" }));
+    onResolve({ filter: /\?(script|page)$/ }, ({ path }) => ({ path, namespace: "thread" }));
+    onLoad({ filter: /./, namespace: "thread" }, () => ({
+      contents: "export default ''; export const script = '', style = '';",
+    }));
   },
 };
 

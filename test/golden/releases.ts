@@ -4,7 +4,9 @@ import { fileURLToPath } from "node:url";
 import type { Answers } from "./answers.ts";
 import type { Offered } from "./offered.ts";
 import type { KeptMessage } from "./peer-messages.ts";
+import { loadSdk, type Sdk } from "./released-sdk.ts";
 import type { StoredData } from "./replayed-log.ts";
+import type { StoredKey } from "./sdk-keys.ts";
 
 const releases = fileURLToPath(new URL("releases/", import.meta.url));
 
@@ -54,4 +56,21 @@ export function recordedOffers(): readonly RecordedOffer[] {
     .map((commit) => ({ commit, file: join(releases, commit, "offered.json") }))
     .filter(({ file }) => existsSync(file))
     .map(({ commit, file }) => ({ commit, offered: JSON.parse(readFileSync(file, "utf8")) }));
+}
+
+/** The SDK of a release, and what it stores for each recipe. */
+export interface RecordedSdk {
+  readonly commit: string;
+  readonly sdk: Sdk;
+  readonly keys: Readonly<Record<string, readonly StoredKey[]>>;
+}
+
+export function recordedSdks(): readonly RecordedSdk[] {
+  return readdirSync(releases)
+    .filter((commit) => existsSync(join(releases, commit, "sdk.cjs.gz")))
+    .map((commit) => ({
+      commit,
+      sdk: loadSdk(join(releases, commit, "sdk.cjs.gz")),
+      keys: JSON.parse(readFileSync(join(releases, commit, "sdk-keys.json"), "utf8")),
+    }));
 }

@@ -17,6 +17,15 @@ const ENTRIES = {
   grpc_js: { module: "@conclave/client/grpc-js", file: "client/dist/grpc-js.d.ts" },
   shutdown: { module: "@conclave/client/shutdown", file: "client/dist/shutdown.d.ts" },
   web_locks: { module: "@conclave/client/web-locks", file: "client/dist/web-locks.d.ts" },
+  node_cron: { module: "@conclave/client/node-cron", file: "client/dist/node-cron.d.ts" },
+  rate_limit: { module: "@conclave/client/rate-limit", file: "client/dist/rate-limit.d.ts" },
+  redlock: { module: "@conclave/client/redlock", file: "client/dist/redlock.d.ts" },
+  opentelemetry: {
+    module: "@conclave/client/opentelemetry",
+    file: "client/dist/opentelemetry.d.ts",
+  },
+  prometheus: { module: "@conclave/client/prometheus", file: "client/dist/prometheus.d.ts" },
+  nestjs: { module: "@conclave/client/nestjs", file: "client/dist/nestjs.d.ts" },
   server: { module: "@conclave/server", file: "server/dist/index.d.ts" },
   testing: { module: "@conclave/testing", file: "testing/dist/index.d.ts" },
   cluster: {

@@ -3,6 +3,7 @@ import { recordAlone } from "./alone.ts";
 import { recordBackups } from "./backups.ts";
 import { recordCluster } from "./cluster.ts";
 import { recordOffered } from "./offered.ts";
+import { recordSdkKeys } from "./sdk-keys.ts";
 
 const [checkout = "", target = "", ...parts] = process.argv.slice(2);
 const recordings = {
@@ -10,6 +11,7 @@ const recordings = {
   cluster: recordCluster,
   backups: recordBackups,
   offered: recordOffered,
+  sdk: recordSdkKeys,
 };
 
 for (const [name, record] of Object.entries(recordings)) {

@@ -1,0 +1,16 @@
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { compileFunction } from "node:vm";
+import { gunzipSync } from "node:zlib";
+import type * as client from "@conclave/client";
+
+/** Typed as the current SDK. Tests call only what the release had. */
+export type Sdk = Pick<typeof client, "connect">;
+
+/** Loads the SDK that `recorder/sdk.mjs` bundled. It shares no code with the current one. */
+export function loadSdk(file: string): Sdk {
+  const source = gunzipSync(readFileSync(file)).toString();
+  const module = { exports: {} };
+  compileFunction(source, ["module", "require"], { filename: file })(module, createRequire(file));
+  return module.exports as Sdk;
+}
