@@ -51,9 +51,8 @@ test("who installs the repository gets all that its packages need", () => {
   });
 });
 
-describe("the core entry of the SDK", () => {
-  // What every program pays. Locks, elections and all else that is built on keys, leases and watches come with their first call.
-  test("is at most 50 kB minified and gzipped, with its dependencies but protobuf tables", async () => {
+describe("the main entry of the SDK, with every recipe", () => {
+  test("is at most 140 kB minified and gzipped, with its dependencies but protobuf tables", async () => {
     const { outputFiles } = await build({
       absWorkingDir: root,
       entryPoints: ["packages/client/src/index.ts"],
@@ -63,10 +62,10 @@ describe("the core entry of the SDK", () => {
       platform: "node",
       format: "esm",
       conditions: ["conclave-source"],
-      plugins: [withoutProtobufTables, withoutWhatIsImportedOnDemand],
+      plugins: [withoutProtobufTables, withoutWorkerScript],
     });
     const [core] = outputFiles;
-    expect(gzipSync(core?.text ?? "", { level: 9 }).length).toBeLessThanOrEqual(50_000);
+    expect(gzipSync(core?.text ?? "", { level: 9 }).length).toBeLessThanOrEqual(140_000);
   });
 });
 
@@ -89,12 +88,11 @@ describe("the fencing entry of the SDK", () => {
  * Left out rather than split off: a bundler that splits cuts the core itself into as many files as there are combinations
  * of rooms that share a module, each gzipped alone, which says more about the bundler than about the core.
  */
-const withoutWhatIsImportedOnDemand: Plugin = {
-  name: "without-what-is-imported-on-demand",
+/** The keep-alive thread's script is a second copy of the transport, as text that is compiled only when a thread starts. */
+const withoutWorkerScript: Plugin = {
+  name: "without-worker-script",
   setup({ onResolve }) {
-    onResolve({ filter: /./ }, ({ kind, path }) =>
-      kind === "dynamic-import" ? { path, external: true } : undefined,
-    );
+    onResolve({ filter: /\?script$/ }, ({ path }) => ({ path, external: true }));
   },
 };
 

@@ -1,47 +1,55 @@
 import { KV } from "@conclave/wire";
 import { onAbort } from "./abort.ts";
-import type { Admin } from "./admin/admin.ts";
-import type { Users } from "./admin/users.ts";
+import { Admin } from "./admin/admin.ts";
+import { Users } from "./admin/users.ts";
 import { checkOptions, must, type Rules } from "./arguments.ts";
+import { type Asked, asyncFacade } from "./async-facade.ts";
 import type { Barrier, BarrierOptions, LatchOptions } from "./barriers/barrier.ts";
+import { openBarrier, openLatch } from "./barriers/barrier.ts";
 import type { CyclicBarrier } from "./barriers/cyclic-barrier.ts";
 import type { Latch } from "./barriers/latch.ts";
+import { withChaos } from "./chaos.ts";
+import { ClientContext } from "./context.ts";
 import { Services } from "./discovery/services.ts";
 import { Election, type ElectionOptions } from "./elections/election.ts";
 import { ConclaveError } from "./errors.ts";
 import type { JobRun, ScheduledRun } from "./jobs/job-run.ts";
 import type { OnceOptions } from "./jobs/once.ts";
+import { forgetOnce, once } from "./jobs/once.ts";
 import { Schedule } from "./jobs/schedule.ts";
 import type { ScheduleOptions } from "./jobs/schedule-options.ts";
+import { openScheduler } from "./jobs/scheduler.ts";
 import type { KeyValue } from "./kv/key-value.ts";
-import { type Bytes, checkBytes, Namespace, type Target } from "./kv/keys.ts";
-import { Kv } from "./kv/kv.ts";
-import { Txn } from "./kv/txn.ts";
+import { type Bytes, checkBytes, type Target } from "./kv/keys.ts";
+import type { Kv } from "./kv/kv.ts";
+import type { Txn } from "./kv/txn.ts";
 import { type KeyCodec, type KeyTemplate, keyTemplate } from "./kv/typed-key.ts";
 import type { ValueCodec } from "./kv/value-codec.ts";
 import { type CallOptions, type Duration, durationMs } from "./limits.ts";
 import { Locks } from "./locks/locks.ts";
 import type { Live, LiveOptions } from "./mirror/live.ts";
+import { openLive } from "./mirror/live.ts";
 import type { Mirror, MirrorOptions } from "./mirror/mirror.ts";
-import type { MirrorParts } from "./mirror/mirror-source.ts";
-import { type Asked, onDemand } from "./on-demand.ts";
+import { openMirror } from "./mirror/mirror.ts";
 import { type ClientTerms, CONNECT_RULES, type ConnectOptions, clientTerms } from "./options.ts";
-import { Coordination } from "./ownership/coordination.ts";
 import type { QueueOptions } from "./queue/options.ts";
 import { Queue } from "./queue/queue.ts";
 import type { Limiter, LimiterOptions } from "./rate-limits/limiter.ts";
+import { limiterOf } from "./rate-limits/limiter.ts";
 import { type Runtime, systemRuntime } from "./runtime.ts";
-import { Leases } from "./session/leases.ts";
+import type { Leases } from "./session/leases.ts";
 import type { Session } from "./session/session.ts";
-import { Sessions } from "./session/sessions.ts";
 import type { WorkerConnection } from "./session/shared-cells.ts";
 import type { Counter } from "./transact/counter.ts";
+import { CounterKey } from "./transact/counter.ts";
 import type { TransactOptions } from "./transact/options.ts";
 import type { TransactBody, Transacted } from "./transact/transact.ts";
+import { transact } from "./transact/transact.ts";
+import { signIn } from "./transport/auth-caller.ts";
+import { checkedTls } from "./transport/check-tls.ts";
 import { openChannel } from "./transport/h2.ts";
-import { type ClosableCaller, closedError, Transport } from "./transport/transport.ts";
+import { type ClosableCaller, closedError } from "./transport/transport.ts";
 import { Watch, type WatchOptions } from "./watch/watch.ts";
-import { WatchHub } from "./watch/watch-hub.ts";
 
 /** A single key that exists nowhere: read for nothing but the answer's header. */
 const NO_KEY = Uint8Array.of(0);
@@ -77,14 +85,7 @@ export class Client implements AsyncDisposable {
   readonly admin: Asked<Admin>;
   /** Users, roles, and whether the server asks who is there. */
   readonly users: Asked<Users>;
-  readonly #caller: ClosableCaller;
-  readonly #transport: Transport;
-  readonly #namespace: Namespace;
-  readonly #hub: WatchHub;
-  readonly #sessions: Sessions;
-  readonly #coordination: Coordination;
-  readonly #mirrorParts: MirrorParts;
-  readonly #closed = new AbortController();
+  readonly #context: ClientContext;
   #stopListening = () => {};
   #closing: Promise<void> | null = null;
 
@@ -95,40 +96,14 @@ export class Client implements AsyncDisposable {
     runtime: Runtime,
     signal: AbortSignal | undefined,
   ) {
-    this.#caller = caller;
-    this.#transport = new Transport(caller, runtime, terms.transport);
-    this.#namespace = new Namespace(terms.namespace);
-    this.#hub = new WatchHub(this.#transport, runtime);
-    this.#sessions = new Sessions(this.#transport, runtime, terms.session, terms.worker);
-    this.kv = new Kv(this.#transport, this.#namespace);
-    this.leases = new Leases(this.#transport, this.#namespace, runtime);
-    this.admin = onDemand(async () => {
-      const { Admin } = await import("./admin/admin.ts");
-      return new Admin(this.#transport);
-    });
-    this.users = onDemand(async () => {
-      const { Users } = await import("./admin/users.ts");
-      return new Users(this.#transport, this.#namespace);
-    });
-    this.#coordination = new Coordination({
-      transport: this.#transport,
-      namespace: this.#namespace,
-      kv: this.kv,
-      leases: this.leases,
-      hub: this.#hub,
-      sessions: this.#sessions,
-      runtime,
-      closed: this.#closed.signal,
-    });
-    this.locks = new Locks(this.#coordination);
-    this.#mirrorParts = {
-      transport: this.#transport,
-      namespace: this.#namespace,
-      hub: this.#hub,
-      runtime,
-      closed: this.#closed.signal,
-    };
-    this.services = new Services({ coordination: this.#coordination, mirror: this.#mirrorParts });
+    const context = new ClientContext(caller, terms, runtime);
+    this.#context = context;
+    this.kv = context.kv;
+    this.leases = context.leases;
+    this.admin = asyncFacade(() => new Admin(context.transport));
+    this.users = asyncFacade(() => new Users(context.transport, context.namespace));
+    this.locks = new Locks(context);
+    this.services = new Services(context);
     this.#stopListening = onAbort(signal, () => void this.close());
   }
 
@@ -137,17 +112,17 @@ export class Client implements AsyncDisposable {
    * lost it stays lost; what needs a session next gets a new one, which is then found here.
    */
   get session(): Session {
-    return this.#sessions.shared;
+    return this.#context.sessions.shared;
   }
 
   /** The election of a leader under `name`. */
   election(name: string, options: ElectionOptions = {}): Election {
-    return new Election(this.#coordination, name, options);
+    return new Election(this.#context, name, options);
   }
 
   /** A transaction to be built: `txn().if(…).then(…).else(…).commit()`. */
   txn(): Txn {
-    return new Txn(this.#transport, this.#namespace);
+    return this.#context.txn();
   }
 
   /**
@@ -174,8 +149,7 @@ export class Client implements AsyncDisposable {
     options: TransactOptions = {},
   ): Promise<Transacted<Value>> {
     must(typeof body === "function", "body", "a function", body);
-    const { transact } = await import("./transact/transact.ts");
-    return transact(this.#coordination, body, options);
+    return transact(this.#context, body, options);
   }
 
   /**
@@ -204,10 +178,7 @@ export class Client implements AsyncDisposable {
   /** The number under `key` that many processes count up together. See {@link Counter}. */
   counter(key: string): Counter {
     checkBytes(key, "key");
-    return onDemand<Counter>(async () => {
-      const { CounterKey } = await import("./transact/counter.ts");
-      return new CounterKey(this.#coordination, key);
-    });
+    return asyncFacade<Counter>(() => new CounterKey(this.#context, key));
   }
 
   /**
@@ -221,10 +192,7 @@ export class Client implements AsyncDisposable {
    * ```
    */
   limiter(name: string, options: LimiterOptions): Limiter {
-    return onDemand<Limiter>(async () => {
-      const { limiterOf } = await import("./rate-limits/limiter.ts");
-      return limiterOf(this.#coordination, name, options);
-    });
+    return asyncFacade<Limiter>(() => limiterOf(this.#context, name, options));
   }
 
   /**
@@ -234,18 +202,14 @@ export class Client implements AsyncDisposable {
   barrier(name: string): Barrier;
   barrier(name: string, options: BarrierOptions): CyclicBarrier;
   barrier(name: string, options?: BarrierOptions): Barrier | CyclicBarrier {
-    return onDemand<Barrier & CyclicBarrier>(async () => {
-      const { openBarrier } = await import("./barriers/barrier.ts");
-      return openBarrier(this.#coordination, name, options) as Barrier & CyclicBarrier;
-    });
+    return asyncFacade<Barrier & CyclicBarrier>(
+      () => openBarrier(this.#context, name, options) as Barrier & CyclicBarrier,
+    );
   }
 
   /** What is counted down to 0 by many, and waited for by many. See {@link Latch}. */
   latch(name: string, options: LatchOptions = {}): Latch {
-    return onDemand<Latch>(async () => {
-      const { openLatch } = await import("./barriers/barrier.ts");
-      return openLatch(this.#coordination, name, options);
-    });
+    return asyncFacade<Latch>(() => openLatch(this.#context, name, options));
   }
 
   /**
@@ -269,8 +233,7 @@ export class Client implements AsyncDisposable {
     body: (run: JobRun) => Result | Promise<Result>,
     options: OnceOptions<Result> = {},
   ): Promise<Result> {
-    const { once } = await import("./jobs/once.ts");
-    return once(this.#coordination, name, body, options);
+    return once(this.#context, name, body, options);
   }
 
   /**
@@ -284,8 +247,7 @@ export class Client implements AsyncDisposable {
    * ```
    */
   async forgetOnce(name: string, options: CallOptions = {}): Promise<boolean> {
-    const { forgetOnce } = await import("./jobs/once.ts");
-    return forgetOnce(this.#coordination, name, options);
+    return forgetOnce(this.#context, name, options);
   }
 
   /**
@@ -313,25 +275,23 @@ export class Client implements AsyncDisposable {
     job: (run: ScheduledRun) => Result | Promise<Result>,
     options: ScheduleOptions<Result> = {},
   ): Schedule {
-    if (this.#closed.signal.aborted) throw closedError();
+    if (this.#context.closed.aborted) throw closedError();
     const call = new Error();
     const open = async () => {
-      const { openScheduler } = await import("./jobs/scheduler.ts");
-      const parts = { coordination: this.#coordination, mirror: this.#mirrorParts };
-      return openScheduler(parts, name, cron, job, options, call);
+      return openScheduler(this.#context, name, cron, job, options, call);
     };
     return new Schedule(open());
   }
 
   /** Jobs for workers on any machine, each run at least once. See {@link Queue}. */
   queue<T>(name: string, options: QueueOptions<T> = {}): Queue<T> {
-    return new Queue(this.#coordination, name, options);
+    return new Queue(this.#context, name, options);
   }
 
   /** The changes of some keys, from now on or from a revision. See {@link Watch}. */
   watch(target: Target, options: WatchOptions = {}): Watch {
-    if (this.#closed.signal.aborted) throw closedError();
-    return new Watch(this.#hub, this.#namespace, target, options);
+    if (this.#context.closed.aborted) throw closedError();
+    return new Watch(this.#context.hub, this.#context.namespace, target, options);
   }
 
   /**
@@ -347,10 +307,9 @@ export class Client implements AsyncDisposable {
     codec?: ValueCodec<T>,
     options: MirrorOptions = {},
   ): Promise<Mirror<T> | Mirror<KeyValue>> {
-    const { openMirror } = await import("./mirror/mirror.ts");
     return codec === undefined
-      ? openMirror(this.#mirrorParts, target, (pair) => pair, options)
-      : openMirror(this.#mirrorParts, target, codec, options);
+      ? openMirror(this.#context, target, (pair) => pair, options)
+      : openMirror(this.#context, target, codec, options);
   }
 
   /**
@@ -359,8 +318,7 @@ export class Client implements AsyncDisposable {
    * @throws without a `fallback`: ConclaveError KEY_NOT_FOUND, INVALID_VALUE, or what the read fails with
    */
   async live<T>(key: Bytes, codec: ValueCodec<T>, options: LiveOptions<T> = {}): Promise<Live<T>> {
-    const { openLive } = await import("./mirror/live.ts");
-    return openLive(this.#mirrorParts, key, codec, options);
+    return openLive(this.#context, key, codec, options);
   }
 
   /**
@@ -395,18 +353,14 @@ export class Client implements AsyncDisposable {
   async #close(graceMs: number): Promise<void> {
     this.#stopListening();
     if (graceMs > 0) await this.#endHolds(graceMs);
-    this.#coordination.shutdown.endWaits();
-    this.#closed.abort(closedError());
-    await this.#sessions.closeAll("shutdown");
-    this.#hub.close(closedError());
-    this.#transport.close();
-    this.#caller.close();
+    this.#context.lifecycle.endWaits();
+    await this.#context.close();
   }
 
   #endHolds(graceMs: number): Promise<void> {
     return new Promise((resolve) => {
-      const timer = this.#coordination.runtime.clock.setTimer(graceMs, resolve);
-      void this.#coordination.shutdown.begin().then(() => {
+      const timer = this.#context.runtime.clock.setTimer(graceMs, resolve);
+      void this.#context.lifecycle.begin().then(() => {
         timer.cancel();
         resolve();
       });
@@ -417,7 +371,7 @@ export class Client implements AsyncDisposable {
   async probe(signal: AbortSignal | undefined): Promise<void> {
     const request = { key: NO_KEY, serializable: true, countOnly: true };
     try {
-      await this.#transport.call(KV.Range, request, "read", { signal });
+      await this.#context.transport.call(KV.Range, request, "read", { signal });
     } catch (error) {
       // A refusal is an answer too.
       if (!(error instanceof ConclaveError) || !isRefusal(error)) throw error;
@@ -453,11 +407,11 @@ export async function connect(
   checkOptions(options, CONNECT_RULES);
   const worker = options.transport === undefined ? { endpoints: list, tls: options.tls } : null;
   const open = options.transport ?? openChannel;
-  const tls = options.tls && (await import("./transport/check-tls.ts")).checkedTls(options.tls);
+  const tls = options.tls && checkedTls(options.tls);
   const checked = { ...options, ...(tls && { tls }) };
   const { CONCLAVE_CHAOS: chaos } = process.env;
   const system = systemRuntime();
-  const runtime = chaos ? (await import("./chaos.ts")).withChaos(system, chaos) : system;
+  const runtime = chaos ? withChaos(system, chaos) : system;
   return connectOver(() => open(list, tls), checked, runtime, worker, [...new Set(list)]);
 }
 
@@ -473,7 +427,6 @@ export async function connectOver(
   const { auth, signal } = options;
   let caller = openCaller();
   if (auth !== undefined) {
-    const { signIn } = await import("./transport/auth-caller.ts");
     const signedIn = await signIn(caller, auth, runtime, terms.transport, signal);
     caller = signedIn.caller;
     if (worker !== null) terms = { ...terms, worker: { ...worker, tokens: signedIn.tokens } };

@@ -1,5 +1,6 @@
 export type { Admin, Alarm, ClusterMember, MemberStatus } from "./admin/admin.ts";
 export type { AuthState, Permission, PermissionKind, Users } from "./admin/users.ts";
+export type { Asked } from "./async-facade.ts";
 export type {
   Barrier,
   BarrierOptions,
@@ -65,9 +66,9 @@ export type {
   TypedPair,
 } from "./kv/typed-key.ts";
 export type { StandardResult, StandardSchema, ValueCodec } from "./kv/value-codec.ts";
-export type { CallOptions, Duration } from "./limits.ts";
-export type { LockOptions, RequestOptions } from "./locks/lock-options.ts";
+export { type CallOptions, type Duration, FOREVER } from "./limits.ts";
 export type { Lock, LockName, Locks } from "./locks/locks.ts";
+export type { LockOptions, RequestOptions } from "./locks/options.ts";
 export type {
   LockOwner,
   LockQuery,
@@ -78,13 +79,12 @@ export type {
 export type { Live, LiveOptions, LiveValue } from "./mirror/live.ts";
 export type { Mirror, MirrorOptions } from "./mirror/mirror.ts";
 export type { MirrorBatch } from "./mirror/mirror-state.ts";
-export type { Asked } from "./on-demand.ts";
 export type { ConnectOptions, RetryOptions } from "./options.ts";
+export type { ReleaseResult } from "./ownership/entry.ts";
 export { Fence } from "./ownership/fence.ts";
 export type { GuardedKv } from "./ownership/guarded-kv.ts";
 export type { Hold } from "./ownership/hold.ts";
 export type { Disposes, HoldScope } from "./ownership/hold-scope.ts";
-export type { ReleaseResult } from "./ownership/queue-entry.ts";
 export type { DeadLetter, DeadLetterOptions, DeadLetters } from "./queue/dead-letters.ts";
 export type { QueueCounts } from "./queue/format.ts";
 export type { Job } from "./queue/job.ts";

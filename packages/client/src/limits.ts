@@ -35,6 +35,27 @@ export function durationMs(duration: Duration, option: string): number {
 }
 
 /**
+ * A `timeout` that never expires. A lock request or a campaign with it keeps waiting through any outage, on a new session
+ * if its own is lost; a single call is retried until it succeeds or its `signal` aborts.
+ *
+ * @example
+ * ```ts
+ * import { FOREVER } from "conclave/client";
+ *
+ * await client.locks.request("migration", { timeout: FOREVER }, async (lock) => lock.assert());
+ * ```
+ */
+export const FOREVER: number = Number.POSITIVE_INFINITY;
+
+/** Stands in for {@link FOREVER}, so that deadlines stay finite numbers: ten years. */
+const FOREVER_MS = 3_650 * 86_400_000;
+
+/** The milliseconds of a `timeout` option, which may be {@link FOREVER}. @throws RangeError */
+export function timeoutMsOf(timeout: Duration, option = "timeout"): number {
+  return timeout === FOREVER ? FOREVER_MS : durationMs(timeout, option);
+}
+
+/**
  * The milliseconds of a lease's time. A number below a second was meant as seconds, for the protocol knows nothing shorter.
  * @throws RangeError
  */
@@ -70,7 +91,7 @@ export const CALL_RULES: Rules<CallOptions> = { timeout: 0, signal: "signal" };
 export function limitsOf(options: CallOptions, rules: RuleTable = CALL_RULES): CallLimits {
   checkOptions(options, rules);
   return {
-    timeoutMs: options.timeout === undefined ? undefined : durationMs(options.timeout, "timeout"),
+    timeoutMs: options.timeout === undefined ? undefined : timeoutMsOf(options.timeout),
     signal: options.signal,
   };
 }

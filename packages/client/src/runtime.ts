@@ -50,29 +50,3 @@ export function drawLeaseId(prng: Prng): bigint {
 export function drawNonce(prng: Prng): string {
   return nextUint64(prng).toString(16).padStart(16, "0");
 }
-
-/** Waiting times that double from `minMs` to `maxMs`, each shortened by up to half at random so that clients spread. */
-export class Backoff {
-  #nextMs: number;
-  readonly #minMs: number;
-  readonly #maxMs: number;
-  readonly #prng: Prng;
-
-  constructor(prng: Prng, minMs: number, maxMs: number) {
-    this.#prng = prng;
-    this.#minMs = minMs;
-    this.#maxMs = maxMs;
-    this.#nextMs = minMs;
-  }
-
-  nextDelayMs(): number {
-    const fullMs = this.#nextMs;
-    this.#nextMs = Math.min(this.#maxMs, fullMs * 2);
-    return fullMs * (0.5 + this.#prng.nextUint32() / 2 ** 33);
-  }
-
-  /** To be called when an attempt succeeded. */
-  reset(): void {
-    this.#nextMs = this.#minMs;
-  }
-}

@@ -36,33 +36,3 @@ export type { RunningJob } from "./queue/options.ts";
 export { pauseSeen } from "./queue/pause-seen.ts";
 export { type BegunHold, type Runtime, systemRuntime } from "./runtime.ts";
 export type { ClosableCaller } from "./transport/transport.ts";
-
-/**
- * Loads at once what a client loads on demand, for simulated time does not wait for files. By the same imports: each of them has a file
- * of its own in the published package, which is read at the first.
- */
-export const loadOnDemand = (): Promise<unknown> =>
-  Promise.all([
-    import("./admin/admin.ts"),
-    import("./admin/users.ts"),
-    import("./barriers/barrier.ts"),
-    import("./chaos.ts"),
-    import("./discovery/registration.ts"),
-    import("./discovery/service.ts"),
-    import("./elections/campaign.ts"),
-    import("./elections/lead.ts"),
-    import("./elections/observe.ts"),
-    import("./elections/resume.ts"),
-    import("./jobs/once.ts"),
-    import("./jobs/scheduler.ts"),
-    import("./locks/lock-requests.ts"),
-    import("./mirror/live.ts"),
-    import("./mirror/mirror.ts"),
-    import("./queue/queue-room.ts"),
-    import("./rate-limits/limiter.ts"),
-    import("./session/keep-alive-worker.ts"),
-    import("./transact/counter.ts"),
-    import("./transact/transact.ts"),
-    import("./transport/auth-caller.ts"),
-    import("./transport/check-tls.ts"),
-  ]);

@@ -1,4 +1,3 @@
-import { loadOnDemand } from "@conclave/client/simulation";
 import { replayOf, type SimulateOptions, Simulation } from "./simulation.ts";
 
 /**
@@ -44,7 +43,6 @@ export async function simulate<Result>(
   options: SimulateOptions = {},
   body?: (sim: Simulation) => Promise<Result>,
 ): Promise<Simulation | Result> {
-  await loadOnDemand();
   const sim = new Simulation(options);
   await sim.ready();
   if (body === undefined) return sim;

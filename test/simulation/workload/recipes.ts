@@ -1,11 +1,9 @@
 import { nextChance } from "@conclave/base";
-import { type BegunHold, Client, clientTerms, loadOnDemand } from "@conclave/client/simulation";
+import { type BegunHold, Client, clientTerms } from "@conclave/client/simulation";
 import { Channel, clockTurn } from "@conclave/rpc";
 import { forkPrng } from "@conclave/testing/cluster";
 import type { SdkHold } from "../history.ts";
 import type { WorkClient } from "./client.ts";
-
-await loadOnDemand();
 
 /** Longest that a lock or a term is waited for. */
 const WAIT = "3s";

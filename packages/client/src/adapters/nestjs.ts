@@ -4,7 +4,7 @@ import type { Term } from "../elections/term.ts";
 import type { ScheduledRun } from "../jobs/job-run.ts";
 import type { ScheduleOptions } from "../jobs/schedule-options.ts";
 import type { Duration } from "../limits.ts";
-import type { LockName, RequestOptions } from "../locks/lock-options.ts";
+import type { LockName, RequestOptions } from "../locks/options.ts";
 import type { ConnectOptions } from "../options.ts";
 
 /** The token of the connected {@link Client}: `@Inject(CONCLAVE) private readonly conclave: Client`. */

@@ -1,5 +1,5 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
-import type { ObservedHold, ObservedJob, ObservedWait } from "../ownership/observed.ts";
+import type { ObservedHold, ObservedJob, ObservedWait } from "../diagnostics.ts";
 
 /** Waits, holds and jobs of all clients of this process. What a method returns is called at the end, with the same object. */
 export interface Observer {

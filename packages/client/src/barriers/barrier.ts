@@ -1,6 +1,7 @@
 import { type Event, EventType } from "@conclave/wire";
 import { OperationLimit } from "../abort.ts";
 import { checkOptions, mustCount, nameOf, type Rules } from "../arguments.ts";
+import { type ClientContext, sessionFor } from "../context.ts";
 import { ConclaveError, type Outcome } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
@@ -8,13 +9,11 @@ import { textOf } from "../kv/keys.ts";
 import { op, type RangeResult } from "../kv/op.ts";
 import { CALL_RULES, type CallOptions, limitsOf } from "../limits.ts";
 import { isTimeout, LOOK_MS, withFinding } from "../locks/explain-timeout.ts";
-import { type Coordination, sessionFor } from "../ownership/coordination.ts";
-import { throughOutages } from "../ownership/outage.ts";
-import { isUncertain } from "../ownership/queue-entry.ts";
-import { untilSettled } from "../ownership/until-settled.ts";
+import { isUncertain, retry } from "../retry.ts";
 import { drawNonce } from "../runtime.ts";
 import { assertHadSpace } from "../session/full-store.ts";
 import type { Session } from "../session/session.ts";
+import { untilEvent } from "../watch/until-event.ts";
 import { type CyclicBarrier, NamedCyclicBarrier } from "./cyclic-barrier.ts";
 import { KeyLatch, type Latch } from "./latch.ts";
 
@@ -71,32 +70,32 @@ const RULES: Rules<HoldBarrierOptions> = { ...CALL_RULES, session: 0 };
 
 /** The {@link Barrier} of one key. */
 export class KeyBarrier implements Barrier {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #key: string;
 
-  constructor(coordination: Coordination, key: string) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext, key: string) {
+    this.#context = context;
     this.#key = key;
   }
 
   async hold(options: HoldBarrierOptions = {}): Promise<void> {
-    const { sessions, runtime } = this.#coordination;
+    const { sessions, runtime } = this.#context;
     using limit = this.#limit("holding", options);
     const { signal } = limit;
     const session = options.session === undefined ? null : sessionFor(sessions, options.session);
     const leaseId = session === null ? 0n : await session.open({ signal });
     const key = this.#key;
     const nonce = drawNonce(runtime.prng);
-    const isOurs = async () => (await this.#coordination.kv.get(key, { signal }))?.text === nonce;
+    const isOurs = async () => (await this.#context.kv.get(key, { signal }))?.text === nonce;
     try {
-      const { succeeded } = await this.#coordination
+      const { succeeded } = await this.#context
         .txn()
         .if(compare({ key }).absent())
         .then(op.put(key, nonce, { leaseId }))
         .commit({ signal });
       if (succeeded) return;
       // A release that got lost half way left the key behind.
-      const replaced = await this.#coordination
+      const replaced = await this.#context
         .txn()
         .if(compare({ key }).value.eq(RELEASED))
         .then(op.put(key, nonce, { leaseId }))
@@ -119,13 +118,11 @@ export class KeyBarrier implements Barrier {
   async release(options: CallOptions = {}): Promise<boolean> {
     using limit = this.#limit("releasing", options);
     const { signal } = limit;
-    const { kv } = this.#coordination;
+    const { kv } = this.#context;
     const key = this.#key;
     const up = await kv.get(key, { signal });
     if (up === null) return false;
-    const guarded = this.#coordination
-      .txn()
-      .if(compare({ key }).createRevision.eq(up.createRevision));
+    const guarded = this.#context.txn().if(compare({ key }).createRevision.eq(up.createRevision));
     if (up.leaseId !== 0n && up.text !== RELEASED) {
       await guarded.then(op.put(key, RELEASED, { keepLease: true })).commit({ signal });
     }
@@ -146,15 +143,15 @@ export class KeyBarrier implements Barrier {
 
   async #untilReleased(options: CallOptions): Promise<void> {
     using limit = this.#limit("waiting at", options);
-    const { kv, shutdown, runtime } = this.#coordination;
-    limit.alsoEndWith(shutdown.signal);
+    const { kv, lifecycle, runtime } = this.#context;
+    limit.alsoEndWith(lifecycle.signal);
     const { signal } = limit;
     let waitedFor: KeyValue | null = null;
     for (;;) {
       const look = () => kv.getAll({ key: this.#key }, { signal });
       const isPatient: boolean = waitedFor !== null || options.timeout !== undefined;
       const { items, revision }: RangeResult = await (isPatient
-        ? throughOutages(runtime, signal, look)
+        ? retry(runtime, { signal }, look)
         : look());
       const up: KeyValue | null = items[0] ?? null;
       if (up?.text === RELEASED) return;
@@ -172,10 +169,10 @@ export class KeyBarrier implements Barrier {
 
   /** What happened to the key first; null if that may have been compacted away. */
   async #untilEnd(startRevision: number, signal: AbortSignal): Promise<EventType | null> {
-    const { hub, namespace } = this.#coordination;
+    const { hub, namespace } = this.#context;
     const spec = { ...namespace.rangeOf({ key: this.#key }), startRevision };
     let end: EventType | null = null;
-    await untilSettled(signal, (resolve, onFailed) => {
+    await untilEvent(signal, (resolve, onFailed) => {
       const onEvents = ([first]: readonly Event[]) => {
         const { type, kv } = first!;
         // Some other write to the key lifts nothing: then look again.
@@ -193,12 +190,12 @@ export class KeyBarrier implements Barrier {
   }
 
   async isHeld(options: CallOptions = {}): Promise<boolean> {
-    const up = await this.#coordination.kv.get(this.#key, options);
+    const up = await this.#context.kv.get(this.#key, options);
     return up !== null && up.text !== RELEASED;
   }
 
   #limit(what: string, options: CallOptions): OperationLimit {
-    const { clock } = this.#coordination.runtime;
+    const { clock } = this.#context.runtime;
     return new OperationLimit(
       clock,
       `${what} ${JSON.stringify(this.#key)}`,
@@ -221,21 +218,21 @@ export interface LatchOptions {
 
 /** @throws TypeError or RangeError for a wrong argument */
 export function openBarrier(
-  coordination: Coordination,
+  context: ClientContext,
   name: string,
   options?: BarrierOptions,
 ): Barrier | CyclicBarrier {
-  if (options === undefined) return new KeyBarrier(coordination, nameOf(name));
+  if (options === undefined) return new KeyBarrier(context, nameOf(name));
   checkOptions(options, { parties: 0 } satisfies Rules<BarrierOptions>);
-  return new NamedCyclicBarrier(coordination, nameOf(name), fromOne(options.parties, "parties"));
+  return new NamedCyclicBarrier(context, nameOf(name), fromOne(options.parties, "parties"));
 }
 
 /** @throws TypeError or RangeError for a wrong argument */
-export function openLatch(coordination: Coordination, name: string, options: LatchOptions): Latch {
+export function openLatch(context: ClientContext, name: string, options: LatchOptions): Latch {
   checkOptions(options, { count: 0 } satisfies Rules<LatchOptions>);
   const { count } = options;
   const counted = count === undefined ? undefined : fromOne(count, "count");
-  return new KeyLatch(coordination, nameOf(name), counted);
+  return new KeyLatch(context, nameOf(name), counted);
 }
 
 function fromOne(value: number, what: string): number {

@@ -1,13 +1,13 @@
 import { OperationLimit } from "../abort.ts";
 import type { Rules } from "../arguments.ts";
+import type { ClientContext } from "../context.ts";
+import { sessionFor } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { op } from "../kv/op.ts";
 import type { Duration } from "../limits.ts";
 import { CALL_RULES, type CallOptions, limitsOf } from "../limits.ts";
 import { isTimeout, LOOK_MS, withFinding } from "../locks/explain-timeout.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { sessionFor } from "../ownership/coordination.ts";
-import { nobodyIn } from "../ownership/queue-entry.ts";
+import { nobodyIn } from "../ownership/entry.ts";
 import type { Session } from "../session/session.ts";
 import { namingAbsent } from "./naming-absent.ts";
 import { arrive, Party } from "./party.ts";
@@ -132,12 +132,12 @@ const RULES: Rules<ArriveOptions> = { ...CALL_RULES, session: 0 };
 
 /** The {@link CyclicBarrier} of one name. */
 export class NamedCyclicBarrier implements CyclicBarrier {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #name: string;
   readonly #parties: number;
 
-  constructor(coordination: Coordination, name: string, parties: number) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext, name: string, parties: number) {
+    this.#context = context;
     this.#name = name;
     this.#parties = parties;
   }
@@ -169,12 +169,12 @@ export class NamedCyclicBarrier implements CyclicBarrier {
   }
 
   async waiting(options: CallOptions = {}): Promise<number> {
-    const { arrivals, rounds } = await readView(this.#coordination, this.#name, options);
+    const { arrivals, rounds } = await readView(this.#context, this.#name, options);
     return arrivals.filter((arrival) => arrival.revision > rounds.upTo).length;
   }
 
   async remove(options: CallOptions = {}): Promise<void> {
-    const { succeeded } = await this.#coordination
+    const { succeeded } = await this.#context
       .txn()
       .if(nobodyIn(this.#name))
       .then(op.delete(roundsKey(this.#name)))
@@ -185,25 +185,25 @@ export class NamedCyclicBarrier implements CyclicBarrier {
   }
 
   async #arrive(options: ArriveOptions): Promise<{ party: Party; round: Round }> {
-    const { shutdown, sessions } = this.#coordination;
+    const { lifecycle, sessions } = this.#context;
     const session = sessionFor(sessions, options.session);
     using limit = this.#limit("waiting at", options);
-    limit.alsoEndWith(shutdown.signal);
+    limit.alsoEndWith(lifecycle.signal);
     limit.alsoEndWith(session.signal);
     const isPatient = options.timeout !== undefined;
     const terms = { name: this.#name, parties: this.#parties, session, isPatient };
-    const arrived = await arrive(this.#coordination, terms, limit.signal).catch(
+    const arrived = await arrive(this.#context, terms, limit.signal).catch(
       async (error: unknown) => {
         const waiting = () => this.waiting({ timeout: LOOK_MS });
         const look = async () => `${await waiting()} of ${this.#parties} parties are here`;
         throw isTimeout(error) ? await withFinding(error, look) : error;
       },
     );
-    const party = new Party(this.#coordination, terms, arrived);
+    const party = new Party(this.#context, terms, arrived);
     const round = await party.untilRoundEnded(limit.signal).catch(async (error: unknown) => {
       const reason = limit.signal.aborted ? limit.signal.reason : error;
       const { rounds } = arrived.glance;
-      return party.giveUp(reason, namingAbsent(this.#coordination, terms, rounds, reason));
+      return party.giveUp(reason, namingAbsent(this.#context, terms, rounds, reason));
     });
     if (round.tripped) return { party, round };
     party.leave();
@@ -213,7 +213,7 @@ export class NamedCyclicBarrier implements CyclicBarrier {
   }
 
   #limit(what: string, options: CallOptions): OperationLimit {
-    const { clock } = this.#coordination.runtime;
+    const { clock } = this.#context.runtime;
     return new OperationLimit(
       clock,
       `${what} ${JSON.stringify(this.#name)}`,

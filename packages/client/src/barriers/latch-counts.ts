@@ -1,6 +1,6 @@
 import { type Deferred, deferred } from "@conclave/base";
 import { inDoubt, orAborted } from "../abort.ts";
-import type { Coordination } from "../ownership/coordination.ts";
+import type { ClientContext } from "../context.ts";
 import type { Name } from "./latch-names.ts";
 
 /** One who counts a latch down, and under which name. */
@@ -28,7 +28,7 @@ interface Line {
   end: Promise<void>;
 }
 
-const linesOf = new WeakMap<Coordination, Map<string, Line>>();
+const linesOf = new WeakMap<ClientContext, Map<string, Line>>();
 
 /**
  * Counts along with the other tasks of this client that count the same latch now: writes of their own would only meet each
@@ -36,14 +36,14 @@ const linesOf = new WeakMap<Coordination, Map<string, Line>>();
  * @throws what `write` throws; the signal's reason, with the outcome `"unknown"` if it may have counted
  */
 export async function countTogether(
-  coordination: Coordination,
+  context: ClientContext,
   latch: string,
   count: Count,
   write: Write,
   signal: AbortSignal,
 ): Promise<number> {
-  const lines = linesOf.get(coordination) ?? new Map<string, Line>();
-  linesOf.set(coordination, lines);
+  const lines = linesOf.get(context) ?? new Map<string, Line>();
+  linesOf.set(context, lines);
   const line = lines.get(latch) ?? { next: null, end: Promise.resolve() };
   lines.set(latch, line);
   line.next ??= batchAfter(line, write, () => lines.delete(latch));

@@ -1,18 +1,18 @@
 import { type Event, EventType } from "@conclave/wire";
 import { OperationLimit } from "../abort.ts";
 import { must, type Rules } from "../arguments.ts";
+import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { textOf } from "../kv/keys.ts";
 import { invalidValueError } from "../kv/value-codec.ts";
 import { CALL_RULES, type CallOptions, limitsOf } from "../limits.ts";
 import { isTimeout, LOOK_MS, withFinding } from "../locks/explain-timeout.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { throughOutages } from "../ownership/outage.ts";
-import { disagreementError } from "../ownership/queue-order.ts";
-import { untilSettled } from "../ownership/until-settled.ts";
+import { disagreementError } from "../ownership/order.ts";
+import { retry } from "../retry.ts";
 import { drawNonce } from "../runtime.ts";
 import { transact } from "../transact/transact.ts";
 import type { Transaction } from "../transact/transaction.ts";
+import { untilEvent } from "../watch/until-event.ts";
 import { type Count, countTogether } from "./latch-counts.ts";
 import {
   countedAmong,
@@ -88,12 +88,12 @@ interface LatchState {
 
 /** The {@link Latch} of one key. */
 export class KeyLatch implements Latch {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #key: string;
   readonly #count: number | undefined;
 
-  constructor(coordination: Coordination, key: string, count: number | undefined) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext, key: string, count: number | undefined) {
+    this.#context = context;
     this.#key = key;
     this.#count = count;
   }
@@ -106,7 +106,7 @@ export class KeyLatch implements Latch {
     const latch = `${this.#count} ${this.#key}`;
     const count = { by };
     const write = (counts: readonly (Count | null)[]) => this.#countAll(counts);
-    return await countTogether(this.#coordination, latch, count, write, limit.signal);
+    return await countTogether(this.#context, latch, count, write, limit.signal);
   }
 
   async wait(options: CallOptions = {}): Promise<void> {
@@ -119,7 +119,7 @@ export class KeyLatch implements Latch {
 
   /** Who has counted down, in words. */
   async #counted(): Promise<string> {
-    const pair = await this.#coordination.kv.get(this.#key, { timeout: LOOK_MS });
+    const pair = await this.#context.kv.get(this.#key, { timeout: LOOK_MS });
     if (pair === null) return "nobody has counted down";
     const { count, left, by } = this.#stateOf(pair.text);
     const names = by.length === 0 ? "" : ` (${shownNames(by)})`;
@@ -128,21 +128,19 @@ export class KeyLatch implements Latch {
 
   async #untilOpen(options: CallOptions): Promise<void> {
     using limit = this.#limit("waiting for", options);
-    const { kv, hub, namespace, shutdown, runtime } = this.#coordination;
-    limit.alsoEndWith(shutdown.signal);
+    const { kv, hub, namespace, lifecycle, runtime } = this.#context;
+    limit.alsoEndWith(lifecycle.signal);
     const { signal } = limit;
     let isPatient = options.timeout !== undefined;
     for (;;) {
       const look = () => kv.getAll({ key: this.#key }, { signal });
-      const { items, revision } = await (isPatient
-        ? throughOutages(runtime, signal, look)
-        : look());
+      const { items, revision } = await (isPatient ? retry(runtime, { signal }, look) : look());
       isPatient = true;
       if (this.#isOpen(items[0])) return;
       const spec = { ...namespace.rangeOf({ key: this.#key }), startRevision: revision + 1 };
       // Seen in an event, for it may have been removed since, as latches are that have served.
       let hasOpened = false;
-      await untilSettled(signal, (resolve, onFailed) => {
+      await untilEvent(signal, (resolve, onFailed) => {
         const onEvents = (events: readonly Event[]) => {
           const puts = events.filter(({ type }) => type === EventType.PUT);
           const states = puts.map(({ kv }) => parsed(textOf(kv!.value)));
@@ -157,19 +155,19 @@ export class KeyLatch implements Latch {
   }
 
   async left(options: CallOptions = {}): Promise<number | null> {
-    const pair = await this.#coordination.kv.get(this.#key, options);
+    const pair = await this.#context.kv.get(this.#key, options);
     return pair === null ? (this.#count ?? null) : this.#stateOf(pair.text).left;
   }
 
   async remove(options: CallOptions = {}): Promise<void> {
-    const { kv } = this.#coordination;
+    const { kv } = this.#context;
     const { previous } = await kv.delete(this.#key, { ...options, previous: true });
     const place = placeOfOlder(parsed(previous[0]?.text ?? "")?.by ?? []);
     if (place !== null) await kv.deleteAll({ prefix: place }, options);
   }
 
   async #countAll(counts: readonly (Count | null)[]): Promise<readonly number[]> {
-    const { closed, runtime } = this.#coordination;
+    const { closed, runtime } = this.#context;
     const nonce = drawNonce(runtime.prng);
     const asked = counts.map((count) => count?.by);
     const body = async (tx: Transaction) => {
@@ -184,7 +182,7 @@ export class KeyLatch implements Latch {
       }
       return lefts;
     };
-    const { value } = await transact(this.#coordination, body, { signal: closed });
+    const { value } = await transact(this.#context, body, { signal: closed });
     return value;
   }
 
@@ -208,7 +206,7 @@ export class KeyLatch implements Latch {
   }
 
   #limit(what: string, options: CallOptions): OperationLimit {
-    const { clock } = this.#coordination.runtime;
+    const { clock } = this.#context.runtime;
     return new OperationLimit(
       clock,
       `${what} ${JSON.stringify(this.#key)}`,

@@ -1,6 +1,6 @@
+import type { ClientContext } from "../context.ts";
 import { isTimeout, LOOK_MS, withFinding } from "../locks/explain-timeout.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { queuePrefix } from "../ownership/queue-entry.ts";
+import { queuePrefix } from "../ownership/entry.ts";
 import type { PartyTerms } from "./party.ts";
 import type { Rounds } from "./rounds.ts";
 import { arrivalsAmong } from "./rounds.ts";
@@ -10,7 +10,7 @@ const NAMED_MAX = 20;
 
 /** An error as it is; if it is a timeout, with who has arrived after the `rounds` that had ended. */
 export async function namingAbsent(
-  { kv }: Coordination,
+  { kv }: ClientContext,
   { name, parties }: PartyTerms,
   { upTo }: Rounds,
   error: unknown,

@@ -1,19 +1,19 @@
 import { EventType, type Event as WireEvent } from "@conclave/wire";
 import { inDoubt, OperationLimit, pause } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError, type Outcome } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { textOf } from "../kv/keys.ts";
 import { op, type RangeResult } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { discardEntry } from "../ownership/discard-entry.ts";
-import { AGAIN_MAX_MS, AGAIN_MIN_MS, isOutage, throughOutages } from "../ownership/outage.ts";
-import { abandoned, entryKey, isUncertain, queuePrefix } from "../ownership/queue-entry.ts";
-import { disagreementError } from "../ownership/queue-order.ts";
-import { untilSettled } from "../ownership/until-settled.ts";
-import { Backoff, drawNonce } from "../runtime.ts";
+import { discardEntry } from "../ownership/cleanup.ts";
+import { abandoned, entryKey, queuePrefix } from "../ownership/entry.ts";
+import { disagreementError } from "../ownership/order.ts";
+import { Backoff, FOREGROUND_DELAY, isOutage, isUncertain, retry } from "../retry.ts";
+import { drawNonce } from "../runtime.ts";
 import { assertHadSpace, isFull } from "../session/full-store.ts";
 import type { Session } from "../session/session.ts";
+import { onFirst, untilEvent } from "../watch/until-event.ts";
 import {
   type Arrival,
   arrivalOf,
@@ -63,22 +63,22 @@ interface Arrived {
  *   or will be.
  */
 export async function arrive(
-  coordination: Coordination,
+  context: ClientContext,
   terms: PartyTerms,
   signal: AbortSignal,
 ): Promise<Arrived> {
   const { name, parties, session, isPatient } = terms;
-  const { runtime } = coordination;
+  const { runtime } = context;
   const persist = <Result>(step: () => Promise<Result>) =>
-    isPatient ? throughOutages(runtime, signal, step) : step();
+    isPatient ? retry(runtime, { signal }, step) : step();
   const leaseId = await persist(() => session.open({ signal }));
   const key = entryKey(name, leaseId, drawNonce(runtime.prng));
   let isUnderWay = false;
   let wasUncertain = false;
   let refusal: unknown = null;
-  const backoff = new Backoff(runtime.prng, AGAIN_MIN_MS, AGAIN_MAX_MS);
+  const backoff = new Backoff(runtime.prng, FOREGROUND_DELAY.minMs, FOREGROUND_DELAY.maxMs);
   try {
-    const before = await persist(() => readBefore(coordination, name, { signal }));
+    const before = await persist(() => readBefore(context, name, { signal }));
     let { rounds, roundsRevision } = before;
     const after = rounds.generation;
     assertAgreement(name, { key, revision: Number.POSITIVE_INFINITY, parties }, before.first);
@@ -88,7 +88,7 @@ export async function arrive(
         // Guarded by the rounds, so that a request that comes late, when this party has gone on, is no party.
         const isSame = compare({ key: roundsKey(name) }).modRevision.eq(roundsRevision);
         const reads = glanceReads(name, key, rounds);
-        const txn = coordination.txn();
+        const txn = context.txn();
         // A full store refuses every transaction that may write.
         const { results } = await (isFull(refusal)
           ? txn.then(...reads)
@@ -117,7 +117,7 @@ export async function arrive(
       }
     }
   } catch (error) {
-    const reason = abandoned(coordination, { session, leaseId }, [key], signal, error, {
+    const reason = abandoned(context, { session, leaseId }, [key], signal, error, {
       isOneRequest: !wasUncertain,
     });
     throw isUnderWay && (signal.aborted || isUncertain(error))
@@ -146,7 +146,7 @@ const LEFT_MIN = 8;
  * their work does not grow with their number. Whoever may be the last looks at all once, and trips the barrier if it is.
  */
 export class Party {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #terms: PartyTerms;
   readonly #own: Arrival;
   readonly #leaseId: bigint;
@@ -157,8 +157,8 @@ export class Party {
   /** Whoever arrived first of those who wait now. Null: it watches all by itself, for it is the first, or does not see who is. */
   #first: Arrival | null = null;
 
-  constructor(coordination: Coordination, terms: PartyTerms, arrived: Arrived) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext, terms: PartyTerms, arrived: Arrived) {
+    this.#context = context;
     this.#terms = terms;
     this.#own = arrived.arrival;
     this.#leaseId = arrived.leaseId;
@@ -203,7 +203,7 @@ export class Party {
    * @throws what `telling` ended with, with the outcome `"unknown"` if it could not be found out whether the barrier tripped
    */
   async giveUp(reason: unknown, telling: Promise<unknown>): Promise<Round> {
-    const { clock } = this.#coordination.runtime;
+    const { clock } = this.#context.runtime;
     using limit = new OperationLimit(clock, "giving up", { timeoutMs: GIVE_UP_MS });
     limit.alsoEndWith(this.session.signal);
     let round: Round | null;
@@ -223,19 +223,19 @@ export class Party {
   /** Takes its key away, in the background. */
   leave(): void {
     const footing = { session: this.session, leaseId: this.#leaseId };
-    discardEntry(this.#coordination, footing, this.#own.key, { again: this.#wasUncertain });
+    discardEntry(this.#context, footing, this.#own.key, { again: this.#wasUncertain });
   }
 
   /** Takes its key away, and waits until nobody of its round is left: for one of them at a time, for they leave together. */
   async untilAllLeft(round: Round, signal: AbortSignal): Promise<void> {
-    const { runtime, kv } = this.#coordination;
+    const { runtime, kv } = this.#context;
     const { name } = this.#terms;
     const { key } = this.#own;
     const after = this.#glance.rounds.upToBefore(round.generation);
     let limit = LEFT_MIN;
     for (;;) {
-      const { results, revision } = await throughOutages(runtime, signal, () =>
-        this.#coordination
+      const { results, revision } = await retry(runtime, { signal }, () =>
+        this.#context
           .txn()
           .then(op.get(key), arrivedBetween(name, after + 1, round.upTo, limit))
           .commit({ signal }),
@@ -244,8 +244,8 @@ export class Party {
       const [left] = arrivalsAmong(name, items);
       if (own !== null) await settled(kv.delete(key, { signal }));
       else if (left !== undefined) {
-        await untilSettled(signal, (resolve, onFailed) => [
-          this.#coordination.onDeleted(left.key, revision + 1, resolve, onFailed),
+        await untilEvent(signal, (resolve, onFailed) => [
+          onFirst(this.#context, "delete", left.key, revision + 1, resolve, onFailed),
         ]);
       } else if (more) limit *= 8;
       else return;
@@ -292,16 +292,16 @@ export class Party {
 
   /** Resolves when the rounds were written, or somebody whom it watches is gone. */
   #untilNews(signal: AbortSignal): Promise<void> {
-    const { hub, namespace } = this.#coordination;
+    const { hub, namespace } = this.#context;
     const rounds = roundsKey(this.#terms.name);
     const first = this.#first;
     const startRevision = this.#glance.revision + 1;
-    return untilSettled(signal, (resolve, onFailed) => {
+    return untilEvent(signal, (resolve, onFailed) => {
       if (first !== null) {
         const range = namespace.rangeOf({ key: rounds });
         return [
           hub.open({ ...range, startRevision }, { onEvents: resolve, onFailed }),
-          this.#coordination.onDeleted(first.key, startRevision, resolve, onFailed),
+          onFirst(this.#context, "delete", first.key, startRevision, resolve, onFailed),
         ];
       }
       const onEvents = (events: readonly WireEvent[]) => {
@@ -341,8 +341,8 @@ export class Party {
 
   async #readGlance(ended: Rounds, signal: AbortSignal): Promise<Glance> {
     const { name } = this.#terms;
-    const { results } = await throughOutages(this.#coordination.runtime, signal, () =>
-      this.#coordination
+    const { results } = await retry(this.#context.runtime, { signal }, () =>
+      this.#context
         .txn()
         .then(...glanceReads(name, this.#own.key, ended))
         .commit({ signal }),
@@ -364,8 +364,8 @@ export class Party {
     const { name, parties } = this.#terms;
     const { rounds, roundsRevision, partiesMax } = this.#glance;
     if (this.#first !== null && partiesMax < parties) return;
-    const front = await throughOutages(this.#coordination.runtime, signal, () =>
-      readFront(this.#coordination, name, rounds, parties, signal),
+    const front = await retry(this.#context.runtime, { signal }, () =>
+      readFront(this.#context, name, rounds, parties, signal),
     );
     if (front.roundsRevision !== roundsRevision) return this.#look(signal);
     this.#glance = { ...this.#glance, revision: front.revision };
@@ -377,7 +377,7 @@ export class Party {
     const { key } = this.#own;
     const isSame = compare({ key: roundsKey(this.#terms.name) }).modRevision;
     await settled(
-      this.#coordination
+      this.#context
         .txn()
         .if(isSame.eq(this.#glance.roundsRevision))
         .then(op.delete(key))
@@ -391,7 +391,7 @@ export class Party {
     const { rounds, roundsRevision } = this.#glance;
     const text = rounds.with(step.upTo, step.kind === "trip").toText();
     await settled(
-      this.#coordination
+      this.#context
         .txn()
         .if(compare({ key }).modRevision.eq(roundsRevision))
         .then(op.put(key, text))

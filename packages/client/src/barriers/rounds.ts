@@ -1,10 +1,10 @@
 import { hostname } from "node:os";
+import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op, type RangeResult } from "../kv/op.ts";
 import { invalidValueError } from "../kv/value-codec.ts";
 import type { CallOptions } from "../limits.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { queuePrefix } from "../ownership/queue-entry.ts";
+import { queuePrefix } from "../ownership/entry.ts";
 
 /** How one generation of a cyclic barrier ended. */
 export interface Round {
@@ -170,7 +170,7 @@ export function glanceOf(name: string, [own, found, oldest]: GlanceResults): Gla
 
 /** What is known to whoever has not arrived. */
 export async function readBefore(
-  { kv }: Coordination,
+  { kv }: ClientContext,
   name: string,
   options: CallOptions,
 ): Promise<Pick<Glance, "rounds" | "roundsRevision" | "first">> {
@@ -202,14 +202,14 @@ interface Front extends Pick<Glance, "revision" | "roundsRevision"> {
 
 /** Reads who is in the round after those that are known to have `ended`. */
 export async function readFront(
-  coordination: Coordination,
+  context: ClientContext,
   name: string,
   ended: Rounds,
   parties: number,
   signal: AbortSignal,
   limit = parties + FIRST_MAX,
 ): Promise<Front> {
-  const { results } = await coordination
+  const { results } = await context
     .txn()
     .then(
       op.get(roundsKey(name)),
@@ -219,7 +219,7 @@ export async function readFront(
   const [found, { items, more, revision }] = results as [KeyValue | null, RangeResult];
   const arrivals = arrivalsAmong(name, items);
   const isHidden = more && arrivals.length < parties; // By keys that are no parties'.
-  if (isHidden) return await readFront(coordination, name, ended, parties, signal, 0);
+  if (isHidden) return await readFront(context, name, ended, parties, signal, 0);
   const seenTo = more ? items.at(-1)!.createRevision : revision;
   return { revision, roundsRevision: found?.modRevision ?? 0, arrivals, seenTo };
 }
@@ -240,7 +240,7 @@ export function arrivalsAmong(name: string, pairs: readonly KeyValue[]): readonl
 
 /** The barrier now, by a linearizable read. */
 export async function readView(
-  { kv }: Coordination,
+  { kv }: ClientContext,
   name: string,
   options: CallOptions,
 ): Promise<BarrierView> {

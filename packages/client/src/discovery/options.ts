@@ -2,8 +2,6 @@ import type { Clock } from "@conclave/base";
 import { OperationLimit, orAborted, pause } from "../abort.ts";
 import { checkOptions, must, mustCount, type Rules } from "../arguments.ts";
 import { type Duration, durationMs, leaseTtlMs } from "../limits.ts";
-import type { MirrorParts } from "../mirror/mirror-source.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import type { Session } from "../session/session.ts";
 
 /** Whether the instance can take calls. `signal` aborts when the answer is no longer waited for. */
@@ -148,12 +146,6 @@ export function registerTerms(options: RegisterOptions): RegisterTerms {
     replace: options.replace ?? false,
     timeoutMs: durationMs(options.timeout ?? "30s", "timeout"),
   };
-}
-
-/** What registrations and views of services of one client work with. */
-export interface DiscoveryParts {
-  readonly coordination: Coordination;
-  readonly mirror: MirrorParts;
 }
 
 /**

@@ -1,10 +1,10 @@
 import { assert } from "@conclave/base";
 import { EventType } from "@conclave/wire";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { KeyValue } from "../kv/key-value.ts";
 import { type DeleteResult, op } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import type { Session } from "../session/session.ts";
 import type { Sessions } from "../session/sessions.ts";
 import type { Subscription } from "../watch/subscription.ts";
@@ -26,7 +26,7 @@ type Removed = Pick<DeleteResult, "revision" | "deleted">;
  */
 export class RegistrationKey {
   readonly key: string;
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #instanceId: string;
   readonly #replaces: boolean;
   /** Mod revision under which the key was last seen to be ours; 0: it is not there. */
@@ -35,8 +35,8 @@ export class RegistrationKey {
   #wasUncertain = false;
 
   /** `replaces`: whoever else has the key has to give way. */
-  constructor(coordination: Coordination, key: string, instanceId: string, replaces: boolean) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext, key: string, instanceId: string, replaces: boolean) {
+    this.#context = context;
     this.key = key;
     this.#instanceId = instanceId;
     this.#replaces = replaces;
@@ -73,7 +73,7 @@ export class RegistrationKey {
   async remove(signal: AbortSignal): Promise<Removed> {
     let removed: Removed | null = null;
     while (removed === null) {
-      const { items, revision } = await this.#coordination.kv.getAll({ key: this.key }, { signal });
+      const { items, revision } = await this.#context.kv.getAll({ key: this.key }, { signal });
       const own = items.find((pair) => this.#isOurs(pair));
       removed = own === undefined ? { revision, deleted: 0 } : await this.#delete(own, signal);
     }
@@ -84,7 +84,7 @@ export class RegistrationKey {
 
   /** Calls back once when, after `revision`, the key is deleted or another's, or that can no longer be told. */
   onTaken(revision: number, callback: () => void): Subscription {
-    const { hub, namespace } = this.#coordination;
+    const { hub, namespace } = this.#context;
     const subscription = hub.open(
       { ...namespace.rangeOf({ key: this.key }), startRevision: revision + 1 },
       {
@@ -107,7 +107,7 @@ export class RegistrationKey {
 
   async #putOver(value: string, leaseId: bigint, signal: AbortSignal) {
     try {
-      return await this.#coordination
+      return await this.#context
         .txn()
         .if(compare({ key: this.key }).modRevision.eq(this.#knownModRevision))
         .then(op.put(this.key, value, { leaseId }))
@@ -121,7 +121,7 @@ export class RegistrationKey {
 
   /** @returns null if it has changed since it was found */
   async #delete(found: KeyValue, signal: AbortSignal): Promise<Removed | null> {
-    const { succeeded, revision } = await this.#coordination
+    const { succeeded, revision } = await this.#context
       .txn()
       .if(compare({ key: this.key }).modRevision.eq(found.modRevision))
       .then(op.delete(this.key))

@@ -1,16 +1,17 @@
 import { type Deferred, deferred } from "@conclave/base";
 import { endedBy, OperationLimit, onAbort, orAborted, pause } from "../abort.ts";
 import { Latest } from "../async-reader.ts";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
 import { isFinalError } from "../mirror/mirror-source.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { PendingReleases } from "../ownership/pending-releases.ts";
+import { PendingReleases } from "../ownership/cleanup.ts";
 import { printed } from "../printed.ts";
-import { Backoff, drawNonce } from "../runtime.ts";
+import { Backoff } from "../retry.ts";
+import { drawNonce } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
+import { onFirst } from "../watch/until-event.ts";
 import { checkedInstance, encodeEndpoint, type Instance, servicePrefix } from "./endpoint.ts";
-import type { DiscoveryParts } from "./options.ts";
 import { type RegisterOptions, type RegisterTerms, registerTerms, watchHealth } from "./options.ts";
 import { RegistrationKey, SessionSource } from "./registration-key.ts";
 
@@ -54,7 +55,7 @@ type Stage = "active" | "draining" | "leaving";
 export class Registration implements AsyncDisposable {
   /** The service that it serves. */
   readonly service: string;
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #terms: RegisterTerms;
   readonly #sessions: SessionSource;
   readonly #instanceId: string;
@@ -78,18 +79,17 @@ export class Registration implements AsyncDisposable {
   #stopListening = () => {};
 
   /** @internal */
-  constructor(parts: DiscoveryParts, service: string, instance: Instance, terms: RegisterTerms) {
-    const { coordination, mirror } = parts;
+  constructor(context: ClientContext, service: string, instance: Instance, terms: RegisterTerms) {
     this.service = service;
-    this.#coordination = coordination;
-    this.#closed = mirror.closed;
-    this.#timeoutMs = mirror.transport.timeoutMs;
+    this.#context = context;
+    this.#closed = context.closed;
+    this.#timeoutMs = context.transport.timeoutMs;
     this.#terms = terms;
     this.#instance = instance;
-    this.#sessions = new SessionSource(coordination.sessions, terms);
-    this.#instanceId = drawNonce(coordination.runtime.prng);
+    this.#sessions = new SessionSource(context.sessions, terms);
+    this.#instanceId = drawNonce(context.runtime.prng);
     const key = servicePrefix(service) + instance.addr;
-    this.#key = new RegistrationKey(coordination, key, this.#instanceId, terms.replace);
+    this.#key = new RegistrationKey(context, key, this.#instanceId, terms.replace);
     this.#isHealthy = terms.health === null ? true : null;
   }
 
@@ -124,7 +124,7 @@ export class Registration implements AsyncDisposable {
     this.#changed();
     const { signal, timeoutMs = this.#timeoutMs } = limitsOf(options);
     const what = `updating ${this.#instance.addr} for ${JSON.stringify(this.service)}`;
-    const { clock } = this.#coordination.runtime;
+    const { clock } = this.#context.runtime;
     using limit = new OperationLimit(clock, what, { signal, timeoutMs });
     try {
       await orAborted(this.settled(), limit.signal);
@@ -161,7 +161,7 @@ export class Registration implements AsyncDisposable {
     };
     void this.#run();
     if (health === null) return;
-    const { clock } = this.#coordination.runtime;
+    const { clock } = this.#context.runtime;
     void watchHealth(clock, health, this.#leave.signal, (problem) => this.#onVerdict(problem));
   }
 
@@ -199,7 +199,7 @@ export class Registration implements AsyncDisposable {
 
   /** Makes what is so equal to what is wanted, until the end. */
   async #run(): Promise<void> {
-    const { clock, prng } = this.#coordination.runtime;
+    const { clock, prng } = this.#context.runtime;
     const backoff = new Backoff(prng, HEAL_MIN_MS, HEAL_MAX_MS);
     while (!this.#leave.signal.aborted) {
       this.#wake = deferred();
@@ -246,7 +246,7 @@ export class Registration implements AsyncDisposable {
     this.#settle(version, "unhealthy");
     if (removed === null || !this.#key.wasUncertain) return this.#wake.promise;
     const wake = () => this.#wake.resolve();
-    const watching = this.#coordination.onWritten(this.key, removed.revision + 1, wake, wake);
+    const watching = onFirst(this.#context, "put", this.key, removed.revision + 1, wake, wake);
     await this.#wake.promise;
     watching.close();
   }
@@ -290,7 +290,7 @@ export class Registration implements AsyncDisposable {
   async #rest(delayMs: number): Promise<void> {
     const resting = new AbortController();
     const stop = onAbort(this.#leave.signal, () => resting.abort());
-    const { clock } = this.#coordination.runtime;
+    const { clock } = this.#context.runtime;
     this.#wake = deferred();
     const resumed = pause(clock, delayMs, resting.signal).catch(() => {});
     await Promise.race([this.#wake.promise, resumed]);
@@ -303,7 +303,7 @@ export class Registration implements AsyncDisposable {
     if (isShown && drainMs > 0) {
       this.#stage = "draining";
       this.#changed();
-      await pause(this.#coordination.runtime.clock, drainMs, this.#closed).catch(() => {});
+      await pause(this.#context.runtime.clock, drainMs, this.#closed).catch(() => {});
     }
     this.#stage = "leaving";
     this.#leave.abort(endedError(null));
@@ -325,7 +325,6 @@ export class Registration implements AsyncDisposable {
 
   /** Deletes the key; if that fails now, in the background, until the session that it rests on is lost. */
   async #clear(): Promise<void> {
-    const { runtime } = this.#coordination;
     let failed = false;
     try {
       if (this.#key.mayExist) await this.#key.remove(this.#closed);
@@ -333,9 +332,9 @@ export class Registration implements AsyncDisposable {
       failed = true;
     }
     if (!failed && !this.#key.wasUncertain) return;
-    const pendingReleases = new PendingReleases(runtime, {
+    const pendingReleases = new PendingReleases(this.#context, {
       delete: (_, signal) => this.#key.remove(signal),
-      onWritten: (...watch) => this.#coordination.onWritten(...watch),
+      onWritten: (...watch) => onFirst(this.#context, "put", ...watch),
     });
     pendingReleases.add(this.#sessions.last, this.key, { again: this.#key.wasUncertain });
   }
@@ -345,7 +344,7 @@ printed(Registration.prototype, ({ key, state, error }) => ({ key, state, error 
 
 /** Registers, and waits until that is done. */
 export async function openRegistration(
-  parts: DiscoveryParts,
+  context: ClientContext,
   service: string,
   instance: Instance,
   options: RegisterOptions,
@@ -354,9 +353,9 @@ export async function openRegistration(
   const { signal } = options;
   const checked = checkedInstance(instance);
   if (signal?.aborted) throw endedBy(signal, "not-applied");
-  const registration = new Registration(parts, service, checked, terms);
+  const registration = new Registration(context, service, checked, terms);
   const what = `registering ${checked.addr} for ${JSON.stringify(service)}`;
-  using limit = new OperationLimit(parts.mirror.runtime.clock, what, {
+  using limit = new OperationLimit(context.runtime.clock, what, {
     signal,
     timeoutMs: terms.timeoutMs,
   });

@@ -2,6 +2,7 @@ import type { Clock } from "@conclave/base";
 import { OperationLimit, orAborted } from "../abort.ts";
 import { must } from "../arguments.ts";
 import { Latest } from "../async-reader.ts";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { decoderOf } from "../kv/value-codec.ts";
 import { type CallOptions, type Duration, durationMs, limitsOf } from "../limits.ts";
@@ -11,7 +12,7 @@ import { printed } from "../printed.ts";
 import { Balancer } from "./balancer.ts";
 import { decodeEndpoint, type Endpoint, servicePrefix } from "./endpoint.ts";
 import { EndpointList } from "./endpoint-list.ts";
-import { balanceTerms, type DiscoveryParts, type UseOptions, waitMsOf } from "./options.ts";
+import { balanceTerms, type UseOptions, waitMsOf } from "./options.ts";
 
 export function noEndpointError(service: string, cause?: unknown): ConclaveError {
   const message = `no instance of ${JSON.stringify(service)} is registered`;
@@ -161,22 +162,21 @@ function endedError(reason: unknown, isSafe: boolean, { addr }: Endpoint): unkno
 export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint[]> {
   /** As it was asked for. */
   readonly name: string;
-  readonly #parts: DiscoveryParts;
+  readonly #context: ClientContext;
   readonly #mirror: Mirror<Endpoint>;
   readonly #balancer: Balancer;
   readonly #list = new EndpointList();
   readonly #endpoints = new Latest<readonly Endpoint[]>(Object.freeze([]));
 
   /** @internal */
-  constructor(parts: DiscoveryParts, name: string, options: UseOptions) {
+  constructor(context: ClientContext, name: string, options: UseOptions) {
     this.name = name;
-    this.#parts = parts;
-    const { mirror } = parts;
-    this.#balancer = new Balancer(mirror.runtime, balanceTerms(options));
+    this.#context = context;
+    this.#balancer = new Balancer(context.runtime, balanceTerms(options));
     const { signal } = options;
     const prefix = servicePrefix(name);
     this.#mirror = new Mirror<Endpoint>(
-      mirror,
+      context,
       { prefix },
       decoderOf(decodeEndpoint),
       signal === undefined ? {} : { signal },
@@ -268,7 +268,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    *   failure as `cause`. `outcome` says whether a request that changes something may have been served.
    */
   fetch(path: string, options: FetchOptions = {}): Promise<Response> {
-    const { clock } = this.#parts.mirror.runtime;
+    const { clock } = this.#context.runtime;
     return fetchFrom(this.name, this.#balancer, clock, path, options);
   }
 
@@ -289,7 +289,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * ```
    */
   async ready(options: CallOptions = {}): Promise<void> {
-    const { runtime, transport } = this.#parts.mirror;
+    const { runtime, transport } = this.#context;
     const { signal, timeoutMs = transport.timeoutMs } = limitsOf(options);
     using limit = new OperationLimit(runtime.clock, "ready", { signal, timeoutMs });
     const reader = this[Symbol.asyncIterator]();
@@ -350,13 +350,13 @@ printed(Service.prototype, ({ name, endpoints }) => ({ name, endpoints }));
 
 /** Makes a view, and waits until it is complete. */
 export async function openService(
-  parts: DiscoveryParts,
+  context: ClientContext,
   name: string,
   options: UseOptions,
 ): Promise<Service> {
   const waitMs = waitMsOf(options);
   const { signal } = options;
-  const service = new Service(parts, name, options);
+  const service = new Service(context, name, options);
   try {
     await service.start();
     if (waitMs !== null) await service.ready({ timeout: waitMs, ...(signal && { signal }) });

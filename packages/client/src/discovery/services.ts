@@ -1,7 +1,10 @@
+import type { ClientContext } from "../context.ts";
 import type { Instance } from "./endpoint.ts";
-import type { DiscoveryParts, RegisterOptions, UseOptions } from "./options.ts";
+import type { RegisterOptions, UseOptions } from "./options.ts";
 import type { Registration } from "./registration.ts";
+import { openRegistration } from "./registration.ts";
 import type { Service } from "./service.ts";
+import { openService } from "./service.ts";
 
 /**
  * Who serves what, and where: instances register under the name of a service, callers pick among them. Keys and JSON are
@@ -15,11 +18,11 @@ import type { Service } from "./service.ts";
  * ```
  */
 export class Services {
-  readonly #parts: DiscoveryParts;
+  readonly #context: ClientContext;
 
   /** @internal */
-  constructor(parts: DiscoveryParts) {
-    this.#parts = parts;
+  constructor(context: ClientContext) {
+    this.#context = context;
   }
 
   /**
@@ -43,8 +46,7 @@ export class Services {
     instance: Instance,
     options: RegisterOptions = {},
   ): Promise<Registration> {
-    const { openRegistration } = await import("./registration.ts");
-    return openRegistration(this.#parts, service, instance, options);
+    return openRegistration(this.#context, service, instance, options);
   }
 
   /**
@@ -60,7 +62,6 @@ export class Services {
    * ```
    */
   async use(service: string, options: UseOptions = {}): Promise<Service> {
-    const { openService } = await import("./service.ts");
-    return openService(this.#parts, service, options);
+    return openService(this.#context, service, options);
   }
 }

@@ -1,17 +1,17 @@
 import { EXCLUSIVE } from "@conclave/wire";
+import type { ClientContext } from "../context.ts";
+import { beginWait } from "../diagnostics.ts";
 import { LockLostError } from "../errors.ts";
 import { limitsOf } from "../limits.ts";
 import { explainTimeout, isTimeout } from "../locks/explain-timeout.ts";
-import { AcquisitionLimit } from "../ownership/acquisition-limit.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { beginWait } from "../ownership/observed.ts";
+import { AcquisitionLimit } from "../ownership/acquisition.ts";
 import {
   CANDIDATE_SUFFIX,
   type Entering,
   enterQueue,
   type QueueEntry,
-} from "../ownership/queue-entry.ts";
-import { waitUntilGranted } from "../ownership/queue-wait.ts";
+} from "../ownership/entry.ts";
+import { waitUntilGranted } from "../ownership/wait.ts";
 import {
   CAMPAIGN_RULES,
   type CampaignOptions,
@@ -34,19 +34,19 @@ interface Progress {
  *   wait for
  */
 export async function campaign(
-  coordination: Coordination,
+  context: ClientContext,
   name: string,
   options: Candidacy,
   ending: AbortSignal | null,
 ): Promise<Term> {
-  using limit = new AcquisitionLimit(coordination, limitsOf(options, CAMPAIGN_RULES), () => {
+  using limit = new AcquisitionLimit(context, limitsOf(options, CAMPAIGN_RULES), () => {
     return `campaigning for ${JSON.stringify(name)}`;
   });
   const progress: Progress = { askedAt: null };
   const endWait = beginWait("election", [name]);
   for (;;) {
     try {
-      const term = await campaignOnce(coordination, name, options, limit, progress);
+      const term = await campaignOnce(context, name, options, limit, progress);
       endWait?.(null);
       if (ending !== null) term.endWith(ending);
       return term;
@@ -54,34 +54,34 @@ export async function campaign(
       if (typeof options.session !== "object" && limit.beginsAnew(error)) continue;
       endWait?.(error);
       if (!isTimeout(error) || !limit.signal.aborted) throw error;
-      throw await explainTimeout(coordination, [name], error, progress.askedAt);
+      throw await explainTimeout(context, [name], error, progress.askedAt);
     }
   }
 }
 
 async function campaignOnce(
-  coordination: Coordination,
+  context: ClientContext,
   name: string,
   options: Candidacy,
   limit: AcquisitionLimit,
   progress: Progress,
 ): Promise<Term> {
   const { value } = options;
-  const { session, closeOwn } = coordination.sessions.choose(options.session);
+  const { session, closeOwn } = context.sessions.choose(options.session);
   try {
     limit.restOn(session);
     const { signal } = limit;
     const kind = { claim: EXCLUSIVE, suffix: CANDIDATE_SUFFIX };
     const isPatient = options.timeout !== undefined;
     const entering = { names: [name], ...kind, value: electionBytes(value), session, isPatient };
-    let entry = await enterQueue(coordination, entering, signal);
+    let entry = await enterQueue(context, entering, signal);
     let revision = entry.createRevision;
     progress.askedAt = revision;
     if (!entry.wasGranted) {
-      ({ entry, revision } = await standUntilElected(coordination, entering, entry, signal));
+      ({ entry, revision } = await standUntilElected(context, entering, entry, signal));
     }
     session.assert();
-    return new Term(coordination, entry, revision, value, closeOwn);
+    return new Term(context, entry, revision, value, closeOwn);
   } catch (error) {
     await closeOwn();
     throw error;
@@ -94,7 +94,7 @@ async function campaignOnce(
  * @throws as {@link waitUntilGranted} does
  */
 async function standUntilElected(
-  coordination: Coordination,
+  context: ClientContext,
   entering: Entering,
   first: QueueEntry,
   signal: AbortSignal,
@@ -102,19 +102,19 @@ async function standUntilElected(
   let entry = first;
   while (!entry.wasGranted) {
     try {
-      const revision = await waitUntilGranted(coordination, entry, "LEADERSHIP_LOST", signal);
+      const revision = await waitUntilGranted(context, entry, "LEADERSHIP_LOST", signal);
       return { entry, revision };
     } catch (error) {
       if (!(error instanceof LockLostError) || signal.aborted) throw error;
-      if (!(await hadToStepBack(coordination, entry, signal))) throw error;
-      entry = await enterQueue(coordination, entering, signal);
+      if (!(await hadToStepBack(context, entry, signal))) throw error;
+      entry = await enterQueue(context, entering, signal);
     }
   }
   return { entry, revision: entry.createRevision };
 }
 
 async function hadToStepBack(
-  { kv }: Coordination,
+  { kv }: ClientContext,
   entry: QueueEntry,
   signal: AbortSignal,
 ): Promise<boolean> {

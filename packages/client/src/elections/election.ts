@@ -1,9 +1,13 @@
 import { OperationLimit } from "../abort.ts";
 import { checkOptions, must, nameOf, type Rules } from "../arguments.ts";
+import type { ClientContext } from "../context.ts";
 import type { CallOptions } from "../limits.ts";
-import type { Coordination } from "../ownership/coordination.ts";
+import { campaign } from "./campaign.ts";
 import type { LeadOptions } from "./lead.ts";
+import { lead } from "./lead.ts";
 import type { CampaignOptions, ElectionValue, Leader, ResumeOptions } from "./leader.ts";
+import { observeLeader, readCandidates, readFirst } from "./observe.ts";
+import { resumeTerm } from "./resume.ts";
 import type { Term } from "./term.ts";
 
 /** What {@link Client.election} takes besides the name. */
@@ -26,14 +30,14 @@ export interface ElectionOptions {
 export class Election {
   /** As it was asked for; within the client's namespace. */
   readonly name: string;
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #value: ElectionValue;
 
   /** @internal */
-  constructor(coordination: Coordination, name: string, options: ElectionOptions) {
+  constructor(context: ClientContext, name: string, options: ElectionOptions) {
     this.name = nameOf(name);
     checkOptions(options, { value: 0 } satisfies Rules<ElectionOptions>);
-    this.#coordination = coordination;
+    this.#context = context;
     this.#value = options.value ?? "";
   }
 
@@ -74,12 +78,11 @@ export class Election {
    * ```
    */
   async lead(body: (term: Term) => void | Promise<void>, options: LeadOptions = {}): Promise<void> {
-    this.#coordination.sessions.assertOpen();
+    this.#context.sessions.assertOpen();
     must(typeof body === "function", "body", "a function", body);
-    const { lead } = await import("./lead.ts");
     const campaign = (signal: AbortSignal, ending: AbortSignal) =>
       this.#campaign({ signal }, ending);
-    return lead({ campaign }, this.#coordination.runtime, body, options);
+    return lead({ campaign }, this.#context.runtime, body, options);
   }
 
   /**
@@ -103,8 +106,7 @@ export class Election {
    * ```
    */
   async resume(token: string, options: ResumeOptions = {}): Promise<Term | null> {
-    const { resumeTerm } = await import("./resume.ts");
-    return resumeTerm(this.#coordination, this.name, token, options);
+    return resumeTerm(this.#context, this.name, token, options);
   }
 
   /**
@@ -112,8 +114,7 @@ export class Election {
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
   async leader(options: CallOptions = {}): Promise<Leader | null> {
-    const { readFirst } = await import("./observe.ts");
-    return readFirst(this.#coordination, this.name, options);
+    return readFirst(this.#context, this.name, options);
   }
 
   /**
@@ -121,8 +122,7 @@ export class Election {
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
   async candidates(options: CallOptions = {}): Promise<readonly Leader[]> {
-    const { readCandidates } = await import("./observe.ts");
-    return readCandidates(this.#coordination, this.name, options);
+    return readCandidates(this.#context, this.name, options);
   }
 
   /**
@@ -135,18 +135,16 @@ export class Election {
   ): AsyncGenerator<Leader | null, void, undefined> {
     checkOptions(options, { signal: "signal" });
     using limit = new OperationLimit(
-      this.#coordination.runtime.clock,
+      this.#context.runtime.clock,
       `observing ${JSON.stringify(this.name)}`,
       options,
     );
-    const { observeLeader } = await import("./observe.ts");
-    yield* observeLeader(this.#coordination, this.name, limit.signal);
+    yield* observeLeader(this.#context, this.name, limit.signal);
   }
 
   async #campaign(options: CampaignOptions, ending: AbortSignal | null): Promise<Term> {
-    const { campaign } = await import("./campaign.ts");
     return campaign(
-      this.#coordination,
+      this.#context,
       this.name,
       { ...options, value: options.value ?? this.#value },
       ending,

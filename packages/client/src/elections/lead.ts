@@ -3,8 +3,8 @@ import { onAbort, pause } from "../abort.ts";
 import { checkOptions, type Rules } from "../arguments.ts";
 import { ConclaveError, type ErrorCode, LockLostError } from "../errors.ts";
 import { type Duration, durationMs } from "../limits.ts";
-import { isOutage } from "../ownership/outage.ts";
-import { Backoff, type Runtime } from "../runtime.ts";
+import { Backoff, isOutage } from "../retry.ts";
+import type { Runtime } from "../runtime.ts";
 import type { Term } from "./term.ts";
 
 /**

@@ -1,14 +1,14 @@
 import { byteStringOf } from "@conclave/base";
 import { FilterType } from "@conclave/wire";
 import { pause } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError, type ErrorCode } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import type { CallOptions } from "../limits.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { queuePrefix } from "../ownership/queue-entry.ts";
-import { isEntry } from "../ownership/queue-order.ts";
-import { untilSettled } from "../ownership/until-settled.ts";
-import { Backoff } from "../runtime.ts";
+import { queuePrefix } from "../ownership/entry.ts";
+import { isEntry } from "../ownership/order.ts";
+import { Backoff } from "../retry.ts";
+import { untilEvent } from "../watch/until-event.ts";
 import { Leader } from "./leader.ts";
 
 /** Pauses after an error, ms. */
@@ -27,21 +27,21 @@ const FINAL: ReadonlySet<ErrorCode> = new Set([
 
 /** The first candidate in the queue. */
 export async function readFirst(
-  coordination: Coordination,
+  context: ClientContext,
   name: string,
   options: CallOptions,
 ): Promise<Leader | null> {
-  const { leader } = await readLeader(coordination, name, options);
+  const { leader } = await readLeader(context, name, options);
   return leader && new Leader(leader);
 }
 
 /** Everybody in the queue, in its order. */
 export async function readCandidates(
-  coordination: Coordination,
+  context: ClientContext,
   name: string,
   options: CallOptions,
 ): Promise<readonly Leader[]> {
-  const { items } = await coordination.kv.getAll(
+  const { items } = await context.kv.getAll(
     { prefix: queuePrefix(name) },
     { ...options, sort: { by: "create", order: "ascend" } },
   );
@@ -50,12 +50,12 @@ export async function readCandidates(
 
 /** The first candidate in the queue, and the revision at which that was read. */
 export async function readLeader(
-  coordination: Coordination,
+  context: ClientContext,
   name: string,
   options: CallOptions,
 ): Promise<{ readonly leader: KeyValue | null; readonly revision: number }> {
   const look = (most: { readonly limit?: number }) =>
-    coordination.kv.getAll(
+    context.kv.getAll(
       { prefix: queuePrefix(name) },
       { ...options, ...most, sort: { by: "create", order: "ascend" } },
     );
@@ -69,22 +69,22 @@ export async function readLeader(
  * through stream breaks, compaction and elections: only the signal ends it, or an error that waiting cannot mend.
  */
 export async function* observeLeader(
-  coordination: Coordination,
+  context: ClientContext,
   name: string,
   signal: AbortSignal,
 ): AsyncGenerator<Leader | null, void, undefined> {
-  const { clock, prng } = coordination.runtime;
+  const { clock, prng } = context.runtime;
   const backoff = new Backoff(prng, RETRY_MIN_MS, RETRY_MAX_MS);
   let shown: KeyValue | null | undefined;
   for (;;) {
     try {
-      const { leader, revision } = await readLeader(coordination, name, { signal });
+      const { leader, revision } = await readLeader(context, name, { signal });
       backoff.reset();
       if (shown === undefined || isNews(shown, leader)) {
         yield leader && new Leader(leader);
       }
       shown = leader;
-      await leaderChange(coordination, name, leader, revision + 1, signal);
+      await leaderChange(context, name, leader, revision + 1, signal);
     } catch (error) {
       if (signal.aborted) throw signal.reason;
       if (error instanceof ConclaveError && FINAL.has(error.code)) throw error;
@@ -104,18 +104,18 @@ function isNews(shown: KeyValue | null, leader: KeyValue | null): boolean {
 
 /** Resolves when the leader's key changes or goes, or, if there is no leader, when a candidate comes. */
 function leaderChange(
-  coordination: Coordination,
+  context: ClientContext,
   name: string,
   leader: KeyValue | null,
   startRevision: number,
   signal: AbortSignal,
 ): Promise<void> {
-  const { hub, namespace } = coordination;
+  const { hub, namespace } = context;
   const watched =
     leader === null
       ? { ...namespace.rangeOf({ prefix: queuePrefix(name) }), filters: [FilterType.NODELETE] }
       : namespace.rangeOf({ key: leader.key });
-  return untilSettled(signal, (resolve, onFailed) => [
+  return untilEvent(signal, (resolve, onFailed) => [
     hub.open({ ...watched, startRevision }, { onEvents: resolve, onFailed }),
   ]);
 }

@@ -1,13 +1,15 @@
 import { EXCLUSIVE } from "@conclave/wire";
 import { inDoubt } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
 import { limitsOf } from "../limits.ts";
-import { AcquisitionLimit } from "../ownership/acquisition-limit.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { isUncertain, type QueueEntry, queuePrefix } from "../ownership/queue-entry.ts";
+import { AcquisitionLimit } from "../ownership/acquisition.ts";
+import { PendingReleases } from "../ownership/cleanup.ts";
+import { type QueueEntry, queuePrefix } from "../ownership/entry.ts";
+import { isUncertain } from "../retry.ts";
 import { assertHadSpace, isFull } from "../session/full-store.ts";
 import type { Session } from "../session/session.ts";
 import { CAMPAIGN_RULES, type ResumeOptions } from "./leader.ts";
@@ -18,28 +20,28 @@ import { Term } from "./term.ts";
  * former holder that is still alive sees its key on a foreign lease, and stops.
  */
 export async function resumeTerm(
-  coordination: Coordination,
+  context: ClientContext,
   name: string,
   token: string,
   options: ResumeOptions,
 ): Promise<Term | null> {
   const place = placeIn(name, token);
   const what = () => `resuming ${JSON.stringify(name)}`;
-  using limit = new AcquisitionLimit(coordination, limitsOf(options, CAMPAIGN_RULES), what);
-  const { session, closeOwn } = coordination.sessions.choose(options.session);
+  using limit = new AcquisitionLimit(context, limitsOf(options, CAMPAIGN_RULES), what);
+  const { session, closeOwn } = context.sessions.choose(options.session);
   limit.restOn(session);
   const attempt: Attempt = { wasUncertain: false };
   try {
-    const taken = await takeOver(coordination, place, session, attempt, limit.signal);
+    const taken = await takeOver(context, place, session, attempt, limit.signal);
     if (taken === null) {
       await closeOwn();
       return null;
     }
     const { entry, revision, value } = taken;
     session.assert();
-    return new Term(coordination, { ...entry, names: [name] }, revision, value, closeOwn, revision);
+    return new Term(context, { ...entry, names: [name] }, revision, value, closeOwn, revision);
   } catch (error) {
-    const reason = givenUp(coordination, place, session, attempt, error);
+    const reason = givenUp(context, place, session, attempt, error);
     await closeOwn();
     const told = limit.signal.aborted ? limit.signal.reason : reason;
     throw attempt.wasUncertain ? inDoubt(told) : told;
@@ -51,13 +53,13 @@ export async function resumeTerm(
  * session lives. Once its key is gone, a request that is still under way moves nothing.
  */
 function givenUp(
-  coordination: Coordination,
+  context: ClientContext,
   { key }: Place,
   session: Session,
   { wasUncertain }: Attempt,
   error: unknown,
 ): unknown {
-  if (wasUncertain) coordination.pendingReleases.add(session, key, { again: false });
+  if (wasUncertain) context.shared(PendingReleases).add(session, key, { again: false });
   if (!(error instanceof ConclaveError) || error.code !== "LEASE_NOT_FOUND") return error;
   session.onLeaseNotFound();
   return session.signal.reason;
@@ -94,7 +96,7 @@ function placeIn(name: string, token: string): Place {
 }
 
 async function takeOver(
-  coordination: Coordination,
+  context: ClientContext,
   { key, createRevision }: Place,
   session: Session,
   attempt: Attempt,
@@ -124,7 +126,7 @@ async function takeOver(
   let refusal: unknown = null;
   let wasSilent = false;
   for (;;) {
-    const own: KeyValue | null = await coordination.kv.get(key, { signal });
+    const own: KeyValue | null = await context.kv.get(key, { signal });
     if (own?.createRevision !== createRevision) return null;
     const { modRevision, value } = own;
     if (own.leaseId === leaseId) {
@@ -135,7 +137,7 @@ async function takeOver(
     if (isFull(refusal)) attempt.wasUncertain = wasSilent; // It was found where it was.
     assertHadSpace(refusal);
     try {
-      const { succeeded, revision } = await coordination
+      const { succeeded, revision } = await context
         .txn()
         .if(compare({ key }).modRevision.eq(modRevision))
         .then(op.put(key, value, { leaseId }))

@@ -1,20 +1,20 @@
 import { inDoubt, OperationLimit, onAbort } from "../abort.ts";
 import { must } from "../arguments.ts";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { Hold } from "../ownership/hold.ts";
 import {
   CANDIDATE_SUFFIX,
-  isUncertain,
   type QueueEntry,
   queuePrefix,
   type ReleaseResult,
-} from "../ownership/queue-entry.ts";
-import { isEntry } from "../ownership/queue-order.ts";
+} from "../ownership/entry.ts";
+import { Hold } from "../ownership/hold.ts";
+import { isEntry } from "../ownership/order.ts";
+import { isUncertain } from "../retry.ts";
 import { assertHadSpace } from "../session/full-store.ts";
 import { type ElectionValue, electionBytes, type Leader } from "./leader.ts";
 
@@ -41,25 +41,25 @@ interface Outgoing {
  * @throws ConclaveError FAILED_PRECONDITION if there is no such candidate, or one in between cannot step back
  */
 async function transferLead(
-  coordination: Coordination,
+  context: ClientContext,
   outgoing: Outgoing,
   to: string,
   options: CallOptions,
 ): Promise<boolean> {
-  const { clock } = coordination.runtime;
+  const { clock } = context.runtime;
   const what = `handing over ${JSON.stringify(outgoing.name)}`;
   using limit = new OperationLimit(clock, what, limitsOf(options));
   const { signal } = limit;
   const attempt = { wasUncertain: false };
   try {
-    return await handOver(coordination, outgoing, to, attempt, signal);
+    return await handOver(context, outgoing, to, attempt, signal);
   } catch (error) {
     throw attempt.wasUncertain ? inDoubt(error) : error;
   }
 }
 
 async function handOver(
-  coordination: Coordination,
+  context: ClientContext,
   outgoing: Outgoing,
   to: string,
   attempt: { wasUncertain: boolean },
@@ -67,7 +67,7 @@ async function handOver(
 ): Promise<boolean> {
   let refusal: unknown = null;
   for (;;) {
-    const queue = await candidatesOf(coordination, outgoing.name, signal);
+    const queue = await candidatesOf(context, outgoing.name, signal);
     if (!queue.some(({ keyText }) => keyText === outgoing.key)) {
       // Gone after doubt: by the transfer, if the one it names is first now.
       return attempt.wasUncertain && queue[0]?.keyText === to;
@@ -76,7 +76,7 @@ async function handOver(
     const { inBetween, named } = planOf(queue, outgoing, to);
     const places = [...inBetween, named];
     try {
-      const { succeeded } = await coordination
+      const { succeeded } = await context
         .txn()
         .if(outgoing.guard, ...places.map(standsStill))
         .then(
@@ -103,7 +103,7 @@ const standsStill = ({ key, createRevision }: KeyValue): Comparison =>
   compare({ key }).createRevision.eq(createRevision);
 
 async function candidatesOf(
-  { kv }: Coordination,
+  { kv }: ClientContext,
   name: string,
   signal: AbortSignal,
 ): Promise<readonly KeyValue[]> {
@@ -155,14 +155,14 @@ export class Term extends Hold {
 
   /** @internal */
   constructor(
-    coordination: Coordination,
+    context: ClientContext,
     entry: QueueEntry,
     revision: number,
     value: ElectionValue,
     onOver: () => Promise<void>,
     modRevision = entry.createRevision,
   ) {
-    super(coordination, entry, { code: "LEADERSHIP_LOST", revision, onOver });
+    super(context, entry, { code: "LEADERSHIP_LOST", revision, onOver });
     this.#leaseId = entry.leaseId;
     this.#value = electionBytes(value);
     this.#modRevision = modRevision;
@@ -221,7 +221,7 @@ export class Term extends Hold {
     const key = typeof to === "string" ? to : to?.key;
     must(typeof key === "string", "to", "a candidate or its key", to);
     if (key === this.key) throw new TypeError("to: it leads already");
-    await this.giveUpBy(() => transferLead(this.coordination, this, key, options));
+    await this.giveUpBy(() => transferLead(this.context, this, key, options));
   }
 
   /** Resolves when the term is over, for whatever reason. Never rejects. */
@@ -244,7 +244,7 @@ export class Term extends Hold {
 
   /** Guarded by the write before it: if it is sent twice, or an old one turns up late, only one takes effect. */
   async #write(bytes: Uint8Array, options: CallOptions): Promise<void> {
-    const { succeeded, revision } = await this.coordination
+    const { succeeded, revision } = await this.context
       .txn()
       .if(this.guard, compare({ key: this.key }).modRevision.eq(this.#modRevision))
       .then(op.put(this.key, bytes, { leaseId: this.#leaseId }))
@@ -255,7 +255,7 @@ export class Term extends Hold {
 
   /** Settles a proclamation that was answered by silence: nobody else writes this key while it is on our lease. */
   async #wasWritten(options: CallOptions): Promise<boolean> {
-    const own = await this.coordination.kv.get(this.key, options);
+    const own = await this.context.kv.get(this.key, options);
     const isOurs = own?.createRevision === this.fence.revision && own.leaseId === this.#leaseId;
     if (!isOurs) throw this.onGuardFailed();
     const wasWritten = own.modRevision > this.#modRevision;

@@ -1,10 +1,10 @@
 import type { Timer } from "@conclave/base";
 import { JointSignal } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
+import { type ObservedJob, runObserved } from "../diagnostics.ts";
 import { ConclaveError } from "../errors.ts";
 import type { Op } from "../kv/op.ts";
-import type { Lock } from "../locks/lock-options.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { type ObservedJob, runObserved } from "../ownership/observed.ts";
+import type { Lock } from "../locks/options.ts";
 import { wallNowMs } from "../runtime.ts";
 import { RunUnderLock } from "./job-run.ts";
 import { DUE, errorText, RUNNER, type RunKey, type RunRecord } from "./run-record.ts";
@@ -55,13 +55,13 @@ const OVERTAKEN: Ended = { kind: "overtaken" };
  * @throws ConclaveError if the record cannot be written; with outcome `"unknown"` if the job may have been done
  */
 export async function attemptRun<Result>(
-  coordination: Coordination,
+  context: ClientContext,
   lock: Lock,
   run: RunKey,
   terms: AttemptTerms<Result>,
   body: (run: RunUnderLock) => Result | Promise<Result>,
 ): Promise<Ended> {
-  const { runtime } = coordination;
+  const { runtime } = context;
   const { patience } = terms;
   const now = () => new Date(wallNowMs(runtime)).toISOString();
   const before = run.record ?? DUE;
@@ -83,7 +83,7 @@ export async function attemptRun<Result>(
   const { signal } = ending;
   const current = new RunUnderLock(terms.name, begun.attempt, terms.moment, lock, signal);
   const observed = { kind: terms.kind, name: terms.name, attempt: begun.attempt };
-  const result = await resultOf(coordination, late, terms, () =>
+  const result = await resultOf(context, late, terms, () =>
     runObserved(observed, () => body(current)),
   );
   const ended = { ...begun, endedAt: now() };
@@ -116,7 +116,7 @@ type BodyResult<Result> =
 
 /** Settles when the body has, or gives it up a while after its time was over. Never rejects. */
 function resultOf<Result>(
-  { runtime: { clock } }: Coordination,
+  { runtime: { clock } }: ClientContext,
   late: AbortController,
   { name, timeoutMs }: AttemptTerms<Result>,
   body: () => Promise<Result>,

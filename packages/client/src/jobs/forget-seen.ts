@@ -1,6 +1,6 @@
+import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { onceKeys } from "./keys.ts";
 
 /**
@@ -9,7 +9,7 @@ import { onceKeys } from "./keys.ts";
  * @returns `"busy"`: it is under way; `"changed"`: it is another one, or gone
  */
 export async function forgetSeen(
-  store: Pick<Coordination, "txn">,
+  store: Pick<ClientContext, "txn">,
   name: string,
   modRevision: number,
 ): Promise<"forgotten" | "busy" | "changed"> {

@@ -1,6 +1,6 @@
 import { mustCount } from "../arguments.ts";
 import type { Op } from "../kv/op.ts";
-import type { Lock } from "../locks/lock-options.ts";
+import type { Lock } from "../locks/options.ts";
 import type { Fence } from "../ownership/fence.ts";
 import type { GuardedKv } from "../ownership/guarded-kv.ts";
 

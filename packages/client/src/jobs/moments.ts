@@ -1,7 +1,7 @@
+import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { wallNowMs } from "../runtime.ts";
 import { type Definition, definitionOf } from "./definition.ts";
 import { momentIn, momentText, type ScheduleKeys } from "./keys.ts";
@@ -37,7 +37,7 @@ const CLEANED_MAX = 20;
  * have come to lie in the future, where a warning names it.
  */
 export class Moments {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #keys: ScheduleKeys;
   readonly #timetable: Timetable;
   readonly #terms: ScheduleTerms;
@@ -48,13 +48,13 @@ export class Moments {
   #hasWarned = false;
 
   constructor(
-    coordination: Coordination,
+    context: ClientContext,
     name: string,
     keys: ScheduleKeys,
     timetable: Timetable,
     terms: ScheduleTerms,
   ) {
-    this.#coordination = coordination;
+    this.#context = context;
     this.#name = name;
     this.#keys = keys;
     this.#timetable = timetable;
@@ -63,7 +63,7 @@ export class Moments {
 
   /** Writes the schedule down, if it is new or its moments are, and finds how far they are recorded. */
   async introduce(signal: AbortSignal): Promise<void> {
-    const { kv } = this.#coordination;
+    const { kv } = this.#context;
     const { definition, floor, runs } = this.#keys;
     for (;;) {
       const now = this.#now();
@@ -76,7 +76,7 @@ export class Moments {
         ),
       ]);
       const since = sinceOf(known?.text, this.#timetable) ?? momentText(now);
-      const { succeeded } = await this.#coordination
+      const { succeeded } = await this.#context
         .txn()
         .if(
           compare({ key: definition }).modRevision.eq(known?.modRevision ?? 0),
@@ -118,21 +118,21 @@ export class Moments {
   /** Records a run that somebody asks for now. @returns its moment, which no other run has */
   async recordNow(signal: AbortSignal): Promise<string> {
     const nowMs = this.#now().getTime();
-    const moment = await recordByHand(this.#coordination, this.#keys, { nowMs, signal });
+    const moment = await recordByHand(this.#context, this.#keys, { nowMs, signal });
     return moment!; // Whatever the schedule says.
   }
 
   /** Deletes the oldest records beyond the history, and raises the floor above them. Reads no more than it may delete. */
   async clean(signal: AbortSignal): Promise<void> {
     const { runs, open, floor } = this.#keys;
-    const { items, count } = await this.#coordination.kv.getAll(
+    const { items, count } = await this.#context.kv.getAll(
       { prefix: runs },
       { signal, keysOnly: true, limit: CLEANED_MAX, sort: { by: "key", order: "ascend" } },
     );
     const moments = items.slice(0, Math.max(0, count - this.#terms.history)).map(momentOf);
     const highest = moments.at(-1);
     if (highest === undefined) return;
-    await this.#coordination
+    await this.#context
       .txn()
       .if(
         compare({ key: floor }).value.lt(highest),
@@ -152,7 +152,7 @@ export class Moments {
     const moment = momentText(due);
     const definition = this.#definition(this.#since, due);
     const run = { moment, record: DUE, definition };
-    const done = await newRun(this.#coordination, this.#keys, run).commit({ signal });
+    const done = await newRun(this.#context, this.#keys, run).commit({ signal });
     if (!done.succeeded) {
       const [floor] = done.results;
       if (floor === null)
@@ -177,7 +177,7 @@ export class Moments {
 
   /** @returns whether it had not begun, and never will */
   async #skip(moment: string, error: string, signal: AbortSignal): Promise<boolean> {
-    const run = new RunKey(this.#coordination, `${this.#keys.runs}${moment}`);
+    const run = new RunKey(this.#context, `${this.#keys.runs}${moment}`);
     await run.read(signal);
     const { record } = run;
     if (record?.state !== "due" || record.attempt > 0 || record.isManual) return false;
@@ -214,7 +214,7 @@ export class Moments {
   }
 
   #now(): Date {
-    return new Date(wallNowMs(this.#coordination.runtime));
+    return new Date(wallNowMs(this.#context.runtime));
   }
 }
 

@@ -1,10 +1,10 @@
+import type { ClientContext } from "../context.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { momentText, type ScheduleKeys } from "./keys.ts";
 import { DUE, type RunRecord } from "./run-record.ts";
 
-type Store = Pick<Coordination, "txn">;
+type Store = Pick<ClientContext, "txn">;
 
 interface NewRun {
   readonly moment: string;

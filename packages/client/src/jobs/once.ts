@@ -1,5 +1,6 @@
 import { OperationLimit, pause } from "../abort.ts";
 import { must, mustCount, type Rules } from "../arguments.ts";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import type { KeyCodec } from "../kv/typed-key.ts";
 import {
@@ -10,11 +11,9 @@ import {
   leaseTtlMs,
   limitsOf,
 } from "../limits.ts";
-import type { Lock } from "../locks/lock-options.ts";
 import { Locks } from "../locks/locks.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { throughOutages } from "../ownership/outage.ts";
-import { Backoff } from "../runtime.ts";
+import type { Lock } from "../locks/options.ts";
+import { Backoff, retry } from "../retry.ts";
 import { type AttemptTerms, attemptRun, type Ended } from "./attempt.ts";
 import type { JobRun } from "./job-run.ts";
 import { type OnceKeys, onceKeys } from "./keys.ts";
@@ -81,7 +80,7 @@ export function retryTerms({ retries = 0, backoff = "1s" }: OnceOptions): RetryT
 export async function pauseAfter(
   failures: number,
   { backoffMs }: RetryTerms,
-  { runtime: { clock, prng } }: Coordination,
+  { runtime: { clock, prng } }: ClientContext,
   signal: AbortSignal,
 ): Promise<void> {
   const fullMs = Math.min(backoffMs * 2 ** (failures - 1), Math.max(PAUSE_MAX_MS, backoffMs));
@@ -90,14 +89,14 @@ export async function pauseAfter(
 
 /** See {@link Client.once}. */
 export async function once<Result>(
-  coordination: Coordination,
+  context: ClientContext,
   name: string,
   body: (run: JobRun) => Result | Promise<Result>,
   options: OnceOptions<Result>,
 ): Promise<Result> {
   const limits = limitsOf(options, RULES);
   must(typeof body === "function", "body", "a function, before the options", body);
-  const { clock } = coordination.runtime;
+  const { clock } = context.runtime;
   const retrying = retryTerms(options);
   const results = new ResultStore(options.codec, RESULT_BYTES_MAX);
   const keepMs = options.keep === undefined ? null : leaseTtlMs(options.keep, "keep");
@@ -105,7 +104,7 @@ export async function once<Result>(
   const endMs = limits.timeoutMs === undefined ? null : clock.nowMs() + limits.timeoutMs;
   using limit = new OperationLimit(clock, `once ${JSON.stringify(name)}`, limits);
   const { signal } = limit;
-  const run = new RunKey(coordination, keys.record);
+  const run = new RunKey(context, keys.record);
   await run.read(signal);
   const askedAt = run.seenAt;
   const terms = (): AttemptTerms<Result> => ({
@@ -113,12 +112,12 @@ export async function once<Result>(
     name,
     moment: new Date(0),
     timeoutMs: endMs === null ? null : Math.max(0, endMs - clock.nowMs()),
-    stop: limits.signal ?? coordination.closed,
+    stop: limits.signal ?? context.closed,
     patience: signal,
     failuresMax: retrying.retries,
     stored: (value) => results.write(value),
     lastOps: [],
-    lease: async () => (keepMs === null ? undefined : grantFor(coordination, keepMs, signal)),
+    lease: async () => (keepMs === null ? undefined : grantFor(context, keepMs, signal)),
   });
 
   for (;;) {
@@ -129,12 +128,12 @@ export async function once<Result>(
       const message = `${JSON.stringify(name)} failed in ${who}: ${record.error}`;
       throw new ConclaveError("ABORTED", "unknown", message);
     }
-    await using lock = await turnOf(coordination, name, keys, run, askedAt, signal);
+    await using lock = await turnOf(context, name, keys, run, askedAt, signal);
     if (lock === null) continue;
-    const ended = await attemptRun(coordination, lock, run, terms(), body);
+    const ended = await attemptRun(context, lock, run, terms(), body);
     if (ended.kind === "failed" && !ended.isFinal) {
-      await pauseAfter(run.record?.failures ?? 1, retrying, coordination, signal);
-    } else if (isToBeThrown(ended, signal, coordination)) throw ended.error;
+      await pauseAfter(run.record?.failures ?? 1, retrying, context, signal);
+    } else if (isToBeThrown(ended, signal, context)) throw ended.error;
   }
 }
 
@@ -147,28 +146,28 @@ function isDecided({ record, modRevision }: RunKey, askedAt: number): boolean {
 function isToBeThrown(
   ended: Ended,
   signal: AbortSignal,
-  { closed, shutdown }: Coordination,
+  { closed, lifecycle }: ClientContext,
 ): ended is Extract<Ended, { readonly error: unknown }> {
   if (ended.kind === "failed") return true;
-  const isGivenUp = signal.aborted || closed.aborted || shutdown.signal.aborted;
+  const isGivenUp = signal.aborted || closed.aborted || lifecycle.signal.aborted;
   return ended.kind === "cut-off" && isGivenUp;
 }
 
 /** The lock, with the record as it is under it; or null, with the record as somebody else has left it. */
 async function turnOf(
-  coordination: Coordination,
+  context: ClientContext,
   name: string,
   keys: OnceKeys,
   run: RunKey,
   askedAt: number,
   signal: AbortSignal,
 ): Promise<Lock | null> {
-  const free = await throughOutages(coordination.runtime, signal, () =>
-    new Locks(coordination).try(keys.lock, { signal, label: name }),
+  const free = await retry(context.runtime, { signal }, () =>
+    new Locks(context).try(keys.lock, { signal, label: name }),
   );
   if (free !== null) return free; // If the record has changed, the attempt finds it so.
-  using final = new FinalRecord(coordination, keys.record, run.seenAt);
-  const lock = await takeTurn(coordination, keys.lock, name, final.signal, signal);
+  using final = new FinalRecord(context, keys.record, run.seenAt);
+  const lock = await takeTurn(context, keys.lock, name, final.signal, signal);
   let isMine = false;
   try {
     await run.read(signal);
@@ -180,25 +179,25 @@ async function turnOf(
 }
 
 async function grantFor(
-  { leases, runtime }: Coordination,
+  { leases, runtime }: ClientContext,
   ttlMs: number,
   signal: AbortSignal,
 ): Promise<bigint> {
-  const { leaseId } = await throughOutages(runtime, signal, () => leases.grant(ttlMs));
+  const { leaseId } = await retry(runtime, { signal }, () => leases.grant(ttlMs));
   return leaseId;
 }
 
 /** See {@link Client.forgetOnce}. */
 export async function forgetOnce(
-  coordination: Coordination,
+  context: ClientContext,
   name: string,
   options: CallOptions,
 ): Promise<boolean> {
-  const { clock } = coordination.runtime;
+  const { clock } = context.runtime;
   using limit = new OperationLimit(clock, `forgetting ${JSON.stringify(name)}`, limitsOf(options));
   const { signal } = limit;
   const keys = onceKeys(name);
-  await using lock = await new Locks(coordination).try(keys.lock, { signal, label: name });
+  await using lock = await new Locks(context).try(keys.lock, { signal, label: name });
   if (lock === null) {
     const message = `${JSON.stringify(name)} is under way; wait for its end before it is forgotten`;
     throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);

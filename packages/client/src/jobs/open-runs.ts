@@ -1,8 +1,8 @@
 import { JointSignal, pause } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import { op } from "../kv/op.ts";
-import type { Lock } from "../locks/lock-options.ts";
+import type { Lock } from "../locks/options.ts";
 import type { Mirror } from "../mirror/mirror.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { wallNowMs } from "../runtime.ts";
 import { type AttemptTerms, attemptRun } from "./attempt.ts";
 import type { ScheduledRun } from "./job-run.ts";
@@ -56,7 +56,7 @@ export interface JobParts<Result> {
  * overlap, for each: the first works, and if it crashes the next one goes on.
  */
 export class OpenRuns<Result> {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #parts: JobParts<Result>;
   /** Moments whose runs are not over, as far as this process knows. */
   readonly #open = new Set<string>();
@@ -66,8 +66,8 @@ export class OpenRuns<Result> {
   readonly #lanes = new Map<string, Lane>();
   readonly #working = new Set<Promise<void>>();
 
-  constructor(coordination: Coordination, parts: JobParts<Result>) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext, parts: JobParts<Result>) {
+    this.#context = context;
     this.#parts = parts;
   }
 
@@ -134,9 +134,9 @@ export class OpenRuns<Result> {
 
   async #tend(lane: string): Promise<void> {
     const { keys, name, stopping } = this.#parts;
-    const { clock, prng } = this.#coordination.runtime;
+    const { clock, prng } = this.#context.runtime;
     const lockName = lane === "" ? keys.lock : `${keys.lock}@${lane}`;
-    await persist(this.#coordination, name, stopping, async () => {
+    await persist(this.#context, name, stopping, async () => {
       const { hurry, over } = newLane();
       this.#lanes.set(lane, { hurry, over });
       if (!this.#isOwn(lane)) {
@@ -145,7 +145,7 @@ export class OpenRuns<Result> {
         await pause(clock, behindMs, soon.signal).catch(() => {});
       }
       if (!this.#hasWork(lane)) return null;
-      const lock = await takeTurn(this.#coordination, lockName, name, over.signal, stopping);
+      const lock = await takeTurn(this.#context, lockName, name, over.signal, stopping);
       if (lock === null) return null;
       try {
         await this.#runNext(lock, lane);
@@ -159,7 +159,7 @@ export class OpenRuns<Result> {
   /** Runs the oldest moment that is open, or the one of the lane. */
   async #runNext(lock: Lock, lane: string): Promise<void> {
     const { keys, terms, stopping } = this.#parts;
-    const { kv } = this.#coordination;
+    const { kv } = this.#context;
     let moment = lane;
     if (moment === "") {
       const oldest = { signal: stopping, limit: 1, sort: { by: "key", order: "ascend" } } as const;
@@ -170,7 +170,7 @@ export class OpenRuns<Result> {
       }
       moment = momentIn(items[0].keyText);
     }
-    const run = new RunKey(this.#coordination, `${keys.runs}${moment}`);
+    const run = new RunKey(this.#context, `${keys.runs}${moment}`);
     await run.read(stopping);
     const { record } = run;
     const open = op.delete(`${keys.open}${moment}`);
@@ -181,7 +181,7 @@ export class OpenRuns<Result> {
     }
     const isCrashed = record.state === "running";
     const isBegun = isCrashed || record.attempt > 0 || record.isManual;
-    const nowMs = wallNowMs(this.#coordination.runtime);
+    const nowMs = wallNowMs(this.#context.runtime);
     if (!isBegun && isLeftOut(terms, new Date(moment), nowMs)) {
       const skipped = { ...record, state: "skipped", error: NOBODY_THERE } as const;
       await run.replace({ record: skipped, ops: [open], patience: stopping });
@@ -204,19 +204,19 @@ export class OpenRuns<Result> {
       name,
       moment: new Date(moment),
       timeoutMs: terms.timeoutMs,
-      stop: terms.signal ?? this.#coordination.closed,
+      stop: terms.signal ?? this.#context.closed,
       patience: stopping,
       failuresMax: terms.retries,
       stored: (value) => results.write(value),
       lastOps: [op.delete(`${keys.open}${moment}`)],
     };
-    const ended = await attemptRun(this.#coordination, lock, run, attempt, job);
+    const ended = await attemptRun(this.#context, lock, run, attempt, job);
     if (ended.kind === "done") return true;
     if (ended.kind !== "failed") return false;
     terms.onError(ended.error, { name, moment: attempt.moment });
     if (ended.isFinal) return true;
     const failures = run.record?.failures ?? 1;
-    await pauseAfter(failures, terms, this.#coordination, stopping).catch(() => {});
+    await pauseAfter(failures, terms, this.#context, stopping).catch(() => {});
     return false;
   }
 }

@@ -1,8 +1,7 @@
 import { pause } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError, type ErrorCode } from "../errors.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { isOutage } from "../ownership/outage.ts";
-import { Backoff } from "../runtime.ts";
+import { Backoff, isOutage } from "../retry.ts";
 
 /** Errors that trying again cannot mend. */
 const FINAL: ReadonlySet<ErrorCode> = new Set([
@@ -21,13 +20,13 @@ const PAUSE_MAX_MS = 10_000;
  * @throws what trying again cannot mend
  */
 export async function persist(
-  { runtime: { clock, prng }, closed, shutdown }: Coordination,
+  { runtime: { clock, prng }, closed, lifecycle }: ClientContext,
   name: string,
   stopping: AbortSignal,
   step: () => Promise<number | null>,
 ): Promise<void> {
   const backoff = new Backoff(prng, PAUSE_MIN_MS, PAUSE_MAX_MS);
-  const isOver = () => stopping.aborted || closed.aborted || shutdown.signal.aborted;
+  const isOver = () => stopping.aborted || closed.aborted || lifecycle.signal.aborted;
   while (!isOver()) {
     let waitMs: number | null;
     try {

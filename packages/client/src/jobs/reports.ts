@@ -1,6 +1,6 @@
+import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import type { CallOptions } from "../limits.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { Fence } from "../ownership/fence.ts";
 import { momentIn, type ScheduleKeys } from "./keys.ts";
 import { type RunState, runRecordOf } from "./run-record.ts";
@@ -73,7 +73,7 @@ export interface RunsOptions extends CallOptions {
 
 /** The last runs of a schedule, by their moments, the newest first. */
 export async function lastRuns(
-  { kv }: Coordination,
+  { kv }: ClientContext,
   { runs }: ScheduleKeys,
   { limit = 10, ...options }: RunsOptions,
 ): Promise<readonly RunReport[]> {

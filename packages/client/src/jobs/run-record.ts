@@ -1,11 +1,10 @@
 import { hostname } from "node:os";
 import { inDoubt, pause } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { isOutage, throughOutages } from "../ownership/outage.ts";
-import { Backoff } from "../runtime.ts";
+import { Backoff, isOutage, retry } from "../retry.ts";
 
 /**
  * How far a run is.
@@ -108,16 +107,16 @@ export class RunKey {
   modRevision = 0;
   /** Store revision at which it was so. */
   seenAt = 0;
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
 
-  constructor(coordination: Coordination, key: string) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext, key: string) {
+    this.#context = context;
     this.key = key;
   }
 
   async read(signal: AbortSignal): Promise<void> {
-    const { items, revision } = await throughOutages(this.#coordination.runtime, signal, () =>
-      this.#coordination.kv.getAll({ key: this.key }, { signal }),
+    const { items, revision } = await retry(this.#context.runtime, { signal }, () =>
+      this.#context.kv.getAll({ key: this.key }, { signal }),
     );
     this.#see(items[0] ?? null, revision);
   }
@@ -134,9 +133,9 @@ export class RunKey {
     leaseId,
     patience,
   }: Replacement): Promise<boolean> {
-    const { clock, prng } = this.#coordination.runtime;
+    const { clock, prng } = this.#context.runtime;
     const text = JSON.stringify(record);
-    const txn = this.#coordination
+    const txn = this.#context
       .txn()
       .if(compare({ key: this.key }).modRevision.eq(this.modRevision), ...guards)
       .then(op.put(this.key, text, leaseId === undefined ? {} : { leaseId }), ...ops)

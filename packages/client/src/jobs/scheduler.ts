@@ -1,9 +1,8 @@
 import { OperationLimit, onAbort } from "../abort.ts";
 import { must } from "../arguments.ts";
+import type { ClientContext } from "../context.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
 import { openMirror } from "../mirror/mirror.ts";
-import type { MirrorParts } from "../mirror/mirror-source.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { scheduleKeys } from "./keys.ts";
 import { Moments } from "./moments.ts";
 import { type Job, OpenRuns } from "./open-runs.ts";
@@ -18,15 +17,9 @@ import { FinalRecord } from "./turn.ts";
 /** Longest stored result of a run, bytes: a hundred of them are kept. */
 const RESULT_BYTES_MAX = 16 * 1024;
 
-/** What rooms that follow keys work with. */
-export interface SchedulerParts {
-  readonly coordination: Coordination;
-  readonly mirror: MirrorParts;
-}
-
 /** A schedule at work in this process: records moments when they come, and runs what is recorded. */
 class Scheduler<Result> implements Scheduling {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #keys: ReturnType<typeof scheduleKeys>;
   readonly #stopping = new AbortController();
   readonly #moments: Moments;
@@ -36,7 +29,7 @@ class Scheduler<Result> implements Scheduling {
 
   /** @throws TypeError or RangeError for a wrong argument */
   constructor(
-    { coordination, mirror }: SchedulerParts,
+    context: ClientContext,
     name: string,
     cron: string,
     job: Job<Result>,
@@ -46,19 +39,19 @@ class Scheduler<Result> implements Scheduling {
     const terms = scheduleTerms(options as ScheduleOptions<never>);
     const timetable = new Timetable(cron, options.timezone);
     const results = new ResultStore(options.codec, RESULT_BYTES_MAX);
-    this.#coordination = coordination;
+    this.#context = context;
     this.#keys = scheduleKeys(name);
     const { signal: stopping } = this.#stopping;
-    this.#moments = new Moments(coordination, name, this.#keys, timetable, terms);
-    this.#runs = new OpenRuns(coordination, {
+    this.#moments = new Moments(context, name, this.#keys, timetable, terms);
+    this.#runs = new OpenRuns(context, {
       ...{ name, keys: this.#keys, terms, results, job, stopping },
       onOver: () => this.#moments.clean(stopping),
     });
     const stop = () => this.#stopping.abort();
-    const stops = [terms.signal, coordination.shutdown.signal, coordination.closed].map((signal) =>
+    const stops = [terms.signal, context.lifecycle.signal, context.closed].map((signal) =>
       onAbort(signal, stop),
     );
-    this.#over = this.#work(name, mirror).finally(() => {
+    this.#over = this.#work(name).finally(() => {
       for (const stopListening of stops) stopListening();
     });
   }
@@ -68,12 +61,12 @@ class Scheduler<Result> implements Scheduling {
   }
 
   runs(options: RunsOptions): Promise<readonly RunReport[]> {
-    return lastRuns(this.#coordination, this.#keys, options);
+    return lastRuns(this.#context, this.#keys, options);
   }
 
   /** Records a run for now, which whoever is free begins, and waits for its end. */
   async runNow(options: CallOptions): Promise<RunReport> {
-    const { runtime, kv } = this.#coordination;
+    const { runtime, kv } = this.#context;
     using limit = new OperationLimit(runtime.clock, "the run", limitsOf(options));
     const { signal } = limit;
     const moment = await this.#moments.recordNow(signal);
@@ -85,7 +78,7 @@ class Scheduler<Result> implements Scheduling {
       if (report !== undefined && report.state !== "due" && report.state !== "running") {
         return report;
       }
-      using final = new FinalRecord(this.#coordination, key, revision);
+      using final = new FinalRecord(this.#context, key, revision);
       await final.until(signal);
     }
   }
@@ -95,17 +88,17 @@ class Scheduler<Result> implements Scheduling {
     await this.#over;
   }
 
-  async #work(name: string, mirror: MirrorParts): Promise<void> {
+  async #work(name: string): Promise<void> {
     const { signal: stopping } = this.#stopping;
-    const following = persist(this.#coordination, name, stopping, async () => {
-      await using open = await openMirror(mirror, { prefix: this.#keys.open }, () => "", {
+    const following = persist(this.#context, name, stopping, async () => {
+      await using open = await openMirror(this.#context, { prefix: this.#keys.open }, () => "", {
         signal: stopping,
       });
       await this.#runs.follow(open);
       return 0;
     });
     let isIntroduced = false;
-    const recording = persist(this.#coordination, name, stopping, async () => {
+    const recording = persist(this.#context, name, stopping, async () => {
       if (!isIntroduced) await this.#moments.introduce(stopping);
       isIntroduced = true;
       const done = await this.#moments.advance(this.#runs.count, stopping);
@@ -123,7 +116,7 @@ class Scheduler<Result> implements Scheduling {
  * @throws TypeError or RangeError for a wrong argument
  */
 export function openScheduler<Result>(
-  parts: SchedulerParts,
+  context: ClientContext,
   name: string,
   cron: string,
   job: Job<Result>,
@@ -131,7 +124,7 @@ export function openScheduler<Result>(
   call: Error,
 ): Scheduler<Result> {
   try {
-    return new Scheduler(parts, name, cron, job, options);
+    return new Scheduler(context, name, cron, job, options);
   } catch (error) {
     const [, , ...callers] = (call.stack ?? "").split("\n"); // without its message and the SDK's own method
     if (error instanceof Error) error.stack = [String(error), ...callers].join("\n");

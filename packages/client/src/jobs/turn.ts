@@ -1,9 +1,9 @@
 import type { Event as WireEvent } from "@conclave/wire";
 import { JointSignal, onAbort, orAborted } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import { textOf } from "../kv/keys.ts";
-import type { Lock } from "../locks/lock-options.ts";
 import { Locks } from "../locks/locks.ts";
-import type { Coordination } from "../ownership/coordination.ts";
+import type { Lock } from "../locks/options.ts";
 import { isFinal, runRecordOf } from "./run-record.ts";
 
 /** With a limit the wait for a lock outlasts outages and lost sessions. This one is never reached. */
@@ -15,14 +15,14 @@ const WITHOUT_LIMIT = "3650d";
  * @throws the reason of `signal`; ConclaveError if the lock cannot be asked for
  */
 export async function takeTurn(
-  coordination: Coordination,
+  context: ClientContext,
   name: string,
   label: string,
   over: AbortSignal,
   signal: AbortSignal,
 ): Promise<Lock | null> {
   using either = new JointSignal(signal, over);
-  const locks = new Locks(coordination);
+  const locks = new Locks(context);
   try {
     return await locks.acquire(name, { signal: either.signal, timeout: WITHOUT_LIMIT, label });
   } catch (error) {
@@ -40,7 +40,7 @@ export class FinalRecord implements Disposable {
   readonly #over = new AbortController();
   readonly #close: () => void;
 
-  constructor({ hub, namespace }: Coordination, key: string, afterRevision: number) {
+  constructor({ hub, namespace }: ClientContext, key: string, afterRevision: number) {
     const spec = { ...namespace.rangeOf({ key }), startRevision: afterRevision + 1 };
     const subscription = hub.open(spec, {
       onEvents: (events) => {

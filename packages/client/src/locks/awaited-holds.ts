@@ -1,5 +1,5 @@
 import type { Timer } from "@conclave/base";
-import type { Coordination } from "../ownership/coordination.ts";
+import type { ClientContext } from "../context.ts";
 import type { Hold } from "../ownership/hold.ts";
 
 /** A wait that lasts for longer is looked at, ms. */
@@ -9,7 +9,7 @@ const FRAMES_MAX = 200;
 const MARK = "conclave holds ";
 
 interface Working {
-  readonly coordination: Coordination;
+  readonly context: ClientContext;
   readonly lock: Hold;
 }
 
@@ -19,14 +19,14 @@ let count = 0;
 
 /** Runs the body of a request. The name of the function tells a request inside it which lock is held while it waits. */
 export async function runMarked<Result>(
-  coordination: Coordination,
+  context: ClientContext,
   lock: Hold,
   body: (lock: Hold) => Result | Promise<Result>,
 ): Promise<Result> {
   count += 1;
   const name = `${MARK}${count}`;
   const marked = { [name]: async () => await body(lock) };
-  working.set(name, { coordination, lock });
+  working.set(name, { context, lock });
   try {
     return await marked[name]!();
   } finally {
@@ -40,13 +40,13 @@ export async function runMarked<Result>(
  * body began, but does not wait for, is none of its stack, and keeps nobody waiting.
  */
 export async function awaitedHolds(
-  coordination: Coordination,
+  context: ClientContext,
   waiting: Promise<unknown>,
 ): Promise<readonly Hold[]> {
   let hasSettled = false;
   let timer: Timer | undefined;
   await new Promise<void>((resolve) => {
-    timer = coordination.runtime.clock.setTimer(LOOK_AFTER_MS, resolve);
+    timer = context.runtime.clock.setTimer(LOOK_AFTER_MS, resolve);
     const settle = () => {
       hasSettled = true;
       resolve();
@@ -56,7 +56,7 @@ export async function awaitedHolds(
   timer?.cancel();
   if (hasSettled) return [];
   const held = functionsOnStack().flatMap((name) => working.get(name) ?? []);
-  return held.filter((each) => each.coordination === coordination).map(({ lock }) => lock);
+  return held.filter((each) => each.context === context).map(({ lock }) => lock);
 }
 
 function functionsOnStack(): readonly string[] {

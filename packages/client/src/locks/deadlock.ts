@@ -1,10 +1,10 @@
 import type { Timer } from "@conclave/base";
+import type { ClientContext } from "../context.ts";
 import { type ConclaveError, DeadlockError, type WaitingLock } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import type { QueueEntry } from "../ownership/queue-entry.ts";
-import { Backoff } from "../runtime.ts";
+import type { QueueEntry } from "../ownership/entry.ts";
+import { Backoff } from "../retry.ts";
 import { entryFacts, ownerOf, type StandingEntry } from "./query.ts";
 import { WaitGraph } from "./wait-graph.ts";
 
@@ -26,7 +26,7 @@ const PAUSE_PER_STEP_MS = 60;
  */
 export class DeadlockWatch {
   readonly entry: QueueEntry;
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #heldKeys: ReadonlyMap<string, number>;
   readonly #controller = new AbortController();
   readonly #backoff: Backoff;
@@ -34,17 +34,13 @@ export class DeadlockWatch {
   #isAnnounced = false;
 
   /** @param heldKeys the entries that the task holds meanwhile, each with its create revision */
-  constructor(
-    coordination: Coordination,
-    entry: QueueEntry,
-    heldKeys: ReadonlyMap<string, number>,
-  ) {
+  constructor(context: ClientContext, entry: QueueEntry, heldKeys: ReadonlyMap<string, number>) {
     this.entry = entry;
-    this.#coordination = coordination;
+    this.#context = context;
     this.#heldKeys = heldKeys;
-    this.#backoff = new Backoff(coordination.runtime.prng, LOOK_AFTER_MS, LOOK_AGAIN_MAX_MS);
+    this.#backoff = new Backoff(context.runtime.prng, LOOK_AFTER_MS, LOOK_AGAIN_MAX_MS);
     this.lookLater();
-    searchesOf(coordination).add(this);
+    context.shared(CircleSearches).add(this);
   }
 
   /** Aborts with a {@link DeadlockError} if the entry is the victim of a circle. */
@@ -58,7 +54,7 @@ export class DeadlockWatch {
 
   lookLater(pauseMinMs = 0): void {
     const pauseMs = Math.max(pauseMinMs, this.#backoff.nextDelayMs());
-    this.#dueAtMs = this.#coordination.runtime.clock.nowMs() + pauseMs;
+    this.#dueAtMs = this.#context.runtime.clock.nowMs() + pauseMs;
   }
 
   /** Writes into the held entries which entry their task waits with. */
@@ -67,10 +63,10 @@ export class DeadlockWatch {
     // What is announced stays when the wait is over. It has to name an entry that is gone then, not one of another task.
     this.entry.nonce = null;
     for (const [key, createRevision] of this.#heldKeys) {
-      const found = await this.#coordination.kv.get(key);
+      const found = await this.#context.kv.get(key);
       if (found?.createRevision !== createRevision) continue;
       const value = JSON.stringify({ ...entryFacts(found), waitsWith: this.entry.keys });
-      await this.#coordination
+      await this.#context
         .txn()
         .if(compare({ key }).modRevision.eq(found.modRevision))
         .then(op.put(key, value, { leaseId: found.leaseId }))
@@ -85,27 +81,19 @@ export class DeadlockWatch {
 
   /** The wait is over. */
   close(): void {
-    searchesOf(this.#coordination).remove(this);
+    this.#context.shared(CircleSearches).remove(this);
   }
-}
-
-const searches = new WeakMap<Coordination, CircleSearches>();
-
-function searchesOf(coordination: Coordination): CircleSearches {
-  const own = searches.get(coordination) ?? new CircleSearches(coordination);
-  searches.set(coordination, own);
-  return own;
 }
 
 /** The searches of one client. Tasks that wait at the same time are looked at together, for mostly they wait in the same queues. */
 class CircleSearches {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #waits = new Set<DeadlockWatch>();
   #timer: Timer | null = null;
   #isLooking = false;
 
-  constructor(coordination: Coordination) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext) {
+    this.#context = context;
   }
 
   add(wait: DeadlockWatch): void {
@@ -122,14 +110,14 @@ class CircleSearches {
 
   #lookLater(): void {
     if (this.#timer !== null || this.#isLooking || this.#waits.size === 0) return;
-    const { clock } = this.#coordination.runtime;
+    const { clock } = this.#context.runtime;
     this.#timer = clock.setTimer(LOOK_TOGETHER_MS, () => void this.#look());
   }
 
   async #look(): Promise<void> {
     this.#timer = null;
     this.#isLooking = true;
-    const { clock } = this.#coordination.runtime;
+    const { clock } = this.#context.runtime;
     const nowMs = clock.nowMs();
     const due = [...this.#waits].filter((wait) => wait.isDue(nowMs)).slice(0, TOGETHER_MAX);
     let steps = 0;
@@ -147,7 +135,7 @@ class CircleSearches {
   /** @returns how many steps it took */
   async #findVictims(waits: readonly DeadlockWatch[]): Promise<number> {
     const entries = waits.map(({ entry }) => entry);
-    const graph = await WaitGraph.read(this.#coordination, entries);
+    const graph = await WaitGraph.read(this.#context, entries);
     for (const wait of waits) {
       const keys = graph.circleOf(wait.entry);
       const circle = keys && (await graph.entriesOf(keys));

@@ -1,10 +1,11 @@
 import { hostname } from "node:os";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import type { RangeResult } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { queuePrefix } from "../ownership/queue-entry.ts";
-import { isEntry } from "../ownership/queue-order.ts";
+import { queuePrefix } from "../ownership/entry.ts";
+import { LocalQueues } from "../ownership/local-queue.ts";
+import { isEntry } from "../ownership/order.ts";
 import { entryFacts, ownerOf, type StandingEntry, standingEntries } from "./query.ts";
 
 /** How long a timeout may be late for the sake of its explanation, ms. */
@@ -28,7 +29,7 @@ export const CIRCLE_HINT =
  * @param hint what to say of a holder that is another client of this SDK
  */
 export async function explainTimeout(
-  { kv, localLines }: Coordination,
+  context: ClientContext,
   names: readonly string[],
   timeout: ConclaveError,
   askedAt: number | null,
@@ -37,9 +38,10 @@ export async function explainTimeout(
   const limits = { sort: { by: "create" }, limit: ENTRIES_MAX, timeout: LOOK_MS } as const;
   return withFinding(timeout, async () => {
     const queues = await Promise.all(
-      names.map((name) => kv.getAll({ prefix: queuePrefix(name) }, limits)),
+      names.map((name) => context.kv.getAll({ prefix: queuePrefix(name) }, limits)),
     );
-    const isOwn = ({ name, kv }: StandingEntry) => localLines.find(name, kv) !== null;
+    const isOwn = ({ name, kv }: StandingEntry) =>
+      context.shared(LocalQueues).find(name, kv) !== null;
     const reasons = queues.map((queue, at) =>
       whoIsInTheWay(names[at]!, queue, askedAt, isOwn, hint),
     );

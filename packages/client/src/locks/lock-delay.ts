@@ -1,6 +1,6 @@
 import type { Timer } from "@conclave/base";
-import type { Coordination } from "../ownership/coordination.ts";
-import { type Companion, entryKey } from "../ownership/queue-entry.ts";
+import type { ClientContext } from "../context.ts";
+import { type Companion, entryKey } from "../ownership/entry.ts";
 import { drawLeaseId, drawNonce } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
 
@@ -15,19 +15,19 @@ const RENEWALS_PER_TTL = 3;
  */
 export class LockDelay {
   readonly companions: readonly Companion[];
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #leaseId: bigint;
   readonly #renewEveryMs: number;
   #timer: Timer | null = null;
   #isOver = false;
 
   private constructor(
-    coordination: Coordination,
+    context: ClientContext,
     leaseId: bigint,
     renewEveryMs: number,
     companions: readonly Companion[],
   ) {
-    this.#coordination = coordination;
+    this.#context = context;
     this.#leaseId = leaseId;
     this.#renewEveryMs = renewEveryMs;
     this.companions = companions;
@@ -36,34 +36,34 @@ export class LockDelay {
 
   /** Grants the second lease: with the session's time, the delay, and what may pass since its last renewal. */
   static async open(
-    coordination: Coordination,
+    context: ClientContext,
     session: Session,
     names: readonly string[],
     delayMs: number,
     signal: AbortSignal,
   ): Promise<LockDelay> {
-    const leaseId = drawLeaseId(coordination.runtime.prng);
+    const leaseId = drawLeaseId(context.runtime.prng);
     const renewEveryMs = session.ttlMs / RENEWALS_PER_TTL;
-    await coordination.leases.grant(session.ttlMs + delayMs + renewEveryMs, { leaseId, signal });
+    await context.leases.grant(session.ttlMs + delayMs + renewEveryMs, { leaseId, signal });
     const value = JSON.stringify({ delay: delayMs });
-    const nonce = drawNonce(coordination.runtime.prng);
+    const nonce = drawNonce(context.runtime.prng);
     const companions = names.map((name) => {
       return { key: entryKey(name, leaseId, nonce), leaseId, value };
     });
-    return new LockDelay(coordination, leaseId, renewEveryMs, companions);
+    return new LockDelay(context, leaseId, renewEveryMs, companions);
   }
 
   /** After a clean release the lease is given back; after a loss it is left to run out. Never throws. */
   async close(isClean: boolean): Promise<void> {
     this.#isOver = true;
     this.#timer?.cancel();
-    if (isClean) await this.#coordination.leases.revoke(this.#leaseId).catch(() => {});
+    if (isClean) await this.#context.leases.revoke(this.#leaseId).catch(() => {});
   }
 
   #renewLater(): void {
-    this.#timer = this.#coordination.runtime.clock.setTimer(this.#renewEveryMs, () => {
+    this.#timer = this.#context.runtime.clock.setTimer(this.#renewEveryMs, () => {
       // A failure makes the delay shorter at worst; the lock itself rests on its session.
-      void this.#coordination.leases
+      void this.#context.leases
         .keepAliveOnce(this.#leaseId, { timeout: this.#renewEveryMs })
         .catch(() => {})
         .then(() => {

@@ -1,16 +1,17 @@
 import { must } from "../arguments.ts";
+import type { ClientContext } from "../context.ts";
+import { beginWait } from "../diagnostics.ts";
 import { checkBytes } from "../kv/keys.ts";
 import { limitsOf } from "../limits.ts";
-import { AcquisitionLimit } from "../ownership/acquisition-limit.ts";
-import type { Coordination } from "../ownership/coordination.ts";
+import { AcquisitionLimit } from "../ownership/acquisition.ts";
+import { type Entering, enterQueue, type QueueEntry } from "../ownership/entry.ts";
 import { Hold } from "../ownership/hold.ts";
-import { type LocalLine, LocalTurn, type Share } from "../ownership/local-line.ts";
-import { beginWait } from "../ownership/observed.ts";
-import { type Entering, enterQueue, type QueueEntry } from "../ownership/queue-entry.ts";
+import { type LocalQueue, LocalQueues, LocalTurn, type Share } from "../ownership/local-queue.ts";
 import type { Session } from "../session/session.ts";
 import { awaitedHolds, runMarked } from "./awaited-holds.ts";
 import { CIRCLE_HINT, explainTimeout, isTimeout } from "./explain-timeout.ts";
 import { LockDelay } from "./lock-delay.ts";
+import { waitForLock } from "./lock-wait.ts";
 import {
   type Body,
   LOCK_RULES,
@@ -20,18 +21,17 @@ import {
   type LockTerms,
   lockTerms,
   type RequestOptions,
-} from "./lock-options.ts";
-import { waitForLock } from "./lock-wait.ts";
+} from "./options.ts";
 import { type LockQuery, type LockQueryOptions, queryLocks } from "./query.ts";
 import { heldByThisTask, runHolding, runInside } from "./reentry.ts";
 import { enterIfFree } from "./try-lock.ts";
 
 /** Does what the methods of {@link Locks} say. */
 export class LockRequests {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
 
-  constructor(coordination: Coordination) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext) {
+    this.#context = context;
   }
 
   async request<Result>(
@@ -41,7 +41,7 @@ export class LockRequests {
   ): Promise<Result> {
     must(typeof body === "function", "body", "a function, after the options", body);
     if (options.reentrant) return this.#reenter(name, options, body);
-    return runBody(this.#coordination, await this.acquire(name, options), body);
+    return runBody(this.#context, await this.acquire(name, options), body);
   }
 
   async acquire(name: LockName, options: LockOptions = {}): Promise<Lock> {
@@ -71,9 +71,9 @@ export class LockRequests {
     askedAt: number | null,
   ): Promise<unknown> {
     if (!isTimeout(error) || !signal.aborted) return error;
-    const mayBeCircle = within.length === 0 && this.#coordination.shutdown.hasHolds;
+    const mayBeCircle = within.length === 0 && this.#context.lifecycle.hasHolds;
     const hint = mayBeCircle ? CIRCLE_HINT : "";
-    return explainTimeout(this.#coordination, names, error, askedAt, hint);
+    return explainTimeout(this.#context, names, error, askedAt, hint);
   }
 
   async try(name: LockName, options: LockOptions = {}): Promise<Lock | null> {
@@ -86,7 +86,7 @@ export class LockRequests {
     if (turns === null) return null;
     const holding = this.#hold(terms, options, limit, turns, async (entering) => {
       if (terms.steals) return this.#queueUp(entering, terms, limit.signal, { askedAt: null });
-      const entry = await enterIfFree(this.#coordination, entering, limit.signal);
+      const entry = await enterIfFree(this.#context, entering, limit.signal);
       return entry && { entry, revision: entry.createRevision };
     });
     return await holding.catch(async (error: unknown) => {
@@ -96,11 +96,11 @@ export class LockRequests {
 
   async query(prefix = "", options: LockQueryOptions = {}): Promise<LockQuery> {
     checkBytes(prefix, "prefix");
-    return queryLocks(this.#coordination, prefix, options);
+    return queryLocks(this.#context, prefix, options);
   }
 
   runUnder<Result>(lock: Lock, body: () => Result | Promise<Result>): Promise<Result> {
-    return runBody(this.#coordination, lock, body);
+    return runBody(this.#context, lock, body);
   }
 
   async #acquireOnce(
@@ -127,12 +127,10 @@ export class LockRequests {
   ): Promise<Result> {
     const { names, claim } = lockTerms(name, options);
     if (claim.kind === "permits") throw new TypeError("reentrant: not with permits");
-    const outer = heldByThisTask(this.#coordination, names, claim);
+    const outer = heldByThisTask(this.#context, names, claim);
     if (outer !== null) return runInside(outer, body);
     const lock = await this.acquire(name, options);
-    return runBody(this.#coordination, lock, () =>
-      runHolding(this.#coordination, lock, claim, body),
-    );
+    return runBody(this.#context, lock, () => runHolding(this.#context, lock, claim, body));
   }
 
   async #queueUp(
@@ -141,11 +139,11 @@ export class LockRequests {
     signal: AbortSignal,
     progress: Progress,
   ): Promise<Entered> {
-    const coordination = this.#coordination;
-    const entry = await enterQueue(coordination, entering, signal);
+    const context = this.#context;
+    const entry = await enterQueue(context, entering, signal);
     progress.askedAt = entry.createRevision;
     if (entry.wasGranted) return { entry, revision: entry.createRevision };
-    return { entry, revision: await waitForLock(coordination, entry, terms, signal) };
+    return { entry, revision: await waitForLock(context, entry, terms, signal) };
   }
 
   /** Makes a hold of what `enter` comes back with, and undoes everything if it comes back with nothing. Ends the turns. */
@@ -156,7 +154,7 @@ export class LockRequests {
     turns: readonly LocalTurn[],
     enter: (entering: Entering) => Promise<Entered | null>,
   ): Promise<Lock | null> {
-    const coordination = this.#coordination;
+    const context = this.#context;
     let closeOwn = async () => {};
     let delay: LockDelay | null = null;
     const [local = null] = standsAmongOwn(terms) ? turns : [];
@@ -166,7 +164,7 @@ export class LockRequests {
       await closeOwn();
     };
     try {
-      const chosen = coordination.sessions.choose(options.session);
+      const chosen = context.sessions.choose(options.session);
       closeOwn = chosen.closeOwn;
       const { session } = chosen;
       limit.restOn(session);
@@ -180,7 +178,7 @@ export class LockRequests {
         // What is shared is waited for one task after the other, and held by all of them.
         if (claim.kind !== "exclusive") leaveAll(turns);
         const { entry, revision } = entered;
-        return new Hold(coordination, entry, {
+        return new Hold(context, entry, {
           code: "LOCK_LOST",
           revision,
           maxHoldMs,
@@ -210,17 +208,17 @@ export class LockRequests {
     signal: AbortSignal,
   ): Promise<LockDelay | null> {
     if (delayMs === 0) return null;
-    return LockDelay.open(this.#coordination, session, names, delayMs, signal);
+    return LockDelay.open(this.#context, session, names, delayMs, signal);
   }
 
   /** One name after the other, in the order that everybody takes them in, so that nobody waits in a circle. */
   async #takeTurns(terms: LockTerms, signal: AbortSignal): Promise<Turns> {
-    const { localLines } = this.#coordination;
+    const localQueues = this.#context.shared(LocalQueues);
     const share = shareOf(terms);
     const turns: LocalTurn[] = [];
     try {
       for (const name of terms.names) {
-        const line = localLines.of(name);
+        const line = localQueues.of(name);
         const turn = await (line.enterNow(share) ?? this.#waitForTurn(line, share, signal));
         if (!(turn instanceof LocalTurn)) {
           endAll(turns);
@@ -237,12 +235,12 @@ export class LockRequests {
 
   /** @returns the locks that are held by those who wait for this task, if there are any: then it has to wait at the server */
   async #waitForTurn(
-    line: LocalLine,
+    line: LocalQueue,
     share: Share,
     signal: AbortSignal,
   ): Promise<LocalTurn | readonly Hold[]> {
     const waiting = line.enter(signal, share);
-    const held = await awaitedHolds(this.#coordination, waiting);
+    const held = await awaitedHolds(this.#context, waiting);
     if (held.length === 0) return await waiting;
     waiting.then(
       (turn) => turn.end(), // It is for the next one.
@@ -254,7 +252,7 @@ export class LockRequests {
   #tryTurns(terms: LockTerms): readonly LocalTurn[] | null {
     const turns: LocalTurn[] = [];
     for (const name of terms.names) {
-      const turn = this.#coordination.localLines.of(name).tryEnter(shareOf(terms));
+      const turn = this.#context.shared(LocalQueues).of(name).tryEnter(shareOf(terms));
       if (turn === null) {
         endAll(turns);
         return null;
@@ -265,7 +263,7 @@ export class LockRequests {
   }
 
   #limit({ names }: LockTerms, options: LockOptions): AcquisitionLimit {
-    return new AcquisitionLimit(this.#coordination, limitsOf(options, LOCK_RULES), () => {
+    return new AcquisitionLimit(this.#context, limitsOf(options, LOCK_RULES), () => {
       return `locking ${names.map((name) => JSON.stringify(name)).join(", ")}`;
     });
   }
@@ -308,13 +306,13 @@ function endAll(turns: readonly LocalTurn[]): void {
 }
 
 async function runBody<Result>(
-  coordination: Coordination,
+  context: ClientContext,
   lock: Lock,
   body: Body<Result>,
 ): Promise<Result> {
   let result: Result;
   try {
-    result = await runMarked(coordination, lock, body);
+    result = await runMarked(context, lock, body);
   } catch (error) {
     await lock.release();
     throw error;

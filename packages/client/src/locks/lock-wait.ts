@@ -1,10 +1,10 @@
 import { JointSignal } from "../abort.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import type { QueueEntry } from "../ownership/queue-entry.ts";
-import { waitUntilGranted } from "../ownership/queue-wait.ts";
+import type { ClientContext } from "../context.ts";
+import type { QueueEntry } from "../ownership/entry.ts";
+import { waitUntilGranted } from "../ownership/wait.ts";
 import { awaitedHolds } from "./awaited-holds.ts";
 import { DeadlockWatch } from "./deadlock.ts";
-import type { LockTerms } from "./lock-options.ts";
+import type { LockTerms } from "./options.ts";
 import { removeThoseAhead } from "./steal.ts";
 
 /**
@@ -13,15 +13,15 @@ import { removeThoseAhead } from "./steal.ts";
  * @throws LockLostError if the entry is gone; DeadlockError; the signal's reason
  */
 export async function waitForLock(
-  coordination: Coordination,
+  context: ClientContext,
   entry: QueueEntry,
   { steals, within }: Pick<LockTerms, "steals" | "within">,
   signal: AbortSignal,
 ): Promise<number> {
-  if (steals) await removeThoseAhead(coordination, entry, signal);
+  if (steals) await removeThoseAhead(context, entry, signal);
   using ending = new JointSignal(signal);
-  const waiting = waitUntilGranted(coordination, entry, "LOCK_LOST", ending.signal);
-  const held = within.length > 0 ? within : await awaitedHolds(coordination, waiting);
+  const waiting = waitUntilGranted(context, entry, "LOCK_LOST", ending.signal);
+  const held = within.length > 0 ? within : await awaitedHolds(context, waiting);
   const heldKeys = new Map<string, number>();
   for (const { isTerm, keys, fence } of held) {
     for (const key of isTerm ? [] : keys) heldKeys.set(key, fence.revision);
@@ -31,7 +31,7 @@ export async function waitForLock(
     heldKeys.set(key, entry.createRevision);
   }
   if (heldKeys.size === 0) return await waiting;
-  const deadlock = new DeadlockWatch(coordination, entry, heldKeys);
+  const deadlock = new DeadlockWatch(context, entry, heldKeys);
   ending.alsoEndWith(deadlock.signal);
   try {
     return await waiting;

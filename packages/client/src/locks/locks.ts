@@ -1,9 +1,9 @@
-import type { Coordination } from "../ownership/coordination.ts";
-import type { Body, Lock, LockName, LockOptions, RequestOptions } from "./lock-options.ts";
-import type { LockRequests } from "./lock-requests.ts";
+import type { ClientContext } from "../context.ts";
+import { LockRequests } from "./lock-requests.ts";
+import type { Body, Lock, LockName, LockOptions, RequestOptions } from "./options.ts";
 import type { LockQuery, LockQueryOptions } from "./query.ts";
 
-export type { Lock, LockName } from "./lock-options.ts";
+export type { Lock, LockName } from "./options.ts";
 
 /**
  * Locks by name, in the order of asking, across processes and across clients: Go's `concurrency.Mutex`,
@@ -28,13 +28,13 @@ export type { Lock, LockName } from "./lock-options.ts";
  * ```
  */
 export class Locks {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   /** Does the work. Null until the first call, which loads it. */
   #requests: LockRequests | null = null;
 
   /** @internal */
-  constructor(coordination: Coordination) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext) {
+    this.#context = context;
   }
 
   /**
@@ -112,8 +112,7 @@ export class Locks {
   }
 
   async #askFirst<Result>(act: (requests: LockRequests) => Promise<Result>): Promise<Result> {
-    const { LockRequests } = await import("./lock-requests.ts");
-    this.#requests ??= new LockRequests(this.#coordination);
+    this.#requests ??= new LockRequests(this.#context);
     return await act(this.#requests); // With await, for a request inside a body finds by the stack who waits for it.
   }
 }

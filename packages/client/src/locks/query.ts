@@ -1,10 +1,10 @@
 import { type Claim, claimOf, isDelayValue, queueOf, whichWait } from "@conclave/wire";
 import { mustCount } from "../arguments.ts";
+import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import type { CallOptions } from "../limits.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { Fence } from "../ownership/fence.ts";
-import { keepsOut } from "../ownership/queue-order.ts";
+import { keepsOut } from "../ownership/order.ts";
 import { printed } from "../printed.ts";
 
 /** An entry as it stands in its queue. */
@@ -169,13 +169,13 @@ const LIMIT_DEFAULT = 10_000;
 
 /** Reads the queues of every name that begins with `prefix`. */
 export async function queryLocks(
-  coordination: Coordination,
+  context: ClientContext,
   prefix: string,
   options: LockQueryOptions,
 ): Promise<LockQuery> {
   const { limit = LIMIT_DEFAULT } = options;
   mustCount(Number.isSafeInteger(limit) && limit >= 1, "limit", "a whole number from 1 up", limit);
-  const { revision, items, more } = await coordination.kv.getAll({ prefix }, { ...options, limit });
+  const { revision, items, more } = await context.kv.getAll({ prefix }, { ...options, limit });
   const entries = standingEntries(items);
   return { revision, ...separated(entries), isTruncated: more };
 }

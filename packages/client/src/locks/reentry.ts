@@ -1,14 +1,14 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Claim } from "@conclave/wire";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import type { Hold } from "../ownership/hold.ts";
 
 type Body<Result> = (lock: Hold) => Result | Promise<Result>;
 
 interface Held {
   /** Whose names they are: another client's may mean something else. */
-  readonly coordination: Coordination;
+  readonly context: ClientContext;
   readonly lock: Hold;
   readonly claim: Claim;
   /** The bodies that run under it besides the outermost. */
@@ -23,13 +23,13 @@ const heldHere = new AsyncLocalStorage<readonly Held[]>();
  * @throws ConclaveError FAILED_PRECONDITION if it holds them shared, and asks for them alone: it would wait for itself
  */
 export function heldByThisTask(
-  coordination: Coordination,
+  context: ClientContext,
   names: readonly string[],
   claim: Claim,
 ): Held | null {
   const covering = (heldHere.getStore() ?? []).findLast(
     (held) =>
-      held.coordination === coordination &&
+      held.context === context &&
       !held.lock.isOver &&
       names.every((name) => held.lock.names.includes(name)),
   );
@@ -43,12 +43,12 @@ export function heldByThisTask(
 
 /** Runs `body` so that requests inside it know of the lock. Over when those are, too, even if `body` awaits none. */
 export async function runHolding<Result>(
-  coordination: Coordination,
+  context: ClientContext,
   lock: Hold,
   claim: Claim,
   body: Body<Result>,
 ): Promise<Result> {
-  const held: Held = { coordination, lock, claim, inside: new Set() };
+  const held: Held = { context, lock, claim, inside: new Set() };
   try {
     return await heldHere.run([...(heldHere.getStore() ?? []), held], body, lock);
   } finally {

@@ -1,8 +1,8 @@
+import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { type QueueEntry, queuePrefix, releaseLater, STOLEN } from "../ownership/queue-entry.ts";
-import { isEntry } from "../ownership/queue-order.ts";
+import { type QueueEntry, queuePrefix, releaseLater, STOLEN } from "../ownership/entry.ts";
+import { isEntry } from "../ownership/order.ts";
 
 /** Entries of one queue that are removed at a time: two conditions or operations each, of 128. */
 const VICTIMS_AT_A_TIME = 60;
@@ -12,28 +12,28 @@ const VICTIMS_AT_A_TIME = 60;
  * tells its holder that it was stolen, and then deleted. On any failure the entry is gone, or will be.
  */
 export async function removeThoseAhead(
-  coordination: Coordination,
+  context: ClientContext,
   entry: QueueEntry,
   signal: AbortSignal,
 ): Promise<void> {
   try {
     for (const name of entry.names) {
-      while (await removeSome(coordination, entry, name, signal));
+      while (await removeSome(context, entry, name, signal));
     }
   } catch (error) {
-    releaseLater(coordination, entry);
+    releaseLater(context, entry);
     throw signal.aborted ? signal.reason : error;
   }
 }
 
 /** @returns false when nobody is left */
 async function removeSome(
-  coordination: Coordination,
+  context: ClientContext,
   entry: QueueEntry,
   name: string,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const { items } = await coordination.kv.getAll(
+  const { items } = await context.kv.getAll(
     { prefix: queuePrefix(name) },
     { maxCreateRevision: entry.createRevision - 1, keysOnly: true, signal },
   );
@@ -43,14 +43,14 @@ async function removeSome(
   const stillThere = victims.map(({ key, createRevision }) =>
     compare({ key }).createRevision.eq(createRevision),
   );
-  const marked = await coordination
+  const marked = await context
     .txn()
     .if(...stillThere)
     .then(...victims.map(({ key }) => op.put(key, STOLEN, { leaseId: entry.leaseId })))
     .commit({ signal });
   if (!marked.succeeded) return true;
   try {
-    await coordination
+    await context
       .txn()
       .if(...stillThere)
       .then(...victims.map(({ key }) => op.delete(key)))
@@ -58,7 +58,7 @@ async function removeSome(
   } catch (error) {
     // They are on our lease now, and would block the name for as long as that lives.
     releaseLater(
-      coordination,
+      context,
       entry,
       victims.map(({ keyText }) => keyText),
     );

@@ -1,24 +1,25 @@
 import { pause } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import { type Op, op, type RangeResult } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
+import { PendingReleases } from "../ownership/cleanup.ts";
 import {
   abandoned,
   type Entering,
   entryKey,
-  isUncertain,
   nobodyIn,
   type QueueEntry,
   queuePrefix,
-} from "../ownership/queue-entry.ts";
+} from "../ownership/entry.ts";
+import { EntryNonces } from "../ownership/entry-nonces.ts";
 import {
   disagreement,
   disagreementError,
   isEntry,
   obstacles,
   placeOf,
-} from "../ownership/queue-order.ts";
-import { Backoff } from "../runtime.ts";
+} from "../ownership/order.ts";
+import { Backoff, isUncertain } from "../retry.ts";
 import { assertHadSpace } from "../session/full-store.ts";
 
 /** Looks at queues that others enter at the same time before it counts as not free. */
@@ -32,20 +33,20 @@ const LOOK_AGAIN_MAX_MS = 50;
  * @returns null if it is not
  */
 export async function enterIfFree(
-  coordination: Coordination,
+  context: ClientContext,
   entering: Entering,
   signal: AbortSignal,
 ): Promise<QueueEntry | null> {
   const leaseId = await entering.session.open({ signal });
   if (entering.claim.kind === "exclusive") {
-    return enterIf(coordination, entering, leaseId, entering.names.map(nobodyIn), signal);
+    return enterIf(context, entering, leaseId, entering.names.map(nobodyIn), signal);
   }
-  const { clock, prng } = coordination.runtime;
+  const { clock, prng } = context.runtime;
   const backoff = new Backoff(prng, LOOK_AGAIN_MIN_MS, LOOK_AGAIN_MAX_MS);
   for (let look = 0; look < LOOKS_MAX; look += 1) {
-    const unchanged = await lookAround(coordination, entering, signal);
+    const unchanged = await lookAround(context, entering, signal);
     if (unchanged === null) return null;
-    const entry = await enterIf(coordination, entering, leaseId, unchanged, signal);
+    const entry = await enterIf(context, entering, leaseId, unchanged, signal);
     if (entry !== null) return entry;
     await pause(clock, backoff.nextDelayMs(), signal);
   }
@@ -57,11 +58,11 @@ export async function enterIfFree(
  * @returns null if not; else the conditions under which it still would: nobody has come since
  */
 async function lookAround(
-  coordination: Coordination,
+  context: ClientContext,
   { names, claim }: Entering,
   signal: AbortSignal,
 ): Promise<readonly Comparison[] | null> {
-  const { results, revision } = await coordination
+  const { results, revision } = await context
     .txn()
     .then(...names.map((name) => op.getAll({ prefix: queuePrefix(name) })))
     .commitAs("read", { signal });
@@ -80,14 +81,14 @@ async function lookAround(
 }
 
 async function enterIf(
-  coordination: Coordination,
+  context: ClientContext,
   entering: Entering,
   leaseId: bigint,
   conditions: readonly Comparison[],
   signal: AbortSignal,
 ): Promise<QueueEntry | null> {
   const { session, names, claim, value, local = null, companions = [] } = entering;
-  const nonce = coordination.nonces.take(session);
+  const nonce = context.shared(EntryNonces).take(session);
   const keys = names.map((name) => entryKey(name, leaseId, nonce));
   const companionKeys = companions.map(({ key }) => key);
   const entryOf = (createRevision: number, wasUncertain: boolean): QueueEntry => {
@@ -99,24 +100,24 @@ async function enterIf(
     ...keys.map((key) => op.put(key, value, { leaseId })),
     ...companions.map((each) => op.put(each.key, each.value, { leaseId: each.leaseId })),
   ];
-  local?.send(keys[0]!, coordination.runtime.clock.nowMs());
+  local?.send(keys[0]!, context.runtime.clock.nowMs());
   try {
-    const { succeeded, revision } = await coordination
+    const { succeeded, revision } = await context
       .txn()
       .if(...conditions)
       .then(...puts)
       .commit({ signal });
     if (succeeded) return entryOf(revision, false);
-    coordination.nonces.giveBack(session, nonce);
+    context.shared(EntryNonces).giveBack(session, nonce);
     return null;
   } catch (error) {
     const everyKey = [...keys, ...companionKeys];
     if (!isUncertain(error) || signal.aborted) {
-      throw abandoned(coordination, { session, leaseId }, everyKey, signal, error, {
+      throw abandoned(context, { session, leaseId }, everyKey, signal, error, {
         isOneRequest: true,
       });
     }
-    const createRevision = await settle(coordination, session, everyKey, signal);
+    const createRevision = await settle(context, session, everyKey, signal);
     if (createRevision !== null) return entryOf(createRevision, true);
     assertHadSpace(error);
     return null;
@@ -125,19 +126,19 @@ async function enterIf(
 
 /** Looks whether the keys were created after all. If not, whatever may still create them is cleaned away. */
 async function settle(
-  coordination: Coordination,
+  context: ClientContext,
   session: Entering["session"],
   keys: readonly string[],
   signal: AbortSignal,
 ): Promise<number | null> {
   let createRevision: number | null = null;
   try {
-    createRevision = (await coordination.kv.get(keys[0]!, { signal }))?.createRevision ?? null;
+    createRevision = (await context.kv.get(keys[0]!, { signal }))?.createRevision ?? null;
     return createRevision;
   } finally {
     if (createRevision === null) {
       for (const key of keys)
-        coordination.pendingReleases.add(session, key, { again: true, isOneRequest: true });
+        context.shared(PendingReleases).add(session, key, { again: true, isOneRequest: true });
     }
   }
 }

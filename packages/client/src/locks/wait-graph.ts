@@ -1,8 +1,8 @@
+import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op, type RangeResult } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { type QueueEntry, queuePrefix } from "../ownership/queue-entry.ts";
-import { isEntry } from "../ownership/queue-order.ts";
+import { type QueueEntry, queuePrefix } from "../ownership/entry.ts";
+import { isEntry } from "../ownership/order.ts";
 import { entryFacts, type StandingEntry, standingIn } from "./query.ts";
 
 /** Tasks of the longest circle that is found. Count. Each takes a round trip of its own, if it is of another client. */
@@ -41,23 +41,20 @@ interface Front {
 export class WaitGraph {
   /** Waits that were followed one after the other. Count. */
   steps = 1;
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #fronts = new Map<string, Front>();
   /** Create revisions of entries that wait, by key. */
   readonly #ages = new Map<string, number>();
   /** Of the first read, and so of all others. */
   #revision: number | undefined;
 
-  private constructor(coordination: Coordination) {
-    this.#coordination = coordination;
+  private constructor(context: ClientContext) {
+    this.#context = context;
   }
 
   /** Follows the queues from `entries` on. What is younger than all of them makes none of them the youngest of a circle. */
-  static async read(
-    coordination: Coordination,
-    entries: readonly WaitingEntry[],
-  ): Promise<WaitGraph> {
-    const graph = new WaitGraph(coordination);
+  static async read(context: ClientContext, entries: readonly WaitingEntry[]): Promise<WaitGraph> {
+    const graph = new WaitGraph(context);
     for (const { keys, createRevision } of entries) {
       for (const key of keys) graph.#ages.set(key, createRevision);
     }
@@ -150,7 +147,7 @@ export class WaitGraph {
     const found: RangeResult[] = [];
     for (let from = 0; from < reads.length; from += OPS_MAX) {
       const at = this.#revision === undefined ? {} : { revision: this.#revision };
-      const { revision, results } = await this.#coordination
+      const { revision, results } = await this.#context
         .txn()
         .then(...reads.slice(from, from + OPS_MAX).map((read) => read(at)))
         .commit();

@@ -1,11 +1,11 @@
 import { readFile } from "node:fs/promises";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { KeyValue } from "../kv/key-value.ts";
 import { type Bytes, bytesFrom, Namespace } from "../kv/keys.ts";
 import { decoderOf, type ValueCodec } from "../kv/value-codec.ts";
 import { printed } from "../printed.ts";
 import { Mirror, type MirrorOptions } from "./mirror.ts";
-import type { MirrorParts } from "./mirror-source.ts";
 import type { MirrorBatch } from "./mirror-state.ts";
 
 /**
@@ -109,7 +109,7 @@ export class Live<T> implements AsyncDisposable {
   #shown: LiveValue<T> | null;
 
   /** @internal */
-  constructor(parts: MirrorParts, key: Bytes, codec: ValueCodec<T>, options: LiveOptions<T>) {
+  constructor(context: ClientContext, key: Bytes, codec: ValueCodec<T>, options: LiveOptions<T>) {
     this.#key = typeof key === "string" ? key : new TextDecoder().decode(key);
     const hasFallback = "fallback" in options;
     this.#fallback = hasFallback
@@ -121,7 +121,7 @@ export class Live<T> implements AsyncDisposable {
       value: decode(pair),
       revision: pair.modRevision,
     });
-    this.#mirror = new Mirror(parts, { key }, decodeWritten, options, (batch) =>
+    this.#mirror = new Mirror(context, { key }, decodeWritten, options, (batch) =>
       this.#onBatch(batch),
     );
   }
@@ -237,12 +237,12 @@ printed(Live.prototype, ({ value, revision }: Live<unknown>) => ({ value, revisi
 
 /** Makes a live value, and waits until it has one. */
 export async function openLive<T>(
-  parts: MirrorParts,
+  context: ClientContext,
   key: Bytes,
   codec: ValueCodec<T>,
   options: LiveOptions<T>,
 ): Promise<Live<T>> {
-  const live = new Live(parts, key, codec, await withFallback(key, codec, options));
+  const live = new Live(context, key, codec, await withFallback(key, codec, options));
   try {
     await live.start();
     return live;

@@ -1,10 +1,10 @@
 import { KV, type Event as WireEvent, type KeyValue as WireKeyValue } from "@conclave/wire";
 import { onAbort, pause } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError, type ErrorCode } from "../errors.ts";
-import type { KeyRange, Namespace } from "../kv/keys.ts";
-import { Backoff, type Runtime } from "../runtime.ts";
+import type { KeyRange } from "../kv/keys.ts";
+import { Backoff } from "../retry.ts";
 import type { Transport } from "../transport/transport.ts";
-import type { WatchHub } from "../watch/watch-hub.ts";
 
 /** Pairs asked for at once, so that a large range does not come as one message. Count; Go's mirror asks for the least. */
 const PAGE_PAIRS_MIN = 1_000;
@@ -57,16 +57,6 @@ function keyAfter(key: Uint8Array): Uint8Array {
   return after;
 }
 
-/** What mirrors of one client work with. */
-export interface MirrorParts {
-  readonly transport: Transport;
-  readonly namespace: Namespace;
-  readonly hub: WatchHub;
-  readonly runtime: Runtime;
-  /** Aborts with the error of what ends when the client is closed. */
-  readonly closed: AbortSignal;
-}
-
 /** Who keeps the copy. What it throws ends the source. */
 interface MirrorSourceSink {
   onSnapshot(snapshot: Snapshot, isSameStore: boolean): void;
@@ -104,7 +94,7 @@ export function isFinalError(error: unknown): boolean {
  * after a compaction (failure mode 11), or when the store was wiped, restored or replaced (failure mode 13).
  */
 export class MirrorSource {
-  readonly #parts: MirrorParts;
+  readonly #context: ClientContext;
   readonly #range: KeyRange;
   readonly #sink: MirrorSourceSink;
   readonly #stop = new AbortController();
@@ -112,8 +102,8 @@ export class MirrorSource {
   #last: Snapshot | null = null;
   #isRegressed = false;
 
-  constructor(parts: MirrorParts, range: KeyRange, sink: MirrorSourceSink) {
-    this.#parts = parts;
+  constructor(context: ClientContext, range: KeyRange, sink: MirrorSourceSink) {
+    this.#context = context;
     this.#range = range;
     this.#sink = sink;
   }
@@ -124,7 +114,7 @@ export class MirrorSource {
   }
 
   async run(): Promise<void> {
-    const { clock, prng } = this.#parts.runtime;
+    const { clock, prng } = this.#context.runtime;
     const { signal } = this.#stop;
     const backoff = new Backoff(prng, RETRY_MIN_MS, RETRY_MAX_MS);
     while (!signal.aborted) {
@@ -147,7 +137,7 @@ export class MirrorSource {
 
   async #takeSnapshot(): Promise<Snapshot> {
     const { signal } = this.#stop;
-    const snapshot = await readSnapshot(this.#parts.transport, this.#range, signal);
+    const snapshot = await readSnapshot(this.#context.transport, this.#range, signal);
     signal.throwIfAborted();
     const last = this.#last;
     const isSameStore =
@@ -171,7 +161,7 @@ export class MirrorSource {
         this.#sink.onSynced(false);
         reject(error);
       };
-      const subscription = this.#parts.hub.open(
+      const subscription = this.#context.hub.open(
         { ...this.#range, startRevision: revision + 1, clusterId },
         {
           onCreated: () => this.#sink.onSynced(true),

@@ -2,15 +2,16 @@ import { type Deferred, deferred } from "@conclave/base";
 import { KV, type RangeResponse } from "@conclave/wire";
 import { endedBy, OperationLimit, onAbort, orAborted, pause } from "../abort.ts";
 import { checkOptions, mustCount, type Rules } from "../arguments.ts";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type KeyRange, keptRange, type Target } from "../kv/keys.ts";
 import { decoderOf, type ValueCodec } from "../kv/value-codec.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
 import { printed } from "../printed.ts";
-import { Backoff } from "../runtime.ts";
+import { Backoff } from "../retry.ts";
 import type { Snapshot } from "./mirror-source.ts";
-import { isFinalError, type MirrorParts, MirrorSource } from "./mirror-source.ts";
+import { isFinalError, MirrorSource } from "./mirror-source.ts";
 import { BatchReader, type InvalidPolicy, type MirrorBatch, MirrorState } from "./mirror-state.ts";
 
 /**
@@ -81,7 +82,7 @@ const PATIENCE_MAX_MS = 500;
  * ```
  */
 export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
-  readonly #parts: MirrorParts;
+  readonly #context: ClientContext;
   readonly #range: KeyRange;
   readonly #state: MirrorState<T>;
   readonly #source: MirrorSource;
@@ -99,7 +100,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
 
   /** @internal `listener` hears of each batch first, in the turn in which it takes effect. */
   constructor(
-    parts: MirrorParts,
+    context: ClientContext,
     target: Target,
     decode: (pair: KeyValue) => T,
     options: MirrorOptions,
@@ -107,12 +108,12 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
   ) {
     checkOptions(options, RULES);
     const { invalid = "keep-last", signal } = options;
-    this.#parts = parts;
-    this.#range = keptRange(parts.namespace.rangeOf(target));
-    this.#state = new MirrorState(parts.namespace, decode, invalid);
+    this.#context = context;
+    this.#range = keptRange(context.namespace.rangeOf(target));
+    this.#state = new MirrorState(context.namespace, decode, invalid);
     this.#listener = listener;
     this.#ready.promise.catch(() => {}); // Whoever made the mirror may have no interest in it.
-    this.#source = new MirrorSource(parts, this.#range, {
+    this.#source = new MirrorSource(context, this.#range, {
       onSnapshot: (snapshot, isSameStore) => this.#onSnapshot(snapshot, isSameStore),
       onEvents: (events) => this.#publish(this.#state.applyEvents(events)),
       onSynced: (synced) => {
@@ -121,7 +122,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
       onTrouble: (error) => this.#ready.reject(error),
       onFailed: (error) => this.#end(error),
     });
-    this.#stops.push(onAbort(parts.closed, () => this.#end(parts.closed.reason)));
+    this.#stops.push(onAbort(context.closed, () => this.#end(context.closed.reason)));
     this.#stops.push(onAbort(signal, () => this.#end(endedBy(signal!, "not-applied"))));
     if (this.#over === null) void this.#source.run();
     else this.#stopListening();
@@ -227,7 +228,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
    * ```
    */
   async atLeast(revision: number, options: CallOptions = {}): Promise<void> {
-    const { runtime, transport } = this.#parts;
+    const { runtime, transport } = this.#context;
     mustCount(Number.isSafeInteger(revision), "revision", "a whole number", revision);
     const { timeoutMs = transport.timeoutMs, signal } = limitsOf(options);
     const epoch = this.#storeEpoch;
@@ -307,7 +308,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     const patience = new AbortController();
     const stop = onAbort(signal, () => patience.abort(signal.reason));
     try {
-      const waiting = pause(this.#parts.runtime.clock, delayMs, patience.signal);
+      const waiting = pause(this.#context.runtime.clock, delayMs, patience.signal);
       await Promise.race([this.#advanced.promise, waiting]);
     } finally {
       stop();
@@ -327,7 +328,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     const request = { ...this.#range, minModRevision: revision + 1, limit: 1, keysOnly: true };
     let answer: RangeResponse;
     try {
-      answer = await this.#parts.transport.call(KV.Range, request, "read");
+      answer = await this.#context.transport.call(KV.Range, request, "read");
     } catch (error) {
       if (isFinalError(error)) throw error;
       return;
@@ -370,12 +371,12 @@ printed(
 
 /** Makes a mirror, and waits until it has the range. Without a codec its values are the pairs themselves. */
 export async function openMirror<T>(
-  parts: MirrorParts,
+  context: ClientContext,
   target: Target,
   codec: ValueCodec<T>,
   options: MirrorOptions,
 ): Promise<Mirror<T>> {
-  const mirror = new Mirror(parts, target, decoderOf(codec), options);
+  const mirror = new Mirror(context, target, decoderOf(codec), options);
   try {
     await mirror.ready();
     return mirror;

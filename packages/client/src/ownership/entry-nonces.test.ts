@@ -6,7 +6,7 @@ import { EntryNonces, FREE_NONCES_MAX } from "./entry-nonces.ts";
 const session = () => ({}) as Session;
 
 test("a nonce that was given back is taken again, once, and on its own session alone", () => {
-  const nonces = new EntryNonces(seededPrng(1));
+  const nonces = new EntryNonces({ runtime: { prng: seededPrng(1) } });
   const [one, other] = [session(), session()];
   const first = nonces.take(one);
   const second = nonces.take(one);
@@ -18,7 +18,7 @@ test("a nonce that was given back is taken again, once, and on its own session a
 });
 
 test("beyond the limit nonces are forgotten, and others drawn", () => {
-  const nonces = new EntryNonces(seededPrng(1));
+  const nonces = new EntryNonces({ runtime: { prng: seededPrng(1) } });
   const one = session();
   const taken = Array.from({ length: FREE_NONCES_MAX + 10 }, () => nonces.take(one));
   for (const nonce of taken) nonces.giveBack(one, nonce);

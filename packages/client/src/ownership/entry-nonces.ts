@@ -16,8 +16,8 @@ export class EntryNonces {
   readonly #prng: Prng;
   readonly #free = new WeakMap<Session, string[]>();
 
-  constructor(prng: Prng) {
-    this.#prng = prng;
+  constructor({ runtime }: { readonly runtime: { readonly prng: Prng } }) {
+    this.#prng = runtime.prng;
   }
 
   /** One that no other entry on this session has. */

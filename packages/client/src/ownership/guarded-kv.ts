@@ -10,8 +10,8 @@ import {
 } from "../kv/op.ts";
 import type { Results, Txn } from "../kv/txn.ts";
 import type { CallOptions } from "../limits.ts";
+import { isUncertain } from "../retry.ts";
 import { warnOfKeysBelow } from "./key-below-name.ts";
-import { isUncertain } from "./queue-entry.ts";
 
 /** What a guard needs of its hold. */
 interface Guarded {

@@ -1,22 +1,22 @@
 import { endedBy, onAbort } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
+import { beginHold } from "../diagnostics.ts";
 import { ConclaveError, LockLostError, type LossReason, SessionLostError } from "../errors.ts";
 import type { Comparison } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
+import { OwnershipSignal } from "../ownership-signal.ts";
 import { printed } from "../printed.ts";
 import type { Session } from "../session/session.ts";
 import { isDevelopment, warnOfBlindHold } from "./blind-hold.ts";
-import type { Coordination } from "./coordination.ts";
+import type { LossCode, QueueEntry } from "./entry.ts";
+import { entryGuards, type ReleaseResult, releaseLater, removeEntry } from "./entry.ts";
 import { Fence } from "./fence.ts";
 import { GuardedKv } from "./guarded-kv.ts";
 import { HoldScope } from "./hold-scope.ts";
-import { beginHold } from "./observed.ts";
 import { OwnKeyWatch } from "./own-key-watch.ts";
-import type { LossCode, QueueEntry } from "./queue-entry.ts";
-import { entryGuards, type ReleaseResult, releaseLater, removeEntry } from "./queue-entry.ts";
-import { untilContended } from "./queue-wait.ts";
-import { SignalOnDemand } from "./signal-on-demand.ts";
+import { untilContended } from "./wait.ts";
 
 /**
  * A hold is watched only once it has lasted this long, ms: most are shorter, and a watch costs them more than the lock.
@@ -75,13 +75,13 @@ export class Hold implements AsyncDisposable {
   readonly keys: readonly string[];
   /** Writes that commit only while held. */
   readonly kv: GuardedKv;
-  protected readonly coordination: Coordination;
+  protected readonly context: ClientContext;
   protected readonly session: Session;
   readonly #fence: Fence;
   readonly #entry: QueueEntry;
   readonly #terms: HoldTerms;
-  readonly #stopped = new SignalOnDemand();
-  readonly #over = new SignalOnDemand();
+  readonly #stopped = new OwnershipSignal(() => this.session.remaining());
+  readonly #over = new OwnershipSignal(() => this.session.remaining());
   /** Tells the client's shutdown that the hold is over. */
   readonly #leaveShutdown: () => void;
   /** End what watches over the hold. */
@@ -100,17 +100,17 @@ export class Hold implements AsyncDisposable {
   #isMinded = false;
 
   /** @internal */
-  constructor(coordination: Coordination, entry: QueueEntry, terms: HoldTerms) {
-    this.coordination = coordination;
+  constructor(context: ClientContext, entry: QueueEntry, terms: HoldTerms) {
+    this.context = context;
     this.session = entry.session;
     this.names = entry.names;
     this.keys = entry.keys;
     this.#fence = new Fence(entry.createRevision);
     this.#entry = entry;
     this.#terms = terms;
-    const { shutdown } = coordination;
-    this.#leaveShutdown = shutdown.enter(() => this.#stopped.abort(() => shutdown.signal.reason));
-    this.kv = new GuardedKv(() => coordination.txn(), {
+    const { lifecycle } = context;
+    this.#leaveShutdown = lifecycle.enter(() => this.#stopped.abort(() => lifecycle.signal.reason));
+    this.kv = new GuardedKv(() => context.txn(), {
       names: this.names,
       guards: () => {
         this.#isMinded = true;
@@ -123,7 +123,7 @@ export class Hold implements AsyncDisposable {
     this.#after(WATCH_AFTER_MS, () => this.#watchOwnKeys());
     if (maxHoldMs !== null) this.#after(maxHoldMs, () => this.#lose("max-hold"));
     this.#stops.push(onAbort(this.session.signal, () => this.#onSessionLost()));
-    coordination.runtime.onHold?.(this);
+    context.runtime.onHold?.(this);
     const kind = this.isTerm ? "election" : "lock";
     this.#observed = beginHold(kind, this.names, entry.createRevision);
   }
@@ -171,7 +171,7 @@ export class Hold implements AsyncDisposable {
 
   /** {@link signal} for those who only pass the hold on. @internal */
   get ending(): AbortSignal {
-    return this.#stopped.signal(() => this.session.remaining());
+    return this.#stopped.signal;
   }
 
   /**
@@ -192,7 +192,7 @@ export class Hold implements AsyncDisposable {
    */
   get lost(): AbortSignal {
     this.#isMinded = true;
-    return this.#over.signal(() => this.session.remaining());
+    return this.#over.signal;
   }
 
   /** Whether its entry's value is its holder's own to use, as a term's is. @internal */
@@ -226,7 +226,7 @@ export class Hold implements AsyncDisposable {
    */
   async verify(options: CallOptions = {}): Promise<void> {
     this.assert();
-    const { results } = await this.coordination
+    const { results } = await this.context
       .txn()
       .then(...this.keys.map((key) => op.get(key)))
       .commitAs("read", limitsOf(options));
@@ -272,7 +272,7 @@ export class Hold implements AsyncDisposable {
    * ```
    */
   get contended(): Promise<void> {
-    this.#contended ??= untilContended(this.coordination, this.#entry, this.lost);
+    this.#contended ??= untilContended(this.context, this.#entry, this.lost);
     return this.#contended;
   }
 
@@ -300,7 +300,7 @@ export class Hold implements AsyncDisposable {
       return Promise.resolve(ALREADY_LOST);
     }
     return this.#end(() => {
-      const removed = removeEntry(this.coordination, this.#entry);
+      const removed = removeEntry(this.context, this.#entry);
       this.#terms.onLeaving?.(!this.#guardsAreOut && this.kv.isSettled);
       return removed;
     });
@@ -310,7 +310,7 @@ export class Hold implements AsyncDisposable {
   #onWorkEnded(): void {
     if (!this.session.signal.aborted || this.#isDiscarded) return;
     this.#isDiscarded = true;
-    releaseLater(this.coordination, this.#entry, this.keys);
+    releaseLater(this.context, this.#entry, this.keys);
   }
 
   /**
@@ -359,7 +359,7 @@ export class Hold implements AsyncDisposable {
 
   /** Takes it away, as an administrator may. Never rejects. @internal */
   async deleteKeys(): Promise<void> {
-    await Promise.allSettled(this.keys.map((key) => this.coordination.kv.delete(key)));
+    await Promise.allSettled(this.keys.map((key) => this.context.kv.delete(key)));
   }
 
   /** Why it was lost, or null. @internal */
@@ -374,7 +374,7 @@ export class Hold implements AsyncDisposable {
   }
 
   #after(delayMs: number, act: () => void): void {
-    const timer = this.coordination.runtime.clock.setTimer(delayMs, act);
+    const timer = this.context.runtime.clock.setTimer(delayMs, act);
     this.#stops.push(() => timer.cancel());
   }
 
@@ -389,7 +389,7 @@ export class Hold implements AsyncDisposable {
       onLost: (reason: LossReason) => this.#onKeyLost(reason),
     };
     for (const key of this.keys) {
-      const ownKey = new OwnKeyWatch(this.coordination, this.#entry, key, terms);
+      const ownKey = new OwnKeyWatch(this.context, this.#entry, key, terms);
       this.#stops.push(() => ownKey.close());
     }
   }
@@ -450,7 +450,7 @@ export class Hold implements AsyncDisposable {
     this.session.renewNow(); // A key that is gone may mean that its lease is.
     const isLeft = reason === "max-hold" || this.keys.length > 1;
     if (isLeft && !this.session.signal.aborted) {
-      releaseLater(this.coordination, this.#entry, this.keys); // Companions stay: they make the lock-delay.
+      releaseLater(this.context, this.#entry, this.keys); // Companions stay: they make the lock-delay.
     }
   }
 

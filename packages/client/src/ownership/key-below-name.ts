@@ -1,6 +1,6 @@
 import { type Bytes, textOf } from "../kv/keys.ts";
 import type { Op } from "../kv/op.ts";
-import { queuePrefix } from "./queue-entry.ts";
+import { queuePrefix } from "./entry.ts";
 
 let hasWarned = false;
 

@@ -1,16 +1,16 @@
 import { EventType } from "@conclave/wire";
+import type { ClientContext } from "../context.ts";
 import type { ConclaveError, LossReason } from "../errors.ts";
 import { textOf } from "../kv/keys.ts";
 import type { Subscription } from "../watch/subscription.ts";
-import type { Coordination } from "./coordination.ts";
-import { type QueueEntry, STOLEN } from "./queue-entry.ts";
+import { type QueueEntry, STOLEN } from "./entry.ts";
 
 /**
  * Watches a key that stands for a hold: an administrator may delete it, or revoke the lease under it, and another may
  * take the lead at that very moment (failure mode 25).
  */
 export class OwnKeyWatch {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #entry: QueueEntry;
   readonly #key: string;
   readonly #isTerm: boolean;
@@ -19,7 +19,7 @@ export class OwnKeyWatch {
   #closed = false;
 
   constructor(
-    coordination: Coordination,
+    context: ClientContext,
     entry: QueueEntry,
     key: string,
     terms: {
@@ -29,7 +29,7 @@ export class OwnKeyWatch {
       readonly onLost: (reason: LossReason) => void;
     },
   ) {
-    this.#coordination = coordination;
+    this.#context = context;
     this.#entry = entry;
     this.#key = key;
     this.#isTerm = terms.isTerm;
@@ -43,7 +43,7 @@ export class OwnKeyWatch {
   }
 
   #watchFrom(startRevision: number): void {
-    const { hub, namespace } = this.#coordination;
+    const { hub, namespace } = this.#context;
     this.#subscription = hub.open(
       { ...namespace.rangeOf({ key: this.#key }), startRevision },
       {
@@ -80,7 +80,7 @@ export class OwnKeyWatch {
   }
 
   async #lookAgain(): Promise<void> {
-    const { items, revision } = await this.#coordination.kv.getAll({ key: this.#key });
+    const { items, revision } = await this.#context.kv.getAll({ key: this.#key });
     const [own] = items;
     if (own?.createRevision !== this.#entry.createRevision) this.#lost("deleted");
     else if (this.#isForeign(own.leaseId, own.value)) this.#lost("stolen");

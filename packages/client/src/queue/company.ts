@@ -1,16 +1,16 @@
 import { deferred } from "@conclave/base";
 import { JointSignal, onAbort, pause } from "../abort.ts";
-import type { Coordination } from "../ownership/coordination.ts";
+import type { ClientContext } from "../context.ts";
 
 /** For a job that runs alone, others wait no longer than this, nor does it for them, ms: a handler may hang. */
 const ALONE_MAX_MS = 300_000;
 
-const companies = new WeakMap<Coordination, Company>();
+const companies = new WeakMap<ClientContext, Company>();
 
 /** The one of a client, whatever queues it works on. */
-export function companyOf(coordination: Coordination): Company {
-  const company = companies.get(coordination) ?? new Company(coordination);
-  companies.set(coordination, company);
+export function companyOf(context: ClientContext): Company {
+  const company = companies.get(context) ?? new Company(context);
+  companies.set(context, company);
   return company;
 }
 
@@ -19,14 +19,14 @@ export function companyOf(coordination: Coordination): Company {
  * company is closed, and alone.
  */
 export class Company {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #jobs = new Set<Promise<void>>();
   /** Those that nobody waits for any more. */
   readonly #outwaited = new WeakSet<Promise<void>>();
   #closed: ReturnType<typeof deferred<void>> | null = null;
 
-  constructor(coordination: Coordination) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext) {
+    this.#context = context;
   }
 
   get isOpen(): boolean {
@@ -64,11 +64,7 @@ export class Company {
     const quiet = new AbortController();
     using ending = new JointSignal(signal, quiet.signal);
     void Promise.all(awaited).then(() => quiet.abort());
-    const isTooLong = await pause(
-      this.#coordination.runtime.clock,
-      ALONE_MAX_MS,
-      ending.signal,
-    ).then(
+    const isTooLong = await pause(this.#context.runtime.clock, ALONE_MAX_MS, ending.signal).then(
       () => true,
       () => false,
     );

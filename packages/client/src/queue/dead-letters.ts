@@ -1,9 +1,9 @@
 import { checkOptions, must, mustCount, type Rules } from "../arguments.ts";
+import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
 import { CALL_RULES, type CallOptions, limitsOf } from "../limits.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { type Header, jobFrom, type QueueKeys } from "./format.ts";
 import type { Intake } from "./intake.ts";
 import { Ledger } from "./ledger.ts";
@@ -65,7 +65,7 @@ const DELETED_MAX = 40;
  * ```
  */
 export class DeadLetters<T> {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #keys: QueueKeys;
   readonly #jobs: NewJobs<T>;
   readonly #intake: Intake;
@@ -73,12 +73,12 @@ export class DeadLetters<T> {
   #deleting: Promise<unknown> = Promise.resolve();
 
   /** @internal */
-  constructor(coordination: Coordination, keys: QueueKeys, jobs: NewJobs<T>, intake: Intake) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext, keys: QueueKeys, jobs: NewJobs<T>, intake: Intake) {
+    this.#context = context;
     this.#keys = keys;
     this.#jobs = jobs;
     this.#intake = intake;
-    this.#ledger = new Ledger(coordination, keys);
+    this.#ledger = new Ledger(context, keys);
   }
 
   /** The oldest first. @throws ConclaveError */
@@ -88,7 +88,7 @@ export class DeadLetters<T> {
     mustCount(limit >= 1, "limit", "1 or more", limit);
     const range = this.#keys.of("dead/");
     const from = after === undefined ? range : `${this.#keys.of(after)}\0`;
-    const { items } = await this.#coordination.kv.getAll(
+    const { items } = await this.#context.kv.getAll(
       { from, to: this.#keys.of("dead0") },
       { limit, ...(timeout !== undefined && { timeout }), ...(signal && { signal }) },
     );
@@ -103,7 +103,7 @@ export class DeadLetters<T> {
     const keys = await this.#keysOf(letters);
     const placed = await Promise.all(
       keys.map(async (key) => {
-        const pair = await this.#coordination.kv.get(key);
+        const pair = await this.#context.kv.get(key);
         if (pair === null) return false;
         const { uid, header, payload } = jobFrom(key, pair.value);
         const { id, priority, at } = header;
@@ -145,15 +145,15 @@ export class DeadLetters<T> {
   async #keyOf(letter: DeadLetterName): Promise<string | null> {
     const name = typeof letter === "string" ? letter : letter.key;
     if (DEAD_KEY.test(name)) return this.#keys.of(name);
-    const place = await this.#coordination.kv.get(this.#keys.id(name));
+    const place = await this.#context.kv.get(this.#keys.id(name));
     return place !== null && DEAD_KEY.test(place.text) ? this.#keys.of(place.text) : null;
   }
 
   async #delete(keys: readonly string[]): Promise<number> {
-    const limits = limitsOf({ signal: this.#coordination.closed });
+    const limits = limitsOf({ signal: this.#context.closed });
     for (;;) {
       const { results } = await readTogether(
-        this.#coordination,
+        this.#context,
         limits,
         ...keys.map((key) => op.get(key)),
       );
@@ -172,7 +172,7 @@ export class DeadLetters<T> {
           otherwise: [],
           change: { dead: -there.length },
         },
-        this.#coordination.closed,
+        this.#context.closed,
       );
       if (done.isDone) return there.length;
     }

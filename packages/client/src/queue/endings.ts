@@ -1,7 +1,7 @@
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import { type Op, op, type RangeResult } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { Batches, type Entry } from "./batches.ts";
 import { type Header, jobBytes, type QueueKeys, type StoredJob } from "./format.ts";
 import type { IdMemory } from "./id-memory.ts";
@@ -78,10 +78,10 @@ export class Endings {
     write: (entries) => this.#endAll(entries),
   });
 
-  constructor(coordination: Coordination, keys: QueueKeys, terms: Terms) {
+  constructor(context: ClientContext, keys: QueueKeys, terms: Terms) {
     this.#keys = keys;
     this.#terms = terms;
-    this.#ledger = new Ledger(coordination, keys);
+    this.#ledger = new Ledger(context, keys);
   }
 
   /** @throws ConclaveError with outcome `"unknown"` if its end could not be learned before the signal aborted */

@@ -1,5 +1,5 @@
+import type { ClientContext } from "../context.ts";
 import { type Op, op } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import type { QueueKeys } from "./format.ts";
 
 /** A lease remembers the ids of jobs that finished within this part of the time. */
@@ -10,13 +10,13 @@ const LEASE_PART = 1 / 4;
  * many ids, so they free themselves.
  */
 export class IdMemory {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #keys: QueueKeys;
   readonly #rememberMs: number;
   #lease: { readonly id: bigint; readonly untilMs: number } | null = null;
 
-  constructor(coordination: Coordination, keys: QueueKeys, rememberMs: number) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext, keys: QueueKeys, rememberMs: number) {
+    this.#context = context;
     this.#keys = keys;
     this.#rememberMs = rememberMs;
   }
@@ -33,7 +33,7 @@ export class IdMemory {
   }
 
   async #leaseId(): Promise<bigint> {
-    const { leases, runtime } = this.#coordination;
+    const { leases, runtime } = this.#context;
     const nowMs = runtime.clock.nowMs();
     if (this.#lease === null || this.#lease.untilMs < nowMs) {
       const sharedMs = this.#rememberMs * LEASE_PART;

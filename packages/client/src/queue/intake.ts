@@ -1,10 +1,10 @@
 import { nextChance } from "@conclave/base";
 import { inDoubt, OperationLimit, orAborted } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op, type RangeResult } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { Batches, type Entry } from "./batches.ts";
 import { jobBytes, type QueueCounts, type QueueKeys, type StoredJob } from "./format.ts";
 import { Ledger } from "./ledger.ts";
@@ -39,7 +39,7 @@ const NO_TAIL: Tail = { page: 0, modRevision: 0 };
 
 /** Puts jobs into lines, or among the delayed ones. */
 export class Intake {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #keys: QueueKeys;
   readonly #ledger: Ledger;
   readonly #tails = new Map<number, Tail>();
@@ -52,10 +52,10 @@ export class Intake {
     write: (entries) => this.#placeAll(entries),
   });
 
-  constructor(coordination: Coordination, keys: QueueKeys) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext, keys: QueueKeys) {
+    this.#context = context;
     this.#keys = keys;
-    this.#ledger = new Ledger(coordination, keys);
+    this.#ledger = new Ledger(context, keys);
   }
 
   /**
@@ -78,7 +78,7 @@ export class Intake {
   }
 
   async #placeAll(entries: readonly Placing[]): Promise<void> {
-    const { runtime, closed } = this.#coordination;
+    const { runtime, closed } = this.#context;
     const limits = { signal: closed, timeoutMs: SETTLE_LIMIT_MS };
     using limit = new OperationLimit(runtime.clock, "adding jobs", limits);
     let left = entries;
@@ -160,7 +160,7 @@ export class Intake {
    * pages are of about the same size, however many clients add.
    */
   #nextPage({ page, modRevision }: Tail, jobs: number): number | null {
-    if (nextChance(this.#coordination.runtime.prng, jobs / PAGE_JOBS)) return page + 1;
+    if (nextChance(this.#context.runtime.prng, jobs / PAGE_JOBS)) return page + 1;
     return modRevision === 0 ? page : null;
   }
 }

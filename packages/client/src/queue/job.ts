@@ -1,10 +1,10 @@
 import { JointSignal } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import type { Json } from "../discovery/endpoint.ts";
 import { ConclaveError, LockLostError } from "../errors.ts";
 import { allOf, type Comparison, compare } from "../kv/compare.ts";
 import { type Op, op } from "../kv/op.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { Fence } from "../ownership/fence.ts";
 import { GuardedKv } from "../ownership/guarded-kv.ts";
 import { printed } from "../printed.ts";
@@ -14,7 +14,7 @@ import type { Taken } from "./taker.ts";
 
 /** What a job needs of its worker. */
 export interface JobPlace {
-  readonly coordination: Coordination;
+  readonly context: ClientContext;
   readonly keys: QueueKeys;
   readonly queueName: string;
   readonly post: Post;
@@ -122,7 +122,7 @@ export class Job<T> {
 
   /** Writes that commit only while the job is ours. */
   get kv(): GuardedKv {
-    this.#kv ??= new GuardedKv(() => this.#place.coordination.txn(), {
+    this.#kv ??= new GuardedKv(() => this.#place.context.txn(), {
       names: [],
       guards: () => [this.guard],
       assert: () => this.assert(),
@@ -163,7 +163,7 @@ export class Job<T> {
   /** Asks the server whether the job is still ours. @throws LockLostError if not; ConclaveError if the server cannot be asked */
   async verify(options: CallOptions = {}): Promise<void> {
     this.assert();
-    const { succeeded } = await this.#place.coordination
+    const { succeeded } = await this.#place.context
       .txn()
       .if(this.guard)
       .then(op.getAll({ key: this.#taken.key }, { countOnly: true }))

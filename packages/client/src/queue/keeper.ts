@@ -1,10 +1,10 @@
 import { FilterType } from "@conclave/wire";
 import { JointSignal, onAbort } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op, type RangeResult } from "../kv/op.ts";
 import { Locks } from "../locks/locks.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { type Ending, Endings } from "./endings.ts";
 import {
   type Cell,
@@ -48,7 +48,7 @@ interface KeeperTerms {
  * transactions; it gives the jobs of dead workers to others. Two at once, by a pause, would do no harm.
  */
 export class Keeper {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #keys: QueueKeys;
   readonly #terms: KeeperTerms;
   /** Whatever was due before it was moved, but for what came late. */
@@ -62,25 +62,25 @@ export class Keeper {
   readonly #cells = new Map<string, { readonly modRevision: number; readonly sinceMs: number }>();
   #cellsSeenAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(coordination: Coordination, keys: QueueKeys, terms: KeeperTerms) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext, keys: QueueKeys, terms: KeeperTerms) {
+    this.#context = context;
     this.#keys = keys;
     this.#terms = terms;
   }
 
   /** Waits until it is needed, and keeps the queue until `signal` aborts or its lock is lost. @throws ConclaveError */
   async run(signal: AbortSignal): Promise<void> {
-    const locks = new Locks(this.#coordination);
+    const locks = new Locks(this.#context);
     await using lock = await locks.acquire(this.#keys.of("keeper"), { signal });
     using ending = new JointSignal(signal, lock.lost);
-    const endings = new Endings(this.#coordination, this.#keys, {
+    const endings = new Endings(this.#context, this.#keys, {
       guard: null,
       ids: this.#terms.ids,
       wallMs: this.#terms.wallMs,
       signal: ending.signal,
     });
     this.#wholeLookAtMs = Number.NEGATIVE_INFINITY;
-    using news = new InboxWatch(this.#coordination, this.#keys);
+    using news = new InboxWatch(this.#context, this.#keys);
     while (!ending.signal.aborted) {
       const isMore = await this.#look(endings, ending.signal);
       if (isMore) continue;
@@ -98,7 +98,7 @@ export class Keeper {
     const toMs = isWhole ? nowMs : Math.min(nowMs, this.#movedUntilMs + this.#spanMs);
     const limit = MOVED_MAX;
     const { results } = await readTogether(
-      this.#coordination,
+      this.#context,
       { signal },
       op.getAll(this.#keys.of("worker/"), { keysOnly: true }),
       op.getAll(this.#keys.of("run/"), { keysOnly: true }),
@@ -142,18 +142,18 @@ export class Keeper {
       };
       const isPlaced = await this.#terms.intake.place(placement);
       // Its id is known: there is such a job.
-      if (!isPlaced && counted === null) await this.#coordination.kv.delete(key);
+      if (!isPlaced && counted === null) await this.#context.kv.delete(key);
     });
     await Promise.all(moves);
   }
 
   /** Ends the attempts of a worker that is gone, and gives their jobs to others. */
   async #rescue(claimKey: string, endings: Endings, signal: AbortSignal): Promise<void> {
-    const claim = await this.#coordination.kv.get(claimKey, { signal });
+    const claim = await this.#context.kv.get(claimKey, { signal });
     if (claim === null) return;
     const names = claim.json() as readonly string[];
     const reads = names.map((name) => op.get(this.#keys.of(`job/${name}`)));
-    const { results } = await readTogether(this.#coordination, { signal }, ...reads);
+    const { results } = await readTogether(this.#context, { signal }, ...reads);
     const ended = results.map(async (pair) => {
       // A job that stands there since later has been ended, and came back.
       if (pair === null || pair.createRevision > claim.createRevision) return;
@@ -164,15 +164,15 @@ export class Keeper {
       await endings.end({ job, key, createRevision, ending, ...more });
     });
     await Promise.all(ended);
-    await this.#coordination.kv.delete(claimKey, { signal });
+    await this.#context.kv.delete(claimKey, { signal });
   }
 
   /** Cells of clients that are gone would pile up. */
   async #addUpCells(signal: AbortSignal): Promise<void> {
-    const nowMs = this.#coordination.runtime.clock.nowMs();
+    const nowMs = this.#context.runtime.clock.nowMs();
     if (nowMs - this.#cellsSeenAtMs < CELLS_LOOK_MS) return;
     this.#cellsSeenAtMs = nowMs;
-    const { items } = await this.#coordination.kv.getAll(this.#keys.of("count/"), { signal });
+    const { items } = await this.#context.kv.getAll(this.#keys.of("count/"), { signal });
     const total = this.#keys.of("count/total");
     const idle: KeyValue[] = [];
     const seen = new Set<string>();
@@ -187,13 +187,13 @@ export class Keeper {
     for (const key of this.#cells.keys()) if (!seen.has(key)) this.#cells.delete(key);
     if (idle.length === 0) return;
     const old = items.find(({ keyText }) => keyText === total);
-    await addUp(this.#coordination, total, old, idle.slice(0, CELLS_MAX), signal);
+    await addUp(this.#context, total, old, idle.slice(0, CELLS_MAX), signal);
   }
 }
 
 /** Adds cells to the total, unless one of them was written meanwhile. */
 async function addUp(
-  coordination: Coordination,
+  context: ClientContext,
   total: string,
   old: KeyValue | undefined,
   cells: readonly KeyValue[],
@@ -202,7 +202,7 @@ async function addUp(
   const counted = [...(old === undefined ? [] : [old]), ...cells];
   const sum = counted.map((cell) => cell.json() as Cell).reduce<QueueCounts>(sumOf, NO_JOBS);
   const deletes: Op<unknown>[] = cells.map(({ keyText }) => op.delete(keyText));
-  await coordination
+  await context
     .txn()
     .if(
       compare({ key: total }).modRevision.eq(old?.modRevision ?? 0),
@@ -214,20 +214,20 @@ async function addUp(
 
 /** Tells when something was added within a transaction, so that it need not wait for the next look. */
 class InboxWatch implements Disposable {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   #isNew = false;
   #wake = () => {};
   readonly #close: () => void;
 
-  constructor(coordination: Coordination, keys: QueueKeys) {
-    this.#coordination = coordination;
-    const range = coordination.namespace.rangeOf(keys.of("in/"));
+  constructor(context: ClientContext, keys: QueueKeys) {
+    this.#context = context;
+    const range = context.namespace.rangeOf(keys.of("in/"));
     const onNews = () => {
       this.#isNew = true;
       this.#wake();
     };
     // If it fails, jobs are found by looking.
-    const subscription = coordination.hub.open(
+    const subscription = context.hub.open(
       { ...range, startRevision: null, filters: [FilterType.NODELETE] },
       { onEvents: onNews, onFailed: () => {} },
     );
@@ -238,7 +238,7 @@ class InboxWatch implements Disposable {
   async next(delayMs: number, signal: AbortSignal): Promise<void> {
     if (!this.#isNew) {
       await new Promise<void>((resolve) => {
-        const timer = this.#coordination.runtime.clock.setTimer(delayMs, () => this.#wake());
+        const timer = this.#context.runtime.clock.setTimer(delayMs, () => this.#wake());
         const stop = onAbort(signal, () => resolve());
         this.#wake = () => {
           timer.cancel();

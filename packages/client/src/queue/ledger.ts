@@ -1,11 +1,11 @@
 import { pause } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { isUncertain } from "../ownership/queue-entry.ts";
-import { Backoff, drawNonce } from "../runtime.ts";
+import { Backoff, isUncertain } from "../retry.ts";
+import { drawNonce } from "../runtime.ts";
 import type { Cell, QueueCounts, QueueKeys } from "./format.ts";
 
 /** One transaction. */
@@ -39,15 +39,15 @@ const NO_JOBS: QueueCounts = { waiting: 0, delayed: 0, running: 0, dead: 0 };
  * writing the cell again makes sure that it never will.
  */
 export class Ledger {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #keys: QueueKeys;
   #key = "";
   /** Of the cell; 0 while it does not exist. */
   #modRevision = 0;
   #counts = NO_JOBS;
 
-  constructor(coordination: Coordination, keys: QueueKeys) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext, keys: QueueKeys) {
+    this.#context = context;
     this.#keys = keys;
     this.#beginCell();
   }
@@ -59,9 +59,9 @@ export class Ledger {
   async commit(step: Step, signal: AbortSignal): Promise<Committed> {
     for (;;) {
       const counts = sumOf(this.#counts, step.change);
-      const nonce = drawNonce(this.#coordination.runtime.prng);
+      const nonce = drawNonce(this.#context.runtime.prng);
       try {
-        const { succeeded, revision, results } = await this.#coordination
+        const { succeeded, revision, results } = await this.#context
           .txn()
           .if(this.#isAsLeft(), ...step.conditions)
           .then(this.#put(nonce, counts), ...step.writes)
@@ -91,7 +91,7 @@ export class Ledger {
 
   /** The revision at which the transaction with `nonce` took effect; null if it did not, and never will. */
   async #settle(nonce: string, error: ConclaveError, signal: AbortSignal): Promise<number | null> {
-    const { clock, prng } = this.#coordination.runtime;
+    const { clock, prng } = this.#context.runtime;
     const backoff = new Backoff(prng, SETTLE_RETRY_MIN_MS, SETTLE_RETRY_MAX_MS);
     // A store without space has answered: nothing is under way, and nothing can be written.
     const isFull = error.code === "NO_SPACE";
@@ -114,12 +114,12 @@ export class Ledger {
   }
 
   #read(signal: AbortSignal): Promise<KeyValue | null> {
-    return this.#coordination.kv.get(this.#key, { signal });
+    return this.#context.kv.get(this.#key, { signal });
   }
 
   async #void(nonce: string, signal: AbortSignal): Promise<KeyValue | null | "void"> {
     const mark = `void ${nonce}`;
-    const { succeeded, revision, results } = await this.#coordination
+    const { succeeded, revision, results } = await this.#context
       .txn()
       .if(this.#isAsLeft())
       .then(this.#put(mark, this.#counts))
@@ -136,7 +136,7 @@ export class Ledger {
   }
 
   #beginCell(): void {
-    this.#key = this.#keys.of(`count/${drawNonce(this.#coordination.runtime.prng)}`);
+    this.#key = this.#keys.of(`count/${drawNonce(this.#context.runtime.prng)}`);
     this.#modRevision = 0;
     this.#counts = NO_JOBS;
   }

@@ -1,6 +1,6 @@
+import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { pausedText, type QueueKeys } from "./format.ts";
 
 /**
@@ -9,7 +9,7 @@ import { pausedText, type QueueKeys } from "./format.ts";
  * @returns whether it was so
  */
 export async function pauseSeen(
-  store: Pick<Coordination, "txn">,
+  store: Pick<ClientContext, "txn">,
   keys: QueueKeys,
   seen: number,
   nowMs: number,

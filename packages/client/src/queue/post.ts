@@ -1,8 +1,8 @@
 import { hostname } from "node:os";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { drawNonce } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
 import type { QueueKeys } from "./format.ts";
@@ -21,12 +21,12 @@ export interface Post {
 }
 
 export async function takePost(
-  coordination: Coordination,
+  context: ClientContext,
   keys: QueueKeys,
   since: string,
   signal: AbortSignal,
 ): Promise<Post> {
-  const { sessions, runtime } = coordination;
+  const { sessions, runtime } = context;
   const session = sessions.usable();
   const leaseId = await session.open({ signal });
   const name = `${leaseId.toString(16)}-${drawNonce(runtime.prng)}`;
@@ -34,7 +34,7 @@ export async function takePost(
   const value = JSON.stringify({ host: hostname(), pid: process.pid, since });
   const guard = compare({ key });
   try {
-    const { succeeded, revision, results } = await coordination
+    const { succeeded, revision, results } = await context
       .txn()
       .if(guard.absent())
       .then(op.put(key, value, { leaseId }))

@@ -1,8 +1,8 @@
 import { OperationLimit } from "../abort.ts";
 import { checkOptions, must, type Rules } from "../arguments.ts";
+import type { ClientContext } from "../context.ts";
 import { op } from "../kv/op.ts";
 import { type CallOptions, durationMs, limitsOf } from "../limits.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { claimedIn, countsIn, runningJob, workerIn } from "./contents.ts";
 import { DeadLetters } from "./dead-letters.ts";
 import { pausedText, type QueueCounts, type QueueKeys, uidOf } from "./format.ts";
@@ -28,14 +28,14 @@ interface Writers {
 }
 
 /** Programs ask for the queue again for each job; what they write at the same time goes together all the same. */
-const writers = new WeakMap<Coordination, Map<string, Writers>>();
+const writers = new WeakMap<ClientContext, Map<string, Writers>>();
 
-function writersOf(coordination: Coordination, keys: QueueKeys): Writers {
-  const known = writers.get(coordination) ?? new Map<string, Writers>();
-  writers.set(coordination, known);
+function writersOf(context: ClientContext, keys: QueueKeys): Writers {
+  const known = writers.get(context) ?? new Map<string, Writers>();
+  writers.set(context, known);
   const all = known.get(keys.prefix) ?? {
-    intake: new Intake(coordination, keys),
-    removals: new Removals(coordination, keys),
+    intake: new Intake(context, keys),
+    removals: new Removals(context, keys),
   };
   known.set(keys.prefix, all);
   return all;
@@ -44,7 +44,7 @@ function writersOf(coordination: Coordination, keys: QueueKeys): Writers {
 /** What a {@link Queue} does, loaded when it is first asked for something. */
 export class QueueRoom<T> {
   readonly dead: DeadLetters<T>;
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #keys: QueueKeys;
   readonly #jobs: NewJobs<T>;
   readonly #name: string;
@@ -53,23 +53,23 @@ export class QueueRoom<T> {
   readonly #ids: IdMemory;
 
   constructor(
-    coordination: Coordination,
+    context: ClientContext,
     keys: QueueKeys,
     jobs: NewJobs<T>,
     name: string,
     options: QueueOptions<T>,
   ) {
     checkOptions(options, QUEUE_RULES);
-    this.#coordination = coordination;
+    this.#context = context;
     this.#keys = keys;
     this.#jobs = jobs;
     this.#name = name;
-    const { intake, removals } = writersOf(coordination, keys);
+    const { intake, removals } = writersOf(context, keys);
     this.#intake = intake;
     this.#removals = removals;
     const rememberMs = durationMs(options.remember ?? "1h", "remember");
-    this.#ids = new IdMemory(coordination, keys, rememberMs);
-    this.dead = new DeadLetters(coordination, keys, jobs, this.#intake);
+    this.#ids = new IdMemory(context, keys, rememberMs);
+    this.dead = new DeadLetters(context, keys, jobs, this.#intake);
   }
 
   async add(value: T, options: AddOptions & CallOptions): Promise<boolean> {
@@ -80,7 +80,7 @@ export class QueueRoom<T> {
     if (limits.timeoutMs === undefined && limits.signal === undefined) {
       return this.#intake.place(placement);
     }
-    using limit = new OperationLimit(this.#coordination.runtime.clock, "adding a job", limits);
+    using limit = new OperationLimit(this.#context.runtime.clock, "adding a job", limits);
     return await this.#intake.place(placement, limit.signal);
   }
 
@@ -101,15 +101,15 @@ export class QueueRoom<T> {
 
   async remove(id: string, options: CallOptions): Promise<boolean> {
     must(typeof id === "string" && id !== "", "id", "text", id);
-    const { clock } = this.#coordination.runtime;
+    const { clock } = this.#context.runtime;
     using limit = new OperationLimit(clock, "removing a job", limitsOf(options));
-    limit.alsoEndWith(this.#coordination.closed);
+    limit.alsoEndWith(this.#context.closed);
     return await this.#removals.remove(id, limit.signal);
   }
 
   work(handler: (job: Job<T>) => unknown, terms: WorkerTerms): Worker {
     const parts = {
-      coordination: this.#coordination,
+      context: this.#context,
       keys: this.#keys,
       queueName: this.#name,
       ids: this.#ids,
@@ -124,7 +124,7 @@ export class QueueRoom<T> {
 
   async counts(options: CallOptions): Promise<QueueCounts> {
     const { results } = await readTogether(
-      this.#coordination,
+      this.#context,
       limitsOf(options),
       op.getAll(this.#keys.of("count/")),
       op.getAll(this.#keys.of("in/"), { countOnly: true }),
@@ -136,7 +136,7 @@ export class QueueRoom<T> {
   async running(options: CallOptions): Promise<readonly RunningJob[]> {
     const limits = limitsOf(options);
     const { results } = await readTogether(
-      this.#coordination,
+      this.#context,
       limits,
       op.getAll(this.#keys.of("run/")),
       op.getAll(this.#keys.of("worker/")),
@@ -151,11 +151,7 @@ export class QueueRoom<T> {
     const running: RunningJob[] = [];
     for (let at = 0; at < taken.length; at += READ_MAX) {
       const some = taken.slice(at, at + READ_MAX);
-      const read = await readTogether(
-        this.#coordination,
-        limits,
-        ...some.map(({ key }) => op.get(key)),
-      );
+      const read = await readTogether(this.#context, limits, ...some.map(({ key }) => op.get(key)));
       read.results.forEach((pair, index) => {
         if (pair === null) return; // It has ended.
         const { claim } = some[index]!;
@@ -170,10 +166,10 @@ export class QueueRoom<T> {
 
   async pause(options: CallOptions): Promise<void> {
     const text = pausedText(this.#jobs.wallMs());
-    await this.#coordination.kv.put(this.#keys.of("paused"), text, options);
+    await this.#context.kv.put(this.#keys.of("paused"), text, options);
   }
 
   async resume(options: CallOptions): Promise<void> {
-    await this.#coordination.kv.delete(this.#keys.of("paused"), options);
+    await this.#context.kv.delete(this.#keys.of("paused"), options);
   }
 }

@@ -1,14 +1,14 @@
 import { must, nameOf } from "../arguments.ts";
+import { type Asked, asyncFacade } from "../async-facade.ts";
+import type { ClientContext } from "../context.ts";
 import { type Op, op } from "../kv/op.ts";
 import type { CallOptions } from "../limits.ts";
-import { type Asked, onDemand } from "../on-demand.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import type { DeadLetters } from "./dead-letters.ts";
 import { jobBytes, type QueueCounts, QueueKeys } from "./format.ts";
 import type { Job } from "./job.ts";
 import { type AddOptions, NewJobs } from "./new-jobs.ts";
 import type { QueueOptions, RunningJob, Worker, WorkOptions } from "./options.ts";
-import type { QueueRoom } from "./queue-room.ts";
+import { QueueRoom } from "./queue-room.ts";
 import { workTerms } from "./work-terms.ts";
 
 /**
@@ -39,21 +39,19 @@ export class Queue<T> {
   readonly dead: Asked<DeadLetters<T>>;
   readonly #keys: QueueKeys;
   readonly #jobs: NewJobs<T>;
-  readonly #room: () => Promise<QueueRoom<T>>;
+  readonly #room: () => QueueRoom<T>;
 
   /** @internal */
-  constructor(coordination: Coordination, name: string, options: QueueOptions<T>) {
+  constructor(context: ClientContext, name: string, options: QueueOptions<T>) {
     this.name = nameOf(name);
     this.#keys = new QueueKeys(this.name);
-    this.#jobs = new NewJobs(coordination.runtime, this.name, options.codec);
-    let room: Promise<QueueRoom<T>> | null = null;
+    this.#jobs = new NewJobs(context.runtime, this.name, options.codec);
+    let room: QueueRoom<T> | null = null;
     this.#room = () => {
-      room ??= import("./queue-room.ts").then(
-        ({ QueueRoom }) => new QueueRoom(coordination, this.#keys, this.#jobs, this.name, options),
-      );
+      room ??= new QueueRoom(context, this.#keys, this.#jobs, this.name, options);
       return room;
     };
-    this.dead = onDemand(async () => (await this.#room()).dead);
+    this.dead = asyncFacade(() => this.#room().dead);
   }
 
   /**
@@ -62,7 +60,7 @@ export class Queue<T> {
    *   added all the same: with an `id`, adding it again is safe
    */
   async add(value: T, options: AddOptions & CallOptions = {}): Promise<boolean> {
-    return (await this.#room()).add(value, options);
+    return this.#room().add(value, options);
   }
 
   /**
@@ -79,7 +77,7 @@ export class Queue<T> {
     values: Iterable<T>,
     optionsOf: (value: T) => AddOptions = () => ({}),
   ): Promise<number> {
-    return (await this.#room()).addAll(values, optionsOf);
+    return this.#room().addAll(values, optionsOf);
   }
 
   /**
@@ -115,7 +113,7 @@ export class Queue<T> {
    * ```
    */
   async remove(id: string, options: CallOptions = {}): Promise<boolean> {
-    return (await this.#room()).remove(id, options);
+    return this.#room().remove(id, options);
   }
 
   /**
@@ -126,28 +124,28 @@ export class Queue<T> {
   work(handler: (job: Job<T>) => unknown, options: WorkOptions = {}): Worker {
     must(typeof handler === "function", "handler", "a function", handler);
     const terms = workTerms(options);
-    const starting = this.#room().then((room) => room.work(handler, terms));
-    const close = async () => (await starting).close();
+    const worker = this.#room().work(handler, terms);
+    const close = () => worker.close();
     return { close, [Symbol.asyncDispose]: close };
   }
 
   /** How many jobs there are, in one short read, however many there are. @throws ConclaveError */
   async counts(options: CallOptions = {}): Promise<QueueCounts> {
-    return (await this.#room()).counts(options);
+    return this.#room().counts(options);
   }
 
   /** What is being worked on, by whom, and how far it is. @throws ConclaveError */
   async running(options: CallOptions = {}): Promise<readonly RunningJob[]> {
-    return (await this.#room()).running(options);
+    return this.#room().running(options);
   }
 
   /** Has all workers take no more jobs, until {@link resume}. Those that run go on. @throws ConclaveError */
   async pause(options: CallOptions = {}): Promise<void> {
-    return (await this.#room()).pause(options);
+    return this.#room().pause(options);
   }
 
   /** Ends {@link pause}. @throws ConclaveError */
   async resume(options: CallOptions = {}): Promise<void> {
-    return (await this.#room()).resume(options);
+    return this.#room().resume(options);
   }
 }

@@ -1,7 +1,7 @@
+import type { ClientContext } from "../context.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { headText, jobBytes, jobFrom, type QueueKeys } from "./format.ts";
 import { Ledger, type Step } from "./ledger.ts";
 import { readTogether } from "./read.ts";
@@ -11,15 +11,15 @@ const INBOX_READ_MAX = 100;
 
 /** Removes jobs that no worker has, one after the other. */
 export class Removals {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #keys: QueueKeys;
   readonly #ledger: Ledger;
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(coordination: Coordination, keys: QueueKeys) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext, keys: QueueKeys) {
+    this.#context = context;
     this.#keys = keys;
-    this.#ledger = new Ledger(coordination, keys);
+    this.#ledger = new Ledger(context, keys);
   }
 
   /** Resolves with false if there is no such job, or a worker has it. @throws ConclaveError */
@@ -31,7 +31,7 @@ export class Removals {
 
   async #remove(id: string, signal: AbortSignal): Promise<boolean> {
     for (;;) {
-      const known = await this.#coordination.kv.get(this.#keys.id(id), { signal });
+      const known = await this.#context.kv.get(this.#keys.id(id), { signal });
       const step = await (known === null
         ? this.#stepFromInbox(id, signal)
         : this.#stepFrom(known, signal));
@@ -49,7 +49,7 @@ export class Removals {
     const key = this.#keys.of(place);
     const headKey = this.#keys.of(`head/${line}`);
     const { results } = await readTogether(
-      this.#coordination,
+      this.#context,
       { signal },
       op.get(known.key),
       op.get(key),
@@ -80,7 +80,7 @@ export class Removals {
     const to = this.#keys.of("in0");
     for (let from = this.#keys.of("in/"); ; ) {
       const read = { limit: INBOX_READ_MAX, signal };
-      const { items, more } = await this.#coordination.kv.getAll({ from, to }, read);
+      const { items, more } = await this.#context.kv.getAll({ from, to }, read);
       const job = items.find(({ keyText, value }) => jobFrom(keyText, value).header.id === id);
       if (job !== undefined) {
         const { key } = job;
@@ -88,7 +88,7 @@ export class Removals {
         return { conditions, writes: [op.delete(key)], otherwise: [], change: {} };
       }
       if (!more) {
-        const known = await this.#coordination.kv.get(this.#keys.id(id), { signal });
+        const known = await this.#context.kv.get(this.#keys.id(id), { signal });
         return known === null ? null : "moved";
       }
       from = `${items.at(-1)!.keyText}\0`;

@@ -1,9 +1,9 @@
 import { pause } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op, type RangeResult } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { Backoff } from "../runtime.ts";
+import { Backoff } from "../retry.ts";
 import { type Company, companyOf } from "./company.ts";
 import { byOrder, type Candidate, headIn, isBehind, NO_HEAD } from "./contents.ts";
 import type { Claim } from "./endings.ts";
@@ -63,7 +63,7 @@ interface Line {
 
 /** Takes jobs from the heads of the lines for one worker. */
 export class Taker {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #keys: QueueKeys;
   readonly #ledger: Ledger;
   readonly #post: Post;
@@ -74,13 +74,13 @@ export class Taker {
   #claims = 0;
 
   /** `lost` aborts when the post is. */
-  constructor(coordination: Coordination, keys: QueueKeys, post: Post, lost: AbortSignal) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext, keys: QueueKeys, post: Post, lost: AbortSignal) {
+    this.#context = context;
     this.#keys = keys;
     this.#post = post;
     this.#lost = lost;
-    this.#company = companyOf(coordination);
-    this.#ledger = new Ledger(coordination, keys);
+    this.#company = companyOf(context);
+    this.#ledger = new Ledger(context, keys);
   }
 
   /** Takes up to `count` jobs; none while the company is closed. Once it asks for them, `signal` ends nothing: they may be ours, and have to be run. @throws ConclaveError */
@@ -112,7 +112,7 @@ export class Taker {
   async #look(signal: AbortSignal): Promise<Take | null> {
     const exhausted = this.#lines.filter((line) => !isAwaited(line));
     const { revision, results } = await readTogether(
-      this.#coordination,
+      this.#context,
       { signal },
       op.getAll(this.#keys.of("tail/")),
       op.getAll(this.#keys.of("head/")),
@@ -158,7 +158,7 @@ export class Taker {
     for (;;) {
       if (page === undefined) {
         const { results } = await readTogether(
-          this.#coordination,
+          this.#context,
           { signal },
           this.#pageOf(seen.line, head),
         );
@@ -229,11 +229,11 @@ export class Taker {
   /** The jobs are ours, and the answer that had them was lost. */
   async #readAgain(reads: readonly Op<KeyValue | null>[]): Promise<readonly unknown[]> {
     const signal = this.#lost;
-    const { clock, prng } = this.#coordination.runtime;
+    const { clock, prng } = this.#context.runtime;
     const backoff = new Backoff(prng, RETRY_MIN_MS, RETRY_MAX_MS);
     for (;;) {
       try {
-        const { results } = await readTogether(this.#coordination, { signal }, ...reads);
+        const { results } = await readTogether(this.#context, { signal }, ...reads);
         return results;
       } catch (error) {
         if (signal.aborted) throw error;
@@ -243,7 +243,7 @@ export class Taker {
   }
 
   #nowMs(): number {
-    return this.#coordination.runtime.clock.nowMs();
+    return this.#context.runtime.clock.nowMs();
   }
 }
 

@@ -1,9 +1,9 @@
 import { FilterType } from "@conclave/wire";
 import { JointSignal } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import type { Lock } from "../locks/locks.ts";
 import { Locks } from "../locks/locks.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { untilSettled } from "../ownership/until-settled.ts";
+import { untilEvent } from "../watch/until-event.ts";
 import type { QueueKeys } from "./format.ts";
 import type { Take, Taken, Taker } from "./taker.ts";
 
@@ -18,17 +18,17 @@ const PATIENCE_MS = 2_000;
  * one of them. So do workers that ran into each other at the head of a line. Who has the turn keeps it until another wants it.
  */
 export class Turn implements AsyncDisposable {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #keys: QueueKeys;
   readonly #locks: Locks;
   #held: Lock | null = null;
   #isWanted = false;
   #isTaking = false;
 
-  constructor(coordination: Coordination, keys: QueueKeys) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext, keys: QueueKeys) {
+    this.#context = context;
     this.#keys = keys;
-    this.#locks = new Locks(coordination);
+    this.#locks = new Locks(context);
   }
 
   /**
@@ -104,7 +104,7 @@ export class Turn implements AsyncDisposable {
 
   /** The lock, or null after a while. */
   #orPatience(turn: Promise<Lock>): Promise<Lock | null> {
-    const { clock, prng } = this.#coordination.runtime;
+    const { clock, prng } = this.#context.runtime;
     const patienceMs = PATIENCE_MS * (0.5 + prng.nextUint32() / 2 ** 33);
     return new Promise((resolve, reject) => {
       const timer = clock.setTimer(patienceMs, () => resolve(null));
@@ -114,10 +114,10 @@ export class Turn implements AsyncDisposable {
 
   /** Until a job can be taken that could not at the revision of `take`. */
   async #untilNews(take: Take & { readonly revision: number }, signal: AbortSignal): Promise<void> {
-    const { hub, namespace } = this.#coordination;
+    const { hub, namespace } = this.#context;
     const isPaused = take.kind === "paused";
     const range = namespace.rangeOf(this.#keys.of(isPaused ? "paused" : "job/"));
-    await untilSettled(signal, (onEvents, onFailed) => [
+    await untilEvent(signal, (onEvents, onFailed) => [
       hub.open(
         {
           ...range,

@@ -1,10 +1,10 @@
 import { deferred } from "@conclave/base";
 import { JointSignal, onAbort, pause } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
+import { runObserved } from "../diagnostics.ts";
 import { ConclaveError } from "../errors.ts";
 import type { Encoded } from "../kv/value-codec.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { runObserved } from "../ownership/observed.ts";
-import { Backoff } from "../runtime.ts";
+import { Backoff } from "../retry.ts";
 import { type Company, companyOf } from "./company.ts";
 import { type Ending, Endings } from "./endings.ts";
 import type { Header, QueueKeys } from "./format.ts";
@@ -23,7 +23,7 @@ const RETRY_MAX_MS = 5_000;
 
 /** What a worker needs of its queue. */
 export interface WorkerParts<T> {
-  readonly coordination: Coordination;
+  readonly context: ClientContext;
   readonly keys: QueueKeys;
   readonly queueName: string;
   readonly ids: IdMemory;
@@ -61,13 +61,13 @@ export class WorkerLoop<T> {
 
   constructor(parts: WorkerParts<T>, handler: Handler<T>, terms: WorkerTerms) {
     this.#parts = parts;
-    this.#company = companyOf(parts.coordination);
+    this.#company = companyOf(parts.context);
     this.#handler = handler;
     this.#terms = terms;
-    const { shutdown, closed } = parts.coordination;
-    this.#leaveShutdown = shutdown.enter(() => {
-      this.#hurry.abort(shutdown.signal.reason);
-      this.#stop.abort(shutdown.signal.reason);
+    const { lifecycle, closed } = parts.context;
+    this.#leaveShutdown = lifecycle.enter(() => {
+      this.#hurry.abort(lifecycle.signal.reason);
+      this.#stop.abort(lifecycle.signal.reason);
     });
     const stopListening = onAbort(closed, () => this.#stop.abort(closed.reason));
     this.#ended = Promise.all([this.#serve(), this.#keep()])
@@ -86,7 +86,7 @@ export class WorkerLoop<T> {
 
   /** Does it again and again, with pauses while it fails. */
   async #persist(act: () => Promise<void>, signal: AbortSignal): Promise<void> {
-    const { clock, prng } = this.#parts.coordination.runtime;
+    const { clock, prng } = this.#parts.context.runtime;
     const backoff = new Backoff(prng, RETRY_MIN_MS, RETRY_MAX_MS);
     while (!signal.aborted) {
       const beganMs = clock.nowMs();
@@ -112,7 +112,7 @@ export class WorkerLoop<T> {
   }
 
   #keep(): Promise<void> {
-    const { coordination, keys, ids, intake, wallMs } = this.#parts;
+    const { context, keys, ids, intake, wallMs } = this.#parts;
     const endingOfLost = (header: Header): Ending => {
       const error = "its worker died, was blocked for too long, or could not be reached";
       const attempt = (header.attempt ?? 0) + 1;
@@ -122,16 +122,16 @@ export class WorkerLoop<T> {
       const again = { kind: "again", error, isFirst: true, isSpared } as const;
       if (attempt === 1) return { ...again, dueMs: wallMs() };
       // Each after a time of its own: other workers of the same process may take its companions.
-      const spread = 1 + coordination.runtime.prng.nextUint32() / 2 ** 32;
+      const spread = 1 + context.runtime.prng.nextUint32() / 2 ** 32;
       const delayMs = this.#backoffMs(attempt, new Error(error)) * spread;
       return { ...again, dueMs: wallMs() + delayMs, isAlone: true };
     };
-    const keeper = new Keeper(coordination, keys, { ids, intake, wallMs, endingOfLost });
+    const keeper = new Keeper(context, keys, { ids, intake, wallMs, endingOfLost });
     return this.#persist(() => keeper.run(this.#stop.signal), this.#stop.signal);
   }
 
   async #serve(): Promise<void> {
-    await using turn = new Turn(this.#parts.coordination, this.#parts.keys);
+    await using turn = new Turn(this.#parts.context, this.#parts.keys);
     const stop = this.#stop.signal;
     await this.#persist(async () => {
       const place = await this.#takePlace(stop);
@@ -140,23 +140,23 @@ export class WorkerLoop<T> {
       if (place.lost.aborted) return; // What still runs there is another worker's now.
       await this.#untilEnded();
       place.dispose();
-      await this.#parts.coordination.kv.delete(place.post.key).catch(() => {});
+      await this.#parts.context.kv.delete(place.post.key).catch(() => {});
     }, stop);
     await this.#untilEnded();
   }
 
   async #takePlace(stop: AbortSignal): Promise<Place> {
-    const { coordination, keys, ids, wallMs, queueName } = this.#parts;
-    const post = await takePost(coordination, keys, new Date(wallMs()).toISOString(), stop);
+    const { context, keys, ids, wallMs, queueName } = this.#parts;
+    const post = await takePost(context, keys, new Date(wallMs()).toISOString(), stop);
     const gone = new AbortController();
     const lost = new JointSignal(post.session.signal, gone.signal);
     const signal = new JointSignal(lost.signal, this.#hurry.signal);
     return {
-      ...{ coordination, keys, queueName, post, lost: lost.signal, signal: signal.signal },
-      endings: new Endings(coordination, keys, {
+      ...{ context, keys, queueName, post, lost: lost.signal, signal: signal.signal },
+      endings: new Endings(context, keys, {
         ...{ guard: post.guard, ids, wallMs, signal: lost.signal },
       }),
-      taker: new Taker(coordination, keys, post, lost.signal),
+      taker: new Taker(context, keys, post, lost.signal),
       onGone: () => {
         const message = "the key of a worker was deleted";
         gone.abort(new ConclaveError("SESSION_LOST", "unknown", message));
@@ -253,7 +253,7 @@ export class WorkerLoop<T> {
       return;
     }
     const late = deferred<never>();
-    const timer = this.#parts.coordination.runtime.clock.setTimer(timeoutMs, () => {
+    const timer = this.#parts.context.runtime.clock.setTimer(timeoutMs, () => {
       const message = `job ${job.id}: its handler took longer than ${timeoutMs} ms`;
       const error = new ConclaveError("TIMEOUT", "unknown", message);
       late.reject(error); // before the handler can fail by the signal
@@ -294,7 +294,7 @@ export class WorkerLoop<T> {
 
   /** Once the job is lost, another worker ends it. */
   async #persistEnd(end: () => Promise<boolean>, lost: AbortSignal): Promise<void> {
-    const { clock, prng } = this.#parts.coordination.runtime;
+    const { clock, prng } = this.#parts.context.runtime;
     const backoff = new Backoff(prng, RETRY_MIN_MS, RETRY_MAX_MS);
     while (!lost.aborted) {
       try {

@@ -1,8 +1,8 @@
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { drawNonce } from "../runtime.ts";
 import { DRIFT, type LimitLeases } from "./limit-leases.ts";
 import type { RevisionTimes } from "./revision-times.ts";
@@ -32,7 +32,7 @@ const AGED_PER_MS_MIN = 10_000;
 
 /** What the keys of one limiter share. */
 export interface LimitTerms {
-  readonly coordination: Coordination;
+  readonly context: ClientContext;
   readonly times: RevisionTimes;
   readonly leases: LimitLeases;
   readonly rate: number;
@@ -141,7 +141,7 @@ export class KeyPermits {
   }
 
   #now(): number {
-    return this.#terms.coordination.runtime.clock.nowMs();
+    return this.#terms.context.runtime.clock.nowMs();
   }
 
   /** Throws TIMEOUT when called after the time that a call may take: others may write the key first again and again. */
@@ -206,7 +206,7 @@ export class KeyPermits {
       const untilMs = Math.min(first?.endMs ?? nowMs, nowMs + believedMs);
       this.#full = free < wanted ? { untilMs, returns } : null;
       if (count <= 0) return;
-      const nonce = drawNonce(this.#terms.coordination.runtime.prng);
+      const nonce = drawNonce(this.#terms.context.runtime.prng);
       const endMs = nowMs + useMs + perMs;
       const taken = { count, revision: THIS_WRITE, useMs, nonce, endMs };
       if (await this.#write([...counted, taken])) return;
@@ -266,12 +266,9 @@ export class KeyPermits {
   }
 
   async #read(): Promise<void> {
-    const { coordination, timeoutMs, times } = this.#terms;
+    const { context, timeoutMs, times } = this.#terms;
     const sentAtMs = this.#now();
-    const { items, revision } = await coordination.kv.getAll(
-      { key: this.#key },
-      { timeout: timeoutMs },
-    );
+    const { items, revision } = await context.kv.getAll({ key: this.#key }, { timeout: timeoutMs });
     times.note(revision, sentAtMs, this.#now());
     this.#see(items[0] ?? null);
   }
@@ -293,7 +290,7 @@ export class KeyPermits {
    * @returns whether it is written
    */
   async #write(taken: readonly CountedPermits[]): Promise<boolean> {
-    const { coordination, times, leases, perMs, timeoutMs } = this.#terms;
+    const { context, times, leases, perMs, timeoutMs } = this.#terms;
     const lifeMs = (perMs + Math.max(0, ...taken.map(({ useMs }) => useMs))) * DRIFT;
     const lease = taken.length === 0 ? null : await leases.lasting(lifeMs, timeoutMs);
     const leaseId = lease?.leaseId ?? 0n;
@@ -305,7 +302,7 @@ export class KeyPermits {
     );
     const leaseAskedAtMs = perMs < AGED_PER_MS_MIN ? null : (lease?.askedAtMs ?? null);
     const value = encodeTaken(merged(dated, perMs), leaseAskedAtMs);
-    const txn = coordination
+    const txn = context
       .txn()
       .if(compare({ key: this.#key }).modRevision.eq(this.#seen.modRevision))
       .then(taken.length === 0 ? op.delete(this.#key) : op.put(this.#key, value, { leaseId }))

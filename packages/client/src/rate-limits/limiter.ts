@@ -1,7 +1,7 @@
 import { checkOptions, must, mustCount, nameOf, type Rules } from "../arguments.ts";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { type Duration, durationMs } from "../limits.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 import { KeyPermits, type LimitTerms } from "./key-permits.ts";
 import { LimitLeases } from "./limit-leases.ts";
 import { RevisionTimes } from "./revision-times.ts";
@@ -107,11 +107,11 @@ const AWAY_MS = 1_000;
 const REMEMBERED_MAX = 10_000;
 
 /** The limiters of each client: programs make one for each request. */
-const limiters = new WeakMap<Coordination, Map<string, RateLimiter>>();
+const limiters = new WeakMap<ClientContext, Map<string, RateLimiter>>();
 
 /** @throws TypeError, RangeError */
 export function limiterOf(
-  coordination: Coordination,
+  context: ClientContext,
   givenName: string,
   options: LimiterOptions,
 ): Limiter {
@@ -123,15 +123,15 @@ export function limiterOf(
   const perMs = durationMs(options.per, "per");
   mustCount(perMs >= PER_MS_MIN, "per", `at least ${PER_MS_MIN} ms`, options.per);
   const timeoutMs = durationMs(options.timeout ?? TIMEOUT_DEFAULT_MS, "timeout");
-  const known = limiters.get(coordination) ?? new Map<string, RateLimiter>();
-  limiters.set(coordination, known);
+  const known = limiters.get(context) ?? new Map<string, RateLimiter>();
+  limiters.set(context, known);
   const identity = JSON.stringify([name, rate, perMs, unavailable, timeoutMs, exact]);
   return remembered(known, identity, () => {
-    const { clock } = coordination.runtime;
+    const { clock } = context.runtime;
     const terms: LimitTerms = {
-      coordination,
+      context,
       times: new RevisionTimes(2 * perMs),
-      leases: new LimitLeases(clock, coordination.leases),
+      leases: new LimitLeases(clock, context.leases),
       rate,
       perMs,
       isExact: exact,
@@ -161,7 +161,7 @@ class RateLimiter implements Limiter {
   async take(key = "", options: TakeOptions = {}): Promise<RatePermission> {
     const permits = this.#permitsOf(key);
     const count = this.#countOf(options);
-    const { clock } = this.#terms.coordination.runtime;
+    const { clock } = this.#terms.context.runtime;
     try {
       if (this.#away !== null && clock.nowMs() < this.#away.untilMs) throw this.#away.error;
       const { isAllowed, remaining, retryAfterMs } = await permits.take(count);
@@ -189,10 +189,10 @@ class RateLimiter implements Limiter {
   }
 
   async reset(key = ""): Promise<void> {
-    const { coordination, timeoutMs } = this.#terms;
+    const { context, timeoutMs } = this.#terms;
     this.#permitsOf(key);
     this.#keys.delete(key);
-    await coordination.kv.delete(this.#prefix + key, { timeout: timeoutMs });
+    await context.kv.delete(this.#prefix + key, { timeout: timeoutMs });
   }
 
   #countOf(options: TakeOptions): number {

@@ -5,7 +5,8 @@ import { ConclaveError } from "../errors.ts";
 import type { Namespace } from "../kv/keys.ts";
 import { CALL_RULES, type CallOptions, type Duration, leaseTtlMs, limitsOf } from "../limits.ts";
 import { printed } from "../printed.ts";
-import { Backoff, drawLeaseId, type Runtime } from "../runtime.ts";
+import { Backoff } from "../retry.ts";
+import { drawLeaseId, type Runtime } from "../runtime.ts";
 import { type CallLimits, mayRetry, type Transport } from "../transport/transport.ts";
 import { assertHadSpace } from "./full-store.ts";
 

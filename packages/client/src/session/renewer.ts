@@ -1,6 +1,7 @@
 import type { Timer } from "@conclave/base";
 import type { ConclaveError } from "../errors.ts";
-import { Backoff, type Runtime } from "../runtime.ts";
+import { Backoff } from "../retry.ts";
+import type { Runtime } from "../runtime.ts";
 import type { Transport } from "../transport/transport.ts";
 import {
   type KeepAlive,

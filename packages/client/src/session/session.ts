@@ -1,7 +1,8 @@
 import type { Timer } from "@conclave/base";
 import { keepListening } from "@conclave/rpc";
-import { clockedSignal, orAborted } from "../abort.ts";
+import { orAborted } from "../abort.ts";
 import { type ConclaveError, type LossReason, SessionLostError } from "../errors.ts";
+import { OwnershipSignal } from "../ownership-signal.ts";
 import { printed } from "../printed.ts";
 import { drawLeaseId, type Runtime } from "../runtime.ts";
 import type { Transport } from "../transport/transport.ts";
@@ -66,7 +67,7 @@ export interface SessionParts {
 export class Session implements AsyncDisposable {
   readonly #parts: SessionParts;
   readonly #terms: SessionTerms;
-  readonly #controller = new AbortController();
+  readonly #lost = new OwnershipSignal(() => this.#loseIfOverdue());
   readonly #renewalTimes: RenewalTimes;
   #phase: Phase = { kind: "idle" };
 
@@ -75,8 +76,7 @@ export class Session implements AsyncDisposable {
     this.#parts = parts;
     this.#terms = terms;
     this.#renewalTimes = new RenewalTimes(terms.marginMs);
-    clockedSignal(this.#controller, () => this.#loseIfOverdue());
-    keepListening(this.#controller.signal);
+    keepListening(this.#lost.signal);
   }
 
   /** What it asks the server for, ms. @internal */
@@ -94,7 +94,7 @@ export class Session implements AsyncDisposable {
 
   /** Aborts with a {@link SessionLostError} when the session is lost. */
   get signal(): AbortSignal {
-    return this.#controller.signal;
+    return this.#lost.signal;
   }
 
   /** How long the lease is still proven alive, ms; 0 if it is not. Compares clocks at the moment of the call. */
@@ -341,7 +341,7 @@ export class Session implements AsyncDisposable {
     const cause = phase.kind === "live" && reason === "expired" ? phase.failure : null;
     const error = new SessionLostError(reason, cause === null ? {} : { cause });
     this.#phase = { kind: "lost", error };
-    this.#controller.abort(error);
+    this.#lost.abort(() => error);
     this.#renewalTimes.wake();
   }
 }

@@ -4,7 +4,7 @@ import { ConclaveError, type LossReason } from "../errors.ts";
 import type { Runtime } from "../runtime.ts";
 import { closedError, type Transport } from "../transport/transport.ts";
 import type { StartKeepAlive } from "./keep-alive.ts";
-import type { KeepAliveWorker } from "./keep-alive-worker.ts";
+import { KeepAliveWorker } from "./keep-alive-worker.ts";
 import { Renewer } from "./renewer.ts";
 import { Session, type SessionParts } from "./session.ts";
 import type { SessionTerms } from "./session-options.ts";
@@ -58,7 +58,6 @@ class KeepAlives {
     if (this.#connection === null) {
       throw new TypeError('session.keepalive: "worker" needs the default transport');
     }
-    const { KeepAliveWorker } = await import("./keep-alive-worker.ts");
     const worker = await KeepAliveWorker.start(this.#runtime.clock, this.#connection);
     if (this.#isClosed) worker.close();
     return worker;

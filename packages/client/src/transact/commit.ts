@@ -1,11 +1,13 @@
 import { MARKER_PREFIX, OWN_PREFIX } from "@conclave/wire";
 import { pause } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { Backoff, drawNonce } from "../runtime.ts";
+import { PendingReleases } from "../ownership/cleanup.ts";
+import { Backoff } from "../retry.ts";
+import { drawNonce } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
 import type { ReadSet, Snapshot } from "./reads.ts";
 
@@ -27,20 +29,20 @@ interface CommitMarker {
 
 /** The markers of one client: one for each commit that is under way, and some to use again. */
 export class CommitMarkers {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   #idle: CommitMarker[] = [];
 
-  constructor(coordination: Coordination) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext) {
+    this.#context = context;
   }
 
   async take(signal: AbortSignal): Promise<CommitMarker> {
-    const session = this.#coordination.sessions.usable();
+    const session = this.#context.sessions.usable();
     this.#idle = this.#idle.filter((marker) => marker.session === session);
     const idle = this.#idle.pop();
     if (idle !== undefined) return idle;
     const leaseId = await session.open({ signal });
-    const nonce = drawNonce(this.#coordination.runtime.prng);
+    const nonce = drawNonce(this.#context.runtime.prng);
     const key = `${MARKER_PREFIX}${leaseId.toString(16)}-${nonce}`;
     return { session, leaseId, key, modRevision: 0 };
   }
@@ -51,7 +53,7 @@ export class CommitMarkers {
    */
   giveBack(marker: CommitMarker): void {
     if (this.#idle.length < IDLE_MARKERS_MAX) this.#idle.push(marker);
-    else this.#coordination.pendingReleases.add(marker.session, marker.key, { again: false });
+    else this.#context.shared(PendingReleases).add(marker.session, marker.key, { again: false });
   }
 }
 
@@ -75,12 +77,12 @@ type Settled =
  * late: it writes only while the marker is as it was before the commit.
  */
 async function settleMarker(
-  coordination: Coordination,
+  context: ClientContext,
   marker: CommitMarker,
   nonce: string,
   signal: AbortSignal,
 ): Promise<Settled> {
-  const { succeeded, revision, results } = await coordination
+  const { succeeded, revision, results } = await context
     .txn()
     .if(markerCondition(marker))
     .then(markerPut(marker, voided(nonce)))
@@ -95,12 +97,12 @@ async function settleMarker(
 
 /** The same where nothing can be under way any more, by a look. */
 async function readMarker(
-  coordination: Coordination,
+  context: ClientContext,
   marker: CommitMarker,
   nonce: string,
   signal: AbortSignal,
 ): Promise<Settled> {
-  const pair = await coordination.kv.get(marker.key, { signal });
+  const pair = await context.kv.get(marker.key, { signal });
   const isAsBefore = (pair?.modRevision ?? 0) === marker.modRevision;
   return isAsBefore ? { kind: "not-committed" } : settledBy(marker, nonce, pair);
 }
@@ -139,22 +141,22 @@ export type CommitResult =
  *   session was lost, before the end could be learned
  */
 export async function commit(
-  coordination: Coordination,
+  context: ClientContext,
   markers: CommitMarkers,
   request: CommitRequest,
   signal: AbortSignal,
 ): Promise<CommitResult> {
   assertFits(request);
   const marker = await markers.take(signal);
-  const nonce = drawNonce(coordination.runtime.prng);
+  const nonce = drawNonce(context.runtime.prng);
   try {
-    return await send(coordination, markers, marker, nonce, request, signal);
+    return await send(context, markers, marker, nonce, request, signal);
   } catch (error) {
     if (!(error instanceof ConclaveError)) throw error;
     if (error.outcome === "not-applied") {
-      return await refused(coordination, markers, marker, error, signal);
+      return await refused(context, markers, marker, error, signal);
     }
-    return await settle(coordination, markers, marker, nonce, error, signal);
+    return await settle(context, markers, marker, nonce, error, signal);
   }
 }
 
@@ -167,13 +169,13 @@ export function withOwnKeys(error: unknown): unknown {
 
 /** Checks what a transaction that writes nothing has to check. */
 export async function confirm(
-  coordination: Coordination,
+  context: ClientContext,
   { conditions, reads, opsMax }: CommitRequest,
   signal: AbortSignal,
 ): Promise<CommitResult> {
   assertFits({ conditions, reads, opsMax, writes: [] });
   const refresh = refreshOps(reads, opsMax);
-  const { succeeded, revision, results } = await coordination
+  const { succeeded, revision, results } = await context
     .txn()
     .if(...conditions)
     // Some read, for without one etcd does not ask a quorum.
@@ -185,7 +187,7 @@ export async function confirm(
 }
 
 async function send(
-  coordination: Coordination,
+  context: ClientContext,
   markers: CommitMarkers,
   marker: CommitMarker,
   nonce: string,
@@ -193,7 +195,7 @@ async function send(
   signal: AbortSignal,
 ): Promise<CommitResult> {
   const refresh = refreshOps(reads, opsMax - 1);
-  const done = await coordination
+  const done = await context
     .txn()
     .if(...conditions, markerCondition(marker))
     .then(...writes, markerPut(marker, nonce))
@@ -213,13 +215,13 @@ async function send(
 
 /** The server did nothing. If that is because the session's lease is gone, the next attempt gets another session. */
 async function refused(
-  coordination: Coordination,
+  context: ClientContext,
   markers: CommitMarkers,
   marker: CommitMarker,
   error: ConclaveError,
   signal: AbortSignal,
 ): Promise<CommitResult> {
-  if (error.code !== "LEASE_NOT_FOUND" || (await hasLease(coordination, marker, signal))) {
+  if (error.code !== "LEASE_NOT_FOUND" || (await hasLease(context, marker, signal))) {
     markers.giveBack(marker);
     throw error;
   }
@@ -229,12 +231,12 @@ async function refused(
 
 /** Whether it is one of the caller's own leases that is gone. */
 async function hasLease(
-  coordination: Coordination,
+  context: ClientContext,
   marker: CommitMarker,
   signal: AbortSignal,
 ): Promise<boolean> {
   try {
-    await settleMarker(coordination, marker, "", signal);
+    await settleMarker(context, marker, "", signal);
     return true;
   } catch (error) {
     if (error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND") return false;
@@ -243,14 +245,14 @@ async function hasLease(
 }
 
 async function settle(
-  coordination: Coordination,
+  context: ClientContext,
   markers: CommitMarkers,
   marker: CommitMarker,
   nonce: string,
   uncertain: ConclaveError,
   signal: AbortSignal,
 ): Promise<CommitResult> {
-  const { clock, prng } = coordination.runtime;
+  const { clock, prng } = context.runtime;
   const backoff = new Backoff(prng, SETTLE_RETRY_MIN_MS, SETTLE_RETRY_MAX_MS);
   // A store without space has answered: nothing is under way, and nothing more can be written.
   const isFull = uncertain.code === "NO_SPACE";
@@ -258,7 +260,7 @@ async function settle(
   while (!signal.aborted && marker.session.state !== "lost") {
     let settled: Settled;
     try {
-      settled = await look(coordination, marker, nonce, signal);
+      settled = await look(context, marker, nonce, signal);
     } catch {
       await pause(clock, backoff.nextDelayMs(), signal).catch(() => {});
       continue;

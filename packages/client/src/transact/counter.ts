@@ -1,9 +1,10 @@
 import { type ByteString, utf8ByteString } from "@conclave/base";
 import { OperationLimit } from "../abort.ts";
 import { mustCount } from "../arguments.ts";
+import type { ClientContext } from "../context.ts";
 import { invalidValueError } from "../kv/value-codec.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
-import type { Coordination } from "../ownership/coordination.ts";
+import { LocalQueues } from "../ownership/local-queue.ts";
 import type { Seen, Snapshot } from "./reads.ts";
 import { transact } from "./transact.ts";
 import type { Transaction } from "./transaction.ts";
@@ -55,14 +56,14 @@ export interface Counter {
 
 /** The {@link Counter} of one key. */
 export class CounterKey implements Counter {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #key: string;
   readonly #id: ByteString;
   /** What the key last held as far as this client knows: mostly that saves the read. */
   #known: Snapshot;
 
-  constructor(coordination: Coordination, key: string) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext, key: string) {
+    this.#context = context;
     this.#key = key;
     this.#id = utf8ByteString(key);
     this.#known = this.#snapshot(0, null);
@@ -80,7 +81,7 @@ export class CounterKey implements Counter {
       return sum;
     };
     const done = await this.#inTurn(options, (limits) =>
-      transact(this.#coordination, body, limits, this.#known),
+      transact(this.#context, body, limits, this.#known),
     );
     if (done.revision > this.#known.revision) {
       const value = new TextEncoder().encode(String(done.value));
@@ -90,7 +91,7 @@ export class CounterKey implements Counter {
   }
 
   async get(options: CallOptions = {}): Promise<number> {
-    const pair = await this.#coordination.kv.get(this.#key, options);
+    const pair = await this.#context.kv.get(this.#key, options);
     return numberOf(this.#key, pair?.text ?? null);
   }
 
@@ -112,9 +113,12 @@ export class CounterKey implements Counter {
     options: CallOptions,
     act: (limits: { readonly signal: AbortSignal }) => Promise<Result>,
   ): Promise<Result> {
-    const { localLines, runtime } = this.#coordination;
+    const { runtime } = this.#context;
     using limit = new OperationLimit(runtime.clock, `counting ${this.#key}`, limitsOf(options));
-    const turn = await localLines.of(`conclave.counter/${this.#key}`).enter(limit.signal);
+    const turn = await this.#context
+      .shared(LocalQueues)
+      .of(`conclave.counter/${this.#key}`)
+      .enter(limit.signal);
     try {
       return await act({ signal: limit.signal });
     } finally {

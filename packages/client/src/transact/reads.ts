@@ -1,9 +1,9 @@
 import { type ByteString, bytesOf } from "@conclave/base";
+import type { ClientContext } from "../context.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
 import type { Encoded } from "../kv/value-codec.ts";
-import type { Coordination } from "../ownership/coordination.ts";
 
 /** A pair as a transaction has seen it. */
 export interface Seen extends Encoded {
@@ -21,7 +21,7 @@ export interface Snapshot {
 
 /** Reads for one attempt: at the revision of its first read, or each at the latest. */
 export class SnapshotReader {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #isSnapshot: boolean;
   readonly #opsMax: number;
   readonly #signal: AbortSignal;
@@ -30,13 +30,13 @@ export class SnapshotReader {
 
   /** @param opsMax operations that the server takes in one request */
   constructor(
-    coordination: Coordination,
+    context: ClientContext,
     isSnapshot: boolean,
     opsMax: number,
     signal: AbortSignal,
     known: Snapshot | null,
   ) {
-    this.#coordination = coordination;
+    this.#context = context;
     this.#isSnapshot = isSnapshot;
     this.#opsMax = opsMax;
     this.#signal = signal;
@@ -86,7 +86,7 @@ export class SnapshotReader {
   }
 
   async #send<Result>(ops: readonly Op<Result>[]) {
-    const { revision, results } = await this.#coordination
+    const { revision, results } = await this.#context
       .txn()
       .then(...ops)
       .commitAs("read", { signal: this.#signal });

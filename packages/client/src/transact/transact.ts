@@ -1,13 +1,12 @@
 import { type ByteString, bytesOf } from "@conclave/base";
 import { OWN_PREFIX } from "@conclave/wire";
 import { OperationLimit, orAborted, pause } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { textOf } from "../kv/keys.ts";
 import { limitsOf } from "../limits.ts";
 import { type Lock, Locks } from "../locks/locks.ts";
-import type { Coordination } from "../ownership/coordination.ts";
-import { isUncertain } from "../ownership/queue-entry.ts";
-import { Backoff } from "../runtime.ts";
+import { Backoff, isUncertain } from "../retry.ts";
 import { CommitMarkers, type CommitResult, commit, confirm, withOwnKeys } from "./commit.ts";
 import { ConflictRecord } from "./conflict-record.ts";
 import {
@@ -30,16 +29,16 @@ const LOCK_PREFIX = `${OWN_PREFIX}turn/`;
  * that met too many.
  */
 export class Contention implements AsyncDisposable {
-  readonly #coordination: Coordination;
+  readonly #context: ClientContext;
   readonly #terms: TransactTerms;
   readonly #backoff: Backoff;
   #conflicts = 0;
   #lock: Lock | null = null;
 
-  constructor(coordination: Coordination, terms: TransactTerms) {
-    this.#coordination = coordination;
+  constructor(context: ClientContext, terms: TransactTerms) {
+    this.#context = context;
     this.#terms = terms;
-    const { prng } = coordination.runtime;
+    const { prng } = context.runtime;
     const chance = terms.isJittered ? prng : { nextUint32: () => 0xffff_ffff };
     this.#backoff = new Backoff(chance, PAUSE_MIN_MS, terms.pauseMaxMs);
   }
@@ -55,20 +54,20 @@ export class Contention implements AsyncDisposable {
       await this.#queueUp(key, signal);
       return false;
     }
-    await pause(this.#coordination.runtime.clock, this.#backoff.nextDelayMs(), signal);
+    await pause(this.#context.runtime.clock, this.#backoff.nextDelayMs(), signal);
     return false;
   }
 
   async #queueUp(key: ByteString | null, signal: AbortSignal): Promise<void> {
     const name = this.#terms.lockName ?? `${LOCK_PREFIX}${key === null ? "" : nameOf(key)}`;
-    const locks = new Locks(this.#coordination);
+    const locks = new Locks(this.#context);
     try {
       this.#lock = await locks.acquire(name, { signal, timeout: LOCK_WAIT_MAX_MS });
       void this.#lock.fence; // Its loss costs nothing but the turn, so nobody is to be warned of it.
     } catch (error) {
       if (signal.aborted) throw error;
       // Without its turn the transaction is as safe as before: it pauses once more.
-      await pause(this.#coordination.runtime.clock, this.#backoff.nextDelayMs(), signal);
+      await pause(this.#context.runtime.clock, this.#backoff.nextDelayMs(), signal);
     }
   }
 
@@ -95,23 +94,20 @@ export interface Transacted<Value> {
   readonly attempts: number;
 }
 
-/** What the transactions of one client share. */
-const markersOf = new WeakMap<Coordination, CommitMarkers>();
-
 /** See {@link Client.transact}. `known`: what the caller knows of the store, to save the first read. */
 export async function transact<Value>(
-  coordination: Coordination,
+  context: ClientContext,
   body: TransactBody<Value>,
   options: TransactOptions,
   known: Snapshot | null = null,
 ): Promise<Transacted<Value>> {
   const limits = limitsOf(options, TRANSACT_RULES);
   const terms = transactTerms(options);
-  using limit = new OperationLimit(coordination.runtime.clock, "the transaction", limits);
-  await using contention = new Contention(coordination, terms);
+  using limit = new OperationLimit(context.runtime.clock, "the transaction", limits);
+  await using contention = new Contention(context, terms);
   const conflicts = new ConflictRecord();
   try {
-    return await attempts(coordination, body, terms, contention, conflicts, limit.signal, known);
+    return await attempts(context, body, terms, contention, conflicts, limit.signal, known);
   } catch (error) {
     // A commit's doubt says more than what ended it, and so does a call that tells what failed before.
     const { aborted, reason } = limit.signal;
@@ -122,7 +118,7 @@ export async function transact<Value>(
 }
 
 async function attempts<Value>(
-  coordination: Coordination,
+  context: ClientContext,
   body: TransactBody<Value>,
   terms: TransactTerms,
   contention: Contention,
@@ -133,12 +129,12 @@ async function attempts<Value>(
   let known = firstKnown;
   for (let attempt = 1; attempt <= terms.attemptsMax; attempt += 1) {
     const { isSnapshot, checksReads: remembers } = terms.isolation;
-    const reader = new SnapshotReader(coordination, isSnapshot, terms.opsMax, signal, known);
+    const reader = new SnapshotReader(context, isSnapshot, terms.opsMax, signal, known);
     const tx = new Transaction({ attempt, signal, reader, known, remembers });
     const run = await runBody(tx, body, signal);
     const result: CommitResult = run.isOutdated
       ? { kind: "conflict", now: null }
-      : await finish(coordination, tx, reader, terms, signal);
+      : await finish(context, tx, reader, terms, signal);
     if (result.kind === "committed") {
       for (const callback of tx.callbacks) runCallback(() => callback(result.revision));
       return { value: run.value as Value, revision: result.revision, attempts: attempt };
@@ -174,7 +170,7 @@ async function runBody<Value>(
 }
 
 async function finish(
-  coordination: Coordination,
+  context: ClientContext,
   tx: Transaction,
   reader: SnapshotReader,
   { isolation, opsMax }: TransactTerms,
@@ -197,19 +193,11 @@ async function finish(
   }
   const request = { conditions, writes: writes.ops(), reads, opsMax };
   try {
-    if (isReadOnly) return await confirm(coordination, request, signal);
-    return await commit(coordination, markersFor(coordination), request, signal);
+    if (isReadOnly) return await confirm(context, request, signal);
+    return await commit(context, context.shared(CommitMarkers), request, signal);
   } catch (error) {
     throw withOwnKeys(error);
   }
-}
-
-function markersFor(coordination: Coordination): CommitMarkers {
-  const known = markersOf.get(coordination);
-  if (known !== undefined) return known;
-  const markers = new CommitMarkers(coordination);
-  markersOf.set(coordination, markers);
-  return markers;
 }
 
 /** The commit stands whatever a callback does, so its error has nowhere to go but up. */

@@ -4,7 +4,8 @@ import type { CallStatus } from "@conclave/rpc";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { ConclaveError, type ErrorCode } from "../errors.ts";
 import type { Duration } from "../limits.ts";
-import { Backoff, type Runtime } from "../runtime.ts";
+import { Backoff } from "../retry.ts";
+import type { Runtime } from "../runtime.ts";
 import { refreshAfterMs } from "./token-life.ts";
 
 /** Pauses between attempts to replace a token that still works, ms. */

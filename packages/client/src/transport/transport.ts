@@ -7,10 +7,10 @@ import type {
   TlsClientOptions as TlsOptions,
 } from "@conclave/rpc";
 import type { MethodDescriptor } from "@conclave/wire";
-import pRetry from "p-retry";
-import { endedBy, pause } from "../abort.ts";
-import { ConclaveError, type ErrorCode, type Outcome } from "../errors.ts";
-import { Backoff, type Runtime } from "../runtime.ts";
+import { endedBy } from "../abort.ts";
+import { ConclaveError, type Outcome } from "../errors.ts";
+import { isOutage, type RetryPlan, retryAfter } from "../retry.ts";
+import type { Runtime } from "../runtime.ts";
 import { explained, type FailedCall } from "./explain.ts";
 import { type Effect, errorOfStatus, methodOf } from "./status-errors.ts";
 
@@ -24,29 +24,15 @@ export interface RetryPolicy {
   readonly isUntilTimeout?: boolean;
 }
 
-/** What may be over a moment later, on this member or the next. */
-const TRANSIENT: ReadonlySet<ErrorCode> = new Set([
-  "UNAVAILABLE",
-  "NO_LEADER",
-  "TOO_MANY_REQUESTS",
-]);
-
-/** Refusals of which the server does not say what to do. */
-const PUZZLING: ReadonlySet<ErrorCode> = new Set(["PERMISSION_DENIED", "TIMEOUT", "UNIMPLEMENTED"]);
-
-/** Whether a failed call may be repeated, or its error needs an explanation. Others are answers that programs go on from. */
-export const isTrouble = ({ code }: ConclaveError): boolean =>
-  TRANSIENT.has(code) || PUZZLING.has(code);
-
 /**
  * Whether to repeat a failed call. A request that is not safe to repeat goes again only if its first attempt certainly
  * did nothing: repeating it on doubt is the commonest correctness bug among clients (failure mode 7; Jepsen on jetcd).
  */
 export function mayRetry(error: unknown, effect: Effect): boolean {
-  if (!(error instanceof ConclaveError)) return false;
-  // An attempt's time was over, not the call's: that is looked at by whoever counts it.
-  if (error.code === "TIMEOUT") return effect !== "once";
-  return TRANSIENT.has(error.code) && (effect !== "once" || error.outcome === "not-applied");
+  if (!isOutage(error)) return false;
+  const { code, outcome } = error as ConclaveError;
+  // An attempt that must not be repeated gets all the time of its call, so none is left after a timeout.
+  return effect !== "once" || (outcome === "not-applied" && code !== "TIMEOUT");
 }
 
 /**
@@ -210,20 +196,33 @@ export class Transport {
     try {
       return await attempt();
     } catch (error) {
-      if (!(error instanceof ConclaveError) || !isTrouble(error)) throw error;
-      const { retry } = this.#defaults;
-      const isPatient = retry.isUntilTimeout === true && limits.timeoutMs !== undefined;
-      const policy = isPatient ? { ...retry, retriesMax: Number.POSITIVE_INFINITY } : retry;
-      const call = () =>
-        this.#failedCall({ method: methodOf(method.path), timeoutMs, ...sent, request });
-      return repeat(
-        error,
-        attempt,
-        effect,
-        { policy, deadlineMs, runtime: this.#runtime, call },
-        limits.signal,
-      );
+      if (!(error instanceof ConclaveError)) throw error;
+      const failed = new FailedAttempts(error);
+      try {
+        return await retryAfter(error, this.#runtime, this.#plan(effect, deadlineMs, limits), () =>
+          attempt().catch((next: ConclaveError) => Promise.reject(failed.add(next))),
+        );
+      } catch (last) {
+        const { signal } = limits;
+        // The signal aborted before or during a delay.
+        if (signal?.aborted && (last !== failed.last || mayRetry(last, effect))) {
+          failed.add(endedBy(signal, failed.outcome));
+        }
+        const call = { method: methodOf(method.path), timeoutMs, ...sent, request };
+        throw failed.summary(this.#failedCall(call));
+      }
     }
+  }
+
+  #plan(effect: Effect, deadlineMs: number, { signal, timeoutMs }: CallLimits): RetryPlan {
+    const { retriesMax, delayMinMs, delayMaxMs, isUntilTimeout } = this.#defaults.retry;
+    return {
+      signal,
+      deadlineMs,
+      retryIf: (error) => mayRetry(error, effect),
+      retries: isUntilTimeout && timeoutMs !== undefined ? Number.POSITIVE_INFINITY : retriesMax,
+      delay: { minMs: delayMinMs * 2, maxMs: delayMaxMs },
+    };
   }
 
   /** A refusal that came on a stream, with what its reader can do about it. */
@@ -364,7 +363,7 @@ function protocolError(path: string, effect: Effect, cause: unknown): ConclaveEr
 }
 
 /** What the attempts of one call came to, for the one error that its caller gets. */
-export class FailedAttempts {
+class FailedAttempts {
   #last: ConclaveError;
   /** The last one that did not just run out of time. */
   #trouble: ConclaveError;
@@ -380,10 +379,11 @@ export class FailedAttempts {
     return this.#last;
   }
 
-  add(error: ConclaveError): void {
+  add(error: ConclaveError): ConclaveError {
     this.#last = error;
     if (error.code !== "TIMEOUT") this.#trouble = error;
     if (error.outcome === "unknown") this.#outcome = "unknown";
+    return error;
   }
 
   /** Of all of them: that the last one did nothing says nothing about those before. */
@@ -399,67 +399,5 @@ export class FailedAttempts {
     const error = explained(last, isExplained ? null : trouble, call);
     if (error.outcome === outcome) return error;
     return new ConclaveError(error.code, outcome, error.message, { cause: error.cause ?? last });
-  }
-}
-
-/** How a call is repeated. */
-export interface Repetition {
-  readonly policy: RetryPolicy;
-  /** When all of it has to be over, on the runtime's clock. */
-  readonly deadlineMs: number;
-  /** Pauses are of its time and chance. */
-  readonly runtime: Runtime;
-  /** What is known of the call by now. */
-  readonly call: () => FailedCall;
-}
-
-const NEVER = new AbortController().signal;
-
-/**
- * Repeats `attempt`, whose first try has failed with `firstError`, with growing random delays. Loaded when a call first has
- * to be repeated.
- * @throws ConclaveError of all attempts together, or what {@link endedBy} makes of the signal
- */
-export async function repeat<Response>(
-  firstError: ConclaveError,
-  attempt: () => Promise<Response>,
-  effect: Effect,
-  { policy, deadlineMs, runtime: { clock, prng }, call }: Repetition,
-  signal: AbortSignal | undefined,
-): Promise<Response> {
-  let answer: { readonly response: Response } | null = null;
-  const failed = new FailedAttempts(firstError);
-  const mayGoOn = (error: unknown) => mayRetry(error, effect) && clock.nowMs() < deadlineMs;
-  if (!mayGoOn(firstError)) throw failed.summary(call());
-  const backoff = new Backoff(prng, policy.delayMinMs * 2, policy.delayMaxMs);
-  const recorded = async (number: number) => {
-    if (number === 1) throw firstError;
-    const leftMs = deadlineMs - clock.nowMs();
-    await pause(clock, Math.min(backoff.nextDelayMs(), leftMs), signal ?? NEVER);
-    try {
-      answer = { response: await attempt() };
-      return answer.response;
-    } catch (error) {
-      if (error instanceof ConclaveError) failed.add(error);
-      throw error;
-    }
-  };
-  try {
-    return await pRetry(recorded, {
-      retries: policy.retriesMax,
-      // The pauses are made above.
-      minTimeout: 0,
-      maxTimeout: 0,
-      signal,
-      shouldRetry: ({ error }) => mayGoOn(error),
-    });
-  } catch (error) {
-    // p-retry looks at the signal once more after a success; an answer that is here is not thrown away.
-    if (answer !== null) return (answer as { readonly response: Response }).response;
-    if (failed.last !== error) {
-      if (!signal?.aborted) throw error;
-      failed.add(endedBy(signal, failed.outcome)); // in a pause
-    }
-    throw failed.summary(call());
   }
 }

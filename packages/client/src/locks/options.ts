@@ -3,7 +3,7 @@ import { type Claim, EXCLUSIVE } from "@conclave/wire";
 import { checkOptions, isOfValue, must, mustCount, nameOf, type Rules } from "../arguments.ts";
 import { CALL_RULES, type Duration, durationMs, leaseTtlMs } from "../limits.ts";
 import { Hold } from "../ownership/hold.ts";
-import { claimFields } from "../ownership/queue-order.ts";
+import { claimFields } from "../ownership/order.ts";
 import type { Session } from "../session/session.ts";
 
 const HOST = hostname();

@@ -1,17 +1,18 @@
 import type { Claim } from "@conclave/wire";
 import { pause } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { allOf, type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import type { Bytes } from "../kv/keys.ts";
 import { type Op, op, type RangeOptions, type RangeResult } from "../kv/op.ts";
-import { Backoff } from "../runtime.ts";
+import { Backoff, FOREGROUND_DELAY, isOutage, isUncertain, retry } from "../retry.ts";
 import { assertHadSpace } from "../session/full-store.ts";
 import type { Session } from "../session/session.ts";
-import type { Coordination } from "./coordination.ts";
-import { discardEntry, type Footing } from "./discard-entry.ts";
-import type { LocalTurn } from "./local-line.ts";
-import { AGAIN_MAX_MS, AGAIN_MIN_MS, isOutage, throughOutages } from "./outage.ts";
+import { discardEntry, type LeaseRef } from "./cleanup.ts";
+import { EntryNonces } from "./entry-nonces.ts";
+import type { LocalTurn } from "./local-queue.ts";
+import { LocalQueues } from "./local-queue.ts";
 import {
   isGrantedJointly,
   isWide,
@@ -19,7 +20,7 @@ import {
   placesBefore,
   tellingCount,
   type View,
-} from "./queue-order.ts";
+} from "./order.ts";
 
 /** Which kind of ownership a queue decides about, for the code of its errors. */
 export type LossCode = "LOCK_LOST" | "LEADERSHIP_LOST";
@@ -116,33 +117,33 @@ export function nobodyIn(name: string): Comparison {
  * @throws ConclaveError (FAILED_PRECONDITION: the claim contradicts those before it), SessionLostError, or the signal's reason
  */
 export async function enterQueue(
-  coordination: Coordination,
+  context: ClientContext,
   entering: Entering,
   signal: AbortSignal,
 ): Promise<QueueEntry> {
   const { session, names, claim, value, local = null, isPatient = false } = entering;
   const { suffix = isWide(claim) ? TELLING_SUFFIX : "" } = entering;
   const persist = <Result>(step: () => Promise<Result>) =>
-    isPatient ? throughOutages(coordination.runtime, signal, step) : step();
+    isPatient ? retry(context.runtime, { signal }, step) : step();
   const leaseId = await persist(() => session.open({ signal }));
-  const nonce = coordination.nonces.take(session);
+  const nonce = context.shared(EntryNonces).take(session);
   const keys = names.map((name) => entryKey(name, leaseId, nonce) + suffix);
   const companionKeys = (entering.companions ?? []).map(({ key }) => key);
   const entry = { names, claim, value, keys, companionKeys, session, leaseId, nonce, local };
   let wasUncertain = false;
-  const { clock, prng } = coordination.runtime;
-  const backoff = new Backoff(prng, AGAIN_MIN_MS, AGAIN_MAX_MS);
+  const { clock, prng } = context.runtime;
+  const backoff = new Backoff(prng, FOREGROUND_DELAY.minMs, FOREGROUND_DELAY.maxMs);
   try {
     for (;;) {
       try {
-        const created = await createInOrder(coordination, entering, entry, signal);
+        const created = await createInOrder(context, entering, entry, signal);
         return { ...entry, wasUncertain, ...created };
       } catch (error) {
         const mayAskAgain = isUncertain(error) || (isPatient && isOutage(error));
         if (!mayAskAgain || signal.aborted) throw error;
         wasUncertain ||= isUncertain(error);
         local?.repeat();
-        const found = await persist(() => coordination.kv.get(keys[0]!, { signal }));
+        const found = await persist(() => context.kv.get(keys[0]!, { signal }));
         if (found === null) {
           assertHadSpace(error);
           await pause(clock, backoff.nextDelayMs(), signal);
@@ -155,27 +156,27 @@ export async function enterQueue(
     }
   } catch (error) {
     const wasSent = local === null || local.key !== "";
-    if (!wasSent) coordination.nonces.giveBack(session, nonce);
+    if (!wasSent) context.shared(EntryNonces).giveBack(session, nonce);
     const everyKey = wasSent ? [...keys, ...companionKeys] : [];
-    throw abandoned(coordination, entry, everyKey, signal, error, { isOneRequest: !wasUncertain });
+    throw abandoned(context, entry, everyKey, signal, error, { isOneRequest: !wasUncertain });
   }
 }
 
 /** Cleans up after an entry that was given up, and returns the error to throw. */
 export function abandoned(
-  coordination: Coordination,
-  footing: Footing,
+  context: ClientContext,
+  lease: LeaseRef,
   keys: readonly string[],
   signal: AbortSignal,
   error: unknown,
   { isOneRequest }: { readonly isOneRequest: boolean },
 ): unknown {
-  const { session } = footing;
+  const { session } = lease;
   if (error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND") {
     session.onLeaseNotFound();
     return session.signal.reason;
   }
-  for (const key of keys) discardEntry(coordination, footing, key, { again: true, isOneRequest });
+  for (const key of keys) discardEntry(context, lease, key, { again: true, isOneRequest });
   return signal.aborted ? signal.reason : error;
 }
 
@@ -184,28 +185,28 @@ type Created = Pick<QueueEntry, "createRevision" | "wasGranted" | "ahead" | "vie
 
 /** Creates it behind the one that was asked for before it, whatever the order in which the server takes requests. */
 async function createInOrder(
-  coordination: Coordination,
+  context: ClientContext,
   entering: Entering,
   asked: Asked,
   signal: AbortSignal,
 ): Promise<Created> {
-  const { localLines } = coordination;
+  const localQueues = context.shared(LocalQueues);
   const ahead = asked.local?.ahead ?? null;
-  if (ahead?.isUnderWay && localLines.reliesOnOrder()) {
-    const created = await createEntry(coordination, entering, asked, ahead, signal);
+  if (ahead?.isUnderWay && localQueues.reliesOnOrder()) {
+    const created = await createEntry(context, entering, asked, ahead, signal);
     if (created !== null) return created;
     asked.local?.repeat();
     await ahead.untilAnswered(signal);
-    if (ahead.stoodAtOnce) localLines.noteDisorder();
+    if (ahead.stoodAtOnce) localQueues.noteDisorder();
   }
   // Without a pause if there is none before it: whoever asks next relies on this request having been made.
   if (ahead !== null) await ahead.untilAnswered(signal);
-  return (await createEntry(coordination, entering, asked, null, signal))!;
+  return (await createEntry(context, entering, asked, null, signal))!;
 }
 
 /** @returns null if `ahead` does not stand in the queue */
 async function createEntry(
-  coordination: Coordination,
+  context: ClientContext,
   { names, claim, value, companions = [] }: Entering,
   { keys, leaseId, local }: Asked,
   ahead: LocalTurn | null,
@@ -223,12 +224,12 @@ async function createEntry(
   const reads = names.flatMap((name) =>
     wantedOf(claim, ownCount).map((wanted) => op.getAll({ prefix: queuePrefix(name) }, wanted)),
   );
-  const txn = coordination
+  const txn = context
     .txn()
     .if(...conditions)
     .then(...(puts as Op<unknown>[]), ...reads)
     .else(op.get(keys[0]!), ...reads);
-  local?.send(keys[0]!, coordination.runtime.clock.nowMs());
+  local?.send(keys[0]!, context.runtime.clock.nowMs());
   const { revision, succeeded, results } = await txn.commit({ signal });
   const found = succeeded ? null : (results[0] as KeyValue | null);
   if (ahead !== null && !succeeded && found === null) return null;
@@ -246,11 +247,11 @@ async function createEntry(
       ? // Of an entry that was found at a second attempt, the newest may be younger, and hide those before it.
         succeeded && older.every(({ length }) => length === 0)
       : await isGrantedJointly(names, claim, createRevision, queues, (name) =>
-          coordination.kv.getAll({ prefix: queuePrefix(name) }, { signal }),
+          context.kv.getAll({ prefix: queuePrefix(name) }, { signal }),
         );
   const [last] = succeeded && local !== null ? older[0]! : [];
   const view = isWide(claim) && succeeded ? viewOf(claim, revision, queues[0]!) : undefined;
-  const standsAhead = last === undefined ? null : coordination.localLines.find(names[0]!, last);
+  const standsAhead = last === undefined ? null : context.shared(LocalQueues).find(names[0]!, last);
   return { createRevision, wasGranted, ahead: standsAhead, view };
 }
 
@@ -276,10 +277,6 @@ function joined([oldest, newest]: readonly RangeResult[]): RangeResult {
   const isNew = new Set(newest!.items.map(({ keyText }) => keyText));
   const others = oldest!.items.filter(({ keyText }) => !isNew.has(keyText));
   return { ...newest!, items: [...others, ...newest!.items] };
-}
-
-export function isUncertain(error: unknown): boolean {
-  return error instanceof ConclaveError && error.outcome === "unknown";
 }
 
 /**
@@ -308,33 +305,33 @@ export function entryGuards({ keys, createRevision, leaseId }: QueueEntry): read
  * background. The nonce makes the keys ours alone, so this is safe to repeat.
  */
 export async function removeEntry(
-  coordination: Coordination,
+  context: ClientContext,
   entry: QueueEntry,
 ): Promise<ReleaseResult> {
-  const result = await tryToRemove(coordination, entry);
-  if (result === "unknown" || entry.wasUncertain) releaseLater(coordination, entry);
+  const result = await tryToRemove(context, entry);
+  if (result === "unknown" || entry.wasUncertain) releaseLater(context, entry);
   return result;
 }
 
 /** Has whatever is left of the entry, or some of its keys, deleted in the background. */
 export function releaseLater(
-  coordination: Coordination,
+  context: ClientContext,
   entry: QueueEntry,
   keys: readonly string[] = [...entry.keys, ...entry.companionKeys],
 ): void {
   for (const key of keys) {
-    discardEntry(coordination, entry, key, { again: entry.wasUncertain });
+    discardEntry(context, entry, key, { again: entry.wasUncertain });
   }
 }
 
-async function tryToRemove(coordination: Coordination, entry: QueueEntry): Promise<ReleaseResult> {
+async function tryToRemove(context: ClientContext, entry: QueueEntry): Promise<ReleaseResult> {
   const { session, nonce, wasUncertain } = entry;
   const { signal } = session;
   const deletes = [...entry.keys, ...entry.companionKeys].map((key) => op.delete(key));
   // Of several keys some may be gone, and the others are to go too.
   const rest = deletes.length > 1 ? deletes : [];
   const remove = () =>
-    coordination
+    context
       .txn()
       .if(...entryGuards(entry))
       .then(...deletes)
@@ -350,7 +347,7 @@ async function tryToRemove(coordination: Coordination, entry: QueueEntry): Promi
     // Gone at the second attempt: most likely by the first.
     if (wasRepeated) return "released";
     if (!succeeded) return "already-lost";
-    if (nonce !== null && !wasUncertain) coordination.nonces.giveBack(session, nonce);
+    if (nonce !== null && !wasUncertain) context.shared(EntryNonces).giveBack(session, nonce);
     return "released";
   } catch {
     return "unknown";

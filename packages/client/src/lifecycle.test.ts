@@ -1,15 +1,15 @@
 import { getEventListeners } from "node:events";
 import { expect, test } from "vitest";
-import { settle } from "../testing/scripted-caller.ts";
-import { Shutdown } from "./shutdown.ts";
+import { Lifecycle } from "./lifecycle.ts";
+import { settle } from "./testing/scripted-caller.ts";
 
 test("it is over when the last hold is, and at once without any", async () => {
-  await new Shutdown().begin();
-  const shutdown = new Shutdown();
+  await new Lifecycle().begin();
+  const lifecycle = new Lifecycle();
   const told: string[] = [];
-  const leaves = ["a", "b"].map((name) => shutdown.enter(() => told.push(name)));
+  const leaves = ["a", "b"].map((name) => lifecycle.enter(() => told.push(name)));
   let isOver = false;
-  void shutdown.begin().then(() => {
+  void lifecycle.begin().then(() => {
     isOver = true;
   });
   expect(told).toEqual(["a", "b"]);
@@ -22,29 +22,29 @@ test("it is over when the last hold is, and at once without any", async () => {
 });
 
 test("a hold that begins after the end has begun is told at once", () => {
-  const shutdown = new Shutdown();
-  void shutdown.begin();
+  const lifecycle = new Lifecycle();
+  void lifecycle.begin();
   const told: string[] = [];
-  shutdown.enter(() => told.push("late"));
+  lifecycle.enter(() => told.push("late"));
   expect(told).toEqual(["late"]);
 });
 
 test("a hold that is over is not told", () => {
-  const shutdown = new Shutdown();
-  shutdown.enter(() => expect.unreachable("it is over"))();
-  void shutdown.begin();
-  expect(shutdown.signal.reason).toMatchObject({ code: "CLOSED", outcome: "not-applied" });
+  const lifecycle = new Lifecycle();
+  lifecycle.enter(() => expect.unreachable("it is over"))();
+  void lifecycle.begin();
+  expect(lifecycle.signal.reason).toMatchObject({ code: "CLOSED", outcome: "not-applied" });
 });
 
 test("what rests on a session ends with the session or the client, whichever ends first", () => {
-  const shutdown = new Shutdown();
+  const lifecycle = new Lifecycle();
   const [lost, other] = [new AbortController(), new AbortController()];
-  const [onLost, onOther] = [shutdown.orEndOf(lost), shutdown.orEndOf(other)];
-  expect(shutdown.orEndOf(lost)).toBe(onLost);
+  const [onLost, onOther] = [lifecycle.orEndOf(lost), lifecycle.orEndOf(other)];
+  expect(lifecycle.orEndOf(lost)).toBe(onLost);
   lost.abort("lost");
   expect(onLost.reason).toBe("lost");
   expect(onOther.aborted).toBe(false);
-  void shutdown.begin();
+  void lifecycle.begin();
   expect(onOther.reason).toMatchObject({ code: "CLOSED" });
   expect(onLost.reason).toBe("lost");
   expect(getEventListeners(other.signal, "abort")).toHaveLength(0);

@@ -1,19 +1,19 @@
 import { expect, test } from "vitest";
 import { settle } from "../testing/scripted-caller.ts";
-import { LOCAL_PLACES, LOCAL_WAITERS_MAX, LocalLines, type LocalTurn } from "./local-line.ts";
+import { LOCAL_PLACES, LOCAL_WAITERS_MAX, LocalQueues, type LocalTurn } from "./local-queue.ts";
 
 const never = new AbortController().signal;
-const newLine = () => new LocalLines().of("a");
+const newLine = () => new LocalQueues().of("a");
 
 /** The turn of a task that has let the next one in. */
-function take(lines: LocalLines, name = "l"): LocalTurn {
+function take(lines: LocalQueues, name = "l"): LocalTurn {
   const turn = lines.of(name).enterNow("place")!;
   turn.leave();
   return turn;
 }
 
 /** The turn of a task whose entry was asked for by a key, and not answered yet. */
-function asked(lines: LocalLines, key: string, name = "l"): LocalTurn {
+function asked(lines: LocalQueues, key: string, name = "l"): LocalTurn {
   const turn = take(lines, name);
   turn.send(key, 0);
   return turn;
@@ -111,7 +111,7 @@ test("all who want to know of a waiting task are told, though each listens no mo
 });
 
 test("names do not wait for one another", async () => {
-  const lines = new LocalLines();
+  const lines = new LocalQueues();
   await lines.of("a").enter(never);
   await lines.of("b").enter(never);
 });
@@ -150,7 +150,7 @@ test("beyond the limit of waiters a task is refused with LOCAL_QUEUE_FULL", asyn
 });
 
 test("an entry is found by its queue, its key and the revision that created it, until it is gone", () => {
-  const lines = new LocalLines();
+  const lines = new LocalQueues();
   const entry = asked(lines, "l/1-a");
   const found = { keyText: "l/1-a", createRevision: 7 };
   expect(lines.find("l", found)).toBeNull();
@@ -164,13 +164,13 @@ test("an entry is found by its queue, its key and the revision that created it, 
 });
 
 test("an entry of a queue below is not found in the one above", () => {
-  const lines = new LocalLines();
+  const lines = new LocalQueues();
   asked(lines, "l/x/1-a", "l/x").stand(7);
   expect(lines.find("l", { keyText: "l/x/1-a", createRevision: 7 })).toBeNull();
 });
 
 test("an entry whose key is used again is found no more, and its end leaves the new one alone", () => {
-  const lines = new LocalLines();
+  const lines = new LocalQueues();
   const old = asked(lines, "l/1-a");
   old.stand(7);
   const next = asked(lines, "l/1-a");
@@ -181,7 +181,7 @@ test("an entry whose key is used again is found no more, and its end leaves the 
 });
 
 test("an entry comes behind the one that was asked for before it, while that has no answer", () => {
-  const lines = new LocalLines();
+  const lines = new LocalQueues();
   const first = asked(lines, "l/1-a");
   expect(first.ahead).toBeNull();
   expect(take(lines, "m").ahead).toBeNull();
@@ -198,7 +198,7 @@ test("an entry comes behind the one that was asked for before it, while that has
 });
 
 test("who asked after one that gave up comes after the one before that", async () => {
-  const lines = new LocalLines();
+  const lines = new LocalQueues();
   const first = asked(lines, "l/1-a");
   const second = asked(lines, "l/1-b");
   let wasAnswered = false;
@@ -214,7 +214,7 @@ test("who asked after one that gave up comes after the one before that", async (
 });
 
 test("ten thousand that gave up one after the other are answered when the first is", async () => {
-  const lines = new LocalLines();
+  const lines = new LocalQueues();
   const first = asked(lines, "l/1-a");
   let last = first;
   for (let task = 0; task < 10_000; task += 1) {
@@ -228,7 +228,7 @@ test("ten thousand that gave up one after the other are answered when the first 
 });
 
 test("others rely on its place only while its first request is under way, and learn whether it came by that", () => {
-  const lines = new LocalLines();
+  const lines = new LocalQueues();
   const entry = take(lines);
   expect(entry.isUnderWay).toBe(false);
   entry.send("l/1-a", 0);
@@ -246,7 +246,7 @@ test("others rely on its place only while its first request is under way, and le
 });
 
 test("after requests came in another order the next thousand do not rely on it, and then it is tried again", () => {
-  const lines = new LocalLines();
+  const lines = new LocalQueues();
   expect(lines.reliesOnOrder()).toBe(true);
   lines.noteDisorder();
   for (let count = 0; count < 1_000; count += 1) expect(lines.reliesOnOrder()).toBe(false);
@@ -259,7 +259,7 @@ test.each([
 ] as const)(
   "who waits for an entry that is %s learns that, before or after",
   async (_what, fate) => {
-    const entry = asked(new LocalLines(), "l/1-a");
+    const entry = asked(new LocalQueues(), "l/1-a");
     entry.stand(7);
     const told = entry.untilOver(never);
     if (fate === "given-up") entry.giveUp();
@@ -270,7 +270,7 @@ test.each([
 );
 
 test("waiting for an entry ends with the reason of the signal that aborts first", async () => {
-  const entry = asked(new LocalLines(), "l/1-a");
+  const entry = asked(new LocalQueues(), "l/1-a");
   const impatient = new AbortController();
   const waiting = [entry.untilAnswered(impatient.signal), entry.untilOver(impatient.signal)];
   impatient.abort(new Error("too slow"));
@@ -279,7 +279,7 @@ test("waiting for an entry ends with the reason of the signal that aborts first"
 });
 
 test("a line is the same for all who use it, until nobody does", async () => {
-  const lines = new LocalLines();
+  const lines = new LocalQueues();
   const first = asked(lines, "l/1-a");
   const line = lines.of("l");
   expect(lines.of("l")).toBe(line);

@@ -1,10 +1,10 @@
 import { type Deferred, deferred } from "@conclave/base";
 import { keepListening } from "@conclave/rpc";
-import { JointSignal } from "../abort.ts";
-import { ConclaveError } from "../errors.ts";
+import { JointSignal } from "./abort.ts";
+import { ConclaveError } from "./errors.ts";
 
 /** The end of a client that leaves its holds time: tells them and what waits, takes no new ones, and knows when all are over. */
-export class Shutdown {
+export class Lifecycle {
   readonly #controller = new AbortController();
   /** What tells each hold. */
   readonly #holds = new Set<() => void>();

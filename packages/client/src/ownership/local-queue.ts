@@ -30,7 +30,7 @@ interface Waiter {
  * A task whose entry stands directly behind that of another task of its client needs no server to learn that it is next:
  * nobody can come between, and that the other gave up its hold is known here before the server knows it.
  */
-export class LocalLine {
+export class LocalQueue {
   readonly #name: string;
   readonly #onIdle: () => void;
   #freePlaces = LOCAL_PLACES;
@@ -146,16 +146,16 @@ export class LocalLine {
 }
 
 /** The lines of one client. */
-export class LocalLines {
-  readonly #lines = new Map<string, LocalLine>();
+export class LocalQueues {
+  readonly #lines = new Map<string, LocalQueue>();
   /** Entries that still wait for the answer of the one before them, after the server took requests in another order. */
   #carefulFor = 0;
 
   /** The line for a name. It is forgotten when it is idle: to be used at once. */
-  of(name: string): LocalLine {
+  of(name: string): LocalQueue {
     const known = this.#lines.get(name);
     if (known !== undefined) return known;
-    const line: LocalLine = new LocalLine(name, () => {
+    const line: LocalQueue = new LocalQueue(name, () => {
       if (this.#lines.get(name) === line) this.#lines.delete(name);
     });
     this.#lines.set(name, line);
@@ -210,7 +210,7 @@ export class LocalTurn {
   ahead: LocalTurn | null;
   /** Whether it is known what became of the entry. */
   isAnswered = false;
-  readonly #line: LocalLine;
+  readonly #line: LocalQueue;
   readonly #share: Share;
   #hasLeft = false;
   #wasRepeated = false;
@@ -219,7 +219,7 @@ export class LocalTurn {
   readonly #waiting: (() => void)[] = [];
 
   /** @internal */
-  constructor(line: LocalLine, share: Share, last: LocalTurn | null) {
+  constructor(line: LocalQueue, share: Share, last: LocalTurn | null) {
     this.#line = line;
     this.#share = share;
     this.ahead = last?.isAnswered === false ? last : null;

@@ -1,9 +1,10 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { VirtualClock } from "@conclave/base";
 import { expect, test, vi } from "vitest";
+import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { systemRuntime } from "../runtime.ts";
-import { PendingReleases, WATCHED_FOR_MS, WATCHED_KEYS_MAX } from "./pending-releases.ts";
+import { PendingReleases, WATCHED_FOR_MS, WATCHED_KEYS_MAX } from "./cleanup.ts";
 
 /** Pending releases over a set of keys, on a clock that the test moves. */
 function rig() {
@@ -12,7 +13,7 @@ function rig() {
   const keys = new Set<string>();
   const watches = new Map<string, { onWritten(): void; onFailed(error: ConclaveError): void }>();
   const releases = new PendingReleases(
-    { ...systemRuntime(), clock },
+    { runtime: { ...systemRuntime(), clock } } as unknown as ClientContext,
     {
       delete: async (key) => ({ revision: 1, deleted: Number(keys.delete(key)) }),
       onWritten(key, _, onWritten, onFailed) {

@@ -1,13 +1,13 @@
 import { byteStringOf, bytesOf, utf8ByteString } from "@conclave/base";
 import { FilterType } from "@conclave/wire";
+import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
 import { textOf } from "../kv/keys.ts";
 import { op } from "../kv/op.ts";
-import type { Coordination } from "./coordination.ts";
-import { throughOutages } from "./outage.ts";
-import { type QueueEntry, queuePrefix, TELLING_SUFFIX } from "./queue-entry.ts";
-import { NEXT_MAX, obstacles, type Place, type View, waitersIn } from "./queue-order.ts";
-import { untilSettled } from "./until-settled.ts";
+import { retry } from "../retry.ts";
+import { onFirst, untilEvent } from "../watch/until-event.ts";
+import { type QueueEntry, queuePrefix, TELLING_SUFFIX } from "./entry.ts";
+import { NEXT_MAX, obstacles, type Place, type View, waitersIn } from "./order.ts";
 
 /**
  * Waits as those do who want some of many permits. Each of the holders may make room, so the next {@link NEXT_MAX} waiters watch the
@@ -17,7 +17,7 @@ import { untilSettled } from "./until-settled.ts";
  * @throws the signal's reason
  */
 export async function untilRoom(
-  coordination: Coordination,
+  context: ClientContext,
   entry: QueueEntry,
   view: View,
   signal: AbortSignal,
@@ -27,15 +27,15 @@ export async function untilRoom(
   // Entries of other versions of this SDK are not written anew.
   const teller = waiters.length < NEXT_MAX ? undefined : waiters.slice(-NEXT_MAX).find(isTelling);
   if (teller === undefined) {
-    return (await untilEnoughAreGone(coordination, entry, view, signal)) && view.isWhole;
+    return (await untilEnoughAreGone(context, entry, view, signal)) && view.isWhole;
   }
-  const { hub, namespace } = coordination;
-  await untilSettled(signal, (resolve, onFailed) => [
+  const { hub, namespace } = context;
+  await untilEvent(signal, (resolve, onFailed) => [
     hub.open(
       { ...namespace.rangeOf({ key: bytesOf(teller.key) }), startRevision },
       { onEvents: resolve, onFailed },
     ),
-    coordination.onDeleted(entry.keys[0]!, startRevision, resolve, onFailed),
+    onFirst(context, "delete", entry.keys[0]!, startRevision, resolve, onFailed),
   ]);
   return false;
 }
@@ -45,7 +45,7 @@ const isTelling = ({ key, claim }: Place): boolean =>
 
 /** Watches the whole queue, but asks the server only when there is room: of many waiters, those wake who are granted. */
 async function untilEnoughAreGone(
-  { hub, namespace }: Coordination,
+  { hub, namespace }: ClientContext,
   entry: QueueEntry,
   { ahead, revision }: View,
   signal: AbortSignal,
@@ -59,7 +59,7 @@ async function untilEnoughAreGone(
   const ownKey = utf8ByteString(entry.keys[0]!);
   let left = ahead;
   let hasRoom = false;
-  await untilSettled(signal, (resolve, onFailed) => {
+  await untilEvent(signal, (resolve, onFailed) => {
     const subscription = hub.open(request, {
       onEvents: (events) => {
         const gone = new Set(events.map(({ kv }) => byteStringOf(namespace.strip(kv!.key))));
@@ -75,15 +75,15 @@ async function untilEnoughAreGone(
 }
 
 /** Writes an entry anew that waited and is granted now, in the background: see {@link untilRoom}. */
-export function tellGranted(coordination: Coordination, entry: QueueEntry): void {
+export function tellGranted(context: ClientContext, entry: QueueEntry): void {
   const { keys, createRevision, leaseId, value, session } = entry;
   const { signal } = session;
   const write = () =>
-    coordination
+    context
       .txn()
       .if(compare({ key: keys[0]! }).modRevision.eq(createRevision))
       .then(op.put(keys[0]!, value!, { leaseId }))
       .commit({ signal });
   // Those behind it learn of its release, if not of this.
-  throughOutages(coordination.runtime, signal, write).catch(() => {});
+  retry(context.runtime, { signal }, write).catch(() => {});
 }

@@ -1,15 +1,15 @@
 import { seededPrng, VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
+import { Lifecycle } from "../lifecycle.ts";
 import type { CallLimits } from "../transport/transport.ts";
-import { AcquisitionLimit } from "./acquisition-limit.ts";
-import { Shutdown } from "./shutdown.ts";
+import { AcquisitionLimit } from "./acquisition.ts";
 
 function newLimit(limits: CallLimits) {
   const clock = new VirtualClock();
-  const shutdown = new Shutdown();
+  const lifecycle = new Lifecycle();
   const runtime = { clock, prng: seededPrng(1) };
-  const limit = new AcquisitionLimit({ runtime, shutdown }, limits, () => "locking");
-  return { clock, shutdown, limit, session: new AbortController() };
+  const limit = new AcquisitionLimit({ runtime, lifecycle }, limits, () => "locking");
+  return { clock, lifecycle, limit, session: new AbortController() };
 }
 
 const kinds: readonly (readonly [string, CallLimits])[] = [
@@ -18,17 +18,17 @@ const kinds: readonly (readonly [string, CallLimits])[] = [
 ];
 
 test.each(kinds)("an acquisition %s ends with its client", (_title, limits) => {
-  const { shutdown, limit } = newLimit(limits);
-  void shutdown.begin();
+  const { lifecycle, limit } = newLimit(limits);
+  void lifecycle.begin();
   expect(limit.signal.reason).toMatchObject({ code: "CLOSED" });
 });
 
 test.each(kinds)("an acquisition %s ends with its session or client", (_title, limits) => {
   for (const end of ["session", "client"]) {
-    const { shutdown, limit, session } = newLimit(limits);
+    const { lifecycle, limit, session } = newLimit(limits);
     limit.restOn(session);
     if (end === "session") session.abort("lost");
-    else void shutdown.begin();
+    else void lifecycle.begin();
     const reason = end === "session" ? "lost" : expect.objectContaining({ code: "CLOSED" });
     expect(limit.signal.reason).toEqual(reason);
   }
@@ -45,9 +45,9 @@ test.each(kinds)(
 );
 
 test("the limits of one acquisition end no other on the same session", () => {
-  const { clock, limit, session, shutdown } = newLimit({ timeoutMs: 1_000 });
+  const { clock, limit, session, lifecycle } = newLimit({ timeoutMs: 1_000 });
   const runtime = { clock, prng: seededPrng(1) };
-  const other = new AcquisitionLimit({ runtime, shutdown }, {}, () => "locking");
+  const other = new AcquisitionLimit({ runtime, lifecycle }, {}, () => "locking");
   limit.restOn(session);
   other.restOn(session);
   clock.advance(1_000);
@@ -57,11 +57,11 @@ test("the limits of one acquisition end no other on the same session", () => {
 });
 
 test("an acquisition that is over is ended by nothing any more", () => {
-  const { clock, limit, session, shutdown } = newLimit({ timeoutMs: 1_000 });
+  const { clock, limit, session, lifecycle } = newLimit({ timeoutMs: 1_000 });
   limit.restOn(session);
   limit[Symbol.dispose]();
   clock.advance(1_000);
   session.abort("lost");
-  void shutdown.begin();
+  void lifecycle.begin();
   expect(limit.signal.aborted).toBe(false);
 });

@@ -1,13 +1,15 @@
 import { byteStringOf, bytesOf } from "@conclave/base";
 import { claimOf, FilterType, type KeyValue as WireKeyValue } from "@conclave/wire";
+import type { ClientContext } from "../context.ts";
 import { LockLostError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { textOf } from "../kv/keys.ts";
 import { op, type RangeResult } from "../kv/op.ts";
-import type { Coordination } from "./coordination.ts";
-import { discardEntry } from "./discard-entry.ts";
-import { throughOutages } from "./outage.ts";
-import { type LossCode, type QueueEntry, queuePrefix } from "./queue-entry.ts";
+import { retry } from "../retry.ts";
+import { onFirst, untilEvent } from "../watch/until-event.ts";
+import { discardEntry } from "./cleanup.ts";
+import { type LossCode, type QueueEntry, queuePrefix } from "./entry.ts";
+import { LocalQueues } from "./local-queue.ts";
 import {
   disagreement,
   disagreementError,
@@ -18,9 +20,8 @@ import {
   tellingCount,
   type View,
   WATCHED_MAX,
-} from "./queue-order.ts";
-import { tellGranted, untilRoom } from "./room-wait.ts";
-import { untilSettled } from "./until-settled.ts";
+} from "./order.ts";
+import { tellGranted, untilRoom } from "./permits-wait.ts";
 
 /**
  * How long a task that takes over from another of its client relies on its entry without asking for it, ms. As long again
@@ -38,35 +39,35 @@ const UNASKED_MAX_MS = 50;
  * @throws LockLostError if the entry is gone; the signal's reason
  */
 export async function waitUntilGranted(
-  coordination: Coordination,
+  context: ClientContext,
   entry: QueueEntry,
   code: LossCode,
   signal: AbortSignal,
 ): Promise<number> {
   try {
     if ((await entry.ahead?.untilOver(signal)) === "given-up") {
-      const unaskedMs = coordination.runtime.clock.nowMs() - entry.local!.sentAtMs;
+      const unaskedMs = context.runtime.clock.nowMs() - entry.local!.sentAtMs;
       if (unaskedMs <= UNASKED_MAX_MS) return entry.createRevision;
-      return await findAllKeys(coordination, entry, code, signal);
+      return await findAllKeys(context, entry, code, signal);
     }
     // Nobody can come before it any more, so what was granted in one queue stays granted while it waits in the next.
     let revision = 0;
     for (const at of entry.names.keys()) {
-      revision = await waitInQueue(coordination, entry, at, code, signal);
+      revision = await waitInQueue(context, entry, at, code, signal);
     }
-    if (isWide(entry.claim)) tellGranted(coordination, entry);
+    if (isWide(entry.claim)) tellGranted(context, entry);
     if (entry.names.length === 1) return revision;
-    return await findAllKeys(coordination, entry, code, signal);
+    return await findAllKeys(context, entry, code, signal);
   } catch (error) {
     for (const key of [...entry.keys, ...entry.companionKeys]) {
-      discardEntry(coordination, entry, key, { again: entry.wasUncertain });
+      discardEntry(context, entry, key, { again: entry.wasUncertain });
     }
     throw signal.aborted ? signal.reason : error;
   }
 }
 
 async function waitInQueue(
-  coordination: Coordination,
+  context: ClientContext,
   entry: QueueEntry,
   at: number,
   code: LossCode,
@@ -75,7 +76,7 @@ async function waitInQueue(
   let newest = entry.createRevision - 1;
   let known = entry.view;
   for (;;) {
-    const view = known ?? (await lookAhead(coordination, entry, at, { newest }, code, signal));
+    const view = known ?? (await lookAhead(context, entry, at, { newest }, code, signal));
     known = undefined;
     const { revision, ahead } = view;
     const inTheWay = obstacles(entry.claim, ahead);
@@ -83,11 +84,11 @@ async function waitInQueue(
     // Behind the last that keeps out an uncounted claim nobody does: what is left to look at lies before it.
     if (entry.claim.kind !== "permits") newest = inTheWay[0]!.createRevision;
     if (inTheWay.length > WATCHED_MAX) {
-      const hasRoom = await untilRoom(coordination, entry, view, signal);
-      if (hasRoom) return await findAllKeys(coordination, entry, code, signal);
+      const hasRoom = await untilRoom(context, entry, view, signal);
+      if (hasRoom) return await findAllKeys(context, entry, code, signal);
     } else {
       const watched = [...inTheWay.map(({ key }) => bytesOf(key)), entry.keys[at]!];
-      await untilOneGoes(coordination, watched, revision + 1, signal);
+      await untilOneGoes(context, watched, revision + 1, signal);
     }
   }
 }
@@ -97,7 +98,7 @@ async function waitInQueue(
  * @param among `newest`: the last create revision that matters; `limit`: how many to read, 0 for all
  */
 async function lookAhead(
-  coordination: Coordination,
+  context: ClientContext,
   entry: QueueEntry,
   at: number,
   among: { readonly newest: number; readonly limit?: number },
@@ -116,8 +117,8 @@ async function lookAhead(
       limit,
     },
   );
-  const { revision, results } = await throughOutages(coordination.runtime, signal, () =>
-    coordination.txn().then(op.get(entry.keys[at]!), before).commit({ signal }),
+  const { revision, results } = await retry(context.runtime, { signal }, () =>
+    context.txn().then(op.get(entry.keys[at]!), before).commit({ signal }),
   );
   const [own, queue] = results as [KeyValue | null, RangeResult];
   if (own?.createRevision !== entry.createRevision) throw goneError(entry, code);
@@ -125,7 +126,7 @@ async function lookAhead(
   // Judged when it entered, unless the answer was lost. Those who came later and were refused do not count.
   const isJudged = claim.kind === "exclusive" || !entry.wasUncertain;
   if (queue.more && !(isJudged && obstacles(claim, ahead).length > 0)) {
-    return await lookAhead(coordination, entry, at, { newest, limit: 0 }, code, signal);
+    return await lookAhead(context, entry, at, { newest, limit: 0 }, code, signal);
   }
   const contradiction = isJudged ? null : disagreement(claim, ahead);
   if (contradiction !== null) throw disagreementError(name, contradiction);
@@ -133,13 +134,13 @@ async function lookAhead(
 }
 
 async function findAllKeys(
-  coordination: Coordination,
+  context: ClientContext,
   entry: QueueEntry,
   code: LossCode,
   signal: AbortSignal,
 ): Promise<number> {
-  const { revision, results } = await throughOutages(coordination.runtime, signal, () =>
-    coordination
+  const { revision, results } = await retry(context.runtime, { signal }, () =>
+    context
       .txn()
       .then(...entry.keys.map((key) => op.get(key)))
       .commit({ signal }),
@@ -156,13 +157,13 @@ function goneError(entry: QueueEntry, code: LossCode): LockLostError {
 
 /** Resolves when one of some keys is deleted at or after a revision, or the answer may have been compacted away. */
 function untilOneGoes(
-  coordination: Coordination,
+  context: ClientContext,
   keys: readonly (string | Uint8Array)[],
   startRevision: number,
   signal: AbortSignal,
 ): Promise<void> {
-  return untilSettled(signal, (resolve, onFailed) =>
-    keys.map((key) => coordination.onDeleted(key, startRevision, resolve, onFailed)),
+  return untilEvent(signal, (resolve, onFailed) =>
+    keys.map((key) => onFirst(context, "delete", key, startRevision, resolve, onFailed)),
   );
 }
 
@@ -173,7 +174,7 @@ const NO_BYTES = new Uint8Array(0);
  * queues. Never rejects; it stays pending if the watch fails or `over` aborts first.
  */
 export function untilContended(
-  coordination: Coordination,
+  context: ClientContext,
   entry: QueueEntry,
   over: AbortSignal,
 ): Promise<void> {
@@ -190,9 +191,9 @@ export function untilContended(
     for (const name of entry.names) {
       // Who waits here for a turn to ask for what is shared, has not asked yet.
       if (entry.claim.kind === "exclusive") {
-        stops.push(coordination.localLines.of(name).onWaiting(onContended));
+        stops.push(context.shared(LocalQueues).of(name).onWaiting(onContended));
       }
-      stops.push(onNewcomer(coordination, entry, name, onContended));
+      stops.push(onNewcomer(context, entry, name, onContended));
     }
     if (over.aborted) end();
   });
@@ -224,16 +225,16 @@ function isSomebodyWaitingBehind(
 
 /** Calls back when an entry was created after ours: from the revision after it on nothing is missed. */
 function onNewcomer(
-  coordination: Coordination,
+  context: ClientContext,
   entry: QueueEntry,
   name: string,
   callback: () => void,
 ): () => void {
-  const { hub, namespace } = coordination;
+  const { hub, namespace } = context;
   const prefix = queuePrefix(name);
   // With those before it, a counted claim may be one too many: the whole queue tells. Who cannot look, does not yield.
   const lookForWaiters = () => {
-    const { kv } = coordination;
+    const { kv } = context;
     void kv.getAll({ prefix }).then(
       ({ items }) => {
         if (isSomebodyWaitingBehind(entry, items)) callback();

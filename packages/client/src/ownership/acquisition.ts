@@ -1,8 +1,8 @@
 import { JointSignal, OperationLimit } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
 import { type LossReason, SessionLostError } from "../errors.ts";
+import type { Lifecycle } from "../lifecycle.ts";
 import type { CallLimits } from "../transport/transport.ts";
-import type { Coordination } from "./coordination.ts";
-import type { Shutdown } from "./shutdown.ts";
 
 /** How a session is lost when the cluster is away. */
 const OUTAGES: ReadonlySet<LossReason> = new Set(["expired", "revoked", "stalled"]);
@@ -12,7 +12,7 @@ const OUTAGES: ReadonlySet<LossReason> = new Set(["expired", "revoked", "stalled
  * that of the session it rests on. Without limits of its own it makes no signal, for those that last are there.
  */
 export class AcquisitionLimit implements Disposable {
-  readonly #shutdown: Shutdown;
+  readonly #lifecycle: Lifecycle;
   readonly #own: OperationLimit | null;
   readonly #hasTimeout: boolean;
   /** Its own limits, or the end of the session of the attempt that is under way. */
@@ -21,16 +21,16 @@ export class AcquisitionLimit implements Disposable {
 
   /** `what` is being done, for the message of a timeout. */
   constructor(
-    { runtime, shutdown }: Pick<Coordination, "runtime" | "shutdown">,
+    { runtime, lifecycle }: Pick<ClientContext, "runtime" | "lifecycle">,
     limits: CallLimits,
     what: () => string,
   ) {
-    this.#shutdown = shutdown;
+    this.#lifecycle = lifecycle;
     this.#hasTimeout = limits.timeoutMs !== undefined;
     const hasOwn = limits.signal !== undefined || limits.timeoutMs !== undefined;
     this.#own = hasOwn ? new OperationLimit(runtime.clock, what(), limits) : null;
-    this.#own?.alsoEndWith(shutdown.signal);
-    this.#signal = this.#own?.signal ?? shutdown.signal;
+    this.#own?.alsoEndWith(lifecycle.signal);
+    this.#signal = this.#own?.signal ?? lifecycle.signal;
   }
 
   /** For the steps from here on. Aborts with the error that the acquisition shall reject with. */
@@ -41,7 +41,7 @@ export class AcquisitionLimit implements Disposable {
   /** The session that it rests on is chosen. */
   restOn(session: { readonly signal: AbortSignal }): void {
     if (this.#own === null) {
-      this.#signal = this.#shutdown.orEndOf(session);
+      this.#signal = this.#lifecycle.orEndOf(session);
       return;
     }
     this.#attempt = new JointSignal(this.#own.signal, session.signal);

@@ -3,14 +3,7 @@ import { testSeed } from "@conclave/base/testing";
 import { type Claim, claimOf, EXCLUSIVE, whichWait } from "@conclave/wire";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import {
-  claimFields,
-  disagreement,
-  keepsOut,
-  obstacles,
-  type Place,
-  waitersIn,
-} from "./queue-order.ts";
+import { claimFields, disagreement, keepsOut, obstacles, type Place, waitersIn } from "./order.ts";
 
 const shared: Claim = { kind: "shared" };
 const permits = (count: number, of = 3): Claim => ({ kind: "permits", permits: count, of });

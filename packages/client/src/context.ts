@@ -1,0 +1,68 @@
+import { must } from "./arguments.ts";
+import { Namespace } from "./kv/keys.ts";
+import { Kv } from "./kv/kv.ts";
+import { Txn } from "./kv/txn.ts";
+import { Lifecycle } from "./lifecycle.ts";
+import type { ClientTerms } from "./options.ts";
+import type { Runtime } from "./runtime.ts";
+import { Leases } from "./session/leases.ts";
+import type { Session } from "./session/session.ts";
+import { Sessions } from "./session/sessions.ts";
+import { type ClosableCaller, closedError, Transport } from "./transport/transport.ts";
+import { WatchHub } from "./watch/watch-hub.ts";
+
+/** Everything that the recipes of one client share. All per-client state is reachable from here. */
+export class ClientContext {
+  readonly runtime: Runtime;
+  readonly transport: Transport;
+  readonly namespace: Namespace;
+  readonly kv: Kv;
+  readonly leases: Leases;
+  readonly hub: WatchHub;
+  readonly sessions: Sessions;
+  readonly lifecycle: Lifecycle = new Lifecycle();
+  readonly #caller: ClosableCaller;
+  readonly #closed = new AbortController();
+  readonly #state = new Map<unknown, unknown>();
+
+  constructor(caller: ClosableCaller, terms: ClientTerms, runtime: Runtime) {
+    this.#caller = caller;
+    this.runtime = runtime;
+    this.transport = new Transport(caller, runtime, terms.transport);
+    this.namespace = new Namespace(terms.namespace);
+    this.hub = new WatchHub(this.transport, runtime);
+    this.sessions = new Sessions(this.transport, runtime, terms.session, terms.worker);
+    this.kv = new Kv(this.transport, this.namespace);
+    this.leases = new Leases(this.transport, this.namespace, runtime);
+  }
+
+  /** Aborts with CLOSED when the client is closed, after any grace period. */
+  get closed(): AbortSignal {
+    return this.#closed.signal;
+  }
+
+  /** This client's only instance of `type`, created on first use. Recipes keep their per-client state in such classes. */
+  shared<State>(type: new (context: ClientContext) => State): State {
+    if (!this.#state.has(type)) this.#state.set(type, new type(this));
+    return this.#state.get(type) as State;
+  }
+
+  txn(): Txn {
+    return new Txn(this.transport, this.namespace);
+  }
+
+  /** Ends the sessions, the watches and the connections. Never rejects. */
+  async close(): Promise<void> {
+    this.#closed.abort(closedError());
+    await this.sessions.closeAll("shutdown");
+    this.hub.close(closedError());
+    this.transport.close();
+    this.#caller.close();
+  }
+}
+
+/** @throws TypeError for `"own"`, which an untyped caller may pass: nothing would close such a session */
+export function sessionFor(sessions: Sessions, choice: "shared" | Session | undefined): Session {
+  must((choice as unknown) !== "own", "session", '"shared", or one you made', choice);
+  return sessions.choose(choice).session;
+}

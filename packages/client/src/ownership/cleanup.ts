@@ -1,0 +1,142 @@
+/**
+ * Background deletion of keys that nothing owns any more. A session that is renewed for other holds would keep such a key,
+ * and block every waiter behind it, for ever (failure mode 8).
+ */
+import { JointSignal, OperationLimit, pause } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
+import type { ConclaveError } from "../errors.ts";
+import { compare } from "../kv/compare.ts";
+import { type DeleteResult, op } from "../kv/op.ts";
+import { BACKGROUND_DELAY, retry } from "../retry.ts";
+import type { Runtime } from "../runtime.ts";
+import type { Session } from "../session/session.ts";
+import { onFirst, untilEvent } from "../watch/until-event.ts";
+
+/**
+ * How long a key is watched that a delayed request may still create, ms. The server's own timeout does not bound this: a
+ * request waits in the socket of a stopped member for as long as that member is stopped.
+ */
+export const WATCHED_FOR_MS = 3_600_000;
+/** Keys watched at a time. Count. Beyond it, the oldest watch ends. */
+export const WATCHED_KEYS_MAX = 10_000;
+/** How long the deletion of a lost session's entry is retried, ms. After that it is left to expire with its lease. */
+const LOST_FOR_MS = 60_000;
+
+type Deleted = Pick<DeleteResult, "revision" | "deleted">;
+
+/** The store, as the cleanup uses it. */
+export interface ReleasedKeys {
+  /** Deletes a key if it exists and is ours. Safe to repeat. */
+  delete(key: string, signal: AbortSignal): Promise<Deleted>;
+  /** Calls back once when the key is written at `startRevision` or later. */
+  onWritten(
+    key: string,
+    startRevision: number,
+    onWritten: () => void,
+    onFailed: (error: ConclaveError) => void,
+  ): { close(): void };
+}
+
+export interface ReleaseOptions {
+  /** Whether a request that creates the key may still be in flight. The key is deleted again whenever one arrives. */
+  readonly again: boolean;
+  /** Whether there was only one such request, so that finding the key proves that it has arrived. Default false. */
+  readonly isOneRequest?: boolean;
+  /** Called if the session is lost first. Default: the key expires with its lease. */
+  readonly onLost?: () => void;
+}
+
+/** Deletes keys in the background, until that succeeds or their session is lost. */
+export class PendingReleases {
+  readonly #runtime: Runtime;
+  readonly #keys: ReleasedKeys;
+  /** Each ends the watch on one key. Oldest first. */
+  readonly #watched = new Set<AbortController>();
+
+  constructor(context: ClientContext, keys: ReleasedKeys = keysOf(context)) {
+    this.#runtime = context.runtime;
+    this.#keys = keys;
+  }
+
+  add(session: Pick<Session, "signal">, key: string, options: ReleaseOptions): void {
+    this.#clear(session.signal, key, options).catch(() => options.onLost?.());
+  }
+
+  async #clear(lost: AbortSignal, key: string, options: ReleaseOptions): Promise<void> {
+    const isGoneForGood = ({ deleted }: Deleted): boolean =>
+      !options.again || (options.isOneRequest === true && deleted > 0);
+    const plan = { signal: lost, retryIf: () => true, delay: BACKGROUND_DELAY };
+    const remove = () => retry(this.#runtime, plan, () => this.#keys.delete(key, lost));
+    let last = await remove();
+    if (isGoneForGood(last)) return;
+    const evicted = this.#register();
+    try {
+      const limits = { signal: lost, timeoutMs: WATCHED_FOR_MS };
+      using limit = new OperationLimit(this.#runtime.clock, "watching", limits);
+      using over = new JointSignal(limit.signal, evicted.signal);
+      while (!isGoneForGood(last) && (await this.#mayBeBack(key, last.revision, over.signal))) {
+        last = await remove();
+      }
+    } finally {
+      this.#watched.delete(evicted);
+    }
+    lost.throwIfAborted();
+  }
+
+  #register(): AbortController {
+    const controller = new AbortController();
+    const [oldest] = this.#watched.add(controller);
+    if (this.#watched.size > WATCHED_KEYS_MAX) {
+      this.#watched.delete(oldest!);
+      oldest!.abort();
+    }
+    return controller;
+  }
+
+  /** Waits until the key is written after `revision`; polls if it cannot be watched. @returns false if `over` aborts first */
+  async #mayBeBack(key: string, revision: number, over: AbortSignal): Promise<boolean> {
+    try {
+      await untilEvent(over, (resolve, onFailed) => [
+        this.#keys.onWritten(key, revision + 1, resolve, onFailed),
+      ]);
+      return true;
+    } catch {
+      await pause(this.#runtime.clock, BACKGROUND_DELAY.maxMs, over).catch(() => {});
+      return !over.aborted;
+    }
+  }
+}
+
+function keysOf(context: ClientContext): ReleasedKeys {
+  return {
+    delete: (key, signal) => context.kv.delete(key, { signal }),
+    onWritten: (...watch) => onFirst(context, "put", ...watch),
+  };
+}
+
+/** The lease that an entry is attached to. */
+export interface LeaseRef {
+  readonly session: Session;
+  readonly leaseId: bigint;
+}
+
+/**
+ * Deletes an abandoned queue entry in the background, even after its session is lost. The lease can outlive the session by
+ * a long time: a server that restarts gives every lease its full TTL again, and a new request would wait behind the old entry.
+ */
+export function discardEntry(
+  context: ClientContext,
+  { session, leaseId }: LeaseRef,
+  key: string,
+  options: Omit<ReleaseOptions, "onLost">,
+): void {
+  const { runtime, closed: signal } = context;
+  // The condition spares a term that another process has resumed: it has the same key on another lease.
+  const remove = () =>
+    context.txn().if(compare({ key }).leaseId.eq(leaseId)).then(op.delete(key)).commit({ signal });
+  const onLost = (): void => {
+    const deadlineMs = runtime.clock.nowMs() + LOST_FOR_MS;
+    retry(runtime, { signal, retryIf: () => true, deadlineMs }, remove).catch(() => {});
+  };
+  context.shared(PendingReleases).add(session, key, { ...options, onLost });
+}
