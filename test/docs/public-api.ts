@@ -25,7 +25,7 @@ export function compilerOptions(): ts.CompilerOptions {
 }
 
 /** Entries for the other packages of this repository: no user imports them. */
-const INTERNAL_ENTRIES = ["./simulation", "./cluster"];
+const INTERNAL_ENTRIES = ["./simulation", "./internal", "./cluster"];
 
 /** The sources of a package's entries. */
 export function entriesOf(packageName: string): readonly string[] {

@@ -1,12 +1,13 @@
 import { Status } from "@conclave/base";
+import { compare, op } from "@conclave/client";
 import {
   type Client,
-  forgetSeen,
-  pauseSeen,
+  onceKeys,
+  pausedText,
   QueueKeys,
   recordByHand,
   scheduleKeys,
-} from "@conclave/client/simulation";
+} from "@conclave/client/internal";
 import type { Action } from "@conclave/console";
 import { CallFailed } from "../gateway/errors.ts";
 import { type Ask, CHANGED, GONE, wrong } from "./asking.ts";
@@ -33,13 +34,27 @@ const JOB_ACTIONS: JobActions = {
     if ((await recordByHand(client, scheduleKeys(name), run)) === null) throw GONE;
   },
   "forget-once": async ({ name, modRevision }, client) => {
-    const done = await forgetSeen(client, name, revision(modRevision));
-    if (done === "busy") throw BUSY;
-    if (done === "changed") throw CHANGED;
+    // The lock only has to be free: its next holder finds that there is no record.
+    const { record, lock } = onceKeys(name);
+    const isUnchanged = compare({ key: record }).modRevision.eq(revision(modRevision));
+    const lockEntries = { prefix: `${lock}/` };
+    const { succeeded, results } = await client
+      .txn()
+      .if(isUnchanged, compare(lockEntries).absent())
+      .then(op.delete(record))
+      .else(op.getAll(lockEntries, { countOnly: true }))
+      .commit();
+    if (!succeeded) throw results[0].count > 0 ? BUSY : CHANGED;
   },
   "pause-queue": async ({ name, pausedAt }, client) => {
     const seen = pausedAt === 0 ? 0 : revision(pausedAt);
-    if (!(await pauseSeen(client, new QueueKeys(name), seen, Date.now()))) throw CHANGED;
+    const key = new QueueKeys(name).of("paused");
+    const { succeeded } = await client
+      .txn()
+      .if(compare({ key }).createRevision.eq(seen))
+      .then(seen === 0 ? op.put(key, pausedText(Date.now())) : op.delete(key))
+      .commit();
+    if (!succeeded) throw CHANGED;
   },
   "retry-dead": async ({ name, letters }, client) => {
     if ((await client.queue(name).dead.retry(lettersOf(letters))) === 0) throw GONE;

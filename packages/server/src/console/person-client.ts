@@ -1,5 +1,5 @@
 import { Status, type StatusCode } from "@conclave/base";
-import { Client, clientTerms, systemRuntime } from "@conclave/client/simulation";
+import { Client, clientTerms, systemRuntime } from "@conclave/client/internal";
 import type { CallStatus, Metadata } from "@conclave/rpc";
 import type { MessageCodec, MethodDescriptor } from "@conclave/wire";
 import type { CallFailed } from "../gateway/errors.ts";

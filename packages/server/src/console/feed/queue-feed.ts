@@ -1,5 +1,5 @@
 import { type ByteString, bytesOf, type Timer } from "@conclave/base";
-import { KeyValue, Namespace, type StandingEntry, standingIn } from "@conclave/client/simulation";
+import { KeyValue, Namespace, type StandingEntry, standingIn } from "@conclave/client/internal";
 import { OrderedMap } from "@conclave/state-machine";
 import { queueOf, KeyValue as WireKeyValue } from "@conclave/wire";
 import type { Member } from "../../member/member.ts";

@@ -1,5 +1,5 @@
 import { type ByteString, byteStringOf } from "@conclave/base";
-import { KeyValue, Namespace } from "@conclave/client/simulation";
+import { KeyValue, Namespace } from "@conclave/client/internal";
 import { RangeRequest, type RangeRequestInit, RangeResponse } from "@conclave/wire";
 import type { Member } from "../../member/member.ts";
 

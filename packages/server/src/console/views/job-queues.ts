@@ -12,7 +12,7 @@ import {
   runningJob,
   uidOf,
   workerIn,
-} from "@conclave/client/simulation";
+} from "@conclave/client/internal";
 import type {
   DeadJob,
   JobQueueDetail,

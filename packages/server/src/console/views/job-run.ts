@@ -1,4 +1,4 @@
-import { type RunReport, reportOf } from "@conclave/client/simulation";
+import { type RunReport, reportOf } from "@conclave/client/internal";
 import type { JobRun } from "@conclave/console";
 
 /** Of a result or an error within a list. Characters. */

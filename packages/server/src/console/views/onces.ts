@@ -1,4 +1,4 @@
-import { onceKeys } from "@conclave/client/simulation";
+import { onceKeys } from "@conclave/client/internal";
 import type { OnceDetail, OnceRow, Rows } from "@conclave/console";
 import { nameOfPart } from "../feed/name-feed.ts";
 import type { StoreReader } from "../feed/store-reader.ts";

@@ -1,4 +1,4 @@
-import { entryFacts, isDelay, type KeyValue, ownerOf } from "@conclave/client/simulation";
+import { entryFacts, isDelay, type KeyValue, ownerOf } from "@conclave/client/internal";
 import type { Owner } from "@conclave/console";
 
 /** Of a text that names no process. Characters. */

@@ -1,4 +1,4 @@
-import { isDelay, type StandingEntry } from "@conclave/client/simulation";
+import { isDelay, type StandingEntry } from "@conclave/client/internal";
 import type { QueueDetail, QueueEntry, QueueList, QueueRow } from "@conclave/console";
 import type { Queue } from "../feed/queue-feed.ts";
 import type { ViewContext } from "../feed/view-context.ts";

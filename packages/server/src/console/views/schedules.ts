@@ -1,4 +1,4 @@
-import { definitionOf, scheduleKeys } from "@conclave/client/simulation";
+import { definitionOf, scheduleKeys } from "@conclave/client/internal";
 import type { Rows, ScheduleDetail, ScheduleRow } from "@conclave/console";
 import { SortOrder } from "@conclave/wire";
 import { nameOfPart } from "../feed/name-feed.ts";

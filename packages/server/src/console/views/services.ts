@@ -1,5 +1,5 @@
 import type { ByteString } from "@conclave/base";
-import { decodeEndpoint, type Endpoint, type KeyValue } from "@conclave/client/simulation";
+import { decodeEndpoint, type Endpoint, type KeyValue } from "@conclave/client/internal";
 import type { Instance, Rows } from "@conclave/console";
 import type { ViewContext } from "../feed/view-context.ts";
 import { nameOfKey } from "./key-name.ts";
