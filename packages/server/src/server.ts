@@ -61,6 +61,12 @@ export async function startServer(
   options: ServerOptions = {},
   services: ServerServices = {},
 ): Promise<RunningServer> {
+  if (process.versions.bun !== undefined) {
+    throw new Error(
+      "a Conclave server cannot run on Bun, whose node:http does not serve existing sockets; " +
+        'start it with Node ("npx conclave serve") and connect to it from Bun',
+    );
+  }
   const config = resolveServerConfig(options);
   const { rejoinWithoutData, storage } = config;
   const isLogWanted = options.logOutputs !== undefined;

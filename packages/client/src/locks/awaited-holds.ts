@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import type { Timer } from "@conclave/base";
 import type { ClientContext } from "../context.ts";
 import type { Hold } from "../ownership/hold.ts";
@@ -16,6 +17,12 @@ interface Working {
 /** The locks that bodies of requests run under, by the name of the function that runs them. */
 const working = new Map<string, Working>();
 let count = 0;
+/**
+ * Bun's async stack traces omit these names and end at `return promise`, so there the names travel in the async context. It cannot
+ * tell whether a body awaits a request: every request that a running body started counts as awaited.
+ */
+const marks =
+  process.versions.bun === undefined ? null : new AsyncLocalStorage<readonly string[]>();
 
 /** Runs the body of a request. The name of the function tells a request inside it which lock is held while it waits. */
 export async function runMarked<Result>(
@@ -28,6 +35,7 @@ export async function runMarked<Result>(
   const marked = { [name]: async () => await body(lock) };
   working.set(name, { context, lock });
   try {
+    if (marks !== null) return await marks.run([...(marks.getStore() ?? []), name], body, lock);
     return await marked[name]!();
   } finally {
     working.delete(name);
@@ -55,7 +63,8 @@ export async function awaitedHolds(
   });
   timer?.cancel();
   if (hasSettled) return [];
-  const held = functionsOnStack().flatMap((name) => working.get(name) ?? []);
+  const names = marks === null ? functionsOnStack() : (marks.getStore() ?? []);
+  const held = names.flatMap((name) => working.get(name) ?? []);
   return held.filter((each) => each.context === context).map(({ lock }) => lock);
 }
 

@@ -208,7 +208,9 @@ export class KeepAliveWorker {
   close(): void {
     this.#isDown = true;
     this.#nextBeat?.cancel();
-    void this.#worker.terminate();
+    // Bun 1.3 crashes the process when a worker is terminated with an open socket, so there the worker ends by itself.
+    if (process.versions.bun === undefined) void this.#worker.terminate();
+    else this.#worker.postMessage({ kind: "close" } satisfies WorkerRequest);
   }
 
   #post(request: WorkerRequest): void {

@@ -21,9 +21,14 @@ export class Heartbeat {
     Atomics.store(this.#beatAtUs, 0, BigInt(Math.floor(nowMs * US_PER_MS)));
   }
 
+  /** Shared time of the last heartbeat, ms. */
+  get lastMs(): number {
+    return Number(Atomics.load(this.#beatAtUs, 0)) / US_PER_MS;
+  }
+
   /** How long ago the last sign of life was, at `nowMs` of the shared time. */
   ageMs(nowMs: number): number {
-    return nowMs - Number(Atomics.load(this.#beatAtUs, 0)) / US_PER_MS;
+    return nowMs - this.lastMs;
   }
 }
 
@@ -119,7 +124,8 @@ export type WorkerRequest =
     }
   | { readonly kind: "renew"; readonly leaseId: bigint }
   | { readonly kind: "token"; readonly token: string }
-  | { readonly kind: "drop"; readonly leaseId: bigint };
+  | { readonly kind: "drop"; readonly leaseId: bigint }
+  | { readonly kind: "close" };
 
 /** From the worker. What it renewed is in the {@link SharedLease} instead, for messages wait for the event loop. */
 export type WorkerReport =
@@ -134,13 +140,24 @@ export type WorkerReport =
     }
   | { readonly kind: "gone"; readonly leaseId: bigint };
 
-/** Monotonic time that is the same in all threads of the process, ms. `performance.now()` has an origin in each thread. */
+/** The shared time as the main thread reads it: monotonic, ms. Unlike `performance.now()`, it has one origin for all threads on Node. */
 export function sharedNowMs(): number {
   return Number(process.hrtime.bigint()) / 1e6;
 }
 
-/** A clock of {@link sharedNowMs}. Its timers do not keep the process alive. */
-export function sharedClock(): Clock {
-  const { setTimer } = systemClock();
-  return { nowMs: sharedNowMs, setTimer };
+/**
+ * The shared time as the worker reads it. Its timers do not keep the process alive.
+ *
+ * On Bun and Deno `hrtime` starts at zero in each thread, so the worker moves its clock forward to the latest heartbeat. The result
+ * is never ahead of the main thread's clock, so a lease is never believed to last longer than it does. On Node the offset stays 0.
+ */
+export function sharedClock(heartbeat: Heartbeat): Clock {
+  let offsetMs = 0;
+  const nowMs = () => {
+    const beatMs = heartbeat.lastMs; // Read first, so that it is in the past.
+    const localMs = sharedNowMs();
+    offsetMs = Math.max(offsetMs, beatMs - localMs);
+    return localMs + offsetMs;
+  };
+  return { nowMs, setTimer: systemClock().setTimer };
 }

@@ -14,9 +14,9 @@ import { Heartbeat, SharedLease, sharedClock } from "./shared-cells.ts";
 const { endpoints, tls, token, heartbeat: heartbeatBuffer } = workerData as WorkerStart;
 assert(parentPort !== null, "runs in a worker");
 const port = parentPort;
-const clock = sharedClock();
-const runtime = { clock, prng: systemRuntime().prng };
 const heartbeat = new Heartbeat(heartbeatBuffer);
+const clock = sharedClock(heartbeat);
+const runtime = { clock, prng: systemRuntime().prng };
 // Only streams are opened, which have no time limit and repeat themselves.
 const noRetries = { timeoutMs: 0, retry: { retriesMax: 0, delayMinMs: 0, delayMaxMs: 0 } };
 /** The main thread signs in. It is told of a refusal, and hands over each new token. */
@@ -71,6 +71,10 @@ port.on("message", (message: WorkerRequest) => {
       return caller.reopenStreams();
     case "drop":
       return drop(message.leaseId);
+    case "close":
+      for (const leaseId of renewers.keys()) drop(leaseId);
+      caller.close();
+      return port.close();
   }
 });
 report({ kind: "ready" });
