@@ -21,9 +21,6 @@ importers:
       croner:
         specifier: 11.2.0
         version: 11.2.0
-      level:
-        specifier: 10.0.0
-        version: 10.0.0
       p-retry:
         specifier: 7.1.1
         version: 7.1.1
@@ -55,6 +52,9 @@ importers:
       fast-check:
         specifier: 4.10.2
         version: 4.10.2
+      level:
+        specifier: 10.0.0
+        version: 10.0.0
       preact:
         specifier: 11.3.0
         version: 11.3.0
@@ -142,9 +142,6 @@ importers:
       bcryptjs:
         specifier: 3.0.3
         version: 3.0.3
-      level:
-        specifier: 10.0.0
-        version: 10.0.0
       yaml:
         specifier: 2.9.1
         version: 2.9.1
@@ -170,6 +167,9 @@ importers:
       '@conclave/wire':
         specifier: workspace:*
         version: link:../wire
+      level:
+        specifier: 10.0.0
+        version: 10.0.0
 
   packages/state-machine:
     dependencies:

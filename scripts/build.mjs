@@ -3,17 +3,18 @@
  * `node scripts/build.mjs [--install] [--types] [client] [server] [testing]`: builds the packages that are published, or those named,
  * where their sources changed. --install: installs dependencies first. --types: with declarations.
  */
-import { readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { CommandFailed, main, root, run } from "./commands.mjs";
+import { PUBLISHED, ROOT_KIT, withRelativeImports } from "./entries.mjs";
 import { fingerprintOf, isStamped, writeStamp } from "./fingerprint.mjs";
 import { install } from "./install.mjs";
 import { withLock } from "./lock.mjs";
+import { copyLevel } from "./prebuilt-level.mjs";
 import { sources } from "./sources.mjs";
 
-const PUBLISHED = ["client", "server", "testing"];
 /** What bundles are made of. One fingerprint serves all three packages, for a build takes two seconds. */
 const SOURCES = [
   ...readdirSync(join(root, "packages")).flatMap((name) =>
@@ -84,9 +85,30 @@ async function bundle(name, hasTypes, fingerprint) {
     env: { ...process.env, CONCLAVE_BUILD_TYPES: hasTypes ? "1" : "0" },
   });
   if (code !== 0) throw new CommandFailed(`building ${name} failed`, output);
+  await finish(name, join(cwd, "dist"));
   const { code: codeStamp, types } = stampsOf(name);
   writeStamp(codeStamp, fingerprint);
   if (hasTypes) writeStamp(types, fingerprint);
+}
+
+/**
+ * Prepares the output of tsup for publishing. Source maps stay on disk for the profiler, but are not published, so no file may
+ * refer to one.
+ * @param {string} name @param {string} dist
+ */
+async function finish(name, dist) {
+  const files = readdirSync(dist).filter((file) => !file.endsWith(".map"));
+  if (name === "testing") mkdirSync(join(root, ROOT_KIT));
+  for (const file of files) {
+    const text = readFileSync(join(dist, file), "utf8").replace(
+      /\/\/# sourceMappingURL=\S+\s*$/,
+      "",
+    );
+    writeFileSync(join(dist, file), text);
+    if (name === "testing")
+      writeFileSync(join(root, ROOT_KIT, file), withRelativeImports(file, text));
+  }
+  if (name === "server") await copyLevel(join(dist, "level"));
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

@@ -8,9 +8,11 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { CommandFailed, main, readJson, root } from "./commands.mjs";
 
-/** What the root hands on to those who install the repository. */
-const IN_ROOT = ["client", "server"];
-const PUBLISHED = [...IN_ROOT, "testing"];
+/** The packages that are built. Each can be installed alone as `@conclave/NAME`; the root package offers all as `conclave/NAME`. */
+export const PUBLISHED = ["client", "server", "testing"];
+
+/** The testing kit as the root package ships it: see {@link withRelativeImports}. */
+export const ROOT_KIT = "packages/testing/dist/root";
 
 /** The file of an entry below `dist`, without its extension. @param {string} entry */
 const fileOf = (entry) => (entry === "." ? "index" : entry.slice(2));
@@ -36,6 +38,20 @@ export function builtEntries(folder) {
   );
 }
 
+/**
+ * A built file of the testing kit, for {@link ROOT_KIT}. The kit imports `@conclave/client` and `@conclave/server`, which do not
+ * exist where only the root package is installed. Relative paths reach the same files as `conclave/client` with every resolver.
+ * @param {string} file its name @param {string} text
+ */
+export function withRelativeImports(file, text) {
+  const extension = /\.c[jt]s$/.test(file) ? "cjs" : "js";
+  return text.replaceAll(
+    /(["'])@conclave\/(client|server)(\/[\w/-]+)?\1/g,
+    (_, quote, folder, entry = "") =>
+      `${quote}../../../${folder}/dist/${fileOf(`.${entry}`)}.${extension}${quote}`,
+  );
+}
+
 /** Each manifest as it has to be. @returns {Record<string, any>} */
 function manifests() {
   const rootManifest = readJson(join(root, "package.json"));
@@ -52,8 +68,7 @@ function manifests() {
       const file = fileOf(entry);
       manifest.exports[entry] = { "conclave-source": source, ...targets(`./dist/${file}`) };
       if (entry !== ".") manifest.typesVersions["*"][file] = [`./dist/${file}.d.cts`];
-      if (!IN_ROOT.includes(folder)) continue;
-      const built = `./packages/${folder}/dist/${file}`;
+      const built = `./${folder === "testing" ? ROOT_KIT : `packages/${folder}/dist`}/${file}`;
       const name = join(folder, entry);
       rootManifest.exports[`./${name}`] = targets(built);
       rootManifest.typesVersions["*"][name] = [`${built}.d.cts`];

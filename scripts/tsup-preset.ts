@@ -57,6 +57,7 @@ export function published(options: PublishedPackage): Options[] {
     sourcemap: true,
     splitting: true,
     treeshake: false,
+    removeNodeProtocol: false, // Deno needs the prefix `node:` outside node_modules
     clean: false, // build.mjs empties dist; two configurations of one package would empty each other's
     inject,
     external: external === undefined ? [] : [external],
@@ -88,6 +89,7 @@ export function published(options: PublishedPackage): Options[] {
     {
       ...code,
       format: ["cjs"],
+      define: { "import.meta.url": "__filename" }, // used only for `createRequire`, which accepts both
       entry: mapValues(entries, sourceOf),
       noExternal: [...bundled.map(([name]) => name), ...bundledForRequire],
     },

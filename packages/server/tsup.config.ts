@@ -6,6 +6,7 @@ export default defineConfig(
   published({
     entries: builtEntries("server"),
     programs: { cli: "server/src/cli.ts" },
+    external: /^level$/,
     inject: ["src/buffer.ts"],
   }),
 );

@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { readJson } from "../../scripts/commands.mjs";
 import { describeEachServer } from "../support/each-server.ts";
 import { runCommand } from "../support/run-command.ts";
 import { builtClient, bun, deno, missingOf, npm, type Tool, tar } from "../support/tools.ts";
@@ -29,7 +30,8 @@ async function newProject(): Promise<string> {
   const installed = join(project, "node_modules/@conclave/client");
   await mkdir(installed, { recursive: true });
   await run("tar", ["-xzf", join(project, filename), "-C", installed, "--strip-components=1"]);
-  for (const name of ["p-retry", "@grpc/grpc-js"]) {
+  const { dependencies } = readJson(join(installed, "package.json"));
+  for (const name of [...Object.keys(dependencies), "@grpc/grpc-js"]) {
     const link = join(project, "node_modules", name);
     await mkdir(dirname(link), { recursive: true });
     await symlink(await realpath(join(clientDirectory, "node_modules", name)), link);

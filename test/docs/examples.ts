@@ -29,7 +29,7 @@ export function allExamples(): readonly Example[] {
   return [...guideExamples(), ...publicSymbols().flatMap(symbolExamples)];
 }
 
-function guideExamples(): readonly Example[] {
+export function guideExamples(): readonly Example[] {
   const guides = ts.sys.readDirectory(join(root, "docs/guides"), [".md"]);
   return [join(root, "README.md"), ...guides].flatMap((file) =>
     blocksOf(readFileSync(file, "utf8")).map((source, index) => ({
@@ -53,7 +53,7 @@ export const onSources = (source: string) =>
   source.replaceAll('from "conclave/', 'from "@conclave/');
 
 /** Examples have a connected client at hand. */
-const SCOPE = `import type { Client } from "@conclave/client";
+export const SCOPE = `import type { Client } from "conclave/client";
 declare global {
   const client: Client;
 }
@@ -69,7 +69,7 @@ export function compiled(examples: readonly Example[]): ExampleProgram {
   const options = { ...compilerOptions(), noEmit: true };
   // In this folder, for what they import has to be found from somewhere.
   const fileOf = (index: number) => join(import.meta.dirname, `example-${index}.ts`);
-  const files = new Map([[join(import.meta.dirname, "example-scope.d.ts"), SCOPE]]);
+  const files = new Map([[join(import.meta.dirname, "example-scope.d.ts"), onSources(SCOPE)]]);
   for (const [index, { source }] of examples.entries()) {
     files.set(fileOf(index), `${onSources(source)}\nexport {};\n`);
   }

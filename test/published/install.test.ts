@@ -1,11 +1,10 @@
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
-import { run } from "../../scripts/commands.mjs";
-import { packageManagerEnvironment } from "../../scripts/install.mjs";
-import { LOCKED, lockingProgram } from "./locking-program.ts";
+import { kitProgram, LOCKED, lockingProgram, SIMULATED } from "./programs.ts";
+import { emptyProject, succeed } from "./project.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const packages = ["client", "server", "testing"].map((name) => join(root, "packages", name));
@@ -47,17 +46,18 @@ const WAYS: readonly {
 ];
 
 test.each(WAYS)(
-  "a new project that installs Conclave $way runs a member, locks on it, and has the command",
+  "a new project that installs Conclave $way runs a member, locks on it, and has the testing kit and the command",
   async ({ scope, add, sources }) => {
-    const project = await mkdtemp(join(tmpdir(), "conclave-project-"));
+    const project = await emptyProject(tmpdir());
     onTestFinished(() => rm(project, { recursive: true, force: true }));
-    await writeFile(join(project, "package.json"), '{ "name": "project", "private": true }');
+    await writeFile(join(project, "kit.mjs"), kitProgram(scope));
     await writeFile(
       join(project, "program.mjs"),
       lockingProgram(`${scope}/client`, `${scope}/server`),
     );
     await succeed(project, [...add, ...(await sources(project))]);
     expect(await succeed(project, ["node", "program.mjs"])).toMatch(LOCKED);
+    expect(await succeed(project, ["node", "kit.mjs"])).toBe(SIMULATED);
     expect(await succeed(project, ["npx", "--no-install", "conclave", "version"])).toMatch(
       /^Conclave Version: /m,
     );
@@ -72,11 +72,4 @@ async function packed(manager: readonly string[], project: string): Promise<stri
   }
   const files = await readdir(project);
   return files.filter((file) => file.endsWith(".tgz")).map((file) => join(project, file));
-}
-
-async function succeed(cwd: string, [command = "", ...args]: readonly string[]): Promise<string> {
-  const env = packageManagerEnvironment();
-  const { code, output } = await run(command, args, { cwd, env, isQuiet: true });
-  expect(code, output).toBe(0);
-  return output;
 }

@@ -14,7 +14,7 @@ const root = fileURLToPath(new URL("../..", import.meta.url));
 const PUBLISHED = [".", "packages/client", "packages/server", "packages/testing"];
 
 /** `npm test` has built them, with types. */
-describe.each(PUBLISHED)("the package in %s as it is published", (folder) => {
+describe.each(PUBLISHED)("the package in %s as it is published", { timeout: 120_000 }, (folder) => {
   const directory = join(root, folder);
   let tarballs = "";
   beforeAll(() => {

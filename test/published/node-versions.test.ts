@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { run } from "../../scripts/commands.mjs";
 import { packageManagerEnvironment } from "../../scripts/install.mjs";
-import { LOCKED, lockingProgram } from "./locking-program.ts";
+import { LOCKED, lockingProgram } from "./programs.ts";
 
 const built = (name: string) =>
   new URL(`../../packages/${name}/dist/index.js`, import.meta.url).href;

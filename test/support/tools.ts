@@ -116,6 +116,8 @@ export const bun = foreign("bun", bunPath, ["--version"]);
 
 export const deno = foreign("deno", denoPath, ["--version"]);
 
+export const node26 = foreign("Node 26", process.env.NODE26_BINARY ?? "node26", ["--version"]);
+
 const builtClientPath = fileURLToPath(new URL("../../packages/client/dist", import.meta.url));
 
 /** The built SDK; `npm test` builds it before the tests run. */

@@ -1,5 +1,4 @@
 import { rename, rm } from "node:fs/promises";
-import { Level } from "level";
 import { errorCode, textOf } from "../disk/errors.ts";
 import { checkDirectoryAccess, nodeDisk } from "../disk/node-disk.ts";
 import type { LevelDamage } from "../level-files/find-damage.ts";
@@ -8,6 +7,7 @@ import type { RecordVisitor, TableOnDisk } from "../level-files/read-tables.ts";
 import { liveTables, readTables } from "../level-files/read-tables.ts";
 import { removeLeftovers } from "../level-files/remove-leftovers.ts";
 import { TableUnreadable } from "../level-files/table-file.ts";
+import { loadLevel } from "./load-level.ts";
 import type { HeldTables } from "./state-store.ts";
 
 /** A chained batch: everything put into it lands atomically. Faster by far than a batch of an array (1.9 µs to 8 an operation). */
@@ -78,6 +78,7 @@ const HOLD_ATTEMPTS_MAX = 10;
  * there and makes each uncached read unpack a block on the loop's thread: off.
  */
 export async function openLevel(directory: string): Promise<LevelDatabase> {
+  const { Level } = await loadLevel();
   const level = new Level<string, Uint8Array>(directory, {
     keyEncoding: "utf8",
     valueEncoding: "buffer",
