@@ -12,8 +12,8 @@ const recorded = readdirSync(releases, { recursive: true, encoding: "utf8" })
   .filter((file) => file.endsWith(".backups.gz"))
   .map((file) => join(releases, file));
 
-/** What a restore gives back: a new cluster has members of its own, and no alarms. */
-const restoredPart = ({ members, alarms, ...rest }: Answers) => rest;
+/** What a restore gives back: a new cluster has members of its own, no alarms, and no downgrade of its version. */
+const restoredPart = ({ members, alarms, clusterVersion, ...rest }: Answers) => rest;
 
 describe.each(recorded)("the backups in %s", (file) => {
   const answers: Readonly<Record<string, Answers>> = JSON.parse(

@@ -78,7 +78,7 @@ const CODECS: Readonly<Record<string, readonly [request: Codec<unknown>, answer:
     [PeerPath.leaseRemaining]: [leaseId, numbers],
     [PeerPath.ping]: [nothing, nothing],
     [PeerPath.snapshot]: [stateRecords, nothing],
-    [PeerPath.checkpoints]: [nothing, numbers],
+    [PeerPath.checkpoints]: [numbers, numbers],
     [PeerPath.stateWanted]: [numbers, nothing],
     [PeerPath.state]: [stateRecords, nothing],
     [PeerPath.changeMembership]: [

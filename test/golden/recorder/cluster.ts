@@ -26,9 +26,10 @@ export async function recordCluster(serverPath: string, target: string): Promise
     await cluster.form(["m1", "m2", "m3"]);
     await talkThroughFollower(cluster);
     await cluster.restartAll();
+    // Before any member receives a snapshot: a copy of the leader's state has no vote in the comparison.
+    await damageState(cluster, "m2");
     await joinAsLearner(cluster, "m4");
     await damageLog(cluster, "m3");
-    await damageState(cluster, "m2");
     await cluster.removeAllBut("m3");
     await writeFile(join(target, "peers.json"), cluster.conversations.toJson());
     const { client } = cluster.member("m3");
@@ -125,7 +126,7 @@ async function changeLastRevision(path: string): Promise<void> {
   if (last === undefined) throw new Error("nothing to damage");
   const [key, pair] = last;
   const damaged = Uint8Array.from(pair);
-  const at = damaged.lastIndexOf("n".charCodeAt(0));
+  const at = damaged.lastIndexOf("v".charCodeAt(0)); // in "value 40"
   damaged[at] = "m".charCodeAt(0);
   store.put(key, damaged);
   store.seal(store.appliedIndex);
