@@ -18,6 +18,8 @@ const conditions = [
 
 const UNITS = ["packages/*/src/**/*.test.ts", "scripts/*.test.ts"];
 const REST = ["test/**/*.test.ts", "examples/**/*.test.ts"];
+/** Tests that must fail, for the tests of the test commands. */
+const PLANTED = "test/runner/*.planted.ts";
 /** Units that turn every bit, cut power at every write, kill processes or wait through outages: most of the time of all units. */
 const LONG_UNITS = [
   "packages/server/src/storage/**/*-{flips,crash,kill}.test.ts",
@@ -67,17 +69,16 @@ export default defineConfig(({ mode }) => {
     resolve: { conditions },
     ssr: { resolve: { conditions } },
     test: {
-      include,
+      include: process.env.CONCLAVE_PLANTED === undefined ? include : [PLANTED],
       exclude: ["**/node_modules/**", "**/dist/**", ...exclude],
       env: mode === "quick" ? { CONCLAVE_QUICK: "1" } : {},
       globalSetup: mode === "quick" ? ["./test/support/quick-servers.ts"] : [],
+      setupFiles: ["./test/support/setup.ts"],
       pool: "forks",
       isolate: mode !== "quick", // a process for each file takes a second for each file
       maxWorkers: mode === "quick" ? 3 : 2, // quick tests wait for a third of their time
       testTimeout: 20_000,
-      ...(mode in CHOICES
-        ? { retry: 1, reporters: ["default", "./scripts/test-summary.mjs"] }
-        : {}),
+      ...(mode in CHOICES ? { reporters: ["default", "./scripts/test-summary.mjs"] } : {}),
     },
   };
 });

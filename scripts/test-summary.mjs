@@ -4,13 +4,6 @@
  * because its file or suite failed, counts as one failure.
  */
 
-/**
- * Tests that race with real time (processes, sockets, disks) may fail because the machine stood still: they are run once more, and named.
- * Where a failure is a broken promise, whenever it comes, passing the second time does not help.
- */
-const NEVER_UNSTEADY =
-  /^(packages\/(base|wire|raft|state-machine)|test\/(chaos|differential|disks|failure-modes|fuzz|interop|quarantine|simulation|threats))\//;
-
 export default class TestSummary {
   /**
    * @param {readonly import("vitest/node").TestModule[]} modules
@@ -28,15 +21,15 @@ export default class TestSummary {
       for (const test of module.children.allTests()) {
         const { state, errors = [] } = test.result();
         const name = `${module.relativeModuleId} > ${test.fullName}`;
-        const isUnsteady = state === "passed" && test.diagnostic()?.flaky === true;
-        if (isUnsteady) lines.push(`unsteady, failed once and passed when run again: ${name}`);
-        if (isUnsteady) lines.push(...errors.map(textOf));
+        if (test.diagnostic()?.flaky) {
+          lines.push(`passed on retry: ${name} (${test.meta().retryReason})`);
+          lines.push(...errors.map(textOf));
+        }
         if (state === "skipped") {
           count.skipped += 1;
           lines.push(`skipped: ${name}${noteOf(test)}`);
-        } else if (state === "passed" && !(isUnsteady && NEVER_UNSTEADY.test(name))) {
-          count.passed += 1;
-        } else failures.push(failureOf(name, errors[0]));
+        } else if (state === "passed") count.passed += 1;
+        else failures.push(failureOf(name, errors[0]));
       }
     }
     const failed = failures.length;

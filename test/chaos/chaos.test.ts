@@ -1,6 +1,5 @@
 import { testSeeds } from "@conclave/base/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { dayOf } from "../simulation/mutants/choice.ts";
 import { conclaveServer } from "../support/tools.ts";
 import { FAULT_KINDS } from "./faults/plan.ts";
 import { Launcher } from "./launch.ts";
@@ -10,9 +9,8 @@ import { faultTotals, runSeries } from "./series.ts";
 import { settings } from "./settings.ts";
 import { summaryOf } from "./summary.ts";
 
-/** Every other day the same. Each set has all kinds of faults. Count. */
+/** Enough to include all kinds of faults. Count. */
 const DEFAULT_RUNS = 20;
-const TURNS = 2;
 /** For one run while another is under way, on a machine that others use. Milliseconds. */
 const RUN_TIMEOUT_MS = 60_000;
 
@@ -25,7 +23,7 @@ const TRIAL_TIMEOUT_MS = 30_000;
 const FAILOVER_MS_MAX = 10_000;
 const HAND_OVER_MS_MAX = 1_000;
 
-const seeds = testSeeds(1 + (dayOf(new Date()) % TURNS) * DEFAULT_RUNS, DEFAULT_RUNS);
+const seeds = testSeeds(1, DEFAULT_RUNS);
 const { faults, holdMsMax, trials, isPrinting, isReporting } = settings;
 const missing = conclaveServer.present ? sandbox().missing : "conclave: not built";
 const because = missing === null ? "" : ` (${missing})`;

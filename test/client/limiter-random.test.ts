@@ -56,7 +56,7 @@ test.each(testSeeds(1, 3))(
 );
 
 test("a limit by the quarter of an hour lasts no longer for a customer when all processes are replaced", () =>
-  simulate({ members: 1, limit: "2h" }, async (sim) => {
+  simulate({ members: 1, limit: "2h", seed: 1 }, async (sim) => {
     const limiterOf = (client: Client) =>
       client.limiter("logins", { rate: 5, per: "15m", exact: true });
     const [first, second] = [sim.client(), sim.client()];

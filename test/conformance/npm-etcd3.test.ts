@@ -10,6 +10,7 @@ import {
 } from "etcd3";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { describeEachServer } from "../support/each-server.ts";
+import { retryOn } from "../support/retry.ts";
 
 describeEachServer("npm etcd3", (server) => {
   let client: Etcd3;
@@ -176,9 +177,10 @@ describeEachServer("npm etcd3", (server) => {
     expect(await client.get(key).string()).toBe("20");
   });
 
-  // The client looks for its predecessor and then watches it from "now": what happens in between it never hears of, and
-  // waits for ever. Ordered as below that is rare, on a busy machine not rare enough: one more attempt tells it from a fault.
-  const clientsRace = { retry: 2, timeout: 8_000 };
+  const clientsRace = retryOn(
+    /^Test timed out/,
+    "etcd3 reads its predecessor and then watches it from the current revision, so it can miss the deletion and wait forever",
+  );
   test("election: leadership passes on, and an observer is told", clientsRace, async () => {
     const election = client.election(`${server.prefix("npm")}election`, 5);
     const observer = await election.observe();

@@ -1,5 +1,6 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { testSeed } from "@conclave/base/testing";
 import { connect } from "@conclave/client";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { describeEachServer } from "../support/each-server.ts";
@@ -31,6 +32,7 @@ describeEachServer(
         if (text !== claim && !text.startsWith(`${claim} `)) lies.push(`${text} // ${claim}`);
       });
       const log = vi.spyOn(console, "log").mockReturnValue();
+      vi.stubEnv("CONCLAVE_SEED", String(testSeed(1))); // for examples that simulate without a seed
       try {
         await import(file);
       } finally {
@@ -38,6 +40,7 @@ describeEachServer(
         await client.close();
         log.mockRestore();
         vi.unstubAllGlobals();
+        vi.unstubAllEnvs();
       }
       expect(lies).toEqual([]);
     };

@@ -15,7 +15,7 @@ import type { QueueTerms, Recipe } from "./queue-terms.ts";
 
 /** How long the turns are taken, after everyone has had two. `CONCLAVE_INTEROP_MS=60000` makes it a minute. */
 const DURATION_MS = Number(process.env.CONCLAVE_INTEROP_MS ?? 10_000);
-const SEED = chooseSeed();
+const SEED = chooseSeed(1);
 const START_TIMEOUT_MS = 120_000;
 /** Each kill of a holder costs the rest its TTL. */
 const TEST_TIMEOUT_MS = 120_000 + 2 * DURATION_MS;

@@ -2,7 +2,6 @@ import { fileURLToPath } from "node:url";
 import { testSeeds } from "@conclave/base/testing";
 import { expect, test } from "vitest";
 import { type CommandResult, runCommand } from "../support/run-command.ts";
-import { dayOf } from "./mutants/choice.ts";
 
 const program = fileURLToPath(new URL("../../scripts/run.mjs", import.meta.url));
 /** A run takes a third of a second; some wait for a machine that others use. Milliseconds. */
@@ -16,9 +15,8 @@ export function runSimulations(
   return runCommand(process.execPath, [program, "sim", "--jobs", "1", ...args], { timeoutMs });
 }
 
-/** Each half has a thousand seeds, of which every fourth day has the same. Count. */
-const TURNS = 4;
-const SEEDS_A_TURN = 250;
+/** Of each half. `npm run soak` runs fresh ones. Count. */
+const SEEDS = 250;
 const QUICK_SEEDS = 25;
 
 /**
@@ -27,8 +25,7 @@ const QUICK_SEEDS = 25;
  */
 export function testHalf(first: number): void {
   const isQuick = process.env.CONCLAVE_QUICK !== undefined;
-  const turn = isQuick ? 0 : dayOf(new Date()) % TURNS;
-  const seeds = testSeeds(first + turn * SEEDS_A_TURN, isQuick ? QUICK_SEEDS : SEEDS_A_TURN);
+  const seeds = testSeeds(first, isQuick ? QUICK_SEEDS : SEEDS);
   const timeoutMs = 60_000 + seeds.length * SEED_TIMEOUT_MS;
   test(
     `every promise is kept over ${seeds.length} seeds, and they reach what they are to reach`,

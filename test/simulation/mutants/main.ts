@@ -1,10 +1,10 @@
 /**
- * `npm run mutants [-- ID…] [--all] [--held] [--seeds N] [--report]`: hunts the named mutants, or all, or those whose
- * turn it is, or those that only tests hold so far. `CONCLAVE_SEED` is the first seed, and chooses whose turn it is.
+ * `npm run mutants [-- ID…] [--all] [--held] [--seeds N] [--report]`: hunts the named mutants, or all, or those that only
+ * tests detect so far. By default it hunts a fixed sample. `CONCLAVE_SEED` is the first seed.
  */
 import { parseArgs } from "node:util";
 import { HELD, HUNTED, MUTANTS, QUICKLY_HUNTED } from "./all.ts";
-import { dayOf, mutantsNamed, partOf } from "./choice.ts";
+import { mutantsNamed, sampleOf } from "./choice.ts";
 import { type HuntOptions, huntAll, type Verdict } from "./hunter.ts";
 import { mutantsSection } from "./table.ts";
 
@@ -22,7 +22,6 @@ const { values, positionals } = parseArgs({
 });
 
 const { CONCLAVE_SEED } = process.env;
-const turn = CONCLAVE_SEED === undefined ? dayOf(new Date()) : Number(CONCLAVE_SEED);
 const options: HuntOptions = {
   root: process.cwd(),
   firstSeed: Number(CONCLAVE_SEED ?? 1),
@@ -33,7 +32,7 @@ const options: HuntOptions = {
 function chosen(): readonly (typeof MUTANTS)[number][] {
   if (positionals.length > 0) return mutantsNamed(MUTANTS, positionals);
   if (values.held) return HELD;
-  return values.all ? HUNTED : partOf(QUICKLY_HUNTED, turn);
+  return values.all ? HUNTED : sampleOf(QUICKLY_HUNTED);
 }
 
 function lineOf({ mutant, outcome, seeds, reason, elapsedMs }: Verdict): string {
@@ -44,9 +43,8 @@ function lineOf({ mutant, outcome, seeds, reason, elapsedMs }: Verdict): string 
 }
 
 const mutants = chosen();
-const whose = mutants === HUNTED ? "all" : `turn ${turn}`;
 process.stdout.write(
-  `   ${mutants.length} of ${HUNTED.length} mutants (${whose}), seeds from ${options.firstSeed}\n`,
+  `   ${mutants.length} of ${HUNTED.length} mutants, seeds from ${options.firstSeed}\n`,
 );
 const verdicts = await huntAll(mutants, options, (verdict) => {
   process.stdout.write(lineOf(verdict));

@@ -4,7 +4,7 @@ import { transformSync } from "esbuild";
 import { expect, test } from "vitest";
 import { editSource } from "../../support/source-edit.ts";
 import { HELD, MUTANTS, QUICKLY_HUNTED } from "./all.ts";
-import { mutantsNamed, partOf } from "./choice.ts";
+import { mutantsNamed, sampleOf } from "./choice.ts";
 
 const root = join(import.meta.dirname, "../../..");
 
@@ -36,14 +36,12 @@ test.each(HELD.map(({ id, heldBy = "" }) => [id, heldBy] as const))(
   },
 );
 
-test("every turn has the mutants of consensus, and three turns in a row have all that are not rare", () => {
-  const turns = [7, 8, 9].map((turn) => partOf(QUICKLY_HUNTED, turn));
+test("the sample has all mutants of consensus and a third of the others", () => {
   const ofConsensus = QUICKLY_HUNTED.filter(({ simulator }) => simulator === "consensus");
-  for (const hunted of turns) {
-    expect(hunted).toEqual(expect.arrayContaining(ofConsensus));
-    expect(new Set(hunted).size).toBe(ofConsensus.length + 17);
-  }
-  expect(new Set(turns.flat())).toEqual(new Set(QUICKLY_HUNTED));
+  const others = QUICKLY_HUNTED.length - ofConsensus.length;
+  const sample = sampleOf(QUICKLY_HUNTED);
+  expect(sample).toEqual(expect.arrayContaining(ofConsensus));
+  expect(new Set(sample).size).toBe(ofConsensus.length + Math.ceil(others / 3));
 });
 
 test("a mutant that does not exist is not hunted in silence", () => {

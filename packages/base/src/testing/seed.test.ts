@@ -7,9 +7,9 @@ beforeEach(() => {
 });
 afterEach(() => vi.unstubAllEnvs());
 
-test("without variables the usual seeds run, or any", () => {
+test("without variables the seeds are the same in every run", () => {
   expect(chooseSeed(7)).toBe(7);
-  expect(chooseSeed()).not.toBe(chooseSeed());
+  expect(chooseSeed()).toBe(135_947_899); // from the title of this test
   expect(testSeeds(20, 3)).toEqual([20, 21, 22]);
 });
 

@@ -1,7 +1,7 @@
 import { expect, onTestFailed } from "vitest";
 
-/** The seed to run with: `CONCLAVE_SEED`, else the usual one, else one drawn at random. */
-export function chooseSeed(usual: number = drawSeed()): number {
+/** The seed to run with: `CONCLAVE_SEED`, else the usual one. By default that is a hash of the test's name, so every run has the same. */
+export function chooseSeed(usual: number = seedOfTestName()): number {
   return setting("CONCLAVE_SEED") ?? usual;
 }
 
@@ -40,8 +40,9 @@ export function replayCommand(seed: number): string {
   return `CONCLAVE_SEED=${seed} ${settings.join("")}npx vitest run ${path}`;
 }
 
-function drawSeed(): number {
-  return crypto.getRandomValues(new Uint32Array(1))[0]!;
+function seedOfTestName(): number {
+  const name = expect.getState().currentTestName ?? "";
+  return [...name].reduce((hash, char) => (Math.imul(hash, 31) + char.charCodeAt(0)) >>> 0, 1);
 }
 
 /** A seed with a typing error must not replay another run. */

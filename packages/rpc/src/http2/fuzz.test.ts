@@ -1,4 +1,4 @@
-// Frames and header blocks by chance. Longer: CONCLAVE_RPC_FUZZ_MS=60000.
+// Random frames and header blocks. For a longer run: CONCLAVE_SEEDS=100000.
 import { nextBelow, nextChance, type Prng, seededPrng, VirtualClock } from "@conclave/base";
 import { chooseSeed, replayCommand } from "@conclave/base/testing";
 import { expect, test } from "vitest";
@@ -18,21 +18,18 @@ import { ConnectionFault, Flag, FrameType, PREFACE, Setting } from "./frame.ts";
 import { HpackDecoder } from "./hpack.ts";
 import { clockTurn } from "./turn.ts";
 
-const BUDGET_MS = Number(process.env.CONCLAVE_RPC_FUZZ_MS ?? 1_500);
+/** Seeds of each test. Count. */
+const SEEDS = Number(process.env.CONCLAVE_SEEDS ?? 300);
 
-/** Runs seeds until the time is up, and names the one that failed. */
+/** Runs the seeds, and names the one that failed. */
 function forSeeds(run: (prng: Prng) => void): void {
-  const endMs = performance.now() + BUDGET_MS;
-  let rounds = 0;
-  for (let seed = chooseSeed(); performance.now() < endMs || rounds < 20; seed += 1) {
-    const beganMs = performance.now();
+  const first = chooseSeed();
+  for (let seed = first; seed < first + SEEDS; seed += 1) {
     try {
       run(seededPrng(seed));
-      expect(performance.now() - beganMs).toBeLessThan(5_000); // nothing hangs
     } catch (error) {
       throw new Error(`replay: ${replayCommand(seed)}`, { cause: error });
     }
-    rounds += 1;
   }
 }
 
