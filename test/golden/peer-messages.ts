@@ -52,6 +52,10 @@ const numbers = codec<readonly number[]>(
   (body) => decodeNumbers(body, body.length / 8),
   (values) => encodeNumbers(...values),
 );
+const optionalNumbers = codec<readonly number[] | null>(
+  (body) => (body.length === 0 ? null : decodeNumbers(body, body.length / 8)),
+  (values) => encodeNumbers(...(values ?? [])),
+);
 /** Eight bytes. */
 const leaseId = codec<bigint>(
   (body) => Buffer.from(body).readBigInt64BE(),
@@ -78,7 +82,7 @@ const CODECS: Readonly<Record<string, readonly [request: Codec<unknown>, answer:
     [PeerPath.leaseRemaining]: [leaseId, numbers],
     [PeerPath.ping]: [nothing, nothing],
     [PeerPath.snapshot]: [stateRecords, nothing],
-    [PeerPath.checkpoints]: [numbers, numbers],
+    [PeerPath.checkpoints]: [optionalNumbers, numbers],
     [PeerPath.stateWanted]: [numbers, nothing],
     [PeerPath.state]: [stateRecords, nothing],
     [PeerPath.changeMembership]: [
