@@ -7,12 +7,12 @@ interface Audience {
 }
 
 /**
- * Who listens to a signal of those that somebody listens to. One listener is put on a signal, however many there are here:
- * people share one signal among all they do, and Node takes more than ten listeners for a leak.
+ * The callbacks of each signal. A signal gets one event listener however many callbacks it has, because programs share one
+ * signal among all their calls and Node reports more than ten listeners as a leak.
  */
 const audiences = new WeakMap<AbortSignal, Audience>();
 
-/** Calls back once when `signal` aborts, at once if it has. Returns the way to stop listening. */
+/** Calls back once when `signal` aborts, immediately if it already has. Returns a function that stops listening. */
 export function onAbort(signal: AbortSignal | undefined, callback: () => void): () => void {
   if (signal === undefined) return () => {};
   if (signal.aborted) {
@@ -40,12 +40,12 @@ function audienceOf(signal: AbortSignal): Audience {
   return audience;
 }
 
-/** All of them: their reasons are the errors that what they end shall reject with. */
+/** The signals of all {@link JointSignal}s. Their reasons are the errors that the aborted operations reject with. */
 const jointSignals = new WeakSet<AbortSignal>();
 
 /**
- * The error of what an aborted signal ended: CANCELLED, with the caller's reason as its cause; for a step of what a
- * {@link JointSignal} ended, its reason.
+ * The error for an operation that `signal` ended: CANCELLED, caused by the caller's reason; or the reason of a {@link
+ * JointSignal}.
  */
 export function endedBy(signal: AbortSignal, outcome: Outcome): ConclaveError {
   const cause: unknown = signal.reason;
@@ -55,7 +55,7 @@ export function endedBy(signal: AbortSignal, outcome: Outcome): ConclaveError {
   return new ConclaveError("CANCELLED", outcome, "cancelled by the caller's signal", { cause });
 }
 
-/** The error of an operation that may have taken effect all the same: `error`, saying so. */
+/** Returns `error` with outcome `"unknown"`, for an operation that may have taken effect anyway. */
 export function inDoubt<Thrown>(
   error: Thrown,
   what = "it may have taken effect",
@@ -66,8 +66,8 @@ export function inDoubt<Thrown>(
 }
 
 /**
- * One signal that several others abort, with the reason of the first. Dispose it when what it ends is over: listeners on
- * signals that outlive it would pile up (AbortSignal.any offers no way to let go).
+ * A signal that aborts with the first of several others. Dispose of it when the operation is over, or listeners accumulate
+ * on the signals that outlive it; AbortSignal.any has no way to detach.
  */
 export class JointSignal implements Disposable {
   readonly #controller = new AbortController();
@@ -78,7 +78,7 @@ export class JointSignal implements Disposable {
     for (const signal of signals) this.alsoEndWith(signal);
   }
 
-  /** Aborts with the reason of `signal` too, as it is. */
+  /** Adds a signal whose reason is passed on unchanged. */
   alsoEndWith(signal: AbortSignal): void {
     this.stopWith(onAbort(signal, () => this.end(signal.reason)));
   }
@@ -92,7 +92,7 @@ export class JointSignal implements Disposable {
     this[Symbol.dispose]();
   }
 
-  /** Has `stop` called when it is over. */
+  /** Registers `stop` to be called on abort or disposal. */
   protected stopWith(stop: () => void): void {
     this.#stops.push(stop);
   }
@@ -102,10 +102,7 @@ export class JointSignal implements Disposable {
   }
 }
 
-/**
- * The caller's signal and a time limit as one, for an operation of several steps. It aborts with the error that the
- * operation shall reject with.
- */
+/** The caller's signal and a timeout combined, for an operation of several steps. It aborts with the error to reject with. */
 export class OperationLimit extends JointSignal {
   constructor(
     clock: Clock,

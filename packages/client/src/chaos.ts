@@ -1,7 +1,7 @@
 import type { Timer } from "@conclave/base";
 import { must } from "./arguments.ts";
-import { isDevelopment } from "./ownership/blind-hold.ts";
 import type { Hold } from "./ownership/hold.ts";
+import { isDevelopment } from "./ownership/warnings.ts";
 import type { BegunHold, Runtime } from "./runtime.ts";
 
 /** A hold is taken away within so long, or when it is released, ms. */

@@ -263,6 +263,14 @@ function whoWaits({ label, host, pid }: WaitingLock): string {
   return pid === null ? "another client" : `process ${pid} on ${host ?? "an unknown host"}`;
 }
 
+function selfDeadlockText({ name, waitingOn }: WaitingLock): string {
+  const held = waitingOn.map((key) => key.slice(0, key.lastIndexOf("/")));
+  if (held.length === 0 || held.includes(name)) {
+    return "the task that asks for it holds it already. Free it first, or make both requests { reentrant: true }";
+  }
+  return `the task holds ${JSON.stringify(held[0])}, and a lock waits for every lock below its own name. Use names that are not nested`;
+}
+
 /** Tasks of a circle that the message of a {@link DeadlockError} names. Count. */
 const SHOWN_MAX = 10;
 
@@ -294,7 +302,7 @@ export class DeadlockError extends ConclaveError {
     if (cycle.length > SHOWN_MAX) path.push(`and ${cycle.length - SHOWN_MAX} more`);
     const why =
       cycle.length === 1
-        ? "the task that asks for it holds it already. Free it first, or make both requests { reentrant: true }"
+        ? selfDeadlockText(cycle[0]!)
         : `each waits for the next: ${path.join(", ")}`;
     const message = `waiting for ${JSON.stringify(lockName)} would never end: ${why}`;
     super("DEADLOCK", "not-applied", message);

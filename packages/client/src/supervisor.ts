@@ -50,7 +50,7 @@ export interface Supervision {
   /** Ends the work. A step in progress has to observe it by itself. */
   readonly signal: AbortSignal;
   /** Receives every error except outages and lost sessions, holds and revisions, which are routine. */
-  readonly reporter: ErrorReporter;
+  readonly reporter: Pick<ErrorReporter, "report">;
   /** Errors that end the work. Only for work that a caller awaits. Default: none. */
   readonly isFatal?: (error: unknown) => boolean;
   /** Default: {@link BACKGROUND_DELAY}. */

@@ -7,7 +7,7 @@ import type { KeyValue } from "../kv/key-value.ts";
 import { textOf } from "../kv/keys.ts";
 import { op, type RangeResult } from "../kv/op.ts";
 import { discardEntry } from "../ownership/cleanup.ts";
-import { abandoned, entryKey, queuePrefix } from "../ownership/entry.ts";
+import { abandon, type Creation, entryKey, queuePrefix, sendCreation } from "../ownership/entry.ts";
 import { disagreementError } from "../ownership/order.ts";
 import { Backoff, FOREGROUND_DELAY, isOutage, isUncertain, retry } from "../retry.ts";
 import { drawNonce } from "../runtime.ts";
@@ -74,7 +74,7 @@ export async function arrive(
   const leaseId = await persist(() => session.open({ signal }));
   const key = entryKey(name, leaseId, drawNonce(runtime.prng));
   let isUnderWay = false;
-  let wasUncertain = false;
+  const creation: Creation = { session, leaseId, wasUncertain: false, inFlight: null };
   let refusal: unknown = null;
   const backoff = new Backoff(runtime.prng, FOREGROUND_DELAY.minMs, FOREGROUND_DELAY.maxMs);
   try {
@@ -90,13 +90,17 @@ export async function arrive(
         const reads = glanceReads(name, key, rounds);
         const txn = context.txn();
         // A full store refuses every transaction that may write.
-        const { results } = await (isFull(refusal)
+        const arriving = isFull(refusal)
           ? txn.then(...reads)
           : txn
               .if(compare({ key }).absent(), isSame)
               .then(op.put(key, arrivalText(parties), { leaseId }), ...reads)
-              .else(...reads)
-        ).commit({ signal });
+              .else(...reads);
+        const { results } = await sendCreation<{ readonly results: readonly unknown[] }>(
+          creation,
+          (options) => arriving.commit(options),
+          signal,
+        );
         isUnderWay = false;
         const glance = glanceOf(name, results.slice(-reads.length) as unknown as GlanceResults);
         ({ rounds, roundsRevision } = glance);
@@ -106,20 +110,18 @@ export async function arrive(
         }
         const arrival = { key, revision: glance.own.createRevision, parties };
         assertAgreement(name, arrival, glance.first);
-        return { arrival, leaseId, after, wasUncertain, glance };
+        return { arrival, leaseId, after, wasUncertain: creation.wasUncertain, glance };
       } catch (error) {
         // The same key again: two arrivals cannot come of it.
         const mayAskAgain = isUncertain(error) || (isPatient && isOutage(error));
         if (!mayAskAgain || signal.aborted) throw error;
-        wasUncertain ||= isUncertain(error);
+        creation.wasUncertain ||= isUncertain(error);
         refusal = error;
         await pause(runtime.clock, backoff.nextDelayMs(), signal);
       }
     }
   } catch (error) {
-    const reason = abandoned(context, { session, leaseId }, [key], signal, error, {
-      isOneRequest: !wasUncertain,
-    });
+    const reason = abandon(context, creation, [key], signal, error);
     throw isUnderWay && (signal.aborted || isUncertain(error))
       ? inDoubt(reason, TRIP_UNKNOWN)
       : reason;

@@ -1,10 +1,8 @@
 import { EXCLUSIVE } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
-import { beginWait } from "../diagnostics.ts";
 import { LockLostError } from "../errors.ts";
 import { limitsOf } from "../limits.ts";
-import { explainTimeout, isTimeout } from "../locks/explain-timeout.ts";
-import { AcquisitionLimit } from "../ownership/acquisition.ts";
+import { Acquisition, waitToAcquire } from "../locks/acquisition.ts";
 import {
   CANDIDATE_SUFFIX,
   type Entering,
@@ -12,6 +10,7 @@ import {
   type QueueEntry,
 } from "../ownership/entry.ts";
 import { waitUntilGranted } from "../ownership/wait.ts";
+import { retry } from "../retry.ts";
 import {
   CAMPAIGN_RULES,
   type CampaignOptions,
@@ -22,61 +21,43 @@ import { Term, transferMark } from "./term.ts";
 
 type Candidacy = CampaignOptions & { readonly value: ElectionValue };
 
-/** How far a candidacy came. */
-interface Progress {
-  /** When it came to stand in the server's queue; null if it does not. */
-  askedAt: number | null;
-}
-
 /**
- * Stands for an election until it is won. The term's work is told to stop when `ending` aborts, too.
- * @throws ConclaveError TIMEOUT or CANCELLED, after which nothing is left in the queue; SessionLostError if there is no timeout to
- *   wait for
+ * Campaigns until elected.
+ * @param onQueued called whenever the candidate has entered the server's queue
+ * @throws ConclaveError TIMEOUT or CANCELLED, after which nothing is left in the queue; SessionLostError
  */
 export async function campaign(
   context: ClientContext,
   name: string,
   options: Candidacy,
-  ending: AbortSignal | null,
+  onQueued?: () => void,
 ): Promise<Term> {
-  using limit = new AcquisitionLimit(context, limitsOf(options, CAMPAIGN_RULES), () => {
-    return `campaigning for ${JSON.stringify(name)}`;
-  });
-  const progress: Progress = { askedAt: null };
-  const endWait = beginWait("election", [name]);
-  for (;;) {
-    try {
-      const term = await campaignOnce(context, name, options, limit, progress);
-      endWait?.(null);
-      if (ending !== null) term.endWith(ending);
-      return term;
-    } catch (error) {
-      if (typeof options.session !== "object" && limit.beginsAnew(error)) continue;
-      endWait?.(error);
-      if (!isTimeout(error) || !limit.signal.aborted) throw error;
-      throw await explainTimeout(context, [name], error, progress.askedAt);
-    }
-  }
+  const what = () => `campaigning for ${JSON.stringify(name)}`;
+  using acquisition = new Acquisition(context, limitsOf(options, CAMPAIGN_RULES), what);
+  const wait = { kind: "election", names: [name], session: options.session } as const;
+  return await waitToAcquire(context, acquisition, wait, () =>
+    campaignOnce(context, name, options, acquisition, onQueued),
+  );
 }
 
 async function campaignOnce(
   context: ClientContext,
   name: string,
   options: Candidacy,
-  limit: AcquisitionLimit,
-  progress: Progress,
+  acquisition: Acquisition,
+  onQueued: (() => void) | undefined,
 ): Promise<Term> {
   const { value } = options;
   const { session, closeOwn } = context.sessions.choose(options.session);
   try {
-    limit.restOn(session);
-    const { signal } = limit;
+    acquisition.bindTo(session);
+    const { signal } = acquisition;
     const kind = { claim: EXCLUSIVE, suffix: CANDIDATE_SUFFIX };
-    const isPatient = options.timeout !== undefined;
-    const entering = { names: [name], ...kind, value: electionBytes(value), session, isPatient };
+    const entering = { names: [name], ...kind, value: electionBytes(value), session };
     let entry = await enterQueue(context, entering, signal);
     let revision = entry.createRevision;
-    progress.askedAt = revision;
+    acquisition.queuedAt = revision;
+    onQueued?.();
     if (!entry.wasGranted) {
       ({ entry, revision } = await standUntilElected(context, entering, entry, signal));
     }
@@ -89,8 +70,8 @@ async function campaignOnce(
 }
 
 /**
- * Waits as a candidate until elected. One who had to step back for a transfer stands again, behind the others.
- * @returns its entry, which may be a later one then, and the revision that proved it
+ * Waits until elected. A candidate that had to step back for a transfer queues again, behind the others.
+ * @returns its last entry, and the revision that proved the grant
  * @throws as {@link waitUntilGranted} does
  */
 async function standUntilElected(
@@ -114,12 +95,12 @@ async function standUntilElected(
 }
 
 async function hadToStepBack(
-  { kv }: ClientContext,
+  { kv, runtime }: ClientContext,
   entry: QueueEntry,
   signal: AbortSignal,
 ): Promise<boolean> {
   const key = transferMark(entry.keys[0]!);
-  if ((await kv.get(key, { signal })) === null) return false;
-  kv.delete(key).catch(() => {}); // It goes with the lease of who leads now, too.
+  if ((await retry(runtime, { signal }, () => kv.get(key, { signal }))) === null) return false;
+  kv.delete(key).catch(() => {}); // If this fails, the key expires with its lease.
   return true;
 }

@@ -12,13 +12,13 @@ import type { Term } from "./term.ts";
 
 /** What {@link Client.election} takes besides the name. */
 export interface ElectionOptions {
-  /** What this candidate says of itself. Default: an empty text. */
+  /** The value that observers see while this candidate leads. Default: an empty string. */
   readonly value?: ElectionValue;
 }
 
 /**
- * One leader by name, in the order of candidacy. Go's `concurrency.Election`, `etcdctl elect` and the `v3election`
- * service stand in the same queues.
+ * Elects one leader for a name, in the order of candidacy. Go's `concurrency.Election`, `etcdctl elect` and the `v3election`
+ * service use the same queues.
  *
  * @example
  * ```ts
@@ -28,7 +28,7 @@ export interface ElectionOptions {
  * ```
  */
 export class Election {
-  /** As it was asked for; within the client's namespace. */
+  /** The name, within the client's namespace. */
   readonly name: string;
   readonly #context: ClientContext;
   readonly #value: ElectionValue;
@@ -43,26 +43,26 @@ export class Election {
 
   /**
    * Waits to be elected.
-   * @throws ConclaveError TIMEOUT or CANCELLED, after which the candidacy is withdrawn; SessionLostError if the session
-   *   was lost while waiting, and there is no `timeout` to wait for: campaign again, or use {@link lead}
+   * @throws ConclaveError TIMEOUT or CANCELLED, after which the candidacy is withdrawn; SessionLostError if there is no
+   *   `timeout` and the candidate loses its place together with its session: pass `FOREVER`, or use {@link lead}
    */
-  campaign(options: CampaignOptions = {}): Promise<Term> {
-    return this.#campaign(options, null);
+  async campaign(options: CampaignOptions = {}): Promise<Term> {
+    return campaign(this.#context, this.name, { ...options, value: options.value ?? this.#value });
   }
 
   /**
-   * Runs `body` whenever this client leads, for ever: after a lost term it campaigns again, and never starts a term
-   * before the body of the last one has ended. Pass `term.signal` on, for it aborts when the lead is about to be lost.
+   * Runs `body` whenever this client leads. After a term ends it campaigns again, but never before the previous body has
+   * ended. Pass `term.signal` to the work: it aborts when the leadership is about to be lost.
    *
-   * A body that returns while it leads gives up the lead, and stands again behind the other candidates.
+   * A body that returns resigns, and the client queues behind the other candidates, at most ten times a second.
    *
-   * A short outage of the cluster ends the term at most: what it makes the body throw does not end `lead`, unless
-   * `onError` says so.
+   * An outage ends at most the term, unless `onError` says otherwise. Once the client has been a candidate, a campaign that
+   * fails is retried with backoff; errors other than outages are reported as the process warning `CONCLAVE_LEAD`.
    *
-   * Ends when `signal` aborts or the client is closed, after the body has ended.
-   * @throws what `body` threw, unless it threw because its term was over, or `onError` has this client stand again;
-   *   ConclaveError for an error that campaigning again cannot mend (PERMISSION_DENIED, …), and CLOSED if the client was closed
-   *   before the call
+   * Resolves when `signal` aborts or the client is closed, after the body has ended.
+   * @throws what `body` threw, unless its term was over or `onError` chose to continue; ConclaveError if the first campaign
+   *   is refused (PERMISSION_DENIED, …), and CLOSED if the client was closed before the call
+   *
    * @example
    * ```ts
    * const shutdown = new AbortController();
@@ -80,21 +80,20 @@ export class Election {
   async lead(body: (term: Term) => void | Promise<void>, options: LeadOptions = {}): Promise<void> {
     this.#context.sessions.assertOpen();
     must(typeof body === "function", "body", "a function", body);
-    const campaign = (signal: AbortSignal, ending: AbortSignal) =>
-      this.#campaign({ signal }, ending);
-    return lead({ campaign }, this.#context.runtime, body, options);
+    return lead(this.#context, this.name, this.#value, body, options);
   }
 
   /**
-   * Goes on with a term after a crash and restart, within the time that the lease had left: the same term, with the same
-   * fence and value, so that nobody else leads in between. What it stands on is from now on this client's session.
+   * Continues a term after a crash and restart, as long as its lease has not expired. The term keeps its fence and value and
+   * moves to this client's session, so no other candidate leads in between.
    *
-   * Meant for a process that takes the place of a dead one. If that one lives after all, its term ends as `stolen`.
-   * @param token of {@link Term.token}, kept where a restart finds it
-   * @returns null if that term is over: campaign
-   * @throws TypeError for what is no token of this election; ConclaveError FAILED_PRECONDITION if the session to resume it on
-   *   holds it already; TIMEOUT, CANCELLED or another, after which the term is as it was, or, if the server may have moved
-   *   it, given up; SessionLostError
+   * It is meant for a process that replaces a dead one. If the old process is still alive, its term ends as `stolen`.
+   * @param token the saved {@link Term.token}
+   * @returns null if that term is over
+   * @throws TypeError for an invalid token or one of another election; ConclaveError FAILED_PRECONDITION if the session
+   *   already holds the term; TIMEOUT, CANCELLED or another code, after which the term is unchanged or, if the server may
+   *   have moved it, given up; SessionLostError
+   *
    * @example
    * ```ts
    * const election = client.election("billing", { value: "host-a" });
@@ -110,7 +109,7 @@ export class Election {
   }
 
   /**
-   * Who leads now, by a linearizable read; null if nobody does.
+   * The current leader, from a linearizable read; null if there is none.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
   async leader(options: CallOptions = {}): Promise<Leader | null> {
@@ -126,28 +125,23 @@ export class Election {
   }
 
   /**
-   * Who leads now, and every change; null while nobody does. A slow reader may miss leaders in between, never the
-   * latest. It never ends by itself: leave the loop, or abort `signal`, which also ends the wait for a change.
-   * @throws (while it is read) ConclaveError CANCELLED, CLOSED, PERMISSION_DENIED, UNAUTHENTICATED
+   * Yields the current leader and then every change; null while there is no leader. A slow reader may skip leaders, but
+   * never the latest. The loop ends when the client is closed. After the first value, failed reads are retried with backoff,
+   * and errors other than outages are reported as the process warning `CONCLAVE_OBSERVE`.
+   * @throws (while iterating) ConclaveError CANCELLED when `signal` aborts; CLOSED, PERMISSION_DENIED or UNAUTHENTICATED
+   *   before the first value
    */
   async *observe(
     options: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<Leader | null, void, undefined> {
     checkOptions(options, { signal: "signal" });
+    this.#context.sessions.assertOpen();
     using limit = new OperationLimit(
       this.#context.runtime.clock,
       `observing ${JSON.stringify(this.name)}`,
       options,
     );
+    limit.alsoEndWith(this.#context.closed);
     yield* observeLeader(this.#context, this.name, limit.signal);
-  }
-
-  async #campaign(options: CampaignOptions, ending: AbortSignal | null): Promise<Term> {
-    return campaign(
-      this.#context,
-      this.name,
-      { ...options, value: options.value ?? this.#value },
-      ending,
-    );
   }
 }

@@ -1,10 +1,14 @@
 import type { Timer } from "@conclave/base";
-import { onAbort, pause } from "../abort.ts";
+import { JointSignal, onAbort } from "../abort.ts";
 import { checkOptions, type Rules } from "../arguments.ts";
-import { ConclaveError, type ErrorCode, LockLostError } from "../errors.ts";
+import type { ClientContext } from "../context.ts";
+import { ConclaveError, LockLostError } from "../errors.ts";
 import { type Duration, durationMs } from "../limits.ts";
-import { Backoff, isOutage } from "../retry.ts";
+import { isKind, isOutage } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
+import { ErrorReporter, type Supervision, supervise } from "../supervisor.ts";
+import { campaign } from "./campaign.ts";
+import type { ElectionValue } from "./leader.ts";
 import type { Term } from "./term.ts";
 
 /**
@@ -30,23 +34,23 @@ import type { Term } from "./term.ts";
  * ```
  */
 export interface LeadOptions {
-  /** Ends it all: the term's signal aborts, and once `body` has ended, the lead is given up. */
+  /** Stops leading: the term's signal aborts, and the client resigns once `body` has ended. */
   readonly signal?: AbortSignal;
-  /** How long `body` may take to end after its term's signal aborted. Default: the session's margin is all there is. */
+  /** How long `body` may take to end after its term's signal aborts. Default: no limit is enforced. */
   readonly grace?: Duration;
   /**
-   * What to do when `body` overruns the grace: go on waiting, since a second term must not overlap it (`"wait"`, the
-   * default); end the process with code 70 (`"exit"`), which is what makes sure; or a function of your own.
+   * What to do when `body` exceeds the grace period: keep waiting, because a second term must not overlap it (`"wait"`, the
+   * default); exit the process with code 70 (`"exit"`), which guarantees that it stops; or call a function.
    */
   readonly onOverrun?: "wait" | "exit" | ((term: Term) => void);
   /**
-   * What follows when `body` throws while it leads. The term ends in any case.
-   * - `"stand-again"`: this client campaigns again, after a pause that grows while terms keep failing
+   * What to do when `body` throws while it leads. The term ends in any case.
+   * - `"stand-again"`: campaign again, with backoff while terms keep failing
    * - `"throw"`: `lead` rejects with the error
-   * - a function: is told of the error, and returns one of both; for anything else, the default holds
+   * - a function: receives the error and returns one of the above; any other result selects the default
    *
-   * Default: stand again after an error that a short outage of the cluster causes (UNAVAILABLE, NO_LEADER, TIMEOUT,
-   * TOO_MANY_REQUESTS), and throw any other.
+   * Default: campaign again after an outage (UNAVAILABLE, NO_LEADER, TIMEOUT, TOO_MANY_REQUESTS) or a failed sign-in
+   * (UNAUTHENTICATED), and throw any other error.
    */
   readonly onError?: AfterError | ((error: unknown) => AfterError) | ((error: unknown) => void);
 }
@@ -56,82 +60,67 @@ const RULES: Rules<LeadOptions> = { signal: "signal", grace: 0, onOverrun: 0, on
 /** What {@link Election.lead} does after its body threw. */
 export type AfterError = "stand-again" | "throw";
 
-/** Pauses between campaigns, or terms, that failed, ms. */
-const RETRY_MIN_MS = 100;
-const RETRY_MAX_MS = 10_000;
 const EXIT_CODE_OVERRUN = 70;
-
-/** Errors that campaigning again cannot mend. */
-const FINAL: ReadonlySet<ErrorCode> = new Set([
-  "INVALID_ARGUMENT",
-  "PERMISSION_DENIED",
-  "UNAUTHENTICATED",
-  "UNIMPLEMENTED",
-]);
-
-/** What the loop needs of an election. */
-export interface Campaigner {
-  /** Waits to be elected. `ending` aborts the term's signal without giving up the lead yet. */
-  campaign(signal: AbortSignal, ending: AbortSignal): Promise<Term>;
-}
 
 type Body = (term: Term) => void | Promise<void>;
 
 /**
- * Campaigns, runs `body` while leading, and campaigns again when the term is over, for ever. A term starts only after
- * the body of the one before has ended, however late, so one process never leads twice at once (failure mode 6).
+ * Campaigns, runs `body` while leading, and campaigns again when the term is over. A term starts only after the previous
+ * body has ended, however late, so one process never leads twice at once (failure mode 6).
  */
 export async function lead(
-  campaigner: Campaigner,
-  runtime: Runtime,
+  context: ClientContext,
+  name: string,
+  value: ElectionValue,
   body: Body,
   options: LeadOptions,
 ): Promise<void> {
   checkOptions(options, RULES);
-  if (options.grace !== undefined) durationMs(options.grace, "grace"); // Now, and not when a term is over.
-  const { clock, prng } = runtime;
-  const stop = options.signal ?? new AbortController().signal;
-  const backoff = new Backoff(prng, RETRY_MIN_MS, RETRY_MAX_MS);
-  while (!stop.aborted) {
-    const term = await campaignUntilElected(campaigner, runtime, stop);
-    if (term === null) return;
-    const beganMs = clock.nowMs();
-    const hasFailed = await runTerm(term, runtime, body, options);
-    if (clock.nowMs() - beganMs > RETRY_MAX_MS) backoff.reset();
-    if (hasFailed) await pause(clock, backoff.nextDelayMs(), stop).catch(() => {});
-  }
-}
-
-/** @returns null if there is nothing to be won any more: `stop` aborted, or the client is closed */
-async function campaignUntilElected(
-  campaigner: Campaigner,
-  { clock, prng }: Runtime,
-  stop: AbortSignal,
-): Promise<Term | null> {
-  const backoff = new Backoff(prng, RETRY_MIN_MS, RETRY_MAX_MS);
-  while (!stop.aborted) {
-    try {
-      return await campaigner.campaign(stop, stop);
-    } catch (error) {
-      if (stop.aborted || isClosed(error)) return null;
-      if (!(error instanceof ConclaveError) || FINAL.has(error.code)) throw error;
-    }
-    await pause(clock, backoff.nextDelayMs(), stop).catch(() => {});
-  }
-  return null;
+  if (options.grace !== undefined) durationMs(options.grace, "grace"); // Fail now, not when a term ends.
+  const { signal } = options;
+  using stop = new JointSignal(context.lifecycle.signal, ...(signal ? [signal] : []));
+  const warnings = new ErrorReporter(`leading ${JSON.stringify(name)}`, "CONCLAVE_LEAD");
+  let hasStarted = false;
+  /** The body's error, and what follows it; null unless the last step failed in the body. */
+  let afterBody: AfterError | null = null;
+  const supervision: Supervision = {
+    signal: stop.signal,
+    reporter: {
+      report(error) {
+        if (afterBody === null || typeof options.onError !== "function") warnings.report(error);
+      },
+    },
+    // Before the first candidacy, such an error is a mistake in the program or its configuration.
+    isFatal: (error) =>
+      afterBody === null
+        ? !hasStarted && isKind(error, "denied", "invalid")
+        : afterBody === "throw",
+  };
+  await supervise(context, supervision, async () => {
+    afterBody = null;
+    const term = await campaign(context, name, { value, ...(signal && { signal }) }, () => {
+      hasStarted = true;
+    });
+    if (signal) term.endWith(signal);
+    await runTerm(term, context.runtime, body, options, (error) => {
+      afterBody = "throw"; // In case onError itself throws.
+      afterBody = afterError(error, options);
+    });
+    return "again";
+  });
 }
 
 /**
- * Ends when `body` has ended and the lead is given up. Of a term that is over when it is won, the body is not run.
- * @returns whether the body failed, and this client shall stand again
- * @throws what the body failed with, if not
+ * Runs the body and resigns. The body of a term that has already ended is not run.
+ * @throws what the body threw, after `onFailed`, unless it threw because the term ended
  */
 async function runTerm(
   term: Term,
   runtime: Runtime,
   body: Body,
   options: LeadOptions,
-): Promise<boolean> {
+  onFailed: (error: unknown) => void,
+): Promise<void> {
   let overrun: Timer | null = null;
   const guardOverrun = () => {
     if (options.grace === undefined) return;
@@ -140,14 +129,13 @@ async function runTerm(
   };
   let stopWatching = () => {};
   try {
-    if (term.ending.aborted) return false;
+    if (term.ending.aborted) return;
     stopWatching = onAbort(term.ending, guardOverrun);
     await body(term);
-    return false;
   } catch (error) {
-    if (isEchoOf(term.ending, error)) return false;
-    if (afterError(error, options) === "throw") throw error;
-    return true;
+    if (isEchoOf(term.ending, error)) return;
+    onFailed(error);
+    throw error;
   } finally {
     stopWatching();
     (overrun as Timer | null)?.cancel();
@@ -164,17 +152,14 @@ function onOverrun(term: Term, options: LeadOptions): void {
 function afterError(error: unknown, { onError }: LeadOptions): AfterError {
   const chosen = typeof onError === "function" ? onError(error) : onError;
   if (chosen === "stand-again" || chosen === "throw") return chosen;
-  return isOutage(error) ? "stand-again" : "throw";
+  const isSignInPending = error instanceof ConclaveError && error.code === "UNAUTHENTICATED";
+  return isOutage(error) || isSignInPending ? "stand-again" : "throw";
 }
 
 /** Whether a body ended with an error only because its term did. */
 function isEchoOf(signal: AbortSignal, error: unknown): boolean {
   if (!signal.aborted) return false;
-  if (error === signal.reason || error instanceof LockLostError || isClosed(error)) return true;
-  if (error instanceof ConclaveError && error.code === "CANCELLED") return true;
+  if (error === signal.reason || error instanceof LockLostError || isKind(error, "stopped"))
+    return true;
   return error instanceof Error && error.name === "AbortError";
-}
-
-function isClosed(error: unknown): boolean {
-  return error instanceof ConclaveError && error.code === "CLOSED";
 }

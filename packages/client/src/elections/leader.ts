@@ -8,7 +8,7 @@ import { printed } from "../printed.ts";
 import type { Session } from "../session/session.ts";
 
 /**
- * Who leads, as the observers see it.
+ * A leader or a candidate, as observers see it.
  *
  * @example
  * ```ts
@@ -23,11 +23,11 @@ import type { Session } from "../session/session.ts";
  * ```
  */
 export class Leader {
-  /** What it says of itself. */
+  /** The value that it campaigned with, or last proclaimed. */
   readonly value: Uint8Array;
   /** The fence of its term. */
   readonly fence: Fence;
-  /** Its queue entry. */
+  /** The key of its queue entry. */
   readonly key: string;
   /** The value as text. */
   readonly text: string;
@@ -40,7 +40,7 @@ export class Leader {
     this.text = kv.text;
   }
 
-  /** The value as JSON. @throws SyntaxError if it is none. */
+  /** The value parsed as JSON. @throws SyntaxError if it is not JSON */
   json(): unknown {
     return JSON.parse(this.text);
   }
@@ -48,10 +48,7 @@ export class Leader {
 
 printed(Leader.prototype, ({ key, fence, text }) => ({ key, fence, text }));
 
-/**
- * What a candidate says of itself: a text or bytes, which are sent as they are, as `etcdctl elect` does; or anything
- * else that JSON can hold.
- */
+/** A candidate's value. Text and bytes are stored as they are, as `etcdctl elect` does; anything else is stored as JSON. */
 export type ElectionValue =
   | string
   | Uint8Array
@@ -69,7 +66,7 @@ export function electionBytes(value: ElectionValue): Uint8Array {
 }
 
 /**
- * What {@link Election.campaign} takes. All of it is optional.
+ * The options of {@link Election.campaign}. All are optional.
  *
  * @example
  * ```ts
@@ -85,11 +82,11 @@ export function electionBytes(value: ElectionValue): Uint8Array {
  * ```
  */
 export interface CampaignOptions {
-  /** In place of the election's value. */
+  /** Overrides the election's value. */
   readonly value?: ElectionValue;
-  /** Gives the candidacy up, and leaves nothing behind. It does not end a term. */
+  /** Withdraws the candidacy. It does not end a term. */
   readonly signal?: AbortSignal;
-  /** Default: wait as long as it takes. */
+  /** As for locks. Default: no limit. */
   readonly timeout?: Duration;
   /** As for locks. Default `"shared"`. */
   readonly session?: "shared" | "own" | Session;

@@ -1,29 +1,14 @@
 import { byteStringOf } from "@conclave/base";
 import { FilterType } from "@conclave/wire";
-import { pause } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError, type ErrorCode } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import type { CallOptions } from "../limits.ts";
 import { queuePrefix } from "../ownership/entry.ts";
 import { isEntry } from "../ownership/order.ts";
-import { Backoff } from "../retry.ts";
+import { BACKGROUND_DELAY, isKind, retry } from "../retry.ts";
+import { ErrorReporter } from "../supervisor.ts";
 import { untilEvent } from "../watch/until-event.ts";
 import { Leader } from "./leader.ts";
-
-/** Pauses after an error, ms. */
-const RETRY_MIN_MS = 50;
-const RETRY_MAX_MS = 5_000;
-
-/** Errors that looking again cannot mend. */
-const FINAL: ReadonlySet<ErrorCode> = new Set([
-  "CANCELLED",
-  "CLOSED",
-  "INVALID_ARGUMENT",
-  "PERMISSION_DENIED",
-  "UNAUTHENTICATED",
-  "UNIMPLEMENTED",
-]);
 
 /** The first candidate in the queue. */
 export async function readFirst(
@@ -35,7 +20,7 @@ export async function readFirst(
   return leader && new Leader(leader);
 }
 
-/** Everybody in the queue, in its order. */
+/** All candidates, in order. */
 export async function readCandidates(
   context: ClientContext,
   name: string,
@@ -64,36 +49,46 @@ export async function readLeader(
   return { leader: items.find(isEntry) ?? null, revision };
 }
 
-/**
- * Yields who leads now, then every change that the reader is fast enough to see; null while nobody leads. It goes on
- * through stream breaks, compaction and elections: only the signal ends it, or an error that waiting cannot mend.
- */
+/** Implements {@link Election.observe}. It continues through broken streams, compactions and outages. */
 export async function* observeLeader(
   context: ClientContext,
   name: string,
   signal: AbortSignal,
 ): AsyncGenerator<Leader | null, void, undefined> {
-  const { clock, prng } = context.runtime;
-  const backoff = new Backoff(prng, RETRY_MIN_MS, RETRY_MAX_MS);
+  const reporter = new ErrorReporter(`observing ${JSON.stringify(name)}`, "CONCLAVE_OBSERVE");
   let shown: KeyValue | null | undefined;
-  for (;;) {
-    try {
+  let watchFrom: number | null = null;
+  const retryIf = (error: unknown): boolean => {
+    if (isKind(error, "invalid") || (shown === undefined && isKind(error, "denied"))) return false;
+    if (!isKind(error, "outage", "lost")) reporter.report(error);
+    return true;
+  };
+  const readNews = async (): Promise<KeyValue | null> => {
+    for (;;) {
+      // A failed watch is replaced from a fresh read, because its revision may be gone.
+      const from = watchFrom;
+      watchFrom = null;
+      if (from !== null) await leaderChange(context, name, shown ?? null, from, signal);
       const { leader, revision } = await readLeader(context, name, { signal });
-      backoff.reset();
-      if (shown === undefined || isNews(shown, leader)) {
-        yield leader && new Leader(leader);
-      }
+      watchFrom = revision + 1;
+      const isNew = shown === undefined || isNews(shown, leader);
       shown = leader;
-      await leaderChange(context, name, leader, revision + 1, signal);
-    } catch (error) {
-      if (signal.aborted) throw signal.reason;
-      if (error instanceof ConclaveError && FINAL.has(error.code)) throw error;
-      await pause(clock, backoff.nextDelayMs(), signal);
+      if (isNew) return leader;
     }
+  };
+  for (;;) {
+    let leader: KeyValue | null;
+    try {
+      leader = await retry(context.runtime, { signal, retryIf, delay: BACKGROUND_DELAY }, readNews);
+    } catch (error) {
+      if (context.closed.aborted) return;
+      throw signal.aborted ? signal.reason : error;
+    }
+    yield leader && new Leader(leader);
   }
 }
 
-/** Whether there is more to tell than that a term goes on under another lease, as it does when it is resumed. */
+/** Whether the leader or its value changed. A term that is resumed on another lease is no change. */
 function isNews(shown: KeyValue | null, leader: KeyValue | null): boolean {
   if (shown === null || leader === null) return shown !== leader;
   if (shown.modRevision === leader.modRevision) return false;

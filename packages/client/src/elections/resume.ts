@@ -6,7 +6,7 @@ import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
 import { limitsOf } from "../limits.ts";
-import { AcquisitionLimit } from "../ownership/acquisition.ts";
+import { Acquisition } from "../locks/acquisition.ts";
 import { PendingReleases } from "../ownership/cleanup.ts";
 import { type QueueEntry, queuePrefix } from "../ownership/entry.ts";
 import { isUncertain } from "../retry.ts";
@@ -16,8 +16,8 @@ import { CAMPAIGN_RULES, type ResumeOptions } from "./leader.ts";
 import { Term } from "./term.ts";
 
 /**
- * Moves the key of a term to a session of this client. Its create revision stays, and with it the fence and the place; a
- * former holder that is still alive sees its key on a foreign lease, and stops.
+ * Moves the key of a term to a session of this client. It keeps its create revision, and so its fence and its place. A
+ * previous holder that is still alive sees the key on another lease, and stops.
  */
 export async function resumeTerm(
   context: ClientContext,
@@ -27,9 +27,9 @@ export async function resumeTerm(
 ): Promise<Term | null> {
   const place = placeIn(name, token);
   const what = () => `resuming ${JSON.stringify(name)}`;
-  using limit = new AcquisitionLimit(context, limitsOf(options, CAMPAIGN_RULES), what);
+  using limit = new Acquisition(context, limitsOf(options, CAMPAIGN_RULES), what);
   const { session, closeOwn } = context.sessions.choose(options.session);
-  limit.restOn(session);
+  limit.bindTo(session);
   const attempt: Attempt = { wasUncertain: false };
   try {
     const taken = await takeOver(context, place, session, attempt, limit.signal);
@@ -49,8 +49,8 @@ export async function resumeTerm(
 }
 
 /**
- * Gives the term up if it may rest on the session by now, or may yet: nobody would be its leader, for as long as the
- * session lives. Once its key is gone, a request that is still under way moves nothing.
+ * Deletes the term's key if it may have moved to the session, or still may: otherwise it would have no leader for as long as
+ * the session lives. Once the key is gone, a request in flight moves nothing.
  */
 function givenUp(
   context: ClientContext,
@@ -65,9 +65,9 @@ function givenUp(
   return session.signal.reason;
 }
 
-/** A takeover under way. */
+/** A takeover in progress. */
 interface Attempt {
-  /** Whether a request was answered by silence: it may have moved the key, or may yet. */
+  /** Whether a request has an unknown outcome: it may have moved the key, or still may. */
   wasUncertain: boolean;
 }
 
@@ -134,7 +134,7 @@ async function takeOver(
       const message = "the term goes on: a session holds it that it would be resumed on";
       throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
     }
-    if (isFull(refusal)) attempt.wasUncertain = wasSilent; // It was found where it was.
+    if (isFull(refusal)) attempt.wasUncertain = wasSilent; // The key has not moved.
     assertHadSpace(refusal);
     try {
       const { succeeded, revision } = await context

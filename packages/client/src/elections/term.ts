@@ -18,13 +18,13 @@ import { isUncertain } from "../retry.ts";
 import { assertHadSpace } from "../session/full-store.ts";
 import { type ElectionValue, electionBytes, type Leader } from "./leader.ts";
 
-/** Candidates that can step back in one transaction: three of its 128 operations and conditions each. */
+/** Candidates that can step back in one transaction. Each takes three of its 128 operations and conditions. */
 const STEP_BACK_MAX = 40;
 
-/** After `<name>/`. Only candidates of this SDK know what to do when they have to step back; locks do not. */
+/** Matches the key after `<name>/`. Only this SDK's candidates can step back; lock requests cannot. */
 const CANDIDATE = new RegExp(`^[0-9a-f]+-[0-9a-f]{16}${CANDIDATE_SUFFIX}$`);
 
-/** What tells the candidate with this key that it was not thrown out, but has to step back. */
+/** The key that tells a candidate that its entry was deleted for a transfer, so that it queues again. */
 export const transferMark = (key: string): string => `conclave.transfer/${key}`;
 
 /** The term that is handed over. */
@@ -35,10 +35,10 @@ interface Outgoing {
 }
 
 /**
- * Ends a term in favour of one candidate, at one revision: deletes the leader's key and those of the candidates before the
- * named one, who stand again behind the others. Nobody leads in between.
- * @returns false if the term was over before
- * @throws ConclaveError FAILED_PRECONDITION if there is no such candidate, or one in between cannot step back
+ * Transfers a term to one candidate, at one revision: deletes the keys of the leader and of the candidates ahead of the
+ * successor, which queue again. No other candidate leads in between.
+ * @returns false if the term was already over
+ * @throws ConclaveError FAILED_PRECONDITION if there is no such candidate, or one ahead of it cannot step back
  */
 async function transferLead(
   context: ClientContext,
@@ -69,7 +69,7 @@ async function handOver(
   for (;;) {
     const queue = await candidatesOf(context, outgoing.name, signal);
     if (!queue.some(({ keyText }) => keyText === outgoing.key)) {
-      // Gone after doubt: by the transfer, if the one it names is first now.
+      // After an unknown outcome, the transfer succeeded if the successor is first now.
       return attempt.wasUncertain && queue[0]?.keyText === to;
     }
     assertHadSpace(refusal);
@@ -95,7 +95,7 @@ async function handOver(
   }
 }
 
-/** On the candidate's own lease: it is there for as long as there is somebody to read it. */
+/** On the candidate's lease, so that it exists as long as its reader does. */
 const markOf = ({ keyText, leaseId }: KeyValue, named: KeyValue) =>
   op.put(transferMark(keyText), named.key, { leaseId });
 
@@ -109,7 +109,7 @@ async function candidatesOf(
 ): Promise<readonly KeyValue[]> {
   const { items } = await kv.getAll(
     { prefix: queuePrefix(name) },
-    { signal, keysOnly: true, sort: { by: "create", order: "ascend" } },
+    { signal, sort: { by: "create", order: "ascend" } },
   );
   return items.filter(isEntry);
 }
@@ -136,7 +136,7 @@ function refusal(name: string, why: string): ConclaveError {
 }
 
 /**
- * One time of leading, from being elected to resigning or losing it.
+ * One period of leadership, from the election until the leader resigns or loses it.
  *
  * @example
  * ```ts
@@ -149,7 +149,7 @@ function refusal(name: string, why: string): ConclaveError {
 export class Term extends Hold {
   readonly #leaseId: bigint;
   #value: Uint8Array;
-  /** Proclamations go one after the other: each is guarded by the one before it. */
+  /** Proclamations are sequential, because each is guarded by the previous one. */
   #proclaiming: Promise<unknown> = Promise.resolve();
   #modRevision: number;
 
@@ -168,22 +168,19 @@ export class Term extends Hold {
     this.#modRevision = modRevision;
   }
 
-  /** What observers see: as campaigned with, or as last proclaimed. */
+  /** The value that observers see: the one of the campaign, or the last one proclaimed. */
   get value(): Uint8Array {
     return this.#value;
   }
 
-  /**
-   * Names the term, for {@link Election.resume} in the process that takes the place of this one after a crash. Keep it
-   * where only that process finds it.
-   */
+  /** Identifies the term for {@link Election.resume} after a crash. Store it where only the replacing process can read it. */
   get token(): string {
     return Buffer.from(JSON.stringify([this.key, this.fence.revision])).toString("base64url");
   }
 
   /**
-   * Tells the observers something new, without giving up the lead. Calls take effect in the order they were made.
-   * @throws LockLostError (code LEADERSHIP_LOST, outcome `"not-applied"`) if the lead is lost; ConclaveError
+   * Changes the value that observers see, without resigning. Calls take effect in order.
+   * @throws LockLostError (code LEADERSHIP_LOST, outcome `"not-applied"`) if the leadership is lost; ConclaveError
    */
   async proclaim(value: ElectionValue, options: CallOptions = {}): Promise<void> {
     const bytes = electionBytes(value);
@@ -192,16 +189,17 @@ export class Term extends Hold {
     return done;
   }
 
-  /** Gives up the lead. Never throws; calling it again gives the same answer. */
+  /** Gives up the leadership. Never throws; calling it again returns the same result. */
   resign(): Promise<ReleaseResult> {
     return this.release();
   }
 
   /**
-   * Hands the lead to one of the {@link Election.candidates}, at one revision: nobody leads in between. Those who waited
-   * before it stand again behind the others. Stop the work first, as before `resign`.
-   * @throws ConclaveError FAILED_PRECONDITION, after which the term goes on: there is no such candidate, or one of another
-   *   client (Go, `etcdctl`) waits before it, which cannot step back; LockLostError (code LEADERSHIP_LOST)
+   * Transfers the leadership to one of the {@link Election.candidates}, at one revision, so that no other candidate leads in
+   * between. Candidates ahead of the successor queue again behind the others. Stop the work first, as before `resign`.
+   * @throws ConclaveError FAILED_PRECONDITION, after which the term continues, if there is no such candidate or a candidate
+   *   of another client (Go, `etcdctl`) is ahead of it; LockLostError (code LEADERSHIP_LOST)
+   *
    * @example
    * ```ts
    * import type { Leader } from "conclave/client";
@@ -242,7 +240,7 @@ export class Term extends Hold {
     this.#value = bytes;
   }
 
-  /** Guarded by the write before it: if it is sent twice, or an old one turns up late, only one takes effect. */
+  /** Guarded by the previous write, so a repeated or delayed request takes effect at most once. */
   async #write(bytes: Uint8Array, options: CallOptions): Promise<void> {
     const { succeeded, revision } = await this.context
       .txn()
@@ -253,7 +251,7 @@ export class Term extends Hold {
     else throw this.onGuardFailed();
   }
 
-  /** Settles a proclamation that was answered by silence: nobody else writes this key while it is on our lease. */
+  /** Resolves an unknown outcome. No other client writes this key while it is on our lease. */
   async #wasWritten(options: CallOptions): Promise<boolean> {
     const own = await this.context.kv.get(this.key, options);
     const isOurs = own?.createRevision === this.fence.revision && own.leaseId === this.#leaseId;

@@ -1,30 +1,70 @@
 import type { Timer } from "@conclave/base";
+import { JointSignal } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { type ConclaveError, DeadlockError, type WaitingLock } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
 import type { QueueEntry } from "../ownership/entry.ts";
+import type { Hold } from "../ownership/hold.ts";
+import { waitUntilGranted } from "../ownership/wait.ts";
 import { Backoff } from "../retry.ts";
 import { entryFacts, ownerOf, type StandingEntry } from "./query.ts";
+import { awaitedHolds } from "./task-holds.ts";
 import { WaitGraph } from "./wait-graph.ts";
 
-/** Most waits end by themselves before anybody has to look, ms. */
+/** Delay before the first search, ms. Most waits end sooner. */
 const LOOK_AFTER_MS = 1_000;
 const LOOK_AGAIN_MAX_MS = 15_000;
-/** Waits of one client that are due within this time are looked at together, ms. */
+/** Waits of one client that become due within this time share a search, ms. */
 const LOOK_TOGETHER_MS = 250;
-/** Waits that are looked at together. Count. */
+/** The most waits in one search. */
 const TOGETHER_MAX = 1_000;
-/** The pause after each step of a search, ms: so a client asks for no more in a second, however long the way is that it follows. */
+/**
+ * Delay before the next search for each step of the last one, ms. It bounds a client's request rate, however long the chains
+ * are.
+ */
 const PAUSE_PER_STEP_MS = 60;
 
 /**
- * Looks for a circle of tasks that wait for each other, on behalf of a task that holds locks and waits for another.
- *
- * Once it has waited for a while, its held entries say which entry it waits with (`waitsWith`): by that, whoever waits for
- * one of them finds the next queue to look at. The youngest entry in a circle is the victim, so exactly one of them gives up.
+ * Waits until the entry has the lock, with deadlock detection if the task holds other locks. After any failure the entry is
+ * gone, or will be deleted.
+ * @returns the revision that proves the grant
+ * @throws LockLostError if the entry is gone; DeadlockError; the signal's reason
  */
-export class DeadlockWatch {
+export async function waitForLock(
+  context: ClientContext,
+  entry: QueueEntry,
+  within: readonly Hold[],
+  signal: AbortSignal,
+): Promise<number> {
+  using ending = new JointSignal(signal);
+  const waiting = waitUntilGranted(context, entry, "LOCK_LOST", ending.signal);
+  const held = within.length > 0 ? within : await awaitedHolds(context, waiting);
+  const heldKeys = new Map<string, number>();
+  for (const { isTerm, keys, fence } of held) {
+    for (const key of isTerm ? [] : keys) heldKeys.set(key, fence.revision);
+  }
+  // An entry for several names may hold one while it waits for the next.
+  for (const key of entry.keys.length > 1 ? entry.keys : []) {
+    heldKeys.set(key, entry.createRevision);
+  }
+  if (heldKeys.size === 0) return await waiting;
+  const deadlock = new DeadlockWatch(context, entry, heldKeys);
+  ending.alsoEndWith(deadlock.signal);
+  try {
+    return await waiting;
+  } finally {
+    deadlock.close();
+  }
+}
+
+/**
+ * Searches for a cycle of waiting tasks, on behalf of a task that holds locks and waits for another.
+ *
+ * After a delay, the task writes the key of its waiting entry into its held entries (`waitsWith`), which leads a search to
+ * the next queue. The youngest entry of a cycle is the victim, so exactly one task gives up.
+ */
+class DeadlockWatch {
   readonly entry: QueueEntry;
   readonly #context: ClientContext;
   readonly #heldKeys: ReadonlyMap<string, number>;
@@ -40,10 +80,10 @@ export class DeadlockWatch {
     this.#heldKeys = heldKeys;
     this.#backoff = new Backoff(context.runtime.prng, LOOK_AFTER_MS, LOOK_AGAIN_MAX_MS);
     this.lookLater();
-    context.shared(CircleSearches).add(this);
+    context.shared(CycleSearches).add(this);
   }
 
-  /** Aborts with a {@link DeadlockError} if the entry is the victim of a circle. */
+  /** Aborts with a {@link DeadlockError} if the entry is the victim. */
   get signal(): AbortSignal {
     return this.#controller.signal;
   }
@@ -60,7 +100,7 @@ export class DeadlockWatch {
   /** Writes into the held entries which entry their task waits with. */
   async announce(): Promise<void> {
     if (this.#isAnnounced) return;
-    // What is announced stays when the wait is over. It has to name an entry that is gone then, not one of another task.
+    // The announcement outlives the wait, so no other task may reuse the key that it names.
     this.entry.nonce = null;
     for (const [key, createRevision] of this.#heldKeys) {
       const found = await this.#context.kv.get(key);
@@ -81,12 +121,12 @@ export class DeadlockWatch {
 
   /** The wait is over. */
   close(): void {
-    this.#context.shared(CircleSearches).remove(this);
+    this.#context.shared(CycleSearches).remove(this);
   }
 }
 
-/** The searches of one client. Tasks that wait at the same time are looked at together, for mostly they wait in the same queues. */
-class CircleSearches {
+/** The searches of one client. Concurrent waits share a search, because they are usually in the same queues. */
+class CycleSearches {
   readonly #context: ClientContext;
   readonly #waits = new Set<DeadlockWatch>();
   #timer: Timer | null = null;
@@ -125,7 +165,7 @@ class CircleSearches {
       await Promise.allSettled(due.map((wait) => wait.announce()));
       if (due.length > 0) steps = await this.#findVictims(due);
     } catch {
-      // A search that failed is repeated; the waits themselves go on.
+      // A failed search is repeated later; the waits continue.
     }
     for (const wait of due) wait.lookLater(steps * PAUSE_PER_STEP_MS);
     this.#isLooking = false;

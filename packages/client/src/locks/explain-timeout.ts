@@ -8,33 +8,34 @@ import { LocalQueues } from "../ownership/local-queue.ts";
 import { isEntry } from "../ownership/order.ts";
 import { entryFacts, ownerOf, type StandingEntry, standingEntries } from "./query.ts";
 
-/** How long a timeout may be late for the sake of its explanation, ms. */
+/** How long the explanation may delay a timeout, ms. */
 export const LOOK_MS = 500;
-/** Entries that are looked at, the oldest first. Count. */
+/** The most entries that are read, oldest first. */
 const ENTRIES_MAX = 50;
-/** Of a leader's value that is shown. Characters. */
+/** Characters of a leader's value that are shown. */
 const VALUE_MAX = 80;
 
-/** A lock is not reentrant by itself, and nothing tells a task that acquires it twice from two tasks. */
+/** Locks are not reentrant by default, and a task that acquires one twice looks like two tasks. */
 const SELF =
   "; this very client holds it: a task that acquired it must release it before it asks again, or use request with { reentrant: true }";
 
-/** For a client that holds other locks: nothing tells which task took them with acquire. */
-export const CIRCLE_HINT =
+/** For a client that holds other locks: the SDK cannot tell which task acquired them. */
+const DEADLOCK_HINT =
   "; a task that holds another lock meanwhile passes it as { within: lock }, so that a deadlock is found";
 
 /**
- * The error of a wait that took too long, with who was in the way.
- * @param askedAt the revision at which the waiter came to stand in the queue; null if it did not
- * @param hint what to say of a holder that is another client of this SDK
+ * Adds the holder to the error of a wait that timed out.
+ * @param askedAt the create revision of the waiter's entry; null if it had none
+ * @param mayBeDeadlock whether to suggest `within`, if this client holds other locks
  */
 export async function explainTimeout(
   context: ClientContext,
   names: readonly string[],
   timeout: ConclaveError,
   askedAt: number | null,
-  hint = "",
+  mayBeDeadlock: boolean,
 ): Promise<ConclaveError> {
+  const hint = mayBeDeadlock && context.lifecycle.hasHolds ? DEADLOCK_HINT : "";
   const limits = { sort: { by: "create" }, limit: ENTRIES_MAX, timeout: LOOK_MS } as const;
   return withFinding(timeout, async () => {
     const queues = await Promise.all(
@@ -52,16 +53,13 @@ export async function explainTimeout(
 export const isTimeout = (error: unknown): error is ConclaveError =>
   error instanceof ConclaveError && error.code === "TIMEOUT";
 
-/**
- * The error of a wait that took too long, with what one more look at the store finds: null for nothing. A look that fails says
- * as much.
- */
+/** Adds to a timeout what `look` finds in the store (null for nothing), or that the store could not be read. */
 export async function withFinding(
   timeout: ConclaveError,
   look: () => Promise<string | null>,
 ): Promise<ConclaveError> {
   const found = await look().catch((error: unknown) => {
-    if (timeout.cause instanceof ConclaveError) return null; // It tells what failed before.
+    if (timeout.cause instanceof ConclaveError) return null; // The timeout already names the earlier failure.
     const why = error instanceof Error ? error.message : String(error);
     return `the cluster does not answer (${why})`;
   });
@@ -104,7 +102,7 @@ function describe({ kv }: StandingEntry): string {
   return `${who} (${where}, ${fence})${sinceText(facts?.since)}`;
 }
 
-/** Candidates say what they like of themselves, and other clients of etcd nothing. */
+/** A candidate's value is arbitrary, and other etcd clients store none. */
 function shownValue({ text }: KeyValue): string {
   return text === "" ? "another client" : JSON.stringify(text.slice(0, VALUE_MAX));
 }

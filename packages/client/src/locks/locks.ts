@@ -1,18 +1,40 @@
+import { must } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
-import { LockRequests } from "./lock-requests.ts";
-import type { Body, Lock, LockName, LockOptions, RequestOptions } from "./options.ts";
-import type { LockQuery, LockQueryOptions } from "./query.ts";
+import { checkBytes } from "../kv/keys.ts";
+import { limitsOf } from "../limits.ts";
+import { type Entering, enterQueue, type QueueEntry } from "../ownership/entry.ts";
+import { Hold } from "../ownership/hold.ts";
+import { LocalQueues, LocalTurn } from "../ownership/local-queue.ts";
+import { isOutage, retry } from "../retry.ts";
+import { Acquisition, waitToAcquire } from "./acquisition.ts";
+import { waitForLock } from "./deadlock.ts";
+import { explainTimeout, isTimeout } from "./explain-timeout.ts";
+import { LockDelay } from "./lock-delay.ts";
+import {
+  type Body,
+  LOCK_RULES,
+  type Lock,
+  type LockName,
+  type LockOptions,
+  type LockTerms,
+  lockTerms,
+  type RequestOptions,
+} from "./options.ts";
+import { type LockQuery, type LockQueryOptions, queryLocks } from "./query.ts";
+import { removeThoseAhead } from "./steal.ts";
+import { awaitedHolds, heldByThisTask, runHeld, runInside, runReentrant } from "./task-holds.ts";
+import { enterIfFree } from "./try-lock.ts";
 
 export type { Lock, LockName } from "./options.ts";
 
 /**
- * Locks by name, in the order of asking, across processes and across clients: Go's `concurrency.Mutex`,
- * `etcdctl lock` and the `v3lock` service stand in the same queues. That shared layout has two traps: a lock named `order`
- * waits for whoever holds `order/42` too, so do not name one lock as the parent of another. And data kept below the name
- * of a lock, such as `order/42/state`, is nobody's place for us if it has no lease, but Go and `etcdctl` wait for it: keep
- * it elsewhere, as `state/order/42`.
+ * Named locks, granted in the order of the requests, across processes and clients. Go's `concurrency.Mutex`, `etcdctl lock`
+ * and the `v3lock` service use the same queues. The shared key layout has two consequences:
+ * - A lock named `order` also waits for the holder of `order/42`, so do not nest lock names.
+ * - This SDK ignores data without a lease below a lock's name, such as `order/42/state`, and the registrations of a service
+ *   with the same name. Go and `etcdctl` wait for both, so keep data elsewhere, such as `state/order/42`.
  *
- * A lock over a network is a strong hint and no more: pass `lock.fence` on to what it protects, and let that refuse
+ * A distributed lock cannot stop a holder that was paused. Pass `lock.fence` to the protected resource, and have it refuse
  * smaller fences.
  *
  * @example
@@ -29,8 +51,6 @@ export type { Lock, LockName } from "./options.ts";
  */
 export class Locks {
   readonly #context: ClientContext;
-  /** Does the work. Null until the first call, which loads it. */
-  #requests: LockRequests | null = null;
 
   /** @internal */
   constructor(context: ClientContext) {
@@ -40,8 +60,9 @@ export class Locks {
   /**
    * Runs `body` while holding the lock.
    * @returns what `body` returned, if the lock was held to the end
-   * @throws what `body` threw; else LockLostError if the lock was lost meanwhile, even though `body` returned;
-   *   ConclaveError if the lock could not be had. A failure to release is never thrown: the lock frees itself
+   * @throws what `body` threw; LockLostError if the lock was lost, even though `body` returned; ConclaveError if the lock
+   *   could not be acquired. A failure to release is never thrown: the release is retried in the background
+   *
    * @example
    * ```ts
    * import { fenceHeaders } from "conclave/client/fencing";
@@ -55,41 +76,71 @@ export class Locks {
    */
   request<Result>(name: LockName, body: Body<Result>): Promise<Result>;
   request<Result>(name: LockName, options: RequestOptions, body: Body<Result>): Promise<Result>;
-  request<Result>(
+  async request<Result>(
     name: LockName,
     ...rest: [body: Body<Result>] | [options: RequestOptions, body: Body<Result>]
   ): Promise<Result> {
-    const [options, body] = rest.length < 2 ? [{}, ...rest] : rest;
-    return this.#ask((requests) =>
-      requests.request(name, (options ?? {}) as RequestOptions, body as Body<Result>),
-    );
+    const [given, body] = rest.length < 2 ? [{}, ...rest] : rest;
+    const options = (given ?? {}) as RequestOptions;
+    must(typeof body === "function", "body", "a function, after the options", body);
+    if (options.reentrant) return await this.#reenter(name, options, body as Body<Result>);
+    return await this.runUnder(await this.acquire(name, options), body as Body<Result>);
   }
 
   /**
    * Waits for the lock.
-   * @throws ConclaveError TIMEOUT or CANCELLED, after which nothing is left in the queue; SessionLostError if the session
-   *   was lost while waiting, and there is no `timeout` to wait for
+   * @throws ConclaveError TIMEOUT or CANCELLED, after which nothing is left in the queue; SessionLostError if there is no
+   *   `timeout` and the request loses its place in the queue together with its session
+   *
    * @example
    * ```ts
    * await using lock = await client.locks.acquire("order/42", { timeout: "5s" });
    * ```
    */
-  acquire(name: LockName, options: LockOptions = {}): Promise<Lock> {
-    return this.#ask((requests) => requests.acquire(name, options));
+  async acquire(name: LockName, options: LockOptions = {}): Promise<Lock> {
+    const terms = lockTerms(name, options);
+    using acquisition = this.#begin(terms, options);
+    const { names, session, within } = terms;
+    const wait = { kind: "lock", names, session, mayBeDeadlock: within.length === 0 } as const;
+    return await waitToAcquire(this.#context, acquisition, wait, async () => {
+      const { turns, held } = await this.#takeTurns(terms, acquisition.signal);
+      const lock = await this.#hold(terms, acquisition, turns, true, (entering) =>
+        this.#enqueue(entering, terms.steals, held, acquisition),
+      );
+      return lock!;
+    });
   }
 
   /**
-   * The lock if it is free now, else null. Writes nothing if it is not.
-   * @throws ConclaveError if the server cannot be asked
+   * Acquires the lock if it is free; otherwise returns null and writes nothing.
+   * @throws ConclaveError if the server cannot be reached
    */
-  try(name: LockName, options: LockOptions = {}): Promise<Lock | null> {
-    return this.#ask((requests) => requests.try(name, options));
+  async try(name: LockName, options: LockOptions = {}): Promise<Lock | null> {
+    const context = this.#context;
+    const terms = lockTerms(name, options);
+    const { names, claim, steals, within } = terms;
+    using acquisition = this.#begin(terms, options);
+    // A shared lock may be available although another task of this client is about to request it too.
+    const turns = steals || claim.kind !== "exclusive" ? [] : this.#tryTurns(terms);
+    if (turns === null) return null;
+    try {
+      const waitsOutOutages = options.timeout !== undefined;
+      return await this.#hold(terms, acquisition, turns, waitsOutOutages, async (entering) => {
+        if (steals) return await this.#enqueue(entering, true, within, acquisition);
+        const entry = await enterIfFree(context, entering, acquisition.signal);
+        return entry && { entry, revision: entry.createRevision };
+      });
+    } catch (error) {
+      if (!isTimeout(error) || !acquisition.signal.aborted) throw error;
+      throw await explainTimeout(context, names, error, null, within.length === 0);
+    }
   }
 
   /**
-   * Who holds and who waits, for every name that begins with `prefix`, by one linearizable read. Locks and elections of
-   * other clients of etcd are among them.
+   * Lists the holders and waiters of every name that begins with `prefix`, with one linearizable read. The locks and
+   * elections of other etcd clients are included.
    * @throws RangeError for a limit below 1; ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
+   *
    * @example
    * ```ts
    * await using lock = await client.locks.acquire("order/42", { label: "pay" });
@@ -98,21 +149,193 @@ export class Locks {
    * for (const { name, position } of pending) console.log(name, position);
    * ```
    */
-  query(prefix = "", options: LockQueryOptions = {}): Promise<LockQuery> {
-    return this.#ask((requests) => requests.query(prefix, options));
+  async query(prefix = "", options: LockQueryOptions = {}): Promise<LockQuery> {
+    checkBytes(prefix, "prefix");
+    return queryLocks(this.#context, prefix, options);
   }
 
-  /** Runs `body` under a lock that was acquired, and frees it; as {@link request} does from there. @internal */
-  runUnder<Result>(lock: Lock, body: () => Result | Promise<Result>): Promise<Result> {
-    return this.#ask((requests) => requests.runUnder(lock, body));
+  /** The second half of {@link request}: runs `body` under an acquired lock, and releases it. @internal */
+  async runUnder<Result>(lock: Lock, body: Body<Result>): Promise<Result> {
+    let result: Result;
+    try {
+      result = await runHeld(this.#context, lock, body);
+    } catch (error) {
+      await lock.release();
+      throw error;
+    }
+    const loss = lock.loss();
+    if (loss !== null) {
+      void lock.release(); // Others need not wait for the lease to expire.
+      throw loss;
+    }
+    if ((await lock.release()) === "already-lost") throw lock.lossFoundAtRelease();
+    return result;
   }
 
-  #ask<Result>(act: (requests: LockRequests) => Promise<Result>): Promise<Result> {
-    return this.#requests === null ? this.#askFirst(act) : act(this.#requests);
+  async #reenter<Result>(
+    name: LockName,
+    options: RequestOptions,
+    body: Body<Result>,
+  ): Promise<Result> {
+    const { names, claim } = lockTerms(name, options);
+    if (claim.kind === "permits") throw new TypeError("reentrant: not with permits");
+    const outer = heldByThisTask(this.#context, names, claim);
+    if (outer !== null) return await runInside(outer, body);
+    const lock = await this.acquire(name, options);
+    return await this.runUnder(lock, () => runReentrant(this.#context, lock, claim, body));
   }
 
-  async #askFirst<Result>(act: (requests: LockRequests) => Promise<Result>): Promise<Result> {
-    this.#requests ??= new LockRequests(this.#context);
-    return await act(this.#requests); // With await, for a request inside a body finds by the stack who waits for it.
+  #begin({ names }: LockTerms, options: LockOptions): Acquisition {
+    const what = () => `locking ${names.map((name) => JSON.stringify(name)).join(", ")}`;
+    return new Acquisition(this.#context, limitsOf(options, LOCK_RULES), what);
   }
+
+  /**
+   * Waits behind the other tasks of this client, for one name after the other in sorted order. A task that holds other locks
+   * takes no turns: a wait inside a client is invisible to deadlock detection, so it waits at the server instead.
+   * @returns its turns, and the locks that it is known to hold
+   */
+  async #takeTurns(terms: LockTerms, signal: AbortSignal): Promise<Turns> {
+    if (terms.steals || terms.within.length > 0) return { turns: [], held: terms.within };
+    const turns: LocalTurn[] = [];
+    try {
+      for (const name of terms.names) {
+        const queue = this.#context.shared(LocalQueues).of(name);
+        const turn = await (queue.enterNow(terms.share) ??
+          this.#waitForTurn(queue.enter(signal, terms.share)));
+        if (!(turn instanceof LocalTurn)) {
+          endAll(turns);
+          return { turns: [], held: turn };
+        }
+        turns.push(turn);
+      }
+    } catch (error) {
+      endAll(turns);
+      throw error;
+    }
+    return { turns, held: [] };
+  }
+
+  /** @returns the turn, or the locks that the waiting task turns out to hold */
+  async #waitForTurn(waiting: Promise<LocalTurn>): Promise<LocalTurn | readonly Hold[]> {
+    const held = await awaitedHolds(this.#context, waiting);
+    if (held.length === 0) return await waiting;
+    waiting.then((turn) => turn.end()).catch(() => {});
+    return held;
+  }
+
+  #tryTurns({ names, share }: LockTerms): readonly LocalTurn[] | null {
+    const turns: LocalTurn[] = [];
+    for (const name of names) {
+      const turn = this.#context.shared(LocalQueues).of(name).tryEnter(share);
+      if (turn === null) {
+        endAll(turns);
+        return null;
+      }
+      turns.push(turn);
+    }
+    return turns;
+  }
+
+  /** Creates the entry in the server's queue, and waits until it is granted. `held`: the locks that the task holds meanwhile. */
+  async #enqueue(
+    entering: Entering,
+    steals: boolean,
+    held: readonly Hold[],
+    acquisition: Acquisition,
+  ): Promise<Granted> {
+    const { signal } = acquisition;
+    const entry = await enterQueue(this.#context, entering, signal);
+    acquisition.queuedAt = entry.createRevision;
+    if (entry.wasGranted) return { entry, revision: entry.createRevision };
+    const retryIf = (error: unknown) => entering.waitsOutOutages === true && isOutage(error);
+    if (steals) await removeThoseAhead(this.#context, entry, signal, retryIf);
+    return { entry, revision: await waitForLock(this.#context, entry, held, signal) };
+  }
+
+  /** Makes a lock of the entry that `enter` returns. If there is none, undoes everything. Takes ownership of the turns. */
+  async #hold(
+    { names, claim, value, maxHoldMs, delayMs, share, session: choice }: LockTerms,
+    acquisition: Acquisition,
+    turns: readonly LocalTurn[],
+    waitsOutOutages: boolean,
+    enter: (entering: Entering) => Promise<Granted | null>,
+  ): Promise<Lock | null> {
+    const context = this.#context;
+    const local = share === "place" ? (turns[0] ?? null) : null;
+    let closeOwn = async (): Promise<void> => {};
+    let delay: LockDelay | null = null;
+    const cleanUp = async (isClean: boolean): Promise<void> => {
+      endAll(turns);
+      await delay?.close(isClean);
+      await closeOwn();
+    };
+    try {
+      const chosen = context.sessions.choose(choice);
+      const { session } = chosen;
+      closeOwn = chosen.closeOwn;
+      acquisition.bindTo(session);
+      if (delayMs > 0) {
+        const { signal } = acquisition;
+        const retryIf = (error: unknown) => waitsOutOutages && isOutage(error);
+        delay = await retry(context.runtime, { signal, retryIf }, () =>
+          LockDelay.open(context, session, names, delayMs, signal),
+        );
+      }
+      const companions = delay?.companions ?? [];
+      const granted = await enter({
+        names,
+        claim,
+        value,
+        session,
+        local,
+        companions,
+        waitsOutOutages,
+      });
+      if (granted !== null) {
+        session.assert();
+        // Tasks wait for a shared lock one after the other, and then hold it together.
+        if (claim.kind !== "exclusive") leaveAll(turns);
+        return new Hold(context, granted.entry, {
+          code: "LOCK_LOST",
+          revision: granted.revision,
+          maxHoldMs,
+          onLeaving: (isQuiet) => {
+            // Otherwise a write of this holder could still be applied after one of the next.
+            if (isQuiet) local?.giveUp();
+            // The next task's request is sent along with the release; the server's queue orders them.
+            leaveAll(turns);
+          },
+          onOver: (isClean) => {
+            if (isClean) local?.giveUp();
+            return cleanUp(isClean);
+          },
+        });
+      }
+    } catch (error) {
+      await cleanUp(true);
+      throw error;
+    }
+    await cleanUp(true);
+    return null;
+  }
+}
+
+interface Turns {
+  readonly turns: readonly LocalTurn[];
+  readonly held: readonly Hold[];
+}
+
+interface Granted {
+  readonly entry: QueueEntry;
+  /** Of the read or write that proved the grant. */
+  readonly revision: number;
+}
+
+function leaveAll(turns: readonly LocalTurn[]): void {
+  for (const turn of turns) turn.leave();
+}
+
+function endAll(turns: readonly LocalTurn[]): void {
+  for (const turn of turns) turn.end();
 }

@@ -3,6 +3,7 @@ import { type Claim, EXCLUSIVE } from "@conclave/wire";
 import { checkOptions, isOfValue, must, mustCount, nameOf, type Rules } from "../arguments.ts";
 import { CALL_RULES, type Duration, durationMs, leaseTtlMs } from "../limits.ts";
 import { Hold } from "../ownership/hold.ts";
+import type { Share } from "../ownership/local-queue.ts";
 import { claimFields } from "../ownership/order.ts";
 import type { Session } from "../session/session.ts";
 
@@ -18,7 +19,7 @@ export type LockName = string | readonly string[];
 export type Body<Result> = (lock: Lock) => Result | Promise<Result>;
 
 /**
- * How a lock is asked for. All of it is optional.
+ * The options of a lock request. All are optional.
  *
  * @example
  * ```ts
@@ -43,57 +44,58 @@ export type Body<Result> = (lock: Lock) => Result | Promise<Result>;
  */
 export interface LockOptions {
   /**
-   * `"exclusive"` (the default) is for one holder; `"shared"` for any number that ask so, between those that ask for it
-   * alone: readers and a writer. Who asks first is granted first, so neither side starves the other.
+   * `"exclusive"` (the default) admits one holder. `"shared"` admits any number of shared holders between exclusive ones,
+   * like readers and writers. Requests are granted in order, so neither side starves.
    *
-   * Those who share hold it at the same time, each with a fence of its own: a resource that refuses smaller fences would
-   * refuse the older of two rightful holders. Check fences where the exclusive holder writes. The same goes for permits.
+   * Each shared holder has its own fence, so a resource that refuses smaller fences would refuse the older of two valid
+   * holders. Check fences where the exclusive holder writes. The same applies to permits.
    */
   readonly mode?: "exclusive" | "shared";
-  /** How many of the permits `of` the name this lock takes: a semaphore. Everybody has to agree on `of`. */
+  /** Makes the lock a semaphore: how many of the name's `of` permits it takes. All requests must agree on `of`. */
   readonly permits?: number;
   /** How many permits the name has. Only with `permits`. */
   readonly of?: number;
-  /** Gives the waiting up, and leaves nothing behind. It does not end a lock that is held. */
+  /** Cancels the wait and removes the request from the queue. It does not release a lock that is held. */
   readonly signal?: AbortSignal;
   /**
-   * For the whole acquisition, with every step of it, also through an outage of the cluster. Default: wait as long as it takes, once
-   * the cluster has taken the request.
+   * For the whole acquisition, including outages of the cluster: a request whose session is lost queues again on a new one.
+   * `FOREVER` does that without a limit. Default: no limit, but a request that loses its place in the queue rejects with
+   * SessionLostError.
    */
   readonly timeout?: Duration;
   /**
-   * What the lock rests on: the client's `"shared"` session (the default), a session of its `"own"`, which nothing else
-   * can lose, or one that was made by `session.fork()`.
+   * The session of the lock: the client's `"shared"` session (the default), its `"own"`, which is independent of other
+   * locks, or one created by `session.fork()`.
    */
   readonly session?: "shared" | "own" | Session;
-  /** Says in the queue entry who waits, for people who look at the queue. */
+  /** Stored in the queue entry, to identify the requester in `query`, the console and error messages. */
   readonly label?: string;
   /**
-   * The longest it may be held. After that it is lost with reason `max-hold`: a holder that hangs, but whose session is
-   * renewed all the same, does not keep others out for ever. Default: no limit.
+   * The longest time it may be held. After that it is lost with reason `max-hold`, so a holder that hangs while its session
+   * is still renewed does not block others for ever. Default: no limit.
    */
   readonly maxHold?: Duration;
   /**
-   * After a holder that was lost without releasing (a crash, a partition, its `maxHold`), nobody gets the lock for so long: time for
-   * what the holder had under way to arrive, where a resource cannot check fences. A clean release is immediate.
-   * A waiter that crashes delays those behind it too. Whole seconds; other clients of etcd respect it as well.
+   * If the holder is lost without releasing (a crash, a partition, its `maxHold`), the lock stays unavailable for this long,
+   * so that its requests in flight can reach a resource that cannot check fences. A release takes effect immediately. A
+   * waiter that crashes also delays those behind it. Whole seconds; other etcd clients respect it too.
    */
   readonly delay?: Duration;
   /**
-   * Locks that this very task holds already. Those of a {@link Locks.request} whose body awaits this one are known without it. If a
-   * circle of such tasks waits for each other, in whatever processes, one of them rejects with a {@link DeadlockError} within
-   * seconds, instead of all waiting for ever. A circle of more than 1,000 tasks is not found: only a `timeout` ends it.
+   * Locks that this task already holds. The locks of enclosing {@link Locks.request} bodies that await this request are
+   * detected automatically. If tasks in any processes wait for each other in a cycle, one of them rejects with a {@link
+   * DeadlockError} within seconds. A cycle of more than 1,000 tasks is not detected: only a `timeout` ends it.
    */
   readonly within?: Hold | readonly Hold[];
   /**
-   * Takes the lock from whoever holds it, and overtakes whoever waits: they lose it, the holder with reason `stolen`. Only
-   * their fences stop what they still have under way. Not for permits.
+   * Takes the lock from its holder, which loses it with reason `stolen`, and removes all waiters. Only fences stop the
+   * holder's work in progress. Not available for permits.
    */
   readonly steal?: boolean;
 }
 
 /**
- * How a lock is asked for by {@link Locks.request}.
+ * The options of {@link Locks.request}.
  *
  * @example
  * ```ts
@@ -108,8 +110,8 @@ export interface LockOptions {
  */
 export interface RequestOptions extends LockOptions {
   /**
-   * Inside the body of another `request` of this name, that was itself `reentrant`, runs at once under the same lock,
-   * instead of waiting for itself for ever. Asking for an exclusive lock inside a shared one throws.
+   * Inside the body of another `reentrant` request for this name, runs immediately under the same lock instead of
+   * deadlocking. Requesting an exclusive lock inside a shared one throws.
    */
   readonly reentrant?: boolean;
 }
@@ -128,12 +130,12 @@ export const LOCK_RULES: Rules<RequestOptions> = {
   reentrant: 0,
 };
 
-/** Names that one lock can have: each takes three of the 128 operations of a transaction, with room for companions. */
+/** The most names of one lock. Each takes three of a transaction's 128 operations, and companions need some too. */
 export const LOCK_NAMES_MAX = 32;
 
-/** Options, checked, in ms. */
+/** Validated options. */
 export interface LockTerms {
-  /** Sorted, none twice. */
+  /** Sorted and unique. */
   readonly names: readonly string[];
   readonly claim: Claim;
   readonly value: string;
@@ -142,10 +144,15 @@ export interface LockTerms {
   readonly delayMs: number;
   readonly steals: boolean;
   readonly within: readonly Hold[];
+  readonly session: LockOptions["session"];
+  /** `"place"` if tasks with these options can queue next to each other at the server and hand over locally. */
+  readonly share: Share;
 }
 
 /** @throws TypeError or RangeError naming what is wrong */
 export function lockTerms(name: string | readonly string[], options: LockOptions): LockTerms {
+  // With a body in place of the options, the lock would be held for ever and the body would never run.
+  must(typeof options !== "function", "options", "an object; `request` runs a function", options);
   checkOptions(options, LOCK_RULES);
   const names = namesOf(name);
   const claim = claimAsked(options);
@@ -157,14 +164,18 @@ export function lockTerms(name: string | readonly string[], options: LockOptions
   const areHeld = Array.isArray(within) && within.every((each) => each instanceof Hold);
   must(areHeld, "within", "a lock or several", options.within);
   if (steals && claim.kind === "permits") throw new TypeError("permits cannot be stolen");
+  const delayMs = delay === undefined || delay === 0 ? 0 : leaseTtlMs(delay, "delay");
+  const isPlain = delayMs === 0 && !steals && within.length === 0 && names.length === 1;
   return {
     names,
     claim,
     value: entryValue(options, claim, names),
     maxHoldMs: maxHold === undefined ? null : maxHoldMsOf(maxHold),
-    delayMs: delay === undefined || delay === 0 ? 0 : leaseTtlMs(delay, "delay"),
+    delayMs,
     steals,
     within,
+    session: options.session,
+    share: isPlain && claim.kind === "exclusive" ? "place" : "whole",
   };
 }
 
@@ -200,7 +211,7 @@ function claimAsked({ mode = "exclusive", permits, of }: LockOptions): Claim {
   return { kind: "permits", permits, of };
 }
 
-/** What the queue entry says about who waits, as JSON. */
+/** The JSON value of the queue entry, which describes the requester. */
 function entryValue({ label }: LockOptions, claim: Claim, names: readonly string[]): string {
   must(label === undefined || isOfValue(String(label), label), "label", "text", label);
   return JSON.stringify({

@@ -3,22 +3,25 @@ import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
 import { type QueueEntry, queuePrefix, releaseLater, STOLEN } from "../ownership/entry.ts";
 import { isEntry } from "../ownership/order.ts";
+import { retry } from "../retry.ts";
 
-/** Entries of one queue that are removed at a time: two conditions or operations each, of 128. */
+/** Entries removed in one transaction. Each takes two of its 128 conditions and operations. */
 const VICTIMS_AT_A_TIME = 60;
 
 /**
- * Removes everybody before the entry from its queues. Each victim's key is first overwritten under the thief's lease, which
- * tells its holder that it was stolen, and then deleted. On any failure the entry is gone, or will be.
+ * Removes all earlier entries from the entry's queues. Each victim's key is first overwritten on the thief's lease, which
+ * tells its holder that it was stolen, and then deleted. After any failure the entry is gone, or will be deleted.
  */
 export async function removeThoseAhead(
   context: ClientContext,
   entry: QueueEntry,
   signal: AbortSignal,
+  retryIf: (error: unknown) => boolean,
 ): Promise<void> {
   try {
     for (const name of entry.names) {
-      while (await removeSome(context, entry, name, signal));
+      const remove = () => removeSome(context, entry, name, signal);
+      while (await retry(context.runtime, { signal, retryIf }, remove));
     }
   } catch (error) {
     releaseLater(context, entry);
@@ -26,7 +29,7 @@ export async function removeThoseAhead(
   }
 }
 
-/** @returns false when nobody is left */
+/** @returns false when no earlier entry is left */
 async function removeSome(
   context: ClientContext,
   entry: QueueEntry,
@@ -35,11 +38,11 @@ async function removeSome(
 ): Promise<boolean> {
   const { items } = await context.kv.getAll(
     { prefix: queuePrefix(name) },
-    { maxCreateRevision: entry.createRevision - 1, keysOnly: true, signal },
+    { maxCreateRevision: entry.createRevision - 1, signal },
   );
   const victims = items.filter(isEntry).slice(0, VICTIMS_AT_A_TIME);
   if (victims.length === 0) return false;
-  // Whoever left meanwhile is not to be put back: then look again.
+  // A key that was deleted meanwhile must not be created again.
   const stillThere = victims.map(({ key, createRevision }) =>
     compare({ key }).createRevision.eq(createRevision),
   );
@@ -56,7 +59,7 @@ async function removeSome(
       .then(...victims.map(({ key }) => op.delete(key)))
       .commit({ signal });
   } catch (error) {
-    // They are on our lease now, and would block the name for as long as that lives.
+    // The keys are on our lease now, and would block the name for as long as it lives.
     releaseLater(
       context,
       entry,

@@ -1,20 +1,22 @@
 import { pause } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
-import { type Op, op, type RangeResult } from "../kv/op.ts";
-import { PendingReleases } from "../ownership/cleanup.ts";
+import { op, type RangeResult } from "../kv/op.ts";
 import {
-  abandoned,
+  abandon,
+  type Creation,
   type Entering,
   entryKey,
   nobodyIn,
   type QueueEntry,
   queuePrefix,
+  sendCreation,
 } from "../ownership/entry.ts";
 import { EntryNonces } from "../ownership/entry-nonces.ts";
 import {
   disagreement,
   disagreementError,
+  isContenderKey,
   isEntry,
   obstacles,
   placeOf,
@@ -22,15 +24,16 @@ import {
 import { Backoff, isUncertain } from "../retry.ts";
 import { assertHadSpace } from "../session/full-store.ts";
 
-/** Looks at queues that others enter at the same time before it counts as not free. */
+/** Attempts on a queue that keeps changing, before the lock counts as taken. */
 const LOOKS_MAX = 50;
-/** Pauses between looks, ms: whoever looks at the same moment as many others would lose to one of them each time. */
+/** Delays between attempts, ms. Without jitter, simultaneous requests would keep invalidating each other. */
 const LOOK_AGAIN_MIN_MS = 1;
 const LOOK_AGAIN_MAX_MS = 50;
+const ONE_KEY = { limit: 1, keysOnly: true } as const;
 
 /**
- * Puts an entry into its queues if it is granted there at once, in one transaction that writes nothing otherwise.
- * @returns null if it is not
+ * Creates an entry only if it is granted immediately, and writes nothing otherwise.
+ * @returns null if the lock is taken
  */
 export async function enterIfFree(
   context: ClientContext,
@@ -39,23 +42,24 @@ export async function enterIfFree(
 ): Promise<QueueEntry | null> {
   const leaseId = await entering.session.open({ signal });
   if (entering.claim.kind === "exclusive") {
-    return enterIf(context, entering, leaseId, entering.names.map(nobodyIn), signal);
+    const entered = await enterIf(context, entering, leaseId, entering.names.map(nobodyIn), signal);
+    if (entered !== "unclear") return entered === "taken" ? null : entered;
   }
   const { clock, prng } = context.runtime;
   const backoff = new Backoff(prng, LOOK_AGAIN_MIN_MS, LOOK_AGAIN_MAX_MS);
   for (let look = 0; look < LOOKS_MAX; look += 1) {
     const unchanged = await lookAround(context, entering, signal);
     if (unchanged === null) return null;
-    const entry = await enterIf(context, entering, leaseId, unchanged, signal);
-    if (entry !== null) return entry;
+    const entered = await enterIf(context, entering, leaseId, unchanged, signal);
+    if (typeof entered === "object") return entered;
     await pause(clock, backoff.nextDelayMs(), signal);
   }
   return null;
 }
 
 /**
- * Whether a claim that shares would be granted.
- * @returns null if not; else the conditions under which it still would: nobody has come since
+ * Reads the queues to see whether the claim would be granted.
+ * @returns null if not; otherwise conditions that hold as long as no entry is added
  */
 async function lookAround(
   context: ClientContext,
@@ -80,14 +84,17 @@ async function lookAround(
   );
 }
 
+/**
+ * Creates the entry if the conditions hold.
+ * @returns `"taken"` if a contender was seen or the attempt failed; `"unclear"` if other keys, such as registrations, may be the cause
+ */
 async function enterIf(
   context: ClientContext,
-  entering: Entering,
+  { session, names, claim, value, local = null, companions = [] }: Entering,
   leaseId: bigint,
   conditions: readonly Comparison[],
   signal: AbortSignal,
-): Promise<QueueEntry | null> {
-  const { session, names, claim, value, local = null, companions = [] } = entering;
+): Promise<QueueEntry | "taken" | "unclear"> {
   const nonce = context.shared(EntryNonces).take(session);
   const keys = names.map((name) => entryKey(name, leaseId, nonce));
   const companionKeys = companions.map(({ key }) => key);
@@ -96,49 +103,31 @@ async function enterIf(
     const entry = { names, claim, keys, companionKeys, session, leaseId, nonce, local };
     return { ...entry, createRevision, wasUncertain, wasGranted: true, ahead: null };
   };
-  const puts: Op<unknown>[] = [
-    ...keys.map((key) => op.put(key, value, { leaseId })),
-    ...companions.map((each) => op.put(each.key, each.value, { leaseId: each.leaseId })),
-  ];
+  const txn = context
+    .txn()
+    .if(...conditions)
+    .then(
+      ...keys.map((key) => op.put(key, value, { leaseId })),
+      ...companions.map((each) => op.put(each.key, each.value, { leaseId: each.leaseId })),
+    )
+    .else(...names.map((name) => op.getAll({ prefix: queuePrefix(name) }, ONE_KEY)));
+  const creation: Creation = { session, leaseId, wasUncertain: false, inFlight: null };
+  const giveUp = (error: unknown) =>
+    abandon(context, creation, [...keys, ...companionKeys], signal, error);
   local?.send(keys[0]!, context.runtime.clock.nowMs());
   try {
-    const { succeeded, revision } = await context
-      .txn()
-      .if(...conditions)
-      .then(...puts)
-      .commit({ signal });
-    if (succeeded) return entryOf(revision, false);
+    const done = await sendCreation(creation, (options) => txn.commit(options), signal);
+    if (done.succeeded) return entryOf(done.revision, false);
     context.shared(EntryNonces).giveBack(session, nonce);
-    return null;
+    return done.results.some(({ items }) => items.some(isContenderKey)) ? "taken" : "unclear";
   } catch (error) {
-    const everyKey = [...keys, ...companionKeys];
-    if (!isUncertain(error) || signal.aborted) {
-      throw abandoned(context, { session, leaseId }, everyKey, signal, error, {
-        isOneRequest: true,
-      });
-    }
-    const createRevision = await settle(context, session, everyKey, signal);
-    if (createRevision !== null) return entryOf(createRevision, true);
+    if (!isUncertain(error) || signal.aborted) throw giveUp(error);
+    const found = await context.kv.get(keys[0]!, { signal }).catch((failure: unknown) => {
+      throw giveUp(failure);
+    });
+    if (found !== null) return entryOf(found.createRevision, true);
+    giveUp(error);
     assertHadSpace(error);
-    return null;
-  }
-}
-
-/** Looks whether the keys were created after all. If not, whatever may still create them is cleaned away. */
-async function settle(
-  context: ClientContext,
-  session: Entering["session"],
-  keys: readonly string[],
-  signal: AbortSignal,
-): Promise<number | null> {
-  let createRevision: number | null = null;
-  try {
-    createRevision = (await context.kv.get(keys[0]!, { signal }))?.createRevision ?? null;
-    return createRevision;
-  } finally {
-    if (createRevision === null) {
-      for (const key of keys)
-        context.shared(PendingReleases).add(session, key, { again: true, isOneRequest: true });
-    }
+    return "taken";
   }
 }

@@ -7,7 +7,7 @@ import type { ClientContext } from "../context.ts";
 import type { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { type DeleteResult, op } from "../kv/op.ts";
-import { BACKGROUND_DELAY, retry } from "../retry.ts";
+import { BACKGROUND_DELAY, isUncertain, retry } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
 import { onFirst, untilEvent } from "../watch/until-event.ts";
@@ -42,6 +42,8 @@ export interface ReleaseOptions {
   readonly again: boolean;
   /** Whether there was only one such request, so that finding the key proves that it has arrived. Default false. */
   readonly isOneRequest?: boolean;
+  /** That one request, not cancelled. Once its outcome is known, one more delete is enough. */
+  readonly inFlight?: Promise<unknown>;
   /** Called if the session is lost first. Default: the key expires with its lease. */
   readonly onLost?: () => void;
 }
@@ -69,17 +71,24 @@ export class PendingReleases {
     const remove = () => retry(this.#runtime, plan, () => this.#keys.delete(key, lost));
     let last = await remove();
     if (isGoneForGood(last)) return;
-    const evicted = this.#register();
+    const watching = this.#register();
+    let isAnswered = false;
+    const onAnswered = (error?: unknown): void => {
+      isAnswered = !isUncertain(error);
+      if (isAnswered) watching.abort();
+    };
+    options.inFlight?.then(() => onAnswered(), onAnswered);
     try {
       const limits = { signal: lost, timeoutMs: WATCHED_FOR_MS };
       using limit = new OperationLimit(this.#runtime.clock, "watching", limits);
-      using over = new JointSignal(limit.signal, evicted.signal);
+      using over = new JointSignal(limit.signal, watching.signal);
       while (!isGoneForGood(last) && (await this.#mayBeBack(key, last.revision, over.signal))) {
         last = await remove();
       }
     } finally {
-      this.#watched.delete(evicted);
+      this.#watched.delete(watching);
     }
+    if (isAnswered && !isGoneForGood(last)) await remove();
     lost.throwIfAborted();
   }
 

@@ -2,15 +2,15 @@ import type { Prng } from "@conclave/base";
 import { drawNonce } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
 
-/** Nonces kept for one session. Count. Beyond it they are forgotten. */
+/** Free nonces kept for one session. Count. Further ones are dropped. */
 export const FREE_NONCES_MAX = 1_024;
 
 /**
- * The nonces of entries that are gone for certain, for the next entries on the same session. A server keeps a deleted key in
- * its index until it is compacted, and etcd goes over all of them whenever somebody asks who is first in the queue: a key
- * of its own for each acquisition would make each slower than the one before.
+ * Reuses the nonces of deleted entries on the same session. A server keeps a deleted key in its index until compaction, and
+ * etcd scans all of them to find the head of a queue, so a new key for each acquisition would make each one slower than the
+ * last.
  *
- * Nothing may be under way that still acts on the old key: no attempt to create or to delete it was answered by silence.
+ * A nonce is reused only if no request to create or delete its key has an unknown outcome.
  */
 export class EntryNonces {
   readonly #prng: Prng;
@@ -20,12 +20,12 @@ export class EntryNonces {
     this.#prng = runtime.prng;
   }
 
-  /** One that no other entry on this session has. */
+  /** Returns a nonce that no other entry on this session has. */
   take(session: Session): string {
     return this.#free.get(session)?.pop() ?? drawNonce(this.#prng);
   }
 
-  /** Requires: no key with it is left, or can come about. */
+  /** Requires: no key with this nonce exists or can still be created. */
   giveBack(session: Session, nonce: string): void {
     const free = this.#free.get(session);
     if (free === undefined) this.#free.set(session, [nonce]);

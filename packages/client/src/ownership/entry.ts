@@ -1,12 +1,12 @@
 import type { Claim } from "@conclave/wire";
-import { pause } from "../abort.ts";
+import { orAborted } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { allOf, type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import type { Bytes } from "../kv/keys.ts";
 import { type Op, op, type RangeOptions, type RangeResult } from "../kv/op.ts";
-import { Backoff, FOREGROUND_DELAY, isOutage, isUncertain, retry } from "../retry.ts";
+import { isOutage, isUncertain, retry } from "../retry.ts";
 import { assertHadSpace } from "../session/full-store.ts";
 import type { Session } from "../session/session.ts";
 import { discardEntry, type LeaseRef } from "./cleanup.ts";
@@ -14,35 +14,35 @@ import { EntryNonces } from "./entry-nonces.ts";
 import type { LocalTurn } from "./local-queue.ts";
 import { LocalQueues } from "./local-queue.ts";
 import {
+  decidingCount,
   isGrantedJointly,
   isWide,
   obstacles,
   placesBefore,
-  tellingCount,
   type View,
 } from "./order.ts";
 
-/** Which kind of ownership a queue decides about, for the code of its errors. */
+/** The error code for the loss of an entry. */
 export type LossCode = "LOCK_LOST" | "LEADERSHIP_LOST";
 
-/** What is put into the queues. */
+/** A request to enter queues. */
 export interface Entering {
-  /** The queues: one, or several at once, all or none. */
+  /** The names. Several are entered atomically. */
   readonly names: readonly string[];
   readonly claim: Claim;
-  /** What the entry says about who waits. */
+  /** Describes the contender. */
   readonly value: Bytes;
   readonly session: Session;
-  /** Tells entries of one kind from others by their keys. Default: none. */
+  /** Appended to the keys to mark the kind of entry. Default: none. */
   readonly suffix?: string;
   /**
-   * The turn of its task, if that is one of those that stand one behind the other in the queue, in the order in which they asked, and
-   * take over from each other: of one name, exclusive and without companions. Whoever took it ends it. Default: none.
+   * The task's turn, if it queues next to other tasks of its client and takes over from them locally. Only for an exclusive
+   * claim on one name without companions. The caller ends the turn. Default: none.
    */
   readonly local?: LocalTurn | null;
-  /** Whether to go on asking while the cluster is away, until the signal aborts. Default: one call's retries. */
-  readonly isPatient?: boolean;
-  /** Keys that are created with the entry on leases of their own, and deleted with it. */
+  /** Whether to keep trying during an outage, until the signal aborts. Default true. */
+  readonly waitsOutOutages?: boolean;
+  /** Keys on leases of their own that are created and deleted with the entry. */
   readonly companions?: readonly Companion[];
 }
 
@@ -53,14 +53,13 @@ export interface Companion {
 }
 
 /**
- * One place in the queue of a name: the key `<name>/<lease hex>-<nonce>`, ordered by create revision. With several names it
- * is one such key in each queue, created at one revision: whoever is before it in one queue is before it in all, so
- * that entries never wait for each other in a circle.
+ * A place in the queue of a name: the key `<name>/<lease hex>-<nonce>`, ordered by create revision. An entry for several
+ * names has one such key in each queue, all created at one revision. Entries therefore have the same order in every queue
+ * and never wait for each other in a cycle.
  *
- * Any key under the prefix takes part in the queue, which is how Go's `concurrency` package, `etcdctl lock` and
- * `elect`, and the `v3lock` and `v3election` services see it too. The nonce gives each attempt a key of its own, so that
- * two holds on one session are two, and an answer that got lost is settled by looking for the key. Those of entries that
- * are gone for certain are used again: see {@link EntryNonces}.
+ * Go's `concurrency` package, `etcdctl lock` and `elect`, and the `v3lock` and `v3election` services use the same queues.
+ * The nonce gives each attempt its own key, so that two holds on one session are distinct and a lost response can be
+ * resolved by reading the key. Nonces are reused: see {@link EntryNonces}.
  */
 export interface QueueEntry {
   readonly names: readonly string[];
@@ -70,156 +69,186 @@ export interface QueueEntry {
   readonly companionKeys: readonly string[];
   readonly session: Session;
   readonly leaseId: bigint;
-  /** In all of its keys; null if it is not to be used again. */
+  /** Part of each key; null if it must not be reused. */
   nonce: string | null;
-  /** Orders the queue; the fence of whoever is granted it. */
+  /** Orders the queue, and is the fence once the entry is granted. */
   readonly createRevision: number;
   /**
-   * Whether an attempt to create the keys was answered by silence. Such a request may still be under way somewhere and
-   * create them again after they were deleted.
+   * Whether a request to create the keys has an unknown outcome. It may still be in flight, and create them again after they
+   * are deleted.
    */
   readonly wasUncertain: boolean;
-  /** Whether nothing stood in its way when it was created. */
+  /** Whether it was granted when it was created. */
   readonly wasGranted: boolean;
-  /** Tells the task of this client that comes next how it ends. Null: that has to ask the server. */
+  /** Notifies the next task of this client of the release. If null, that task asks the server. */
   readonly local: LocalTurn | null;
-  /** Another task of this client that stood directly before it when it was created, if there was one. */
+  /** The task of this client that was directly ahead of it when it was created, if any. */
   readonly ahead: LocalTurn | null;
-  /** What was read when it was created, if that tells a wide claim whom to wait for. */
+  /** The queue as read at creation, if that tells a wide claim what to wait for. */
   readonly view?: View | undefined;
-  /** What the entry was created with. */
+  /** The value that the entry was created with. */
   readonly value?: Bytes;
 }
 
-/** What a thief writes into the entries of those whom it robs, before it deletes them. */
+/** Written into the entries of a stolen lock before they are deleted. */
 export const STOLEN = "stolen";
 
 export const queuePrefix = (name: string): string => `${name}/`;
 
-/** Ends the keys of candidates, which can step back for one another; a lock in the same queue cannot. */
+/** Marks the keys of candidates, which can step back during a transfer; a lock request in the same queue cannot. */
 export const CANDIDATE_SUFFIX = "c";
 
-/** Ends the keys of wide claims: they are written anew when they were waiting, and are granted. */
-export const TELLING_SUFFIX = "p";
+/** Marks the keys of wide claims, which are rewritten when they are granted after a wait. */
+export const NOTIFYING_SUFFIX = "p";
 
 /** The key of an entry on `leaseId`. */
 export function entryKey(name: string, leaseId: bigint, nonce: string): string {
   return `${queuePrefix(name)}${leaseId.toString(16)}-${nonce}`;
 }
 
-/** True while nobody stands in the queue of a name. */
+/** True while no leased key lies below the name. */
 export function nobodyIn(name: string): Comparison {
   return compare({ prefix: queuePrefix(name) }).leaseId.eq(0n);
 }
 
 /**
- * Puts a new entry at the end of its queues, at one revision. On any failure the entry is gone, or will be.
- * @throws ConclaveError (FAILED_PRECONDITION: the claim contradicts those before it), SessionLostError, or the signal's reason
+ * Appends a new entry to its queues, at one revision. After any failure the entry is gone, or will be deleted.
+ * @throws ConclaveError (FAILED_PRECONDITION if the claim conflicts with earlier ones), SessionLostError, or the signal's
+ *   reason
  */
 export async function enterQueue(
   context: ClientContext,
   entering: Entering,
   signal: AbortSignal,
 ): Promise<QueueEntry> {
-  const { session, names, claim, value, local = null, isPatient = false } = entering;
-  const { suffix = isWide(claim) ? TELLING_SUFFIX : "" } = entering;
-  const persist = <Result>(step: () => Promise<Result>) =>
-    isPatient ? retry(context.runtime, { signal }, step) : step();
-  const leaseId = await persist(() => session.open({ signal }));
+  const { session, names, claim, value, local = null, waitsOutOutages = true } = entering;
+  const { suffix = isWide(claim) ? NOTIFYING_SUFFIX : "" } = entering;
+  const { runtime } = context;
+  const outages = { signal, retryIf: (error: unknown) => waitsOutOutages && isOutage(error) };
+  const leaseId = await retry(runtime, outages, () => session.open({ signal }));
   const nonce = context.shared(EntryNonces).take(session);
   const keys = names.map((name) => entryKey(name, leaseId, nonce) + suffix);
   const companionKeys = (entering.companions ?? []).map(({ key }) => key);
   const entry = { names, claim, value, keys, companionKeys, session, leaseId, nonce, local };
-  let wasUncertain = false;
-  const { clock, prng } = context.runtime;
-  const backoff = new Backoff(prng, FOREGROUND_DELAY.minMs, FOREGROUND_DELAY.maxMs);
-  try {
-    for (;;) {
-      try {
-        const created = await createInOrder(context, entering, entry, signal);
-        return { ...entry, wasUncertain, ...created };
-      } catch (error) {
-        const mayAskAgain = isUncertain(error) || (isPatient && isOutage(error));
-        if (!mayAskAgain || signal.aborted) throw error;
-        wasUncertain ||= isUncertain(error);
-        local?.repeat();
-        const found = await persist(() => context.kv.get(keys[0]!, { signal }));
-        if (found === null) {
-          assertHadSpace(error);
-          await pause(clock, backoff.nextDelayMs(), signal);
-          continue; // The same keys again: creating them twice is not possible.
-        }
-        const { createRevision } = found;
-        local?.stand(createRevision);
-        return { ...entry, wasUncertain, createRevision, wasGranted: false, ahead: null };
+  const creation: EntryCreation = {
+    session,
+    keys,
+    leaseId,
+    local,
+    wasUncertain: false,
+    inFlight: null,
+  };
+  const create = async (): Promise<Created> => {
+    try {
+      return await createInOrder(context, entering, creation, signal);
+    } catch (error) {
+      if (!mayRepeat(error) || signal.aborted) throw error;
+      creation.wasUncertain ||= isUncertain(error);
+      local?.repeat();
+      const found = await retry(runtime, outages, () => context.kv.get(keys[0]!, { signal }));
+      if (found === null) {
+        assertHadSpace(error);
+        throw error; // Retried with the same keys, which cannot be created twice.
       }
+      local?.stand(found.createRevision);
+      return { createRevision: found.createRevision, wasGranted: false, ahead: null };
     }
+  };
+  const mayRepeat = (error: unknown): boolean => isUncertain(error) || outages.retryIf(error);
+  try {
+    const created = await retry(runtime, { signal, retryIf: mayRepeat }, create);
+    return { ...entry, wasUncertain: creation.wasUncertain, ...created };
   } catch (error) {
     const wasSent = local === null || local.key !== "";
     if (!wasSent) context.shared(EntryNonces).giveBack(session, nonce);
-    const everyKey = wasSent ? [...keys, ...companionKeys] : [];
-    throw abandoned(context, entry, everyKey, signal, error, { isOneRequest: !wasUncertain });
+    throw abandon(context, creation, wasSent ? [...keys, ...companionKeys] : [], signal, error);
   }
 }
 
-/** Cleans up after an entry that was given up, and returns the error to throw. */
-export function abandoned(
+/** The attempts to create one entry. */
+export interface Creation extends LeaseRef {
+  /** Whether a request before the last one has an unknown outcome. */
+  wasUncertain: boolean;
+  /** The last request; null before the first. */
+  inFlight: Promise<unknown> | null;
+}
+
+/**
+ * Sends a request that creates an entry. If the caller's signal aborts, the caller stops waiting but the request is not
+ * cancelled: its response tells the cleanup that the key cannot appear later, so the key need not be watched.
+ */
+export function sendCreation<Result>(
+  creation: Creation,
+  commit: (options: { readonly signal: AbortSignal }) => Promise<Result>,
+  signal: AbortSignal,
+): Promise<Result> {
+  signal.throwIfAborted();
+  const request = commit({ signal: creation.session.signal });
+  creation.inFlight = request;
+  return orAborted(request, signal);
+}
+
+/** Deletes the keys of an entry whose creation failed or was given up. @returns the error to throw */
+export function abandon(
   context: ClientContext,
-  lease: LeaseRef,
+  creation: Creation,
   keys: readonly string[],
   signal: AbortSignal,
   error: unknown,
-  { isOneRequest }: { readonly isOneRequest: boolean },
 ): unknown {
-  const { session } = lease;
+  const { session, wasUncertain, inFlight } = creation;
   if (error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND") {
     session.onLeaseNotFound();
     return session.signal.reason;
   }
-  for (const key of keys) discardEntry(context, lease, key, { again: true, isOneRequest });
+  const pending = wasUncertain ? {} : { isOneRequest: true, ...(inFlight && { inFlight }) };
+  for (const key of inFlight === null ? [] : keys) {
+    discardEntry(context, creation, key, { again: true, ...pending });
+  }
   return signal.aborted ? signal.reason : error;
 }
 
-type Asked = Pick<QueueEntry, "keys" | "leaseId" | "local">;
+type EntryCreation = Creation & Pick<QueueEntry, "keys" | "local">;
 type Created = Pick<QueueEntry, "createRevision" | "wasGranted" | "ahead" | "view">;
 
-/** Creates it behind the one that was asked for before it, whatever the order in which the server takes requests. */
+/** Creates the entry behind that of the previous local task, in whatever order the server processes the requests. */
 async function createInOrder(
   context: ClientContext,
   entering: Entering,
-  asked: Asked,
+  creation: EntryCreation,
   signal: AbortSignal,
 ): Promise<Created> {
   const localQueues = context.shared(LocalQueues);
-  const ahead = asked.local?.ahead ?? null;
-  if (ahead?.isUnderWay && localQueues.reliesOnOrder()) {
-    const created = await createEntry(context, entering, asked, ahead, signal);
+  const ahead = creation.local?.ahead ?? null;
+  if (ahead?.isInFlight && localQueues.reliesOnOrder()) {
+    const created = await createEntry(context, entering, creation, ahead, signal);
     if (created !== null) return created;
-    asked.local?.repeat();
+    creation.local?.repeat();
     await ahead.untilAnswered(signal);
-    if (ahead.stoodAtOnce) localQueues.noteDisorder();
+    if (ahead.wasCreatedFirstTime) localQueues.onReordered();
   }
-  // Without a pause if there is none before it: whoever asks next relies on this request having been made.
+  // No await if nothing is ahead: the next task relies on this request having been sent.
   if (ahead !== null) await ahead.untilAnswered(signal);
-  return (await createEntry(context, entering, asked, null, signal))!;
+  return (await createEntry(context, entering, creation, null, signal))!;
 }
 
-/** @returns null if `ahead` does not stand in the queue */
+/** @returns null if `ahead` is not in the queue */
 async function createEntry(
   context: ClientContext,
   { names, claim, value, companions = [] }: Entering,
-  { keys, leaseId, local }: Asked,
+  creation: EntryCreation,
   ahead: LocalTurn | null,
   signal: AbortSignal,
 ): Promise<Created | null> {
+  const { keys, leaseId, local } = creation;
   const puts = [
     ...keys.map((key) => op.put(key, value, { leaseId })),
     ...companions.map((each) => op.put(each.key, each.value, { leaseId: each.leaseId })),
   ];
   const conditions = keys.map((key) => compare({ key }).absent());
   if (ahead !== null) conditions.push(compare({ key: ahead.key }).exists());
-  // An exclusive claim only has to know who is before it, if anybody; others, what those before them ask for. Its own keys
-  // may all lie in one queue, those of `order` and `order/42` in the first.
+  // An exclusive claim needs only the entry before it; other claims need the claims of the earlier entries. All of an
+  // entry's own keys may be in one queue: those of `order` and `order/42` are both below `order/`.
   const ownCount = names.length + companions.length;
   const reads = names.flatMap((name) =>
     wantedOf(claim, ownCount).map((wanted) => op.getAll({ prefix: queuePrefix(name) }, wanted)),
@@ -230,11 +259,15 @@ async function createEntry(
     .then(...(puts as Op<unknown>[]), ...reads)
     .else(op.get(keys[0]!), ...reads);
   local?.send(keys[0]!, context.runtime.clock.nowMs());
-  const { revision, succeeded, results } = await txn.commit({ signal });
+  const { revision, succeeded, results } = await sendCreation(
+    creation,
+    (options) => txn.commit(options),
+    signal,
+  );
   const found = succeeded ? null : (results[0] as KeyValue | null);
   if (ahead !== null && !succeeded && found === null) return null;
   const createRevision = found?.createRevision ?? revision;
-  // Now, for the answer for whoever is behind it may have come with this one.
+  // Immediately, because the response for the next task may have arrived with this one.
   local?.stand(createRevision);
   const ranges = results.slice(-reads.length) as RangeResult[];
   const queues = isWide(claim) ? [joined(ranges)] : ranges;
@@ -244,7 +277,7 @@ async function createEntry(
   );
   const wasGranted =
     claim.kind === "exclusive"
-      ? // Of an entry that was found at a second attempt, the newest may be younger, and hide those before it.
+      ? // If the entry was found by a second attempt, younger entries may hide the older ones.
         succeeded && older.every(({ length }) => length === 0)
       : await isGrantedJointly(names, claim, createRevision, queues, (name) =>
           context.kv.getAll({ prefix: queuePrefix(name) }, { signal }),
@@ -255,16 +288,16 @@ async function createEntry(
   return { createRevision, wasGranted, ahead: standsAhead, view };
 }
 
-/** What a new entry sees before it, if that tells whom it has to wait for: keys without a lease may hide the others. */
+/** The entries ahead of a new one, if they show what it has to wait for. Keys that are not entries may hide them. */
 function viewOf(claim: Claim, revision: number, queue: RangeResult): View | undefined {
   const ahead = placesBefore(revision, queue);
   const isTold = obstacles(claim, ahead).length > 0;
   return isTold ? { revision, ahead, isWhole: !queue.more } : undefined;
 }
 
-/** As much of a queue as tells whether a claim has to wait, and agrees with the others there: of what is shared, all. */
+/** The reads that show whether a claim has to wait and agrees with the others. A shared claim needs the whole queue. */
 function wantedOf(claim: Claim, ownCount: number): readonly RangeOptions[] {
-  const count = tellingCount(claim);
+  const count = decidingCount(claim);
   if (count === 0) return [{}];
   const newest = { limit: count + ownCount, sort: { by: "create", order: "descend" } } as const;
   if (claim.kind === "exclusive") return [{ ...newest, keysOnly: true }];
@@ -272,7 +305,7 @@ function wantedOf(claim: Claim, ownCount: number): readonly RangeOptions[] {
   return isWide(claim) ? [{ ...oldest, limit: 1 + ownCount }, newest] : [oldest];
 }
 
-/** Two parts of a queue, the oldest entries and the newest, as one. */
+/** Merges the oldest and the newest entries of a queue. */
 function joined([oldest, newest]: readonly RangeResult[]): RangeResult {
   const isNew = new Set(newest!.items.map(({ keyText }) => keyText));
   const others = oldest!.items.filter(({ keyText }) => !isNew.has(keyText));
@@ -280,17 +313,17 @@ function joined([oldest, newest]: readonly RangeResult[]): RangeResult {
 }
 
 /**
- * How giving up a hold went.
- * - `released`: it was ours until now, and is no longer
- * - `already-lost`: someone else had ended it before
- * - `unknown`: the server could not be asked; the key is deleted in the background, or expires with the session
+ * The result of a release.
+ * - `released`: it was held until now
+ * - `already-lost`: it had been lost before
+ * - `unknown`: the server could not be reached; the key is deleted in the background, or expires with the session
  */
 export type ReleaseResult = "released" | "already-lost" | "unknown";
 
 /**
- * Conditions, one for each key of the entry: it stands as it was created, on the lease it was created on. A term that was
- * resumed elsewhere kept its key, and a stolen lock has it still: only the lease tells. Entries of several names are
- * never moved, and spare the conditions for more names.
+ * One condition for each key: it has its original create revision and lease. Only the lease reveals a term that was resumed
+ * elsewhere or a stolen lock, since both keep their key. Entries for several names are never moved, and omit the lease to
+ * stay within the limit on conditions.
  */
 export function entryGuards({ keys, createRevision, leaseId }: QueueEntry): readonly Comparison[] {
   return keys.map((key) => {
@@ -301,8 +334,8 @@ export function entryGuards({ keys, createRevision, leaseId }: QueueEntry): read
 }
 
 /**
- * Deletes an entry's keys if they are all still ours, at one revision; what cannot be asked for now is done in the
- * background. The nonce makes the keys ours alone, so this is safe to repeat.
+ * Deletes an entry's keys at one revision, or in the background if the server cannot be reached. The nonce makes the keys
+ * unique, so this is safe to repeat.
  */
 export async function removeEntry(
   context: ClientContext,
@@ -313,7 +346,7 @@ export async function removeEntry(
   return result;
 }
 
-/** Has whatever is left of the entry, or some of its keys, deleted in the background. */
+/** Deletes the entry's keys, or the given ones, in the background. */
 export function releaseLater(
   context: ClientContext,
   entry: QueueEntry,
@@ -328,7 +361,7 @@ async function tryToRemove(context: ClientContext, entry: QueueEntry): Promise<R
   const { session, nonce, wasUncertain } = entry;
   const { signal } = session;
   const deletes = [...entry.keys, ...entry.companionKeys].map((key) => op.delete(key));
-  // Of several keys some may be gone, and the others are to go too.
+  // If one of several keys is gone, the others must still be deleted.
   const rest = deletes.length > 1 ? deletes : [];
   const remove = () =>
     context
@@ -344,7 +377,7 @@ async function tryToRemove(context: ClientContext, entry: QueueEntry): Promise<R
       wasRepeated = true;
       return remove();
     });
-    // Gone at the second attempt: most likely by the first.
+    // If the second attempt found no key, the first most likely deleted it.
     if (wasRepeated) return "released";
     if (!succeeded) return "already-lost";
     if (nonce !== null && !wasUncertain) context.shared(EntryNonces).giveBack(session, nonce);

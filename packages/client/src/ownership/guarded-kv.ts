@@ -11,7 +11,7 @@ import {
 import type { Results, Txn } from "../kv/txn.ts";
 import type { CallOptions } from "../limits.ts";
 import { isUncertain } from "../retry.ts";
-import { warnOfKeysBelow } from "./key-below-name.ts";
+import { warnOfKeysBelow } from "./warnings.ts";
 
 /** What a guard needs of its hold. */
 interface Guarded {
@@ -25,13 +25,14 @@ interface Guarded {
 }
 
 /**
- * Writes that commit only while the hold is still ours at the server: each is one transaction guarded by the fence, so
- * that a holder that was paused for too long cannot write after its successor (failure mode 1).
+ * Writes that commit only while the server still has the hold. Each is one transaction guarded by the fence, so a holder
+ * that was paused for too long cannot write after its successor.
  *
- * Write no key below the name of the hold itself, such as `order/42/state` under the lock `order/42`: other clients of etcd
- * take it for somebody who waits, and wait for it for ever. A process warning says so once.
+ * Do not write keys below the name of the hold, such as `order/42/state` under the lock `order/42`: other etcd clients treat
+ * such a key as a waiter and wait for it for ever. A process warning reports the first such write.
  *
  * @throws LockLostError with outcome `"not-applied"` once the hold is lost
+ *
  * @example
  * ```ts
  * import { op } from "conclave/client";
@@ -48,7 +49,7 @@ interface Guarded {
 export class GuardedKv {
   readonly #newTxn: () => Txn;
   readonly #hold: Guarded;
-  /** Commits of which it is not known what became of them. */
+  /** Commits with an unknown outcome. */
   #open = 0;
 
   /** @internal */
@@ -57,23 +58,23 @@ export class GuardedKv {
     this.#hold = hold;
   }
 
-  /** Whether every write is known to be applied, or not to be. @internal */
+  /** Whether the outcome of every write is known. @internal */
   get isSettled(): boolean {
     return this.#open === 0;
   }
 
-  /** Writes one pair, if the hold is still ours. @throws LockLostError if not; ConclaveError */
+  /** Writes one pair if the hold is still valid. @throws LockLostError if not; ConclaveError */
   async put(key: Bytes, value: Bytes, options: PutOptions & CallOptions = {}): Promise<PutResult> {
     const [written] = await this.commit([op.put(key, value, options)], options);
     return written;
   }
 
-  /** Deletes one key, if the hold is still ours. @throws LockLostError if not; ConclaveError */
+  /** Deletes one key if the hold is still valid. @throws LockLostError if not; ConclaveError */
   delete(key: Bytes, options: DeleteOptions & CallOptions = {}): Promise<DeleteResult> {
     return this.deleteAll({ key }, options);
   }
 
-  /** Deletes every key of a range, if the hold is still ours. @throws LockLostError if not; ConclaveError */
+  /** Deletes every key of a range if the hold is still valid. @throws LockLostError if not; ConclaveError */
   async deleteAll(
     target: Target,
     options: DeleteOptions & CallOptions = {},
@@ -83,8 +84,8 @@ export class GuardedKv {
   }
 
   /**
-   * Several operations at one revision, all or none. Results by position.
-   * @throws LockLostError if the hold is not ours any more; ConclaveError, with outcome `"unknown"` if they may be applied
+   * Applies several operations atomically, and returns their results in order.
+   * @throws LockLostError if the hold is lost; ConclaveError, with outcome `"unknown"` if they may have been applied
    */
   async commit<const Ops extends readonly Op<unknown>[]>(
     ops: Ops,

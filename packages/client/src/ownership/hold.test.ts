@@ -80,7 +80,7 @@ test("a hold is proven as long as its session, and its signal aborts at the dead
 // Jepsen on etcd 3.4.3; etcd#11456: a lock that is granted to a lease that has died in the queue.
 test("a lock that is granted after the session's deadline is not given out", async () => {
   const rig = await newRig();
-  const acquiring = rig.client.locks.acquire("l");
+  const acquiring = rig.client.locks.acquire("l", { session: rig.client.session });
   const refused = expect(acquiring).rejects.toMatchObject({ code: "SESSION_LOST" });
   await untilCalled(rig.caller);
   await grantLease(rig);

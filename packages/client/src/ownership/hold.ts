@@ -9,18 +9,18 @@ import { type CallOptions, limitsOf } from "../limits.ts";
 import { OwnershipSignal } from "../ownership-signal.ts";
 import { printed } from "../printed.ts";
 import type { Session } from "../session/session.ts";
-import { isDevelopment, warnOfBlindHold } from "./blind-hold.ts";
+import { untilContended } from "./contention.ts";
 import type { LossCode, QueueEntry } from "./entry.ts";
 import { entryGuards, type ReleaseResult, releaseLater, removeEntry } from "./entry.ts";
 import { Fence } from "./fence.ts";
 import { GuardedKv } from "./guarded-kv.ts";
 import { HoldScope } from "./hold-scope.ts";
 import { OwnKeyWatch } from "./own-key-watch.ts";
-import { untilContended } from "./wait.ts";
+import { isDevelopment, warnOfBlindHold } from "./warnings.ts";
 
 /**
- * A hold is watched only once it has lasted this long, ms: most are shorter, and a watch costs them more than the lock.
- * Nothing is missed, for the watch starts at the revision of the acquisition.
+ * A hold watches its keys only after this long, ms: most holds are shorter, and a watch costs more than the lock. No event
+ * is missed, because the watch starts at the revision of the acquisition.
  */
 const WATCH_AFTER_MS = 50;
 
@@ -32,31 +32,28 @@ type HoldState =
   | { readonly kind: "held" }
   | {
       readonly kind: "released";
-      /** What came of the request that deletes its keys. */
+      /** The result of the request that deletes its keys. */
       readonly removed: Promise<ReleaseResult>;
-      /** The same, once all that goes with the hold has ended. */
+      /** The same result, after the cleanup has finished. */
       readonly over: Promise<ReleaseResult>;
     }
   | Lost;
 
-/** What goes with a hold besides its entry. */
+/** The settings of a hold besides its entry. */
 export interface HoldTerms {
   readonly code: LossCode;
-  /** Of the read or write that proved the hold. */
+  /** Of the read or write that proved the grant. */
   readonly revision: number;
-  /**
-   * Called once its release is under way. `isQuiet`: nothing that is guarded by the hold can come into effect any more that is
-   * not known to have.
-   */
+  /** Called once the release has been sent. `isQuiet`: no guarded write has an unknown outcome. */
   readonly onLeaving?: (isQuiet: boolean) => void;
   /** Called once, after release or loss. */
   readonly onOver: (isClean: boolean) => Promise<void>;
-  /** It is given up after so long, whatever its holder does. Null: never. */
+  /** It is lost after this long, whatever the holder does. Null: never. */
   readonly maxHoldMs?: number | null;
 }
 
 /**
- * What is ours while the session lives and the queue entry stands: a lock, or the leadership of a term.
+ * A lock or a leadership term. It is held while its session is alive and its queue entry exists.
  *
  * @example
  * ```ts
@@ -69,9 +66,9 @@ export interface HoldTerms {
  * ```
  */
 export class Hold implements AsyncDisposable {
-  /** The names that are held: one, but for a lock of several. */
+  /** The names that are held: one, unless several were locked together. */
   readonly names: readonly string[];
-  /** The queue entries that stand for it, one for each name. Within the client's namespace. */
+  /** The keys of its queue entries, one for each name, within the client's namespace. */
   readonly keys: readonly string[];
   /** Writes that commit only while held. */
   readonly kv: GuardedKv;
@@ -82,22 +79,22 @@ export class Hold implements AsyncDisposable {
   readonly #terms: HoldTerms;
   readonly #stopped = new OwnershipSignal(() => this.session.remaining());
   readonly #over = new OwnershipSignal(() => this.session.remaining());
-  /** Tells the client's shutdown that the hold is over. */
+  /** Tells the client's lifecycle that the hold is over. */
   readonly #leaveShutdown: () => void;
-  /** End what watches over the hold. */
+  /** Stop its timers and watches. */
   readonly #stops: (() => void)[] = [];
-  /** Tells those who observe holds of its end, if there are any. */
+  /** Publishes its end on the diagnostics channel; null without subscribers. */
   readonly #observed: ((end: string) => void) | null;
   #contended: Promise<void> | null = null;
-  /** While its key is deleted on purpose: what comes of it. */
+  /** The pending result of a transaction that gives it up. */
   #givingUp: Promise<ReleaseResult> | null = null;
-  /** Whether somebody has conditions on it, for transactions that are not ours to see. */
+  /** Whether its guards were handed out, for transactions that the SDK cannot track. */
   #guardsAreOut = false;
-  /** Whether the entry of a lost session was left to be deleted. */
+  /** Whether the deletion of a lost session's entry has been started. */
   #isDiscarded = false;
   #state: HoldState = { kind: "held" };
-  /** Whether its holder looked at something that tells of a loss, or hands the fence on. */
-  #isMinded = false;
+  /** Whether the holder has read the fence or anything that reveals a loss. */
+  #isObserved = false;
 
   /** @internal */
   constructor(context: ClientContext, entry: QueueEntry, terms: HoldTerms) {
@@ -113,7 +110,7 @@ export class Hold implements AsyncDisposable {
     this.kv = new GuardedKv(() => context.txn(), {
       names: this.names,
       guards: () => {
-        this.#isMinded = true;
+        this.#isObserved = true;
         return entryGuards(this.#entry);
       },
       assert: () => this.assert(),
@@ -128,14 +125,15 @@ export class Hold implements AsyncDisposable {
     this.#observed = beginHold(kind, this.names, entry.createRevision);
   }
 
-  /** Grows with every holder of the name. Give it to whatever the hold protects. */
+  /** Increases with every holder of the name. Pass it to the resource that the hold protects. */
   get fence(): Fence {
-    this.#isMinded = true;
+    this.#isObserved = true;
     return this.#fence;
   }
 
   /**
-   * What is held, for messages; of several names, all of them.
+   * The name, for messages. Several names are joined by commas.
+   *
    * @example
    * ```ts
    * await using lock = await client.locks.acquire(["acct/b", "acct/a"]);
@@ -147,7 +145,8 @@ export class Hold implements AsyncDisposable {
   }
 
   /**
-   * The queue entry that stands for it, the first of several. Within the client's namespace.
+   * The key of its queue entry, or the first of several, within the client's namespace.
+   *
    * @example
    * ```ts
    * await using lock = await client.locks.acquire("order/42");
@@ -160,24 +159,25 @@ export class Hold implements AsyncDisposable {
   }
 
   /**
-   * Tells the work to end. Aborts when the hold is lost, as {@link lost} does; before that when its holder is asked to end,
-   * while it still holds: the client is about to be closed ({@link Client.close} with a `grace`), or the `signal` of
-   * {@link Election.lead} aborted.
+   * Tells the work to stop. It aborts when the hold is lost, like {@link lost}. It also aborts earlier, while the hold is
+   * still valid, when the client starts to close ({@link Client.close} with a `grace`) or the `signal` of {@link
+   * Election.lead} aborts.
    */
   get signal(): AbortSignal {
-    this.#isMinded = true;
+    this.#isObserved = true;
     return this.ending;
   }
 
-  /** {@link signal} for those who only pass the hold on. @internal */
+  /** {@link signal} for internal use: reading it does not suppress the development warning. @internal */
   get ending(): AbortSignal {
     return this.#stopped.signal;
   }
 
   /**
-   * Aborts when the hold is over, and not before: when it is lost, with a {@link LockLostError} that says why, before the
-   * server can grant it to another; or when it is released, with a {@link ConclaveError} CLOSED. For calls that must not be
-   * cut off half-way, such as a payment: a deploy aborts {@link signal} while they are still protected.
+   * Aborts only when the hold is over: with a {@link LockLostError} when it is lost, before the server can grant it to
+   * another client, or with a {@link ConclaveError} CLOSED when it is released. Use it for calls that must not be
+   * interrupted, such as a payment: during a deploy, {@link signal} aborts while they are still protected.
+   *
    * @example
    * ```ts
    * const pay = async (order: string, options: { signal: AbortSignal; headers: Record<string, string> }) => {
@@ -191,11 +191,11 @@ export class Hold implements AsyncDisposable {
    * ```
    */
   get lost(): AbortSignal {
-    this.#isMinded = true;
+    this.#isObserved = true;
     return this.#over.signal;
   }
 
-  /** Whether its entry's value is its holder's own to use, as a term's is. @internal */
+  /** Whether it is a term, whose entry's value belongs to the user. @internal */
   get isTerm(): boolean {
     return this.#terms.code === "LEADERSHIP_LOST";
   }
@@ -206,23 +206,23 @@ export class Hold implements AsyncDisposable {
     return this.#state.kind !== "held";
   }
 
-  /** How long it is still proven to be ours, ms; 0 if it is not. Looks at the clock, not at a flag. */
+  /** How long it is still proven to be held, ms; 0 if it is not. Reads the clock. */
   remaining(): number {
-    this.#isMinded = true;
+    this.#isObserved = true;
     return this.#state.kind === "held" ? this.session.remaining() : 0;
   }
 
-  /** @throws LockLostError if it is lost by the clock at this moment; ConclaveError CLOSED if it was released */
+  /** @throws LockLostError if the clock shows that it is lost; ConclaveError CLOSED if it was released */
   assert(): void {
-    this.#isMinded = true;
+    this.#isObserved = true;
     this.session.remaining();
     if (this.#state.kind === "lost") throw this.#lossError("not-applied");
     if (this.#state.kind === "released") throw this.#releasedError();
   }
 
   /**
-   * Asks the server, by a linearizable read, whether the hold is still ours.
-   * @throws LockLostError if not; ConclaveError if the server cannot be asked
+   * Checks with a linearizable read that it is still held.
+   * @throws LockLostError if it is not; ConclaveError if the server cannot be reached
    */
   async verify(options: CallOptions = {}): Promise<void> {
     this.assert();
@@ -238,8 +238,8 @@ export class Hold implements AsyncDisposable {
   }
 
   /**
-   * A condition for your own transactions: true while the hold is ours.
-   * @throws TypeError for a lock of several names, which takes several conditions: {@link guards}
+   * A condition for your own transactions that is true while it is held.
+   * @throws TypeError for a lock on several names, which needs several conditions: use {@link guards}
    */
   get guard(): Comparison {
     const [guard, ...others] = this.guards;
@@ -250,18 +250,20 @@ export class Hold implements AsyncDisposable {
   }
 
   /**
-   * Conditions for your own transactions, one for each name: true while the hold is ours. After they were asked for, the next task
-   * of this client holds the lock only when the server has said that it was given up: take them from here, rather than
-   * make them of `key` and `fence`, and no write of yours can come after one of the next holder.
+   * Conditions for your own transactions, one for each name, that are true while it is held. Use these instead of building
+   * conditions from `key` and `fence`: once they have been read, the next task of this client gets the lock only after the
+   * server has confirmed the release, so none of your writes can follow one of the next holder.
    */
   get guards(): readonly Comparison[] {
     this.#guardsAreOut = true;
-    this.#isMinded = true;
+    this.#isObserved = true;
     return entryGuards(this.#entry);
   }
 
   /**
-   * Resolves when somebody else waits for it: a hint to wind up soon, for work that can stop anywhere. Never rejects.
+   * Resolves when another task or client waits for it: a hint to finish soon, for work that can stop anywhere. Never
+   * rejects.
+   *
    * @example
    * ```ts
    * await client.locks.request("reindex", async (lock) => {
@@ -277,15 +279,17 @@ export class Hold implements AsyncDisposable {
   }
 
   /**
-   * A place for resources that shall not outlive the hold: see {@link HoldScope}. Never rejects: of a hold that is over, it is over.
-   * @param ending what ends it. Default: {@link signal}. With {@link lost}, what the work under way needs is there until its end
+   * A scope for resources that must not outlive the hold: see {@link HoldScope}. Never rejects; the scope of a hold that is
+   * over is already disposed.
+   * @param ending ends the scope. Default: {@link signal}. With {@link lost}, resources stay available during a grace period
    */
   async scope(ending: AbortSignal = this.signal): Promise<HoldScope> {
     return new HoldScope(ending);
   }
 
   /**
-   * Gives the hold up. Never throws; calling it again gives the same answer.
+   * Releases it. Never throws; calling it again returns the same result.
+   *
    * @example
    * ```ts
    * const lock = await client.locks.acquire("order/42");
@@ -306,7 +310,7 @@ export class Hold implements AsyncDisposable {
     });
   }
 
-  /** What was done under a lost hold is over: others need not wait for the rest of its lease. A lock-delay stays. */
+  /** The work under a lost hold has ended, so others need not wait for the lease to expire. A lock delay still applies. */
   #onWorkEnded(): void {
     if (!this.session.signal.aborted || this.#isDiscarded) return;
     this.#isDiscarded = true;
@@ -314,8 +318,8 @@ export class Hold implements AsyncDisposable {
   }
 
   /**
-   * Gives the hold up by a transaction of the caller's, which tells whether the hold was ours until then. If it throws, the
-   * hold goes on, unless its key is gone.
+   * Releases the hold through the caller's transaction, which reports whether it was still held. If that throws, the hold
+   * continues unless its key is gone.
    */
   protected async giveUpBy(remove: () => Promise<boolean>): Promise<void> {
     this.assert();
@@ -337,7 +341,10 @@ export class Hold implements AsyncDisposable {
     throw this.onGuardFailed();
   }
 
-  /** A key that is gone while it is given up went by that, most likely, and another leads: the answer may be long in coming. */
+  /**
+   * A key that disappears during {@link giveUpBy} was most likely deleted by it. The successor may lead before the response
+   * arrives.
+   */
   #onKeyLost(reason: LossReason): void {
     const removed = this.#givingUp;
     if (removed === null || reason !== "deleted") this.#lose(reason);
@@ -348,16 +355,13 @@ export class Hold implements AsyncDisposable {
     return this.release().then(() => {});
   }
 
-  /**
-   * Aborts `signal` when another does, to tell the work to stop, while the hold itself stays until it is released.
-   * @internal
-   */
+  /** Aborts {@link signal} when `stop` aborts. The hold itself continues until it is released. @internal */
   endWith(stop: AbortSignal): void {
     const tell = () => this.#stopped.abort(() => endedBy(stop, "not-applied"));
     this.#stops.push(onAbort(stop, tell));
   }
 
-  /** Takes it away, as an administrator may. Never rejects. @internal */
+  /** Deletes its keys, as an administrator might. Never rejects. @internal */
   async deleteKeys(): Promise<void> {
     await Promise.allSettled(this.keys.map((key) => this.context.kv.delete(key)));
   }
@@ -368,7 +372,7 @@ export class Hold implements AsyncDisposable {
     return this.#state.kind === "lost" ? this.#lossError("unknown") : null;
   }
 
-  /** The release found that the key had gone before. @internal */
+  /** The error for a release that found the key already gone. @internal */
   lossFoundAtRelease(): LockLostError {
     return new LockLostError(this.#terms.code, "unknown", this.name, "deleted");
   }
@@ -381,7 +385,7 @@ export class Hold implements AsyncDisposable {
   #watchOwnKeys(): void {
     const { ttlMs } = this.session;
     if (isDevelopment()) {
-      this.#after(ttlMs, () => this.#isMinded || warnOfBlindHold(this.name, ttlMs));
+      this.#after(ttlMs, () => this.#isObserved || warnOfBlindHold(this.name, ttlMs));
     }
     const terms = {
       startRevision: this.#terms.revision + 1,
@@ -399,14 +403,14 @@ export class Hold implements AsyncDisposable {
     this.#lose(reason instanceof SessionLostError ? reason.reason : "session", reason);
   }
 
-  /** The server refused a guarded write: it is lost, or was released. */
+  /** The server refused a guarded write, so the hold is lost or released. */
   protected onGuardFailed(): Error {
     if (this.#state.kind === "held") this.#lose("deleted");
     return this.#state.kind === "released" ? this.#releasedError() : this.#lossError("not-applied");
   }
 
   #lose(reason: LossReason, cause?: unknown): void {
-    // A key that went with its lease is not why: after a pause, its event can come before anyone has looked at the clock.
+    // The session comes first: after a pause, the deletion of an expired lease's key can arrive before the clock is checked.
     this.session.remaining();
     if (this.#state.kind === "held") void this.#end({ kind: "lost", reason, cause });
   }
@@ -414,20 +418,20 @@ export class Hold implements AsyncDisposable {
   /**
    * Every hold ends here, once.
    *
-   * | ended by | its keys | its signals say |
+   * | ended by | its keys | reason of its signals |
    * |---|---|---|
-   * | its release | are being deleted; in the background if the server is silent | CLOSED |
-   * | a transaction that gives it up | are deleted by that | CLOSED |
-   * | somebody who deleted or stole a key | those of its other names are deleted in the background | lost: deleted, stolen |
-   * | `maxHold` | are deleted in the background, but for a lock-delay | lost: max-hold |
-   * | the loss of its session | go with the lease, or when the work under it has ended | lost: expired, revoked, … |
+   * | a release | are deleted; in the background if the server does not respond | CLOSED |
+   * | a transaction that gives it up | are deleted by that transaction | CLOSED |
+   * | the deletion or theft of a key | those of its other names are deleted in the background | lost: deleted, stolen |
+   * | `maxHold` | are deleted in the background, except for a lock delay | lost: max-hold |
+   * | the loss of its session | go with the lease, or when the work has ended | lost: expired, revoked, … |
    *
-   * @param ending why it is lost, or what deletes its keys
-   * @returns what came of the keys, once all that goes with the hold has ended
+   * @param ending why it is lost, or a function that deletes its keys
+   * @returns the result of the deletion, after the cleanup has finished
    */
   #end(ending: Lost | (() => Promise<ReleaseResult>)): Promise<ReleaseResult> {
     const lost = typeof ending === "function" ? null : ending;
-    for (const stop of this.#stops) stop(); // First: whoever looks at the session on the way may find it lost.
+    for (const stop of this.#stops) stop(); // First, because any check of the session below may find it lost.
     const removed = typeof ending === "function" ? ending() : Promise.resolve(ALREADY_LOST);
     const over = this.#untilOver(removed);
     this.#state = lost ?? { kind: "released", removed, over };
@@ -447,10 +451,10 @@ export class Hold implements AsyncDisposable {
   }
 
   #removeRest(reason: LossReason): void {
-    this.session.renewNow(); // A key that is gone may mean that its lease is.
+    this.session.renewNow(); // A missing key may mean that the lease is gone.
     const isLeft = reason === "max-hold" || this.keys.length > 1;
     if (isLeft && !this.session.signal.aborted) {
-      releaseLater(this.context, this.#entry, this.keys); // Companions stay: they make the lock-delay.
+      releaseLater(this.context, this.#entry, this.keys); // The companions stay: they are the lock delay.
     }
   }
 

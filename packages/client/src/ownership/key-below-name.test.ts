@@ -4,7 +4,7 @@ import { op } from "../kv/op.ts";
 
 test("a write below the name of its own lock is warned of once, with the reason and a better key", async () => {
   vi.resetModules(); // others may have been warned in this process
-  const { warnOfKeysBelow } = await import("./key-below-name.ts");
+  const { warnOfKeysBelow } = await import("./warnings.ts");
   const warnings: Error[] = [];
   const note = (warning: Error) => warnings.push(warning);
   process.on("warning", note);

@@ -230,25 +230,25 @@ test("ten thousand that gave up one after the other are answered when the first 
 test("others rely on its place only while its first request is under way, and learn whether it came by that", () => {
   const lines = new LocalQueues();
   const entry = take(lines);
-  expect(entry.isUnderWay).toBe(false);
+  expect(entry.isInFlight).toBe(false);
   entry.send("l/1-a", 0);
-  expect(entry.isUnderWay).toBe(true);
+  expect(entry.isInFlight).toBe(true);
   entry.stand(7);
-  expect([entry.isUnderWay, entry.stoodAtOnce]).toEqual([false, true]);
+  expect([entry.isInFlight, entry.wasCreatedFirstTime]).toEqual([false, true]);
   const repeated = asked(lines, "l/1-b");
   repeated.repeat();
-  expect(repeated.isUnderWay).toBe(false);
+  expect(repeated.isInFlight).toBe(false);
   repeated.stand(8);
-  expect(repeated.stoodAtOnce).toBe(false);
+  expect(repeated.wasCreatedFirstTime).toBe(false);
   const refused = asked(lines, "l/1-c");
   refused.end();
-  expect([refused.isUnderWay, refused.stoodAtOnce]).toEqual([false, false]);
+  expect([refused.isInFlight, refused.wasCreatedFirstTime]).toEqual([false, false]);
 });
 
 test("after requests came in another order the next thousand do not rely on it, and then it is tried again", () => {
   const lines = new LocalQueues();
   expect(lines.reliesOnOrder()).toBe(true);
-  lines.noteDisorder();
+  lines.onReordered();
   for (let count = 0; count < 1_000; count += 1) expect(lines.reliesOnOrder()).toBe(false);
   expect(lines.reliesOnOrder()).toBe(true);
 });

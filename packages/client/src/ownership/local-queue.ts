@@ -5,14 +5,14 @@ import type { KeyValue } from "../kv/key-value.ts";
 
 /** Tasks of one client that may wait for one name. Beyond it, `enter` is refused with LOCAL_QUEUE_FULL. */
 export const LOCAL_WAITERS_MAX = 10_000;
-/** Tasks of one client that may stand in the server's queue of one name at once. Those beyond it wait here. */
+/** Tasks of one client that may be in the server's queue of one name at a time. The others wait locally. */
 export const LOCAL_PLACES = 8;
-/** Entries that are asked for one after the other once the server took two in another order. Count. */
-const CAREFUL_FOR = 1_000;
+/** After the server reordered two requests, this many entries are created one at a time. */
+const SEQUENTIAL_COUNT = 1_000;
 
 /**
- * - `place`: a task that stands next to others in the server's queue, and takes over from the one before it
- * - `whole`: one that has the name for itself among the tasks of its client
+ * - `place`: the task queues next to others of its client at the server, and takes over from the previous one
+ * - `whole`: the task is the only one of its client in the server's queue
  */
 export type Share = "place" | "whole";
 
@@ -23,22 +23,22 @@ interface Waiter {
 }
 
 /**
- * The tasks of one client that want one name. However many there are, a few entries stand for them at the server (failure
- * mode 16), and the others wait here. A task lets the next one have its turn when it gives up its hold, and queues up anew
- * behind the waiters of other clients: no client keeps a lock to itself.
+ * The tasks of one client that want one name. Only a few of them have entries at the server (failure mode 16); the others
+ * wait here. A task that releases admits the next, which queues behind the waiters of other clients, so no client
+ * monopolises a lock.
  *
- * A task whose entry stands directly behind that of another task of its client needs no server to learn that it is next:
- * nobody can come between, and that the other gave up its hold is known here before the server knows it.
+ * A task whose entry is directly behind that of another local task needs no round trip to take over: no entry can come
+ * between them, and the release is known here before the server knows it.
  */
 export class LocalQueue {
   readonly #name: string;
   readonly #onIdle: () => void;
   #freePlaces = LOCAL_PLACES;
-  /** Tasks without a turn. Lists, for a line is made for each task that comes alone, and sets cost more. */
+  /** Tasks without a turn. Arrays, because a queue is created for every uncontended lock and sets cost more. */
   readonly #waiting: Waiter[] = [];
   /** Turns that have not ended. */
   readonly #turns: LocalTurn[] = [];
-  /** The last of those with a `place`. */
+  /** The last turn with a `place`. */
   #last: LocalTurn | null = null;
   /** Each is called when a task begins to wait. */
   readonly #listeners: (() => void)[] = [];
@@ -49,10 +49,10 @@ export class LocalQueue {
     this.#onIdle = onIdle;
   }
 
-  /** Waits for the turn, first come first served. Rejects with the signal's reason if it aborts first. */
+  /** Waits for a turn, first come, first served. Rejects with the signal's reason if it aborts first. */
   enter(signal: AbortSignal, share: Share = "whole"): Promise<LocalTurn> {
     if (signal.aborted) {
-      this.#lookWhetherIdle();
+      this.#dropIfIdle();
       return Promise.reject(signal.reason);
     }
     const turn = this.enterNow(share);
@@ -67,35 +67,35 @@ export class LocalQueue {
     waiter.stopListening = onAbort(signal, () => {
       remove(this.#waiting, waiter);
       waiter.turn.reject(signal.reason);
-      this.#admit(); // Those behind may need less room.
+      this.#admit(); // The following tasks may need fewer places.
     });
     return waiter.turn.promise;
   }
 
-  /** The turn if there is room for it and nobody waits, else null. */
+  /** A turn if there is room and no task waits, else null. */
   enterNow(share: Share): LocalTurn | null {
     return this.#waiting.length === 0 && this.#hasRoom(share) ? this.#take(share) : null;
   }
 
-  /** The turn if no task has or awaits one, else null. */
+  /** A turn if no task has or awaits one, else null. */
   tryEnter(share: Share = "whole"): LocalTurn | null {
     return this.#freePlaces === LOCAL_PLACES ? this.enterNow(share) : null;
   }
 
-  /** Calls back whenever a task begins to wait here, at once if one does. Returns the way to stop listening. */
+  /** Calls back whenever a task starts to wait, immediately if one is waiting. Returns a function that stops listening. */
   onWaiting(callback: () => void): () => void {
     this.#listeners.push(callback);
     if (this.#waiting.length > 0) callback();
     return () => {
       remove(this.#listeners, callback);
-      this.#lookWhetherIdle();
+      this.#dropIfIdle();
     };
   }
 
-  /** The task whose entry was read as `found`; null if it is not of this client, or its turn has ended. */
+  /** The turn whose entry is `found`; null if it belongs to another client or has ended. */
   find(found: Pick<KeyValue, "keyText" | "createRevision">): LocalTurn | null {
     for (const turn of this.#turns) {
-      // Keys are used again, but each revision creates a key once.
+      // Keys are reused, but a key and its create revision are unique.
       if (turn.createRevision === found.createRevision && turn.key === found.keyText) return turn;
     }
     return null;
@@ -110,12 +110,12 @@ export class LocalQueue {
   /** @internal */
   onEnded(turn: LocalTurn): void {
     remove(this.#turns, turn);
-    this.#lookWhetherIdle();
+    this.#dropIfIdle();
   }
 
   /** @internal */
   onAnswered(): void {
-    this.#lookWhetherIdle();
+    this.#dropIfIdle();
   }
 
   #hasRoom(share: Share): boolean {
@@ -130,7 +130,7 @@ export class LocalQueue {
     return turn;
   }
 
-  /** Gives the places that are free to those who wait, in their order: nobody overtakes one who needs more room. */
+  /** Gives free places to the waiters in order. None overtakes a task that needs more places. */
   #admit(): void {
     while (this.#waiting.length > 0 && this.#hasRoom(this.#waiting[0]!.share)) {
       const waiter = this.#waiting.shift()!;
@@ -139,19 +139,19 @@ export class LocalQueue {
     }
   }
 
-  #lookWhetherIdle(): void {
+  #dropIfIdle(): void {
     const inUse = this.#turns.length + this.#waiting.length + this.#listeners.length;
     if (inUse === 0 && (this.#last === null || this.#last.isAnswered)) this.#onIdle();
   }
 }
 
-/** The lines of one client. */
+/** The local queues of one client. */
 export class LocalQueues {
   readonly #lines = new Map<string, LocalQueue>();
-  /** Entries that still wait for the answer of the one before them, after the server took requests in another order. */
-  #carefulFor = 0;
+  /** How many more entries wait for the previous one's response before they are sent. */
+  #sequentialCount = 0;
 
-  /** The line for a name. It is forgotten when it is idle: to be used at once. */
+  /** The queue of a name. Use it immediately: an idle queue is dropped. */
   of(name: string): LocalQueue {
     const known = this.#lines.get(name);
     if (known !== undefined) return known;
@@ -163,26 +163,26 @@ export class LocalQueues {
   }
 
   /**
-   * The task of this client whose entry was read as `found` in the queue of `name`, or null. An entry of another queue is none: what
-   * holds `order/42` is in the way of `order`, but whoever gives it up does not hold that.
+   * The local turn whose entry is `found` in the queue of `name`, or null. Entries of other names do not count: the holder
+   * of `order/42` blocks `order`, but cannot hand it over.
    */
   find(name: string, found: Pick<KeyValue, "keyText" | "createRevision">): LocalTurn | null {
     return this.#lines.get(name)?.find(found) ?? null;
   }
 
   /**
-   * Whether to rely on it that requests which are under way at once come into effect in the order in which they were made. At our
-   * server they do; etcd has a thread for each, and a request that is made again on another connection comes late anywhere.
+   * Whether to assume that concurrent requests take effect in the order in which they were sent. They do at a Conclave
+   * server; etcd handles each on its own thread, and a request that is retried on another connection is late on any server.
    */
   reliesOnOrder(): boolean {
-    if (this.#carefulFor === 0) return true;
-    this.#carefulFor -= 1;
+    if (this.#sequentialCount === 0) return true;
+    this.#sequentialCount -= 1;
     return false;
   }
 
-  /** They did not. */
-  noteDisorder(): void {
-    this.#carefulFor = CAREFUL_FOR;
+  /** Records that the server reordered two requests. */
+  onReordered(): void {
+    this.#sequentialCount = SEQUENTIAL_COUNT;
   }
 }
 
@@ -195,27 +195,27 @@ function placesOf(share: Share): number {
   return share === "place" ? 1 : LOCAL_PLACES;
 }
 
-/** What became of a hold, for the task behind it. */
+/** How a hold ended, as the next task sees it. */
 type Fate = "given-up" | "otherwise";
 
-/** The turn of one task, from before its entry is asked for until that is gone from the server's queue. */
+/** The turn of one task, from before its entry is requested until the entry has left the server's queue. */
 export class LocalTurn {
-  /** Of its entry. Empty while that was not asked for. */
+  /** The key of its entry. Empty until the entry is requested. */
   key = "";
-  /** When the entry was asked for last, on the client's clock. */
+  /** When the entry was last requested, on the client's clock. */
   sentAtMs = 0;
-  /** Null while the entry is not known to stand in the queue. */
+  /** Null until the entry is known to be in the queue. */
   createRevision: number | null = null;
-  /** The task whose entry was asked for before, if that has no answer; null from its own answer on. */
+  /** The previous task, while neither its entry nor this one has a response. */
   ahead: LocalTurn | null;
-  /** Whether it is known what became of the entry. */
+  /** Whether the outcome of the entry's creation is known. */
   isAnswered = false;
   readonly #line: LocalQueue;
   readonly #share: Share;
   #hasLeft = false;
   #wasRepeated = false;
   #fate: Fate | null = null;
-  /** Each looks whether what it waits for has happened. */
+  /** Each checks the condition of one pending wait. */
   readonly #waiting: (() => void)[] = [];
 
   /** @internal */
@@ -225,40 +225,40 @@ export class LocalTurn {
     this.ahead = last?.isAnswered === false ? last : null;
   }
 
-  /** Whether the first request for the entry was made, and it is not known yet what became of it. */
-  get isUnderWay(): boolean {
+  /** Whether the first request for the entry is in flight. */
+  get isInFlight(): boolean {
     return this.key !== "" && !this.#wasRepeated && !this.isAnswered;
   }
 
-  /** Whether the entry stands in the queue by the first request for it. */
-  get stoodAtOnce(): boolean {
+  /** Whether the first request created the entry. */
+  get wasCreatedFirstTime(): boolean {
     return this.createRevision !== null && !this.#wasRepeated;
   }
 
-  /** The entry is asked for now. */
+  /** Records that the entry is being requested. */
   send(key: string, sentAtMs: number): void {
     this.key = key;
     this.sentAtMs = sentAtMs;
   }
 
-  /** The entry will be asked for again. */
+  /** Records that the request will be retried. */
   repeat(): void {
     this.#wasRepeated = true;
   }
 
-  /** The entry stands in the queue. */
+  /** Records that the entry is in the queue. */
   stand(createRevision: number): void {
     this.createRevision = createRevision;
     this.#answer();
   }
 
-  /** The task held the name until now, and gives it up: whoever is next holds it from here. */
+  /** Hands the name over to the next local task. */
   giveUp(): void {
     this.#fate ??= "given-up";
     this.#tell();
   }
 
-  /** Lets the next task have its turn. Calling it again changes nothing. */
+  /** Frees the turn's places for other tasks. Idempotent. */
   leave(): void {
     if (this.#hasLeft) return;
     this.#hasLeft = true;
@@ -266,8 +266,8 @@ export class LocalTurn {
   }
 
   /**
-   * The task has left, and its entry is gone from the queue. Who is behind it has to ask the server, unless the hold was given up. If
-   * the entry never came to stand there, who asked after it still comes after the one before it.
+   * Ends the turn once its entry has left the queue. The next task has to ask the server, unless the name was handed over.
+   * If the entry was never created, the next task still waits for the response of the previous one.
    */
   end(): void {
     this.#fate ??= "otherwise";
@@ -277,12 +277,12 @@ export class LocalTurn {
     this.#line.onEnded(this);
   }
 
-  /** Resolves when the entry stands in the queue or is gone. @throws the signal's reason */
+  /** Resolves when the entry is in the queue or gone. @throws the signal's reason */
   untilAnswered(signal?: AbortSignal): Promise<void> {
     return this.#until(() => this.isAnswered, signal);
   }
 
-  /** Resolves when the hold is given up, or ended otherwise. @throws the signal's reason */
+  /** Resolves when the hold is handed over or ends in another way. @throws the signal's reason */
   async untilOver(signal: AbortSignal): Promise<Fate> {
     await this.#until(() => this.#fate !== null, signal);
     return this.#fate!;

@@ -4,9 +4,9 @@ import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import type { RangeResult } from "../kv/op.ts";
 
-/** An entry as others see it. */
+/** An entry as other contenders see it. */
 export interface Place {
-  /** Without the namespace; a foreign key may be no text. */
+  /** Without the namespace. The key of another client need not be text. */
   readonly key: ByteString;
   readonly createRevision: number;
   readonly claim: Claim;
@@ -18,11 +18,11 @@ export interface View {
   readonly revision: number;
   /** The oldest first. */
   readonly ahead: readonly Place[];
-  /** Whether these are all; else there are older ones, too. */
+  /** False if there are older entries too. */
   readonly isWhole: boolean;
 }
 
-/** What an entry's value says of its claim. */
+/** The fields that store a claim in an entry's value. */
 export function claimFields(claim: Claim): Readonly<Record<string, unknown>> {
   if (claim.kind === "shared") return { mode: "shared" };
   if (claim.kind === "permits") return { permits: claim.permits, of: claim.of };
@@ -30,16 +30,16 @@ export function claimFields(claim: Claim): Readonly<Record<string, unknown>> {
 }
 
 /**
- * Those before us, oldest first, of whom one at least has to go before `claim` is granted; none if it is granted. Of
- * several that all have to go, it is the last: a waiter watches one key and is woken once (failure mode 16). For a counted
- * claim it is the last ones that leave it no room.
+ * The earlier entries, oldest first, of which at least one must go before `claim` is granted; empty if it is granted. If
+ * several must all go, only the last is returned, so that a waiter watches one key and wakes once (failure mode 16). For
+ * permits they are the last entries that leave too few.
  */
 export function obstacles(claim: Claim, ahead: readonly Place[]): readonly Place[] {
   if (claim.kind === "exclusive") return ahead.slice(-1);
   const excluding = ahead.findLast((place) => isExcluding(claim, place.claim));
   if (excluding !== undefined) return [excluding];
   if (claim.kind === "shared") return [];
-  // Those who still wait count as well, or a small claim could overtake a large one for ever.
+  // Waiters count too, or small claims could overtake a large one for ever.
   let left = claim.of - claim.permits;
   const from = ahead.findLastIndex((place) => {
     left -= permitsOf(place.claim);
@@ -50,33 +50,33 @@ export function obstacles(claim: Claim, ahead: readonly Place[]): readonly Place
 
 /** Keys that a waiter watches one by one. Count. */
 export const WATCHED_MAX = 8;
-/** Waiters for permits that watch the whole queue, if more than {@link WATCHED_MAX} keys could make room: the next ones. Count. */
+/** The number of waiters at the front that watch the whole queue, if more than {@link WATCHED_MAX} keys could free a permit. */
 export const NEXT_MAX = 16;
 
-/** Whether a claim may have to wait for any of more entries than can be watched one by one. */
+/** Whether a claim may have to wait for more entries than can be watched individually. */
 export function isWide(claim: Claim): boolean {
   return claim.kind === "permits" && claim.of - claim.permits + 1 > WATCHED_MAX;
 }
 
 /**
- * How many entries before a claim tell that it has to wait, whatever they ask for; 0 if it takes all. Of a wide claim they also tell
- * whether it is among the next ones.
+ * How many earlier entries prove that a claim has to wait, whatever they claim; 0 if all are needed. For a wide claim they
+ * also show whether it is near the front.
  */
-export function tellingCount(claim: Claim): number {
+export function decidingCount(claim: Claim): number {
   if (claim.kind === "exclusive") return 1;
   if (claim.kind === "shared") return 0;
   return isWide(claim) ? claim.of + NEXT_MAX : claim.of - claim.permits + 1;
 }
 
-/** Those of a queue who have to wait. If its oldest entries are left out, those are named who wait in any case. */
+/** The entries that have to wait. If the oldest are missing from `queue`, those that certainly wait. */
 export function waitersIn(queue: readonly Place[]): readonly Place[] {
   const waits = whichWait(queue.map(({ claim }) => claim));
   return queue.filter((_, at) => waits[at]);
 }
 
 /**
- * Why `claim` cannot stand in one queue with those before it, or null. The oldest of them that is not exclusive decides:
- * one that contradicts it is being refused itself.
+ * Why `claim` cannot share a queue with the earlier entries, or null. The oldest non-exclusive entry decides, because any
+ * entry that conflicts with it is being refused itself.
  */
 export function disagreement(claim: Claim, ahead: readonly Place[]): string | null {
   const other = ahead.find(({ claim: each }) => each.kind !== "exclusive")?.claim;
@@ -92,29 +92,38 @@ function isExcluding(claim: Claim, before: Claim): boolean {
   return claim.kind === "shared" ? before.kind !== "shared" : before.kind === "exclusive";
 }
 
-/** Whether a claim that waits is kept out by this one before it. */
+/** Whether the earlier claim blocks a waiting claim. */
 export function keepsOut(before: Claim, claim: Claim): boolean {
   return claim.kind !== "shared" || isExcluding(claim, before);
 }
 
-/**
- * Whether a key below a name stands in its queue. Every contender's key has a lease; one without is what somebody keeps
- * there, such as `order/42/state` beside the lock `order/42`, and would be waited for in vain.
- */
-export const isEntry = ({ leaseId }: KeyValue): boolean => leaseId !== 0n;
+/** How the key of a contender ends: a lease id, and for this SDK a nonce and a suffix. */
+const CONTENDER_KEY = /\/-?[0-9a-f]+(-[0-9a-f]{16}[a-z]?)?$/;
 
-/** An entry of a queue, as it was read with its value. */
+/** Whether a key certainly belongs to a contender, judged without its value. */
+export const isContenderKey = ({ keyText, leaseId }: KeyValue): boolean =>
+  leaseId !== 0n && CONTENDER_KEY.test(keyText);
+
+/**
+ * Whether a key below a name is an entry of its queue. Two kinds are not, and waiting for them would never end: data without
+ * a lease, such as `order/42/state` beside the lock `order/42`, and the registrations of a service with the same name.
+ * Any other leased key counts, because it may be the entry of an unknown client. Requires: the value was read.
+ */
+export const isEntry = (pair: KeyValue): boolean =>
+  pair.leaseId !== 0n && (isContenderKey(pair) || !pair.text.startsWith('{"Op":0,"Addr":'));
+
+/** Requires: the entry was read with its value. */
 export function placeOf(entry: KeyValue): Place {
   const key = byteStringOf(entry.key);
   return { key, createRevision: entry.createRevision, claim: claimOf(entry.text) };
 }
 
-/** The error for a claim that contradicts those before it. */
+/** The error for a claim that conflicts with earlier ones. */
 export function disagreementError(name: string, why: string): ConclaveError {
   return new ConclaveError("FAILED_PRECONDITION", "not-applied", `${JSON.stringify(name)}: ${why}`);
 }
 
-/** The entries that were there before a revision, the oldest first. */
+/** The entries created before a revision, oldest first. */
 export function placesBefore(createRevision: number, { items }: RangeResult): readonly Place[] {
   return items
     .filter((other) => isEntry(other) && other.createRevision < createRevision)
@@ -123,9 +132,8 @@ export function placesBefore(createRevision: number, { items }: RangeResult): re
 }
 
 /**
- * Whether a claim that others may hold at the same time is granted in each of its queues, by those that stand before it there. Of a
- * long queue only the first were read: then it has to wait.
- * @throws ConclaveError FAILED_PRECONDITION: it contradicts them
+ * Whether a non-exclusive claim is granted in all of its queues. If a queue was read only in part, the claim has to wait.
+ * @throws ConclaveError FAILED_PRECONDITION if it conflicts with an earlier claim
  */
 export async function isGrantedJointly(
   names: readonly string[],
@@ -138,7 +146,7 @@ export async function isGrantedJointly(
   let isGranted = true;
   for (const [at, name] of names.entries()) {
     let queue = queues[at]!;
-    // The first that is not exclusive says what the name is for.
+    // The first non-exclusive entry determines how the name is used.
     if (queue.more && placesIn(queue).every((place) => place.claim.kind === "exclusive")) {
       queue = await readAll(name);
     }

@@ -6,8 +6,8 @@ import type { Subscription } from "../watch/subscription.ts";
 import { type QueueEntry, STOLEN } from "./entry.ts";
 
 /**
- * Watches a key that stands for a hold: an administrator may delete it, or revoke the lease under it, and another may
- * take the lead at that very moment (failure mode 25).
+ * Watches the key of a hold. An administrator may delete it or revoke its lease, and another client can then acquire the
+ * name immediately (failure mode 25).
  */
 export class OwnKeyWatch {
   readonly #context: ClientContext;
@@ -24,7 +24,7 @@ export class OwnKeyWatch {
     key: string,
     terms: {
       readonly startRevision: number;
-      /** Whether its value is its holder's own to use. */
+      /** Whether the key's value belongs to the user. */
       readonly isTerm: boolean;
       readonly onLost: (reason: LossReason) => void;
     },
@@ -58,7 +58,7 @@ export class OwnKeyWatch {
     );
   }
 
-  /** Whether what was written to the key was not the holder's. A thief may be of the same session. */
+  /** Whether a write to the key came from a thief, which may use the same session. */
   #isForeign(leaseId: bigint, value: Uint8Array): boolean {
     if (leaseId !== this.#entry.leaseId) return true;
     return !this.#isTerm && textOf(value) === STOLEN;
@@ -72,11 +72,11 @@ export class OwnKeyWatch {
 
   #onFailed(error: ConclaveError): void {
     if (this.#closed) return;
-    // A store that went back in time may have granted the name to anyone: fail closed (failure mode 13).
+    // A store that went back in time may have granted the name to another client (failure mode 13).
     if (error.code === "REVISION_REGRESSED") this.#lost("deleted");
-    // The watch was off the stream for so long that what it missed was compacted away: look, and go on from there.
+    // The events that the watch missed were compacted away: read the key and continue from there.
     if (error.code === "COMPACTED") this.#lookAgain().catch(() => {});
-    // Any other refusal leaves the hold to the session's deadline, which needs no watch.
+    // After any other error the hold relies on the session's deadline, which needs no watch.
   }
 
   async #lookAgain(): Promise<void> {

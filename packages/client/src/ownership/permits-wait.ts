@@ -6,17 +6,17 @@ import { textOf } from "../kv/keys.ts";
 import { op } from "../kv/op.ts";
 import { retry } from "../retry.ts";
 import { onFirst, untilEvent } from "../watch/until-event.ts";
-import { type QueueEntry, queuePrefix, TELLING_SUFFIX } from "./entry.ts";
+import { NOTIFYING_SUFFIX, type QueueEntry, queuePrefix } from "./entry.ts";
 import { NEXT_MAX, obstacles, type Place, type View, waitersIn } from "./order.ts";
 
 /**
- * Waits as those do who want some of many permits. Each of the holders may make room, so the next {@link NEXT_MAX} waiters watch the
- * whole queue. A waiter behind them watches the one that stands so many places before it, whose entry is written anew when it is
- * granted. So a release is told to a few, however many wait.
- * @returns whether the entry is granted if it still stands; else the caller has to look again
+ * Waits for permits of a large semaphore. Any holder may free one, so the first {@link NEXT_MAX} waiters watch the whole
+ * queue. Each later waiter watches the entry that many places ahead, which is rewritten when it is granted. A release
+ * therefore wakes only a few waiters, however many there are.
+ * @returns true if the entry is granted provided that it still exists; false if the caller has to read again
  * @throws the signal's reason
  */
-export async function untilRoom(
+export async function untilPermits(
   context: ClientContext,
   entry: QueueEntry,
   view: View,
@@ -24,15 +24,16 @@ export async function untilRoom(
 ): Promise<boolean> {
   const startRevision = view.revision + 1;
   const waiters = waitersIn(view.ahead);
-  // Entries of other versions of this SDK are not written anew.
-  const teller = waiters.length < NEXT_MAX ? undefined : waiters.slice(-NEXT_MAX).find(isTelling);
-  if (teller === undefined) {
+  // Older versions of this SDK do not rewrite their entries.
+  const notifier =
+    waiters.length < NEXT_MAX ? undefined : waiters.slice(-NEXT_MAX).find(isNotifying);
+  if (notifier === undefined) {
     return (await untilEnoughAreGone(context, entry, view, signal)) && view.isWhole;
   }
   const { hub, namespace } = context;
   await untilEvent(signal, (resolve, onFailed) => [
     hub.open(
-      { ...namespace.rangeOf({ key: bytesOf(teller.key) }), startRevision },
+      { ...namespace.rangeOf({ key: bytesOf(notifier.key) }), startRevision },
       { onEvents: resolve, onFailed },
     ),
     onFirst(context, "delete", entry.keys[0]!, startRevision, resolve, onFailed),
@@ -40,10 +41,10 @@ export async function untilRoom(
   return false;
 }
 
-const isTelling = ({ key, claim }: Place): boolean =>
-  claim.kind === "permits" && textOf(bytesOf(key)).endsWith(TELLING_SUFFIX);
+const isNotifying = ({ key, claim }: Place): boolean =>
+  claim.kind === "permits" && textOf(bytesOf(key)).endsWith(NOTIFYING_SUFFIX);
 
-/** Watches the whole queue, but asks the server only when there is room: of many waiters, those wake who are granted. */
+/** Watches the whole queue and counts locally, so that only waiters that are granted send a request. */
 async function untilEnoughAreGone(
   { hub, namespace }: ClientContext,
   entry: QueueEntry,
@@ -74,8 +75,8 @@ async function untilEnoughAreGone(
   return hasRoom;
 }
 
-/** Writes an entry anew that waited and is granted now, in the background: see {@link untilRoom}. */
-export function tellGranted(context: ClientContext, entry: QueueEntry): void {
+/** Rewrites, in the background, an entry that was granted after a wait: see {@link untilPermits}. */
+export function notifyGranted(context: ClientContext, entry: QueueEntry): void {
   const { keys, createRevision, leaseId, value, session } = entry;
   const { signal } = session;
   const write = () =>
@@ -84,6 +85,6 @@ export function tellGranted(context: ClientContext, entry: QueueEntry): void {
       .if(compare({ key: keys[0]! }).modRevision.eq(createRevision))
       .then(op.put(keys[0]!, value!, { leaseId }))
       .commit({ signal });
-  // Those behind it learn of its release, if not of this.
+  // If this fails, the waiters behind it wake at its release.
   retry(context.runtime, { signal }, write).catch(() => {});
 }

@@ -1,13 +1,13 @@
 import { Lease, type LeaseKeepAliveResponse } from "@conclave/wire";
-import { OperationLimit, onAbort, pause } from "../abort.ts";
+import { OperationLimit, onAbort } from "../abort.ts";
 import { must, type Rules } from "../arguments.ts";
 import { ConclaveError } from "../errors.ts";
 import type { Namespace } from "../kv/keys.ts";
 import { CALL_RULES, type CallOptions, type Duration, leaseTtlMs, limitsOf } from "../limits.ts";
 import { printed } from "../printed.ts";
-import { Backoff } from "../retry.ts";
+import { isOutage, retry } from "../retry.ts";
 import { drawLeaseId, type Runtime } from "../runtime.ts";
-import { type CallLimits, mayRetry, type Transport } from "../transport/transport.ts";
+import type { CallLimits, Transport } from "../transport/transport.ts";
 import { assertHadSpace } from "./full-store.ts";
 
 /** A lease that was granted. */
@@ -138,38 +138,32 @@ function checkedId(leaseId: bigint): bigint {
   return leaseId;
 }
 
-/** Members that refuse, one after the other, before the caller is told. Count. */
-const ATTEMPTS_MAX = 8;
-/** Pauses between them, ms. A new leader is there after an election timeout or two. */
-const PAUSE_MIN_MS = 25;
-const PAUSE_MAX_MS = 1_000;
+/** A learner does not renew leases, nor does a member that has just lost its leader. The delays span an election or two. */
+const RENEW_RETRIES = { retries: 7, delay: { minMs: 25, maxMs: 1_000 } } as const;
 
 /** Renews a lease by a stream of its own, and returns its full time, ms. @throws ConclaveError LEASE_NOT_FOUND, UNAVAILABLE, TIMEOUT */
 export async function renewOnce(
   transport: Transport,
-  { clock, prng }: Runtime,
+  runtime: Runtime,
   leaseId: bigint,
   limits: CallLimits,
 ): Promise<number> {
   const timeoutMs = limits.timeoutMs ?? transport.timeoutMs;
-  using limit = new OperationLimit(clock, `keep-alive at ${transport.where}`, {
+  using limit = new OperationLimit(runtime.clock, `keep-alive at ${transport.where}`, {
     ...limits,
     timeoutMs,
   });
-  const backoff = new Backoff(prng, PAUSE_MIN_MS, PAUSE_MAX_MS);
+  const { signal } = limit;
   let avoidEndpoint: string | null = null;
-  for (let attempt = 1; ; attempt += 1) {
-    const answer = await renew(transport, leaseId, limit.signal, avoidEndpoint);
-    if (answer.ttlSeconds > 0) return answer.ttlSeconds * 1_000;
-    if (answer.error === null) {
-      throw new ConclaveError("LEASE_NOT_FOUND", "not-applied", "keep-alive: the lease is gone");
-    }
-    // A learner does not renew, and one that just lost the leadership does not either. Others do.
-    const isFinal = answer.endpoint === null || !mayRetry(answer.error, "idempotent");
-    if (isFinal || attempt === ATTEMPTS_MAX) throw answer.error;
-    avoidEndpoint = answer.endpoint;
-    await pause(clock, backoff.nextDelayMs(), limit.signal);
-  }
+  const retryIf = (error: unknown) => avoidEndpoint !== null && isOutage(error);
+  return await retry(runtime, { ...RENEW_RETRIES, signal, retryIf }, async () => {
+    const { ttlSeconds, error, endpoint } = await renew(transport, leaseId, signal, avoidEndpoint);
+    avoidEndpoint = endpoint;
+    if (ttlSeconds > 0) return ttlSeconds * 1_000;
+    throw (
+      error ?? new ConclaveError("LEASE_NOT_FOUND", "not-applied", "keep-alive: the lease is gone")
+    );
+  });
 }
 
 interface Answer {

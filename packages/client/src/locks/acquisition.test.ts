@@ -2,13 +2,13 @@ import { seededPrng, VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import { Lifecycle } from "../lifecycle.ts";
 import type { CallLimits } from "../transport/transport.ts";
-import { AcquisitionLimit } from "./acquisition.ts";
+import { Acquisition } from "./acquisition.ts";
 
 function newLimit(limits: CallLimits) {
   const clock = new VirtualClock();
   const lifecycle = new Lifecycle();
   const runtime = { clock, prng: seededPrng(1) };
-  const limit = new AcquisitionLimit({ runtime, lifecycle }, limits, () => "locking");
+  const limit = new Acquisition({ runtime, lifecycle }, limits, () => "locking");
   return { clock, lifecycle, limit, session: new AbortController() };
 }
 
@@ -26,7 +26,7 @@ test.each(kinds)("an acquisition %s ends with its client", (_title, limits) => {
 test.each(kinds)("an acquisition %s ends with its session or client", (_title, limits) => {
   for (const end of ["session", "client"]) {
     const { lifecycle, limit, session } = newLimit(limits);
-    limit.restOn(session);
+    limit.bindTo(session);
     if (end === "session") session.abort("lost");
     else void lifecycle.begin();
     const reason = end === "session" ? "lost" : expect.objectContaining({ code: "CLOSED" });
@@ -39,7 +39,7 @@ test.each(kinds)(
   (_title, limits) => {
     const { limit, session } = newLimit(limits);
     session.abort("lost");
-    limit.restOn(session);
+    limit.bindTo(session);
     expect(limit.signal.reason).toBe("lost");
   },
 );
@@ -47,9 +47,9 @@ test.each(kinds)(
 test("the limits of one acquisition end no other on the same session", () => {
   const { clock, limit, session, lifecycle } = newLimit({ timeoutMs: 1_000 });
   const runtime = { clock, prng: seededPrng(1) };
-  const other = new AcquisitionLimit({ runtime, lifecycle }, {}, () => "locking");
-  limit.restOn(session);
-  other.restOn(session);
+  const other = new Acquisition({ runtime, lifecycle }, {}, () => "locking");
+  limit.bindTo(session);
+  other.bindTo(session);
   clock.advance(1_000);
   expect(limit.signal.reason).toMatchObject({ code: "TIMEOUT", outcome: "not-applied" });
   expect(`${limit.signal.reason}`).toContain("locking took longer than 1000 ms");
@@ -58,7 +58,7 @@ test("the limits of one acquisition end no other on the same session", () => {
 
 test("an acquisition that is over is ended by nothing any more", () => {
   const { clock, limit, session, lifecycle } = newLimit({ timeoutMs: 1_000 });
-  limit.restOn(session);
+  limit.bindTo(session);
   limit[Symbol.dispose]();
   clock.advance(1_000);
   session.abort("lost");

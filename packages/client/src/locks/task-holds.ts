@@ -1,0 +1,153 @@
+/** Which locks the current task holds: found from the async stack trace for deadlock detection, and from async context for reentry. */
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { Timer } from "@conclave/base";
+import type { Claim } from "@conclave/wire";
+import type { ClientContext } from "../context.ts";
+import { ConclaveError } from "../errors.ts";
+import type { Hold } from "../ownership/hold.ts";
+import type { Body } from "./options.ts";
+
+/** The stack is inspected only for waits that last longer than this, ms. */
+const LOOK_AFTER_MS = 300;
+/** The most stack frames that are inspected. */
+const FRAMES_MAX = 200;
+const MARK = "conclave holds ";
+
+interface Working {
+  readonly context: ClientContext;
+  readonly lock: Hold;
+}
+
+/** The lock of each running body, by the name of the function that wraps the body. */
+const working = new Map<string, Working>();
+let count = 0;
+/**
+ * Bun's async stack traces omit these names and end at `return promise`, so there the names travel in the async context. It cannot
+ * tell whether a body awaits a request: every request that a running body started counts as awaited.
+ */
+const marks =
+  process.versions.bun === undefined ? null : new AsyncLocalStorage<readonly string[]>();
+
+/** Runs a body under a lock, inside a uniquely named function by which nested requests find that lock. */
+export async function runHeld<Result>(
+  context: ClientContext,
+  lock: Hold,
+  body: Body<Result>,
+): Promise<Result> {
+  count += 1;
+  const name = `${MARK}${count}`;
+  const marked = { [name]: async () => await body(lock) };
+  working.set(name, { context, lock });
+  try {
+    if (marks !== null) return await marks.run([...(marks.getStore() ?? []), name], body, lock);
+    return await marked[name]!();
+  } finally {
+    working.delete(name);
+  }
+}
+
+/**
+ * If `waiting` takes long, returns the locks whose bodies await the caller; otherwise none. V8's stack trace names the async
+ * functions that await the running one (https://v8.dev/docs/stack-trace-api, "Async stack traces"). A request that a body
+ * started but does not await is not on its stack, and cannot block it.
+ */
+export async function awaitedHolds(
+  context: ClientContext,
+  waiting: Promise<unknown>,
+): Promise<readonly Hold[]> {
+  let hasSettled = false;
+  let timer: Timer | undefined;
+  await new Promise<void>((resolve) => {
+    timer = context.runtime.clock.setTimer(LOOK_AFTER_MS, resolve);
+    const settle = () => {
+      hasSettled = true;
+      resolve();
+    };
+    waiting.then(settle, settle);
+  });
+  timer?.cancel();
+  if (hasSettled) return [];
+  const names = marks === null ? functionsOnStack() : (marks.getStore() ?? []);
+  const held = names.flatMap((name) => working.get(name) ?? []);
+  return held.filter((each) => each.context === context).map(({ lock }) => lock);
+}
+
+function functionsOnStack(): readonly string[] {
+  const { stackTraceLimit, prepareStackTrace } = Error;
+  const probe: { stack?: unknown } = {};
+  try {
+    Error.stackTraceLimit = FRAMES_MAX;
+    Error.prepareStackTrace = (_, sites) => sites.map((site) => site.getFunctionName() ?? "");
+    Error.captureStackTrace(probe);
+    return Array.isArray(probe.stack) ? probe.stack : [];
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+    Error.prepareStackTrace = prepareStackTrace;
+  }
+}
+
+interface Held {
+  /** The same name may mean a different lock to another client. */
+  readonly context: ClientContext;
+  readonly lock: Hold;
+  readonly claim: Claim;
+  /** The nested bodies that are running under it. */
+  readonly inside: Set<Promise<unknown>>;
+}
+
+/** The reentrant locks of the current async context, innermost last. */
+const heldHere = new AsyncLocalStorage<readonly Held[]>();
+
+/**
+ * The reentrant lock on all these names that the current task holds, or null.
+ * @throws ConclaveError FAILED_PRECONDITION if it is shared and the claim is exclusive, which would deadlock
+ */
+export function heldByThisTask(
+  context: ClientContext,
+  names: readonly string[],
+  claim: Claim,
+): Held | null {
+  const covering = (heldHere.getStore() ?? []).findLast(
+    (held) =>
+      held.context === context &&
+      !held.lock.isOver &&
+      names.every((name) => held.lock.names.includes(name)),
+  );
+  if (covering === undefined) return null;
+  if (covering.claim.kind === "shared" && claim.kind === "exclusive") {
+    const message = `${JSON.stringify(names.join(", "))} is held shared here, and cannot become exclusive`;
+    throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
+  }
+  return covering;
+}
+
+/** Runs `body` so that nested requests can reenter the lock. Waits for them too, even if `body` does not. */
+export async function runReentrant<Result>(
+  context: ClientContext,
+  lock: Hold,
+  claim: Claim,
+  body: Body<Result>,
+): Promise<Result> {
+  const held: Held = { context, lock, claim, inside: new Set() };
+  try {
+    return await heldHere.run([...(heldHere.getStore() ?? []), held], body, lock);
+  } finally {
+    while (held.inside.size > 0) await Promise.allSettled(held.inside);
+  }
+}
+
+/** Runs `body` under a lock that this task holds already. @throws LockLostError if it was lost, even though `body` returned */
+export async function runInside<Result>(
+  { lock, inside }: Held,
+  body: Body<Result>,
+): Promise<Result> {
+  const running = (async () => body(lock))();
+  inside.add(running);
+  try {
+    const result = await running;
+    lock.assert();
+    return result;
+  } finally {
+    inside.delete(running);
+  }
+}

@@ -1,0 +1,99 @@
+import { byteStringOf } from "@conclave/base";
+import { claimOf, FilterType, type KeyValue as WireKeyValue } from "@conclave/wire";
+import type { ClientContext } from "../context.ts";
+import type { KeyValue } from "../kv/key-value.ts";
+import { textOf } from "../kv/keys.ts";
+import { type QueueEntry, queuePrefix } from "./entry.ts";
+import { LocalQueues } from "./local-queue.ts";
+import { isEntry, obstacles, placeOf } from "./order.ts";
+
+const NO_BYTES = new Uint8Array(0);
+
+/**
+ * Resolves when another task of this client, or any later entry, waits for what the entry holds. Never rejects; stays
+ * pending if the watch fails or `over` aborts first.
+ */
+export function untilContended(
+  context: ClientContext,
+  entry: QueueEntry,
+  over: AbortSignal,
+): Promise<void> {
+  return new Promise((resolve) => {
+    const stops: (() => void)[] = [];
+    const end = () => {
+      for (const stop of stops.splice(0)) stop();
+    };
+    const onContended = () => {
+      resolve();
+      end();
+    };
+    over.addEventListener("abort", end, { once: true });
+    for (const name of entry.names) {
+      // A local task that waits for its turn to request a shared lock may not have to wait for this one.
+      if (entry.claim.kind === "exclusive") {
+        stops.push(context.shared(LocalQueues).of(name).onWaiting(onContended));
+      }
+      stops.push(onNewcomer(context, entry, name, onContended));
+    }
+    if (over.aborted) end();
+  });
+}
+
+/** Whether a newcomer may have to wait for our entry. */
+function isKeptOut({ claim, createRevision }: QueueEntry, newcomer: WireKeyValue): boolean {
+  const ours = { key: byteStringOf(NO_BYTES), createRevision, claim };
+  return obstacles(claimOf(textOf(newcomer.value)), [ours]).length > 0;
+}
+
+const isNewEntry = ({ createRevision, modRevision, lease }: WireKeyValue): boolean =>
+  createRevision === modRevision && lease !== 0n;
+
+function hasWaiterBehind({ createRevision }: QueueEntry, queue: readonly KeyValue[]): boolean {
+  const places = queue
+    .filter(isEntry)
+    .map(placeOf)
+    .sort((a, b) => a.createRevision - b.createRevision);
+  return places.some(
+    (place, at) =>
+      place.createRevision > createRevision &&
+      obstacles(place.claim, places.slice(0, at)).length > 0,
+  );
+}
+
+/** Calls back when a later entry has to wait. The watch starts at the revision after ours, so none is missed. */
+function onNewcomer(
+  context: ClientContext,
+  entry: QueueEntry,
+  name: string,
+  callback: () => void,
+): () => void {
+  const { hub, namespace } = context;
+  const prefix = queuePrefix(name);
+  // Whether permits run out depends on the whole queue. If the read fails, no contention is reported.
+  const lookForWaiters = () => {
+    const { kv } = context;
+    void kv.getAll({ prefix }).then(
+      ({ items }) => {
+        if (hasWaiterBehind(entry, items)) callback();
+      },
+      () => {},
+    );
+  };
+  const request = {
+    ...namespace.rangeOf({ prefix }),
+    startRevision: entry.createRevision + 1,
+    filters: [FilterType.NODELETE],
+  };
+  const subscription = hub.open(request, {
+    onEvents: (events) => {
+      const newcomers = events.flatMap(({ kv }) => (isNewEntry(kv!) ? [kv!] : []));
+      if (entry.claim.kind === "permits" && newcomers.length > 0) lookForWaiters();
+      else if (newcomers.some((newcomer) => isKeptOut(entry, newcomer))) callback();
+    },
+    // Compacted events may have hidden a waiter, and a false report is harmless.
+    onFailed: (error) => {
+      if (error.code === "COMPACTED") callback();
+    },
+  });
+  return () => subscription.close();
+}

@@ -1,0 +1,129 @@
+/** Locks and elections in the simulator: waits across outages, leaders that cannot spin, and names shared with a service. */
+import { type Client, FOREVER } from "@conclave/client";
+import { type Simulation, simulate } from "@conclave/testing";
+import { describe, expect, test } from "vitest";
+
+const inSimulation = (body: (sim: Simulation) => Promise<void>): Promise<void> =>
+  simulate({ members: 1, seed: 1, limit: "1h" }, body);
+
+async function outage(sim: Simulation, client: Client): Promise<void> {
+  sim.partition(client, "all");
+  await sim.sleep("2m");
+  sim.heal();
+}
+
+type Wait = (client: Client, options: { readonly timeout?: number }) => Promise<unknown>;
+
+const waits: readonly (readonly [string, Wait])[] = [
+  ["a lock request", (client, options) => client.locks.acquire("x", options)],
+  [
+    "a request with a delay",
+    (client, options) => client.locks.acquire("x", { ...options, delay: "2s" }),
+  ],
+  [
+    "a request for permits",
+    (client, options) => client.locks.acquire("x", { ...options, permits: 1, of: 2 }),
+  ],
+  ["a campaign", (client, options) => client.election("x").campaign(options)],
+];
+
+describe.each(waits)("%s", (_title, wait) => {
+  test.each([false, true])("made during an outage outlasts it (session open: %s)", (isOpen) =>
+    inSimulation(async (sim) => {
+      const client = sim.client();
+      if (isOpen) await client.session.open();
+      const [, held] = await Promise.all([outage(sim, client), wait(client, {})]);
+      expect(held).toMatchObject({ name: "x" });
+    }),
+  );
+
+  test("that loses its place in the queue rejects without a timeout, and waits on with FOREVER", () =>
+    inSimulation(async (sim) => {
+      const [holder, client] = [sim.client(), sim.client()];
+      const lock = await holder.locks.acquire("x");
+      const plain = wait(client, {}).catch((error: unknown) => error);
+      await sim.sleep("1s");
+      const forever = wait(client, { timeout: FOREVER });
+      await sim.sleep("1s");
+      await outage(sim, client);
+      expect(await plain).toMatchObject({ code: "SESSION_LOST" });
+      await lock.release();
+      expect(await forever).toMatchObject({ name: "x" });
+    }));
+});
+
+test("a single call with FOREVER outlasts an outage", () =>
+  inSimulation(async (sim) => {
+    const client = sim.client();
+    await client.kv.put("k", "v");
+    const [, pair] = await Promise.all([
+      outage(sim, client),
+      client.kv.get("k", { timeout: FOREVER }),
+    ]);
+    expect(pair?.text).toBe("v");
+  }));
+
+test("a leader whose body returns at once is elected at most ten times a second", () =>
+  inSimulation(async (sim) => {
+    const stop = new AbortController();
+    let terms = 0;
+    const count = (): void => {
+      terms += 1;
+    };
+    const leading = sim.client().election("x").lead(count, { signal: stop.signal });
+    await sim.sleep("5s");
+    stop.abort();
+    await leading;
+    expect(terms).toBeGreaterThan(25);
+    expect(terms).toBeLessThanOrEqual(51);
+  }));
+
+test("a loop over the leaders ends without an error when its client is closed", () =>
+  inSimulation(async (sim) => {
+    const client = sim.client();
+    const seen: unknown[] = [];
+    const closing = sim.sleep("1s").then(() => client.close());
+    for await (const leader of client.election("x").observe()) seen.push(leader);
+    await closing;
+    expect(seen).toEqual([null]);
+  }));
+
+test("the registrations of a service are no contenders for a lock or an election of the same name", () =>
+  inSimulation(async (sim) => {
+    const [a, b] = [sim.client(), sim.client()];
+    const register = (addr: string) => a.services.register("billing", { addr }, { drain: 0 });
+    await register("10.0.0.1:80");
+    expect(await a.election("billing").leader()).toBeNull();
+    const term = await a.election("billing").campaign({ timeout: "5s" });
+    await register("10.0.0.2:80");
+    expect(await b.locks.try("billing")).toBeNull();
+    const next = b.election("billing").campaign({ value: "b" });
+    await sim.sleep("1s");
+    expect(await a.election("billing").candidates()).toHaveLength(2);
+    await term.resign();
+    await (await next).resign();
+    expect(await a.locks.try("billing")).not.toBeNull();
+    await b.locks.acquire("billing", { steal: true });
+    const service = await b.services.use("billing");
+    expect(service.endpoints.map(({ addr }) => addr).sort()).toEqual([
+      "10.0.0.1:80",
+      "10.0.0.2:80",
+    ]);
+  }));
+
+test("a candidate whose value looks like a registration still keeps others out", () =>
+  inSimulation(async (sim) => {
+    await sim
+      .client()
+      .election("x")
+      .campaign({ value: { Op: 0, Addr: "10.0.0.1:80" } });
+    const rival = sim.client().election("x").campaign({ timeout: "5s" });
+    await expect(rival).rejects.toMatchObject({ code: "TIMEOUT" });
+  }));
+
+test("a task that waits for the parent of a name it holds is told which lock is in the way", () =>
+  inSimulation(async (sim) => {
+    const { locks } = sim.client();
+    const within = await locks.acquire("tenant/8/feed");
+    await expect(locks.acquire("tenant/8", { within })).rejects.toThrow('holds "tenant/8/feed"');
+  }));
