@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
 import { type Client, type ConnectOptions, connect, op } from "@conclave/client";
 import { grpcTransport } from "@conclave/client/grpc-js";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import {
   ALLOWED_PREFIX,
   AuthServer,
@@ -180,6 +180,43 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     }
     await fixed.kv.put("k", "v");
   });
+
+  test("a leader and an observer continue when the new password reaches the process late", async () => {
+    let password = PASSWORD;
+    const client = await server.connect({
+      auth: { username: USER, password: async () => password },
+    });
+    const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    const warned = (code: string) =>
+      eventually(async () => expect(warn).toHaveBeenCalledWith(expect.any(String), { code }));
+    const stop = new AbortController();
+    const election = client.election("late-password");
+    const seen = { terms: 0, leaders: 0 };
+    const body = async (): Promise<void> => {
+      seen.terms += 1;
+      await sleep(20);
+    };
+    const leading = election.lead(body, { signal: stop.signal });
+    const observing = (async () => {
+      for await (const _ of election.observe()) seen.leaders += 1;
+    })();
+    await eventually(async () => expect(Math.min(seen.terms, seen.leaders)).toBeGreaterThan(0));
+    await server.running.changePassword("late");
+    try {
+      await warned("CONCLAVE_LEAD");
+      const before = { ...seen };
+      password = "late";
+      await eventually(async () => expect(seen.terms).toBeGreaterThan(before.terms), 15_000);
+      await eventually(async () => expect(seen.leaders).toBeGreaterThan(before.leaders), 15_000);
+      stop.abort();
+      await leading;
+      await client.close();
+      await observing;
+    } finally {
+      warn.mockRestore();
+      await server.running.changePassword(PASSWORD);
+    }
+  }, 60_000);
 
   test("a lock is kept through a change of its user's password", async () => {
     const session = { ttl: "5s" } as const;

@@ -7,8 +7,6 @@ import { systemRuntime } from "../../packages/client/src/runtime.ts";
 import { FaultyCaller } from "../../packages/client/src/testing/faulty-caller.ts";
 import type { ClosableCaller } from "../../packages/client/src/transport/transport.ts";
 import type { ServerUnderTest } from "../support/each-server.ts";
-// From sources, the keep-alive worker's script is built when it is first imported: before any lease runs, not while one does.
-import "../../packages/client/src/session/keep-alive-worker.ts";
 
 /** Clients of one suite, each in a namespace of the test, closed after it. */
 export function clientsOf(server: ServerUnderTest) {

@@ -1,5 +1,5 @@
 import { setImmediate as turn } from "node:timers/promises";
-import { VirtualClock } from "@conclave/base";
+import { deferred, VirtualClock } from "@conclave/base";
 import { expect, test, vi } from "vitest";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
@@ -56,6 +56,30 @@ test("a key is not watched when no request can come, or the only one has", async
   await turn();
   expect([...watches.keys()]).toEqual(["late"]);
   await arrive("late");
+  expect([keys.size, watches.size]).toEqual([0, 0]);
+});
+
+test.each([
+  { outcome: "not-applied", watched: 0 },
+  { outcome: "unknown", watched: 1 },
+] as const)("after its only request failed as $outcome, $watched keys are watched", async (row) => {
+  const { releases, lost, watches, pass } = rig();
+  const request = deferred<void>();
+  releases.add(lost, "a", { again: true, isOneRequest: true, inFlight: request.promise });
+  await pass(1);
+  request.reject(new ConclaveError("UNAVAILABLE", row.outcome, "failed"));
+  await pass(1);
+  expect(watches.size).toBe(row.watched);
+});
+
+test("a key whose creation is answered before its event arrives is still deleted", async () => {
+  const { releases, lost, keys, watches, pass } = rig();
+  const request = deferred<void>();
+  releases.add(lost, "a", { again: true, isOneRequest: true, inFlight: request.promise });
+  await pass(1);
+  keys.add("a");
+  request.resolve();
+  await pass(1);
   expect([keys.size, watches.size]).toEqual([0, 0]);
 });
 
