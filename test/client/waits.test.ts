@@ -127,3 +127,20 @@ test("a task that waits for the parent of a name it holds is told which lock is 
     const within = await locks.acquire("tenant/8/feed");
     await expect(locks.acquire("tenant/8", { within })).rejects.toThrow('holds "tenant/8/feed"');
   }));
+
+test("calls go to the majority while one member is cut off from its peers", () =>
+  simulate({ members: 3, seed: 1 }, async (sim) => {
+    const client = sim.client();
+    await client.kv.put("k", "0");
+    const [follower, ...others] = [0, 1, 2].sort(
+      (a, b) => Number(a === sim.leader) - Number(b === sim.leader),
+    );
+    for (const other of others) sim.partition(follower!, other);
+    await sim.sleep("3s"); // It notices after an election timeout.
+    for (let round = 0; round < 60; round += 1) {
+      const startedMs = sim.nowMs;
+      await client.locks.request("x", (lock) => lock.kv.put("k", `${round}`));
+      expect(sim.nowMs - startedMs).toBeLessThan(500);
+      await sim.sleep("100ms");
+    }
+  }));

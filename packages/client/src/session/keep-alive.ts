@@ -81,7 +81,10 @@ export class KeepAliveLane {
       },
       onEnd: (error) => listener.onBroken(this, error),
     };
-    this.#stream = transport.stream(Lease.LeaseKeepAlive, handler, { avoidEndpoint });
+    this.#stream = transport.stream(Lease.LeaseKeepAlive, handler, {
+      avoidEndpoint,
+      isUrgent: true,
+    });
   }
 
   get endpoint(): string | null {

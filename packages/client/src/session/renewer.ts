@@ -23,9 +23,12 @@ const LATE_AFTER_MARGIN_PART = 1 / 2;
 const ASK_AGAIN_AFTER_LATE_PART = 1 / 4;
 /** Streams that may carry an unanswered renewal at once. When full, the oldest gives way. */
 const LANES_MAX = 3;
-/** Pauses between attempts to open a stream, ms. */
+/**
+ * Delays between attempts to open a stream: from this many ms up to this fraction of the margin. After an outage one attempt
+ * reconnects and the next renews, so the longest delay decides how close to the deadline an outage may end.
+ */
 const REOPEN_MIN_MS = 20;
-const REOPEN_MAX_MS = 1_000;
+const REOPEN_MAX_MARGIN_PART = 1 / 12;
 
 /**
  * Keeps one lease alive: renews it every third of its time over one stream. A renewal that is late is sent again over a
@@ -65,7 +68,8 @@ export class Renewer implements KeepAlive, LaneListener {
     this.#lateAfterMs = lease.marginMs * LATE_AFTER_MARGIN_PART;
     this.#mayRenew = mayRenew;
     this.#listener = listener;
-    this.#backoff = new Backoff(runtime.prng, REOPEN_MIN_MS, REOPEN_MAX_MS);
+    const reopenMaxMs = Math.max(REOPEN_MIN_MS, lease.marginMs * REOPEN_MAX_MARGIN_PART);
+    this.#backoff = new Backoff(runtime.prng, REOPEN_MIN_MS, reopenMaxMs);
     this.#scheduleAfter(lease.sentAtMs, lease.ttlMs);
     // An open stream outlives its token: a password that changes before the first renewal ends no lock.
     if (transport.isSignedIn) this.#openLane();

@@ -106,6 +106,8 @@ export interface StreamTerms {
   readonly avoidEndpoint?: string | null;
   /** Whether a member without a leader is to refuse the stream, and to end it. Default true. */
   readonly needsLeader?: boolean;
+  /** Whether to reconnect without waiting for the connection backoff. Default false. */
+  readonly isUrgent?: boolean;
 }
 
 /** Where the last attempt of a call went; the next one goes elsewhere if it can. */
@@ -146,12 +148,20 @@ const REQUIRE_LEADER = { hasleader: "true" } as const;
  */
 const ATTEMPT_PART = 1 / 2;
 
+/** How long calls avoid a member after it reported that it has no leader, ms. About one election timeout. */
+const AVOID_LEADERLESS_MS = 1_000;
+
+/** Services whose calls a member without a leader can only hold until they time out. */
+const NEEDS_LEADER = /^\/etcdserverpb\.(KV|Lease)\//;
+
 /** Typed calls on a {@link Caller}: encodes, decodes, limits, retries, and turns statuses into errors. */
 export class Transport {
   readonly #caller: Caller;
   readonly #runtime: Runtime;
   readonly #defaults: TransportDefaults;
   #closed = false;
+  /** The member that last reported that it has no leader. */
+  #leaderless: { readonly endpoint: string; readonly untilMs: number } | null = null;
 
   constructor(caller: Caller, runtime: Runtime, defaults: TransportDefaults) {
     this.#caller = caller;
@@ -250,19 +260,35 @@ export class Transport {
         reject(endedBy(signal, "not-applied"));
         return;
       }
-      const remainingMs = Math.max(1, deadlineMs - this.#runtime.clock.nowMs());
+      const { clock } = this.#runtime;
+      const nowMs = clock.nowMs();
+      const remainingMs = Math.max(1, deadlineMs - nowMs);
       const { retry, endpoints } = this.#defaults;
-      const isOnly = effect === "once" || retry.retriesMax === 0 || endpoints?.length === 1;
+      const canMove = retry.retriesMax > 0 && endpoints?.length !== 1;
+      const isOnly = effect === "once" || !canMove;
+      // A member that is cut off from its peers refuses the first attempt, so the second goes to another member. That one
+      // does not ask for a leader: during an election it waits at the server, and is served as soon as there is one.
+      const needsLeader =
+        canMove && !endpoint && sent.endpoint === null && NEEDS_LEADER.test(method.path);
+      if (this.#leaderless !== null && nowMs >= this.#leaderless.untilMs) this.#leaderless = null;
+      const avoidEndpoint = sent.endpoint ?? this.#leaderless?.endpoint;
       const options: CallOptions = {
         timeoutMs: isOnly ? remainingMs : remainingMs * ATTEMPT_PART,
         ...(signal && { signal }),
         ...(endpoint && { endpoint }),
-        ...(sent.endpoint !== null && { avoidEndpoint: sent.endpoint }),
+        ...(avoidEndpoint && { avoidEndpoint }),
+        ...(needsLeader && { metadata: REQUIRE_LEADER }),
       };
       this.#caller.unary(method.path, bytes, options, (status, response) => {
         sent.endpoint = status.endpoint;
         if (response === null) {
           const error = errorOfStatus(status, effect, method.path, bytes.length);
+          if (error.code === "NO_LEADER" && status.endpoint !== null) {
+            this.#leaderless = {
+              endpoint: status.endpoint,
+              untilMs: clock.nowMs() + AVOID_LEADERLESS_MS,
+            };
+          }
           reject(signal?.aborted ? endedBy(signal, error.outcome) : error);
           return;
         }
@@ -279,7 +305,7 @@ export class Transport {
   stream<Request, Response, RequestInit, ResponseInit>(
     method: MethodDescriptor<Request, Response, RequestInit, ResponseInit>,
     handler: MessageHandler<Response>,
-    { avoidEndpoint = null, needsLeader = true }: StreamTerms = {},
+    { avoidEndpoint = null, needsLeader = true, isUrgent = false }: StreamTerms = {},
   ): MessageStream<RequestInit> {
     let over = false;
     const end = (error: ConclaveError) => {
@@ -331,6 +357,7 @@ export class Transport {
       {
         ...(needsLeader && { metadata: REQUIRE_LEADER }),
         ...(avoidEndpoint !== null && { avoidEndpoint }),
+        ...(isUrgent && { isUrgent }),
       },
       bytesHandler,
     );

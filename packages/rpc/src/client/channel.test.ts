@@ -163,6 +163,21 @@ describe("connecting", () => {
     expect(new Set(last).size).toBeGreaterThan(1);
   });
 
+  test("urgent calls skip the backoff, but dial at most once per shortest wait", () => {
+    const cluster = new Cluster([], { endpoints: ["a:1"] });
+    cluster.who();
+    cluster.clock.advance(60_000);
+    const before = cluster.dials.length;
+    for (let ms = 0; ms < 1_000; ms += 10) {
+      cluster.who({ isUrgent: true });
+      cluster.clock.advance(10);
+    }
+    expect(cluster.dials.length - before).toBeLessThanOrEqual(10);
+    cluster.start("a");
+    cluster.clock.advance(100);
+    expect(cluster.names(2, { isUrgent: true })).toBe("-a");
+  });
+
   test("the backoff grows by its factor and jitters to either side", () => {
     const none = { ...CONNECT_BACKOFF, jitter: 0 };
     const prng = seededPrng(1);

@@ -181,6 +181,9 @@ export class Channel implements Caller, CallOwner {
   }
 
   #wait(call: ClientCall): boolean {
+    if (call.options.isUrgent === true) {
+      for (const subchannel of this.#balancer.subchannels) subchannel.skipBackoff();
+    }
     if (call.options.waitForReady !== true) {
       const failure = this.#balancer.failureOf(call.options);
       if (failure !== null) return this.#refuse(call, Status.UNAVAILABLE, failure);

@@ -60,6 +60,7 @@ export class Subchannel {
   #failure: string | null = null;
   #failuresInRow = 0;
   #readyAtMs = 0;
+  #failedAtMs = 0;
   #timer: Timer | null = null;
   #stopDialling: (() => void) | null = null;
   #limits: ConnectionLimits;
@@ -88,6 +89,14 @@ export class Subchannel {
   /** Starts to connect, unless that was started before. */
   connect(): void {
     if (this.#state === "idle") this.#attempt();
+  }
+
+  /** Ends the wait for the next attempt, if the shortest backoff has passed since the last one failed. */
+  skipBackoff(): void {
+    const { clock, backoff } = this.#context;
+    if (this.#state !== "waiting" || clock.nowMs() - this.#failedAtMs < backoff.initialMs) return;
+    this.#stopTimers();
+    this.#attempt();
   }
 
   #attempt(): void {
@@ -162,6 +171,7 @@ export class Subchannel {
     this.#stopTimers();
     this.#state = "waiting";
     this.#failure = reason;
+    this.#failedAtMs = clock.nowMs();
     this.#failuresInRow += 1;
     this.#timer = clock.setTimer(backoffMs(backoff, this.#failuresInRow, prng), () => {
       this.#timer = null;

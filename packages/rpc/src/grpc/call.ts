@@ -123,6 +123,11 @@ export interface CallOptions {
    * the call still waits while an endpoint is being tried for the first time, and fails once all were tried in vain.
    */
   readonly waitForReady?: boolean;
+  /**
+   * If no endpoint is connected, those that are waiting for their backoff are dialled now. The call itself still fails: its
+   * next attempt finds the connection. For a call with a hard deadline, such as the renewal of a lease. Default false.
+   */
+  readonly isUrgent?: boolean;
   /** Only this endpoint, as the channel lists it, may serve the call. */
   readonly endpoint?: string;
   /** This endpoint may serve the call only if no other one is connected. */
