@@ -92,6 +92,7 @@ function exitCodeOf(args: readonly string[]): Promise<number> {
     isTerminal: false,
     printLine: nothing,
     printError: nothing,
+    flush: async () => {},
     now: () => new Date(),
     nowMs: () => 0,
     onStopSignal: nothing,

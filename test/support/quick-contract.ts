@@ -17,7 +17,6 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
   "test/conformance/patroni.test.ts": "takes Patroni and PostgreSQL, and a minute",
   "test/conformance/python-*.test.ts": "takes Python and libraries for it",
   "examples/deploy/deploy.test.ts": "an image takes a minute to make",
-  "test/client/command-line.test.ts": "starts some thirty processes",
   "test/client/queue-limits.test.ts":
     "twenty thousand jobs, and thirteen minutes of simulated time",
   "test/client/auth.test.ts": "waits for tokens to end; auth-service.test.ts has the rules",

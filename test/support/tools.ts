@@ -107,6 +107,11 @@ export const systemdAnalyze = foreign("systemd-analyze", "systemd-analyze", ["--
 
 export const kubectl = foreign("kubectl", "kubectl", ["version", "--client"]);
 
+/** That of util-linux, which runs a command on a new terminal. */
+export const script = tool("script", "script", () =>
+  answers("script", ["-qec", "true", "/dev/null"]),
+);
+
 export const strace = tool("strace", "strace", () => answers("strace", ["-V"]));
 
 const bunPath = process.env.BUN_BINARY ?? "bun";

@@ -1,4 +1,4 @@
-import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { errorCode } from "../storage/disk/errors.ts";
 import {
@@ -8,12 +8,17 @@ import {
 } from "../tls/issue-certificate.ts";
 import { exitCodes } from "./exit.ts";
 import type { ProcessHost } from "./process-host.ts";
+import type { Usage } from "./usage.ts";
 
-export const certsCommand = {
+export const certsCommand: Usage = {
   usage: "certs DIR NAME[=HOST,...] ...",
-  summary:
-    "create certificates for members and clients, and the certificate authority (CA) that signs them",
-} as const;
+  summary: "Create TLS certificates and the CA that signs them",
+  rows: [
+    ["DIR", "where to write NAME.crt and NAME.key; an existing ca.crt and ca.key are reused"],
+    ["NAME", "a member or a client"],
+    ["HOST", "a host name or address that the certificate is valid for, besides loopback"],
+  ],
+};
 
 const AUTHORITY = "ca";
 const AUTHORITY_DAYS = 3_650;
@@ -82,12 +87,22 @@ function contentOf(path: string): Promise<string | null> {
   });
 }
 
-/** The key first: it is there when the certificate is found new. */
+/**
+ * Overwrites the files in place, which keeps their owner and mode, and the key first, because a
+ * member reloads it when the certificate changes. A trial write comes before that, so that a full
+ * disk leaves an existing pair intact.
+ */
 async function save(
   directory: string,
   name: string,
   { cert, key }: IssuedCertificate,
 ): Promise<void> {
-  await writeFile(join(directory, `${name}.key`), key, { mode: 0o600 });
-  await writeFile(join(directory, `${name}.crt`), cert);
+  const path = join(directory, name);
+  try {
+    await writeFile(`${path}.part`, key + cert, { mode: 0o600 });
+  } finally {
+    await rm(`${path}.part`, { force: true });
+  }
+  await writeFile(`${path}.key`, key, { mode: 0o600 });
+  await writeFile(`${path}.crt`, cert);
 }

@@ -1,14 +1,15 @@
 import { readFileSync } from "node:fs";
-import { type ParseArgsConfig, parseArgs } from "node:util";
+import { parseArgs } from "node:util";
 import type { ConnectOptions } from "@conclave/client";
+import { type Options, parseOptions, type Usage, UsageError } from "./usage.ts";
 
-/** A command for which this process is a client. Words and output are those of etcdctl. */
-interface ClientCommand {
-  readonly usage: string;
-  readonly summary: string;
+/** A command that connects to a cluster. Arguments and output follow etcdctl. */
+interface ClientCommand extends Usage {
   readonly options: readonly (keyof typeof OPTIONS)[];
-  /** Fewest and most words after the options. */
+  /** Minimum and maximum number of positional arguments. */
   readonly words: readonly [least: number, most: number];
+  /** The valid values of the first positional argument, if it is a subcommand. */
+  readonly actions?: readonly string[];
 }
 
 const OPTIONS = {
@@ -29,7 +30,17 @@ const OPTIONS = {
   force: { type: "boolean" },
   forget: { type: "boolean" },
   since: { type: "string" },
+  "peer-urls": { type: "string" },
+  learner: { type: "boolean" },
+  cluster: { type: "boolean" },
+  "write-out": { type: "string", short: "w" },
 } as const;
+
+type Given = {
+  readonly [Name in keyof typeof OPTIONS]?: (typeof OPTIONS)[Name]["type"] extends "string"
+    ? string
+    : boolean;
+};
 
 const CONNECTION = [
   "endpoints",
@@ -41,79 +52,122 @@ const CONNECTION = [
   "insecure-skip-tls-verify",
 ] as const;
 
+const PREFIX_ROW = ["--prefix", "all keys that start with KEY"] as const;
+const JSON_ROW = ["-w, --write-out json", "print JSON"] as const;
+const RUN_OPTIONS = ["ttl", "timeout", "no-wait", "grace"] as const;
+const RUN_ROWS = [
+  ["--timeout TIME", "maximum wait for the server and the lock (default: no limit for the lock)"],
+  ["--no-wait", "do not wait for the lock"],
+  ["--ttl TIME", "time after a crash until the lock is released (default 10s)"],
+  ["--grace TIME", "time between SIGTERM and SIGKILL if the lock is lost (default 30% of --ttl)"],
+] as const;
+
 export const clientCommands = {
   put: {
     usage: "put KEY [VALUE]",
-    summary: "store a value; without VALUE it is read from standard input",
+    summary: "Store a value",
+    rows: [["VALUE", "default: standard input"]],
     options: [],
     words: [1, 2],
   },
   get: {
     usage: "get [--prefix] [--print-value-only] KEY",
-    summary: "print keys and their values",
+    summary: "Print keys and their values",
+    rows: [PREFIX_ROW, ["--print-value-only", "omit the keys"]],
     options: ["prefix", "print-value-only"],
     words: [1, 1],
   },
   del: {
     usage: "del [--prefix] KEY",
-    summary: "delete keys, and print their number",
+    summary: "Delete keys and print how many were deleted",
+    rows: [PREFIX_ROW],
     options: ["prefix"],
     words: [1, 1],
   },
   watch: {
     usage: "watch [--prefix] KEY",
-    summary: "print every change",
+    summary: "Print every change until Ctrl-C",
+    rows: [PREFIX_ROW],
     options: ["prefix"],
     words: [1, 1],
   },
   lock: {
-    usage:
-      "lock [--ttl SECONDS] [--timeout TIME | --no-wait] [--grace TIME] NAME [[--] COMMAND ...]",
-    summary: "hold a lock while a command runs, or until Ctrl-C",
-    options: ["ttl", "timeout", "no-wait", "grace"],
+    usage: "lock [OPTIONS] NAME [[--] COMMAND ...]",
+    summary: "Hold a lock while a command runs, or until Ctrl-C",
+    rows: RUN_ROWS,
+    options: RUN_OPTIONS,
     words: [1, 1],
   },
   elect: {
-    usage:
-      "elect [--ttl SECONDS] [--timeout TIME | --no-wait] [--grace TIME] [--listen] NAME [VALUE] [-- COMMAND ...]",
-    summary:
-      "campaign, then lead while a command runs, or until Ctrl-C; with --listen print each leader",
-    options: ["ttl", "timeout", "no-wait", "grace", "listen"],
+    usage: "elect [OPTIONS] NAME [VALUE] [-- COMMAND ...]",
+    summary: "Campaign, then lead while a command runs, or until Ctrl-C",
+    rows: [...RUN_ROWS, ["-l, --listen", "print each leader instead of campaigning"]],
+    options: [...RUN_OPTIONS, "listen"],
     words: [1, 2],
   },
   "run-once": {
-    usage:
-      "run-once [--ttl SECONDS] [--timeout TIME | --no-wait] [--grace TIME] [--force] NAME [--] COMMAND ... | --forget NAME",
-    summary:
-      "run a command unless it has succeeded under this name before, anywhere; --force runs it again, --forget lets it run again",
-    options: ["ttl", "timeout", "no-wait", "grace", "force", "forget"],
-    words: [1, 1],
-  },
-  snapshot: {
-    usage: "snapshot save [--since PREVIOUS] FILE",
-    summary:
-      "save a snapshot of a running member; with --since only the changes after a previous snapshot",
-    options: ["since"],
-    words: [2, 2],
-  },
-  user: {
-    usage: "user add NAME --prefix PREFIX | delete NAME | passwd NAME",
-    summary:
-      "add a user with access to one key prefix, and print its credentials; delete a user; set a new password",
-    options: ["prefix"],
-    words: [2, 2],
-  },
-  auth: {
-    usage: "auth enable | disable",
-    summary: "enable or disable authentication for all clients",
-    options: [],
+    usage: "run-once [OPTIONS] NAME [--] COMMAND ... | --forget NAME",
+    summary: "Run a command unless it has already succeeded under this name",
+    rows: [
+      ...RUN_ROWS,
+      ["--force", "run the command even if it has succeeded before"],
+      ["--forget", "delete the record of an earlier run, and run nothing"],
+    ],
+    options: [...RUN_OPTIONS, "force", "forget"],
     words: [1, 1],
   },
   why: {
     usage: "why NAME",
-    summary: "print who holds a lock or leads an election, since when, and who waits",
+    summary: "Print the holder and the waiters of a lock or an election",
     options: [],
     words: [1, 1],
+  },
+  status: {
+    usage: "status [--cluster] [-w json]",
+    summary: "Print the state of each endpoint; exit with 1 if any is unhealthy",
+    rows: [["--cluster", "query all members at their advertised URLs (needs a quorum)"], JSON_ROW],
+    options: ["cluster", "write-out"],
+    words: [0, 0],
+  },
+  member: {
+    usage: "member list | add NAME | update MEMBER | promote MEMBER | remove MEMBER",
+    summary: "List or change the members of the cluster",
+    rows: [
+      ["MEMBER", "ID or name of a member"],
+      ["--peer-urls URL,...", "add, update: where the other members reach it (required)"],
+      ["--learner", "add: the member does not vote until it is promoted"],
+      ["-w, --write-out json", "list: print JSON"],
+    ],
+    options: ["peer-urls", "learner", "write-out"],
+    words: [1, 2],
+    actions: ["list", "add", "update", "promote", "remove"],
+  },
+  snapshot: {
+    usage: "snapshot save [--since PREVIOUS] FILE",
+    summary: "Save a snapshot of a running member",
+    rows: [["--since PREVIOUS", "save only the changes after this snapshot"]],
+    options: ["since"],
+    words: [2, 2],
+    actions: ["save", "status", "restore"],
+  },
+  user: {
+    usage: "user add NAME --prefix PREFIX | delete NAME | passwd NAME",
+    summary: "Add or delete a user, or replace its password",
+    rows: [
+      ["add", "add a user with access to the keys below PREFIX, and print its password"],
+      ["delete", "delete a user and the role that add created for it"],
+      ["passwd", "generate and print a new password"],
+    ],
+    options: ["prefix"],
+    words: [2, 2],
+    actions: ["add", "delete", "passwd"],
+  },
+  auth: {
+    usage: "auth enable | disable",
+    summary: "Enable or disable authentication",
+    options: [],
+    words: [1, 1],
+    actions: ["enable", "disable"],
   },
 } as const satisfies Readonly<Record<string, ClientCommand>>;
 
@@ -122,7 +176,11 @@ export type ClientCommandName = keyof typeof clientCommands;
 export const isClientCommand = (name: string): name is ClientCommandName =>
   Object.hasOwn(clientCommands, name);
 
-/** What was typed, understood. */
+/** Whether `arg` is an option whose value is the next argument. */
+export const takesValue = (arg: string): boolean =>
+  Object.entries(OPTIONS).some(([name, { type }]) => type === "string" && arg === `--${name}`);
+
+/** The parsed arguments of a client command. */
 export interface ClientArguments {
   readonly endpoints: readonly string[];
   readonly connection: ConnectOptions;
@@ -142,11 +200,10 @@ export interface ClientArguments {
   readonly graceMs: number;
   readonly isForced: boolean;
   readonly isForgetting: boolean;
-}
-
-/** An argument that cannot be; the message names it and shows the usage. */
-export class UsageError extends Error {
-  override readonly name = "UsageError";
+  readonly peerUrls: readonly string[];
+  readonly isLearner: boolean;
+  readonly isWholeCluster: boolean;
+  readonly isJson: boolean;
 }
 
 /** @throws UsageError */
@@ -157,35 +214,39 @@ export function parseClientArguments(
 ): ClientArguments {
   const command: ClientCommand = clientCommands[name];
   const refuse = (problem: string): never => {
-    throw new UsageError(`${problem}; usage: conclave ${command.usage}`);
+    throw new UsageError(problem, command);
   };
   const names = [...CONNECTION, ...command.options];
   const options = Object.fromEntries(names.map((option) => [option, OPTIONS[option]]));
   // A user's prefix is a value. For keys it says what the word after it is, as for etcdctl.
   if (name === "user") options.prefix = { type: "string" };
   const { ownArgs, command: toRun } = separated(name, args, options);
-  const { values, positionals } = (() => {
-    try {
-      return parseArgs({ args: [...ownArgs], options, allowPositionals: true });
-    } catch (error) {
-      return refuse(firstSentence(error));
-    }
-  })();
-  const given = values as Readonly<Partial<Record<keyof typeof OPTIONS, string & boolean>>>;
-  const words = positionals;
+  const { values, positionals: words } = parseOptions(ownArgs, options, command);
+  const given = values as Given;
+  const { actions } = command;
+  if (actions !== undefined && !actions.includes(words[0] ?? "")) {
+    const problem =
+      words.length === 0 ? "a subcommand is missing" : `unknown command ${name} ${words[0]}`;
+    throw new UsageError(`${problem}; use conclave ${name} ${actions.join("|")}`);
+  }
   const [least, most] = command.words;
   const isEverything = words[0] === "" && given.prefix === true;
   if (words.length < least || (words[0] === "" && !isEverything)) refuse("a name is missing");
   if (words.length > most) refuse(`unexpected argument ${JSON.stringify(words[most])}`);
-  const ttl = given.ttl === undefined ? undefined : Number(given.ttl);
-  if (ttl !== undefined && !(Number.isInteger(ttl) && ttl > 0)) {
-    refuse(`--ttl must be a whole number of seconds, at least 1, got ${JSON.stringify(given.ttl)}`);
+  const memberProblem = name === "member" ? problemOfMember(words, given) : null;
+  if (memberProblem !== null) refuse(memberProblem);
+  const { "write-out": format = "simple" } = given;
+  if (format !== "simple" && format !== "json") refuse(`-w must be simple or json, got ${format}`);
+  const ttlMs = given.ttl === undefined ? undefined : parseTimeMs(given.ttl);
+  if (ttlMs !== undefined && !(ttlMs > 0 && ttlMs % 1_000 === 0)) {
+    refuse(
+      `--ttl must be a whole number of seconds, such as 10, 10s or 5m, got ${JSON.stringify(given.ttl)}`,
+    );
   }
   const timeOf = (option: "timeout" | "grace"): number | null => {
     const text = given[option];
     if (text === undefined) return null;
-    // As for flock and timeout, a number is seconds.
-    const ms = /^[\d.]+$/.test(text) ? Number(text) * 1_000 : parsedMs(text);
+    const ms = parseTimeMs(text);
     if (ms >= 0) return ms;
     return refuse(`--${option} must be seconds or a time such as 5m, got ${JSON.stringify(text)}`);
   };
@@ -193,7 +254,7 @@ export function parseClientArguments(
   if (isUrgent && given.timeout !== undefined) refuse("use --timeout or --no-wait, not both");
   const waitMs = isUrgent ? 0 : timeOf("timeout");
   const graceMs = timeOf("grace");
-  const session = sessionFor(ttl === undefined ? undefined : ttl * 1_000, graceMs);
+  const session = sessionFor(ttlMs, graceMs);
   if (session === null) refuse("--grace must be less than two thirds of --ttl");
   // As from `-- $COMMAND` with a variable that is empty: the lock would be held for ever.
   const isHolder = name === "lock" || name === "elect";
@@ -203,7 +264,8 @@ export function parseClientArguments(
     if (given.forget === true && toRun.length > 0) refuse("--forget takes no command");
     if (given.forget !== true && toRun.length === 0) refuse("a command is missing");
   }
-  const endpoints = given.endpoints || environment.ETCDCTL_ENDPOINTS || "127.0.0.1:2379";
+  const endpoints = listOf(given.endpoints || environment.ETCDCTL_ENDPOINTS || "127.0.0.1:2379");
+  if (endpoints.length === 0) refuse("--endpoints contains no address");
   const tls = tlsOf({
     ca: given.cacert ?? environment.ETCDCTL_CACERT,
     cert: given.cert ?? environment.ETCDCTL_CERT,
@@ -213,11 +275,9 @@ export function parseClientArguments(
   // As for etcdctl: whoever gives certificates wants TLS, also where the address does not say so.
   const scheme = tls.tls === undefined ? "" : "https://";
   return {
-    endpoints: endpoints
-      .split(",")
-      .map((endpoint) => endpoint.trim())
-      .filter((endpoint) => endpoint !== "")
-      .map((endpoint) => (endpoint.includes("://") ? endpoint : `${scheme}${endpoint}`)),
+    endpoints: endpoints.map((endpoint) =>
+      endpoint.includes("://") ? endpoint : `${scheme}${endpoint}`,
+    ),
     connection: {
       ...(session !== null && session.ttl !== undefined && { session }),
       ...(given.namespace !== undefined && { namespace: given.namespace }),
@@ -233,10 +293,37 @@ export function parseClientArguments(
     since: given.since ?? "",
     command: toRun,
     waitMs,
-    graceMs: graceMs ?? (ttl === undefined ? TTL_DEFAULT_MS : ttl * 1_000) * MARGIN_PART,
+    graceMs: graceMs ?? (ttlMs ?? TTL_DEFAULT_MS) * MARGIN_PART,
     isForced: given.force === true,
     isForgetting: given.forget === true,
+    peerUrls: listOf(given["peer-urls"] ?? ""),
+    isLearner: given.learner === true,
+    isWholeCluster: given.cluster === true,
+    isJson: format === "json",
   };
+}
+
+const listOf = (text: string): string[] =>
+  text
+    .split(",")
+    .map((part) => part.trim())
+    .filter((part) => part !== "");
+
+/** What is wrong with the arguments of `conclave member`, or null. */
+function problemOfMember([action, name = ""]: readonly string[], given: Given): string | null {
+  if (action === "list" && name !== "") return `unexpected argument ${JSON.stringify(name)}`;
+  if (action !== "list" && name === "") return "a name is missing";
+  const owners = { "peer-urls": ["add", "update"], learner: ["add"], "write-out": ["list"] };
+  for (const [option, actions] of Object.entries(owners)) {
+    if (option in given && !actions.includes(action!))
+      return `member ${action} takes no --${option}`;
+  }
+  const urls = listOf(given["peer-urls"] ?? "");
+  const areUrls = urls.length > 0 && urls.every((url) => /^\w+:\/\/./.test(url));
+  const needsUrls = owners["peer-urls"].includes(action!);
+  return needsUrls && !areUrls
+    ? `member ${action} requires --peer-urls, such as http://10.0.0.5:2380`
+    : null;
 }
 
 /** Of the SDK's sessions: their time, and how long before its end the work under them is told to stop. */
@@ -269,19 +356,21 @@ const MS_PER_UNIT: Readonly<Record<string, number>> = {
   d: 86_400_000,
 };
 
-function parsedMs(text: string): number {
-  const [, number = "", unit = ""] = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)$/.exec(text) ?? [];
-  return number === "" ? Number.NaN : Number(number) * MS_PER_UNIT[unit]!;
+/** Parses a duration with a unit, or seconds as `flock` and `timeout` do. NaN if it is neither. */
+function parseTimeMs(text: string): number {
+  const [, number = "", unit = "s"] = /^(\S+?)(ms|s|m|h|d)?$/.exec(text.trim()) ?? [];
+  const ms = Math.ceil(Number((Number(number) * MS_PER_UNIT[unit]!).toFixed(3)));
+  return number !== "" && Number.isSafeInteger(ms) ? ms : Number.NaN;
 }
 
 /**
- * Tells the arguments of ours from the command to run, which has options of its own. It follows `--`; after the name of a lock, it may also
- * follow at once.
+ * Separates our arguments from the command to run, which has options of its own. The command follows
+ * `--`. For `lock` and `run-once` it may also start at the first positional argument after the name.
  */
 function separated(
   name: ClientCommandName,
   args: readonly string[],
-  options: NonNullable<ParseArgsConfig["options"]>,
+  options: Options,
 ): { readonly ownArgs: readonly string[]; readonly command: readonly string[] } {
   const isRunner = name === "lock" || name === "run-once";
   if (!isRunner && name !== "elect") return { ownArgs: args, command: [] };
@@ -296,9 +385,9 @@ function separated(
     : before.length > 0 && !after[0]?.startsWith("-");
   if (end !== undefined && isCommand) return { ownArgs: args.slice(0, end.index), command: after };
   if (!isRunner) return { ownArgs: args, command: [] };
-  const first = tokens.find(({ kind }) => kind === "positional");
-  if (first === undefined) return { ownArgs: args, command: [] };
-  return { ownArgs: args.slice(0, first.index + 1), command: args.slice(first.index + 1) };
+  const [, start] = tokens.filter(({ kind }) => kind === "positional");
+  if (start === undefined) return { ownArgs: args, command: [] };
+  return { ownArgs: args.slice(0, start.index), command: args.slice(start.index) };
 }
 
 /** @throws UsageError without a password */
@@ -325,16 +414,8 @@ function tlsOf(paths: TlsPaths): Pick<ConnectOptions, "tls"> {
     try {
       return [name, readFileSync(path, "utf8")];
     } catch (error) {
-      throw new UsageError(firstSentence(error));
+      throw new UsageError((error as Error).message);
     }
   };
   return { tls: Object.fromEntries(given.map(read)) };
-}
-
-/** Node adds advice for programmers; what it says of a value such as -5 is for everybody. */
-function firstSentence(error: unknown): string {
-  const [sentence = ""] = (error instanceof Error ? error.message : String(error)).split(/\.\s|\n/);
-  return sentence.startsWith("Unknown option")
-    ? `${sentence} (to pass it as a value, write -- before it)`
-    : sentence;
 }

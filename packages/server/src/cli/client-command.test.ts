@@ -47,6 +47,7 @@ async function conclave(
       errors += text;
       onError(stop);
     },
+    flush: async () => {},
     now: () => new Date(),
     nowMs: () => performance.now(),
     onStopSignal: (callback) => {
@@ -317,17 +318,76 @@ describe("the commands of a client", () => {
     { args: ["get", "a", "b"], problem: 'unexpected argument "b"' },
     {
       args: ["get", "--frefix", "a"],
-      problem: "Unknown option '--frefix' (to pass it as a value, write -- before it)",
+      problem: "Unknown option '--frefix' (did you mean --prefix?)",
     },
     {
+      args: ["get", "--zzz"],
+      problem: "Unknown option '--zzz' (to pass it as a value, write -- before it)",
+    },
+    {
+      args: ["lock", "x", "--tll", "5", "--", "true"],
+      problem: "Unknown option '--tll' (did you mean --ttl?)",
+    },
+    {
+      args: ["run-once", "x", "--froce", "true"],
+      problem: "Unknown option '--froce' (did you mean --force?)",
+    },
+    {
+      args: ["lock", "--ttl", "1500ms", "a"],
+      problem: '--ttl must be a whole number of seconds, such as 10, 10s or 5m, got "1500ms"',
+    },
+    {
+      args: ["lock", "--timeout", "1e99", "a"],
+      problem: '--timeout must be seconds or a time such as 5m, got "1e99"',
+    },
+    { args: ["status", "-w", "yaml"], problem: "-w must be simple or json, got yaml" },
+    {
       args: ["lock", "--ttl", "soon", "a"],
-      problem: '--ttl must be a whole number of seconds, at least 1, got "soon"',
+      problem: '--ttl must be a whole number of seconds, such as 10, 10s or 5m, got "soon"',
     },
   ])("conclave $args is refused: $problem", async ({ args, problem }) => {
     const { code, output, errors } = await conclave(args);
     expect({ code, output }).toEqual({ code: 2, output: "" });
     expect(errors).toMatch(`conclave: ${problem}; usage: conclave ${args[0]} [`);
   });
+});
+
+test.each([
+  { args: "--ttl 10s x ls -l", command: ["ls", "-l"] },
+  { args: "x --ttl 10 ls --ttl 5", command: ["ls", "--ttl", "5"] },
+  { args: "x --ttl=10000ms -- ls -- a", command: ["ls", "--", "a"] },
+  { args: "--ttl 10 -- x ls -l", command: ["ls", "-l"] },
+])("lock $args has a TTL of 10 s and runs $command", ({ args, command }) => {
+  expect(parseClientArguments("lock", args.split(" "), {})).toMatchObject({
+    words: ["x"],
+    connection: { session: { ttl: 10_000 } },
+    command,
+  });
+});
+
+test.each([
+  [
+    "snapshot restroe backup.db",
+    "unknown command snapshot restroe; use conclave snapshot save|status|restore",
+  ],
+  ["member", "a subcommand is missing; use conclave member list|add|update|promote|remove"],
+  ["member remove", "a name is missing"],
+  ["member add m2", "member add requires --peer-urls"],
+  ["member add m2 --peer-urls 10.0.0.5:2380", "member add requires --peer-urls"],
+  ["member remove m2 --learner", "member remove takes no --learner"],
+])("conclave %s is refused", async (line, problem) => {
+  expect(await conclave(line.split(" "))).toEqual({
+    code: 2,
+    output: "",
+    errors: expect.stringContaining(problem),
+  });
+});
+
+test("--help of the command to run, and a command's name as an option's value, are not taken for ours", async () => {
+  expect(await conclave(["run-once", "helped", "sh", "-c", "exit 7", "--help"])).toEqual(
+    printed("", 7),
+  );
+  expect(await conclave(["--namespace", "member", "put", "a", "b"])).toEqual(printed("OK\n"));
 });
 
 test("certificates mean TLS, also where an address does not say so; one that cannot be read is named whole", () => {

@@ -1,6 +1,5 @@
-import { existsSync, statSync } from "node:fs";
+import { existsSync, fstatSync, statSync } from "node:fs";
 import { resolve } from "node:path";
-import { buffer } from "node:stream/consumers";
 import { type Client, ConclaveError, type KeyValue } from "@conclave/client";
 import { backupEndMessage } from "../backup/backup-end.ts";
 import type { BackupEnd } from "../backup/snapshot-survey.ts";
@@ -10,8 +9,8 @@ import {
   type ClientArguments,
   type ClientCommandName,
   parseClientArguments,
-  UsageError,
 } from "./client-arguments.ts";
+import { clusterStatus, runMemberAction } from "./client-cluster.ts";
 import { connectInTime } from "./client-connect.ts";
 import {
   acquireInTime,
@@ -23,12 +22,14 @@ import {
   runLocked,
   runOnce,
 } from "./client-hold.ts";
-import { codeOfSignal, runExitCodes } from "./client-run.ts";
+import { runExitCodes } from "./client-run.ts";
 import { addUser, deleteUser, renewPassword } from "./client-user.ts";
 import { explainName } from "./client-why.ts";
-import { exitCodes } from "./exit.ts";
+import { codeOfSignal, exitCodes } from "./exit.ts";
+import { OutputError } from "./output.ts";
 import type { ProcessHost } from "./process-host.ts";
 import { ProgressLine } from "./progress-line.ts";
+import { UsageError } from "./usage.ts";
 
 /** What a command works with: `stop` aborts on the first SIGTERM or Ctrl-C. */
 interface Work {
@@ -36,31 +37,54 @@ interface Work {
   readonly args: ClientArguments;
   readonly stop: AbortSignal;
   readonly host: ProcessHost;
-  print(...lines: readonly (string | Uint8Array)[]): void;
+  /** Resolves when the lines are written, so a slow reader slows the command. @throws OutputError */
+  print(...lines: readonly (string | Uint8Array)[]): Promise<void>;
 }
 
-/** Runs `conclave put` and its like against a running cluster. @returns the code to exit with */
+/**
+ * Commands that handle SIGTERM and SIGINT, because they stop in an orderly way or have something to
+ * clean up or complete. The signal ends any other command at once.
+ */
+const HANDLING_SIGNALS: readonly ClientCommandName[] = [
+  "watch",
+  "lock",
+  "elect",
+  "run-once",
+  "snapshot",
+  "user",
+];
+
+const NEWLINE = Buffer.from("\n");
+
+/** Runs a command against a running cluster. @returns the exit code @throws OutputError */
 export async function runClientCommand(
   host: ProcessHost,
   name: ClientCommandName,
   args: readonly string[],
 ): Promise<number> {
   const stop = new AbortController();
-  host.onStopSignal((signal) => stop.abort(signal));
-  let isRunner = false;
+  if (HANDLING_SIGNALS.includes(name)) host.onStopSignal((signal) => stop.abort(signal));
+  const print: Work["print"] = (...lines) => {
+    host.printLine(Buffer.concat(lines.flatMap((line) => [Buffer.from(line), NEWLINE])));
+    return host.flush();
+  };
+  let isObserver = false;
   try {
     const typed = parseClientArguments(name, args, host.environment);
-    isRunner = typed.command.length > 0;
+    isObserver = name === "watch" || typed.isListening;
+    if (name === "status") {
+      const { lines, isHealthy } = await clusterStatus(typed, host, stop.signal);
+      await print(...lines);
+      return isHealthy ? exitCodes.stopped : exitCodes.failed;
+    }
     const connected = await connectInTime(typed, host, stop.signal);
     await using client = connected.client;
-    const print: Work["print"] = (...lines) => {
-      for (const line of lines)
-        host.printLine(Buffer.concat([Buffer.from(line), Buffer.from("\n")]));
-    };
     return await COMMANDS[name]({ client, args: connected.args, stop: stop.signal, host, print });
   } catch (error) {
-    // Success would say that the command has run.
-    if (stop.signal.aborted) return isRunner ? codeOfSignal(stop.signal.reason) : exitCodes.stopped;
+    if (error instanceof OutputError) throw error;
+    // A signal is the normal end of an observer. Any other command has not done its work.
+    if (stop.signal.aborted)
+      return isObserver ? exitCodes.stopped : codeOfSignal(stop.signal.reason);
     if (error instanceof NotInTimeError) {
       host.printError(`conclave: ${error.message}\n`);
       return runExitCodes.notInTime;
@@ -90,35 +114,38 @@ const IN_COMMANDS: readonly (readonly [program: string, commandLine: string])[] 
     "conclave user passwd NAME sets a new password, conclave user delete NAME makes room",
   ],
   ["; list() tells who there is", ""],
+  ["members() tells which, removeMember makes room", "see conclave member list"],
 ];
 
 function inCommands(message: string): string {
   return IN_COMMANDS.reduce((text, [program, words]) => text.replaceAll(program, words), message);
 }
 
-const COMMANDS: Readonly<Record<ClientCommandName, (work: Work) => Promise<number>>> = {
+const COMMANDS: Readonly<
+  Record<Exclude<ClientCommandName, "status">, (work: Work) => Promise<number>>
+> = {
   async put({ client, args, print }) {
-    const [key = "", value = await buffer(process.stdin)] = args.words;
+    const [key = "", value = await readValue()] = args.words;
     await client.kv.put(key, value);
-    print("OK");
+    await print("OK");
     return exitCodes.stopped;
   },
 
   async get({ client, args, print }) {
     const { items } = await client.kv.getAll(targetOf(args));
-    for (const pair of items) print(...(args.isValueOnly ? [pair.value] : linesOf(pair)));
+    for (const pair of items) await print(...(args.isValueOnly ? [pair.value] : linesOf(pair)));
     return exitCodes.stopped;
   },
 
   async del({ client, args, print }) {
     const { deleted } = await client.kv.deleteAll(targetOf(args));
-    print(String(deleted));
+    await print(String(deleted));
     return exitCodes.stopped;
   },
 
   async watch({ client, args, stop, print }) {
     for await (const event of client.watch(targetOf(args), { signal: stop })) {
-      print(event.type === "put" ? "PUT" : "DELETE", ...linesOf(event.kv));
+      await print(event.type === "put" ? "PUT" : "DELETE", ...linesOf(event.kv));
     }
     return exitCodes.stopped;
   },
@@ -128,7 +155,7 @@ const COMMANDS: Readonly<Record<ClientCommandName, (work: Work) => Promise<numbe
     if (args.command.length > 0) return runLocked(client, args, host);
     await using lock = await acquireInTime(client, args, stop);
     if (lock === null) throw notInTimeError(name);
-    print(lock.key);
+    await print(lock.key);
     await endOf(lock.signal, stop);
     lock.assert();
     return exitCodes.stopped;
@@ -139,14 +166,14 @@ const COMMANDS: Readonly<Record<ClientCommandName, (work: Work) => Promise<numbe
     const election = client.election(name, { value });
     if (args.isListening) {
       for await (const leader of election.observe({ signal: stop })) {
-        if (leader !== null) print(leader.key, leader.value);
+        if (leader !== null) await print(leader.key, leader.value);
       }
       return exitCodes.stopped;
     }
     if (args.command.length > 0) return runLeading(client, args, host);
     await using term = await campaignInTime(client, args, stop);
     if (term === null) throw notInTimeError(name);
-    print(term.key, value);
+    await print(term.key, value);
     await endOf(term.signal, stop);
     term.assert();
     return exitCodes.stopped;
@@ -167,7 +194,7 @@ const COMMANDS: Readonly<Record<ClientCommandName, (work: Work) => Promise<numbe
     line.clear();
     const isFullInstead = since !== undefined && !isIncrement(path);
     const reason = ` as a full snapshot: the member lacks the history since ${args.since}`;
-    print(`Snapshot saved at ${path}${isFullInstead ? reason : ""}`);
+    await print(`Snapshot saved at ${path}${isFullInstead ? reason : ""}`);
     return exitCodes.stopped;
   },
 
@@ -175,7 +202,7 @@ const COMMANDS: Readonly<Record<ClientCommandName, (work: Work) => Promise<numbe
     const [action = "", name = ""] = args.words;
     const { prefix } = args;
     if (action === "add") {
-      print(...(await addUser(client, args, name)));
+      await print(...(await addUser(client, args, name)));
       if (/[\p{L}\p{N}]$/u.test(prefix)) {
         host.printError(
           `conclave: warning: the prefix ${prefix} also covers ${prefix}2/…; to end it at a slash, ` +
@@ -184,21 +211,17 @@ const COMMANDS: Readonly<Record<ClientCommandName, (work: Work) => Promise<numbe
       }
       return exitCodes.stopped;
     }
-    const act = { delete: deleteUser, passwd: renewPassword }[action];
-    if (act === undefined) {
-      throw new UsageError(`unknown command user ${action}; use user add, delete or passwd`);
-    }
+    const act = action === "delete" ? deleteUser : renewPassword;
     if (prefix !== "") throw new UsageError(`user ${action} takes no --prefix`);
-    print(...(await act(client, name)));
+    await print(...(await act(client, name)));
     return exitCodes.stopped;
   },
 
   async auth({ client, args, print }) {
     const [action] = args.words;
     if (action === "enable") await client.users.enableAuth();
-    else if (action === "disable") await client.users.disableAuth();
-    else throw new UsageError(`unknown command auth ${action}; use auth enable or auth disable`);
-    print(
+    else await client.users.disableAuth();
+    await print(
       action === "enable"
         ? "Authentication enabled: every client must sign in"
         : "Authentication disabled: every client has full access",
@@ -206,12 +229,37 @@ const COMMANDS: Readonly<Record<ClientCommandName, (work: Work) => Promise<numbe
     return exitCodes.stopped;
   },
 
+  async member({ client, args, print }) {
+    await print(...(await runMemberAction(client, args)));
+    return exitCodes.stopped;
+  },
+
   async why({ client, args, print }) {
     const [name = ""] = args.words;
-    print(...(await explainName(client, name)));
+    await print(...(await explainName(client, name)));
     return exitCodes.stopped;
   },
 };
+
+/** The largest `--max-request-bytes` that a member accepts. */
+const VALUE_BYTES_MAX = 512 * 1024 ** 2;
+
+/** Reads a value from standard input. @throws ConclaveError as soon as no member could store it */
+async function readValue(): Promise<Buffer> {
+  // Node would read a directory as empty input.
+  if (fstatSync(0).isDirectory()) throw new UsageError("standard input is a directory");
+  const chunks: Buffer[] = [];
+  let sizeBytes = 0;
+  for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
+    sizeBytes += chunk.length;
+    if (sizeBytes > VALUE_BYTES_MAX) {
+      const message = `the value is too large: standard input has more than ${VALUE_BYTES_MAX / 1024 ** 2} MiB; a member accepts 1.5 MiB unless --max-request-bytes is set`;
+      throw new ConclaveError("INVALID_ARGUMENT", "not-applied", message);
+    }
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}
 
 /** @throws UsageError if an increment cannot go on from it */
 function endOfFile(path: string, nextPath: string): BackupEnd {

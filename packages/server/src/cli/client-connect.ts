@@ -1,12 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { systemClock } from "@conclave/base";
 import { type Client, ConclaveError, connect } from "@conclave/client";
 import type { ClientArguments } from "./client-arguments.ts";
 import type { ProcessHost } from "./process-host.ts";
 
 /** Between two attempts to connect, each of which tries for some seconds, ms. */
 const PAUSE_MS = 250;
-/** Longer timers of Node fire at once, ms. */
-const TIMER_MAX_MS = 2 ** 31 - 1;
 
 /** No server answers; the message says where, why, and what to do. */
 class NoServerError extends ConclaveError {
@@ -29,7 +28,7 @@ export async function connectInTime(
   const giveUp = new AbortController();
   const end = () => giveUp.abort();
   stop.addEventListener("abort", end, { once: true });
-  const timer = waitMs ? setTimeout(end, Math.min(waitMs, TIMER_MAX_MS)) : undefined;
+  const timer = waitMs ? systemClock().setTimer(waitMs, end) : undefined;
   let problem = `no server answers at ${endpoints.join(", ")}`;
   let isTold = false;
   try {
@@ -53,7 +52,7 @@ export async function connectInTime(
       await sleep(PAUSE_MS, undefined, { signal: giveUp.signal }).catch(() => {});
     }
   } finally {
-    clearTimeout(timer);
+    timer?.cancel();
     stop.removeEventListener("abort", end);
   }
 }

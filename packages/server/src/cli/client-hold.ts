@@ -1,8 +1,9 @@
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
+import { systemClock } from "@conclave/base";
 import { type Client, ConclaveError, type JobRun, type Lock, type Term } from "@conclave/client";
 import type { ClientArguments } from "./client-arguments.ts";
-import { type CommandEnd, PassedSignals, runCommand, runExitCodes } from "./client-run.ts";
+import { type CommandEnd, ForwardedSignals, runCommand, runExitCodes } from "./client-run.ts";
 import { exitCodes } from "./exit.ts";
 import type { ProcessHost } from "./process-host.ts";
 
@@ -12,7 +13,7 @@ export class NotInTimeError extends Error {
 }
 
 export function notInTimeError(name: string): NotInTimeError {
-  const remedy = `conclave why ${name} tells who has it`;
+  const remedy = `conclave why ${name} shows the holder`;
   return new NotInTimeError(`"${name}" was not free in time; ${remedy}`);
 }
 
@@ -83,12 +84,12 @@ async function runHolding(
   host: ProcessHost,
   take: (signal: AbortSignal) => Promise<Lock | Term | null>,
 ): Promise<number> {
-  using signals = new PassedSignals(host);
+  using signals = new ForwardedSignals(host);
   try {
     await using hold = await take(signals.signal);
     if (hold === null) throw notInTimeError(args.words[0] ?? "");
     if (signals.first !== null) return signals.exitCode;
-    const end = await runCommand(args.command, hold, signals, args.graceMs);
+    const end = await runCommand(args.command, hold, { host, signals, graceMs: args.graceMs });
     return codeOf(end, host);
   } catch (error) {
     if (signals.first !== null) return signals.exitCode; // Success would say that the command has run.
@@ -125,7 +126,7 @@ export async function runOnce(
   host: ProcessHost,
 ): Promise<number> {
   const [name = ""] = args.words;
-  using signals = new PassedSignals(host);
+  using signals = new ForwardedSignals(host);
   // Ends the waiting, and not a command: that gets the signals itself.
   const giveUp = new AbortController();
   const stopWaiting = () => giveUp.abort(signals.signal.reason);
@@ -133,14 +134,21 @@ export async function runOnce(
   const waiting =
     args.waitMs === null
       ? undefined
-      : setTimeout(() => giveUp.abort(notInTimeError(name)), Math.max(args.waitMs, NOW_MS));
+      : systemClock().setTimer(Math.max(args.waitMs, NOW_MS), () =>
+          giveUp.abort(notInTimeError(name)),
+        );
   let hasRun = false;
   const run = async (current: JobRun): Promise<PastRun> => {
-    clearTimeout(waiting);
+    waiting?.cancel();
     signals.signal.removeEventListener("abort", stopWaiting);
     hasRun = true;
     const environment = { CONCLAVE_ATTEMPT: String(current.attempt) };
-    const end = await runCommand(args.command, current.lock, signals, args.graceMs, environment);
+    const end = await runCommand(args.command, current.lock, {
+      host,
+      signals,
+      graceMs: args.graceMs,
+      environment,
+    });
     if (end.loss === null && end.code === 0)
       return { host: hostname(), at: host.now().toISOString() };
     const failure = new CommandFailure(end);
@@ -162,7 +170,7 @@ export async function runOnce(
     if (giveUp.signal.reason instanceof NotInTimeError) throw giveUp.signal.reason;
     throw error;
   } finally {
-    clearTimeout(waiting);
+    waiting?.cancel();
   }
 }
 
@@ -170,9 +178,9 @@ export async function runOnce(
 export async function forgetRun(
   client: Client,
   { words: [name = ""] }: ClientArguments,
-  print: (line: string) => void,
+  print: (line: string) => Promise<void>,
 ): Promise<number> {
   const wasKnown = await client.forgetOnce(name);
-  print(wasKnown ? `"${name}" is forgotten, and runs again` : `"${name}" has not run`);
+  await print(wasKnown ? `"${name}" is forgotten, and runs again` : `"${name}" has not run`);
   return exitCodes.stopped;
 }

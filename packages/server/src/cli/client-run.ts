@@ -1,174 +1,192 @@
-import { spawn } from "node:child_process";
-import { closeSync, constants as fileConstants, openSync } from "node:fs";
-import { constants } from "node:os";
-import type { Fence } from "@conclave/client";
-import type { ProcessHost } from "./process-host.ts";
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, constants, openSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { isatty } from "node:tty";
+import { systemClock, type Timer } from "@conclave/base";
+import type { Lock } from "@conclave/client";
+import { errorCode } from "../storage/disk/errors.ts";
+import {
+  type CommandProcesses,
+  killProcesses,
+  ownSession,
+  signalProcesses,
+} from "./command-processes.ts";
+import { codeOfSignal } from "./exit.ts";
+import { isHangupIgnored, type ProcessHost } from "./process-host.ts";
+import { Watchdog } from "./watchdog.ts";
 
-/**
- * How `conclave lock`, `elect` and `run-once` end when it is not the command that decides: apart from what commands use, and from the 126 and
- * 127 of shells.
- */
+/** Exit codes of `conclave lock`, `elect` and `run-once` that do not come from their command. */
 export const runExitCodes = {
-  /** It was not our turn in time: EX_TEMPFAIL of sysexits.h, "try again later". */
+  /** The wait timed out: EX_TEMPFAIL of sysexits.h. */
   notInTime: 75,
-  /** The lock or the lead was lost, and the command ended. */
+  /** The lock or the leadership was lost, and the command was ended. */
   lost: 76,
   notExecutable: 126,
   notFound: 127,
 } as const;
 
-/** What a command runs under. */
-export interface Holding {
-  readonly key: string;
-  readonly fence: Fence;
-  /** Aborts when it is lost. */
-  readonly lost: AbortSignal;
-}
-
 /** How a command ended. */
 export interface CommandEnd {
-  /** What a shell would say. */
+  /** The exit code as a shell reports it. */
   readonly code: number;
-  /** Why it was ended; null if it ended by itself. */
+  /** Why the command was ended; null if it ended by itself. */
   readonly loss: Error | null;
 }
 
-/** Signals that are meant for the command. */
-const PASSED_ON: readonly NodeJS.Signals[] = ["SIGTERM", "SIGINT", "SIGHUP", "SIGQUIT"];
+/** Signals that ask a command to end. Programs use the other forwarded ones to reload or report. */
+const TERMINATING: readonly NodeJS.Signals[] = ["SIGTERM", "SIGINT", "SIGQUIT"];
 
-/** Between two looks whether the processes of a command have ended, ms. */
-const LOOK_MS = 50;
+/** Interval between two checks whether the processes of a command have exited. */
+const POLL_MS = 50;
+/** How long to wait for processes that survive SIGKILL, such as those of another user. */
+const KILLED_WAIT_MS = 5_000;
 
-/** What a shell would say of a process that it ended. */
-export const codeOfSignal = (signal: NodeJS.Signals): number => 128 + constants.signals[signal];
-
-/** The signals that this process gets while a command runs or waits for its turn. */
-export class PassedSignals implements Disposable {
+/** Receives the signals that end the wait for a lock or, once it runs, are meant for the command. */
+export class ForwardedSignals implements Disposable {
   readonly #stop = new AbortController();
-  readonly #stops: (() => void)[] = [];
-  #onSignal = (_: NodeJS.Signals): void => {};
-  /** The first that came. */
+  readonly #others: NodeJS.Signals[] = ["SIGQUIT", "SIGUSR1", "SIGUSR2"];
+  #forward: ((signal: NodeJS.Signals) => void) | null = null;
   first: NodeJS.Signals | null = null;
 
   constructor(host: ProcessHost) {
-    const take = (signal: string) => {
-      this.first ??= signal as NodeJS.Signals;
-      this.#stop.abort();
-      this.#onSignal(signal as NodeJS.Signals);
-    };
-    host.onStopSignal(take);
-    for (const signal of PASSED_ON.slice(2)) {
-      process.on(signal, take);
-      this.#stops.push(() => process.off(signal, take));
-    }
+    if (!isHangupIgnored(host.environment)) this.#others.push("SIGHUP");
+    host.onStopSignal((signal) => this.#onSignal(signal as NodeJS.Signals));
+    for (const signal of this.#others) process.on(signal, this.#onSignal);
   }
 
-  /** Aborts with the first one. */
+  readonly #onSignal = (signal: NodeJS.Signals): void => {
+    // Every conclave command ignores SIGUSR1 unless it has a command to forward it to.
+    if (signal === "SIGUSR1" && this.#forward === null) return;
+    this.first ??= signal;
+    this.#stop.abort();
+    this.#forward?.(signal);
+  };
+
+  /** Aborts on the first signal. */
   get signal(): AbortSignal {
     return this.#stop.signal;
   }
 
-  /** The code of a process that the first one ended, as shells have it. */
+  /** The exit code of a process that the first signal ended. */
   get exitCode(): number {
     return this.first === null ? 0 : codeOfSignal(this.first);
   }
 
-  /** Has each signal from now on given to a command. */
-  passTo(onSignal: (signal: NodeJS.Signals) => void): void {
-    this.#onSignal = onSignal;
+  forwardTo(forward: ((signal: NodeJS.Signals) => void) | null): void {
+    this.#forward = forward;
   }
 
   [Symbol.dispose](): void {
-    for (const stop of this.#stops) stop();
+    for (const signal of this.#others) process.off(signal, this.#onSignal);
   }
 }
 
-/** Whether this process has a terminal, whatever its input and output are. */
+export interface RunOptions {
+  readonly host: ProcessHost;
+  readonly signals: ForwardedSignals;
+  /** Time between SIGTERM and SIGKILL after the lock is lost. */
+  readonly graceMs: number;
+  /** Additional variables for the command. */
+  readonly environment?: Readonly<Record<string, string>>;
+}
+
+/** A lock or a term of leadership. */
+type Hold = Pick<Lock, "key" | "fence" | "lost" | "remaining">;
+
+/**
+ * Runs a command with the input, output, terminal and signals of this process, for no longer than
+ * `hold` lasts.
+ *
+ * The command gets a session of its own, which identifies the processes that it starts. On a
+ * terminal it stays in our process group instead, or it could not read from the terminal.
+ */
+export async function runCommand(
+  [file = "", ...args]: readonly string[],
+  hold: Hold,
+  options: RunOptions,
+): Promise<CommandEnd> {
+  const { host, graceMs, environment } = options;
+  const env = {
+    ...process.env,
+    ETCD_LOCK_KEY: hold.key,
+    ETCD_LOCK_REV: String(hold.fence.revision),
+    CONCLAVE_FENCE: String(hold.fence),
+    ...environment,
+  };
+  // A child of Node cannot inherit an ignored SIGHUP, so under nohup it leaves the terminal.
+  const isDetached = isHangupIgnored(host.environment) || !hasTerminal();
+  const starting = { pid: null, isDetached, lockKey: hold.key, session: ownSession() };
+  using watchdog = new Watchdog(({ message }) =>
+    host.printError(`conclave: warning: cannot start the watchdog of the command: ${message}\n`),
+  );
+  // The command may run, and this process may be killed, before `spawn` returns.
+  watchdog.watch(starting, () => hold.remaining(), graceMs);
+  let child: ChildProcess;
+  try {
+    child = spawn(file, args, { stdio: "inherit", env, detached: isDetached });
+    if (child.pid === undefined) throw (await once(child, "error"))[0];
+  } catch (error) {
+    host.printError(`conclave: the command could not be started: ${(error as Error).message}\n`);
+    const isMissing = errorCode(error) === "ENOENT";
+    return { code: isMissing ? runExitCodes.notFound : runExitCodes.notExecutable, loss: null };
+  }
+  const command = { ...starting, pid: child.pid };
+  watchdog.watch(command, () => hold.remaining(), graceMs);
+  return await supervise(child, command, hold, options);
+}
+
+/** Forwards signals, ends the command if the lock is lost, and waits for its processes to exit. */
+async function supervise(
+  child: ChildProcess,
+  command: CommandProcesses,
+  hold: Hold,
+  { signals, graceMs }: RunOptions,
+): Promise<CommandEnd> {
+  let isTerminating = false;
+  let giveUpAtMs = Number.POSITIVE_INFINITY;
+  let killTimer: Timer | undefined;
+  const killAfterGrace = (): void => {
+    killTimer ??= systemClock().setTimer(graceMs, () => {
+      killProcesses(command);
+      giveUpAtMs = performance.now() + KILLED_WAIT_MS;
+    });
+  };
+  const onLost = (): void => {
+    isTerminating = true;
+    signalProcesses(command, "SIGTERM");
+    killAfterGrace();
+  };
+  signals.forwardTo((signal) => {
+    isTerminating ||= TERMINATING.includes(signal);
+    // The terminal sends these to the command too, and many programs treat a second one as "abort".
+    const isFromKeyboard = !command.isDetached && isatty(0) && /^SIG(INT|QUIT)$/.test(signal);
+    if (!isFromKeyboard) signalProcesses(command, signal);
+  });
+  if (hold.lost.aborted) onLost();
+  else hold.lost.addEventListener("abort", onLost, { once: true });
+
+  const [code, signal] = (await once(child, "exit")) as [number, NodeJS.Signals | null];
+  // Checks the clock: if this process was stopped, the watchdog has noticed the loss first.
+  hold.remaining();
+  if (isTerminating || signal !== null) {
+    // An interrupted shell exits before its children. The lock is held until they have exited too.
+    killAfterGrace();
+    while (performance.now() < giveUpAtMs && signalProcesses(command, 0)) await sleep(POLL_MS);
+  }
+  killTimer?.cancel();
+  hold.lost.removeEventListener("abort", onLost);
+  signals.forwardTo(null);
+  const loss = hold.lost.aborted ? (hold.lost.reason as Error) : null;
+  return { code: signal === null ? code : codeOfSignal(signal), loss };
+}
+
+/** Whether this process has a controlling terminal, whatever its input and output are. */
 function hasTerminal(): boolean {
   try {
-    closeSync(openSync("/dev/tty", fileConstants.O_RDWR | fileConstants.O_NOCTTY));
+    closeSync(openSync("/dev/tty", constants.O_RDWR | constants.O_NOCTTY));
     return true;
   } catch {
     return false;
   }
-}
-
-/**
- * Runs a command in the place of this process: with its input, output and terminal, and its signals. When what it runs under is lost, it is
- * told to end, and killed `graceMs` later.
- *
- * Signals reach what the command has started as well: by its process group, as `timeout` does it. On a terminal the command stays in the group of
- * this process, for another one could not read from the terminal; there, Ctrl-C reaches everybody by itself, and SIGTERM the command alone.
- */
-export function runCommand(
-  [file = "", ...args]: readonly string[],
-  { key, fence, lost }: Holding,
-  signals: PassedSignals,
-  graceMs: number,
-  environment: Readonly<Record<string, string>> = {},
-): Promise<CommandEnd> {
-  const env = {
-    ...process.env,
-    ETCD_LOCK_KEY: key,
-    ETCD_LOCK_REV: String(fence.revision),
-    CONCLAVE_FENCE: String(fence),
-    ...environment,
-  };
-  return new Promise((resolve) => {
-    const hasGroup = !hasTerminal();
-    const child = spawn(file, args, { stdio: "inherit", env, detached: hasGroup });
-    /** @returns whether there was a process to get it */
-    const send = (signal: NodeJS.Signals | 0): boolean => {
-      if (!hasGroup || child.pid === undefined) return child.kill(signal);
-      try {
-        return process.kill(-child.pid, signal);
-      } catch {
-        return false;
-      }
-    };
-    let isToEnd = false;
-    // Keys such as Ctrl-C reach every process of the terminal by themselves: twice is more than once for some commands.
-    const isByTerminal = (signal: NodeJS.Signals) => process.stdin.isTTY && signal !== "SIGTERM";
-    signals.passTo((signal) => {
-      isToEnd ||= signal !== "SIGHUP"; // That has many a server read its settings again.
-      if (!isByTerminal(signal)) send(signal);
-    });
-    let killing: NodeJS.Timeout | undefined;
-    let loss: Error | null = null;
-    const killLater = () => {
-      killing ??= setTimeout(() => send("SIGKILL"), graceMs);
-    };
-    const onLost = () => {
-      loss = lost.reason as Error;
-      isToEnd = true;
-      send("SIGTERM");
-      killLater();
-    };
-    const settle = (code: number) => {
-      clearTimeout(killing);
-      lost.removeEventListener("abort", onLost);
-      signals.passTo(() => {});
-      resolve({ code, loss });
-    };
-    if (lost.aborted) onLost();
-    else lost.addEventListener("abort", onLost, { once: true });
-    child.once("error", (error: NodeJS.ErrnoException) => {
-      if (child.pid !== undefined) return; // It runs, and a signal could not be sent.
-      process.stderr.write(`conclave: the command could not be started: ${error.message}\n`);
-      settle(error.code === "ENOENT" ? runExitCodes.notFound : runExitCodes.notExecutable);
-    });
-    child.once("close", (code, signal) => {
-      const exitCode = code ?? (signal === null ? 1 : codeOfSignal(signal));
-      if (!hasGroup || !isToEnd) return settle(exitCode);
-      // A shell ends before what it has started. Nobody else may begin until that has ended, too.
-      killLater();
-      const endMs = performance.now() + graceMs + LOOK_MS;
-      const look = () => {
-        // Where nobody collects dead processes, as in a container without an init, the group remains.
-        if (!send(0) || performance.now() > endMs) settle(exitCode);
-        else setTimeout(look, LOOK_MS);
-      };
-      look();
-    });
-  });
 }

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { type Client, ConclaveError, type Permission } from "@conclave/client";
-import { type ClientArguments, UsageError } from "./client-arguments.ts";
+import type { ClientArguments } from "./client-arguments.ts";
+import { UsageError } from "./usage.ts";
 
 type Users = Client["users"];
 

@@ -1,8 +1,11 @@
 import { resolve } from "node:path";
 import { describe, expect, test } from "vitest";
+import { flags } from "../config/flags.ts";
 import type { ServerOptions } from "../config/options.ts";
 import { ConfigError } from "../config/values.ts";
+import { clientCommands } from "./client-arguments.ts";
 import { runCommandLine } from "./command.ts";
+import { commandNames } from "./help.ts";
 import { argumentsOf, type ProcessHost } from "./process-host.ts";
 import type { FindStartProblems, StartServer } from "./serve.ts";
 
@@ -38,6 +41,8 @@ class FakeProcess implements ProcessHost {
   printError(text: string): void {
     this.errors += text;
   }
+
+  async flush(): Promise<void> {}
 
   now(): Date {
     return new Date(0);
@@ -407,16 +412,53 @@ describe("serve", () => {
 });
 
 describe("other commands", () => {
-  test.each(["help", "--help", "-h", "serve --help", "serve --name x -h", ""])(
-    "%j prints every flag and exits 0",
+  async function printedBy(commandLine: string): Promise<string> {
+    const host = new FakeProcess(commandLine);
+    expect([await runCommandLine(host, neverStarts), host.errors]).toEqual([0, ""]);
+    return host.output;
+  }
+
+  function expectShort(text: string): void {
+    const lines = text.trimEnd().split("\n");
+    expect(lines.length).toBeLessThanOrEqual(36);
+    expect(lines.filter(({ length }) => length > 100)).toEqual([]);
+  }
+
+  test.each(["help", "--help", "-h", ""])(
+    "%j lists the commands on one screen",
     async (commandLine) => {
-      const host = new FakeProcess(commandLine);
-      expect(await runCommandLine(host, neverStarts)).toBe(0);
-      for (const flag of ["--name (default)", "--data-dir (conclave.data)", "--emulate-version"]) {
-        expect(host.output).toContain(flag);
-      }
+      const text = await printedBy(commandLine);
+      for (const name of commandNames) expect(text).toContain(`\n  ${name} `);
+      expectShort(text);
     },
   );
+
+  test.each([
+    ...commandNames.filter((name) => name !== "help"),
+    "snapshot save",
+    "snapshot status",
+    "snapshot restore",
+  ])("%s has its own short help", async (name) => {
+    const text = await printedBy(`${name} --help`);
+    expect(text).toMatch(new RegExp(`^Usage: conclave ${name}\\b`));
+    expect(await printedBy(`help ${name}`)).toBe(text);
+    expectShort(text);
+  });
+
+  test("the help of a client command names each of its options", async () => {
+    for (const [name, { options }] of Object.entries(clientCommands)) {
+      const text = await printedBy(name === "snapshot" ? "help snapshot save" : `help ${name}`);
+      for (const option of options) expect(text).toContain(`--${option}`);
+    }
+  });
+
+  test("help flags prints every flag, and serve --help refers to it and names only real flags", async () => {
+    const all = await printedBy("help flags");
+    for (const { name, defaultText } of flags) expect(all).toContain(`--${name} (${defaultText})`);
+    const common = await printedBy("serve --name x -h");
+    expect(common).toContain("conclave help flags");
+    for (const [flag] of common.matchAll(/--[a-z-]+/g)) expect(all).toContain(`${flag} `);
+  });
 
   test.each([
     ["recover --help", "conclave recover --data-dir DIR"],
@@ -456,10 +498,20 @@ describe("other commands", () => {
     },
   );
 
-  test("an unknown command is exit code 2, with the nearest one", async () => {
-    const host = new FakeProcess("server");
+  test.each([
+    ["server", "did you mean conclave serve?"],
+    ["lokc", "did you mean conclave lock?"],
+    ["delete", "did you mean conclave del?"],
+    ["snap", "did you mean conclave snapshot?"],
+    ["stauts", "did you mean conclave status?"],
+    ["register", "see conclave help"],
+    ["lease", "see conclave help"],
+    ["txn", "see conclave help"],
+    ["--banana", "see conclave help"],
+  ])("the unknown command %s exits with 2: %s", async (word, hint) => {
+    const host = new FakeProcess(word);
     expect(await runCommandLine(host, neverStarts)).toBe(2);
-    expect(host.errors).toBe('conclave: "server" is not a command; did you mean conclave serve?\n');
+    expect(host.errors).toBe(`conclave: "${word}" is not a command; ${hint}\n`);
   });
 
   test("flags of a member need no command, as for etcd", async () => {

@@ -1,51 +1,72 @@
-import { nearestOf } from "@conclave/base";
 import { isSetting } from "../config/command-line.ts";
 import { runCertsCommand } from "./certs-command.ts";
-import { clientCommands, isClientCommand } from "./client-arguments.ts";
+import { isClientCommand, takesValue } from "./client-arguments.ts";
 import { type ExitCode, exitCodes } from "./exit.ts";
-import { isOfflineCommand, offlineCommands, runOfflineCommand } from "./offline-command.ts";
+import { commandHelpText, commandNames, flagsText, overviewText } from "./help.ts";
+import { isOfflineCommand, runOfflineCommand } from "./offline-command.ts";
+import { OutputError } from "./output.ts";
 import type { ProcessHost } from "./process-host.ts";
 import { type FindStartProblems, type StartServer, serve } from "./serve.ts";
 import { runSnapshotCommand, snapshotCommandOf } from "./snapshot-command.ts";
-import { commandHelpText, helpText, versionText } from "./texts.ts";
+import { versionText } from "./texts.ts";
+import { suggestionFor } from "./usage.ts";
 
-const commands = [
-  "serve",
-  "certs",
-  "version",
-  "help",
-  ...Object.keys({ ...clientCommands, ...offlineCommands }),
-];
-
-/** Runs one command. @returns the code to exit with, once there is nothing left to do */
+/** Runs one command. @returns the exit code, once all output has been written */
 export async function runCommandLine(
   host: ProcessHost,
   start: StartServer,
   findStartProblems: FindStartProblems = async () => [],
 ): Promise<number> {
   const [command = "help", ...rest] = withCommandFirst(host.args);
-  const asked = command === "help" ? commandHelpText(rest[0] ?? "") : null;
-  if (asked !== null) return print(host, asked);
-  if (isAskingFor(["help", "h"], command, rest)) return print(host, helpText());
-  if (isAskingFor(["version"], command, rest)) return print(host, versionText());
-  if (command === "serve" && isProxyOfEtcd(rest[0])) {
+  const text = textAskedFor(command, rest);
+  // A member's exit neither waits for the reader of its log nor depends on it.
+  if (text === null && command === "serve" && !isProxyOfEtcd(rest[0])) {
+    return serve(host, rest, start, findStartProblems);
+  }
+  try {
+    const exitCode = text === null ? await dispatch(host, command, rest) : print(host, text);
+    await host.flush();
+    return exitCode;
+  } catch (error) {
+    if (!(error instanceof OutputError)) throw error;
+    if (error.message !== "") host.printError(`conclave: ${error.message}\n`);
+    return error.exitCode;
+  }
+}
+
+/** The help or the version, if the arguments ask for one of them. */
+function textAskedFor(command: string, rest: readonly string[]): string | null {
+  if (/^-{0,2}h(elp)?$/.test(command)) {
+    const [topic = "", ...args] = rest;
+    return topic === "flags" ? flagsText() : (commandHelpText(topic, args) ?? overviewText());
+  }
+  if (isHelpWanted(command, rest)) return commandHelpText(command, rest);
+  const isFlag = (arg: string): boolean => /^--?version$/.test(arg);
+  const isVersion =
+    command === "version" || isFlag(command) || (command === "serve" && rest.some(isFlag));
+  return isVersion ? versionText() : null;
+}
+
+async function dispatch(
+  host: ProcessHost,
+  command: string,
+  rest: readonly string[],
+): Promise<number> {
+  if (command === "serve") {
     host.printError(
       `conclave: there is no ${rest[0]}; etcd's own works with members of Conclave, and so does any TCP proxy\n`,
     );
     return exitCodes.refused;
   }
-  if (command === "serve") return serve(host, rest, start, findStartProblems);
-  const help = isHelpWanted(command, rest) ? commandHelpText(command) : null;
-  if (help !== null) return print(host, help);
   if (command === "certs") return runCertsCommand(host, rest);
   const fileCommand = command === "snapshot" ? snapshotCommandOf(rest) : null;
   if (fileCommand !== null) return runSnapshotCommand(host, fileCommand, rest);
   if (isClientCommand(command)) {
-    const { runClientCommand } = await import("./client-command.ts"); // with the SDK, which a member has no use for
+    const { runClientCommand } = await import("./client-command.ts"); // A member does not load the SDK.
     return runClientCommand(host, command, rest);
   }
   if (isOfflineCommand(command)) return runOfflineCommand(host, command, rest);
-  const nearest = command.startsWith("-") ? "serve" : nearestOf(command, commands);
+  const nearest = suggestionFor(command, commandNames);
   const hint = nearest === undefined ? "see conclave help" : `did you mean conclave ${nearest}?`;
   host.printError(`conclave: ${JSON.stringify(command)} is not a command; ${hint}\n`);
   return exitCodes.refused;
@@ -58,25 +79,17 @@ export async function runCommandLine(
 function withCommandFirst(args: readonly string[]): readonly string[] {
   const [, flag = ""] = /^--?([^=]{3,})/.exec(args[0] ?? "") ?? [];
   if (isSetting(flag)) return ["serve", ...args];
-  const at = args[0]?.startsWith("-") ? args.findIndex(isClientCommand) : 0;
+  const isCommand = (arg: string, index: number): boolean =>
+    isClientCommand(arg) && !takesValue(args[index - 1] ?? "");
+  const at = args[0]?.startsWith("-") ? args.findIndex(isCommand) : 0;
   return at <= 0 ? args : [args[at]!, ...args.slice(0, at), ...args.slice(at + 1)];
 }
 
 /** Commands of the program `etcd`, besides starting a member. */
 const isProxyOfEtcd = (word = ""): boolean => ["gateway", "grpc-proxy"].includes(word);
 
-/** `conclave help`, `conclave --help`, `conclave serve --help` alike. */
-function isAskingFor(names: readonly string[], command: string, rest: readonly string[]): boolean {
-  const spellings = names.flatMap((name) => [`-${name}`, `--${name}`]);
-  return (
-    names.includes(command) ||
-    spellings.includes(command) ||
-    (command === "serve" && rest.some((arg) => spellings.includes(arg)))
-  );
-}
-
-/** Their later words are values or a command: none of them must be taken for a question, and end with 0. */
-const TAKING_VALUES = ["put", "lock", "elect"];
+/** Their later arguments are values or a command: `--help` among those must not exit with 0. */
+const TAKING_VALUES = ["put", "lock", "elect", "run-once"];
 
 function isHelpWanted(command: string, rest: readonly string[]): boolean {
   const end = TAKING_VALUES.includes(command) ? 1 : rest.indexOf("--");

@@ -1,5 +1,7 @@
+import { constants } from "node:os";
 import { flagForSetting } from "../config/command-line.ts";
 import { ConfigError } from "../config/values.ts";
+import { UsageError } from "./usage.ts";
 
 /** How the process ends. */
 export const exitCodes = {
@@ -11,6 +13,9 @@ export const exitCodes = {
 } as const;
 
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
+
+/** The exit code that a shell reports for a process that this signal ended. */
+export const codeOfSignal = (signal: NodeJS.Signals): number => 128 + constants.signals[signal];
 
 export interface Refusal {
   readonly exitCode: ExitCode;
@@ -45,6 +50,7 @@ export function refusalOf(
     const message = `${flagForSetting(error.setting, labels)} ${error.problem}`;
     return { exitCode: exitCodes.refused, message };
   }
+  if (error instanceof UsageError) return { exitCode: exitCodes.refused, message: error.message };
   if (!(error instanceof Error)) return { exitCode: exitCodes.failed, message: String(error) };
   if (dataDirectoryRefusals.has(error.name)) {
     return { exitCode: exitCodes.refused, message: oneLine(error.message) };

@@ -1,5 +1,4 @@
 import { connect } from "node:net";
-import { parseArgs } from "node:util";
 import { idText } from "../config/initial-cluster.ts";
 import { ConfigError } from "../config/values.ts";
 import { silentLogger } from "../observe/logger.ts";
@@ -11,18 +10,26 @@ import { DataDirectoryError } from "../storage/disk/errors.ts";
 import { exitCodes, refusalOf } from "./exit.ts";
 import type { ProcessHost } from "./process-host.ts";
 import { ProgressLine } from "./progress-line.ts";
+import { parseOptions, type Usage, UsageError } from "./usage.ts";
 
-/** A command for the data directory of a member that does not run. */
+const DATA_DIRECTORY = [
+  "--data-dir DIR",
+  "data directory of a stopped member (default ETCD_DATA_DIR)",
+] as const;
+
+/** Commands for the data directory of a stopped member. */
 export const offlineCommands = {
   inspect: {
     usage: "inspect --data-dir DIR [--write-out json]",
-    summary: "print what a data directory contains, without changing it",
+    summary: "Print what a data directory contains, without changing it",
+    rows: [DATA_DIRECTORY, ["-w, --write-out json", "print JSON"]],
   },
   recover: {
     usage: "recover --data-dir DIR",
-    summary: "make this member a new cluster of one, after the majority is lost for good",
+    summary: "Make a member a cluster of one after the majority is permanently lost",
+    rows: [DATA_DIRECTORY],
   },
-} as const;
+} as const satisfies Readonly<Record<string, Usage>>;
 
 export type OfflineCommandName = keyof typeof offlineCommands;
 
@@ -48,7 +55,7 @@ export async function runOfflineCommand(
   } catch (error) {
     const { exitCode, message } = refusalOf(error);
     host.printError(`conclave: ${message}\n`);
-    return error instanceof TypeError ? exitCodes.refused : exitCode;
+    return exitCode;
   }
 }
 
@@ -57,13 +64,18 @@ function argumentsOf(
   args: readonly string[],
   environment: Readonly<Record<string, string | undefined>>,
 ): { readonly directory: string; readonly isJson: boolean } {
-  const { values } = parseArgs({
-    args: [...args],
-    options: { "data-dir": { type: "string" }, "write-out": { type: "string", short: "w" } },
-  });
+  const command = offlineCommands[name];
+  const { values, positionals } = parseOptions(
+    args,
+    { "data-dir": { type: "string" }, "write-out": { type: "string", short: "w" } },
+    command,
+  );
+  if (positionals.length > 0) {
+    throw new UsageError(`unexpected argument ${JSON.stringify(positionals[0])}`, command);
+  }
   const directory = values["data-dir"] ?? environment.ETCD_DATA_DIR ?? "";
   if (directory === "")
-    throw new ConfigError("dataDirectory", `is required: conclave ${offlineCommands[name].usage}`);
+    throw new ConfigError("dataDirectory", `is required: conclave ${command.usage}`);
   return { directory, isJson: values["write-out"] === "json" };
 }
 

@@ -1,6 +1,8 @@
 import { execFile } from "node:child_process";
-import { writeSync } from "node:fs";
+import { closeSync, writeSync } from "node:fs";
 import { basename } from "node:path";
+import { isatty } from "node:tty";
+import { Output } from "./output.ts";
 
 /** The process as the command line sees it. */
 export interface ProcessHost {
@@ -10,6 +12,8 @@ export interface ProcessHost {
   readonly isTerminal: boolean;
   printLine(text: string | Uint8Array): void;
   printError(text: string): void;
+  /** Waits until everything printed has been written. @throws OutputError if standard output lost any */
+  flush(): Promise<void>;
   now(): Date;
   /** Monotonic. */
   nowMs(): number;
@@ -29,16 +33,35 @@ export interface ProcessHost {
 export function processHost(): ProcessHost {
   // Node would open its debugger, through which every user of the machine could run code in here.
   process.on("SIGUSR1", () => {});
+  if (isHangupIgnored(process.env)) process.on("SIGHUP", () => {});
+  // On exit, Node restores the settings of a terminal, and aborts if the terminal was closed.
+  const terminals = [0, 1, 2].filter((descriptor) => isatty(descriptor));
+  process.on("exit", () => {
+    for (const descriptor of terminals) if (!isatty(descriptor)) closeSync(descriptor);
+  });
+  // Node makes a pipe non-blocking when its stream is first used.
+  const output = new Output("standard output", () => process.stdout.fd);
+  const errors = new Output("standard error", () => process.stderr.fd);
   return {
     args: argumentsOf(process.argv),
     environment: process.env,
     isTerminal: process.stderr.isTTY === true,
-    printLine: (text) => writeAll(1, text),
-    printError: (text) => writeAll(2, text),
+    printLine: (text) => output.write(text),
+    printError: (text) => errors.write(text),
+    flush: async () => {
+      await errors.flush().catch(() => {}); // There is nowhere to report it.
+      await output.flush();
+    },
     now: () => new Date(),
     nowMs: () => performance.now(),
     onStopSignal: (callback) => {
-      for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, callback);
+      for (const signal of ["SIGTERM", "SIGINT"] as const) {
+        process.on(signal, () => {
+          output.stopWaiting(signal);
+          errors.stopWaiting(signal);
+          callback(signal);
+        });
+      }
     },
     onUncaughtError: (callback) => {
       process.on("uncaughtException", callback);
@@ -67,6 +90,14 @@ export function processHost(): ProcessHost {
   };
 }
 
+/**
+ * Whether the process is to survive SIGHUP. `nohup` ignores the signal, but Node restores the default
+ * action before any script runs. What remains is `_`, where bash names the program that it starts.
+ */
+export function isHangupIgnored(environment: ProcessHost["environment"]): boolean {
+  return environment.CONCLAVE_NOHUP === "1" || basename(environment._ ?? "") === "nohup";
+}
+
 /** Under the name `etcd`, which a link can give it, the program starts a member, as etcd does. */
 export function argumentsOf([, program = "", ...args]: readonly string[]): readonly string[] {
   return basename(program) === "etcd" ? ["serve", ...args] : args;
@@ -90,18 +121,5 @@ function isWritten(descriptor: number, message: string): boolean {
     return writeSync(descriptor, message) === message.length;
   } catch {
     return false;
-  }
-}
-
-/**
- * Straight to the descriptor: what is said last must not sit in a stream's buffer when the process
- * ends. A reader that is gone or slow, or a full disk behind it, is no reason to stop serving.
- */
-function writeAll(descriptor: 1 | 2, text: string | Uint8Array): void {
-  let rest: Uint8Array = Buffer.from(text);
-  try {
-    while (rest.length > 0) rest = rest.subarray(writeSync(descriptor, rest));
-  } catch {
-    // There is nobody left to tell.
   }
 }

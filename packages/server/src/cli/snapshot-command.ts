@@ -1,4 +1,3 @@
-import { parseArgs } from "node:util";
 import { BackupChain, type ChainOptions } from "../backup/backup-chain.ts";
 import { LOST_LEASE_SECONDS, restoreSnapshot } from "../backup/restore.ts";
 import { SnapshotDamage } from "../backup/snapshot-damage.ts";
@@ -7,27 +6,41 @@ import { checkOwnPlace, idText } from "../config/initial-cluster.ts";
 import { resolveServerConfig } from "../config/resolve.ts";
 import { ConfigError } from "../config/values.ts";
 import { errorCode } from "../storage/disk/errors.ts";
-import { UsageError } from "./client-arguments.ts";
 import { type ExitCode, exitCodes, refusalOf } from "./exit.ts";
 import type { ProcessHost } from "./process-host.ts";
 import { ProgressLine } from "./progress-line.ts";
+import { sizeText } from "./texts.ts";
+import { parseOptions, type Usage, UsageError } from "./usage.ts";
 
 /** More than a cluster writes after its last backup: a fence is a revision, and none may be given out twice. */
 const REVISIONS_SKIPPED_DEFAULT = 1_000_000_000;
 
-/** What is done with a saved file, without a cluster. */
+const SKIP_HASH_CHECK = ["--skip-hash-check", "do not verify the file's checksum"] as const;
+
+/** Commands that work on a saved file, without a cluster. */
 export const snapshotCommands = {
   status: {
     usage: "snapshot status [-w simple|json|table] FILE",
-    summary:
-      "check a snapshot of Conclave or etcd, and print its hash, revision, number of existing keys, and size",
+    summary: "Check a snapshot and print its hash, revision, key count and size",
+    rows: [["-w, --write-out FORMAT", "simple (default), json or table"], SKIP_HASH_CHECK],
   },
   restore: {
     usage: "snapshot restore [flags] FILE",
-    summary:
-      "create the data directory of a member of a new cluster from a snapshot; flags: --data-dir, --wal-dir, --name, --initial-cluster, --initial-cluster-token, --initial-advertise-peer-urls, --revision, --skip-hash-check, --bump-revision, --drop-leases",
+    summary: "Create a data directory for a new cluster from a snapshot",
+    rows: [
+      ["--data-dir DIR", "data directory to create"],
+      ["--wal-dir DIR", "separate directory for the write-ahead log"],
+      ["--name NAME", "name of this member"],
+      ["--initial-cluster NAME=URL,...", "all members of the new cluster"],
+      ["--initial-cluster-token TOKEN", "distinguishes the new cluster from others"],
+      ["--initial-advertise-peer-urls URLS", "where the other members reach this member"],
+      ["--revision N", "restore the state at this revision"],
+      ["--bump-revision N", "revisions to skip, so that no fencing token repeats"],
+      ["--drop-leases", "omit leases and their keys"],
+      SKIP_HASH_CHECK,
+    ],
   },
-} as const;
+} as const satisfies Readonly<Record<string, Usage>>;
 
 type SnapshotCommandName = keyof typeof snapshotCommands;
 
@@ -52,10 +65,7 @@ export async function runSnapshotCommand(
     host.printLine(`${lines}\n`);
     return exitCodes.stopped;
   } catch (error) {
-    const refusal =
-      error instanceof UsageError
-        ? { exitCode: exitCodes.refused, message: error.message }
-        : refusalOf(error);
+    const refusal = refusalOf(error);
     host.printError(`conclave: ${refusal.message}\n`);
     return refusal.exitCode;
   }
@@ -65,9 +75,7 @@ const FILE_OPTIONS = { "skip-hash-check": { type: "boolean" } } as const;
 
 async function status(host: ProcessHost, args: readonly string[]): Promise<string> {
   const options = { ...FILE_OPTIONS, "write-out": { type: "string", short: "w" } } as const;
-  const { values, positionals } = parsed("status", () =>
-    parseArgs({ args: [...args], options, allowPositionals: true }),
-  );
+  const { values, positionals } = parseOptions(args, options, snapshotCommands.status);
   const { "write-out": form = "simple", "skip-hash-check": skipsChecksum = false } = values;
   const write = forms[form];
   if (write === undefined) throw new UsageError(`-w must be simple, json or table, got ${form}`);
@@ -106,14 +114,6 @@ function cellsOf(
   return [hash.toString(16), String(revision), String(keys), sizeText(lastSizeBytes), version];
 }
 
-/** As etcd's tools round it: 8.2 kB, 94 MB. */
-function sizeText(bytes: number): string {
-  const power = Math.min(4, Math.floor(Math.log10(Math.max(1, bytes)) / 3));
-  const count = bytes / 1000 ** power;
-  const digits = power > 0 && count < 9.95 ? 1 : 0;
-  return `${count.toFixed(digits)} ${["B", "kB", "MB", "GB", "TB"][power]}`;
-}
-
 async function restore(host: ProcessHost, args: readonly string[]): Promise<string> {
   const options = {
     ...FILE_OPTIONS,
@@ -128,9 +128,7 @@ async function restore(host: ProcessHost, args: readonly string[]): Promise<stri
     "mark-compacted": { type: "boolean" },
     "drop-leases": { type: "boolean" },
   } as const;
-  const { values, positionals } = parsed("restore", () =>
-    parseArgs({ args: [...args], options, allowPositionals: true }),
-  );
+  const { values, positionals } = parseOptions(args, options, snapshotCommands.restore);
   const upToRevision = countIn(values.revision, "--revision must be a revision such as 1200");
   const revisionsSkipped =
     countIn(values["bump-revision"], "--bump-revision must be a number of revisions") ??
@@ -217,9 +215,7 @@ async function withFile<T>(
 ): Promise<Awaited<T>> {
   const [path] = words;
   if (path === undefined || words.length > 1) {
-    throw new UsageError(
-      `exactly one file is required; usage: conclave ${snapshotCommands[name].usage}`,
-    );
+    throw new UsageError("exactly one file is required", snapshotCommands[name]);
   }
   try {
     using file = BackupChain.open(path, options);
@@ -229,15 +225,5 @@ async function withFile<T>(
     const { syscall, message } = error as NodeJS.ErrnoException;
     if (syscall === "open" && errorCode(error) !== undefined) throw new UsageError(message);
     throw error;
-  }
-}
-
-/** What parseArgs says is for programmers from its second sentence on. */
-function parsed<T>(name: SnapshotCommandName, parse: () => T): T {
-  try {
-    return parse();
-  } catch (error) {
-    const [problem] = (error as Error).message.split(/\.\s/);
-    throw new UsageError(`${problem}; usage: conclave ${snapshotCommands[name].usage}`);
   }
 }

@@ -16,6 +16,7 @@ export async function runConclave(...args: readonly string[]) {
       printError: (text) => {
         errors += text;
       },
+      flush: async () => {},
       now: () => new Date(),
       nowMs: () => performance.now(),
       onStopSignal: () => {},

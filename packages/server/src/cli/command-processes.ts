@@ -1,0 +1,87 @@
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+
+/** Identifies a command that runs under a lock, and the processes that it starts. */
+export interface CommandProcesses {
+  /** Null while it is being started. Only `lockKey` identifies it then. */
+  readonly pid: number | null;
+  /** Whether the command leads a session and a process group. Otherwise it shares our terminal. */
+  readonly isDetached: boolean;
+  /** Value of ETCD_LOCK_KEY, which its descendants inherit. */
+  readonly lockKey: string;
+  /** The session of a command that is not detached; null where there is no /proc. */
+  readonly session: number | null;
+}
+
+interface ProcessStatus {
+  readonly pid: number;
+  readonly isZombie: boolean;
+  readonly group: number;
+  readonly session: number;
+}
+
+/** The session of this process; null where there is no /proc. */
+export const ownSession = (): number | null => statusOf("self")?.session ?? null;
+
+/**
+ * Sends a signal to a command and to the processes that it started, except daemons, which have
+ * left its session. Signal 0 only checks for them.
+ * @returns whether any of them was running
+ */
+export function signalProcesses(command: CommandProcesses, signal: NodeJS.Signals | 0): boolean {
+  const { pid, isDetached } = command;
+  if (!existsSync("/proc/self/stat")) return pid !== null && send(isDetached ? -pid : pid, signal);
+  const running = readdirSync("/proc")
+    .filter((name) => /^\d+$/.test(name))
+    .flatMap((name) => statusOf(name) ?? [])
+    .filter((each) => !each.isZombie && belongsTo(command, each));
+  // Programs such as `timeout` start a group of their own. Signalling a group also reaches
+  // processes that were forked after the scan, but a group on a terminal may be our own.
+  const targets = running.map((each) => (isDetached ? -each.group : each.pid));
+  for (const target of new Set(targets)) send(target, signal);
+  return running.length > 0;
+}
+
+function belongsTo(command: CommandProcesses, { pid, session }: ProcessStatus): boolean {
+  const hasLockKey = (): boolean =>
+    procFile(pid, "environ").split("\0").includes(`ETCD_LOCK_KEY=${command.lockKey}`);
+  if (command.pid === null) return hasLockKey();
+  if (command.isDetached) return session === command.pid;
+  // The parent's id would not do: it is lost when a shell exits before its children.
+  return pid === command.pid || (session === command.session && hasLockKey());
+}
+
+/** See proc_pid_stat(5). The name in parentheses may contain any character. */
+function statusOf(name: string): ProcessStatus | null {
+  const text = procFile(name, "stat");
+  if (text === "") return null;
+  const [state, , group, session] = text.slice(text.lastIndexOf(")") + 2).split(" ");
+  const pid = Number.parseInt(text, 10);
+  return { pid, isZombie: state === "Z", group: Number(group), session: Number(session) };
+}
+
+/** Empty if the process has exited or belongs to another user. */
+function procFile(pid: number | string, file: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/${file}`, "utf8");
+  } catch {
+    return "";
+  }
+}
+
+function send(target: number, signal: NodeJS.Signals | 0): boolean {
+  try {
+    return process.kill(target, signal);
+  } catch {
+    return false;
+  }
+}
+
+/** A process may fork between a scan and its signal, so the scan is repeated up to this often. */
+const KILL_ROUNDS_MAX = 20;
+
+/** Sends SIGKILL to a command and to the processes that it started. */
+export function killProcesses(command: CommandProcesses): void {
+  for (let round = 0; round < KILL_ROUNDS_MAX; round += 1) {
+    if (!signalProcesses(command, "SIGKILL")) return;
+  }
+}

@@ -1,0 +1,138 @@
+import { type Flag, flags } from "../config/flags.ts";
+import { certsCommand } from "./certs-command.ts";
+import { clientCommands, isClientCommand } from "./client-arguments.ts";
+import { offlineCommands } from "./offline-command.ts";
+import { snapshotCommands } from "./snapshot-command.ts";
+import { tableLines, type Usage } from "./usage.ts";
+
+const serveCommand: Usage = {
+  usage: "serve [FLAGS]",
+  summary: "Run a member of a cluster",
+  rows: [
+    ["--name NAME", "name of this member"],
+    ["--data-dir DIR", "data directory (default conclave.data)"],
+    ["--listen-client-urls URLS", "where to listen for clients (default http://127.0.0.1:2379)"],
+    ["--advertise-client-urls URLS", "where clients reach this member"],
+    ["--listen-peer-urls URLS", "where to listen for members (default http://127.0.0.1:2380)"],
+    ["--initial-advertise-peer-urls URLS", "where the other members reach this member"],
+    ["--initial-cluster NAME=URL,...", "all members of a new cluster"],
+    ["--initial-cluster-state existing", "join a running cluster"],
+    ["--log-level LEVEL", "debug, info, warn or error"],
+    ["--config-file FILE", "read all settings from an etcd configuration file"],
+  ],
+};
+
+const snapshotCommand: Usage = {
+  usage: "snapshot save|status|restore [OPTIONS] FILE",
+  summary: "Save, check or restore a backup",
+  rows: Object.entries({ save: clientCommands.snapshot, ...snapshotCommands }).map(
+    ([name, { summary }]) => [`conclave snapshot ${name}`, summary],
+  ),
+};
+
+const { put, get, del, watch, lock, elect, why, status, member, user, auth } = clientCommands;
+
+const GROUPS: Readonly<Record<string, Readonly<Record<string, Usage>>>> = {
+  Keys: { put, get, del, watch },
+  Locks: { lock, elect, "run-once": clientCommands["run-once"], why },
+  Cluster: { serve: serveCommand, status, member, snapshot: snapshotCommand, user, auth },
+  Tools: {
+    certs: certsCommand,
+    ...offlineCommands,
+    version: { usage: "version", summary: "Print the versions of Conclave, its etcd API and Node" },
+    help: { usage: "help [COMMAND | flags]", summary: "Describe a command" },
+  },
+};
+
+const COMMANDS = new Map(Object.values(GROUPS).flatMap((group) => Object.entries(group)));
+
+export const commandNames: readonly string[] = [...COMMANDS.keys()];
+
+const CONNECTION_ROWS: Usage["rows"] = [
+  ["--endpoints HOST:PORT,...", "default ETCDCTL_ENDPOINTS, or 127.0.0.1:2379"],
+  ["--user NAME:PASSWORD", "authenticate as this user"],
+  ["--namespace PREFIX", "prefix of all keys and names"],
+  ["--cacert, --cert, --key FILE", "CA certificate, client certificate and key for TLS"],
+  ["--insecure-skip-tls-verify", "accept any server certificate"],
+];
+
+const RUN_NOTES = [
+  "TIME is a number of seconds, or a duration such as 500ms, 10s, 5m, 2h or 30d.",
+  "Exit code: that of COMMAND, or 75 if the wait timed out, 76 if the lock was lost,",
+  "126 if COMMAND cannot be executed, 127 if it is not found, 128 + n after signal n,",
+  "1 if the cluster is unreachable or refuses the request, 2 for an invalid argument.",
+];
+
+const NOTES: Readonly<Record<string, readonly string[]>> = {
+  serve: ["These are the common flags. conclave help flags lists all of them."],
+  snapshot: ["Each of these commands has its own --help."],
+  lock: RUN_NOTES,
+  elect: RUN_NOTES,
+  "run-once": RUN_NOTES,
+};
+
+/** The output of `conclave help`. */
+export function overviewText(): string {
+  const width = Math.max(...commandNames.map(({ length }) => length));
+  return paragraphs(
+    ["Conclave is a coordination server with the etcd v3 API."],
+    ["Usage: conclave COMMAND [OPTIONS]"],
+    ...Object.entries(GROUPS).map(([title, group]) => [
+      `${title}:`,
+      ...Object.entries(group).map(([name, { summary }]) => `  ${name.padEnd(width)}  ${summary}`),
+    ]),
+    ["conclave COMMAND --help describes a command. conclave help flags lists a member's flags."],
+  );
+}
+
+/** The output of `conclave NAME [ARGS] --help`, or null if there is no such command. */
+export function commandHelpText(name: string, args: readonly string[]): string | null {
+  const action = name === "snapshot" ? args.find((arg) => /^(save|status|restore)$/.test(arg)) : "";
+  if (action === "save") return usageText(clientCommands.snapshot, CONNECTION_ROWS);
+  if (action === "status" || action === "restore") return usageText(snapshotCommands[action]);
+  const command = COMMANDS.get(name);
+  if (command === undefined) return null;
+  const connects = isClientCommand(name) && name !== "snapshot";
+  return usageText(command, connects ? CONNECTION_ROWS : [], NOTES[name]);
+}
+
+/** The output of `conclave help flags`: every flag of `serve` with its default. */
+export function flagsText(): string {
+  const groups: readonly Flag["group"][] = ["Member", "Cluster", "Limits", "Observation"];
+  const linesOf = ({ name, defaultText, usage }: Flag): string[] => [
+    `  --${name} (${defaultText})`,
+    `      ${usage}`,
+  ];
+  return paragraphs(
+    [
+      "Flags of conclave serve have etcd's names: --flag value or --flag=value.",
+      "Each flag has an environment variable, such as ETCD_DATA_DIR for --data-dir; the flag wins.",
+      "--config-file FILE reads an etcd configuration file, and ignores flags and variables.",
+    ],
+    ...groups.map((group) => [
+      `${group}:`,
+      ...flags.filter((flag) => flag.group === group).flatMap(linesOf),
+    ]),
+  );
+}
+
+function usageText(
+  { usage, summary, rows = [] }: Usage,
+  connectionRows: Usage["rows"] = [],
+  notes: readonly string[] = [],
+): string {
+  const indented = (table: readonly (readonly string[])[]): string[] =>
+    tableLines(table).map((line) => `  ${line}`);
+  return paragraphs(
+    [`Usage: conclave ${usage}`],
+    [`${summary}.`],
+    indented(rows),
+    connectionRows.length === 0 ? [] : ["Connection:", ...indented(connectionRows)],
+    notes,
+  );
+}
+
+function paragraphs(...all: readonly (readonly string[])[]): string {
+  const texts = all.filter((lines) => lines.length > 0).map((lines) => lines.join("\n"));
+  return `${texts.join("\n\n")}\n`;
+}

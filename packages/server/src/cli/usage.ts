@@ -1,0 +1,73 @@
+import { type ParseArgsConfig, parseArgs } from "node:util";
+import { editDistance } from "@conclave/base";
+
+/** How a command is called: the text of its `--help`. */
+export interface Usage {
+  /** One line, without the leading `conclave`. Usage errors end with it. */
+  readonly usage: string;
+  readonly summary: string;
+  /** Rows of an option or subcommand and its description. */
+  readonly rows?: readonly (readonly [name: string, description: string])[];
+}
+
+/** An invalid argument. The command exits with 2. */
+export class UsageError extends Error {
+  override readonly name = "UsageError";
+
+  constructor(problem: string, command?: Usage) {
+    super(command === undefined ? problem : `${problem}; usage: conclave ${command.usage}`);
+  }
+}
+
+export type Options = NonNullable<ParseArgsConfig["options"]>;
+
+/** Parses options and positional arguments. @throws UsageError */
+export function parseOptions<const Known extends Options>(
+  args: readonly string[],
+  options: Known,
+  command: Usage,
+): ReturnType<typeof parseArgs<{ options: Known; allowPositionals: true }>> {
+  try {
+    return parseArgs({ args: [...args], options, allowPositionals: true });
+  } catch (error) {
+    // From its second sentence on, Node's message is advice for programmers.
+    const [problem = ""] = (error as Error).message.split(/\.\s|\n/);
+    const [, unknown] = /^Unknown option '-+(.*)'/.exec(problem) ?? [];
+    if (unknown === undefined) throw new UsageError(problem, command);
+    const similar = suggestionFor(unknown, Object.keys(options));
+    const hint =
+      similar === undefined
+        ? "to pass it as a value, write -- before it"
+        : `did you mean --${similar}?`;
+    throw new UsageError(`${problem} (${hint})`, command);
+  }
+}
+
+/** Shorter words are too ambiguous to be taken for an abbreviation. */
+const PREFIX_LENGTH_MIN = 3;
+
+/** The candidate of which `word` is a likely misspelling, abbreviation or longer form. */
+export function suggestionFor(word: string, candidates: readonly string[]): string | undefined {
+  const letters = (text: string): string => [...text].sort().join("");
+  const distanceOf = (candidate: string): number => editDistance(word, candidate);
+  const isLikely = (candidate: string): boolean => {
+    const shorter = Math.min(word.length, candidate.length);
+    if (shorter < PREFIX_LENGTH_MIN) return false;
+    if (candidate.startsWith(word) || word.startsWith(candidate)) return true;
+    const isTransposed = letters(word) === letters(candidate);
+    return distanceOf(candidate) <= (isTransposed || shorter >= 8 ? 2 : 1);
+  };
+  return candidates.filter(isLikely).sort((a, b) => distanceOf(a) - distanceOf(b))[0];
+}
+
+/** Aligns cells in columns, two spaces apart. */
+export function tableLines(rows: readonly (readonly string[])[]): string[] {
+  const widthOf = (column: number): number =>
+    Math.max(...rows.map((row) => row[column]?.length ?? 0));
+  return rows.map((row) =>
+    row
+      .map((cell, column) => cell.padEnd(widthOf(column)))
+      .join("  ")
+      .trimEnd(),
+  );
+}

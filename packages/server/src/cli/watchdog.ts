@@ -1,0 +1,53 @@
+import { spawn } from "node:child_process";
+import type { CommandProcesses } from "./command-processes.ts";
+import type { WatchdogOrder } from "./watchdog-main.ts";
+import script from "./watchdog-main.ts?script";
+
+/** Bounds of the interval at which the watchdog is told about renewals. */
+const REPORT_MS_MIN = 20;
+const REPORT_MS_MAX = 1_000;
+
+/**
+ * A second process that kills a command when this process cannot: because it was killed, which
+ * closes the watchdog's input, or because it is stopped until its lock expires. The watchdog has a
+ * session of its own, so signals to our process group and from our terminal do not reach it.
+ * Disposing of it leaves the command alone.
+ */
+export class Watchdog implements Disposable {
+  readonly #process = spawn(process.execPath, ["-e", script], {
+    stdio: ["pipe", "ignore", "ignore"],
+    detached: true,
+    cwd: "/",
+    env: { ...process.env, NODE_OPTIONS: "" },
+  });
+  #reports: NodeJS.Timeout | undefined;
+
+  constructor(onError: (error: Error) => void) {
+    this.#process.on("error", onError);
+    this.#process.stdin?.on("error", () => {}); // It exits after it has killed the command.
+  }
+
+  /**
+   * Names the command to kill. A later call replaces an earlier one.
+   * @param remainingMs time until the lock counts as lost; 0 once it does
+   * @param graceMs time between that and the earliest expiry at the server
+   */
+  watch(command: CommandProcesses, remainingMs: () => number, graceMs: number): void {
+    const report = (): void => {
+      const nowMs = Number(process.hrtime.bigint()) / 1e6;
+      const leftMs = remainingMs();
+      const order: WatchdogOrder = { command, expiryMs: nowMs + leftMs + graceMs };
+      this.#process.stdin?.write(`${JSON.stringify(order)}\n`);
+      if (leftMs <= 0) clearInterval(this.#reports);
+    };
+    const intervalMs = Math.min(REPORT_MS_MAX, Math.max(REPORT_MS_MIN, graceMs / 4));
+    clearInterval(this.#reports);
+    this.#reports = setInterval(report, intervalMs);
+    report();
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#reports);
+    this.#process.kill("SIGKILL");
+  }
+}
