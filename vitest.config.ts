@@ -1,10 +1,12 @@
 import { defaultServerConditions } from "vite";
 import { defineConfig } from "vitest/config";
+import { boundImports } from "./scripts/bound-imports.ts";
 import { scriptModulesOfSources } from "./scripts/script-modules.ts";
 import { editOf, removalsOf } from "./test/failure-modes/without-answer.ts";
 import { MUTANTS } from "./test/simulation/mutants/all.ts";
 import { mutantsNamed } from "./test/simulation/mutants/choice.ts";
 import { NOT_IN_QUICK_CONTRACT, QUICK_CONTRACT } from "./test/support/quick-contract.ts";
+import { LongFirstSequencer } from "./test/support/sequencer.ts";
 import { editedSources, type SourceEdit } from "./test/support/source-edit.ts";
 
 /**
@@ -24,17 +26,16 @@ const PLANTED = "test/runner/*.planted.ts";
 const LONG_UNITS = [
   "packages/server/src/storage/**/*-{flips,crash,kill}.test.ts",
   "packages/server/src/storage/log/wal-corruption.test.ts",
-  "packages/server/src/{rejoining-server,cli/client-command}.test.ts",
+  "packages/server/src/{rejoining-server,cli/client-command,cli/snapshot-command}.test.ts",
   "packages/state-machine/src/mvcc/value-cache.test.ts",
 ];
 /** What the quick tests take whole of the rest, so that the slow ones need not. */
 const QUICK_REST = [
-  "test/golden/**/*.test.ts",
-  "test/published/node-versions.test.ts",
+  "test/golden/!(declarations).test.ts", // `npm run types` checks the declarations too
   "test/docs/links.test.ts",
 ];
 /** What both take, the slow ones more of it. */
-const BOTH = ["test/simulation/seeds-*.test.ts", ...QUICK_CONTRACT];
+const BOTH = ["test/simulation/seeds-first-half.test.ts", ...QUICK_CONTRACT];
 
 /** What each mode runs. Without one it is everything, or the files that are named. */
 const CHOICES: Readonly<Record<string, readonly [include: string[], exclude: string[]]>> = {
@@ -43,6 +44,14 @@ const CHOICES: Readonly<Record<string, readonly [include: string[], exclude: str
     [...LONG_UNITS, ...NOT_IN_QUICK_CONTRACT],
   ],
   slow: [[...LONG_UNITS, ...REST], QUICK_REST],
+};
+
+/** Nothing is retried, so the time limits only detect hangs, and leave room for a busy machine. */
+const WHOLE_SUITE = {
+  testTimeout: 60_000,
+  hookTimeout: 60_000,
+  expect: { poll: { timeout: 10_000 } },
+  reporters: ["default", "./scripts/test-summary.mjs"],
 };
 
 /**
@@ -65,7 +74,11 @@ function edits(): readonly SourceEdit[] {
 export default defineConfig(({ mode }) => {
   const [include, exclude] = CHOICES[mode] ?? [[...UNITS, ...REST], []];
   return {
-    plugins: [scriptModulesOfSources(), editedSources(import.meta.dirname, edits())],
+    plugins: [
+      scriptModulesOfSources(),
+      editedSources(import.meta.dirname, edits()),
+      boundImports(),
+    ],
     resolve: { conditions },
     ssr: { resolve: { conditions } },
     test: {
@@ -74,11 +87,14 @@ export default defineConfig(({ mode }) => {
       env: mode === "quick" ? { CONCLAVE_QUICK: "1" } : {},
       globalSetup: mode === "quick" ? ["./test/support/quick-servers.ts"] : [],
       setupFiles: ["./test/support/setup.ts"],
+      cache: false, // with it, the order of files depends on the previous run
+      sequence: { sequencer: LongFirstSequencer },
       pool: "forks",
+      execArgv: mode === "quick" ? ["--min-semi-space-size=32", "--max-semi-space-size=32"] : [], // fewer garbage collections
       isolate: mode !== "quick", // a process for each file takes a second for each file
-      maxWorkers: mode === "quick" ? 3 : 2, // quick tests wait for a third of their time
+      maxWorkers: mode === "quick" ? 4 : 2, // quick tests wait for a third of their time
       testTimeout: 20_000,
-      ...(mode in CHOICES ? { reporters: ["default", "./scripts/test-summary.mjs"] } : {}),
+      ...(mode in CHOICES ? WHOLE_SUITE : {}),
     },
   };
 });

@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { z } from "zod";
 import type { FaultyCaller } from "../../packages/client/src/testing/faulty-caller.ts";
 import { describeEachServer } from "../support/each-server.ts";
+import { eventually } from "../support/eventually.ts";
 import { clientsOf } from "./client-support.ts";
 
 const CLIENTS = 8;
@@ -165,7 +166,10 @@ describeEachServer(
             }),
           );
           await killing;
-          expect((await first.admin.status()).raftTerm).toBeGreaterThan(status.raftTerm);
+          // The restarted member may answer before it has heard of the new term.
+          await eventually(async () => {
+            expect((await first.admin.status()).raftTerm).toBeGreaterThan(status.raftTerm);
+          }, 30_000);
           const sum = [...(await balances(first)).values()].reduce((total, each) => total + each);
           expect(sum).toBe(OPENING_CENTS * 4n);
           expect(moved).toBeGreaterThan(CLIENTS * 4);

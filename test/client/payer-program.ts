@@ -1,18 +1,18 @@
 /**
  * A process that pays orders until all are paid, beside others that do the same. Prints each order that it pays. Arguments: the
- * server's address, the keys' namespace, the payment service's address, and how many orders there are.
+ * server's address, the keys' namespace, the payment service's address, the number of orders, and the session's TTL.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, ConclaveError, connect } from "@conclave/client";
 import { closeOnSignals } from "@conclave/client/shutdown";
 
-const [address = "", namespace = "", service = "", orders = ""] = process.argv.slice(2);
+const [address = "", namespace = "", service = "", orders = "", ttlMs = ""] = process.argv.slice(2);
 
 /** As a process manager would start it again: there is no client without a server, and that restarts at times. */
 async function connected(): Promise<Client> {
   for (;;) {
     try {
-      return await connect(address, { namespace, session: { ttl: "3s" }, timeout: "10s" });
+      return await connect(address, { namespace, session: { ttl: Number(ttlMs) }, timeout: "10s" });
     } catch (error) {
       if (!(error instanceof ConclaveError)) throw error;
     }

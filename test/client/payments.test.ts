@@ -35,9 +35,9 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    const startPayer = () => {
+    const startPayer = (ttlMs: number) => {
       const [endpoint = ""] = server.deployment.endpoints;
-      const args = [program.file, endpoint, clients.namespace, service, `${ORDERS}`];
+      const args = [program.file, endpoint, clients.namespace, service, `${ORDERS}`, `${ttlMs}`];
       return new RunningCommand(process.execPath, args);
     };
 
@@ -46,7 +46,9 @@ describeEachServer(
       signal: NodeJS.Signals,
       meanwhile: () => Promise<void> = async () => {},
     ): Promise<void> {
-      const workers = Array.from({ length: WORKERS }, startPayer);
+      // Only the locks of killed workers need to expire. Otherwise a short TTL would turn a stall of the machine into a second request.
+      const ttlMs = signal === "SIGKILL" ? 3_000 : 60_000;
+      const workers = Array.from({ length: WORKERS }, () => startPayer(ttlMs));
       const ended: RunningCommand[] = [];
       try {
         for (let round = 0; round < ENDED; round += 1) {
@@ -58,7 +60,7 @@ describeEachServer(
           await eventually(() => expect(payments.underWay).toBeGreaterThan(0), 10_000, 1);
           worker.kill(signal);
           ended.push(worker);
-          workers.push(startPayer());
+          workers.push(startPayer(ttlMs));
           await meanwhile();
         }
         for (const worker of [...ended, ...workers]) {

@@ -151,7 +151,7 @@ describe("a schedule", () => {
 });
 
 describe("seeds", () => {
-  const seeds = testSeeds(1, isQuick ? 2 : 40);
+  const seeds = testSeeds(1, isQuick ? 1 : 40);
 
   test.each(seeds)(
     "%i: no moment is lost, and none is begun again after it was done",

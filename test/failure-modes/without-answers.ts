@@ -33,7 +33,7 @@ async function runWithout(removal: string): Promise<Outcome> {
   const scratch = mkdtempSync(join(tmpdir(), "conclave-without-"));
   try {
     const outputFile = join(scratch, "results.json");
-    const args = ["run", `${FOLDER}/${mode}.test.ts`, "--reporter=json"];
+    const args = ["run", `${FOLDER}/${mode}.test.ts`, "--reporter=json", "--bail=1"];
     const tests = spawn("node_modules/.bin/vitest", [...args, `--outputFile=${outputFile}`], {
       stdio: "ignore",
       env: { ...process.env, CONCLAVE_WITHOUT: removal },

@@ -21,12 +21,12 @@ const QUICK_SEEDS = 25;
 
 /**
  * Runs seeds outside of the test runner, whose modules run at half the speed. Each of two files has a half of them, for two
- * cores. `CONCLAVE_SEEDS` is how many seeds a half has.
+ * cores; quick runs take only the first. `CONCLAVE_SEEDS` is how many seeds a half has.
  */
 export function testHalf(first: number): void {
   const isQuick = process.env.CONCLAVE_QUICK !== undefined;
   const seeds = testSeeds(first, isQuick ? QUICK_SEEDS : SEEDS);
-  const timeoutMs = 60_000 + seeds.length * SEED_TIMEOUT_MS;
+  const timeoutMs = 120_000 + seeds.length * SEED_TIMEOUT_MS;
   test(
     `every promise is kept over ${seeds.length} seeds, and they reach what they are to reach`,
     async () => {

@@ -17,6 +17,8 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
   "test/conformance/patroni.test.ts": "takes Patroni and PostgreSQL, and a minute",
   "test/conformance/python-*.test.ts": "takes Python and libraries for it",
   "examples/deploy/deploy.test.ts": "an image takes a minute to make",
+  "test/client/entries.test.ts": "runs the TypeScript compiler on the built package",
+  "test/client/queue-culprit.test.ts": "takes six seconds of CPU time for simulated crashes",
   "test/client/queue-limits.test.ts":
     "twenty thousand jobs, and thirteen minutes of simulated time",
   "test/client/auth.test.ts": "waits for tokens to end; auth-service.test.ts has the rules",

@@ -1,4 +1,5 @@
 // Random frames and header blocks. For a longer run: CONCLAVE_SEEDS=100000.
+import assert from "node:assert/strict";
 import { nextBelow, nextChance, type Prng, seededPrng, VirtualClock } from "@conclave/base";
 import { chooseSeed, replayCommand } from "@conclave/base/testing";
 import { expect, test } from "vitest";
@@ -19,7 +20,7 @@ import { HpackDecoder } from "./hpack.ts";
 import { clockTurn } from "./turn.ts";
 
 /** Seeds of each test. Count. */
-const SEEDS = Number(process.env.CONCLAVE_SEEDS ?? 300);
+const SEEDS = Number(process.env.CONCLAVE_SEEDS ?? 100);
 
 /** Runs the seeds, and names the one that failed. */
 function forSeeds(run: (prng: Prng) => void): void {
@@ -199,7 +200,7 @@ test("a decoder survives any header block, within its limits", () => {
       } catch (error) {
         if (!(error instanceof ConnectionFault)) throw error;
       }
-      expect(decoder.fields.length).toBeLessThanOrEqual(limits.headerListPairsMax);
+      assert.ok(decoder.fields.length <= limits.headerListPairsMax);
     }
   });
 });

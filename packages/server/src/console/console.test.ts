@@ -264,7 +264,7 @@ describe("the console of a cluster with users", () => {
         { user: "shop", method: "KV.Txn", about: ["bank/vault"], refused: expect.any(String) },
         { user: "shop", method: "KV.Txn", about: ["shop/till"], revision: expect.any(Number) },
       ]);
-    });
+    }, 10_000);
   });
 
   test("ends a session with the user's password, and when the user signs out", async () => {

@@ -1,3 +1,4 @@
+import assert from "node:assert/strict"; // in loops, where expect() would take most of the time
 import { nextBelow, nextChance, seededPrng, VirtualClock } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import { CommandKind, CommandReader } from "@conclave/state-machine";
@@ -171,16 +172,16 @@ describe.each(testSeeds(1, 5))("seed %i", (seed) => {
         next += 1;
       }
       const sequence = next - nextBelow(prng, Math.min(next, 5_000)) + 2;
-      expect(waiting.has(sequence)).toBe(model.has(sequence));
-      expect(waiting.take(sequence)).toBe(model.get(sequence)?.waiter ?? null);
+      assert.equal(waiting.has(sequence), model.has(sequence));
+      assert.equal(waiting.take(sequence), model.get(sequence)?.waiter ?? null);
       model.delete(sequence);
       for (const [expired, one] of model) {
         if (one.deadlineMs > nowMs) break;
-        expect(waiting.takeExpired(nowMs)).toBe(one.waiter);
+        assert.equal(waiting.takeExpired(nowMs), one.waiter);
         model.delete(expired);
       }
-      expect(waiting.takeExpired(nowMs)).toBeNull();
-      expect(waiting.count).toBe(model.size);
+      assert.equal(waiting.takeExpired(nowMs), null);
+      assert.equal(waiting.count, model.size);
     }
     expect(model.size).toBeGreaterThan(1_024);
   });

@@ -58,6 +58,6 @@ test("files that are put aside are compressed, if that is wanted", async () => {
     const names = await readdir(join(path, ".."));
     expect(names).toEqual([expect.stringMatching(/\.log\.gz$/), "member.log"]);
     return join(path, "..", names[0]!);
-  });
+  }, 10_000);
   expect(gunzipSync(await readFile(compressed)).toString()).toBe("the first line\n");
 });

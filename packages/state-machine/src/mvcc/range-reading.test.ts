@@ -1,3 +1,4 @@
+import assert from "node:assert/strict"; // in loops, where expect() would take most of the time
 import { nextBelow, nextChance, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import {
@@ -23,9 +24,8 @@ test("a sort in steps of any size is the sort in one go, and equal ones stay in 
     for (const work of [1, 777, Number.POSITIVE_INFINITY]) {
       for (const wanted of [1, 2, 4, size]) {
         const sort = sortingOf(size, wanted, compare);
-        for (let steps = 0; !sort.step(work).isDone; steps += 1)
-          expect(steps).toBeLessThan(200_000);
-        expect(Array.from(sort.order)).toEqual(expected.slice(0, wanted));
+        for (let steps = 0; !sort.step(work).isDone; steps += 1) assert.ok(steps < 200_000);
+        assert.deepEqual(Array.from(sort.order), expected.slice(0, wanted));
       }
     }
   }

@@ -1,3 +1,4 @@
+import assert from "node:assert/strict"; // in loops, where expect() would take most of the time
 import { nextBelow, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { describe, expect, test } from "vitest";
@@ -34,7 +35,7 @@ describe.each([
     for (const deletesInTen of [1, 9, 2, 8]) {
       for (let step = 0; step < 16_000; step += 1) {
         const key = keyOf(nextBelow(prng, 10_000));
-        if (nextBelow(prng, 10) < deletesInTen) expect(tree.delete(key)).toBe(model.delete(key));
+        if (nextBelow(prng, 10) < deletesInTen) assert.equal(tree.delete(key), model.delete(key));
         else {
           set(tree, key, 2 ** 32 - 1 - step);
           model.set(key, 2 ** 32 - 1 - step);
@@ -83,7 +84,7 @@ describe.each([
         const seen: [string, number][] = [];
         const stopAt = round % 3 === 0 ? 1 + nextBelow(prng, 100) : Number.POSITIVE_INFINITY;
         tree.visitCounted(start, end, (key, number) => seen.push([key, number]) < stopAt);
-        expect(seen).toEqual(expected.slice(0, stopAt));
+        assert.deepEqual(seen, expected.slice(0, stopAt));
       }
     }
   });
@@ -114,15 +115,15 @@ describe.each([
       const around = nextBelow(prng, 20) === 0 ? nextBelow(prng, 9_000) : step % 9_000;
       const key = keyOf(around + nextBelow(prng, 40));
       if (nextBelow(prng, 10) < (step < 18_000 ? 2 : 6)) {
-        expect(tree.delete(key)).toBe(model.delete(key));
+        assert.equal(tree.delete(key), model.delete(key));
         continue;
       }
       const isKnown = tree.findNear(key);
-      expect(isKnown ? tree.foundNumber() : undefined).toBe(model.get(key));
+      assert.equal(isKnown ? tree.foundNumber() : undefined, model.get(key));
       if (isKnown) tree.setFound(step, true);
       else tree.insertFound(key, step, true);
       model.set(key, step);
-      if (nextBelow(prng, 4) === 0) expect(get(tree, before)).toBe(model.get(before));
+      if (nextBelow(prng, 4) === 0) assert.equal(get(tree, before), model.get(before));
       before = key;
     }
     expect(tree.size).toBe(model.size);
@@ -171,7 +172,7 @@ test("keys of any bytes and lengths keep their order, also when one begins with 
   for (const deletesInTen of [1, 9, 5, 10]) {
     for (let step = 0; step < 8_000; step += 1) {
       const key = draw();
-      if (nextBelow(prng, 10) < deletesInTen) expect(tree.delete(key)).toBe(model.delete(key));
+      if (nextBelow(prng, 10) < deletesInTen) assert.equal(tree.delete(key), model.delete(key));
       else {
         set(tree, key, 2 * step);
         model.set(key, 2 * step);
