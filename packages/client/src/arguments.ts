@@ -155,5 +155,15 @@ function warn(message: string): void {
 export function nameOf(given: unknown, what = "name"): string {
   const name = Number.isSafeInteger(given) ? String(given) : given;
   must(typeof name === "string" && name !== "", what, "text that is not empty", given);
-  return name;
+  return wellFormed(name, what);
+}
+
+/** @throws TypeError for a lone surrogate: UTF-8 would store it as U+FFFD, so that different texts become the same */
+export function wellFormed(text: string, name: string): string {
+  // Node 20 has the method, which our `lib` does not declare. It takes constant time for Latin-1 text.
+  if ((text as string & { isWellFormed(): boolean }).isWellFormed()) return text;
+  const index = text.search(/\p{Surrogate}/u);
+  throw new TypeError(
+    `${name} has a lone surrogate at index ${index}, which UTF-8 cannot encode; do not cut text inside a character, or call toWellFormed()`,
+  );
 }

@@ -1,3 +1,5 @@
+import { recognizeCopies } from "./copies.ts";
+
 /**
  * Whether a request took effect. `"unknown"`: it may have, or may still. Only a request that is safe to
  * repeat may be repeated on `"unknown"`.
@@ -309,3 +311,5 @@ export class DeadlockError extends ConclaveError {
     this.cycle = cycle;
   }
 }
+
+recognizeCopies({ ConclaveError, CompactedError, SessionLostError, LockLostError, DeadlockError });

@@ -1,5 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import type { InspectOptions } from "node:util";
+import { isUint8Array } from "node:util/types";
 import { textOf } from "./kv/keys.ts";
 
 type Inspect = (shown: unknown, options: InspectOptions) => string;
@@ -56,7 +57,7 @@ function seenBytes(bytes: Uint8Array): object {
 
 function fieldsOf(it: object, show: (bytes: Uint8Array) => unknown): object {
   const shown = (value: unknown): unknown => {
-    if (value instanceof Uint8Array) return show(value);
+    if (isUint8Array(value)) return show(value);
     return Array.isArray(value) ? value.map(shown) : value;
   };
   if (Array.isArray(it)) return it.map(shown);

@@ -1,7 +1,7 @@
 import { isAnyArrayBuffer } from "node:util/types";
 import { jsonText, type Rules } from "../arguments.ts";
 import type { KeyValue } from "../kv/key-value.ts";
-import { type Bytes, bytesFrom } from "../kv/keys.ts";
+import { type Bytes, bytesFrom, withoutBom } from "../kv/keys.ts";
 import { CALL_RULES, type Duration } from "../limits.ts";
 import { Fence } from "../ownership/fence.ts";
 import { printed } from "../printed.ts";
@@ -42,7 +42,7 @@ export class Leader {
 
   /** The value parsed as JSON. @throws SyntaxError if it is not JSON */
   json(): unknown {
-    return JSON.parse(this.text);
+    return JSON.parse(withoutBom(this.text));
   }
 }
 

@@ -1,6 +1,6 @@
 import type { KeyValue as WireKeyValue } from "@conclave/wire";
 import { printed, shownBytes } from "../printed.ts";
-import { type Namespace, textOf } from "./keys.ts";
+import { type Namespace, retainable, textOf, withoutBom } from "./keys.ts";
 
 /**
  * A key with what it holds, as of the revision it was read at.
@@ -32,8 +32,8 @@ export class KeyValue {
   readonly leaseId: bigint;
 
   constructor(namespace: Namespace, wire: WireKeyValue) {
-    this.key = namespace.strip(wire.key);
-    this.value = wire.value;
+    this.key = retainable(namespace.strip(wire.key));
+    this.value = retainable(wire.value);
     this.createRevision = wire.createRevision;
     this.modRevision = wire.modRevision;
     this.version = wire.version;
@@ -50,9 +50,9 @@ export class KeyValue {
     return textOf(this.value);
   }
 
-  /** The value as JSON. @throws SyntaxError if it is none. */
+  /** The value parsed as JSON, ignoring a byte order mark. @throws SyntaxError */
   json(): unknown {
-    return JSON.parse(this.text);
+    return JSON.parse(withoutBom(this.text));
   }
 }
 

@@ -1,5 +1,5 @@
 import { isAnyArrayBuffer } from "node:util/types";
-import { isPromise, must } from "../arguments.ts";
+import { isPromise, must, wellFormed } from "../arguments.ts";
 
 /** A key or value as given: a text stands for its UTF-8 bytes. */
 export type Bytes = string | Uint8Array;
@@ -26,20 +26,25 @@ export interface KeyRange {
 const NO_END = Uint8Array.of(0);
 const EMPTY = new Uint8Array(0);
 const encoder = new TextEncoder();
-const decoder = new TextDecoder();
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true }); // Keeps a leading U+FEFF.
+
+/** V8 stores typed arrays up to this size on its heap, where a copy costs no more than a view. Bytes. */
+const ON_HEAP_BYTES_MAX = 64;
+/** A key or value may keep a buffer alive that is this large, or twice its own size. Bytes. */
+const RETAINED_BYTES_MAX = 8_192;
 
 /** @throws TypeError that says what `name` has to be */
 export function bytesFrom(value: Bytes, name = "value"): Uint8Array {
-  return typeof value === "string" ? encoder.encode(value) : bytesIn(value, name);
+  return typeof value === "string" ? encoder.encode(wellFormed(value, name)) : bytesIn(value, name);
 }
 
-/** As {@link bytesFrom}, for a request: not to be kept, for a text's bytes lie in Node's pool. Four times as quick. */
+/** Like {@link bytesFrom} and four times as fast, for a request. Do not keep the result: it may be in Node's buffer pool. */
 export function bytesToSend(value: Bytes, name = "value"): Uint8Array {
-  return typeof value === "string" ? Buffer.from(value) : bytesIn(value, name);
+  return typeof value === "string" ? Buffer.from(wellFormed(value, name)) : bytesIn(value, name);
 }
 
 /**
- * The bytes of whatever holds some: programs without types pass it, and arrays of another realm are no instances of ours.
+ * Accepts any binary type: untyped programs pass them, and a Uint8Array of another realm fails `instanceof`.
  * @throws TypeError
  */
 function bytesIn(value: unknown, name: string): Uint8Array {
@@ -57,9 +62,10 @@ function bytesIn(value: unknown, name: string): Uint8Array {
 
 const isRange = (value: object): boolean => "prefix" in value || "from" in value;
 
-/** As {@link bytesToSend}, for what is sent later: who gave it hears of a mistake at once. @throws TypeError */
+/** The check of {@link bytesToSend}, so that the caller gets the error even if the value is sent later. @throws TypeError */
 export function checkBytes(value: unknown, name: string): void {
-  if (typeof value !== "string") bytesIn(value, name);
+  if (typeof value === "string") wellFormed(value, name);
+  else bytesIn(value, name);
 }
 
 /** The range with bytes of its own, to keep. */
@@ -67,7 +73,21 @@ export function keptRange({ key, rangeEnd }: KeyRange): KeyRange {
   return { key: new Uint8Array(key), rangeEnd: new Uint8Array(rangeEnd) };
 }
 
-/** The text of UTF-8 bytes; what is no UTF-8 shows as U+FFFD. */
+/** A part of a response that the user may keep, without keeping the rest of a large response in memory. */
+export function retainable(bytes: Uint8Array): Uint8Array {
+  const { length } = bytes;
+  if (length <= ON_HEAP_BYTES_MAX) return length === 0 ? EMPTY : new Uint8Array(bytes);
+  if (bytes.buffer.byteLength <= Math.max(RETAINED_BYTES_MAX, 2 * length)) return bytes;
+  const copy = Buffer.from(bytes); // Small ones come from Node's pool, which is several times faster than an allocation.
+  return new Uint8Array(copy.buffer, copy.byteOffset, length);
+}
+
+/** For parsers: editors put a byte order mark before JSON, and RFC 8259 section 8.1 allows ignoring it. */
+export function withoutBom(text: string): string {
+  return text.startsWith("\uFEFF") ? text.slice(1) : text;
+}
+
+/** Decodes UTF-8. Invalid bytes become U+FFFD. */
 export function textOf(bytes: Uint8Array): string {
   return decoder.decode(bytes);
 }
@@ -113,10 +133,10 @@ export class Namespace {
   rangeOf(target: Target): KeyRange {
     if (typeof target === "string") {
       return target.endsWith("/")
-        ? this.#rangeOfPrefix(bytesToSend(target))
+        ? this.#rangeOfPrefix(bytesToSend(target, "prefix"))
         : { key: this.keyOf(target), rangeEnd: EMPTY };
     }
-    if (target instanceof Uint8Array) return { key: this.keyOf(target), rangeEnd: EMPTY };
+    if (ArrayBuffer.isView(target)) return { key: this.keyOf(target), rangeEnd: EMPTY };
     const isObject = typeof target === "object" && target !== null;
     if (isObject && "key" in target) return { key: this.keyOf(target.key), rangeEnd: EMPTY };
     if (isObject && "prefix" in target) {
@@ -130,7 +150,7 @@ export class Namespace {
 
   /** The key as the user knows it. A view, not a copy. */
   strip(key: Uint8Array): Uint8Array {
-    return key.subarray(this.#prefix.length);
+    return this.#prefix.length === 0 ? key : key.subarray(this.#prefix.length);
   }
 
   #rangeOfPrefix(prefix: Uint8Array): KeyRange {

@@ -1,7 +1,7 @@
 import { jsonText, must } from "../arguments.ts";
 import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "./key-value.ts";
-import { textOf } from "./keys.ts";
+import { textOf, withoutBom } from "./keys.ts";
 
 /** What a Standard Schema answers to a value. */
 export type StandardResult<T> =
@@ -87,7 +87,7 @@ class AsyncSchemaError extends TypeError {}
 
 function validated<T>(schema: StandardSchema<T>, pair: Encoded): T {
   const result = schema["~standard"].validate(valueOfJson(textOf(pair.value)));
-  if (result instanceof Promise) {
+  if ("then" in result) {
     result.catch(() => {}); // Nobody waits for it.
     throw new AsyncSchemaError("a schema that validates asynchronously cannot be used here");
   }
@@ -108,7 +108,7 @@ export function jsonOf(value: unknown, name = "value"): string {
 }
 
 function valueOfJson(text: string): unknown {
-  return JSON.parse(text, (_, part) =>
+  return JSON.parse(withoutBom(text), (_, part) =>
     typeof part?.$bigint === "string" ? BigInt(part.$bigint) : part,
   );
 }

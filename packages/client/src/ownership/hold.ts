@@ -1,5 +1,6 @@
 import { endedBy, onAbort } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
+import { recognizeCopies } from "../copies.ts";
 import { beginHold } from "../diagnostics.ts";
 import { ConclaveError, LockLostError, type LossReason, SessionLostError } from "../errors.ts";
 import type { Comparison } from "../kv/compare.ts";
@@ -261,8 +262,8 @@ export class Hold implements AsyncDisposable {
   }
 
   /**
-   * Resolves when another task or client waits for it: a hint to finish soon, for work that can stop anywhere. Never
-   * rejects.
+   * Resolves when another task or client waits for it: a hint to finish soon, for work that can stop anywhere.
+   * Never rejects.
    *
    * @example
    * ```ts
@@ -478,3 +479,5 @@ printed(Hold.prototype, (hold) => ({
   fence: hold.fence,
   remaining: Math.round(hold.remaining()),
 }));
+
+recognizeCopies({ Hold }); // For `within`.

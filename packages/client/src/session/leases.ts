@@ -107,7 +107,7 @@ export class Leases {
     return printed({
       remaining: answer.TTL * 1_000,
       grantedTtl: answer.grantedTTL * 1_000,
-      keys: answer.keys.map((key) => this.#namespace.strip(key)),
+      keys: answer.keys.map((key) => new Uint8Array(this.#namespace.strip(key))),
     });
   }
 

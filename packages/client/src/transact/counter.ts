@@ -135,7 +135,7 @@ export class CounterKey implements Counter {
 function numberOf(key: string, text: string | null): number {
   if (text === null) return 0;
   const number = Number(text);
-  if (!/^-?\d+$/.test(text) || !Number.isSafeInteger(number)) {
+  if (!/^\uFEFF?-?\d+$/.test(text) || !Number.isSafeInteger(number)) {
     throw invalidValueError(key, `${JSON.stringify(text)} is no safe integer`);
   }
   return number;
