@@ -3,6 +3,7 @@ import { allExamples, compiled, javaScriptOf, typeErrors } from "./examples.ts";
 import { CALLED_BY_THE_LANGUAGE, NOT_RUN } from "./not-run.ts";
 import {
   isAsynchronous,
+  isDeprecated,
   type PublicSymbol,
   publicSymbols,
   tellsOfRejection,
@@ -46,7 +47,8 @@ test("what can reject says with what, or that it never does", () => {
 
 test("an example that runs uses every function, method, option and result, and leads to every type", () => {
   const { notRun, notShown } = showing(examples);
-  const named = ({ name }: PublicSymbol) => !CALLED_BY_THE_LANGUAGE.includes(name);
+  const named = (each: PublicSymbol) =>
+    !CALLED_BY_THE_LANGUAGE.includes(each.name) && !isDeprecated(each);
   expect(namesOf(notShown.filter(named))).toEqual([]);
   expect(
     notRun

@@ -19,6 +19,11 @@ export interface PublicSymbol {
   readonly declarations: readonly ts.Declaration[];
 }
 
+/** An old spelling that still works, and that examples must not teach. */
+export function isDeprecated({ declarations }: PublicSymbol): boolean {
+  return declarations.every((declaration) => ts.getJSDocDeprecatedTag(declaration) !== undefined);
+}
+
 export function compilerOptions(): ts.CompilerOptions {
   const { config } = ts.readConfigFile(join(root, "tsconfig.json"), ts.sys.readFile);
   return ts.parseJsonConfigFileContent(config, ts.sys, root).options;

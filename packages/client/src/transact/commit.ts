@@ -1,12 +1,11 @@
 import { MARKER_PREFIX, OWN_PREFIX } from "@conclave/wire";
-import { pause } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
 import { PendingReleases } from "../ownership/cleanup.ts";
-import { Backoff } from "../retry.ts";
+import { retry } from "../retry.ts";
 import { drawNonce } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
 import type { ReadSet, Snapshot } from "./reads.ts";
@@ -116,10 +115,6 @@ function settledBy(marker: CommitMarker, nonce: string, pair: KeyValue | null): 
 }
 
 const voided = (nonce: string): string => `void ${nonce}`;
-
-/** Pauses between attempts to learn how a commit ended, ms. */
-const SETTLE_RETRY_MIN_MS = 50;
-const SETTLE_RETRY_MAX_MS = 1_000;
 
 /** What is to be committed. */
 interface CommitRequest {
@@ -252,26 +247,20 @@ async function settle(
   uncertain: ConclaveError,
   signal: AbortSignal,
 ): Promise<CommitResult> {
-  const { clock, prng } = context.runtime;
-  const backoff = new Backoff(prng, SETTLE_RETRY_MIN_MS, SETTLE_RETRY_MAX_MS);
-  // A store without space has answered: nothing is under way, and nothing more can be written.
+  // A full store has answered: no commit is in flight, and the marker cannot be written.
   const isFull = uncertain.code === "NO_SPACE";
-  const look = isFull ? readMarker : settleMarker;
-  while (!signal.aborted && marker.session.state !== "lost") {
-    let settled: Settled;
-    try {
-      settled = await look(context, marker, nonce, signal);
-    } catch {
-      await pause(clock, backoff.nextDelayMs(), signal).catch(() => {});
-      continue;
-    }
-    if (settled.kind === "unknown") break;
-    markers.giveBack(marker);
-    if (settled.kind === "committed") return settled;
-    if (!isFull) return { kind: "conflict", now: null };
-    throw new ConclaveError("NO_SPACE", "not-applied", uncertain.message, { cause: uncertain });
-  }
-  throw uncertain;
+  const check = isFull ? readMarker : settleMarker;
+  const settled = await retry<Settled>(
+    context.runtime,
+    { signal, retryIf: () => true },
+    async () =>
+      marker.session.state === "lost" ? { kind: "unknown" } : check(context, marker, nonce, signal),
+  ).catch((): Settled => ({ kind: "unknown" }));
+  if (settled.kind === "unknown") throw uncertain;
+  markers.giveBack(marker);
+  if (settled.kind === "committed") return settled;
+  if (!isFull) return { kind: "conflict", now: null };
+  throw new ConclaveError("NO_SPACE", "not-applied", uncertain.message, { cause: uncertain });
 }
 
 /** Reading everything again, for the case that a condition fails; nothing if that is too much to ask along. */

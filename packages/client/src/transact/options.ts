@@ -71,7 +71,7 @@ function isolationTerms(isolation: Isolation): IsolationTerms {
  *   async (tx) => tx.put("stock/42", String(Number(await tx.getOrThrow("stock/42")) - 1)),
  *   {
  *     retry: {
- *       attempts: 50, // then CONFLICT
+ *       retries: 50, // then CONFLICT
  *       max: "200ms", // between two of them
  *       jitter: true,
  *       escalate: "lock",
@@ -87,7 +87,9 @@ export interface TransactRetryOptions {
   readonly jitter?: boolean;
   /** Longest pause between attempts. Default `"1s"`. The first repetition comes without a pause. */
   readonly max?: Duration;
-  /** Attempts in all, after which it rejects with CONFLICT. Count. Default: as many as it takes. */
+  /** Attempts after the first, after which it rejects with CONFLICT. Count. Default: unlimited. */
+  readonly retries?: number;
+  /** Attempts including the first. Count. @deprecated Use `retries`, which is one less. */
   readonly attempts?: number;
   /**
    * What to do after `escalateAfter` conflicts: `"lock"`, the default, stands in the queue of a lock for the further
@@ -146,6 +148,7 @@ export const TRANSACT_RULES: Rules<TransactOptions> = {
   retry: {
     jitter: 0,
     max: 0,
+    retries: 0,
     attempts: 0,
     escalate: ["lock", "never"],
     escalateAfter: 0,
@@ -174,7 +177,11 @@ const OPS_MAX_DEFAULT = 128;
 /** @throws RangeError naming the option that is wrong */
 export function transactTerms(options: TransactOptions): TransactTerms {
   const { retry = {}, opsMax = OPS_MAX_DEFAULT } = options;
-  const { attempts = Number.POSITIVE_INFINITY, escalate = "lock" } = retry;
+  if (retry.retries !== undefined && retry.attempts !== undefined) {
+    throw new TypeError("give either retry.retries or the deprecated retry.attempts, not both");
+  }
+  const { retries = Number.POSITIVE_INFINITY, attempts = retries + 1, escalate = "lock" } = retry;
+  mustCount(typeof retries === "number" && retries >= 0, "retry.retries", "0 or more", retries);
   const { escalateAfter = ESCALATE_AFTER_DEFAULT } = retry;
   mustCount(attempts >= 1, "retry.attempts", "1 or more", attempts);
   mustCount(escalateAfter >= 1, "retry.escalateAfter", "1 or more", escalateAfter);
