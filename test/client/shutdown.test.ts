@@ -8,10 +8,14 @@ import { sourceProgram } from "../support/source-program.ts";
 import { clientsOf } from "./client-support.ts";
 
 let program: Awaited<ReturnType<typeof sourceProgram>>;
+let signalsProgram: typeof program;
 beforeAll(async () => {
+  signalsProgram = await sourceProgram(
+    fileURLToPath(new URL("signals-program.ts", import.meta.url)),
+  );
   program = await sourceProgram(fileURLToPath(new URL("shutdown-program.ts", import.meta.url)));
 });
-afterAll(() => program[Symbol.asyncDispose]());
+afterAll(() => Promise.all([program, signalsProgram].map((each) => each[Symbol.asyncDispose]())));
 
 describeEachServer(
   "SDK shutdown",
@@ -109,4 +113,45 @@ describeEachServer(
     });
   },
   { sizes: [1] },
+);
+
+describeEachServer(
+  "closeOnSignals",
+  (server) => {
+    const clients = clientsOf(server);
+    const quiet = { signal: "SIGTERM", stdout: "", stderr: "" };
+
+    async function run(scenario: string) {
+      const args = [
+        signalsProgram.file,
+        server.deployment.endpoints[0]!,
+        clients.namespace,
+        scenario,
+      ];
+      return await new RunningCommand(process.execPath, args).result();
+    }
+
+    test.each([
+      ["waiting request", quiet],
+      ["aborted sleep", quiet],
+      ["loop", { ...quiet, stdout: "loop ended\n" }],
+      ["once listener", { code: 0, stdout: "still running\n", stderr: "" }],
+      ["second client", { ...quiet, stdout: "still running\n" }],
+      ["failing onDrained", { ...quiet, stderr: expect.stringContaining("not listening") }],
+      ["hanging onDrained", quiet],
+    ])("lets a holder finish and releases its lock: %s", async (scenario, result) => {
+      expect(await run(scenario)).toMatchObject(result);
+      const { kv } = await clients.connect();
+      expect([(await kv.get("state"))?.text, await kv.count("job/")]).toEqual(["finished", 0]);
+    });
+
+    test.each([
+      ["other error", { code: 1, stderr: expect.stringContaining("a bug") }],
+      ["second signal", quiet],
+    ])("does not delay the end of the process: %s", async (scenario, result) => {
+      expect(await run(scenario)).toMatchObject(result);
+      expect(await (await clients.connect()).kv.get("state")).toBeNull();
+    });
+  },
+  { kinds: ["conclave"], sizes: [1] },
 );

@@ -9,6 +9,8 @@ import { allExamples, type Example, javaScriptOf } from "./examples.ts";
 const examples = allExamples();
 /** The first one that starts a server has all of its sources compiled, which takes long on a busy machine. */
 const TIMEOUT_MS = 120_000;
+/** Examples listen for these for the life of the process. */
+const SIGNALS = ["SIGTERM", "SIGINT", "SIGHUP"] as const;
 
 describeEachServer(
   "the examples of guides and docstrings",
@@ -33,9 +35,14 @@ describeEachServer(
       });
       const log = vi.spyOn(console, "log").mockReturnValue();
       vi.stubEnv("CONCLAVE_SEED", String(testSeed(1))); // for examples that simulate without a seed
+      const listeners = new Set(SIGNALS.flatMap((name) => process.listeners(name)));
       try {
         await import(file);
       } finally {
+        for (const name of SIGNALS) {
+          for (const added of process.listeners(name))
+            if (!listeners.has(added)) process.off(name, added);
+        }
         // First, for what an example leaves behind may still speak of it.
         await client.close();
         log.mockRestore();

@@ -54,10 +54,12 @@ import { Watch, type WatchOptions } from "./watch/watch.ts";
 /** A single key that exists nowhere: read for nothing but the answer's header. */
 const NO_KEY = Uint8Array.of(0);
 
-/** What {@link Client.close} takes. */
+/** Options of {@link Client.close}. */
 export interface CloseOptions {
-  /** How long the holders of locks and leaderships may take to end by themselves. Default: no time. */
+  /** How long the holders of locks and leaderships may take to finish. Default: no orderly shutdown, close at once. */
   readonly grace?: Duration;
+  /** @internal Awaited after the registrations have drained, before new work is refused. Must not reject. */
+  readonly afterDrain?: () => Promise<void>;
 }
 
 /**
@@ -291,7 +293,8 @@ export class Client implements AsyncDisposable {
   /** The changes of some keys, from now on or from a revision. See {@link Watch}. */
   watch(target: Target, options: WatchOptions = {}): Watch {
     if (this.#context.closed.aborted) throw closedError();
-    return new Watch(this.#context.hub, this.#context.namespace, target, options);
+    const { hub, namespace, lifecycle } = this.#context;
+    return new Watch(hub, namespace, target, options, lifecycle.finished);
   }
 
   /**
@@ -322,10 +325,17 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * Ends every session (one call each, which frees what rests on it), every watch and the connections. The signals of
-   * all holds abort first; with a `grace`, their holders then get so long to end, still protected, while nothing new is
-   * taken: what waits for a lock or a lead rejects with CLOSED. Never rejects; calling it again waits for the first.
-   * @throws RangeError for a `grace` that is no duration
+   * Closes the client. With a `grace`, it shuts down in this order:
+   *
+   * 1. Registrations drain, each for its `drain` time. Everything else keeps working.
+   * 2. New work is refused: requests that wait for a lock or a leadership reject with CLOSED.
+   * 3. The `signal` of every hold aborts. Holders have `grace` to finish, and are still protected.
+   * 4. `for await` loops end without an error.
+   * 5. Whatever is still held is released, with one call for each session, and the connections are closed.
+   *
+   * Without a `grace`, only steps 2 and 5 happen, and loops over a watch or over a mirror's changes reject with CLOSED.
+   * Never rejects. A second call waits for the first.
+   * @throws RangeError for an invalid `grace`
    * @example
    * ```ts
    * import { connect } from "conclave/client";
@@ -340,9 +350,9 @@ export class Client implements AsyncDisposable {
    * ```
    */
   close(options: CloseOptions = {}): Promise<void> {
-    checkOptions(options, { grace: 0 } satisfies Rules<CloseOptions>);
-    const graceMs = durationMs(options.grace ?? 0, "grace");
-    this.#closing ??= this.#close(graceMs);
+    checkOptions(options, { grace: 0, afterDrain: "function" } satisfies Rules<CloseOptions>);
+    const graceMs = options.grace == null ? null : durationMs(options.grace, "grace");
+    this.#closing ??= this.#close(graceMs, options.afterDrain);
     return this.#closing;
   }
 
@@ -350,21 +360,12 @@ export class Client implements AsyncDisposable {
     return this.close();
   }
 
-  async #close(graceMs: number): Promise<void> {
+  async #close(graceMs: number | null, afterDrain?: () => Promise<void>): Promise<void> {
     this.#stopListening();
-    if (graceMs > 0) await this.#endHolds(graceMs);
-    this.#context.lifecycle.endWaits();
+    const { lifecycle, runtime } = this.#context;
+    if (graceMs === null) lifecycle.endWaits();
+    else await lifecycle.shutDown(runtime.clock, graceMs, afterDrain);
     await this.#context.close();
-  }
-
-  #endHolds(graceMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.#context.runtime.clock.setTimer(graceMs, resolve);
-      void this.#context.lifecycle.begin().then(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
   }
 
   /** @internal A round trip to any member that answers, to know that there is one. */

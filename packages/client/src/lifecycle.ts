@@ -1,19 +1,42 @@
-import { type Deferred, deferred } from "@conclave/base";
+import { type Clock, type Deferred, deferred } from "@conclave/base";
 import { keepListening } from "@conclave/rpc";
 import { JointSignal } from "./abort.ts";
 import { ConclaveError } from "./errors.ts";
 
-/** The end of a client that leaves its holds time: tells them and what waits, takes no new ones, and knows when all are over. */
+/**
+ * The order in which a client shuts down. {@link shutDown} runs steps 1 to 4, and the context does step 5.
+ *
+ * 1. Registrations drain ({@link onDrain}). Everything else still works, because requests still arrive.
+ * 2. {@link signal} aborts: new work is refused, and waits reject.
+ * 3. Holders ({@link enter}) are notified and get the grace period.
+ * 4. {@link finished} aborts: loops end without an error.
+ * 5. `context.closed` aborts, and whatever is still held is released.
+ *
+ * A `close()` without a grace period does only steps 2 and 5.
+ */
 export class Lifecycle {
-  readonly #controller = new AbortController();
-  /** What tells each hold. */
+  readonly #refusing = new AbortController();
+  readonly #finished = new AbortController();
+  readonly #drains = new Set<() => Promise<void>>();
+  /** The callback of each current holder. */
   readonly #holds = new Set<() => void>();
-  readonly #orEnds = new WeakMap<object, AbortSignal>();
-  #over: Deferred<void> | null = null;
+  readonly #sessionSignals = new WeakMap<object, AbortSignal>();
+  #isShuttingDown = false;
+  #allReleased: Deferred<void> | null = null;
 
-  /** Aborts with CLOSED when it begins: the reason with which holds are told, and what waits for one rejects. */
+  /** Aborts with CLOSED when new work is refused. Holders receive the same reason, and waits reject with it. */
   get signal(): AbortSignal {
-    return this.#controller.signal;
+    return this.#refusing.signal;
+  }
+
+  /** Aborts with CLOSED after the grace period, just before `context.closed`. Never aborts without a grace period. */
+  get finished(): AbortSignal {
+    return this.#finished.signal;
+  }
+
+  /** Whether any step has started. */
+  get isShuttingDown(): boolean {
+    return this.#isShuttingDown;
   }
 
   /** Whether this client holds anything. */
@@ -21,40 +44,70 @@ export class Lifecycle {
     return this.#holds.size > 0;
   }
 
-  /** Aborts when it begins or the session is over, with the reason. One for all that ask about a session: it lasts as long. */
+  /** Aborts with {@link signal} or when the session ends. All callers share one signal for each session. */
   orEndOf(session: { readonly signal: AbortSignal }): AbortSignal {
-    const known = this.#orEnds.get(session);
+    const known = this.#sessionSignals.get(session);
     if (known !== undefined) return known;
     const { signal } = new JointSignal(this.signal, session.signal);
     keepListening(signal);
-    this.#orEnds.set(session, signal);
+    this.#sessionSignals.set(session, signal);
     return signal;
   }
 
-  /** A hold begins; `onEnding`, its own, tells it that it has to end. Returns what is to be called, once, when it is over. */
+  /** Adds to step 1. Requires: `drain` resolves in a bounded time and never rejects. Returns a function that removes it. */
+  onDrain(drain: () => Promise<void>): () => void {
+    this.#drains.add(drain);
+    return () => this.#drains.delete(drain);
+  }
+
+  /** Adds a holder, which `onEnding` asks to finish. Returns the function to call, once, when it has finished. */
   enter(onEnding: () => void): () => void {
     this.#holds.add(onEnding);
     if (this.signal.aborted) onEnding();
     return () => {
       this.#holds.delete(onEnding);
-      if (this.#holds.size === 0) this.#over?.resolve();
+      if (this.#holds.size === 0) this.#allReleased?.resolve();
     };
   }
 
-  /** What waits for a hold rejects. Holds are not told: without a grace they are lost with their session. */
-  endWaits(): void {
-    if (this.signal.aborted) return;
-    this.#controller.abort(
-      new ConclaveError("CLOSED", "not-applied", "the client is about to be closed"),
-    );
+  /** Runs steps 1 to 4. Step 2 waits for `afterDrain`, which must not reject, and is synchronous if nothing precedes it. */
+  async shutDown(clock: Clock, graceMs: number, afterDrain?: () => Promise<void>): Promise<void> {
+    this.#isShuttingDown = true;
+    if (this.#drains.size > 0) await Promise.all([...this.#drains].map((drain) => drain()));
+    if (afterDrain !== undefined) await afterDrain();
+    if (graceMs > 0) await waitAtMost(clock, graceMs, this.begin());
+    this.endWaits();
+    this.#finished.abort(this.signal.reason);
   }
 
-  /** Resolves when every hold is over. */
-  begin(): Promise<void> {
-    this.#over ??= deferred();
-    this.endWaits();
-    for (const tell of this.#holds) tell();
-    if (this.#holds.size === 0) this.#over.resolve();
-    return this.#over.promise;
+  /** Step 2. Holders are not notified: without a grace period they lose their holds with the session. */
+  endWaits(): void {
+    this.#isShuttingDown = true;
+    if (!this.signal.aborted) this.#refusing.abort(closingError());
   }
+
+  /** Steps 2 and 3. Resolves when every holder has finished. */
+  begin(): Promise<void> {
+    this.#allReleased ??= deferred();
+    this.endWaits();
+    for (const notify of this.#holds) notify();
+    if (this.#holds.size === 0) this.#allReleased.resolve();
+    return this.#allReleased.promise;
+  }
+}
+
+export function closingError(): ConclaveError {
+  return new ConclaveError("CLOSED", "not-applied", "the client is about to be closed");
+}
+
+/** Waits for `work`, but for at most `limitMs`. Requires: `work` never rejects. */
+export async function waitAtMost(
+  clock: Clock,
+  limitMs: number,
+  work: Promise<void>,
+): Promise<void> {
+  const expired = deferred<void>();
+  const timer = clock.setTimer(limitMs, () => expired.resolve());
+  await Promise.race([work, expired.promise]);
+  timer.cancel();
 }

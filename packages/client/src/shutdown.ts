@@ -1,78 +1,159 @@
+import { deferred } from "@conclave/base";
 import { checkOptions, must, type Rules } from "./arguments.ts";
 import type { Client } from "./client.ts";
+import { ConclaveError } from "./errors.ts";
+import { waitAtMost } from "./lifecycle.ts";
 import { type Duration, durationMs } from "./limits.ts";
+import { systemRuntime } from "./runtime.ts";
 
 /**
- * What {@link closeOnSignals} takes besides the clients.
+ * Options of {@link closeOnSignals}.
  *
  * @example
  * ```ts
+ * import { createServer } from "node:http";
  * import { closeOnSignals } from "conclave/client/shutdown";
  *
- * using shutdown = closeOnSignals([client], { signals: ["SIGTERM", "SIGHUP"], grace: "20s" });
+ * const server = createServer();
+ * const shutdown = closeOnSignals([client], {
+ *   signals: ["SIGTERM", "SIGHUP"],
+ *   grace: "20s",
+ *   onDrained: () => new Promise((resolve) => server.close(resolve)),
+ * });
  * void shutdown.closed.then(() => console.log("the locks are free, the process ends"));
  * ```
  */
 export interface ShutdownOptions {
   /** The signals that end the process. Default `["SIGTERM", "SIGINT"]`. */
   readonly signals?: readonly NodeJS.Signals[];
-  /** How long the holders of locks and leaderships may take to end; see {@link Client.close}. Default `"5s"`. */
+  /** How long the holders of locks and leaderships may take to finish; see {@link Client.close}. Default `"5s"`. */
   readonly grace?: Duration;
+  /**
+   * Called after the registrations have drained, while the clients still accept new work. Close your HTTP server here, so
+   * that requests in progress can still acquire locks. The shutdown waits for the result for at most `grace`, and the
+   * holders then get their own `grace`. An error becomes a process warning.
+   */
+  readonly onDrained?: () => unknown;
 }
 
-/** The watch over the process's signals. Disposing of it ends the watch. */
+/** The signal listeners of {@link closeOnSignals}. Disposing of it removes them, so do not use `using` in a server's main module. */
 export interface Shutdown extends Disposable {
-  /** Aborts when the first signal comes: for what else has to stop. */
+  /** Aborts when the first signal arrives, before the registrations drain. */
   readonly signal: AbortSignal;
-  /** Resolves when a signal has come and the clients are closed. Never rejects. */
+  /** Resolves when a signal has arrived and the clients are closed. Never rejects. */
   readonly closed: Promise<void>;
 }
 
+const RULES: Rules<ShutdownOptions> = { signals: 0, grace: 0, onDrained: "function" };
 const SIGNALS_DEFAULT: readonly NodeJS.Signals[] = ["SIGTERM", "SIGINT"];
 const GRACE_DEFAULT: Duration = "5s";
 
+/** What all calls of {@link closeOnSignals} in a process share, even if they come from different copies of the SDK. */
+interface ProcessShutdowns {
+  readonly listeners: WeakSet<object>;
+  /** Shutdowns in progress. The last to finish ends the process. */
+  running: number;
+}
+
+function processShutdowns(): ProcessShutdowns {
+  const key = Symbol.for("conclave.shutdowns");
+  const shared = process as { [key]?: ProcessShutdowns };
+  shared[key] ??= { listeners: new WeakSet(), running: 0 };
+  return shared[key];
+}
+
 /**
- * Closes clients when the process is told to end, so that others need not wait for a TTL: nothing new is taken, the signals of
- * all holds abort, their holders get the grace to end, and what they still hold is given back in one call for each session.
+ * Shuts clients down when the process receives a signal, so that other processes need not wait for a TTL. See
+ * {@link Client.close} for the order. From the signal on, an uncaught CLOSED error does not end the process: a lock request
+ * that was still waiting would otherwise cut the other holders' grace period short.
  *
- * Then the signal takes its usual effect, which is to end the process, unless somebody else listens for it too: then it is theirs
- * to end it. A second signal does not wait for anything.
+ * Afterwards the signal takes its default effect and ends the process. If the program listens for the signal too, the program
+ * has to end the process itself. A second signal does not wait for anything.
  *
- * @throws TypeError for what is no client; RangeError for a grace that is no duration
+ * @throws TypeError if `clients` is not a client or an array of clients; RangeError for an invalid `grace`
  * @example
  * ```ts
  * import { closeOnSignals } from "conclave/client/shutdown";
  *
- * using shutdown = closeOnSignals(client, { grace: "10s" });
- * shutdown.signal.addEventListener("abort", () => console.log("stops taking requests"));
+ * const shutdown = closeOnSignals(client, { grace: "10s" });
+ * shutdown.signal.addEventListener("abort", () => console.log("shutting down"));
  * ```
  */
 export function closeOnSignals(
   clients: Client | readonly Client[],
   options: ShutdownOptions = {},
 ): Shutdown {
-  // Now, and not when the process is told to end.
-  checkOptions(options, { signals: 0, grace: 0 } satisfies Rules<ShutdownOptions>);
-  const { signals = SIGNALS_DEFAULT, grace = GRACE_DEFAULT } = options;
-  durationMs(grace, "grace");
+  checkOptions(options, RULES);
+  const { signals = SIGNALS_DEFAULT, grace = GRACE_DEFAULT, onDrained } = options;
+  const graceMs = durationMs(grace, "grace");
   const all: readonly Client[] = Array.isArray(clients) ? clients : [clients];
   const areClients = all.every((client) => typeof client?.close === "function");
   must(areClients, "clients", "a client, or several", clients);
-  const controller = new AbortController();
-  let onClosed = () => {};
-  const closed = new Promise<void>((resolve) => {
-    onClosed = resolve;
-  });
+  const shutdowns = processShutdowns();
+  const started = new AbortController();
+  const closed = deferred<void>();
   const stopListening = () => {
     for (const name of signals) process.off(name, onSignal);
   };
   const onSignal = async (name: NodeJS.Signals): Promise<void> => {
-    stopListening();
-    controller.abort();
-    await Promise.all(all.map((client) => client.close({ grace })));
-    onClosed();
-    if (process.listenerCount(name) === 0) process.kill(process.pid, name);
+    const programListens = hasProgramListener(name);
+    queueMicrotask(stopListening); // After the other listeners have run: some end the process if they are alone.
+    shutdowns.running += 1;
+    process.off("uncaughtExceptionMonitor", surviveClosed);
+    process.on("uncaughtExceptionMonitor", surviveClosed);
+    const closing = closeTogether(all, graceMs, onDrained);
+    started.abort();
+    await closing;
+    closed.resolve();
+    shutdowns.running -= 1;
+    if (shutdowns.running > 0 || programListens || hasProgramListener(name)) return;
+    process.kill(process.pid, name);
   };
-  for (const name of signals) process.on(name, onSignal);
-  return { signal: controller.signal, closed, [Symbol.dispose]: stopListening };
+  shutdowns.listeners.add(onSignal);
+  // First in line, because a `once` listener is removed before it is called.
+  for (const name of signals) process.prependListener(name, onSignal);
+  return { signal: started.signal, closed: closed.promise, [Symbol.dispose]: stopListening };
+}
+
+/** No client refuses work until all have drained and `onDrained` is done: a request may use any of them. */
+async function closeTogether(
+  clients: readonly Client[],
+  graceMs: number,
+  onDrained: (() => unknown) | undefined,
+): Promise<void> {
+  const drains = clients.map(() => deferred<void>());
+  const ready = Promise.all(drains.map(({ promise }) => promise)).then(() =>
+    waitAtMost(systemRuntime().clock, graceMs, callOrWarn(onDrained)),
+  );
+  const closes = clients.map(async (client, index) => {
+    const afterDrain = () => {
+      drains[index]!.resolve();
+      return ready;
+    };
+    await client.close({ grace: graceMs, afterDrain });
+    await afterDrain(); // A client that was closed earlier does not call it.
+  });
+  await Promise.all(closes);
+}
+
+async function callOrWarn(onDrained: (() => unknown) | undefined): Promise<void> {
+  try {
+    await onDrained?.();
+  } catch (error) {
+    process.emitWarning(`onDrained failed: ${error}`, { code: "CONCLAVE_SHUTDOWN" });
+  }
+}
+
+function hasProgramListener(name: NodeJS.Signals): boolean {
+  const { listeners } = processShutdowns();
+  return process.listeners(name).some((listener) => !listeners.has(listener));
+}
+
+/** Node calls monitors just before it looks for a handler, so every other error keeps its default effect. */
+function surviveClosed(error: Error): void {
+  // Node's own APIs wrap the reason of a signal such as `lock.signal`.
+  const reason = error?.name === "AbortError" ? error.cause : error;
+  if (reason instanceof ConclaveError && reason.code === "CLOSED") {
+    process.once("uncaughtException", () => {});
+  }
 }

@@ -97,6 +97,17 @@ export function servicePrefix(service: string): string {
   return `${service}/`;
 }
 
+/**
+ * Whether a registration under the prefix of `service` belongs to it, and not to a service such as `orders/v2` below `orders`.
+ * A key is `<service>/<addr>`, and both parts may contain slashes. Go programs may also choose a key that does not end with
+ * the address; it counts for every service above it, as it does in Go.
+ */
+export function isInstanceOf(service: string, { key, addr }: Endpoint): boolean {
+  if (!key.endsWith(`/${addr}`)) return true;
+  const named = key.slice(0, -addr.length - 1);
+  return named === service || named.endsWith("/"); // The latter is no service name: `orders/http://host`.
+}
+
 /** The value to register. `instanceId` names this life of the registration. */
 export function encodeEndpoint(
   instance: Instance,

@@ -1,7 +1,7 @@
 import type { Clock } from "@conclave/base";
 import { OperationLimit, orAborted, pause } from "../abort.ts";
 import { checkOptions, must, mustCount, type Rules } from "../arguments.ts";
-import { type Duration, durationMs, leaseTtlMs } from "../limits.ts";
+import { type Duration, durationMs, leaseTtlMs, timeoutMsOf } from "../limits.ts";
 import type { Session } from "../session/session.ts";
 
 /** Whether the instance can take calls. `signal` aborts when the answer is no longer waited for. */
@@ -63,6 +63,7 @@ async function ask(clock: Clock, terms: HealthTerms, signal: AbortSignal): Promi
  *     timeout: "1m",
  *     drain: 0,
  *     signal: stop.signal,
+ *     onError: (error) => console.error("not registered", error),
  *   },
  * );
  * ```
@@ -86,7 +87,7 @@ export interface RegisterOptions {
   readonly healthTimeout?: Duration;
   /** What becomes of an unhealthy instance: removed, or shown with status `unhealthy`. Default `"remove"`. */
   readonly whenUnhealthy?: "remove" | "mark";
-  /** How long it is shown as `draining` before it is deleted, when disposed of. Default `"1s"`; 0: deleted at once. */
+  /** How long it is shown as `draining` before it is deleted, when it is closed or the client shuts down. Default `"1s"`; 0: deleted at once. */
   readonly drain?: Duration;
   /** Gives the registration a session of its own: how long it outlives a crash. Not with `session`. */
   readonly ttl?: Duration;
@@ -101,10 +102,16 @@ export interface RegisterOptions {
   readonly timeout?: Duration;
   /** Until the first registration: gives it up. Then: ends it, as disposing of it does. */
   readonly signal?: AbortSignal;
+  /**
+   * Receives errors that keep the instance from being registered, such as denied credentials. The registration keeps
+   * retrying. Outages are not reported; see `state`. Default: one process warning for each error code.
+   */
+  readonly onError?: (error: unknown) => void;
 }
 
 /** Options, checked, in ms. */
 export interface RegisterTerms {
+  readonly onError: RegisterOptions["onError"];
   readonly health: HealthTerms | null;
   readonly whenUnhealthy: "remove" | "mark";
   readonly drainMs: number;
@@ -126,6 +133,7 @@ const REGISTER_RULES: Rules<RegisterOptions> = {
   replace: 0,
   timeout: 0,
   signal: "signal",
+  onError: "function",
 };
 
 /** @throws TypeError, RangeError */
@@ -144,7 +152,8 @@ export function registerTerms(options: RegisterOptions): RegisterTerms {
     ttl,
     session,
     replace: options.replace ?? false,
-    timeoutMs: durationMs(options.timeout ?? "30s", "timeout"),
+    timeoutMs: timeoutMsOf(options.timeout ?? "30s"),
+    onError: options.onError ?? undefined,
   };
 }
 
@@ -166,6 +175,7 @@ export type Balance = "round-robin" | "random" | "p2c";
  *   balance: "round-robin",
  *   prefer: { zone: "a", min: 2 }, // stay in the zone while two there are up
  *   signal: stop.signal,
+ *   onError: (error) => console.error("the list may be stale", error),
  * });
  * console.log(catalog.endpoints.length);
  * ```
@@ -180,8 +190,10 @@ export interface UseOptions {
   readonly prefer?: { readonly zone: string; readonly min?: number };
   /** Wait this long for a first endpoint. Default: do not wait, the view may be empty. */
   readonly wait?: Duration;
-  /** Ends the view, as disposing of it does. */
+  /** Ends the view. Pending calls and loops reject with CANCELLED. */
   readonly signal?: AbortSignal;
+  /** Receives errors that keep the view from updating; see {@link MirrorOptions.onError}. */
+  readonly onError?: (error: unknown) => void;
 }
 
 /** Options, checked, in ms. */
@@ -195,6 +207,7 @@ const USE_RULES: Rules<UseOptions> = {
   balance: ["round-robin", "random", "p2c"],
   prefer: { zone: 0, min: 0 },
   wait: 0,
+  onError: "function",
   signal: "signal",
 };
 
@@ -210,5 +223,5 @@ export function balanceTerms(options: UseOptions): BalanceTerms {
 
 /** @throws RangeError */
 export function waitMsOf({ wait }: UseOptions): number | null {
-  return wait === undefined ? null : durationMs(wait, "wait");
+  return wait === undefined ? null : timeoutMsOf(wait, "wait");
 }

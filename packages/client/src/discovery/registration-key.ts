@@ -1,10 +1,11 @@
 import { assert } from "@conclave/base";
 import { EventType } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors.ts";
+import type { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { KeyValue } from "../kv/key-value.ts";
 import { type DeleteResult, op } from "../kv/op.ts";
+import { isUncertain } from "../retry.ts";
 import type { Session } from "../session/session.ts";
 import type { Sessions } from "../session/sessions.ts";
 import type { Subscription } from "../watch/subscription.ts";
@@ -82,8 +83,12 @@ export class RegistrationKey {
     return removed;
   }
 
-  /** Calls back once when, after `revision`, the key is deleted or another's, or that can no longer be told. */
-  onTaken(revision: number, callback: () => void): Subscription {
+  /** Calls back once when the key is deleted, or overwritten by another registration, after `revision`. */
+  onTaken(
+    revision: number,
+    callback: () => void,
+    onFailed: (error: ConclaveError) => void,
+  ): Subscription {
     const { hub, namespace } = this.#context;
     const subscription = hub.open(
       { ...namespace.rangeOf({ key: this.key }), startRevision: revision + 1 },
@@ -99,7 +104,7 @@ export class RegistrationKey {
           subscription.close();
           callback();
         },
-        onFailed: callback,
+        onFailed,
       },
     );
     return subscription;
@@ -114,7 +119,7 @@ export class RegistrationKey {
         .else(op.get(this.key))
         .commit({ signal });
     } catch (error) {
-      if (error instanceof ConclaveError && error.outcome === "unknown") this.#wasUncertain = true;
+      if (isUncertain(error)) this.#wasUncertain = true;
       throw error;
     }
   }

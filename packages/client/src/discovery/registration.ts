@@ -1,27 +1,28 @@
 import { type Deferred, deferred } from "@conclave/base";
-import { endedBy, OperationLimit, onAbort, orAborted, pause } from "../abort.ts";
+import { endedBy, JointSignal, OperationLimit, onAbort, orAborted, pause } from "../abort.ts";
 import { Latest } from "../async-reader.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
+import { closingError } from "../lifecycle.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
-import { isFinalError } from "../mirror/mirror-source.ts";
 import { PendingReleases } from "../ownership/cleanup.ts";
 import { printed } from "../printed.ts";
-import { Backoff } from "../retry.ts";
+import { BACKGROUND_DELAY, Backoff, isKind } from "../retry.ts";
 import { drawNonce } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
-import { onFirst } from "../watch/until-event.ts";
+import { ErrorReporter, supervise } from "../supervisor.ts";
+import { onFirst, untilEvent } from "../watch/until-event.ts";
 import { checkedInstance, encodeEndpoint, type Instance, servicePrefix } from "./endpoint.ts";
 import { type RegisterOptions, type RegisterTerms, registerTerms, watchHealth } from "./options.ts";
 import { RegistrationKey, SessionSource } from "./registration-key.ts";
 
 /**
  * - `starting`: not registered yet
- * - `registered`: others see it, also while it drains
- * - `unhealthy`: the health check took it out, or marked it
- * - `blocked`: another registration has the key; it is waited for
- * - `healing`: the registration went away or could not be made, and is tried again; `error` says why
- * - `ended`: disposed of, or given up for an error that trying again cannot mend
+ * - `registered`: visible to callers, also while it drains
+ * - `unhealthy`: removed or marked because of the health check
+ * - `blocked`: waiting for another registration to give up the key
+ * - `healing`: the key was lost or could not be written, and is being retried; `error` has the cause
+ * - `ended`: closed
  */
 export type RegistrationState =
   | "starting"
@@ -31,29 +32,25 @@ export type RegistrationState =
   | "healing"
   | "ended";
 
-/** Pauses before the registration is made again, ms. They grow while it does not stand. */
-const HEAL_MIN_MS = 50;
-const HEAL_MAX_MS = 10_000;
-
-type Stage = "active" | "draining" | "leaving";
-
 /**
- * An instance of a service, kept registered: when its lease is lost, its session replaced or its key deleted, it is registered
- * anew. Made by {@link Services.register}. Dispose of it to take the instance out: others see it drain first.
+ * Keeps an instance of a service registered: it registers again after its lease is lost or its key is deleted, and retries
+ * after any error. Created by {@link Services.register}. When it is closed or the client shuts down, the instance drains and
+ * is then removed.
  *
  * @example
  * ```ts
- * await using me = await client.services.register("catalog", { addr: "10.0.0.5:8080", zone: "a" }, { drain: 0 });
+ * const me = await client.services.register("catalog", { addr: "10.0.0.5:8080", zone: "a" }, { drain: 0 });
  * await me.update({ weight: 3 });
- * console.log(`${me.service} is told of by ${me.key}`);
+ * console.log(`${me.service} is registered as ${me.key}`);
  * for await (const state of me.changes()) {
- *   if (state === "registered") break; // … or go on, and tell your metrics
+ *   if (state === "registered") break; // or continue, and update your metrics
  *   console.log(state, me.error);
  * }
+ * await me.close();
  * ```
  */
 export class Registration implements AsyncDisposable {
-  /** The service that it serves. */
+  /** The name of the service. */
   readonly service: string;
   readonly #context: ClientContext;
   readonly #terms: RegisterTerms;
@@ -61,29 +58,29 @@ export class Registration implements AsyncDisposable {
   readonly #instanceId: string;
   readonly #key: RegistrationKey;
   readonly #state = new Latest<RegistrationState>("starting");
-  readonly #settling = new Map<Deferred<void>, number>();
-  /** Aborts when the key is to be deleted, and nothing else matters any more. */
+  /** Callers of `register` and `update`, with the version that each waits for. */
+  readonly #waiters = new Map<Deferred<void>, number>();
+  /** Aborts after draining, when only the deletion of the key remains. */
   readonly #leave = new AbortController();
-  readonly #closed: AbortSignal;
-  readonly #timeoutMs: number;
+  readonly #stops: (() => void)[] = [];
   #instance: Instance;
-  #stage: Stage = "active";
-  /** Null: not asked yet. */
+  /** Null until the first health check has answered. */
   #isHealthy: boolean | null;
   #error: unknown = null;
-  /** Grows whenever what is to be registered changes. */
+  /** Increases whenever the desired value changes. */
   #version = 1;
+  /** The last version that was written; 0 while `register` is pending. */
   #settledVersion = 0;
-  #wake: Deferred<void> = deferred();
+  /** Aborts when `#version` increases. */
+  #superseded = new AbortController();
+  /** Both are set when closing starts. */
+  #draining: Promise<void> | null = null;
   #closing: Promise<void> | null = null;
-  #stopListening = () => {};
 
   /** @internal */
   constructor(context: ClientContext, service: string, instance: Instance, terms: RegisterTerms) {
     this.service = service;
     this.#context = context;
-    this.#closed = context.closed;
-    this.#timeoutMs = context.transport.timeoutMs;
     this.#terms = terms;
     this.#instance = instance;
     this.#sessions = new SessionSource(context.sessions, terms);
@@ -98,12 +95,12 @@ export class Registration implements AsyncDisposable {
     return this.#key.key;
   }
 
-  /** How the entry stands. */
+  /** The current state. */
   get state(): RegistrationState {
     return this.#state.value;
   }
 
-  /** Why it is not registered: the last failure, what blocks it, or what the health check said. Null while it is. */
+  /** Why it is not registered: the last failure, the conflict, or the health check's error. Null while it is registered. */
   get error(): unknown {
     return this.#error;
   }
@@ -114,67 +111,80 @@ export class Registration implements AsyncDisposable {
   }
 
   /**
-   * Changes what is registered, except the address. Resolves when others can see it, or as soon as it is known that the
-   * instance is not shown (`unhealthy`).
-   * @throws ConclaveError TIMEOUT or CANCELLED, after which it is still going to be changed; CLOSED after the end
+   * Changes any field except the address. Resolves when callers can see the change, or when the instance is known to be
+   * hidden (`unhealthy`).
+   * @throws ConclaveError TIMEOUT, CANCELLED or PERMISSION_DENIED, after which the change is still retried; CLOSED
    */
   async update(change: Partial<Omit<Instance, "addr">>, options: CallOptions = {}): Promise<void> {
-    if (this.#closing !== null || this.state === "ended") throw endedError(this.#error);
+    if (this.#closing !== null) throw endedError(this.#error);
     this.#instance = checkedInstance({ ...this.#instance, ...change, addr: this.#instance.addr });
     this.#changed();
-    const { signal, timeoutMs = this.#timeoutMs } = limitsOf(options);
+    const { signal, timeoutMs = this.#context.transport.timeoutMs } = limitsOf(options);
     const what = `updating ${this.#instance.addr} for ${JSON.stringify(this.service)}`;
     const { clock } = this.#context.runtime;
     using limit = new OperationLimit(clock, what, { signal, timeoutMs });
-    try {
-      await orAborted(this.settled(), limit.signal);
-    } catch (error) {
-      throw signal?.aborted ? error : failure(error, this.#error, this.state);
-    }
+    await this.settled(limit.signal);
   }
 
-  /** Takes the instance out: `draining` for a while, then deleted. Never throws; calling it again waits for the first. */
+  /** Shows the instance as `draining` for the `drain` time, then removes it. Never rejects. A second call waits for the first. */
   close(): Promise<void> {
-    this.#closing ??= this.#close(this.#terms.drainMs);
-    return this.#closing;
+    return this.#close(this.#terms.drainMs);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
-  /** @internal Ends without draining. */
+  /** @internal Closes without draining. */
   abandon(): Promise<void> {
-    this.#closing ??= this.#close(0);
-    return this.#closing;
+    return this.#close(0);
   }
 
-  /** @internal Begins to register. `signal` ends it. */
+  /** @internal Starts registering. `signal` closes the registration. */
   start(signal: AbortSignal | undefined): void {
-    const { health } = this.#terms;
-    const stops = [
-      onAbort(signal, () => void this.close()),
-      onAbort(this.#closed, () => void this.abandon()),
-    ];
-    this.#stopListening = () => {
-      for (const stop of stops.splice(0)) stop();
+    const { closed, lifecycle, runtime } = this.#context;
+    // A shutdown does not wait for the deletion, which could take as long as an outage: the key also ends with its session.
+    const drain = async () => {
+      void this.close();
+      await this.#draining;
     };
+    this.#stops.push(
+      lifecycle.onDrain(drain),
+      onAbort(signal, () => void this.close()),
+      onAbort(closed, () => void this.abandon()),
+    );
     void this.#run();
+    const { health } = this.#terms;
     if (health === null) return;
-    const { clock } = this.#context.runtime;
-    void watchHealth(clock, health, this.#leave.signal, (problem) => this.#onVerdict(problem));
+    void watchHealth(runtime.clock, health, this.#leave.signal, (problem) =>
+      this.#onHealth(problem),
+    );
   }
 
-  /** @internal Resolves when what is wanted now is so; rejects when the registration has ended. */
-  settled(): Promise<void> {
-    if (this.#settledVersion >= this.#version) return Promise.resolve();
-    if (this.state === "ended") return Promise.reject(endedError(this.#error));
+  /** @internal Resolves when the current version is written. */
+  async settled(limit: AbortSignal): Promise<void> {
+    if (this.#settledVersion >= this.#version) return;
     const waiter = deferred<void>();
-    this.#settling.set(waiter, this.#version);
-    return waiter.promise;
+    this.#waiters.set(waiter, this.#version);
+    try {
+      await orAborted(waiter.promise, limit);
+    } catch (error) {
+      const isTimeout = error instanceof ConclaveError && error.code === "TIMEOUT";
+      throw isTimeout ? this.#explainTimeout(error) : error;
+    } finally {
+      this.#waiters.delete(waiter);
+    }
   }
 
-  #onVerdict(problem: unknown): void {
+  #explainTimeout(timeout: ConclaveError): unknown {
+    const cause = this.#error;
+    if (this.state === "blocked") return cause;
+    if (cause === null) return timeout;
+    const message = `${timeout.message}; before that, ${cause instanceof Error ? cause.message : cause}`;
+    return new ConclaveError("TIMEOUT", "not-applied", message, { cause });
+  }
+
+  #onHealth(problem: unknown): void {
     const isHealthy = problem === null;
     if (!isHealthy) this.#error = problem;
     if (isHealthy === this.#isHealthy) return;
@@ -184,76 +194,73 @@ export class Registration implements AsyncDisposable {
 
   #changed(): void {
     this.#version += 1;
-    this.#wake.resolve();
+    this.#superseded.abort();
   }
 
-  /** What the key shall hold; null: it shall not be there; undefined: not known yet. */
-  #wanted(): string | null | undefined {
-    if (this.#stage === "leaving") return null;
-    if (this.#isHealthy === null) return undefined;
+  /** The value that the key should have; null if the key should not exist. */
+  #desiredValue(): string | null {
     if (!this.#isHealthy && this.#terms.whenUnhealthy === "remove") return null;
-    const shown = this.#isHealthy ? "up" : "unhealthy";
-    const status = this.#stage === "draining" ? "draining" : shown;
+    const health = this.#isHealthy ? "up" : "unhealthy";
+    const status = this.#draining === null ? health : "draining";
     return encodeEndpoint(this.#instance, status, this.#instanceId);
   }
 
-  /** Makes what is so equal to what is wanted, until the end. */
+  /** Supervises one version after the other, so that writes never overlap and a new version does not wait for a backoff. */
   async #run(): Promise<void> {
-    const { clock, prng } = this.#context.runtime;
-    const backoff = new Backoff(prng, HEAL_MIN_MS, HEAL_MAX_MS);
-    while (!this.#leave.signal.aborted) {
-      this.#wake = deferred();
-      const version = this.#version;
-      const startedMs = clock.nowMs();
-      try {
-        await this.#makeSo(version);
-        if (clock.nowMs() - startedMs >= HEAL_MAX_MS) backoff.reset();
-      } catch (error) {
-        if (this.#leave.signal.aborted) return;
-        this.#error = error;
-        if (isFinalError(error)) {
-          void this.abandon();
-          return;
-        }
-        this.#state.set("healing");
-      }
-      if (version === this.#version) await this.#rest(backoff.nextDelayMs());
+    const { closed, runtime } = this.#context;
+    const { clock, prng } = runtime;
+    const subject = `the registration ${JSON.stringify(this.key)}`;
+    const reporter = new ErrorReporter(subject, "CONCLAVE_REGISTRATION", this.#terms.onError);
+    // Slows down two registrations that keep replacing each other.
+    const rewrites = new Backoff(prng, BACKGROUND_DELAY.minMs, BACKGROUND_DELAY.maxMs);
+    while (!this.#leave.signal.aborted && !closed.aborted) {
+      this.#superseded = new AbortController();
+      const { signal } = this.#superseded;
+      await supervise(this.#context, { signal, reporter }, async () => {
+        const startedMs = clock.nowMs();
+        await this.#maintain(signal).catch((error) => {
+          if (!signal.aborted) this.#onFailure(error);
+          throw error;
+        });
+        if (clock.nowMs() - startedMs > 2 * BACKGROUND_DELAY.maxMs) rewrites.reset();
+        return rewrites.nextDelayMs();
+      });
     }
   }
 
-  /** Resolves when it is no longer so, or no longer wanted. @throws what it fails with */
-  async #makeSo(version: number): Promise<void> {
-    const { signal } = this.#leave;
-    const value = this.#wanted();
-    if (value === undefined) return this.#wake.promise;
-    if (value === null) return this.#withdraw(version);
+  /** Writes the desired value, and resolves when it has to be written again. @throws also when `superseded` aborts */
+  async #maintain(superseded: AbortSignal): Promise<void> {
+    if (this.#isHealthy === null) return untilEvent(superseded, () => []);
+    const version = this.#version;
+    const value = this.#desiredValue();
+    if (value === null) return this.#withdraw(version, superseded);
     const session = this.#sessions.usable();
-    const leaseId = await session.open({ signal });
-    const { holder, revision } = await this.#put(value, leaseId, session);
+    const { holder, revision } = await this.#put(value, session);
     if (holder === "ours") this.#settle(version, this.#isHealthy ? "registered" : "unhealthy");
     else this.#block();
-    const watching = this.#key.onTaken(revision, () => this.#wake.resolve());
-    const stopListening = onAbort(session.signal, () => this.#wake.resolve());
-    await this.#wake.promise;
-    stopListening();
-    watching.close();
-    if (version === this.#version && holder === "ours") this.#onDisturbed(session);
+    using ended = new JointSignal(superseded, session.signal);
+    await untilEvent(ended.signal, (...callbacks) => [this.#key.onTaken(revision, ...callbacks)]);
+    if (holder !== "ours") return;
+    const message = `${JSON.stringify(this.key)} was deleted, or overwritten by another`;
+    this.#onFailure(new ConclaveError("FAILED_PRECONDITION", "not-applied", message));
   }
 
-  /** Resolves as {@link #makeSo} does: a put that was answered by silence may still bring the key back. */
-  async #withdraw(version: number): Promise<void> {
+  /** Deletes the key. Resolves if a put with an unknown outcome brings it back. */
+  async #withdraw(version: number, superseded: AbortSignal): Promise<void> {
     const removed = this.#key.mayExist ? await this.#key.remove(this.#leave.signal) : null;
     this.#settle(version, "unhealthy");
-    if (removed === null || !this.#key.wasUncertain) return this.#wake.promise;
-    const wake = () => this.#wake.resolve();
-    const watching = onFirst(this.#context, "put", this.key, removed.revision + 1, wake, wake);
-    await this.#wake.promise;
-    watching.close();
+    await untilEvent(superseded, (...callbacks) =>
+      removed !== null && this.#key.wasUncertain
+        ? [onFirst(this.#context, "put", this.key, removed.revision + 1, ...callbacks)]
+        : [],
+    );
   }
 
-  async #put(value: string, leaseId: bigint, session: Session) {
+  async #put(value: string, session: Session) {
+    const { signal } = this.#leave;
+    const leaseId = await session.open({ signal });
     try {
-      return await this.#key.put(value, leaseId, this.#leave.signal);
+      return await this.#key.put(value, leaseId, signal);
     } catch (error) {
       const isLeaseGone = error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND";
       if (isLeaseGone) session.onLeaseNotFound();
@@ -265,10 +272,8 @@ export class Registration implements AsyncDisposable {
     this.#settledVersion = version;
     if (this.#isHealthy) this.#error = null;
     this.#state.set(state);
-    for (const [waiter, wantedVersion] of this.#settling) {
-      if (wantedVersion > version) continue;
-      this.#settling.delete(waiter);
-      waiter.resolve();
+    for (const [waiter, awaitedVersion] of this.#waiters) {
+      if (awaitedVersion <= version) waiter.resolve();
     }
   }
 
@@ -278,56 +283,46 @@ export class Registration implements AsyncDisposable {
     this.#state.set("blocked");
   }
 
-  #onDisturbed(session: Session): void {
-    const message = `${JSON.stringify(this.key)} was deleted, or overwritten by another`;
-    this.#error = session.signal.aborted
-      ? session.signal.reason
-      : new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
+  #onFailure(error: unknown): void {
+    this.#error = error;
     this.#state.set("healing");
+    if (!isKind(error, "denied", "invalid")) return;
+    // Waiting would not help the callers. Only `register` gives up the registration too.
+    for (const waiter of this.#waiters.keys()) waiter.reject(error);
+    if (this.#settledVersion === 0) void this.abandon();
   }
 
-  /** A pause, cut short by the end and by another wish. */
-  async #rest(delayMs: number): Promise<void> {
-    const resting = new AbortController();
-    const stop = onAbort(this.#leave.signal, () => resting.abort());
-    const { clock } = this.#context.runtime;
-    this.#wake = deferred();
-    const resumed = pause(clock, delayMs, resting.signal).catch(() => {});
-    await Promise.race([this.#wake.promise, resumed]);
-    stop();
-    resting.abort();
+  #close(drainMs: number): Promise<void> {
+    this.#draining ??= this.#drain(drainMs);
+    this.#closing ??= this.#draining.then(() => this.#finish());
+    return this.#closing;
   }
 
-  async #close(drainMs: number): Promise<void> {
-    const isShown = this.state === "registered" && !this.#closed.aborted;
-    if (isShown && drainMs > 0) {
-      this.#stage = "draining";
+  async #drain(drainMs: number): Promise<void> {
+    const { closed, runtime } = this.#context;
+    if (this.state === "registered" && drainMs > 0) {
       this.#changed();
-      await pause(this.#context.runtime.clock, drainMs, this.#closed).catch(() => {});
+      await pause(runtime.clock, drainMs, closed).catch(() => {});
     }
-    this.#stage = "leaving";
     this.#leave.abort(endedError(null));
     this.#changed();
-    this.#stopListening();
-    if (this.state !== "ended") await this.#finish();
   }
 
   async #finish(): Promise<void> {
+    for (const stop of this.#stops.splice(0)) stop();
     const closing = this.#sessions.close();
-    if (!this.#closed.aborted) await this.#clear();
+    if (!this.#context.closed.aborted) await this.#deleteKey();
     await closing;
-    const error = this.#error;
     this.#state.set("ended");
     this.#state.end(null);
-    for (const waiter of this.#settling.keys()) waiter.reject(endedError(error));
-    this.#settling.clear();
+    for (const waiter of this.#waiters.keys()) waiter.reject(endedError(this.#error));
   }
 
-  /** Deletes the key; if that fails now, in the background, until the session that it rests on is lost. */
-  async #clear(): Promise<void> {
+  /** If the deletion fails, it is retried in the background until the session is lost. */
+  async #deleteKey(): Promise<void> {
     let failed = false;
     try {
-      if (this.#key.mayExist) await this.#key.remove(this.#closed);
+      if (this.#key.mayExist) await this.#key.remove(this.#context.closed);
     } catch {
       failed = true;
     }
@@ -342,7 +337,7 @@ export class Registration implements AsyncDisposable {
 
 printed(Registration.prototype, ({ key, state, error }) => ({ key, state, error }));
 
-/** Registers, and waits until that is done. */
+/** Creates a registration and waits for its first write. */
 export async function openRegistration(
   context: ClientContext,
   service: string,
@@ -353,6 +348,7 @@ export async function openRegistration(
   const { signal } = options;
   const checked = checkedInstance(instance);
   if (signal?.aborted) throw endedBy(signal, "not-applied");
+  if (context.lifecycle.isShuttingDown) throw closingError();
   const registration = new Registration(context, service, checked, terms);
   const what = `registering ${checked.addr} for ${JSON.stringify(service)}`;
   using limit = new OperationLimit(context.runtime.clock, what, {
@@ -361,23 +357,12 @@ export async function openRegistration(
   });
   registration.start(signal);
   try {
-    await orAborted(registration.settled(), limit.signal);
+    await registration.settled(limit.signal);
     return registration;
   } catch (error) {
-    const { error: why, state } = registration;
     await registration.abandon();
-    throw signal?.aborted ? error : failure(error, why, state);
+    throw error;
   }
-}
-
-/** What blocked it says more than that time ran out. */
-function failure(error: unknown, why: unknown, state: RegistrationState): unknown {
-  if (state === "blocked") return why;
-  if (why === null || why === error) return error;
-  if (why instanceof ConclaveError && isFinalError(why)) return why;
-  const last = why instanceof Error ? why.message : String(why);
-  const message = `${(error as Error).message}; before that, ${last}`;
-  return new ConclaveError("TIMEOUT", "not-applied", message, { cause: why });
 }
 
 function endedError(cause: unknown): ConclaveError {

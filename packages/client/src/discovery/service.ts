@@ -10,7 +10,7 @@ import { Mirror } from "../mirror/mirror.ts";
 import type { MirrorBatch } from "../mirror/mirror-state.ts";
 import { printed } from "../printed.ts";
 import { Balancer } from "./balancer.ts";
-import { decodeEndpoint, type Endpoint, servicePrefix } from "./endpoint.ts";
+import { decodeEndpoint, type Endpoint, isInstanceOf, servicePrefix } from "./endpoint.ts";
 import { EndpointList } from "./endpoint-list.ts";
 import { balanceTerms, type UseOptions, waitMsOf } from "./options.ts";
 
@@ -173,13 +173,13 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
     this.name = name;
     this.#context = context;
     this.#balancer = new Balancer(context.runtime, balanceTerms(options));
-    const { signal } = options;
+    const { signal, onError } = options;
     const prefix = servicePrefix(name);
     this.#mirror = new Mirror<Endpoint>(
       context,
       { prefix },
       decoderOf(decodeEndpoint),
-      signal === undefined ? {} : { signal },
+      { ...(signal && { signal }), ...(onError && { onError }) },
       (batch) => this.#refresh(batch),
     );
     void this.#endWithMirror();
@@ -214,7 +214,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
     return this.#mirror.failure;
   }
 
-  /** Yields the endpoints now, then as they change; a slow reader skips what was superseded. Ends as a mirror's changes do. */
+  /** Yields the endpoints now, then as they change; a slow reader skips what was superseded. Ends when it or the client is closed. */
   [Symbol.asyncIterator](): AsyncIterableIterator<readonly Endpoint[]> {
     return this.#endpoints.read();
   }
@@ -296,7 +296,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
     try {
       for (;;) {
         const { done, value } = await orAborted(reader.next(), limit.signal);
-        if (done) throw noEndpointError(this.name);
+        if (done) throw this.failure ?? noEndpointError(this.name);
         if (value.length > 0) return;
       }
     } catch (error) {
@@ -330,7 +330,13 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
     await this.#mirror.ready();
   }
 
-  #refresh(batch: MirrorBatch<Endpoint>): void {
+  #refresh(all: MirrorBatch<Endpoint>): void {
+    const batch = { puts: new Map(all.puts), deletes: new Set(all.deletes) };
+    for (const [key, endpoint] of all.puts) {
+      if (isInstanceOf(this.name, endpoint)) continue;
+      batch.puts.delete(key);
+      batch.deletes.add(key);
+    }
     this.#balancer.apply(batch);
     this.#list.apply(batch);
     this.#endpoints.setLazily(() => this.#list.inOrder());
@@ -338,7 +344,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
 
   async #endWithMirror(): Promise<void> {
     try {
-      for await (const _ of this.#mirror.changes());
+      for await (const _ of this.#mirror.changesUntilClosed());
       this.#endpoints.end(null);
     } catch (error) {
       this.#endpoints.end(error);

@@ -26,14 +26,14 @@ export class Services {
   }
 
   /**
-   * Registers an instance of `service`, and keeps it registered until it is disposed of. Resolves when others can see it,
+   * Registers an instance of `service`, and keeps it registered until it or the client is closed. Resolves when others can see it,
    * or when its health check said that they shall not yet.
    *
    * @throws TypeError or RangeError for a wrong argument; ConclaveError ALREADY_EXISTS if another kept the address for all of
-   *   `timeout`, TIMEOUT with what it failed with last as `cause`, CANCELLED, PERMISSION_DENIED. Nothing is left behind.
+   *   `timeout`, TIMEOUT with what it failed with last as `cause`, CANCELLED, CLOSED, PERMISSION_DENIED. Nothing is left behind.
    * @example
    * ```ts
-   * await using me = await client.services.register(
+   * const me = await client.services.register(
    *   "catalog",
    *   { addr: "10.0.0.5:8080", weight: 2, zone: "a", meta: { version: "1.4.0" } },
    *   { health: () => process.uptime() > 0, drain: 0 },

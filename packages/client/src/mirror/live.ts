@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { KeyValue } from "../kv/key-value.ts";
-import { type Bytes, bytesFrom, Namespace } from "../kv/keys.ts";
+import { type Bytes, bytesFrom, Namespace, textOf } from "../kv/keys.ts";
 import { decoderOf, type ValueCodec } from "../kv/value-codec.ts";
 import { printed } from "../printed.ts";
 import { Mirror, type MirrorOptions } from "./mirror.ts";
@@ -17,7 +17,9 @@ export async function readFallbackFile<T>(
   key: Bytes,
   codec: ValueCodec<T>,
 ): Promise<T> {
-  const value = new Uint8Array(await readFile(path));
+  const file = await readFile(path);
+  const hasBom = file.toString("utf8", 0, 3) === "\uFEFF"; // The editor's, not a part of the value.
+  const value = new Uint8Array(file.subarray(hasBom ? 3 : 0));
   const pair = new KeyValue(new Namespace(""), {
     key: bytesFrom(key),
     value,
@@ -110,7 +112,7 @@ export class Live<T> implements AsyncDisposable {
 
   /** @internal */
   constructor(context: ClientContext, key: Bytes, codec: ValueCodec<T>, options: LiveOptions<T>) {
-    this.#key = typeof key === "string" ? key : new TextDecoder().decode(key);
+    this.#key = typeof key === "string" ? key : textOf(bytesFrom(key, "key"));
     const hasFallback = "fallback" in options;
     this.#fallback = hasFallback
       ? { value: options.fallback as T, revision: null, source: "fallback" }
@@ -171,14 +173,14 @@ export class Live<T> implements AsyncDisposable {
     return this.#mirror.synced;
   }
 
-  /** Yields the value now, then each new one that the reader is fast enough to see. It ends as a mirror's batches do. */
+  /** Yields the value now, then each new one that the reader is fast enough to see. Ends when it or the client is closed. */
   async *[Symbol.asyncIterator](): AsyncGenerator<LiveValue<T>, void, undefined> {
     let yielded: LiveValue<T> | null = null;
     if (this.#shown !== null) {
       yielded = this.#shown;
       yield yielded;
     }
-    for await (const _ of this.#mirror.changes()) {
+    for await (const _ of this.#mirror.changesUntilClosed()) {
       const shown = this.#shown;
       if (shown === null || shown === yielded) continue;
       yielded = shown;

@@ -1,15 +1,16 @@
 import { KV, type Event as WireEvent, type KeyValue as WireKeyValue } from "@conclave/wire";
-import { onAbort, pause } from "../abort.ts";
+import { onAbort } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError, type ErrorCode } from "../errors.ts";
+import { ConclaveError } from "../errors.ts";
 import type { KeyRange } from "../kv/keys.ts";
-import { Backoff } from "../retry.ts";
+import { isKind } from "../retry.ts";
+import { type ErrorReporter, type NextStep, supervise } from "../supervisor.ts";
 import type { Transport } from "../transport/transport.ts";
 
-/** Pairs asked for at once, so that a large range does not come as one message. Count; Go's mirror asks for the least. */
+/** Pairs in one page, so that a large range does not arrive as one message. Count; Go's mirror uses the minimum. */
 const PAGE_PAIRS_MIN = 1_000;
 const PAGE_PAIRS_MAX = 10_000;
-/** A page of small pairs has as many as fit into this. Bytes. */
+/** Target size of a page of small pairs. Bytes. */
 const PAGE_BYTES = 2 ** 20;
 
 /** All pairs of a range at one revision. */
@@ -57,49 +58,30 @@ function keyAfter(key: Uint8Array): Uint8Array {
   return after;
 }
 
-/** Who keeps the copy. What it throws ends the source. */
+/** Receives what a {@link MirrorSource} reads. An INVALID_VALUE error thrown here ends the source. */
 interface MirrorSourceSink {
   onSnapshot(snapshot: Snapshot, isSameStore: boolean): void;
   onEvents(events: readonly WireEvent[]): void;
-  /** The server serves the watch, or no longer does. */
+  /** The server has started or stopped serving the watch. */
   onSynced(synced: boolean): void;
-  /** It did not work, and will be tried again. */
-  onTrouble(error: unknown): void;
-  /** It is over. Last. */
+  /** The first read failed and will be retried. */
+  onFirstReadFailed(error: unknown): void;
+  /** The source has ended. No call follows. */
   onFailed(error: unknown): void;
 }
 
-/** Pauses between attempts to read the range anew, ms. */
-const RETRY_MIN_MS = 20;
-const RETRY_MAX_MS = 5_000;
-
-/** Errors that reading anew cannot mend. */
-const FINAL: ReadonlySet<ErrorCode> = new Set([
-  "CANCELLED",
-  "CLOSED",
-  "INVALID_ARGUMENT",
-  "INVALID_VALUE",
-  "PERMISSION_DENIED",
-  "UNAUTHENTICATED",
-  "UNIMPLEMENTED",
-]);
-
-/** Whether reading anew cannot mend it. */
-export function isFinalError(error: unknown): boolean {
-  return !(error instanceof ConclaveError) || FINAL.has(error.code);
-}
-
 /**
- * Reads a range at a revision and watches it from the next one, and does so again whenever the watch cannot go on:
- * after a compaction (failure mode 11), or when the store was wiped, restored or replaced (failure mode 13).
+ * Reads a range at a revision and watches it from the next one. It starts over whenever the watch cannot continue: after a
+ * compaction (failure mode 11), when the store was wiped, restored or replaced (failure mode 13), or after any error.
  */
 export class MirrorSource {
   readonly #context: ClientContext;
   readonly #range: KeyRange;
   readonly #sink: MirrorSourceSink;
   readonly #stop = new AbortController();
-  /** The last snapshot, and whether the store it was read from has since gone back. */
+  /** The last snapshot, without its pairs. */
   #last: Snapshot | null = null;
+  /** Whether the store has gone back since the last snapshot. */
   #isRegressed = false;
 
   constructor(context: ClientContext, range: KeyRange, sink: MirrorSourceSink) {
@@ -108,31 +90,34 @@ export class MirrorSource {
     this.#sink = sink;
   }
 
-  /** Ends it without a word to the sink. */
+  /** Ends the source without notifying the sink. */
   stop(): void {
     this.#stop.abort();
   }
 
-  async run(): Promise<void> {
-    const { clock, prng } = this.#context.runtime;
-    const { signal } = this.#stop;
-    const backoff = new Backoff(prng, RETRY_MIN_MS, RETRY_MAX_MS);
-    while (!signal.aborted) {
+  start(reporter: ErrorReporter): void {
+    let attempts = 0;
+    const isFirstRead = () => attempts === 1 && this.#last === null;
+    // The caller still awaits the first read, so it can be told about a mistake directly.
+    const isFatal = (error: unknown) =>
+      (isFirstRead() && isKind(error, "denied", "invalid")) ||
+      (error instanceof ConclaveError && error.code === "INVALID_VALUE");
+    supervise(this.#context, { signal: this.#stop.signal, reporter, isFatal }, async () => {
+      attempts += 1;
       try {
-        const snapshot = await this.#takeSnapshot();
-        backoff.reset();
-        await this.#follow(snapshot);
+        return await this.#readAndFollow();
       } catch (error) {
-        if (signal.aborted) return;
-        if (isFinalError(error)) {
-          this.#sink.onFailed(error);
-          return;
-        }
-        this.#isRegressed ||= (error as ConclaveError).code === "REVISION_REGRESSED";
-        this.#sink.onTrouble(error);
-        await pause(clock, backoff.nextDelayMs(), signal).catch(() => {}); // The loop looks at it.
+        if (isFirstRead() && !isFatal(error)) this.#sink.onFirstReadFailed(error);
+        throw error;
       }
-    }
+    }).catch((error) => this.#sink.onFailed(error));
+  }
+
+  async #readAndFollow(): Promise<NextStep> {
+    const error = await this.#follow(await this.#takeSnapshot());
+    if (!isKind(error, "lost")) throw error;
+    this.#isRegressed = (error as ConclaveError).code === "REVISION_REGRESSED";
+    return "again";
   }
 
   async #takeSnapshot(): Promise<Snapshot> {
@@ -148,18 +133,18 @@ export class MirrorSource {
     this.#sink.onSnapshot(snapshot, isSameStore);
     this.#last = { ...snapshot, pairs: [] };
     this.#isRegressed = false;
-    signal.throwIfAborted(); // Whoever heard of it may have had enough.
+    signal.throwIfAborted(); // The sink may have stopped the source.
     return snapshot;
   }
 
-  /** Watches from the snapshot on. Rejects when that cannot go on. */
-  #follow({ revision, clusterId }: Snapshot): Promise<never> {
-    return new Promise((_, reject) => {
+  /** Watches from the snapshot on. Resolves with the error that ended the watch. */
+  #follow({ revision, clusterId }: Snapshot): Promise<unknown> {
+    return new Promise((resolve) => {
       const end = (error: unknown) => {
         stopListening();
         subscription.close();
         this.#sink.onSynced(false);
-        reject(error);
+        resolve(error);
       };
       const subscription = this.#context.hub.open(
         { ...this.#range, startRevision: revision + 1, clusterId },

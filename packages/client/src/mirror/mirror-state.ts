@@ -174,11 +174,11 @@ export class MirrorState<T> {
   #put(changes: Changes<T>, id: string, wire: WireKeyValue): void {
     changes.modRevisions.set(id, wire.modRevision);
     changes.invalid.delete(id);
-    // Copied: what stays must not keep the whole message alive that it came in.
+    // Exact copies: a mirror keeps many pairs for a long time, so they must not share any buffer.
     const pair = new KeyValue(this.#namespace, {
       ...wire,
-      key: Uint8Array.from(wire.key),
-      value: Uint8Array.from(wire.value),
+      key: new Uint8Array(wire.key),
+      value: new Uint8Array(wire.value),
     });
     try {
       if (isStrange(id)) throw invalidValueError(pair.keyText, "the key is not UTF-8");

@@ -5,13 +5,13 @@ import { checkOptions, mustCount, type Rules } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
-import { type KeyRange, keptRange, type Target } from "../kv/keys.ts";
+import { type KeyRange, keptRange, type Target, textOf } from "../kv/keys.ts";
 import { decoderOf, type ValueCodec } from "../kv/value-codec.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
 import { printed } from "../printed.ts";
-import { Backoff } from "../retry.ts";
-import type { Snapshot } from "./mirror-source.ts";
-import { isFinalError, MirrorSource } from "./mirror-source.ts";
+import { Backoff, isKind } from "../retry.ts";
+import { ErrorReporter } from "../supervisor.ts";
+import { MirrorSource, type Snapshot } from "./mirror-source.ts";
 import { BatchReader, type InvalidPolicy, type MirrorBatch, MirrorState } from "./mirror-state.ts";
 
 /**
@@ -25,6 +25,7 @@ import { BatchReader, type InvalidPolicy, type MirrorBatch, MirrorState } from "
  * await using flags = await client.mirror("flags/", z.object({ enabled: z.boolean() }), {
  *   invalid: "throw", // rather no flags than old ones
  *   signal: stop.signal,
+ *   onError: (error) => console.error("the flags may be stale", error),
  * });
  * console.log(flags.size);
  * ```
@@ -35,14 +36,20 @@ export interface MirrorOptions {
    * `invalid`; `"throw"` ends the mirror with INVALID_VALUE. Default `"keep-last"`.
    */
   readonly invalid?: InvalidPolicy;
-  /** Ends the mirror, as disposing of it does; what waits on it rejects with CANCELLED. */
+  /** Ends the mirror. Pending calls and loops reject with CANCELLED. */
   readonly signal?: AbortSignal;
+  /**
+   * Receives errors that keep the mirror from updating, such as denied credentials. The mirror keeps retrying. Outages are
+   * not reported; see `synced`. Default: one process warning for each error code.
+   */
+  readonly onError?: (error: unknown) => void;
 }
 
-/** Of a live value, too. */
+/** Includes the options of a live value. */
 const RULES: Rules<MirrorOptions & { fallback?: unknown; fallbackFile?: string }> = {
   invalid: ["keep-last", "throw"],
   signal: "signal",
+  onError: "function",
   fallback: 0,
   fallbackFile: 0,
 };
@@ -96,7 +103,8 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
   #storeEpoch = 0;
   #advanced: Deferred<void> = deferred();
   #confirming: Promise<void> | null = null;
-  #over: { readonly error: unknown } | null = null;
+  /** `error` is why it ended; `readerError` is what loops reject with. */
+  #over: { readonly error: unknown; readonly readerError: unknown } | null = null;
 
   /** @internal `listener` hears of each batch first, in the turn in which it takes effect. */
   constructor(
@@ -107,7 +115,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     listener: (batch: MirrorBatch<T>) => void = () => {},
   ) {
     checkOptions(options, RULES);
-    const { invalid = "keep-last", signal } = options;
+    const { invalid = "keep-last", signal, onError } = options;
     this.#context = context;
     this.#range = keptRange(context.namespace.rangeOf(target));
     this.#state = new MirrorState(context.namespace, decode, invalid);
@@ -119,13 +127,18 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
       onSynced: (synced) => {
         this.#synced = synced;
       },
-      onTrouble: (error) => this.#ready.reject(error),
+      onFirstReadFailed: (error) => this.#ready.reject(error),
       onFailed: (error) => this.#end(error),
     });
-    this.#stops.push(onAbort(context.closed, () => this.#end(context.closed.reason)));
-    this.#stops.push(onAbort(signal, () => this.#end(endedBy(signal!, "not-applied"))));
-    if (this.#over === null) void this.#source.run();
-    else this.#stopListening();
+    const { closed, lifecycle } = context;
+    this.#stops.push(
+      onAbort(lifecycle.finished, () => this.#end(lifecycle.finished.reason, null)),
+      onAbort(closed, () => this.#end(closed.reason)),
+      onAbort(signal, () => this.#end(endedBy(signal!, "not-applied"))),
+    );
+    const subject = `the mirror of ${JSON.stringify(textOf(this.#range.key))}`;
+    if (this.#over !== null) this.#stopListening();
+    else this.#source.start(new ErrorReporter(subject, "CONCLAVE_MIRROR", onError));
   }
 
   /** Store revision that is shown. It goes back only if the store did. */
@@ -199,17 +212,18 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
   /**
    * The changes, from here on. The first batch is everything there is; each later one is what changed since the reader took
    * the one before, so a slow reader gets fewer and larger batches and skips what was superseded. Any number may read,
-   * each for itself. It ends when the mirror is disposed of, and rejects with what else ended it.
+   * each for itself. It ends without an error when the mirror is closed, or the client shuts down with a grace period.
    *
    * A method, and not the mirror itself: what can be iterated both ways is given the wrong type by TypeScript as soon as
    * a program does both.
-   * @throws (from `next`) what ended the mirror: ConclaveError PERMISSION_DENIED, CANCELLED, CLOSED, INVALID_VALUE
+   * @throws (from `next`) what ended the mirror: ConclaveError CANCELLED, INVALID_VALUE, or CLOSED if the client was
+   *   closed without a grace period
    */
   changes(): AsyncIterableIterator<MirrorBatch<T>> {
     const reader = new BatchReader<T>((left) => this.#readers.delete(left));
     if (this.#hasSnapshot) reader.push(this.#everything());
     if (this.#over === null) this.#readers.add(reader);
-    else reader.end(this.#over.error);
+    else reader.end(this.#over.readerError);
     return reader;
   }
 
@@ -276,6 +290,15 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     return this.#ready.promise;
   }
 
+  /** @internal {@link changes} for a view of the latest value. Such a loop misses nothing by ending, so it ends with any close. */
+  async *changesUntilClosed(): AsyncGenerator<MirrorBatch<T>, void, undefined> {
+    try {
+      yield* this.changes();
+    } catch (error) {
+      if (error !== this.#context.closed.reason) throw error;
+    }
+  }
+
   #everything(): MirrorBatch<T> {
     const { entries, invalid, revision } = this.#state;
     return { puts: entries, deletes: new Set(), invalid, revision, resync: true };
@@ -320,7 +343,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
    * Asks the store whether the range still is what is shown here: no key written since, and as many keys as there are
    * here, so none deleted. That holds on every server, where the answer to a progress request can overtake events
    * (etcd#15220).
-   * @throws what asking again cannot mend
+   * @throws an error that a retry would not fix
    */
   async #confirm(): Promise<void> {
     const { revision, keyCount } = this.#state;
@@ -330,7 +353,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     try {
       answer = await this.#context.transport.call(KV.Range, request, "read");
     } catch (error) {
-      if (isFinalError(error)) throw error;
+      if (isKind(error, "denied", "invalid", "stopped")) throw error;
       return;
     }
     const isUnchanged = answer.kvs.length === 0 && answer.count === keyCount;
@@ -342,14 +365,14 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     for (const stop of this.#stops.splice(0)) stop();
   }
 
-  #end(error: unknown): void {
+  #end(error: unknown, readerError: unknown = error): void {
     if (this.#over !== null) return;
-    this.#over = { error };
+    this.#over = { error, readerError };
     this.#synced = false;
     this.#source.stop();
     this.#stopListening();
     this.#ready.reject(error ?? disposedError());
-    for (const reader of [...this.#readers]) reader.end(error);
+    for (const reader of [...this.#readers]) reader.end(readerError);
     this.#wake();
   }
 }

@@ -2,7 +2,7 @@ import type { Timer } from "@conclave/base";
 import type { WatchResponse, Event as WireEvent } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { CompactedError, ConclaveError, type ErrorCode } from "../errors.ts";
-import { Backoff } from "../retry.ts";
+import { Backoff, isKind } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import { isTokenRefusal } from "../transport/tokens.ts";
 import type { Transport } from "../transport/transport.ts";
@@ -49,16 +49,10 @@ const REFUSED_TOKENS_MAX = 2;
 /** Streams that may go on with the watches they have, beside the one for new watches. Over: the oldest ends, and its watches move. Count. */
 const OLDER_STREAMS_MAX = 32;
 
-/** Stream errors after which another stream, maybe on another member, may do better. */
-const PASSING: ReadonlySet<ErrorCode> = new Set([
-  "UNAVAILABLE",
-  "NO_LEADER",
-  "TOO_MANY_REQUESTS",
-  "CANCELLED",
-  "TIMEOUT",
-  "INTERNAL",
-  "UNKNOWN",
-]);
+/** Whether another stream, possibly on another member, may succeed. CANCELLED comes from the server or a proxy here. */
+function isTransient(error: unknown): boolean {
+  return isKind(error, "outage", "fault") || (error as ConclaveError).code === "CANCELLED";
+}
 
 /**
  * All watches of a client. They share a stream. When it breaks, every watch is created again on the next one from its own cursor, so
@@ -172,7 +166,7 @@ export class WatchHub implements WatchStreamOwner {
     for (const subscription of carried) subscription.sink.onInterrupted?.();
     const wasSent = endpoint !== null;
     if (error.code === "TOO_LARGE" && wasSent) this.#isolate(carried, error);
-    else if (error.code === "TOO_LARGE" || PASSING.has(error.code)) this.#scheduleReopen();
+    else if (error.code === "TOO_LARGE" || isTransient(error)) this.#scheduleReopen();
     else for (const subscription of carried) subscription.fail(error);
   }
 
@@ -302,7 +296,7 @@ export class WatchHub implements WatchStreamOwner {
     try {
       storeRevision = (await readFirstKey(this.#transport, subscription)).header?.revision ?? 0;
     } catch (error) {
-      if (!(error instanceof ConclaveError && PASSING.has(error.code))) {
+      if (!isTransient(error)) {
         subscription.fail(error as ConclaveError);
         return;
       }

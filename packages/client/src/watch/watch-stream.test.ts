@@ -137,3 +137,20 @@ test.each([
 ])("progress of %j is in order: %s", (version, expected) => {
   expect(answersInOrder(version)).toBe(expected);
 });
+
+test("a stalled reader pauses its watch at the byte limit, even within a response, and misses nothing", async () => {
+  const rig = new WatchRig();
+  const watch = rig.watch({ from: 5, bufferedBytesMax: 1_500 });
+  const { watchId } = rig.answerCreate(99);
+  const kv = { key: Uint8Array.of(1), value: new Uint8Array(1_000) };
+  for (const modRevision of [5, 6, 7, 7, 8, 9]) {
+    rig.push({ watchId, fragment: true, events: [{ kv: { ...kv, modRevision } }] });
+  }
+  expect(rig.caller.lastStream.takeSent(WatchService.Watch)).toMatchObject([
+    { cancelRequest: { watchId } },
+  ]);
+  expect(await take(watch, 1)).toEqual([5]);
+  expect(rig.created()).toEqual([]);
+  expect(await take(watch, 1)).toEqual([6]);
+  expect(rig.created()).toMatchObject([{ startRevision: 7 }]);
+});

@@ -39,7 +39,7 @@ export class WatchStream {
   readonly #waiting = new Set<Subscription>();
   /** Ids of the creates that were not answered, in order. */
   readonly #creating: number[] = [];
-  /** What came of responses that are sent in parts, by watch. */
+  /** For each watch in the middle of a fragmented response, the events of the revision that may still be incomplete. */
   readonly #parts = new Map<number, WireEvent[]>();
   /** Ids of the watches that a progress request is about. */
   #asked: readonly number[] = [];
@@ -133,7 +133,10 @@ export class WatchStream {
   }
 
   #forget(subscription: Subscription): void {
-    if (subscription.watchId !== null) this.#byId.delete(subscription.watchId);
+    if (subscription.watchId !== null) {
+      this.#byId.delete(subscription.watchId);
+      this.#parts.delete(subscription.watchId);
+    }
     subscription.watchId = null;
     subscription.stream = null;
   }
@@ -148,7 +151,7 @@ export class WatchStream {
       const subscription = this.#byId.get(watchId);
       if (subscription === undefined) return;
       if (response.canceled) this.#onCanceled(subscription, response);
-      else if (response.fragment) this.#keepPart(response);
+      else if (response.fragment) this.#onFragment(subscription, response);
       else this.#owner.onEvents(subscription, this.#whole(response), this);
     }
   }
@@ -198,10 +201,18 @@ export class WatchStream {
     }
   }
 
-  #keepPart({ watchId, events }: WatchResponse): void {
-    const parts = this.#parts.get(watchId);
-    if (parts === undefined) this.#parts.set(watchId, [...events]);
-    else for (const event of events) parts.push(event);
+  /** Delivers the revisions that are complete, so that a watch can pause in the middle of a very large response. */
+  #onFragment(subscription: Subscription, response: WatchResponse): void {
+    const { events } = this.#whole(response);
+    const lastRevision = events.at(-1)?.kv?.modRevision;
+    const completeCount = events.findLastIndex(({ kv }) => kv?.modRevision !== lastRevision) + 1;
+    this.#parts.set(response.watchId, events.slice(completeCount));
+    if (completeCount === 0) return;
+    this.#owner.onEvents(
+      subscription,
+      { ...response, events: events.slice(0, completeCount) },
+      this,
+    );
   }
 
   #whole(response: WatchResponse): WatchResponse {

@@ -99,7 +99,8 @@ function watchEvents(namespace: Namespace, events: readonly WireEvent[]): WatchE
  *   only: "delete",
  *   previous: true, // what was in them
  *   signal: stop.signal,
- *   bufferedEventsMax: 100, // beyond it the server waits for us
+ *   bufferedEventsMax: 100, // beyond either limit, the server waits for the reader
+ *   bufferedBytesMax: 2 ** 20,
  * });
  * await gone.started(); // from here on nothing is missed
  * await client.kv.put("carts/7", "tea");
@@ -118,11 +119,13 @@ export interface WatchOptions {
   /** Ends the watch: what waits for an event rejects with CANCELLED. */
   readonly signal?: AbortSignal;
   /**
-   * Events held for a slow reader. Beyond it the server is asked to stop, and the watch goes on from its cursor once
-   * half of them are read: a slow reader loses nothing and holds no memory, but one that is slower than the store's
-   * compaction ends with COMPACTED. Count, default 4096. A single revision may exceed it.
+   * Events buffered for a slow reader. At this limit the watch pauses, and it resumes from its cursor when half of them are
+   * read. A slow reader loses nothing, but one that falls behind the store's compaction ends with COMPACTED. Count, default
+   * 4096. The last response may exceed it.
    */
   readonly bufferedEventsMax?: number;
+  /** The same limit for the size of the buffered keys and values. Bytes, default 16 MiB. */
+  readonly bufferedBytesMax?: number;
 }
 
 const RULES: Rules<WatchOptions> = {
@@ -131,13 +134,20 @@ const RULES: Rules<WatchOptions> = {
   previous: 0,
   signal: "signal",
   bufferedEventsMax: 0,
+  bufferedBytesMax: 0,
 };
 
 const BUFFERED_EVENTS_MAX_DEFAULT = 4_096;
+const BUFFERED_BYTES_MAX_DEFAULT = 16 * 2 ** 20;
+
+function sizeBytesOf({ kv, previous }: WatchEvent): number {
+  return kv.key.length + kv.value.length + (previous?.value.length ?? 0);
+}
 
 /**
  * The changes of some keys, in revision order, each once, without a gap: over stream breaks, member changes and server
- * restarts. Watching starts when it is made, not when it is first read. It has one reader.
+ * restarts. Watching starts when it is made, not when it is first read. It has one reader. It ends without an error when the
+ * client shuts down with a grace period, and with CLOSED when the client is closed without one.
  *
  * @throws (from `next`) CompactedError if the revision to go on from was compacted; ConclaveError CANCELLED, CLOSED,
  *   PERMISSION_DENIED, REVISION_REGRESSED
@@ -154,8 +164,10 @@ const BUFFERED_EVENTS_MAX_DEFAULT = 4_096;
 export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable {
   readonly #subscription: Subscription;
   readonly #bufferedEventsMax: number;
-  readonly #stopListening: () => void;
-  readonly #buffer: WatchEvent[] = [];
+  readonly #bufferedBytesMax: number;
+  readonly #stops: (() => void)[] = [];
+  readonly #buffer: (WatchEvent | undefined)[] = [];
+  #unreadBytes = 0;
   /** Index of the first unread event: shifting a long array for each would cost its length. */
   #read = 0;
   readonly #reader = new AsyncReader<WatchEvent>(
@@ -166,17 +178,22 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   #startedAt: number | null = null;
   #over: { readonly error: ConclaveError | null } | null = null;
 
-  /** @internal */
-  constructor(hub: WatchHub, namespace: Namespace, target: Target, options: WatchOptions) {
+  /** @internal `finished` ends it without an error. */
+  constructor(
+    hub: WatchHub,
+    namespace: Namespace,
+    target: Target,
+    options: WatchOptions,
+    finished?: AbortSignal,
+  ) {
     checkOptions(options, RULES);
     const { signal, only, from } = options;
-    this.#bufferedEventsMax = options.bufferedEventsMax ?? BUFFERED_EVENTS_MAX_DEFAULT;
-    mustCount(
-      this.#bufferedEventsMax >= 1,
-      "bufferedEventsMax",
-      "1 or more",
-      this.#bufferedEventsMax,
-    );
+    const eventsMax = options.bufferedEventsMax ?? BUFFERED_EVENTS_MAX_DEFAULT;
+    const bytesMax = options.bufferedBytesMax ?? BUFFERED_BYTES_MAX_DEFAULT;
+    mustCount(eventsMax >= 1, "bufferedEventsMax", "1 or more", eventsMax);
+    mustCount(bytesMax >= 1, "bufferedBytesMax", "1 or more", bytesMax);
+    this.#bufferedEventsMax = eventsMax;
+    this.#bufferedBytesMax = bytesMax;
     const isRevision = from === undefined || (Number.isSafeInteger(from) && from >= 1);
     mustCount(isRevision, "from", "a revision: a whole number from 1 up", from);
     const left = only === "put" ? [FilterType.NODELETE] : [FilterType.NOPUT];
@@ -193,10 +210,16 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
         onFailed: (error) => this.#end(error),
       },
     );
-    this.#stopListening = onAbort(signal, () => {
+    const cancel = () => {
       this.#dropBuffer();
       this.#end(endedBy(signal!, "not-applied"));
-    });
+    };
+    const finish = () => {
+      this.#reader.end(null);
+      this.#end(finished!.reason);
+    };
+    this.#stops.push(onAbort(finished, finish));
+    if (this.#over === null) this.#stops.push(onAbort(signal, cancel));
   }
 
   /**
@@ -243,21 +266,31 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   }
 
   #onEvents(events: readonly WatchEvent[]): void {
-    for (const event of events) this.#buffer.push(event);
+    for (const event of events) {
+      this.#buffer.push(event);
+      this.#unreadBytes += sizeBytesOf(event);
+    }
     this.#reader.wake();
-    if (this.#buffer.length - this.#read >= this.#bufferedEventsMax) this.#subscription.pause();
+    const unread = this.#buffer.length - this.#read;
+    if (unread >= this.#bufferedEventsMax || this.#unreadBytes >= this.#bufferedBytesMax) {
+      this.#subscription.pause();
+    }
   }
 
   #takeBuffered(): IteratorYieldResult<WatchEvent> | null {
     const value = this.#buffer[this.#read];
     if (value === undefined) return null;
+    this.#buffer[this.#read] = undefined;
     this.#read += 1;
+    this.#unreadBytes -= sizeBytesOf(value);
     const unread = this.#buffer.length - this.#read;
     if (unread === 0 || (this.#read >= 64 && this.#read >= unread)) {
       this.#buffer.splice(0, this.#read);
       this.#read = 0;
     }
-    if (unread <= this.#bufferedEventsMax / 2) this.#subscription.resume();
+    if (unread <= this.#bufferedEventsMax / 2 && this.#unreadBytes <= this.#bufferedBytesMax / 2) {
+      this.#subscription.resume();
+    }
     return { done: false, value };
   }
 
@@ -268,6 +301,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
 
   #dropBuffer(): void {
     this.#buffer.length = 0;
+    this.#unreadBytes = 0;
     this.#read = 0;
   }
 
@@ -275,7 +309,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     if (this.#over !== null) return;
     this.#over = { error };
     this.#subscription.close();
-    this.#stopListening?.();
+    for (const stop of this.#stops.splice(0)) stop();
     for (const starter of this.#starters.splice(0)) starter.reject(error ?? endedEarly());
     this.#reader.end(error);
   }
