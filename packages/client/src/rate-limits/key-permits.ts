@@ -2,9 +2,9 @@ import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
-import { op } from "../kv/op.ts";
+import { type Op, op } from "../kv/op.ts";
 import { drawNonce } from "../runtime.ts";
-import { DRIFT, type LimitLeases } from "./limit-leases.ts";
+import { DRIFT, type LimitLeases, ROUNDING_MS } from "./limit-leases.ts";
 import type { RevisionTimes } from "./revision-times.ts";
 import {
   type CountedPermits,
@@ -15,23 +15,24 @@ import {
   type TakenPermits,
   THIS_WRITE,
 } from "./taken-permits.ts";
+import { WriteQueue } from "./write-queue.ts";
 
 /** Calls of one process that may wait for permits of one key. Beyond it, `take` is refused with LOCAL_QUEUE_FULL. */
 export const WAITING_MAX = 10_000;
 
-/** A process takes this part of the rate ahead at most. */
+/** The largest fraction of the rate that a process reserves in advance. */
 const AHEAD_PART = 1 / 10;
-/** How long permits may be used after they were asked for: those taken ahead for this part of `per`, all for a few round trips at least. */
+/** Permits must be used soon after the request: reserved ones within this fraction of `per`, any within a few round trips. */
 const USE_PART = 1 / 10;
 const USE_ROUND_TRIPS = 2;
 const USE_MS_MIN = 50;
-/** How long it is believed that nothing is free, if nothing is known to return before: others may give back what they took ahead. ms. */
+/** The longest that a refusal is repeated without asking the server: other processes may return what they reserved. */
 const FULL_MS_MAX = 1_000;
-/** Limits of this length and longer tell new processes how old permits are, by leases, whose age is known to the second. ms. */
-const AGED_PER_MS_MIN = 10_000;
+/** Failed writes in a row after which a process joins the write queue. The first only shows that its copy was out of date. */
+const CONFLICTS_MAX = 2;
 
 /** What the keys of one limiter share. */
-export interface LimitTerms {
+export interface SharedLimit {
   readonly context: ClientContext;
   readonly times: RevisionTimes;
   readonly leases: LimitLeases;
@@ -41,11 +42,21 @@ export interface LimitTerms {
   readonly timeoutMs: number;
 }
 
-/** What came of asking for permits, before it is told to users. */
 export interface Taken {
   readonly isAllowed: boolean;
   readonly remaining: number;
   readonly retryAfterMs: number;
+}
+
+/** The server responds, but other processes kept writing the key first. This says nothing about other keys. */
+export class ContentionTimeout extends ConclaveError {}
+
+/** Too few permits were free for a caller. Valid until `untilMs`. */
+interface Shortage {
+  readonly untilMs: number;
+  readonly free: number;
+  /** In the order in which they become free. */
+  readonly returns: readonly CountedPermits[];
 }
 
 /** Permits that this process took. */
@@ -69,39 +80,40 @@ const NOTHING: Seen = { modRevision: 0, leaseId: 0n, taken: [] };
 /**
  * The permits of one key, as this process sees them.
  *
- * The store lists what was taken ({@link TakenPermits}). An entry counts until everything that was used of it is older than `per`, by the
- * clock of whoever looks: its age counts from when the looker knew it to be written, or by the age of the key's lease. The sum of all entries never exceeds the rate. So no
- * interval of the length of `per` has more used permits than that, whatever the time is on any machine.
+ * The store lists what was taken ({@link TakenPermits}). An entry counts until its last use is older than `per` by the reader's
+ * clock, measured from when the reader first knew of its revision, or by the age of the key's lease. The entries never add up
+ * to more than the rate, so no interval of length `per` contains more uses than that.
  */
 export class KeyPermits {
-  readonly #terms: LimitTerms;
+  readonly #shared: SharedLimit;
   readonly #key: string;
+  readonly #queue: WriteQueue;
+  readonly #waiting = new Set<{ readonly count: number }>();
   #seen: Seen = NOTHING;
   #own: Own | null = null;
-  /** When it was found that nothing is free, and until when that is believed. */
-  #full: { readonly untilMs: number; readonly returns: readonly CountedPermits[] } | null = null;
+  #full: Shortage | null = null;
   #asking: Promise<void> | null = null;
-  #waiting = 0;
-  #waitingPermits = 0;
+  #conflicts = 0;
   /** How many permits to take beyond those that are waited for. */
   #ahead = 0;
   #roundTripMs = 0;
 
-  constructor(terms: LimitTerms, key: string) {
-    this.#terms = terms;
+  constructor(shared: SharedLimit, key: string, queuePrefix: string) {
+    this.#shared = shared;
+    this.#queue = new WriteQueue(shared.context, queuePrefix);
     this.#key = key;
   }
 
   /** @throws ConclaveError */
   async take(count: number): Promise<Taken> {
-    const known = this.#waiting === 0 ? this.#takeHere(count) : null;
+    const known = this.#waiting.size === 0 ? this.#takeHere(count) : null;
     if (known !== null) return known;
-    if (this.#waiting >= WAITING_MAX) {
+    if (this.#waiting.size >= WAITING_MAX) {
       const message = `${WAITING_MAX} calls of this client wait for permits of ${JSON.stringify(this.#key)}`;
       throw new ConclaveError("LOCAL_QUEUE_FULL", "not-applied", message);
     }
-    this.#waiting += 1;
-    this.#waitingPermits += count;
+    const caller = { count };
+    this.#waiting.add(caller);
     try {
       for (;;) {
         await this.#inTurn(() => this.#ask());
@@ -109,20 +121,21 @@ export class KeyPermits {
         if (taken !== null) return taken;
       }
     } finally {
-      this.#waiting -= 1;
-      this.#waitingPermits -= count;
+      this.#waiting.delete(caller);
     }
   }
 
-  /** Gives permits back that were used, the last ones first. @throws ConclaveError */
+  /** Returns used permits, the newest first. @throws ConclaveError */
   async giveBack(count: number): Promise<void> {
     while (this.#asking !== null) await this.#asking.catch(() => {});
     await this.#inTurn(async () => {
+      this.#full = null;
       const own = this.#own;
       const ofOwn = Math.min(count, own?.used ?? 0);
       if (own !== null) own.used -= ofOwn;
-      const end = this.#limit();
-      while (!(await this.#write(without(this.#counted(this.#now()), count - ofOwn)))) end();
+      const checkDeadline = this.#deadline();
+      const rest = () => without(this.#counted(this.#now()), count - ofOwn);
+      while (!(await this.#write(rest(), checkDeadline))) checkDeadline();
     });
   }
 
@@ -135,35 +148,37 @@ export class KeyPermits {
     });
     const nowMs = this.#now();
     const counted = this.#counted(nowMs);
-    const count = Math.max(0, this.#terms.rate - countOf(counted));
+    const count = Math.max(0, this.#shared.rate - countOf(counted));
     const nextMs = Math.min(...counted.map(({ endMs }) => endMs));
     return { count, nextAfterMs: count > 0 ? 0 : nextMs - nowMs };
   }
 
   #now(): number {
-    return this.#terms.context.runtime.clock.nowMs();
+    return this.#shared.context.runtime.clock.nowMs();
   }
 
-  /** Throws TIMEOUT when called after the time that a call may take: others may write the key first again and again. */
-  #limit(): () => void {
-    const { timeoutMs } = this.#terms;
+  /** Returns a function that throws once `timeout` has passed. */
+  #deadline(): () => void {
+    const { timeoutMs } = this.#shared;
     const untilMs = this.#now() + timeoutMs;
     return () => {
       if (this.#now() < untilMs) return;
       const message = `taking permits of ${JSON.stringify(this.#key)} took longer than ${timeoutMs} ms`;
-      throw new ConclaveError("TIMEOUT", "not-applied", message);
+      throw new ContentionTimeout("TIMEOUT", "not-applied", message);
     };
   }
 
-  /** One request at a time: those of one process would only run into each other. */
+  /** One request at a time: concurrent writes of one process would only conflict. */
   #inTurn(act: () => Promise<void>): Promise<void> {
     this.#asking ??= act().finally(() => {
       this.#asking = null;
+      this.#conflicts = 0;
+      this.#queue.leave();
     });
     return this.#asking;
   }
 
-  /** From what is known here; null if the server has to be asked. */
+  /** Answers from local state; null if the server has to be asked. */
   #takeHere(count: number): Taken | null {
     const nowMs = this.#now();
     const own = this.#own;
@@ -171,50 +186,55 @@ export class KeyPermits {
       own.left -= count;
       own.used += count;
       own.lastUsedMs = nowMs;
-      const free = this.#terms.rate - countOf(this.#seen.taken) + own.left;
+      const free = this.#shared.rate - countOf(this.#seen.taken) + own.left;
       return { isAllowed: true, remaining: Math.max(0, free), retryAfterMs: 0 };
     }
     if (this.#full === null || nowMs >= this.#full.untilMs) return null;
-    const remaining = own !== null && nowMs < own.untilMs ? own.left : 0;
+    const remaining = this.#full.free + (own !== null && nowMs < own.untilMs ? own.left : 0);
+    if (count <= remaining) return null;
     const freeAtMs = returnOf(count - remaining, this.#full.returns);
     return { isAllowed: false, remaining, retryAfterMs: Math.max(1, freeAtMs - nowMs) };
   }
 
   async #ask(): Promise<void> {
-    await Promise.resolve(); // Who asks in the same turn is served with it.
-    const { rate, perMs, isExact } = this.#terms;
+    await Promise.resolve(); // Callers in the same tick share the request.
+    const { rate, perMs, isExact } = this.#shared;
     this.#plan();
-    const checkLimit = this.#limit();
-    for (let isFresh = false; ; checkLimit()) {
+    const checkDeadline = this.#deadline();
+    for (let isFresh = false; ; checkDeadline()) {
       const nowMs = this.#now();
       const counted = this.#counted(nowMs);
-      const free = rate - countOf(counted);
-      const wanted = this.#waitingPermits;
-      const spare = Math.floor((free - wanted) / 4); // What is scarce stays for all.
-      const ahead = isExact ? 0 : Math.min(this.#ahead, Math.floor(rate * AHEAD_PART), spare);
-      const count = Math.min(free, wanted + Math.max(0, ahead));
+      const free = Math.max(0, rate - countOf(counted));
+      let wanted = 0;
+      let isShort = false;
+      for (const { count } of this.#waiting) {
+        if (wanted + count <= free) wanted += count;
+        else isShort = true;
+      }
+      const spare = Math.floor((free - wanted) / 4); // Scarce permits are left for all processes.
+      const ahead = Math.min(this.#ahead, Math.floor(rate * AHEAD_PART), spare);
+      const count = wanted + (isExact || isShort ? 0 : Math.max(0, ahead));
       const useMs = this.#useMs(count > wanted);
-      if (free < wanted && !isFresh) {
+      if (isShort && !isFresh) {
         await this.#read();
         isFresh = true;
         continue;
       }
       if (await this.#learnAges()) continue;
       const returns = [...counted].sort((a, b) => a.endMs - b.endMs);
-      const [first] = returns;
-      const believedMs = Math.max(useMs, Math.min(FULL_MS_MAX, perMs * USE_PART));
-      const untilMs = Math.min(first?.endMs ?? nowMs, nowMs + believedMs);
-      this.#full = free < wanted ? { untilMs, returns } : null;
+      const validMs = Math.max(useMs, Math.min(FULL_MS_MAX, perMs * USE_PART));
+      const untilMs = Math.min(returns[0]?.endMs ?? nowMs, nowMs + validMs);
+      this.#full = isShort ? { untilMs, free: free - count, returns } : null;
       if (count <= 0) return;
-      const nonce = drawNonce(this.#terms.context.runtime.prng);
+      const nonce = drawNonce(this.#shared.context.runtime.prng);
       const endMs = nowMs + useMs + perMs;
       const taken = { count, revision: THIS_WRITE, useMs, nonce, endMs };
-      if (await this.#write([...counted, taken])) return;
-      isFresh = true; // For the answer had what is there.
+      if (await this.#write([...counted, taken], checkDeadline)) return;
+      isFresh = true; // A failed write returns the current value.
     }
   }
 
-  /** Takes twice as much ahead as the last time if that was used up early, and what was used of it if not. */
+  /** Doubles the reservation if the last one ran out early, and otherwise reduces it to what was used. */
   #plan(): void {
     if (this.#own === null) return;
     const { used, untilMs } = this.#own;
@@ -223,13 +243,16 @@ export class KeyPermits {
   }
 
   #useMs(isAhead: boolean): number {
-    const aheadMs = isAhead ? this.#terms.perMs * USE_PART : 0;
-    return Math.ceil(Math.max(USE_MS_MIN, aheadMs, USE_ROUND_TRIPS * this.#roundTripMs));
+    const aheadMs = isAhead ? this.#shared.perMs * USE_PART : 0;
+    // Doubling gives few distinct values, and only entries with equal values are merged.
+    let useMs = USE_MS_MIN;
+    while (useMs < USE_ROUND_TRIPS * this.#roundTripMs) useMs *= 2;
+    return Math.ceil(Math.max(useMs, aheadMs));
   }
 
-  /** What counts at the moment of a write. Of what this process has, only what it used, and from the time at which it did. */
+  /** The entries that count now. This process's own entry counts only with what was used, from the last use. */
   #counted(nowMs: number): CountedPermits[] {
-    const { times, leases, perMs } = this.#terms;
+    const { times, leases, perMs } = this.#shared;
     const own = this.#own;
     const { leaseId } = this.#seen;
     return this.#seen.taken.flatMap((permits) => {
@@ -245,7 +268,7 @@ export class KeyPermits {
       const ownEndMs = own.lastUsedMs + perMs * DRIFT;
       if (own.used === 0 || ownEndMs <= nowMs) return [];
       const used = { ...permits, count: own.used, nonce: "", endMs: ownEndMs };
-      // For others, who do not know when: since this write, or within the time that it had, whichever is over first.
+      // Other processes count from this write or from the end of `useMs`, whichever is earlier.
       return nowMs - writtenMs < permits.useMs
         ? [{ ...used, revision: THIS_WRITE, useMs: 0 }]
         : [used];
@@ -253,20 +276,23 @@ export class KeyPermits {
   }
 
   /**
-   * Has the server tell how old those permits are that may have been written long before this process looked.
-   * @returns whether that is new
+   * Requests the age of the key's lease if permits may be much older than this process can tell from revisions.
+   * @returns whether it learned something
    * @throws ConclaveError
    */
   async #learnAges(): Promise<boolean> {
-    const { times, leases, timeoutMs } = this.#terms;
+    const { times, leases, perMs, timeoutMs } = this.#shared;
+    const toleratedMs = Math.max(ROUNDING_MS, (perMs * USE_PART) / 2);
     const isOld = ({ revision, leaseAgeMs }: TakenPermits) =>
-      leaseAgeMs !== undefined && times.isBeforeFirst(revision);
+      leaseAgeMs !== undefined &&
+      revision !== THIS_WRITE &&
+      times.uncertaintyMs(revision) > toleratedMs;
     const hasOld = this.#counted(this.#now()).some(isOld);
     return hasOld && leases.learnAge(this.#seen.leaseId, timeoutMs);
   }
 
   async #read(): Promise<void> {
-    const { context, timeoutMs, times } = this.#terms;
+    const { context, timeoutMs, times } = this.#shared;
     const sentAtMs = this.#now();
     const { items, revision } = await context.kv.getAll({ key: this.#key }, { timeout: timeoutMs });
     times.note(revision, sentAtMs, this.#now());
@@ -285,45 +311,48 @@ export class KeyPermits {
   }
 
   /**
-   * Writes what is taken, unless the key has changed since it was last seen; then it is seen as it is. With new permits it is sent again on
-   * doubt: an attempt that finds their nonce was made by the one before.
-   * @returns whether it is written
+   * Writes the entries, unless the key has changed or it is another process's turn; then it reads the key. A write with new
+   * permits is resent if its response is lost, and recognizes its own first attempt by the nonce.
+   * @returns whether the entries were written
    */
-  async #write(taken: readonly CountedPermits[]): Promise<boolean> {
-    const { context, times, leases, perMs, timeoutMs } = this.#terms;
+  async #write(taken: readonly CountedPermits[], checkDeadline: () => void): Promise<boolean> {
+    const { context, times, leases, perMs, timeoutMs } = this.#shared;
     const lifeMs = (perMs + Math.max(0, ...taken.map(({ useMs }) => useMs))) * DRIFT;
-    const lease = taken.length === 0 ? null : await leases.lasting(lifeMs, timeoutMs);
-    const leaseId = lease?.leaseId ?? 0n;
+    const { leaseId, askedAtMs } = await leases.lasting(lifeMs, timeoutMs);
     const sentAtMs = this.#now();
     const isFresh = ({ revision, nonce }: TakenPermits) => revision === THIS_WRITE && nonce !== "";
     const fresh = taken.find(isFresh);
     const dated = taken.map((permits) =>
       permits === fresh ? { ...permits, endMs: sentAtMs + permits.useMs + perMs } : permits,
     );
-    const leaseAskedAtMs = perMs < AGED_PER_MS_MIN ? null : (lease?.askedAtMs ?? null);
-    const value = encodeTaken(merged(dated, perMs), leaseAskedAtMs);
+    const value = encodeTaken(merged(dated, this.#shared), askedAtMs);
+    const write: Op<unknown> =
+      taken.length === 0 ? op.delete(this.#key) : op.put(this.#key, value, { leaseId });
     const txn = context
       .txn()
-      .if(compare({ key: this.#key }).modRevision.eq(this.#seen.modRevision))
-      .then(taken.length === 0 ? op.delete(this.#key) : op.put(this.#key, value, { leaseId }))
+      .if(compare({ key: this.#key }).modRevision.eq(this.#seen.modRevision), this.#queue.isFirst)
+      .then(write, ...this.#queue.leaveOps)
       .else(op.get(this.#key));
-    // If the answer is lost, the rest of them may count as free for others.
+    // If the response is lost, other processes may already count the unused permits as free.
     if (this.#own !== null) this.#own.left = 0;
-    let result: Awaited<ReturnType<typeof txn.commit>>;
-    try {
-      result = await txn.commitAs(fresh === undefined ? "once" : "idempotent", { timeoutMs });
-    } catch (error) {
+    const onFailure = (error: unknown): null => {
       leases.forget(leaseId);
-      if (error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND") return false;
+      if (error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND") return null;
       throw error;
-    }
+    };
+    const effect = fresh === undefined ? "once" : "idempotent";
+    const result = await txn.commitAs(effect, { timeoutMs }).catch(onFailure);
+    if (result === null) return false;
     const atMs = this.#now();
     times.note(result.revision, sentAtMs, atMs);
     this.#roundTripMs = Math.max(atMs - sentAtMs, this.#roundTripMs * 0.9);
     if (!result.succeeded) {
       this.#see(result.results[0]);
       const isWritten = ({ nonce }: TakenPermits) => nonce !== "" && nonce === fresh?.nonce;
-      if (!this.#seen.taken.some(isWritten)) return false;
+      if (!this.#seen.taken.some(isWritten)) {
+        await this.#onConflict(leaseId, checkDeadline).catch(onFailure);
+        return false;
+      }
     } else if (taken.length === 0) {
       this.#seen = NOTHING;
     } else {
@@ -334,6 +363,7 @@ export class KeyPermits {
         taken: decodeTaken(this.#key, value, revision),
       };
     }
+    if (result.succeeded) this.#queue.onWritten();
     this.#own = fresh
       ? {
           nonce: fresh.nonce,
@@ -345,9 +375,20 @@ export class KeyPermits {
       : null;
     return true;
   }
+
+  async #onConflict(leaseId: bigint, checkDeadline: () => void): Promise<void> {
+    this.#conflicts += 1;
+    if (this.#conflicts < CONFLICTS_MAX) return;
+    const { times, timeoutMs } = this.#shared;
+    const sentAtMs = this.#now();
+    const options = { leaseId, roundTripMs: this.#roundTripMs, timeoutMs };
+    const { pair, revision } = await this.#queue.waitForTurn(this.#key, options, checkDeadline);
+    times.note(revision, sentAtMs, this.#now());
+    this.#see(pair);
+  }
 }
 
-/** Less `count` permits, of the last that were used. */
+/** The entries without the `count` permits that were used last. */
 function without(counted: readonly CountedPermits[], count: number): CountedPermits[] {
   let left = count;
   return [...counted]
@@ -360,7 +401,7 @@ function without(counted: readonly CountedPermits[], count: number): CountedPerm
     .filter((permits) => permits.count > 0);
 }
 
-/** When so many are free. `returns` are in the order of time. */
+/** When `count` more permits are free. Requires: `returns` are ordered by time. */
 function returnOf(count: number, returns: readonly CountedPermits[]): number {
   let free = 0;
   for (const permits of returns) {

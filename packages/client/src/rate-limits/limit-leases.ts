@@ -1,13 +1,13 @@
 import type { Clock } from "@conclave/base";
 import type { Leases } from "../session/leases.ts";
 
-/** So that a limit by the second does not take a lease every second. */
+/** Keeps a per-second limit from requesting a lease every second. */
 const LEASE_MS_MIN = 60_000;
-/** The server tells what is left of a lease in whole seconds, rounded down. */
-const ROUNDING_MS = 1_000;
+/** The server reports the remaining time of a lease in whole seconds, rounded down. */
+export const ROUNDING_MS = 1_000;
 /** How much faster than another's a clock may run. */
 export const DRIFT = 1.001;
-/** Leases of others whose age is remembered: about one for each process that counted here lately. Count. */
+/** Other processes' leases whose age is cached: about one per recent writer. Count. */
 const AGES_MAX = 1_000;
 
 /** A lease on which permits are written. */
@@ -20,8 +20,8 @@ export interface LimitLease {
 }
 
 /**
- * Leases that nobody renews, each for what is written within half of its time: so a limit frees itself, whoever dies. The server knows how
- * old they are, which tells a process that has just started how old the permits are.
+ * Leases that are never renewed, so that the keys of a limit disappear even if every process dies. Each is used for half of its
+ * TTL. The server knows their age, which tells a process that has been idle how old the permits are.
  */
 export class LimitLeases {
   readonly #clock: Clock;
@@ -48,16 +48,16 @@ export class LimitLeases {
     }
   }
 
-  /** Somebody revoked it. */
+  /** Call after a failed write: the lease may have been revoked. */
   forget(leaseId: bigint): void {
     if (this.#last?.leaseId === leaseId) this.#last = null;
   }
 
-  /** Asks how old a lease is, once. Returns whether that is new. @throws ConclaveError */
+  /** Requests the age of a lease, unless it is known. Returns whether it did. @throws ConclaveError */
   async learnAge(leaseId: bigint, timeoutMs: number): Promise<boolean> {
     if (this.#last?.leaseId === leaseId || this.#grantedByMs.has(leaseId)) return false;
     const lease = await this.#leases.timeToLive(leaseId, { timeout: timeoutMs });
-    // A new leader begins the time of a lease again. Then it seems younger than it is, which is safe.
+    // A new leader restarts the TTL. The lease then seems younger than it is, which is safe.
     const ageMs = lease === null ? 0 : lease.grantedTtl - lease.remaining - ROUNDING_MS;
     const byMs = this.#clock.nowMs() - Math.max(0, ageMs) / DRIFT;
     this.#grantedByMs.set(leaseId, lease === null ? Number.POSITIVE_INFINITY : byMs);
@@ -66,7 +66,7 @@ export class LimitLeases {
     return true;
   }
 
-  /** The latest time at which a lease was as old as that; infinity if its age is not known. */
+  /** The latest time at which a lease reaches `ageMs`; infinity if its age is not known. */
   timeAtAge(leaseId: bigint, ageMs: number): number {
     if (this.#last?.leaseId === leaseId) return this.#last.askedAtMs + ageMs; // Counted by this clock.
     return (this.#grantedByMs.get(leaseId) ?? Number.POSITIVE_INFINITY) + ageMs * DRIFT;

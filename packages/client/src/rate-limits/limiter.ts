@@ -1,37 +1,37 @@
 import { checkOptions, must, mustCount, nameOf, type Rules } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors.ts";
-import { type Duration, durationMs } from "../limits.ts";
-import { KeyPermits, type LimitTerms } from "./key-permits.ts";
+import { type Duration, durationMs, timeoutMsOf } from "../limits.ts";
+import { isOutage } from "../retry.ts";
+import { ContentionTimeout, KeyPermits, type SharedLimit } from "./key-permits.ts";
 import { LimitLeases } from "./limit-leases.ts";
 import { RevisionTimes } from "./revision-times.ts";
 
-/** What {@link Client.limiter} takes. */
+/** Options of {@link Client.limiter}. */
 export interface LimiterOptions {
-  /** How many permits there are for each key, over all processes. */
+  /** Permits per key, across all processes. */
   readonly rate: number;
-  /** In any length of time as long as this. At least 100 ms. */
+  /** The length of the sliding window. At least 100 ms. */
   readonly per: Duration;
   /**
-   * What `take` does while the server cannot be asked. Default `"throw"`, with which nobody passes uncounted.
+   * What `take` does while the server is unreachable. Default `"throw"`.
    * - `"throw"`: rejects with the error
    * - `"refuse"`: answers as if there were no permits
-   * - `"allow"`: lets everybody pass, without counting
+   * - `"allow"`: allows every call, without counting it
    */
   readonly unavailable?: "throw" | "refuse" | "allow";
-  /** How long `take` waits for the server. Default `"2s"`. After that, it does not ask again for a second. */
+  /** How long `take` waits for the server. Default `"2s"`. After an outage is detected, calls do not wait for the next second. */
   readonly timeout?: Duration;
-  /** Take nothing ahead: each call asks the server, and `remaining` is exact. Default false. */
+  /** Reserve nothing in advance: each call asks the server, and `remaining` is exact. Default false. */
   readonly exact?: boolean;
 }
 
-/** What {@link Limiter.take} answers. */
+/** The result of {@link Limiter.take}. */
 export interface RatePermission {
-  /** Whether the permits were there, and are taken. */
+  /** Whether the permits were taken. */
   readonly allowed: boolean;
-  /** How many more could be had now, as far as this process knows: what others took ahead is not among them. */
+  /** Permits left, as far as this process knows. Permits that other processes have reserved are not included. */
   readonly remaining: number;
-  /** When to ask again, ms from now; 0 if it was allowed. */
+  /** Milliseconds until a retry can succeed; 0 if the call was allowed. */
   readonly retryAfter: number;
 }
 
@@ -42,16 +42,15 @@ export interface TakeOptions {
 }
 
 /**
- * A rate that all processes share, for each key by itself. Made by {@link Client.limiter}.
+ * A rate limit per key that all processes share. Created by {@link Client.limiter}.
  *
- * In any interval as long as `per`, no more than `rate` permits of a key are used, over all processes, and whatever time their clocks tell:
- * the window slides. A permit is free again `per` after it was used, or up to a tenth of that later. What a killed process took is free
- * after the same time.
+ * In any interval of length `per`, at most `rate` permits of a key are used across all processes, whatever their wall clocks say.
+ * A permit is free again `per` after its use, or about a tenth of that later, even if the process that took it was killed.
  */
 export interface Limiter {
   /**
    * Takes a permit of `key`, if there is one. Does not wait for one.
-   * @throws RangeError for a `count` beyond the rate; with `unavailable: "throw"`, ConclaveError if the server cannot be asked
+   * @throws RangeError for a `count` beyond the rate; with `unavailable: "throw"`, ConclaveError if the server is unreachable
    * @example
    * ```ts
    * const exports = client.limiter("exports", { rate: 10, per: "1m" });
@@ -61,8 +60,8 @@ export interface Limiter {
    */
   take(key?: string, options?: TakeOptions): Promise<RatePermission>;
   /**
-   * Gives permits back that were taken, for what did not happen after all.
-   * @throws ConclaveError if the server cannot be asked
+   * Returns permits that were taken but not needed.
+   * @throws ConclaveError if the server is unreachable
    * @example
    * ```ts
    * const logins = client.limiter("logins", { rate: 5, per: "1m" });
@@ -73,13 +72,13 @@ export interface Limiter {
    */
   giveBack(key?: string, options?: TakeOptions): Promise<void>;
   /**
-   * How many permits there are, by a linearizable read. Takes none.
-   * @throws ConclaveError if the server cannot be asked
+   * Reads the number of free permits (linearizable). Takes none.
+   * @throws ConclaveError if the server is unreachable
    */
   peek(key?: string): Promise<RatePermission>;
   /**
-   * Forgets what was taken of `key`. What another process took ahead may still be used.
-   * @throws ConclaveError if the server cannot be asked
+   * Clears the count of `key`. Permits that another process has reserved may still be used.
+   * @throws ConclaveError if the server is unreachable
    * @example
    * ```ts
    * await client.limiter("logins", { rate: 5, per: "1m" }).reset("ada"); // support let her in
@@ -97,17 +96,19 @@ const RULES: Rules<LimiterOptions> = {
 };
 const TAKE_RULES: Rules<TakeOptions> = { count: "number" };
 
-/** All limits lie below it, within the client's namespace. */
+/** The prefix of all limits, within the client's namespace. */
 const PREFIX = "conclave.limits/";
 const PER_MS_MIN = 100;
 const TIMEOUT_DEFAULT_MS = 2_000;
-/** How long the server is not asked after it could not be. */
+/** How long calls fail without a request after an outage is detected. */
 const AWAY_MS = 1_000;
-/** Keys and limiters that a client remembers. Those used longest ago are forgotten first, with what was taken ahead of them. Count. */
+/** Keys and limiters that a client remembers. The least recently used is dropped first, with its reserved permits. Count. */
 const REMEMBERED_MAX = 10_000;
 
-/** The limiters of each client: programs make one for each request. */
-const limiters = new WeakMap<ClientContext, Map<string, RateLimiter>>();
+/** The limiters of one client. Programs may call `limiter()` for each request. */
+class Limiters {
+  readonly byOptions = new Map<string, RateLimiter>();
+}
 
 /** @throws TypeError, RangeError */
 export function limiterOf(
@@ -122,13 +123,11 @@ export function limiterOf(
   mustCount(Number.isSafeInteger(rate) && rate >= 1, "rate", "a whole number from 1 up", rate);
   const perMs = durationMs(options.per, "per");
   mustCount(perMs >= PER_MS_MIN, "per", `at least ${PER_MS_MIN} ms`, options.per);
-  const timeoutMs = durationMs(options.timeout ?? TIMEOUT_DEFAULT_MS, "timeout");
-  const known = limiters.get(context) ?? new Map<string, RateLimiter>();
-  limiters.set(context, known);
+  const timeoutMs = timeoutMsOf(options.timeout ?? TIMEOUT_DEFAULT_MS);
   const identity = JSON.stringify([name, rate, perMs, unavailable, timeoutMs, exact]);
-  return remembered(known, identity, () => {
+  return remembered(context.shared(Limiters).byOptions, identity, () => {
     const { clock } = context.runtime;
-    const terms: LimitTerms = {
+    const shared: SharedLimit = {
       context,
       times: new RevisionTimes(2 * perMs),
       leases: new LimitLeases(clock, context.leases),
@@ -137,23 +136,23 @@ export function limiterOf(
       isExact: exact,
       timeoutMs,
     };
-    return new RateLimiter(terms, `${PREFIX}${encodeURIComponent(name)}/${perMs}/`, unavailable);
+    return new RateLimiter(shared, `${PREFIX}${encodeURIComponent(name)}/`, unavailable);
   });
 }
 
 class RateLimiter implements Limiter {
-  readonly #terms: LimitTerms;
+  readonly #shared: SharedLimit;
   readonly #prefix: string;
   readonly #unavailable: NonNullable<LimiterOptions["unavailable"]>;
   readonly #keys = new Map<string, KeyPermits>();
   #away: { readonly error: unknown; readonly untilMs: number } | null = null;
 
   constructor(
-    terms: LimitTerms,
+    shared: SharedLimit,
     prefix: string,
     unavailable: NonNullable<LimiterOptions["unavailable"]>,
   ) {
-    this.#terms = terms;
+    this.#shared = shared;
     this.#prefix = prefix;
     this.#unavailable = unavailable;
   }
@@ -161,20 +160,16 @@ class RateLimiter implements Limiter {
   async take(key = "", options: TakeOptions = {}): Promise<RatePermission> {
     const permits = this.#permitsOf(key);
     const count = this.#countOf(options);
-    const { clock } = this.#terms.context.runtime;
     try {
-      if (this.#away !== null && clock.nowMs() < this.#away.untilMs) throw this.#away.error;
-      const { isAllowed, remaining, retryAfterMs } = await permits.take(count);
-      this.#away = null;
+      const { isAllowed, remaining, retryAfterMs } = await this.#unlessAway(() =>
+        permits.take(count),
+      );
       return { allowed: isAllowed, remaining, retryAfter: Math.ceil(retryAfterMs) };
     } catch (error) {
-      if (!isAway(error)) throw error;
-      if (this.#away?.error !== error) {
-        this.#away = { error, untilMs: clock.nowMs() + AWAY_MS };
-      }
+      if (!isOutage(error)) throw error;
       if (this.#unavailable === "throw") throw error;
       return this.#unavailable === "allow"
-        ? { allowed: true, remaining: this.#terms.rate - count, retryAfter: 0 }
+        ? { allowed: true, remaining: this.#shared.rate - count, retryAfter: 0 }
         : { allowed: false, remaining: 0, retryAfter: AWAY_MS };
     }
   }
@@ -184,39 +179,52 @@ class RateLimiter implements Limiter {
   }
 
   async peek(key = ""): Promise<RatePermission> {
-    const { count, nextAfterMs } = await this.#permitsOf(key).free();
+    const permits = this.#permitsOf(key);
+    const { count, nextAfterMs } = await this.#unlessAway(() => permits.free());
     return { allowed: count > 0, remaining: count, retryAfter: Math.ceil(nextAfterMs) };
   }
 
   async reset(key = ""): Promise<void> {
-    const { context, timeoutMs } = this.#terms;
+    const { context, perMs, timeoutMs } = this.#shared;
     this.#permitsOf(key);
     this.#keys.delete(key);
-    await context.kv.delete(this.#prefix + key, { timeout: timeoutMs });
+    await context.kv.delete(`${this.#prefix}${perMs}/${key}`, { timeout: timeoutMs });
+  }
+
+  /** After an outage is detected, repeats its error for a moment, so that callers do not each wait for `timeout`. */
+  async #unlessAway<Result>(request: () => Promise<Result>): Promise<Result> {
+    const { clock } = this.#shared.context.runtime;
+    if (this.#away !== null && clock.nowMs() < this.#away.untilMs) throw this.#away.error;
+    try {
+      return await request();
+    } catch (error) {
+      const isAway = isOutage(error) && !(error instanceof ContentionTimeout);
+      if (isAway) this.#away = { error, untilMs: clock.nowMs() + AWAY_MS };
+      throw error;
+    }
   }
 
   #countOf(options: TakeOptions): number {
     checkOptions(options, TAKE_RULES);
     const { count = 1 } = options;
-    const { rate } = this.#terms;
+    const { rate } = this.#shared;
     mustCount(count >= 1 && count <= rate, "count", `from 1 to the rate, ${rate}`, count);
     return count;
   }
 
   #permitsOf(key: string): KeyPermits {
     must(typeof key === "string", "key", "text", key);
-    return remembered(this.#keys, key, () => new KeyPermits(this.#terms, this.#prefix + key));
+    return remembered(this.#keys, key, () => {
+      const path = `${this.#shared.perMs}/${key}`;
+      // The length keeps the queue of "a" apart from that of "a/b".
+      const queuePrefix = `${this.#prefix}writers/${path.length}/${path}/`;
+      return new KeyPermits(this.#shared, this.#prefix + path, queuePrefix);
+    });
   }
 }
 
-/** What the server did not say no to: it did not answer. */
-function isAway(error: unknown): boolean {
-  const codes: readonly string[] = ["UNAVAILABLE", "TIMEOUT", "NO_LEADER", "TOO_MANY_REQUESTS"];
-  return error instanceof ConclaveError && codes.includes(error.code);
-}
-
-/** The value of a key, made if it is new. It is the last to be forgotten then. */
-function remembered<Value>(all: Map<string, Value>, key: string, make: () => Value): Value {
+/** Looks up `key` in a least-recently-used cache, and creates its value if it is missing. */
+export function remembered<Value>(all: Map<string, Value>, key: string, make: () => Value): Value {
   const value = all.get(key) ?? make();
   all.delete(key);
   all.set(key, value);

@@ -1,4 +1,4 @@
-/** Points kept for each length of time that is looked back on: what is read off them is late by that part of it at most. Count. */
+/** Points kept per span. A time read from them is late by at most one such fraction of the span. Count. */
 const POINTS_PER_SPAN = 64;
 
 interface Point {
@@ -7,15 +7,15 @@ interface Point {
 }
 
 /**
- * Tells by this process's monotonic clock how old a write is at least, whoever made it. Revisions are the clock that all processes share:
- * when the server has told of revision r, everything up to r was written before. No machine's time is compared with another's.
+ * Gives the minimum age of any write by this process's monotonic clock. Once the server has reported revision r, everything up
+ * to r has been written. No machine's time is compared with another's.
  */
 export class RevisionTimes {
   readonly #spanMs: number;
   /** Both fields grow. */
   #points: Point[] = [];
 
-  /** `spanMs`: how far back it is asked for. */
+  /** @param spanMs how far back times are needed */
   constructor(spanMs: number) {
     this.#spanMs = spanMs;
   }
@@ -24,7 +24,7 @@ export class RevisionTimes {
   note(revision: number, sentAtMs: number, atMs: number): void {
     const last = this.#points.at(-1);
     if (last !== undefined && revision < last.revision) {
-      // Answers may overtake each other. A later request that meets fewer revisions meets a restored store, to which no time applies.
+      // Responses may overtake each other. If a later request sees a lower revision, the store was restored and all times are void.
       if (sentAtMs <= last.atMs) return;
       this.#points = [];
     } else if (last?.revision === revision) return;
@@ -32,16 +32,17 @@ export class RevisionTimes {
     const isNear = before !== undefined && atMs - before.atMs < this.#spanMs / POINTS_PER_SPAN;
     if (isNear) this.#points.pop();
     this.#points.push({ revision, atMs });
-    // One point that is older than the span stays, for all that is older still.
+    // One point that is older than the span stays, and covers all older revisions.
     while ((this.#points[1]?.atMs ?? atMs) < atMs - this.#spanMs) this.#points.shift();
   }
 
-  /** Whether it may have been written long before the first time that is known. */
-  isBeforeFirst(revision: number): boolean {
-    return revision <= (this.#points[0]?.revision ?? 0);
+  /** By how much {@link writtenBy} may be late: the time in which this process heard nothing from the server. */
+  uncertaintyMs(revision: number): number {
+    const before = this.#points.findLast((each) => each.revision < revision);
+    return this.writtenBy(revision) - (before?.atMs ?? Number.NEGATIVE_INFINITY);
   }
 
-  /** The earliest time known at which `revision` had been written. Requires: an answer told of it or of a later one. */
+  /** The earliest time known at which `revision` had been written. Requires: a response reported it or a later one. */
   writtenBy(revision: number): number {
     const point = this.#points.find((each) => each.revision >= revision);
     return point?.atMs ?? Number.POSITIVE_INFINITY;

@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
-import { type CountedPermits, merged } from "./taken-permits.ts";
+import { type CountedPermits, countOf, merged } from "./taken-permits.ts";
+
+const LIMIT = { rate: 10_000, perMs: 1_000 };
 
 const used = (revision: number, useMs: number, endMs: number): CountedPermits => ({
   count: 1,
@@ -9,19 +11,32 @@ const used = (revision: number, useMs: number, endMs: number): CountedPermits =>
   endMs,
 });
 
-test("permits that are counted together count from the last revision and for the longest use among them", () => {
-  // A process that has just started knows both revisions since the same moment, whichever is older.
-  expect(merged([used(200, 50, 1_050), used(100, 60, 1_060)], 1_000)).toEqual([
-    { count: 2, revision: 200, useMs: 60, nonce: "", endMs: 1_060 },
-  ]);
+test("merged permits count from the last revision among them", () => {
+  // A process that has just started learns of both revisions at the same time.
+  const entries = [used(50, 50, 1_040), used(200, 50, 1_050), used(100, 50, 1_060)];
+  expect(merged(entries, LIMIT)).toEqual([entries[0], { ...used(200, 50, 1_060), count: 2 }]);
 });
 
-test("permits that a process may still use stay alone, for that process to find them", () => {
-  const open = { ...used(150, 50, 1_055), nonce: "a" };
-  expect(merged([used(100, 0, 1_050), open, used(200, 0, 1_060)], 1_000)).toHaveLength(3);
+test("permits with another time of use, or that a process may still use, are not merged", () => {
+  const open = { ...used(150, 0, 1_055), nonce: "a" };
+  const entries = [used(50, 0, 1_040), used(100, 0, 1_050), open, used(200, 50, 1_060)];
+  expect(merged(entries, LIMIT)).toHaveLength(4);
 });
 
-test("a value has a bounded number of parts, however many permits are counted in it", () => {
-  const many = Array.from({ length: 10_000 }, (_, at) => used(at + 1, 0, at / 10));
-  expect(merged(many, 1_000).length).toBeLessThanOrEqual(33);
+test("merging at every write keeps the value small and delays no permit by more than per/32", () => {
+  let entries: CountedPermits[] = [];
+  for (let nowMs = 1; nowMs < 4_000; nowMs += 1) {
+    const counted = entries.filter(({ endMs }) => endMs > nowMs);
+    entries = merged([...counted, used(nowMs, 0, nowMs + 1_000)], LIMIT);
+  }
+  expect(entries.length).toBeLessThanOrEqual(35);
+  expect(countOf(entries)).toBeGreaterThanOrEqual(1_000);
+  expect(countOf(entries)).toBeLessThanOrEqual(1_000 + 32);
+});
+
+test("a process that takes all permits to be equally old merges at most rate/32 of them", () => {
+  const entries = Array.from({ length: 5_000 }, (_, at) => used(at + 1, 0, 1_000));
+  const counts = merged(entries, LIMIT).map(({ count }) => count);
+  expect(Math.max(...counts)).toBe(312);
+  expect(counts.length).toBeLessThanOrEqual(33);
 });

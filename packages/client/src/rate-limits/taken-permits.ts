@@ -1,23 +1,20 @@
 import { invalidValueError } from "../kv/value-codec.ts";
 
-/**
- * Permits that were taken together. Between processes they count from the revision that wrote them, for `useMs`, in which they may be
- * used, and the limit's `per` after that.
- */
+/** Permits that were taken together. They count from the revision that wrote them, for `useMs` plus the limit's `per`. */
 export interface TakenPermits {
-  /** Count, above 0. */
+  /** Above 0. */
   readonly count: number;
-  /** That wrote it; {@link THIS_WRITE} in a value that is about to be written. */
+  /** The revision that wrote them; {@link THIS_WRITE} in a value that is about to be written. */
   readonly revision: number;
-  /** How long after it they may be used, or may have been, ms. */
+  /** How long after that revision they may be used. */
   readonly useMs: number;
-  /** Names those that a process may still use, for that process; "" if all were used. */
+  /** Identifies the entry for the process that may still use it; "" once that process has recorded what it used. */
   readonly nonce: string;
-  /** How old the key's lease is when all are free again, ms: for who did not see them written. Limits by the second do without. */
+  /** The age of the key's lease at which they are free again, for processes that did not see them written. */
   readonly leaseAgeMs?: number;
 }
 
-/** The revision of a write that is not made yet, above all others. In the store it is 0, which stands for the last write of the key. */
+/** The revision of a write that has not happened yet. It is stored as 0, which stands for the key's modRevision. */
 export const THIS_WRITE: number = Number.POSITIVE_INFINITY;
 
 type Stored = readonly [
@@ -28,7 +25,7 @@ type Stored = readonly [
   leaseAgeMs?: number,
 ];
 
-/** @throws ConclaveError INVALID_VALUE for what no limiter wrote */
+/** @throws ConclaveError INVALID_VALUE if no limiter wrote the value */
 export function decodeTaken(key: string, text: string, modRevision: number): TakenPermits[] {
   let stored: unknown;
   try {
@@ -54,18 +51,11 @@ function isStored(entry: unknown): entry is Stored {
   return [count, revision, useMs, leaseAgeMs].every(Number.isFinite) && typeof nonce === "string";
 }
 
-/** `leaseAskedAtMs`: when the key's lease was asked for; null leaves out how old it will be. */
-export function encodeTaken(
-  taken: readonly CountedPermits[],
-  leaseAskedAtMs: number | null,
-): string {
+/** @param leaseAskedAtMs when the key's lease was requested */
+export function encodeTaken(taken: readonly CountedPermits[], leaseAskedAtMs: number): string {
   const stored = taken.map(({ count, revision, useMs, nonce, endMs }): Stored => {
-    const stored = [count, revision === THIS_WRITE ? 0 : revision] as const;
-    const use = Math.ceil(useMs);
-    if (leaseAskedAtMs !== null) {
-      return [...stored, use, nonce, Math.max(0, Math.ceil(endMs - leaseAskedAtMs))];
-    }
-    return use === 0 ? stored : [...stored, use, nonce];
+    const leaseAgeMs = Math.max(0, Math.ceil(endMs - leaseAskedAtMs));
+    return [count, revision === THIS_WRITE ? 0 : revision, useMs, nonce, leaseAgeMs];
   });
   return JSON.stringify(stored);
 }
@@ -73,33 +63,40 @@ export function encodeTaken(
 export const countOf = (taken: readonly Pick<TakenPermits, "count">[]): number =>
   taken.reduce((sum, { count }) => sum + count, 0);
 
-/** Parts of `per` in which used permits are counted together, as long as the latest of them. The size of a value depends on it. Count. */
-const PARTS = 32;
+/** A merged entry covers at most this fraction of `per` and of the rate. The size of a value depends on it. */
+const MERGE_FRACTION = 1 / 32;
 
-/** Permits that count, with the time from which they are free again, by this process's clock. */
+/** Permits that still count, and when they are free again by this process's clock. */
 export interface CountedPermits extends TakenPermits {
   readonly endMs: number;
 }
 
-/** Counts used permits together that are free again at nearly the same time, as long as the last of them. */
-export function merged(counted: readonly CountedPermits[], perMs: number): CountedPermits[] {
+/**
+ * Merges used permits that become free at nearly the same time. A merged entry counts until its last permit is free.
+ *
+ * Every write merges again, so the delay must not add up. An entry does not record its first permit, but that is younger than
+ * the entry before it, so the span is measured from there. The count is limited as well, because a process that has not seen
+ * the writes takes all entries to be equally old. Entries with different `useMs` stay apart: the later revision with the
+ * longer use would end after both.
+ */
+export function merged(
+  counted: readonly CountedPermits[],
+  { rate, perMs }: { readonly rate: number; readonly perMs: number },
+): CountedPermits[] {
+  const countMax = Math.max(rate, countOf(counted)) * MERGE_FRACTION;
+  const used = counted.filter(({ nonce }) => nonce === "");
+  used.sort((a, b) => a.useMs - b.useMs || a.endMs - b.endMs);
   const result: CountedPermits[] = [];
-  let firstMs = Number.NEGATIVE_INFINITY;
-  for (const permits of [...counted].sort((a, b) => a.endMs - b.endMs)) {
-    const last = result.at(-1);
-    const isNear = permits.endMs - firstMs < perMs / PARTS;
-    if (last?.nonce === "" && permits.nonce === "" && isNear) {
-      result[result.length - 1] = {
-        ...permits,
-        count: last.count + permits.count,
-        // The later of each: who has known both revisions only since the same moment cannot tell which permits are free last.
-        revision: Math.max(last.revision, permits.revision),
-        useMs: Math.max(last.useMs, permits.useMs),
-      };
+  for (const permits of used) {
+    const [before, last] = [result.at(-2), result.at(-1)];
+    const isNear =
+      before?.useMs === permits.useMs && permits.endMs - before.endMs < perMs * MERGE_FRACTION;
+    if (isNear && last !== undefined && last.count + permits.count <= countMax) {
+      const revision = Math.max(last.revision, permits.revision);
+      result[result.length - 1] = { ...permits, revision, count: last.count + permits.count };
     } else {
       result.push(permits);
-      firstMs = permits.endMs;
     }
   }
-  return result;
+  return [...result, ...counted.filter(({ nonce }) => nonce !== "")];
 }
