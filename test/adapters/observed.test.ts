@@ -143,9 +143,16 @@ describeEachServer(
       expect(told.sort()).toEqual([
         ["conclave.job mails", "queue", 1, 2],
         ["conclave.job mails", "queue", 2, 0],
-        ["conclave.job migrate", "once", 1, 0],
+        ["conclave.job once", "once", 1, 0],
         ["conclave.job report", "schedule", 1, 0],
       ]);
+      expect(jobs().find(({ name }) => name === "conclave.job mails")?.attributes).toMatchObject({
+        "messaging.system": "conclave",
+        "messaging.destination.name": "mails",
+        "messaging.operation.type": "process",
+      });
+      const lockSpans = finished().filter(({ name }) => name.endsWith(" lock"));
+      expect(lockSpans.filter(({ parentId }) => parentId === undefined)).toEqual([]);
       const parentOf = (child: string) => {
         const id = finished().find(({ name }) => name === child)?.parentId;
         return finished().find((span) => span.id === id)?.name;
@@ -154,6 +161,19 @@ describeEachServer(
         "conclave.job mails",
         "conclave.job report",
       ]);
+    });
+
+    test("a scrape leaves out a queue that cannot be read, and reads none after stop()", async () => {
+      const { client, faults } = await clients.connectFaulty({ retry: { retries: 0 } });
+      const register = new prometheus.Registry();
+      const stop = meterConclave(prometheus, { register, queues: [client.queue("mails")] });
+      onTestFinished(stop);
+      expect(await register.metrics()).toContain('queue="mails"');
+      faults.faultOf = () => "drop-request";
+      expect(await register.metrics()).not.toContain('queue="mails"');
+      faults.faultOf = () => undefined;
+      stop();
+      expect(await register.metrics()).not.toContain('queue="mails"');
     });
 
     test("Prometheus sees what is waited for, held and queued", async () => {

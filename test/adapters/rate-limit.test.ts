@@ -10,9 +10,9 @@ import {
 import fastifyRateLimit from "@fastify/rate-limit";
 import { Controller, Get, Module } from "@nestjs/common";
 import { APP_GUARD, NestFactory } from "@nestjs/core";
-import { ThrottlerGuard, ThrottlerModule } from "@nestjs/throttler";
+import { ThrottlerGuard, ThrottlerModule, ThrottlerStorageService } from "@nestjs/throttler";
 import express from "express";
-import { rateLimit } from "express-rate-limit";
+import { type Options, rateLimit } from "express-rate-limit";
 import fastify, { type FastifyRequest } from "fastify";
 import { expect, onTestFinished, test } from "vitest";
 import { clientsOf } from "../client/client-support.ts";
@@ -74,6 +74,43 @@ const serveNest: Serve = async (client, limit, options) => {
   return `http://127.0.0.1:${(app.getHttpServer().address() as AddressInfo).port}`;
 };
 
+/** Sends one request for each wanted status, and returns the statuses with the remaining count. `"reset"` resets the key. */
+async function expressResponses(options: Partial<Options>, steps: readonly (number | "reset")[]) {
+  const limiter = rateLimit({ windowMs: 600_000, limit: 2, keyGenerator: () => "ada", ...options });
+  const app = express();
+  app.use(limiter);
+  app.get("/:status", (request, response) => void response.sendStatus(+request.params.status));
+  const listening = app.listen(0, "127.0.0.1");
+  onTestFinished(() => void listening.close());
+  await new Promise((resolve) => listening.once("listening", resolve));
+  const { port } = listening.address() as AddressInfo;
+  const responses: string[] = [];
+  for (const step of steps) {
+    if (step === "reset") await limiter.resetKey("ada");
+    else {
+      const { status, headers } = await fetch(`http://127.0.0.1:${port}/${step}`);
+      responses.push(`${status} ${headers.get("x-ratelimit-remaining")}`);
+      await limiter.getKey("ada"); // Queued behind a refund, which follows the response.
+    }
+  }
+  return responses;
+}
+
+const EXPRESS_SCENARIOS: readonly [string, Partial<Options>, (number | "reset")[]][] = [
+  ["every request counts", {}, [200, 500, 200, 200, "reset", 200]],
+  ["a limit of 0", { limit: 0, validate: false }, [200, 200]],
+  ["skipFailedRequests", { skipFailedRequests: true }, [500, 200, 404, 200, 200, 200, 200, 200]],
+  ["skipSuccessfulRequests", { skipSuccessfulRequests: true }, [200, 200, 401, 200, 401, 200, 200]],
+  [
+    "a 429 that counts as a success",
+    {
+      skipSuccessfulRequests: true,
+      requestWasSuccessful: (_, { statusCode }) => statusCode !== 401,
+    },
+    [401, 401, 401, 401, 401, "reset", 200, 401],
+  ],
+];
+
 describeEachServer(
   "rate limiters of frameworks",
   (server) => {
@@ -121,32 +158,47 @@ describeEachServer(
       30_000,
     );
 
-    test("express-rate-limit counts failures alone if successes are to be skipped", async () => {
-      const client = await clients.connect();
-      const app = express();
-      const store = expressRateLimitStore(client, { name: "logins" });
-      const limiter = rateLimit({
-        windowMs: 10_000,
-        limit: 2,
-        store,
-        skipSuccessfulRequests: true,
-      });
-      app.use(limiter);
-      app.get("/:status", (request, response) => void response.sendStatus(+request.params.status));
-      const listening = app.listen(0, "127.0.0.1");
-      onTestFinished(() => void listening.close());
-      await new Promise((resolve) => listening.once("listening", resolve));
-      const { port } = listening.address() as AddressInfo;
-      const get = async (path: string) => {
-        const { status } = await fetch(`http://127.0.0.1:${port}/${path}`);
-        await new Promise((resolve) => setTimeout(resolve, 50)); // it gives back after the answer
-        return status;
-      };
-      for (let call = 0; call < 4; call += 1) expect(await get("200")).toBe(200);
-      expect([await get("401"), await get("401"), await get("401")]).toEqual([401, 401, 429]);
-      await limiter.resetKey("127.0.0.1");
-      expect(await get("200")).toBe(200);
-    });
+    test.each(EXPRESS_SCENARIOS)(
+      "express-rate-limit responds as with its memory store: %s",
+      async (_, options, steps) => {
+        const store = expressRateLimitStore(await clients.connect(), { timeout: "10s" });
+        const original = await expressResponses(options, steps);
+        expect(await expressResponses({ ...options, store }, steps)).toEqual(original);
+      },
+    );
+
+    test.each([0, 60_000, 600_000])(
+      "@nestjs/throttler blocks as with its own storage: blockDuration %i",
+      async (blockDuration) => {
+        const original = new ThrottlerStorageService();
+        onTestFinished(() => original.onApplicationShutdown());
+        const ours = nestThrottlerStorage(await clients.connect(), { timeout: "10s" });
+        for (const key of ["ada", "ada", "bob", "ada", "ada", "bob"]) {
+          const args = [key, 60_000, 2, blockDuration, "default"] as const;
+          const [expected, actual] = [
+            await original.increment(...args),
+            await ours.increment(...args),
+          ];
+          expect(actual).toMatchObject({
+            totalHits: expected.totalHits,
+            isBlocked: expected.isBlocked,
+          });
+          if (!expected.isBlocked) continue;
+          expect(Math.abs(actual.timeToBlockExpire - expected.timeToBlockExpire)).toBeLessThan(10);
+        }
+      },
+    );
+
+    test.each(["allow", "refuse"] as const)(
+      "@nestjs/throttler with a blockDuration follows unavailable: %s",
+      async (unavailable) => {
+        const { client, faults } = await clients.connectFaulty({ retry: { retries: 0 } });
+        faults.faultOf = () => "drop-request";
+        const storage = nestThrottlerStorage(client, { timeout: "200ms", unavailable });
+        const { isBlocked } = await storage.increment("ada", 1_000, 2, 60_000, "default");
+        expect(isBlocked).toBe(unavailable === "refuse");
+      },
+    );
 
     test("a key that is a number counts as its text", async () => {
       const store = expressRateLimitStore(await clients.connect(), { name: "numbers" });

@@ -3,6 +3,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 /** What the examples use of the class, which redlock 5 and ours both have. */
 export interface AnyRedlock {
   on(event: "error", listener: (error: Error) => void): unknown;
+  quit(): Promise<void>;
+  release(lock: AnyLock, settings?: object): Promise<unknown>;
+  extend(lock: AnyLock, duration: number): Promise<AnyLock>;
   acquire(resources: string[], duration: number, settings?: object): Promise<AnyLock>;
   using<Result>(
     resources: string[],
@@ -32,7 +35,11 @@ interface AnyLock {
 export type RedlockExample = (
   redlock: AnyRedlock,
   print: (...values: readonly unknown[]) => void,
+  /** Another instance, on a connection of its own. */
+  other: AnyRedlock,
 ) => Promise<void>;
+
+const ONCE = { retryCount: 0 };
 
 const nameOf = (error: unknown) =>
   error instanceof Error ? `${error.name}: ${error.message}` : error;
@@ -88,6 +95,30 @@ export const REDLOCK_EXAMPLES: Readonly<Record<string, RedlockExample>> = {
     const next = await redlock.acquire(["a"], 5_000, { retryDelay: 100 });
     print(nameOf(await lock.extend(1_000).catch((error) => error)));
     await next.release();
+  },
+
+  "a lock that another instance extends and releases": async (redlock, print, other) => {
+    const lock = await other.extend(await redlock.acquire(["a", "b"], 2_000), 60_000);
+    await sleep(2_100);
+    print(nameOf(await redlock.acquire(["b"], 1_000, ONCE).catch((error) => error)));
+    await redlock.release(lock);
+    print(nameOf(await other.release(lock, ONCE).catch((error) => error)));
+    await (await other.acquire(["a", "b"], 5_000, ONCE)).release();
+  },
+
+  "a lock of 30 days outlasts quit()": async (redlock, print, other) => {
+    const lock = await other.acquire(["monthly"], 30 * 86_400_000);
+    await other.quit();
+    print(nameOf(await redlock.acquire(["monthly"], 1_000, ONCE).catch((error) => error)));
+    await redlock.release(lock);
+  },
+
+  "a release after the lock has passed to another holder": async (redlock, print, other) => {
+    const expired = await redlock.acquire(["a"], 100);
+    const lock = await other.acquire(["a"], 60_000, { retryCount: -1, retryDelay: 50 });
+    print(nameOf(await redlock.release(expired, ONCE).catch((error) => error)));
+    print(nameOf(await redlock.acquire(["a"], 1_000, ONCE).catch((error) => error)));
+    await lock.release();
   },
 
   "wrong arguments": async (redlock, print) => {

@@ -1,9 +1,10 @@
 import { inspect } from "node:util";
 import { ExecutionError, Redlock, RedlockV4 } from "@conclave/client/redlock";
+import { simulate } from "@conclave/testing";
 import { Redis } from "ioredis";
 import RedisRedlock from "redlock";
 import RedisRedlockV4 from "redlock-4";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { clientsOf } from "../client/client-support.ts";
 import { describeEachServer } from "../support/each-server.ts";
 import { startRedis } from "../support/redis-process.ts";
@@ -15,18 +16,72 @@ import {
   REDLOCK_EXAMPLES,
 } from "./redlock-examples.ts";
 
-type Example<Class> = (
-  redlock: Class,
-  print: (...values: readonly unknown[]) => void,
-) => Promise<void>;
+type Print = (...values: readonly unknown[]) => void;
 
-async function printedBy<Class>(example: Example<Class>, redlock: Class): Promise<string[]> {
+async function printedBy(example: (print: Print) => Promise<void>): Promise<string[]> {
   const printed: string[] = [];
-  await example(redlock, (...values) => {
+  await example((...values) => {
     printed.push(values.map((value) => inspect(value)).join(" "));
   });
   return printed;
 }
+
+describe("redlock in a simulated cluster", () => {
+  test("retryCount -1 waits through an outage that outlasts the session", () =>
+    simulate({ members: 1, seed: 1 }, async (sim) => {
+      const [holder, standby] = [sim.client(), sim.client()];
+      const held = await new Redlock(holder).acquire(["a"], 60_000);
+      const redlock = new Redlock(standby, { retryCount: -1 });
+      const before = redlock.acquire(["a"], 5_000);
+      await sim.advance("1s");
+      sim.partition(standby, "all");
+      const during = redlock.using(["b"], 5_000, async () => "ran");
+      await sim.advance("20s");
+      sim.heal();
+      await held.release();
+      expect([(await before).resources, await during]).toEqual([["a"], "ran"]);
+    }));
+
+  test("the lock of a blocked process ends after its duration", () =>
+    simulate({ members: 1, seed: 1 }, async (sim) => {
+      const blocked = sim.client();
+      await new Redlock(blocked).acquire(["a"], 1_000);
+      const acquiredAtMs = sim.nowMs;
+      await sim.pause(blocked);
+      await new Redlock(sim.client(), { retryCount: -1 }).acquire(["a"], 1_000);
+      expect(sim.nowMs - acquiredAtMs).toBeGreaterThan(950);
+      expect(sim.nowMs - acquiredAtMs).toBeLessThan(3_000);
+    }));
+
+  test("waiters are granted in order, and leave no key or lease behind", () =>
+    simulate({ members: 1, seed: 1 }, async (sim) => {
+      const client = sim.client();
+      const held = await new Redlock(client).acquire(["a"], 60_000);
+      const order: number[] = [];
+      const waiters = [0, 1, 2, 3].map(() => sim.client());
+      const waits: Promise<unknown>[] = [];
+      for (const [at, waiter] of waiters.entries()) {
+        waits.push(new Redlock(waiter).using(["a"], 5_000, async () => order.push(at)));
+        await sim.advance(100);
+      }
+      await (await held.extend(60_000)).release();
+      await Promise.all(waits);
+      await Promise.all(waiters.map((waiter) => waiter.close()));
+      expect(order).toEqual([0, 1, 2, 3]);
+      expect([await client.kv.count("redlock/"), await client.leases.list()]).toEqual([0, []]);
+    }));
+
+  test("an extended lock and a lock of an earlier release exclude each other", () =>
+    simulate({ members: 1, seed: 1 }, async (sim) => {
+      const client = sim.client();
+      const redlock = new Redlock(sim.client(), { retryCount: 0 });
+      const earlier = await client.locks.acquire("redlock/=a"); // What earlier releases did.
+      await expect(redlock.acquire(["a"], 5_000)).rejects.toThrow(ExecutionError);
+      await earlier.release();
+      await (await redlock.acquire(["a"], 5_000)).extend(5_000);
+      expect(await client.locks.try("redlock/=a")).toBeNull();
+    }));
+});
 
 describeEachServer(
   "the class of redlock",
@@ -48,9 +103,13 @@ describeEachServer(
         });
 
         test.each(Object.entries(REDLOCK_EXAMPLES))("prints the same: %s", async (_, example) => {
+          const second = new Redis(redisProcess.port);
+          onTestFinished(() => second.disconnect());
+          const onRedis = (each: Redis) => new RedisRedlock([each]) as unknown as AnyRedlock;
+          const here = async () => new Redlock([await clients.connect()]) as AnyRedlock;
           const [theirs, ours] = await Promise.all([
-            printedBy(example, new RedisRedlock([redis]) as unknown as AnyRedlock),
-            printedBy(example, new Redlock([await clients.connect()])),
+            printedBy((print) => example(onRedis(redis), print, onRedis(second))),
+            printedBy(async (print) => example(await here(), print, await here())),
           ]);
           expect(theirs.length).toBeGreaterThan(0);
           expect(ours).toEqual(theirs);
@@ -61,8 +120,10 @@ describeEachServer(
           async (_, example) => {
             const redlock = new RedlockV4([await clients.connect()]) as unknown as AnyRedlockV4;
             const [theirs, ours] = await Promise.all([
-              printedBy(example, new RedisRedlockV4([redis]) as unknown as AnyRedlockV4),
-              printedBy(example, redlock),
+              printedBy((print) =>
+                example(new RedisRedlockV4([redis]) as unknown as AnyRedlockV4, print),
+              ),
+              printedBy((print) => example(redlock, print)),
             ]);
             expect(theirs.length).toBeGreaterThan(0);
             expect(ours).toEqual(theirs);

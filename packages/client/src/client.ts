@@ -368,6 +368,11 @@ export class Client implements AsyncDisposable {
     await this.#context.close();
   }
 
+  /** @internal For the adapters, which are given only the client. */
+  get context(): ClientContext {
+    return this.#context;
+  }
+
   /** @internal A round trip to any member that answers, to know that there is one. */
   async probe(signal: AbortSignal | undefined): Promise<void> {
     const request = { key: NO_KEY, serializable: true, countOnly: true };

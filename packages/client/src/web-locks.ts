@@ -88,7 +88,7 @@ export interface WebLockManager {
   ): Promise<Result>;
   request<Result>(
     name: string,
-    options: WebLockOptions,
+    options: WebLockOptions | undefined,
     callback: (lock: WebLock | null) => Result | PromiseLike<Result>,
   ): Promise<Result>;
   /**
@@ -113,14 +113,21 @@ interface WebLockRequest {
  * @throws TypeError for what is no callback, mode or signal; DOMException NotSupportedError for what does not go together;
  *   the signal's reason if it has aborted
  */
-function checkedRequest(name: string, options: WebLockOptions, callback: unknown): WebLockRequest {
+function checkedRequest(
+  name: string,
+  options: WebLockOptions | undefined,
+  callback: unknown,
+): WebLockRequest {
+  const text = `${name}`; // Unlike String(), this refuses a symbol, as Web IDL does.
   if (typeof callback !== "function") throw new TypeError("the callback is not a function");
-  const { mode = "exclusive", ifAvailable = false, steal = false, signal } = options;
+  if (options != null && Object(options) !== options)
+    throw new TypeError("the options are not an object");
+  const { mode = "exclusive", signal } = options ?? {};
+  const [ifAvailable, steal] = [Boolean(options?.ifAvailable), Boolean(options?.steal)];
   if (mode !== "exclusive" && mode !== "shared") throw new TypeError(`${mode} is not a lock mode`);
   if (signal !== undefined && !(signal instanceof AbortSignal)) {
     throw new TypeError("the signal is not an AbortSignal");
   }
-  const text = String(name);
   if (text.startsWith("-")) throw notSupported("names cannot start with '-'");
   if (steal && ifAvailable) throw notSupported("steal and ifAvailable are mutually exclusive");
   if (steal && mode !== "exclusive") throw notSupported("steal is for exclusive locks");
@@ -180,7 +187,7 @@ class DistributedWebLocks implements WebLockManager {
 
   async request<Result>(
     name: string,
-    ...rest: readonly [Body] | readonly [WebLockOptions, Body]
+    ...rest: readonly [Body] | readonly [WebLockOptions | undefined, Body]
   ): Promise<Result> {
     const [options, callback] = rest.length === 1 ? [{}, rest[0]] : rest;
     const request = checkedRequest(name, options, callback);

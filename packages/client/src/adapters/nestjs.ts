@@ -1,18 +1,20 @@
+import { pause } from "../abort.ts";
 import { type Client, connect } from "../client.ts";
 import type { ElectionOptions } from "../elections/election.ts";
 import type { Term } from "../elections/term.ts";
 import type { ScheduledRun } from "../jobs/job-run.ts";
 import type { ScheduleOptions } from "../jobs/schedule-options.ts";
-import type { Duration } from "../limits.ts";
+import { type Duration, durationMs } from "../limits.ts";
 import type { LockName, RequestOptions } from "../locks/options.ts";
 import type { ConnectOptions } from "../options.ts";
+import { ErrorReporter, supervise } from "../supervisor.ts";
 
 /** The token of the connected {@link Client}: `@Inject(CONCLAVE) private readonly conclave: Client`. */
 export const CONCLAVE = "CONCLAVE_CLIENT";
 
-/** What {@link ConclaveModule} takes: where to connect to, and the options of {@link connect}; or a client. */
+/** Options of {@link ConclaveModule}: the endpoints and the options of {@link connect}, or a client. */
 export interface ConclaveModuleOptions extends ConnectOptions {
-  /** Of the members. */
+  /** The client URLs of the members. */
   readonly endpoints?: string | readonly string[];
   /** A client that is connected already. It is not closed with the application. */
   readonly client?: Client;
@@ -32,13 +34,14 @@ export interface ConclaveModuleAsyncOptions<Given extends readonly unknown[]> {
 
 type Method = (this: object, ...args: unknown[]) => unknown;
 
-/** Begins what a method is marked with, and returns the way to end it. */
-type Begin = (
-  client: Client,
-  instance: object,
-  method: Method,
-  name: string,
-) => () => Promise<void>;
+/** Starts the background work of a decorated method. `name` is unique to the decorator. */
+type Start = (client: Client, call: (argument: unknown) => unknown, name: string) => Started;
+
+interface Started {
+  /** Rejects if the decorator's arguments are invalid. */
+  readonly ready?: Promise<unknown>;
+  stop(): Promise<void>;
+}
 
 /** A decorator of methods, as TypeScript has them with `experimentalDecorators`, which Nest needs, and without. */
 interface MarkMethod {
@@ -49,13 +52,14 @@ interface MarkMethod {
   ): Made;
 }
 
-/** What methods are marked with. */
-const begins = new WeakMap<Method, Begin>();
+/** Decorators by method, which survives copying to another class, and by prototype and name, which survives wrapping. */
+const startsByMethod = new WeakMap<object, readonly Start[]>();
+const startsByPrototype = new WeakMap<object, { key: PropertyKey; start: Start }[]>();
 /** The clients of running applications, the last started last. */
 const running = new Map<ClientLife, Client>();
 const clientsOfInstances = new WeakMap<object, Client>();
 
-/** Changes a method for both kinds of decorators. */
+/** Replaces a method, as a standard or an experimental decorator. */
 function methodDecorator(change: (method: Method) => Method): MarkMethod {
   const decorate = (target: unknown, _: unknown, descriptor?: PropertyDescriptor): unknown => {
     if (descriptor === undefined) return changed(target as Method);
@@ -66,8 +70,7 @@ function methodDecorator(change: (method: Method) => Method): MarkMethod {
     const result = change(method);
     if (result === method) return method;
     Object.defineProperty(result, "name", { value: method.name });
-    const begin = begins.get(method);
-    if (begin !== undefined) begins.set(result, begin);
+    startsByMethod.set(result, startsByMethod.get(method) ?? []);
     // Routes, guards and their like, which decorators below this one have set on the method.
     const { getOwnMetadataKeys, getOwnMetadata, defineMetadata } = Reflect as unknown as Metadata;
     for (const key of getOwnMetadataKeys?.(method) ?? []) {
@@ -85,15 +88,35 @@ interface Metadata {
   defineMetadata(key: unknown, value: unknown, target: object): void;
 }
 
-const marked = (begin: Begin): MarkMethod =>
-  methodDecorator((method) => {
-    begins.set(method, begin);
-    return method;
-  });
+function startsWithApplication(start: Start): MarkMethod {
+  const register = (prototype: object, key: PropertyKey): void => {
+    const known = startsByPrototype.get(prototype) ?? [];
+    if (known.some((each) => each.key === key && each.start === start)) return;
+    startsByPrototype.set(prototype, [...known, { key, start }]);
+  };
+  return ((
+    target: object,
+    key: string | ClassMethodDecoratorContext,
+    descriptor?: PropertyDescriptor,
+  ) => {
+    const method: object = descriptor?.value ?? target;
+    startsByMethod.set(method, [...(startsByMethod.get(method) ?? []), start]);
+    if (typeof key !== "object") return register(target, key);
+    // A standard decorator sees the class only through an instance. The base class that declares the method is the decorated one.
+    key.addInitializer(function () {
+      const owners = prototypesOf(this as object).filter((each) => Object.hasOwn(each, key.name));
+      const isDecorated = (owner: object) =>
+        startsByMethod.get(Reflect.get(owner, key.name))?.includes(start);
+      const owner = owners.find(isDecorated) ?? owners.at(-1);
+      if (owner !== undefined) register(owner, key.name);
+    });
+    return target;
+  }) as MarkMethod;
+}
 
 /**
- * Has a method run under a lock, once at a time over all processes. A call rejects as {@link Locks.request} does.
- * @param name of the lock, or what makes it of the method's arguments
+ * Runs a method under a lock: one call at a time across all processes. A call rejects as {@link Locks.request} does.
+ * @param name the name of the lock, or a function that computes it from the method's arguments
  * @example
  * ```typescript
  * class Orders {
@@ -122,7 +145,7 @@ export function Lock(
 }
 
 /**
- * Has a method run in one process at a time, for as long as that leads, and elsewhere when it no longer does. It gets the {@link Term}.
+ * Runs a method in the process that wins an election, with the {@link Term}. If it returns or throws, the process campaigns again.
  * @example
  * ```typescript
  * class Billing {
@@ -134,26 +157,32 @@ export function Lock(
  * ```
  */
 export function OnLeader(election: string, options: ElectionOptions = {}): MarkMethod {
-  return marked((client, instance, method) => {
-    const stop = new AbortController();
-    const body = async (term: Term) => void (await method.call(instance, term));
-    const leading = client.election(election, options).lead(body, { signal: stop.signal });
-    leading.catch((error: unknown) => warn(`leading ${JSON.stringify(election)}`, error));
-    return async () => {
-      stop.abort();
-      await leading.catch(() => {});
+  return startsWithApplication((client, call) => {
+    const stopping = new AbortController();
+    const { signal } = stopping;
+    const reporter = new ErrorReporter(`@OnLeader(${JSON.stringify(election)})`, "CONCLAVE_NEST");
+    const candidate = client.election(election, options);
+    const leading = supervise(client.context, { signal, reporter }, async () => {
+      await candidate.lead(async (term: Term) => void (await call(term)), { signal });
+      return "done";
+    });
+    return {
+      stop: () => {
+        stopping.abort();
+        return leading;
+      },
     };
   });
 }
 
-/** What {@link ClusterCron} takes, beside what {@link Client.schedule} does. */
+/** Options of {@link ClusterCron}, in addition to those of {@link Client.schedule}. */
 export interface ClusterCronOptions extends ScheduleOptions {
-  /** The same in all processes. Default: the names of class and method, `Reports.make`. */
+  /** The same in all processes. Default: the names of class and method, `Reports.make`; `Reports.make#2` for the second decorator. */
   readonly name?: string;
 }
 
 /**
- * Has a method run by a timetable, once for all processes: see {@link Client.schedule}. It gets the {@link ScheduledRun}.
+ * Runs a method on a schedule, once across all processes: see {@link Client.schedule}. It receives the {@link ScheduledRun}.
  * @example
  * ```typescript
  * class Reports {
@@ -164,11 +193,24 @@ export interface ClusterCronOptions extends ScheduleOptions {
  */
 export function ClusterCron(pattern: string, options: ClusterCronOptions = {}): MarkMethod {
   const { name, ...more } = options;
-  return marked((client, instance, method, methodName) => {
-    const job = async (run: ScheduledRun) => method.call(instance, run);
-    const schedule = client.schedule(name ?? methodName, pattern, job, more);
-    return () => schedule.stop();
+  return startsWithApplication((client, call, defaultName) => {
+    const job = async (run: ScheduledRun) => call(run);
+    const schedule = client.schedule(name ?? defaultName, withRanges(pattern), job, more);
+    return { ready: schedule.next(), stop: () => schedule[Symbol.asyncDispose]() };
   });
+}
+
+/** The largest value of each field, from seconds to days of the week. */
+const FIELD_MAX = [59, 59, 23, 31, 12, 7];
+
+/** `@Cron` reads `5/15` as "every 15, starting at 5", which a schedule writes as `5-59/15`. */
+function withRanges(pattern: string): string {
+  if (typeof pattern !== "string" || !/(^|[\s,])\w+\//.test(pattern)) return pattern;
+  const fields = pattern.trim().split(/\s+/);
+  const skipped = fields.length === 5 ? 1 : 0;
+  return fields
+    .map((field, at) => field.replace(/(^|,)(\w+)\//g, `$1$2-${FIELD_MAX[at + skipped]}/`))
+    .join(" ");
 }
 
 /** Of `@nestjs/core`, which the application has. */
@@ -178,8 +220,14 @@ interface NestCore {
 }
 
 interface Discovery {
-  getProviders(): readonly { readonly instance?: unknown }[];
-  getControllers(): readonly { readonly instance?: unknown }[];
+  getProviders(): readonly InstanceWrapper[];
+  getControllers(): readonly InstanceWrapper[];
+}
+
+interface InstanceWrapper {
+  readonly instance?: unknown;
+  /** False for a provider that is request-scoped, or depends on one. Its `instance` was never constructed. */
+  isDependencyTreeStatic(): boolean;
 }
 
 /** As Nest declares it. */
@@ -256,7 +304,7 @@ export class ConclaveModule {
     options: ConclaveModuleAsyncOptions<Given>,
   ): Promise<DynamicModule> {
     const { imports = [], inject = [], useFactory } = options;
-    const nestCore = "@nestjs/core"; // Named so that nobody else needs it, not even to read our types.
+    const nestCore = "@nestjs/core"; // A variable, so that the declarations do not depend on Nest.
     const { DiscoveryModule, DiscoveryService }: NestCore = await import(nestCore);
     return {
       module: ConclaveModule,
@@ -284,68 +332,103 @@ async function connected(options: ConclaveModuleOptions): Promise<Client> {
   throw new TypeError("ConclaveModule needs endpoints, or a client");
 }
 
-/** Begins what methods are marked with once the application has started, and ends it with the application. */
+/** Starts the decorated methods once the application has started, and stops them when it closes. */
 class ClientLife {
   readonly #client: Client;
   readonly #options: ConclaveModuleOptions;
   readonly #discovery: Discovery;
-  readonly #ends: (() => Promise<void>)[] = [];
+  readonly #started: Started[] = [];
+  /** What the decorated methods have left of the grace period. */
+  #graceMs: number;
 
   constructor(client: Client, options: ConclaveModuleOptions, discovery: Discovery) {
     this.#client = client;
     this.#options = options;
     this.#discovery = discovery;
+    this.#graceMs = durationMs(options.grace ?? GRACE_DEFAULT, "grace");
     running.set(this, client);
   }
 
   /** Called by Nest before the first request and the first job. */
   onModuleInit(): void {
-    for (const instance of this.#instances()) clientsOfInstances.set(instance, this.#client);
+    for (const instance of this.#instances().keys()) clientsOfInstances.set(instance, this.#client);
   }
 
-  /** Called by Nest. */
-  onApplicationBootstrap(): void {
-    for (const instance of this.#instances()) {
-      for (const [name, method] of methodsOf(instance)) {
-        const begin = begins.get(method);
-        const fullName = `${instance.constructor.name}.${name}`;
-        if (begin !== undefined) this.#ends.push(begin(this.#client, instance, method, fullName));
+  /** Called by Nest. An invalid decorator fails the start of the application. */
+  async onApplicationBootstrap(): Promise<void> {
+    try {
+      for (const [instance, isStatic] of this.#instances()) await this.#start(instance, isStatic);
+    } catch (error) {
+      await this.onModuleDestroy();
+      await this.onApplicationShutdown();
+      throw error;
+    }
+  }
+
+  /** Nest's first shutdown hook: leaders and jobs have to end while the providers that they use still work. */
+  async onModuleDestroy(): Promise<void> {
+    const { clock } = this.#client.context.runtime;
+    const deadlineMs = clock.nowMs() + this.#graceMs;
+    const stopped = new AbortController();
+    const stops = this.#started.splice(0).map((started) => started.stop());
+    void Promise.allSettled(stops).then(() => stopped.abort());
+    await pause(clock, this.#graceMs, stopped.signal).catch(() => {});
+    this.#graceMs = Math.max(0, deadlineMs - clock.nowMs());
+  }
+
+  /** Called by Nest after the last request. */
+  async onApplicationShutdown(): Promise<void> {
+    running.delete(this);
+    if (this.#options.client === undefined) await this.#client.close({ grace: this.#graceMs });
+  }
+
+  async #start(instance: object, isStatic: boolean): Promise<void> {
+    for (const [key, starts] of startsOf(instance)) {
+      const name = `${instance.constructor.name}.${key}`;
+      const call = (argument: unknown): unknown =>
+        Reflect.get(instance, key).call(instance, argument);
+      if (!isStatic) {
+        const message = `${name} is not started: @OnLeader() and @ClusterCron() need a provider that is not request-scoped`;
+        process.emitWarning(message, { code: "CONCLAVE_NEST" });
+        continue;
+      }
+      for (const [at, start] of starts.entries()) {
+        const started = start(this.#client, call, at === 0 ? name : `${name}#${at + 1}`);
+        this.#started.push(started);
+        await started.ready;
       }
     }
   }
 
-  /** Called by Nest, when no request is under way any more. */
-  async onApplicationShutdown(): Promise<void> {
-    running.delete(this);
-    const { client, grace = GRACE_DEFAULT } = this.#options;
-    const ended = Promise.allSettled(this.#ends.map((end) => end()));
-    if (client === undefined) await this.#client.close({ grace });
-    await ended;
-  }
-
-  #instances(): object[] {
-    const wrappers = [...this.#discovery.getProviders(), ...this.#discovery.getControllers()];
-    const instances = wrappers.map(({ instance }) => instance);
-    return [...new Set(instances)].filter(
-      (instance): instance is object => typeof instance === "object" && instance !== null,
-    );
-  }
-}
-
-/** Its own and inherited ones. Getters are left alone: reading them may do something. */
-function methodsOf(instance: object): Map<string, Method> {
-  const methods = new Map<string, Method>();
-  let prototype: unknown = Object.getPrototypeOf(instance);
-  while (typeof prototype === "object" && prototype !== null && prototype !== Object.prototype) {
-    for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {
-      if (typeof value === "function" && !methods.has(name)) methods.set(name, value);
+  /** Every provider and controller, and whether it lives as long as the application. */
+  #instances(): Map<object, boolean> {
+    const instances = new Map<object, boolean>();
+    for (const each of [...this.#discovery.getProviders(), ...this.#discovery.getControllers()]) {
+      const { instance } = each;
+      if (typeof instance !== "object" || instance === null) continue;
+      instances.set(instance, each.isDependencyTreeStatic());
     }
-    prototype = Object.getPrototypeOf(prototype);
+    return instances;
   }
-  return methods;
 }
 
-function warn(what: string, error: unknown): void {
-  const message = error instanceof Error ? error.stack : String(error);
-  process.emitWarning(`${what} ended: ${message}`, { code: "CONCLAVE_NEST" });
+function prototypesOf(instance: object): object[] {
+  const prototype: object | null = Object.getPrototypeOf(instance);
+  return prototype === null || prototype === Object.prototype
+    ? []
+    : [prototype, ...prototypesOf(prototype)];
+}
+
+/** The decorators of each method, from top to bottom. An override hides those of its base. Getters are not read. */
+function startsOf(instance: object): [key: string, starts: Start[]][] {
+  const methods = new Map<string, Start[]>();
+  for (const prototype of prototypesOf(instance)) {
+    const registered = startsByPrototype.get(prototype) ?? [];
+    for (const [key, { value }] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {
+      if (typeof value !== "function" || methods.has(key)) continue;
+      const byName = registered.filter((each) => each.key === key).map(({ start }) => start);
+      methods.set(key, [...new Set([...byName, ...(startsByMethod.get(value) ?? [])])].reverse());
+    }
+  }
+  return [...methods].filter(([, starts]) => starts.length > 0);
 }

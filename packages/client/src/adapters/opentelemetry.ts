@@ -3,6 +3,8 @@ import {
   context,
   createContextKey,
   ROOT_CONTEXT,
+  type Span,
+  SpanKind,
   SpanStatusCode,
   type Tracer,
   trace,
@@ -11,7 +13,7 @@ import type { Job } from "../queue/job.ts";
 import { observe } from "./observe.ts";
 
 /**
- * What spans are made with.
+ * Options of {@link traceConclave} and {@link traceJobs}.
  *
  * @example
  * ```ts
@@ -33,18 +35,38 @@ const tracerOf = ({ tracer }: TraceOptions): Tracer =>
 /** Set in the context of a job that has a span. */
 const IN_JOB = createContextKey("conclave.job");
 
+/** Semantic conventions for messaging spans: opentelemetry.io/docs/specs/semconv/messaging. */
+const messaging = (queue: string, operation: "send" | "process"): Attributes => ({
+  "messaging.system": "conclave",
+  "messaging.destination.name": queue,
+  "messaging.operation.name": operation,
+  "messaging.operation.type": operation,
+});
+
+/** The SDK's own locks for queues and jobs are of interest only within a trace of the application. */
+const isBackground = ([name]: readonly string[]): boolean =>
+  /^conclave\.(queue|jobs)\//.test(name ?? "") && trace.getActiveSpan() === undefined;
+
+/** @param error null for success */
+function endSpan(span: Span, error: unknown): void {
+  if (error !== null) {
+    span.recordException(error as Error);
+    span.setStatus({ code: SpanStatusCode.ERROR, message: String(error) });
+  }
+  span.end();
+}
+
 /**
- * Makes a span of each wait for a lock or an election, of each hold, and of each attempt at a job, for all clients of this process. The span
- * of a job is active while the job runs. Jobs of queues and schedules begin a trace; all else is below the span that is active where it was
- * asked for.
+ * Creates a span for each wait for a lock or an election, each hold and each attempt at a job, for all clients of this process.
+ * A job's span is active while the job runs. Jobs of queues and schedules start a trace; other spans are children of the active span.
  *
  * | span | attributes |
  * |---|---|
  * | `conclave.wait lock`, `conclave.wait election` | `conclave.names` |
  * | `conclave.hold lock`, `conclave.hold election` | `conclave.names`, `conclave.fence`, `conclave.end`: `released`, or why it was lost |
- * | `conclave.job NAME` | `conclave.kind`: `queue`, `schedule` or `once`; `conclave.names`, `conclave.attempt` |
+ * | `conclave.job QUEUE`, `conclave.job SCHEDULE`, `conclave.job once` | `conclave.kind`, `conclave.names`, `conclave.attempt`; for a queue `messaging.*` |
  *
- * @returns the way to stop
+ * @returns a function that stops tracing
  * @example
  * ```ts
  * import { traceConclave } from "conclave/client/opentelemetry";
@@ -60,16 +82,12 @@ export function traceConclave(options: TraceOptions = {}): () => void {
     tracer.startSpan(what, { attributes: { "conclave.names": [...names], ...more } });
   return observe({
     onWait: (wait) => {
+      if (isBackground(wait.names)) return () => {};
       const span = begin(`conclave.wait ${wait.kind}`, wait.names);
-      return () => {
-        if (wait.error !== null) {
-          span.recordException(wait.error as Error);
-          span.setStatus({ code: SpanStatusCode.ERROR, message: String(wait.error) });
-        }
-        span.end();
-      };
+      return () => endSpan(span, wait.error);
     },
     onHold: (hold) => {
+      if (isBackground(hold.names)) return () => {};
       const span = begin(`conclave.hold ${hold.kind}`, hold.names, {
         "conclave.fence": hold.fence,
       });
@@ -86,19 +104,16 @@ export function traceConclave(options: TraceOptions = {}): () => void {
         "conclave.kind": kind,
         "conclave.names": [name],
         "conclave.attempt": attempt,
+        ...(kind === "queue" && messaging(name, "process")),
       };
       const parent = kind === "once" ? context.active() : ROOT_CONTEXT;
-      const span = tracer.startSpan(`conclave.job ${name}`, { attributes }, parent);
+      const spanKind = kind === "queue" ? SpanKind.CONSUMER : SpanKind.INTERNAL;
+      // The name of a `once` job usually contains an id, and span names must be few.
+      const spanName = `conclave.job ${kind === "once" ? kind : name}`;
+      const span = tracer.startSpan(spanName, { kind: spanKind, attributes }, parent);
       const within = trace.setSpan(parent, span).setValue(IN_JOB, true);
       job.run = context.bind(within, job.run);
-      return () => {
-        const { error } = job;
-        if (error !== null) {
-          span.recordException(error as Error);
-          span.setStatus({ code: SpanStatusCode.ERROR, message: String(error) });
-        }
-        span.end();
-      };
+      return () => endSpan(span, job.error);
     },
   });
 }
@@ -123,16 +138,20 @@ export function traceJobs<T>(
   const tracer = tracerOf(options);
   return async (job) => {
     if (context.active().getValue(IN_JOB) === true) return handler(job);
-    const attributes = { "conclave.queue": queueName, "conclave.attempt": job.attempt };
-    return tracer.startActiveSpan(`conclave.job ${queueName}`, { attributes }, async (span) => {
+    const attributes = {
+      "conclave.queue": queueName,
+      "conclave.attempt": job.attempt,
+      ...messaging(queueName, "process"),
+    };
+    const spanOptions = { kind: SpanKind.CONSUMER, attributes };
+    return tracer.startActiveSpan(`conclave.job ${queueName}`, spanOptions, async (span) => {
       try {
-        return await handler(job);
+        const result = await handler(job);
+        endSpan(span, null);
+        return result;
       } catch (error) {
-        span.recordException(error as Error);
-        span.setStatus({ code: SpanStatusCode.ERROR, message: String(error) });
+        endSpan(span, error);
         throw error;
-      } finally {
-        span.end();
       }
     });
   };

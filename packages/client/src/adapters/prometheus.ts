@@ -1,7 +1,7 @@
 import type { Client } from "../client.ts";
 import { observe } from "./observe.ts";
 
-/** What is used of `prom-client`, which declares it so. */
+/** The part of `prom-client` that is used. */
 interface PromClient<Registry> {
   readonly Gauge: new (
     settings: MetricSettings<Registry> & { collect?(): Promise<void> },
@@ -9,6 +9,7 @@ interface PromClient<Registry> {
     inc(labels: Labels): void;
     dec(labels: Labels): void;
     set(labels: Labels, value: number): void;
+    reset?(): void;
   };
   readonly Histogram: new (
     settings: MetricSettings<Registry> & { buckets: number[] },
@@ -24,13 +25,16 @@ interface MetricSettings<Registry> {
 
 type Labels = Record<string, string>;
 
-/** What {@link meterConclave} takes. */
+/** Options of {@link meterConclave}. */
 export interface MeterOptions<Registry> {
   /** Where the metrics are registered. Default: the global registry of `prom-client`. */
   readonly register?: Registry;
-  /** Queues whose jobs are counted at each scrape, with one short read for each. */
+  /** Queues whose jobs are counted at each scrape, with one short read each. A queue that cannot be read within 2 s is left out. */
   readonly queues?: readonly Pick<ReturnType<Client["queue"]>, "name" | "counts">[];
 }
+
+/** Well below the time that Prometheus allows for a scrape, 10 s by default. */
+const COUNT_TIMEOUT = "2s";
 
 const SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60, 600];
 
@@ -44,7 +48,7 @@ const SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60, 600];
  * | `conclave_client_hold_seconds` | `kind`; `end`: `released`, or why it was lost |
  * | `conclave_client_queue_jobs` | `queue`; `state` |
  *
- * @returns the way to stop
+ * @returns a function that stops measuring
  * @example
  * ```ts
  * import { meterConclave } from "conclave/client/prometheus";
@@ -70,10 +74,11 @@ export function meterConclave<Registry>(
     const settings = { name: `conclave_client_${name}_seconds`, help, labelNames };
     return new Histogram({ ...settings, buckets: SECONDS, ...registers });
   };
-  const waiting = gauge("waiting", "Waits for locks and elections that go on now.");
+  const waiting = gauge("waiting", "Requests that are waiting for a lock or an election.");
   const held = gauge("held", "Locks and leaderships that are held now.");
-  const waits = seconds("wait", "How long was waited for locks and elections.", "result");
+  const waits = seconds("wait", "Time spent waiting for locks and elections.", "result");
   const holds = seconds("hold", "How long locks and leaderships were held.", "end");
+  let isStopped = false;
   if (queues.length > 0) {
     const jobs = new Gauge({
       name: "conclave_client_queue_jobs",
@@ -81,15 +86,22 @@ export function meterConclave<Registry>(
       labelNames: ["queue", "state"],
       ...registers,
       async collect() {
-        for (const queue of queues) {
-          for (const [state, count] of Object.entries(await queue.counts())) {
-            if (typeof count === "number") jobs.set({ queue: queue.name, state }, count);
+        // A failure must not fail the application's other metrics. The series of that queue are left out.
+        const reads = isStopped
+          ? []
+          : queues.map((queue) => queue.counts({ timeout: COUNT_TIMEOUT }));
+        const results = await Promise.allSettled(reads);
+        jobs.reset?.();
+        for (const [at, result] of results.entries()) {
+          if (result.status === "rejected") continue;
+          for (const [state, count] of Object.entries(result.value)) {
+            if (typeof count === "number") jobs.set({ queue: queues[at]!.name, state }, count);
           }
         }
       },
     });
   }
-  return observe({
+  const stopObserving = observe({
     onWait: (wait) => {
       const { kind } = wait;
       waiting.inc({ kind });
@@ -109,4 +121,8 @@ export function meterConclave<Registry>(
       };
     },
   });
+  return () => {
+    isStopped = true;
+    stopObserving();
+  };
 }

@@ -1,9 +1,15 @@
 import type { Client } from "../client.ts";
 import { ConclaveError } from "../errors.ts";
-import type { Limiter, LimiterOptions, RatePermission } from "../rate-limits/limiter.ts";
+import {
+  type Limiter,
+  type LimiterOptions,
+  type RatePermission,
+  remembered,
+} from "../rate-limits/limiter.ts";
+import { isOutage } from "../retry.ts";
 
 /**
- * What the stores take, beside what the framework's own limiter is told.
+ * Options of the stores, in addition to those of the framework's limiter.
  *
  * @example
  * ```ts
@@ -13,11 +19,11 @@ import type { Limiter, LimiterOptions, RatePermission } from "../rate-limits/lim
  * ```
  */
 export interface RateLimitStoreOptions extends Pick<LimiterOptions, "unavailable" | "timeout"> {
-  /** Tells limits apart: those with the same name count together. Default: the framework's. */
+  /** Limits with the same name count together. Default: the framework's name. */
   readonly name?: string;
 }
 
-/** How often a key was used in the last `per`, as frameworks count: one more than the limit if there was nothing left. */
+/** Uses of a key in the last `per`, as frameworks count them: the limit plus one for a refused request. */
 interface Usage {
   readonly hits: number;
   readonly resetMs: number;
@@ -26,11 +32,21 @@ interface Usage {
 /** What a `keyGenerator` returns: often the number of a user, or a header that is missing. */
 type Key = string | number | undefined;
 
-/** The limits of one store: frameworks tell the rate with each call, or once. */
+/** Refused requests of one key, until the time at which they were told to retry. */
+interface Refusals {
+  count: number;
+  resetAtMs: number;
+}
+
+/** A framework refunds a request after its response, which may be this long after the reset time. */
+const REFUND_LATE_MS = 1_000;
+
+/** The limits of one store. Frameworks pass the rate with each call, or once. */
 class LimitCounter {
   readonly #client: Client;
   readonly #name: string;
   readonly #options: RateLimitStoreOptions;
+  readonly #refusals = new Map<string, Refusals>();
 
   constructor(client: Client, name: string, options: RateLimitStoreOptions) {
     this.#client = client;
@@ -40,7 +56,16 @@ class LimitCounter {
 
   async take(key: Key, rate: number, per: number): Promise<Usage> {
     if (rate < 1) return { hits: 1, resetMs: per };
-    return usageOf(await answered(this.#limiter(rate, per).take(String(key))), rate, per);
+    const permission = await answered(this.#limiter(rate, per).take(String(key)));
+    if (!permission.allowed) {
+      const refusals = remembered(this.#refusals, String(key), () => ({ count: 0, resetAtMs: 0 }));
+      const nowMs = this.#now();
+      if (nowMs >= refusals.resetAtMs + REFUND_LATE_MS) {
+        Object.assign(refusals, { count: 0, resetAtMs: nowMs + permission.retryAfter });
+      }
+      refusals.count += 1;
+    }
+    return usageOf(permission, rate, per);
   }
 
   async peek(key: Key, rate: number, per: number): Promise<Usage> {
@@ -49,12 +74,23 @@ class LimitCounter {
     return { hits: rate - remaining, resetMs: per };
   }
 
+  /** Frameworks also refund refused requests, which took no permit. As in their own stores, those are cancelled first. */
   async giveBack(key: Key, rate: number, per: number): Promise<void> {
+    const refusals = this.#refusals.get(String(key));
+    if (refusals?.count && this.#now() < refusals.resetAtMs + REFUND_LATE_MS) {
+      refusals.count -= 1;
+      return;
+    }
     if (rate >= 1) await answered(this.#limiter(rate, per).giveBack(String(key)));
   }
 
   async reset(key: Key, rate: number, per: number): Promise<void> {
+    this.#refusals.delete(String(key));
     if (rate >= 1) await answered(this.#limiter(rate, per).reset(String(key)));
+  }
+
+  #now(): number {
+    return this.#client.context.runtime.clock.nowMs();
   }
 
   #limiter(rate: number, per: number): Limiter {
@@ -64,8 +100,8 @@ class LimitCounter {
 }
 
 /**
- * Has frameworks answer with 503 when the server cannot be asked. They show the message of such an error to the customer, so it has no
- * addresses; the cause has them.
+ * Makes frameworks respond with 503 while the server is unreachable. They send the message of such an error to the caller, so
+ * only its cause contains addresses.
  */
 async function answered<Result>(asking: Promise<Result>): Promise<Result> {
   try {
@@ -148,7 +184,7 @@ interface FastifyStore {
   child(routeOptions: object): FastifyStore;
 }
 
-/** What this store cannot do, for it counts nothing that is refused. */
+/** Settings that this store cannot support, because it does not count refused requests. */
 interface FastifySettings {
   readonly ban?: number;
   readonly continueExceeding?: boolean;
@@ -157,8 +193,8 @@ interface FastifySettings {
 }
 
 /**
- * A store for `@fastify/rate-limit`, with which all processes count together. What is refused is not counted: so it takes no `ban` above 0,
- * no `continueExceeding` and no `exponentialBackoff`.
+ * A store for `@fastify/rate-limit`, with which all processes count together. Refused requests are not counted, so it rejects `ban` above 0,
+ * `continueExceeding` and `exponentialBackoff`.
  *
  * @example
  * ```ts
@@ -254,6 +290,11 @@ export function nestThrottlerStorage(
 ): NestStorage {
   const { name = "nest", ...more } = options;
   const seconds = (ms: number) => Math.ceil(ms / 1_000);
+  /** `peek` rejects in an outage whatever `unavailable` says. */
+  const onFailure = (error: unknown): Pick<RatePermission, "allowed" | "retryAfter"> => {
+    if (!isOutage(error) || (more.unavailable ?? "throw") === "throw") throw error;
+    return { allowed: more.unavailable === "allow", retryAfter: 1_000 };
+  };
   return {
     async increment(key, ttl, limit, blockDuration, throttlerName) {
       const counter = new LimitCounter(client, `${name}-${throttlerName}`, options);
@@ -263,10 +304,10 @@ export function nestThrottlerStorage(
         isBlocked: true,
         timeToBlockExpire: seconds(ms),
       });
-      // Who asked too often is kept out for longer than the window: a limit of its own, of one permit.
+      // A block that outlasts the window is a separate limit with one permit.
       const terms = { ...more, rate: 1, per: blockDuration };
       const blocks = blockDuration > ttl ? client.limiter(`${name}-blocked`, terms) : null;
-      const block = blocks === null ? null : await answered(blocks.peek(key));
+      const block = blocks === null ? null : await answered(blocks.peek(key).catch(onFailure));
       if (block?.allowed === false) return blocked(block.retryAfter);
       const { hits, resetMs } = await counter.take(key, limit, ttl);
       if (hits > limit) {

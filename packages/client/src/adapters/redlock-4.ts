@@ -1,17 +1,11 @@
 import { EventEmitter } from "node:events";
 import type { Client } from "../client.ts";
-import {
-  ExecutionError,
-  type Lock,
-  Redlock,
-  ResourceLockedError,
-  type Settings,
-} from "./redlock.ts";
+import { ExecutionError, Lock, Redlock, ResourceLockedError, type Settings } from "./redlock.ts";
 
 type Callback<Result> = (error: Error | null, result?: Result) => void;
 
 /**
- * A lock could not be had, extended or released. As in redlock 4.
+ * A lock could not be acquired, extended or released. As in redlock 4.
  *
  * @example
  * ```ts
@@ -27,7 +21,7 @@ type Callback<Result> = (error: Error | null, result?: Result) => void;
  */
 export class LockError extends Error {
   override readonly name = "LockError";
-  /** How often it was tried. */
+  /** The number of attempts. */
   readonly attempts: number | undefined;
 
   constructor(message = "Failed to lock the resource.", attempts?: number, options?: ErrorOptions) {
@@ -68,11 +62,9 @@ interface LockV4 {
  * ```
  */
 export class RedlockV4 extends EventEmitter {
-  /** What its methods reject with. */
+  /** The error class of its methods. */
   static readonly LockError: typeof LockError = LockError;
   readonly #redlock: Redlock;
-  /** What stands behind each lock. */
-  readonly #locks = new WeakMap<LockV4, Lock>();
 
   constructor(clients: Client | Iterable<Client>, settings: Partial<Settings> = {}) {
     super();
@@ -84,7 +76,7 @@ export class RedlockV4 extends EventEmitter {
 
   /** Closes the client. Never rejects. */
   quit(callback?: Callback<void>): Promise<void> {
-    return told(this.#redlock.quit(), callback);
+    return withCallback(this.#redlock.quit(), callback);
   }
 
   /** Locks a resource, or several of them. @throws LockError */
@@ -104,7 +96,7 @@ export class RedlockV4 extends EventEmitter {
     options: Partial<Settings>,
     callback?: Callback<LockV4>,
   ): Promise<LockV4> {
-    return told(this.#lock([resource].flat(), ttl, options), callback);
+    return withCallback(this.#lock([resource].flat(), ttl, options), callback);
   }
 
   /** The same as {@link lockWithOptions}. @throws LockError */
@@ -117,9 +109,9 @@ export class RedlockV4 extends EventEmitter {
     return this.lockWithOptions(resource, ttl, options, callback);
   }
 
-  /** @throws LockError if the lock was over */
+  /** @throws LockError if the lock has ended */
   unlock(lock: LockV4, callback?: Callback<void>): Promise<void> {
-    return told(this.#unlock(lock), callback);
+    return withCallback(this.#unlock(lock), callback);
   }
 
   /** The same as {@link unlock}. @throws LockError */
@@ -127,9 +119,9 @@ export class RedlockV4 extends EventEmitter {
     return this.unlock(lock, callback);
   }
 
-  /** Has a lock end `ttl` ms from now. @throws LockError if it is over */
+  /** Makes a lock expire `ttl` ms from now. @throws LockError if it has ended */
   extend(lock: LockV4, ttl: number, callback?: Callback<LockV4>): Promise<LockV4> {
-    return told(this.#extend(lock, ttl), callback);
+    return withCallback(this.#extend(lock, ttl), callback);
   }
 
   async #lock(resource: string[], ttl: number, options: Partial<Settings>): Promise<LockV4> {
@@ -153,17 +145,17 @@ export class RedlockV4 extends EventEmitter {
       unlock: (callback) => this.unlock(held, callback),
       extend: (newTtl, callback) => this.extend(held, newTtl, callback),
     };
-    this.#locks.set(held, lock);
     return held;
   }
 
+  #asLock({ resource, value, expiration }: LockV4): Lock {
+    return new Lock(this.#redlock, [resource].flat(), value, [], expiration);
+  }
+
   async #unlock(held: LockV4): Promise<void> {
-    const lock = this.#locks.get(held);
-    this.#locks.delete(held);
     held.expiration = 0;
     try {
-      if (lock === undefined) throw new ExecutionError("It is over.", []);
-      await lock.release();
+      await this.#asLock(held).release();
     } catch (cause) {
       const message = `Unable to fully release the lock on resource "${held.resource}".`;
       throw new LockError(message, undefined, { cause });
@@ -171,12 +163,8 @@ export class RedlockV4 extends EventEmitter {
   }
 
   async #extend(held: LockV4, ttl: number): Promise<LockV4> {
-    const lock = this.#locks.get(held);
     try {
-      if (lock === undefined) throw new ExecutionError("It is over.", []);
-      const extended = await lock.extend(ttl);
-      this.#locks.set(held, extended);
-      held.expiration = extended.expiration;
+      held.expiration = (await this.#asLock(held).extend(ttl)).expiration;
       return held;
     } catch (cause) {
       const message = `Cannot extend lock on resource "${held.resource}" because the lock has already expired.`;
@@ -185,8 +173,11 @@ export class RedlockV4 extends EventEmitter {
   }
 }
 
-/** Tells the callback too, if there is one. */
-function told<Result>(promise: Promise<Result>, callback?: Callback<Result>): Promise<Result> {
+/** Also passes the outcome to the callback, if there is one. */
+function withCallback<Result>(
+  promise: Promise<Result>,
+  callback?: Callback<Result>,
+): Promise<Result> {
   if (callback !== undefined) promise.then((result) => callback(null, result), callback);
   return promise;
 }

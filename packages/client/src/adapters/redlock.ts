@@ -1,10 +1,14 @@
 import { EventEmitter } from "node:events";
-import { onAbort } from "../abort.ts";
+import type { Timer } from "@conclave/base";
+import { JointSignal, pause } from "../abort.ts";
 import type { Client } from "../client.ts";
-import type { Lock as HeldLock } from "../locks/locks.ts";
+import { LockLostError } from "../errors.ts";
+import { OwnershipSignal } from "../ownership-signal.ts";
+import { isKind } from "../retry.ts";
+import { namesOf, RedlockStore } from "./redlock-store.ts";
 
 /**
- * Somebody else has one of the resources. As in redlock 5.
+ * One of the resources is locked. As in redlock 5.
  *
  * @example
  * ```ts
@@ -19,7 +23,7 @@ export class ResourceLockedError extends Error {
   override readonly name = "ResourceLockedError";
 }
 
-/** What came of one attempt. As in redlock 5, where each Redis has a vote; here the cluster has one. */
+/** The result of one attempt. As in redlock 5, where each Redis has a vote; here the cluster has one. */
 interface ExecutionStats {
   readonly membershipSize: number;
   readonly quorumSize: number;
@@ -30,7 +34,7 @@ interface ExecutionStats {
 type Attempts = readonly Promise<ExecutionStats>[];
 
 /**
- * A lock could not be had, extended or released. As in redlock 5.
+ * A lock could not be acquired, extended or released. As in redlock 5.
  *
  * @example
  * ```ts
@@ -45,7 +49,7 @@ type Attempts = readonly Promise<ExecutionStats>[];
  */
 export class ExecutionError extends Error {
   override readonly name = "ExecutionError";
-  /** What came of each attempt. */
+  /** The result of each attempt. */
   readonly attempts: Attempts;
 
   constructor(message: string, attempts: Attempts, options?: ErrorOptions) {
@@ -56,15 +60,15 @@ export class ExecutionError extends Error {
 
 /** As in redlock 5. */
 export interface Settings {
-  /** Without a meaning here: no clock is compared with another. */
+  /** Ignored: clocks are never compared. */
   readonly driftFactor: number;
-  /** How often to try again; -1: until the lock is there. Default 10. */
+  /** Attempts after the first; -1 retries until the lock is acquired. Default 10. */
   readonly retryCount: number;
   /** Between two attempts, ms. Default 200. */
   readonly retryDelay: number;
-  /** How much more or less that may be, ms. Default 100. */
+  /** Random variation of `retryDelay`, ms. Default 100. */
   readonly retryJitter: number;
-  /** How long before its end a lock is extended by `using`, ms. Here it is renewed all the time. Default 500. */
+  /** Only validated: `using` renews its lock continuously. Default 500. */
   readonly automaticExtensionThreshold: number;
 }
 
@@ -75,8 +79,6 @@ const DEFAULTS: Settings = {
   retryJitter: 100,
   automaticExtensionThreshold: 500,
 };
-
-const PREFIX = "redlock/";
 
 /**
  * A lock that was acquired. As in redlock 5.
@@ -93,15 +95,15 @@ const PREFIX = "redlock/";
  * ```
  */
 export class Lock {
-  /** That gave it. */
+  /** The instance that acquired it. */
   readonly redlock: Redlock;
-  /** What is locked. */
+  /** The locked resources. */
   readonly resources: string[];
-  /** Here it is the fence: a number that grows with every holder, to be checked by what the lock protects. */
+  /** The fencing token: a number that grows with every holder, which the protected resource can check. */
   readonly value: string;
-  /** What came of each attempt. */
+  /** The result of each attempt. */
   readonly attempts: Attempts;
-  /** When it ends by itself, by `Date.now()`; 0 once it was released or extended. */
+  /** When it expires, by `Date.now()`; 0 once it was released or extended. */
   expiration: number;
 
   /** @internal */
@@ -119,35 +121,28 @@ export class Lock {
     this.expiration = expiration;
   }
 
-  /** @throws ExecutionError if it was lost before */
+  /** @throws ExecutionError if the lock has already ended */
   release(): Promise<{ attempts: Attempts }> {
     return this.redlock.release(this);
   }
 
-  /** A lock on the same that ends `duration` ms from now, in place of this one. @throws ExecutionError if it is over */
+  /** Replaces this lock with one that expires `duration` ms from now. @throws ExecutionError if it has ended */
   extend(duration: number): Promise<Lock> {
     return this.redlock.extend(this, duration);
   }
 }
 
-/** A signal that has the error with which it aborted, as in redlock 5. */
+/** A signal that carries the error that aborted it, as in redlock 5. */
 export type RedlockAbortSignal = AbortSignal & { error?: Error };
 
 type Routine<Result> = (signal: RedlockAbortSignal) => Promise<Result>;
 
-/** A lock that is held, with the timer that ends it. */
-interface Held {
-  readonly hold: HeldLock;
-  timer: NodeJS.Timeout | undefined;
-}
-
 /**
- * The class of redlock 5, on Conclave or etcd: a program goes on with another import, and a client in place of those of Redis. Waiting locks
- * stand in a queue instead of asking again and again, so they are granted at once and in order. The `error` event comes as often as it
- * would: at each attempt that finds the resource locked.
+ * The class of redlock 5 on Conclave or etcd: change the import, and pass a client instead of the Redis clients. Waiters are
+ * queued instead of polling, so they are granted at once and in order. The `error` event is still emitted for every attempt
+ * that would have found the resource locked.
  *
- * A lock ends after its duration, even if nobody releases it. If its process crashes, it ends with the session, after ten seconds by
- * default.
+ * A lock from `acquire` lasts for its duration, even if its process quits or crashes.
  *
  * @example
  * ```ts
@@ -173,10 +168,10 @@ interface Held {
  * ```
  */
 export class Redlock extends EventEmitter {
-  /** Of this instance, with the defaults for what was left out. */
+  /** The settings of this instance, including defaults. */
   readonly settings: Settings;
   readonly #client: Client;
-  readonly #held = new Map<string, Held>();
+  readonly #store: RedlockStore;
 
   constructor(clients: Client | Iterable<Client>, settings: Partial<Settings> = {}) {
     super();
@@ -189,11 +184,12 @@ export class Redlock extends EventEmitter {
     }
     this.on("error", () => {}); // Without a listener, an "error" event would end the process.
     this.#client = client;
+    this.#store = client.context.shared(RedlockStore);
     const given = Object.entries(settings).filter(([, value]) => typeof value === "number");
     this.settings = { ...DEFAULTS, ...Object.fromEntries(given) };
   }
 
-  /** Closes the client. Never rejects. */
+  /** Closes the client. Acquired locks stay until they expire. Never rejects. */
   async quit(): Promise<void> {
     await this.#client.close();
   }
@@ -208,54 +204,46 @@ export class Redlock extends EventEmitter {
     settings: Partial<Settings> = {},
   ): Promise<Lock> {
     checkDuration(duration);
-    const { hold, attempts } = await this.#take(resources, { ...this.settings, ...settings });
-    const lock = new Lock(this, resources, `${hold.fence}`, attempts, Date.now() + duration);
-    this.#held.set(lock.value, { hold, timer: undefined });
-    this.#endAfter(lock, duration);
-    onAbort(hold.lost, () => this.#forget(lock.value));
-    return lock;
+    const names = namesOf(resources);
+    let expiration = 0;
+    const { fence, attempts } = await this.#take(names, settings, (isFirst) => {
+      expiration = Date.now() + duration;
+      return this.#store.createFor(names, duration, isFirst);
+    });
+    return new Lock(this, resources, `${fence}`, attempts, expiration);
   }
 
   /**
-   * Releases a lock.
-   * @throws ExecutionError if it was over
+   * Releases a lock, which any instance in any process may have acquired.
+   * @throws ExecutionError if it has ended, or the server is unreachable
    */
   async release(lock: Lock, _settings?: Partial<Settings>): Promise<{ attempts: Attempts }> {
     lock.expiration = 0;
-    const held = this.#held.get(lock.value);
-    this.#forget(lock.value);
-    const result = (await held?.hold.release()) ?? "already-lost";
-    if (result !== "already-lost") return { attempts: [this.#voted(null)] };
-    throw this.#failure("Cannot release a lock that is already over.");
+    const releasing = this.#store.release(namesOf(lock.resources), Number(lock.value));
+    return { attempts: await this.#applied(releasing, lock.resources) };
   }
 
   /**
-   * Gives a lock another end.
-   * @throws ExecutionError if it is over
+   * Makes a lock expire `duration` ms from now.
+   * @throws ExecutionError if it has ended, or the server is unreachable
    */
   async extend(existing: Lock, duration: number, _settings?: Partial<Settings>): Promise<Lock> {
     checkDuration(duration);
-    const held = this.#held.get(existing.value);
-    if (existing.expiration < Date.now() || held === undefined) {
+    const { resources, value } = existing;
+    const nowMs = Date.now();
+    if (existing.expiration < nowMs) {
       throw new ExecutionError("Cannot extend an already-expired lock.", []);
     }
-    try {
-      await held.hold.verify();
-    } catch (cause) {
-      throw this.#failure("Cannot extend a lock that was lost.", cause);
-    }
+    const extending = this.#store.extend(namesOf(resources), Number(value), duration);
+    const attempts = await this.#applied(extending, resources);
     existing.expiration = 0;
-    const attempts = [this.#voted(null)];
-    const { resources, value } = existing;
-    const lock = new Lock(this, resources, value, attempts, Date.now() + duration);
-    this.#endAfter(lock, duration);
-    return lock;
+    return new Lock(this, resources, value, attempts, nowMs + duration);
   }
 
   /**
-   * Runs `routine` while all resources are locked, for however long it takes. Its signal aborts if the lock is lost.
+   * Runs `routine` while all resources are locked, however long it takes. Its signal aborts if the lock is lost.
    * @returns what `routine` returned
-   * @throws what it threw; ExecutionError if the lock could not be had, or was lost
+   * @throws what it threw; ExecutionError if the lock could not be acquired, or was lost
    */
   using<Result>(
     resources: string[],
@@ -282,67 +270,90 @@ export class Redlock extends EventEmitter {
         "A lock `duration` must be at least 100ms greater than the `automaticExtensionThreshold` setting.",
       );
     }
-    const { hold } = await this.#take(resources, settings);
-    const controller = new AbortController();
-    const signal: RedlockAbortSignal = controller.signal;
-    const stop = onAbort(hold.signal, () => {
-      signal.error = hold.signal.reason;
-      controller.abort();
-    });
-    let result: Awaited<ReturnType<HeldLock["release"]>>;
+    const names = namesOf(resources);
+    const client = this.#client;
+    const { sessions, lifecycle } = client.context;
+    let session = sessions.shared.fork();
     try {
-      return await routine(signal);
+      const { fence } = await this.#take(names, settings, async (isFirst) => {
+        if (session.signal.aborted) session = sessions.shared.fork();
+        return this.#store.create(names, await session.open(), isFirst);
+      });
+      using held = OwnershipSignal.following(session.signal, lifecycle.signal);
+      const signal: RedlockAbortSignal = held.signal;
+      Object.defineProperty(signal, "error", { get: () => signal.reason });
+      using guard = this.#store.guard(client, names, fence, () =>
+        held.abort(() => new LockLostError("LOCK_LOST", "unknown", names.join(", "), "deleted")),
+      );
+      const [outcome] = await Promise.allSettled([(async () => routine(signal))()]);
+      guard.stopWatching();
+      // As in redlock, a lost lock outweighs the result of the routine. In an outage, closing the session releases it.
+      const wasHeld =
+        !session.signal.aborted && (await this.#store.release(names, fence).catch(() => true));
+      if (!wasHeld) throw this.#failure(notApplied(names), signal.error);
+      if (outcome.status === "rejected") throw outcome.reason;
+      return outcome.value;
     } finally {
-      stop();
-      result = await hold.release();
-      // As redlock does: then another may have had the lock at the same time, whatever the routine returned.
-      if (result === "already-lost") {
-        // biome-ignore lint/correctness/noUnsafeFinally: the loss of the lock outweighs what came of the routine
-        throw this.#failure("The lock was lost.", signal.error);
+      await session.close();
+    }
+  }
+
+  /** Counts attempts as redlock does: one for each error, and one for each `retryDelay` spent in the queue. */
+  async #take(
+    names: string[],
+    given: Partial<Settings>,
+    create: (isFirst: boolean) => Promise<number | null>,
+  ): Promise<{ fence: number; attempts: Attempts }> {
+    const settings = { ...this.settings, ...given };
+    const { runtime, lifecycle } = this.#client.context;
+    const attempts: Promise<ExecutionStats>[] = [];
+    const exhausted = new AbortController();
+    using ending = new JointSignal(exhausted.signal, lifecycle.signal);
+    const { signal } = ending;
+    const delayMs = (): number => {
+      const jitter = (runtime.prng.nextUint32() / 2 ** 31 - 1) * settings.retryJitter;
+      return Math.max(0, settings.retryDelay + Math.floor(jitter));
+    };
+    const onFailed = (error: Error): void => {
+      attempts.push(this.#voted(error));
+      if (settings.retryCount !== -1 && attempts.length > settings.retryCount)
+        exhausted.abort(error);
+    };
+    const attempt = async (): Promise<number> => {
+      const fence = await create(false);
+      if (fence !== null) return fence;
+      let timer: Timer | undefined;
+      const onLocked = (): void => {
+        onFailed(notApplied(names));
+        if (!signal.aborted) timer = runtime.clock.setTimer(delayMs(), onLocked);
+      };
+      onLocked();
+      signal.throwIfAborted();
+      const waiting = this.#store.waitInOrder(this.#client, names, signal, () => create(true));
+      return waiting.finally(() => timer?.cancel());
+    };
+    while (!signal.aborted) {
+      try {
+        const fence = await attempt();
+        return { fence, attempts: [...attempts, this.#voted(null)] };
+      } catch (error) {
+        if (signal.aborted) break;
+        if (isKind(error, "invalid")) throw error;
+        onFailed(error as Error);
+        await pause(runtime.clock, delayMs(), signal).catch(() => {});
       }
     }
+    throw new ExecutionError(NO_QUORUM, attempts, { cause: signal.reason });
   }
 
-  async #take(
-    resources: readonly string[],
-    settings: Settings,
-  ): Promise<{ hold: HeldLock; attempts: Attempts }> {
-    const names = [...new Set(resources)].map(
-      (resource) => `${PREFIX}=${encodeURIComponent(resource)}`,
-    );
-    const attempts: Promise<ExecutionStats>[] = [];
-    const isLocked = () => {
-      const message = `The operation was applied to: 0 of the ${names.length} requested resources.`;
-      attempts.push(this.#voted(new ResourceLockedError(message)));
-    };
-    const attemptsMax = settings.retryCount === -1 ? Infinity : settings.retryCount + 1;
-    const giveUp = new AbortController();
-    let timer: NodeJS.Timeout | undefined;
-    const failed = () => {
-      isLocked();
-      if (attempts.length >= attemptsMax) giveUp.abort();
-      else timer = setTimeout(failed, delayOf(settings));
-    };
-    const granted = (hold: HeldLock) => {
-      attempts.push(this.#voted(null));
-      return { hold, attempts };
-    };
-    try {
-      const free = await this.#client.locks.try(names);
-      if (free !== null) return granted(free);
-      failed();
-      return granted(await this.#client.locks.acquire(names, { signal: giveUp.signal }));
-    } catch (cause) {
-      if (cause instanceof TypeError || cause instanceof RangeError) throw cause; // no retry helps
-      if (!giveUp.signal.aborted) attempts.push(this.#voted(cause as Error));
-      const message = "The operation was unable to achieve a quorum during its retry window.";
-      throw new ExecutionError(message, attempts, { cause });
-    } finally {
-      clearTimeout(timer);
-    }
+  /** The attempts of an extension or a release. @throws ExecutionError unless it resolves with true */
+  async #applied(operation: Promise<boolean>, resources: string[]): Promise<Attempts> {
+    const result = await operation.catch((error: Error) => error);
+    if (result === true) return [this.#voted(null)];
+    throw result === false ? this.#failure(notApplied(resources)) : this.#failure(result, result);
   }
 
-  /** The stats of an attempt that failed with an error, which is told of, or succeeded. */
+  /** The result of an attempt. Emits its error, if it has one. */
   async #voted(error: Error | null): Promise<ExecutionStats> {
     if (error !== null) this.emit("error", error);
     return {
@@ -353,33 +364,20 @@ export class Redlock extends EventEmitter {
     };
   }
 
-  #failure(message: string, cause?: unknown): ExecutionError {
-    const error = new ResourceLockedError("The operation was applied to: 0 resources.");
-    return new ExecutionError(message, [this.#voted(error)], { cause });
+  #failure(error: Error, cause?: unknown): ExecutionError {
+    return new ExecutionError(NO_QUORUM, [this.#voted(error)], { cause });
   }
+}
 
-  #endAfter({ value }: Lock, durationMs: number): void {
-    const held = this.#held.get(value);
-    if (held === undefined) return;
-    clearTimeout(held.timer);
-    held.timer = setTimeout(() => {
-      this.#forget(value);
-      void held.hold.release();
-    }, durationMs);
-  }
+const NO_QUORUM = "The operation was unable to achieve a quorum during its retry window.";
 
-  #forget(value: string): void {
-    clearTimeout(this.#held.get(value)?.timer);
-    this.#held.delete(value);
-  }
+function notApplied({ length }: readonly string[]): ResourceLockedError {
+  const message = `The operation was applied to: 0 of the ${length} requested resources.`;
+  return new ResourceLockedError(message);
 }
 
 function checkDuration(duration: number): void {
   if (Math.floor(duration) !== duration) {
     throw new Error("Duration must be an integer value in milliseconds.");
   }
-}
-
-function delayOf({ retryDelay, retryJitter }: Settings): number {
-  return Math.max(0, retryDelay + Math.floor((Math.random() * 2 - 1) * retryJitter));
 }

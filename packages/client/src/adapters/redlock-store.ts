@@ -1,0 +1,218 @@
+/**
+ * How redlock's locks are stored. As in Redis, a lock belongs to whoever knows its value, not to a connection: it is one key per
+ * resource, on a lease that nobody renews. The keys have the layout of `client.locks`, which earlier releases used for them, so
+ * both exclude each other. The value is their createRevision.
+ */
+import { hostname } from "node:os";
+import type { Timer } from "@conclave/base";
+import { JointSignal, onAbort } from "../abort.ts";
+import { mustCount } from "../arguments.ts";
+import type { Client } from "../client.ts";
+import type { ClientContext } from "../context.ts";
+import { beginHold } from "../diagnostics.ts";
+import { compare } from "../kv/compare.ts";
+import type { KeyValue } from "../kv/key-value.ts";
+import { type Op, op } from "../kv/op.ts";
+import { FOREVER } from "../limits.ts";
+import { BACKGROUND_DELAY, retry } from "../retry.ts";
+
+/** A lock has to fit into one transaction, and its waiter into one lock. Count. */
+const RESOURCES_MAX = 32;
+const LEASE_MS_MIN = 1_000;
+
+/** The names under which resources are locked. @throws RangeError */
+export function namesOf(resources: readonly string[]): string[] {
+  const names = [...new Set(resources)].map((each) => `redlock/=${encodeURIComponent(each)}`);
+  const isInRange = names.length >= 1 && names.length <= RESOURCES_MAX;
+  mustCount(isInRange, "resources", `1 to ${RESOURCES_MAX} names`, names.length);
+  return names;
+}
+
+/** The ordinary lock that keeps the waiters for `name` in order. */
+const queueOf = (name: string): string => `${name}:waiting`;
+
+/** A lock that this client acquired or extended. */
+interface Tracked {
+  leaseId: bigint;
+  timer: Timer;
+  readonly onEnd: (end: string) => void;
+}
+
+interface Guard extends Disposable {
+  /** Call before the release, which deletes the keys too. */
+  stopWatching(): void;
+}
+
+export class RedlockStore {
+  readonly #context: ClientContext;
+  readonly #tracked = new Map<number, Tracked>();
+
+  constructor(context: ClientContext) {
+    this.#context = context;
+    onAbort(context.closed, () => {
+      for (const fence of this.#tracked.keys()) this.#untrack(fence, "shutdown");
+    });
+  }
+
+  /**
+   * Creates the keys on `leaseId` if all resources are free, and, unless `isFirst`, nobody waits for them.
+   * @returns the fence, or null
+   */
+  async create(names: string[], leaseId: bigint, isFirst: boolean): Promise<number | null> {
+    const keys = names.map((name) => `${name}/${leaseId.toString(16)}`);
+    const empty = isFirst ? names : [...names, ...names.map(queueOf)];
+    const value = JSON.stringify({ host: hostname(), pid: process.pid, since: new Date() });
+    const result = await this.#context
+      .txn()
+      .if(...empty.map((name) => compare({ prefix: `${name}/` }).absent()))
+      .then(...keys.map((key) => op.put(key, value, { leaseId })))
+      .else(op.get(keys[0]!)) // Finds an earlier attempt whose response was lost.
+      .commitAs("idempotent", {});
+    return result.succeeded ? result.revision : (result.results[0]?.createRevision ?? null);
+  }
+
+  /** {@link create} on a new lease, for a lock that ends after `durationMs`. */
+  createFor(names: string[], durationMs: number, isFirst: boolean): Promise<number | null> {
+    return this.#onNewLease(names, durationMs, (leaseId) =>
+      this.create(names, leaseId, isFirst).catch((error: unknown) => {
+        this.#revoke(leaseId); // The keys may have been created.
+        throw error;
+      }),
+    );
+  }
+
+  /** Waits behind earlier waiters, then calls `attempt` whenever all resources are free, until it returns a result. */
+  async waitInOrder<Result>(
+    client: Client,
+    names: string[],
+    signal: AbortSignal,
+    attempt: () => Promise<Result | null>,
+  ): Promise<Result> {
+    await using turn = await client.locks.acquire(names.map(queueOf), { signal, timeout: FOREVER });
+    using ending = new JointSignal(signal, turn.signal);
+    for (;;) {
+      for (const name of names) await this.#untilFree(client, name, ending.signal);
+      const result = await attempt();
+      if (result !== null) return result;
+    }
+  }
+
+  /** Until it is disposed of, counts a lock on a session as held, and calls `onDeleted` if one of its keys is deleted. */
+  guard(client: Client, names: string[], fence: number, onDeleted: () => void): Guard {
+    const stop = new AbortController();
+    const onEnd = this.#enter(names, fence);
+    let end = "released";
+    const watch = async (name: string): Promise<void> => {
+      const options = { from: fence + 1, only: "delete", signal: stop.signal } as const;
+      for await (const _ of client.watch({ prefix: `${name}/` }, options)) {
+        if ((await this.#find([name], fence)).length > 0 || stop.signal.aborted) continue;
+        end = "deleted";
+        onDeleted();
+      }
+    };
+    for (const name of names) watch(name).catch(() => {}); // The release checks the keys again.
+    return { stopWatching: () => stop.abort(), [Symbol.dispose]: () => onEnd(end) };
+  }
+
+  /** Moves a lock to a lease that ends after `durationMs`. @returns false if the lock has ended */
+  async extend(names: string[], fence: number, durationMs: number): Promise<boolean> {
+    const moved = await this.#onNewLease(names, durationMs, async (leaseId) => {
+      const pairs = await this.#find(names, fence);
+      const puts = pairs.map(({ keyText, text }) => op.put(keyText, text, { leaseId }));
+      return pairs.length === names.length && (await this.#whileHeld(pairs, puts)) ? fence : null;
+    });
+    return moved !== null;
+  }
+
+  /** @returns false if the lock had ended */
+  async release(names: string[], fence: number): Promise<boolean> {
+    try {
+      const pairs = await this.#find(names, fence);
+      const deletes = pairs.map(({ keyText }) => op.delete(keyText));
+      if (pairs.length > 0) await this.#whileHeld(pairs, deletes);
+      return pairs.length === names.length;
+    } finally {
+      this.#revoke(this.#untrack(fence, "released"));
+    }
+  }
+
+  async #untilFree(client: Client, name: string, signal: AbortSignal): Promise<void> {
+    const target = { prefix: `${name}/` };
+    const { count, revision } = await client.kv.getAll(target, { countOnly: true, signal });
+    if (count === 0) return;
+    await using deletions = client.watch(target, { from: revision + 1, only: "delete", signal });
+    await deletions.next();
+    signal.throwIfAborted();
+  }
+
+  async #find(names: string[], fence: number): Promise<KeyValue[]> {
+    if (!Number.isSafeInteger(fence) || fence < 1) return [];
+    const filter = { minCreateRevision: fence, maxCreateRevision: fence };
+    const reads = names.map((name) => op.getAll({ prefix: `${name}/` }, filter));
+    const txn = this.#context.txn().then(...reads);
+    return (await txn.commit()).results.flatMap(({ items }) => items);
+  }
+
+  async #whileHeld(pairs: KeyValue[], ops: Op<unknown>[]): Promise<boolean> {
+    const guards = pairs.map((pair) =>
+      compare({ key: pair.keyText }).createRevision.eq(pair.createRevision),
+    );
+    const txn = this.#context.txn().if(...guards);
+    return (await txn.then(...ops).commitAs("idempotent", {})).succeeded;
+  }
+
+  /** Leases count whole seconds, so a timer ends the lock on time. The lease ends it if this process is blocked or gone. */
+  async #onNewLease(
+    names: string[],
+    durationMs: number,
+    write: (leaseId: bigint) => Promise<number | null>,
+  ): Promise<number | null> {
+    const { leases, runtime } = this.#context;
+    const endMs = runtime.clock.nowMs() + durationMs;
+    const { leaseId } = await leases.grant(Math.max(LEASE_MS_MIN, durationMs));
+    const fence = await write(leaseId);
+    if (fence === null) {
+      this.#revoke(leaseId);
+      return null;
+    }
+    const timer = runtime.clock.setTimer(Math.max(0, endMs - runtime.clock.nowMs()), () =>
+      this.#revoke(this.#untrack(fence, "max-hold")),
+    );
+    const known = this.#tracked.get(fence);
+    if (known !== undefined) {
+      known.timer.cancel();
+      this.#revoke(known.leaseId);
+      Object.assign(known, { leaseId, timer });
+      return fence;
+    }
+    this.#tracked.set(fence, { leaseId, timer, onEnd: this.#enter(names, fence) });
+    return fence;
+  }
+
+  /** Makes `close({ grace })` wait for a lock, and reports it to observers. Returns the function that ends both. */
+  #enter(names: string[], fence: number): (end: string) => void {
+    const leave = this.#context.lifecycle.enter(() => {});
+    const observed = beginHold("lock", names, fence);
+    return (end) => {
+      leave();
+      observed?.(end);
+    };
+  }
+
+  /** @returns the lease of the lock, if it was tracked */
+  #untrack(fence: number, end: string): bigint | undefined {
+    const tracked = this.#tracked.get(fence);
+    this.#tracked.delete(fence);
+    tracked?.timer.cancel();
+    tracked?.onEnd(end);
+    return tracked?.leaseId;
+  }
+
+  /** Continues through outages. A lock that another process has extended is on another lease, and is not affected. */
+  #revoke(leaseId: bigint | undefined): void {
+    if (leaseId === undefined) return;
+    const { runtime, closed, leases } = this.#context;
+    const plan = { signal: closed, delay: BACKGROUND_DELAY };
+    retry(runtime, plan, () => leases.revoke(leaseId)).catch(() => {}); // The lease expires by itself.
+  }
+}
