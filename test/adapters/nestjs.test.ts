@@ -15,6 +15,7 @@ const GUIDE = new URL("../../docs/guides/with-your-framework.md", import.meta.ur
 async function compiledApp(address: string, namespace: string): Promise<string> {
   const [, source = ""] = /```typescript\n([\s\S]*?)```/.exec(await readFile(GUIDE, "utf8")) ?? [];
   const here = source
+    .replaceAll(/from "conclave\/client/g, 'from "@conclave/client')
     .replace(`http://${EXAMPLE_ADDRESS}`, address)
     .replace('namespace: "shop/"', `namespace: ${JSON.stringify(namespace)}`);
   const compilerOptions = {

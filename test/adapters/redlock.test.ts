@@ -6,6 +6,7 @@ import RedisRedlock from "redlock";
 import RedisRedlockV4 from "redlock-4";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { clientsOf } from "../client/client-support.ts";
+import { recordedSdks } from "../golden/releases.ts";
 import { describeEachServer } from "../support/each-server.ts";
 import { startRedis } from "../support/redis-process.ts";
 import { missingOf, redisServer } from "../support/tools.ts";
@@ -69,17 +70,6 @@ describe("redlock in a simulated cluster", () => {
       await Promise.all(waiters.map((waiter) => waiter.close()));
       expect(order).toEqual([0, 1, 2, 3]);
       expect([await client.kv.count("redlock/"), await client.leases.list()]).toEqual([0, []]);
-    }));
-
-  test("an extended lock and a lock of an earlier release exclude each other", () =>
-    simulate({ members: 1, seed: 1 }, async (sim) => {
-      const client = sim.client();
-      const redlock = new Redlock(sim.client(), { retryCount: 0 });
-      const earlier = await client.locks.acquire("redlock/=a"); // What earlier releases did.
-      await expect(redlock.acquire(["a"], 5_000)).rejects.toThrow(ExecutionError);
-      await earlier.release();
-      await (await redlock.acquire(["a"], 5_000)).extend(5_000);
-      expect(await client.locks.try("redlock/=a")).toBeNull();
     }));
 });
 
@@ -146,6 +136,25 @@ describeEachServer(
         cause: { code: "LOCK_LOST" },
       });
     });
+
+    test.each(recordedSdks())(
+      "an extended lock and a lock of release $commit exclude each other",
+      async ({ sdk }) => {
+        const { namespace } = clients;
+        await using earlier = await sdk.connect(server.deployment.endpoints, { namespace });
+        const redlock = new Redlock(await clients.connect(), { retryCount: 0 });
+        const held = await earlier.locks.acquire("redlock/=a"); // As its Redlock does.
+        await expect(redlock.acquire(["a"], 60_000)).rejects.toThrow(ExecutionError);
+        await held.release();
+        const lock = await (await redlock.acquire(["a"], 60_000)).extend(60_000);
+        expect(await earlier.locks.try("redlock/=a")).toBeNull();
+        await expect(earlier.locks.acquire("redlock/=a", { timeout: 300 })).rejects.toMatchObject({
+          code: "TIMEOUT",
+        });
+        await lock.release();
+        await earlier.locks.acquire("redlock/=a");
+      },
+    );
 
     test("a lock that was lost can neither be extended nor released", async () => {
       const [client, other] = [await clients.connect(), await clients.connect()];
