@@ -228,6 +228,21 @@ describe.skipIf(missing !== "")(`an interrupted command${missing}`, { timeout: T
     expect(existsSync(`${backup()}.part`)).toBe(false);
   });
 
+  test("snapshot save fails if the disk fills up during its last write", async () => {
+    await using idle = await startServer({
+      dataDirectory: { inMemory: true },
+      listenClientUrls: ["http://127.0.0.1:0"],
+      listenPeerUrls: ["http://127.0.0.1:0"],
+      logLevel: "error",
+    });
+    const save = ["snapshot", "save", "--endpoints", idle.clientUrls.join()];
+    const whole = newPath();
+    expect(await conclave([...save, whole]).status).toBe(0);
+    const limit = `--fsize=${statSync(whole).size - 10}`;
+    await using cut = new Started(["prlimit", limit, conclaveServer.path, ...save, newPath()]);
+    expect([await cut.status, cut.output]).toEqual([1, ""]);
+  });
+
   test("snapshot restore and recover fail on a full disk, and succeed once there is room", async () => {
     for (const line of [
       `conclave snapshot restore ${backup()} --data-dir ${newPath()}`,

@@ -190,8 +190,17 @@ const COMMANDS: Readonly<
     const since = args.since === "" ? undefined : backupEndMessage(endOfFile(args.since, path));
     using line = new ProgressLine(host, `saving ${path}`);
     const { onProgress } = line;
-    await client.admin.saveSnapshot(path, { signal: stop, onProgress, ...(since && { since }) });
+    const sizeBytes = await client.admin.saveSnapshot(path, {
+      signal: stop,
+      onProgress,
+      ...(since && { since }),
+    });
     line.clear();
+    // If the disk fills up during the last write, that write is short and reports no error.
+    if (statSync(path).size !== sizeBytes) {
+      host.printError(`conclave: ${path} is incomplete; check the free space, and save again\n`);
+      return exitCodes.failed;
+    }
     const isFullInstead = since !== undefined && !isIncrement(path);
     const reason = ` as a full snapshot: the member lacks the history since ${args.since}`;
     await print(`Snapshot saved at ${path}${isFullInstead ? reason : ""}`);
