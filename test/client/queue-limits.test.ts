@@ -17,22 +17,27 @@ test("a client that adds more than it can write is refused, and nothing of the r
   });
 }, 60_000);
 
-test("the counters of clients that are long gone are added up, and one that comes back goes on", async () => {
+test("any number of idle counters is merged at once, and their clients can still add", async () => {
   await simulate({ members: 1, seed: 1, limit: "1h" }, async (sim) => {
-    const clients = Array.from({ length: 5 }, () => sim.client());
+    const clients = Array.from({ length: 120 }, () => sim.client());
     for (const client of clients) await client.queue<Task>("tasks").add({ name: "a" });
     const [first, other] = clients.map((client) => client.queue<Task>("tasks"));
     const cells = () => clients[0]!.kv.count("conclave.queue/tasks/count/");
-    expect(await cells()).toBe(5);
+    expect(await cells()).toBe(120);
     await first!.pause();
+    const earlier = first!.work(() => {});
+    await sim.advance("1s");
+    await earlier.close();
+    sim.setTime(clients[1]!, new Date("2026-01-01T00:12:00Z"));
     await using _ = other!.work(() => {});
-    await sim.advance("13m");
-    expect(await cells()).toBe(1);
-    expect((await first!.counts()).waiting).toBe(5);
+    await sim.advance("1s");
+    // The total, the new worker's counter, and perhaps that of the earlier worker.
+    expect(await cells()).toBeLessThanOrEqual(3);
+    expect((await first!.counts()).waiting).toBe(120);
     await first!.add({ name: "b" });
-    expect((await other!.counts()).waiting).toBe(6);
+    expect((await other!.counts()).waiting).toBe(121);
     await first!.resume();
-    await sim.advance("5s");
+    await sim.advance("10s");
     expect((await first!.counts()).waiting).toBe(0);
   });
 }, 240_000);

@@ -63,7 +63,7 @@ describeEachServer(
       expect(await mails.add({ to: "ada" }, { id: "a/1" })).toBe(false);
       expect(runs).toBe(1);
 
-      const forgetful = client.queue<Mail>("forgetful", { remember: 0 });
+      const forgetful = client.queue<Mail>("forgetful", { keep: 0 });
       await using __ = forgetful.work(() => {});
       expect(await forgetful.add({ to: "ada" }, { id: "1" })).toBe(true);
       await eventually(async () => expect(await forgetful.counts()).toEqual(NONE));
@@ -129,7 +129,7 @@ describeEachServer(
             throw new Error(`broken ${job.lastError === null}`);
         },
         {
-          attempts: 3,
+          retries: 2,
           backoff: (attempt, error) => {
             expect((error as Error).message).toContain("broken");
             return attempt;
@@ -375,6 +375,48 @@ describeEachServer(
       await Promise.all(workers.map((worker) => worker.close()));
     });
 
+    test("do not let a late request restore the key of a worker that has left", async () => {
+      const { client, faults } = await clients.connectFaulty();
+      const workers = () => client.kv.count("conclave.queue/mails/worker/");
+      await client.session.open();
+      faults.failNext("/etcdserverpb.KV/Txn", "hold-request");
+      const worker = mailsOf(client).work(() => {});
+      await eventually(async () => expect(await workers()).toBe(1));
+      await worker.close();
+      expect(await faults.sendHeld()).toBe(1);
+      expect(await workers()).toBe(0);
+    });
+
+    test("are deleted only when they have no jobs and no workers, and can be used again", async () => {
+      const client = await clients.connect();
+      const mails = mailsOf(client);
+      const refusal = (text: string) => ({
+        code: "FAILED_PRECONDITION",
+        message: expect.stringContaining(text),
+      });
+      expect(await mails.delete()).toBe(false);
+      await mails.addAll([{ to: "ada" }, { to: "nobody" }], ({ to }) => ({ id: to }));
+      await expect(mails.delete()).rejects.toMatchObject(refusal("(waiting: 2)"));
+      const worker = mails.work((job) => {
+        if (job.id === "nobody") throw job.abort("no such address");
+      });
+      await eventually(async () => expect(await mails.counts()).toEqual({ ...NONE, dead: 1 }));
+      await expect(mails.delete()).rejects.toMatchObject(refusal("(dead: 1, workers: 1)"));
+      await worker.close();
+      await mails.dead.delete(["nobody"]);
+      const [expiry] = (await client.kv.getAll("conclave.queue/mails/expiry/")).items;
+      expect(expiry?.keyText).toMatch(/\/expiry\/\d{15}\/[0-9a-f]+$/);
+      await client.queue("mails/2").add(1);
+      expect(await mails.delete()).toBe(true);
+      expect(await client.kv.count("conclave.queue/mails/")).toBe(0);
+      expect(await client.leases.timeToLive(expiry!.leaseId)).toBe(null);
+      expect((await client.queue("mails/2").counts()).waiting).toBe(1);
+      expect(await mails.add({ to: "ada" }, { id: "ada" })).toBe(true);
+      expect(await mails.counts()).toEqual({ ...NONE, waiting: 1 });
+      await using _ = mails.work(() => {});
+      await eventually(async () => expect(await mails.counts()).toEqual(NONE));
+    });
+
     test("are paused and resumed", async () => {
       const mails = mailsOf(await clients.connect());
       const seen: string[] = [];
@@ -430,6 +472,7 @@ describeEachServer(
       const mails = mailsOf(client);
       await expect(mails.add({ to: "ada" }, { priority: 0 })).rejects.toThrow("priority");
       await expect(mails.add({ to: "ada" }, { delay: -1 })).rejects.toThrow("delay");
+      await expect(mails.add({ to: "ada" }, { id: "\ud800" })).rejects.toThrow("well-formed");
       await expect(mails.add(undefined as unknown as Mail)).rejects.toThrow(TypeError);
       for (const lost of [Number.NaN, new Map([[1, 2]]), new Set([1]), new Uint8Array(1)]) {
         const adding = client.queue<unknown>("any").add({ part: [lost] });

@@ -19,8 +19,8 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
   "examples/deploy/deploy.test.ts": "an image takes a minute to make",
   "test/client/entries.test.ts": "runs the TypeScript compiler on the built package",
   "test/client/queue-culprit.test.ts": "takes six seconds of CPU time for simulated crashes",
-  "test/client/queue-limits.test.ts":
-    "twenty thousand jobs, and thirteen minutes of simulated time",
+  "test/client/queue-limits.test.ts": "adds twenty thousand jobs",
+  "test/client/queue-worker.test.ts": "starts a server with users",
   "test/client/auth.test.ts": "waits for tokens to end; auth-service.test.ts has the rules",
   "test/failure-modes/23-token-expiry.test.ts": "takes etcd, which checks more often",
 };

@@ -86,11 +86,12 @@ export type { GuardedKv } from "./ownership/guarded-kv.ts";
 export type { Hold } from "./ownership/hold.ts";
 export type { Disposes, HoldScope } from "./ownership/hold-scope.ts";
 export type { DeadLetter, DeadLetterOptions, DeadLetters } from "./queue/dead-letters.ts";
-export type { QueueCounts } from "./queue/format.ts";
+export type { QueueCounts, RunningJob } from "./queue/format.ts";
 export type { Job } from "./queue/job.ts";
-export type { AddOptions } from "./queue/new-jobs.ts";
-export type { QueueOptions, RunningJob, Worker, WorkOptions } from "./queue/options.ts";
+export type { AddOptions } from "./queue/job-factory.ts";
+export type { QueueOptions, WorkOptions } from "./queue/options.ts";
 export type { Queue } from "./queue/queue.ts";
+export type { Worker } from "./queue/worker.ts";
 export type {
   Limiter,
   LimiterOptions,

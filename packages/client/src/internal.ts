@@ -10,15 +10,17 @@ export { Namespace } from "./kv/keys.ts";
 export { entryFacts, isDelay, ownerOf, type StandingEntry, standingIn } from "./locks/query.ts";
 export { clientTerms } from "./options.ts";
 export {
-  byOrder,
-  claimedIn,
-  countsIn,
-  headIn,
-  isBehind,
+  claimedKeys,
+  countsOf,
+  decodeHead,
+  decodeJob,
   NO_HEAD,
+  parentOf,
+  pausedText,
+  QueueKeys,
+  type RunningJob,
   runningJob,
-  workerIn,
-} from "./queue/contents.ts";
-export { jobFrom, pausedText, QueueKeys, uidOf } from "./queue/format.ts";
-export type { RunningJob } from "./queue/options.ts";
+  uidOf,
+  unclaimedIn,
+} from "./queue/format.ts";
 export { systemRuntime } from "./runtime.ts";

@@ -17,7 +17,7 @@ import { warnOfKeysBelow } from "./warnings.ts";
 interface Guarded {
   /** What is held. */
   readonly names: readonly string[];
-  guards(): readonly Comparison[];
+  guards(ops: readonly Op<unknown>[]): readonly Comparison[];
   /** @throws LockLostError if it is known to be lost */
   assert(): void;
   /** The server refused a guarded write: the hold is gone. Returns the error to throw. */
@@ -94,7 +94,7 @@ export class GuardedKv {
     this.#hold.assert();
     warnOfKeysBelow(this.#hold.names, ops);
     const committing = this.#newTxn()
-      .if(...this.#hold.guards())
+      .if(...this.#hold.guards(ops))
       .then(...ops)
       .commit(options);
     this.#open += 1;

@@ -1,40 +1,34 @@
 import { checkOptions, must, mustCount, type Rules } from "../arguments.ts";
-import type { ClientContext } from "../context.ts";
-import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
-import { type Op, op } from "../kv/op.ts";
-import { CALL_RULES, type CallOptions, limitsOf } from "../limits.ts";
-import { type Header, jobFrom, type QueueKeys } from "./format.ts";
-import type { Intake } from "./intake.ts";
-import { Ledger } from "./ledger.ts";
-import type { NewJobs } from "./new-jobs.ts";
-import { readTogether } from "./read.ts";
+import { CALL_RULES, type CallOptions } from "../limits.ts";
+import { decodeJob, initialHeader } from "./format.ts";
+import type { QueueParts } from "./parts.ts";
 
-/** A job that failed for good. */
+/** A job that has failed permanently. */
 export interface DeadLetter<T> {
-  /** Names it in the queue. */
+  /** Identifies the letter within its queue. */
   readonly key: string;
-  /** As given by who added it; null if it had none. */
+  /** The id that the job was added with, or null. */
   readonly id: string | null;
-  /** Undefined if it is not valid, which may be why the job is here. */
+  /** Undefined if the codec rejects it, which may be why the job failed. */
   readonly value: T | undefined;
-  /** As it was stored. */
+  /** The value as it was stored. */
   readonly bytes: Uint8Array;
-  /** From 1, which goes first, to 9. */
+  /** From 1, the most urgent, to 9. */
   readonly priority: number;
-  /** How often it was tried. */
+  /** How often the job was started. */
   readonly attempts: number;
   /** Why the last attempt failed. */
   readonly error: string;
-  /** By the clock of who added it. */
+  /** By the producer's clock. */
   readonly addedAt: Date;
 }
 
-/** Which dead letters are listed. */
+/** Selects a page of dead letters. */
 export interface DeadLetterOptions extends CallOptions {
-  /** Most to return. Default 100. */
+  /** The most letters to return. Default 100. */
   readonly limit?: number;
-  /** The `key` of the last one that was seen. Default: from the oldest on. */
+  /** The `key` of the last letter of the previous page. Default: start with the oldest. */
   readonly after?: string;
 }
 
@@ -44,12 +38,12 @@ type DeadLetterName = Pick<DeadLetter<unknown>, "key"> | string;
 const DEAD_KEY = /^dead\/\d+\//;
 const RULES: Rules<DeadLetterOptions> = { ...CALL_RULES, limit: "number", after: 0 };
 const LIMIT_DEFAULT = 100;
-/** Letters that are deleted at once. Count. */
+/** Letters that are deleted in one transaction. Count. */
 const DELETED_MAX = 40;
 
 /**
- * Jobs that failed for good: after their last attempt, by {@link Job.abort}, or because their value could not be read. They stay until
- * somebody looks after them, and so do their ids.
+ * Jobs that have failed permanently: after their last retry, by {@link Job.abort}, or because their value could not be decoded.
+ * They and their ids stay until they are retried or deleted.
  *
  * @example
  * ```ts
@@ -65,129 +59,84 @@ const DELETED_MAX = 40;
  * ```
  */
 export class DeadLetters<T> {
-  readonly #context: ClientContext;
-  readonly #keys: QueueKeys;
-  readonly #jobs: NewJobs<T>;
-  readonly #intake: Intake;
-  readonly #ledger: Ledger;
-  #deleting: Promise<unknown> = Promise.resolve();
+  readonly #queue: QueueParts<T>;
 
   /** @internal */
-  constructor(context: ClientContext, keys: QueueKeys, jobs: NewJobs<T>, intake: Intake) {
-    this.#context = context;
-    this.#keys = keys;
-    this.#jobs = jobs;
-    this.#intake = intake;
-    this.#ledger = new Ledger(context, keys);
+  constructor(queue: QueueParts<T>) {
+    this.#queue = queue;
   }
 
-  /** The oldest first. @throws ConclaveError */
+  /** Lists letters, the oldest first. @throws ConclaveError */
   async list(options: DeadLetterOptions = {}): Promise<readonly DeadLetter<T>[]> {
     checkOptions(options, RULES);
+    const { context, keys } = this.#queue;
     const { limit = LIMIT_DEFAULT, after, timeout, signal } = options;
     mustCount(limit >= 1, "limit", "1 or more", limit);
-    const range = this.#keys.of("dead/");
-    const from = after === undefined ? range : `${this.#keys.of(after)}\0`;
-    const { items } = await this.#context.kv.getAll(
-      { from, to: this.#keys.of("dead0") },
+    const { items } = await context.kv.getAll(
+      { from: keys.of(after === undefined ? "dead/" : `${after}\0`), to: keys.of("dead0") },
       { limit, ...(timeout !== undefined && { timeout }), ...(signal && { signal }) },
     );
     return items.map((pair) => this.#letterOf(pair));
   }
 
   /**
-   * Gives them all their attempts again: letters of {@link list}, or ids of their jobs.
-   * @returns how many were still there @throws TypeError; ConclaveError
+   * Queues jobs again with all their retries. Accepts letters from {@link list}, or the ids of their jobs.
+   * @returns how many still existed @throws TypeError; ConclaveError
    */
   async retry(letters: Iterable<DeadLetterName>): Promise<number> {
-    const keys = await this.#keysOf(letters);
-    const placed = await Promise.all(
-      keys.map(async (key) => {
-        const pair = await this.#context.kv.get(key);
-        if (pair === null) return false;
-        const { uid, header, payload } = jobFrom(key, pair.value);
-        const { id, priority, at } = header;
-        const fresh: Header = { ...(id !== undefined && { id }), priority, at };
-        const job = { uid, header: fresh, payload };
-        return this.#intake.place({ job, line: priority, from: { key, counted: "dead" } });
-      }),
-    );
-    return placed.filter(Boolean).length;
+    const { context, adds } = this.#queue;
+    const placing = (await this.#keysOf(letters)).map(async (key) => {
+      const pair = await context.kv.get(key);
+      if (pair === null) return false;
+      const stored = decodeJob(pair);
+      const job = { ...stored, header: initialHeader(stored.header) };
+      return adds.place({ job, lane: job.header.priority, from: { key, counted: "dead" } });
+    });
+    return (await Promise.all(placing)).filter(Boolean).length;
   }
 
-  /** Takes what {@link retry} takes. Their ids can be added again. @returns how many were still there @throws TypeError; ConclaveError */
+  /**
+   * Deletes letters and frees their ids. Accepts the same arguments as {@link retry}.
+   * @returns how many still existed @throws TypeError; ConclaveError
+   */
   async delete(letters: Iterable<DeadLetterName>): Promise<number> {
+    const { context, removals } = this.#queue;
     const keys = await this.#keysOf(letters);
     let deleted = 0;
-    for (let at = 0; at < keys.length; at += DELETED_MAX) {
-      const deleting = this.#deleting.then(() => this.#delete(keys.slice(at, at + DELETED_MAX)));
-      this.#deleting = deleting.catch(() => {});
-      deleted += await deleting;
+    while (keys.length > 0) {
+      deleted += await removals.removeDeadLetters(keys.splice(0, DELETED_MAX), context.closed);
     }
     return deleted;
   }
 
-  /** Of those that are there, for all that is known. */
-  async #keysOf(letters: Iterable<DeadLetterName>): Promise<readonly string[]> {
-    // A text is a list, too: of its letters.
+  /** The distinct keys that the arguments name. Ids that belong to no dead letter are skipped. */
+  async #keysOf(letters: Iterable<DeadLetterName>): Promise<string[]> {
+    const { context, keys } = this.#queue;
+    // A string is iterable too, but is a mistake here.
     const isList = typeof letters === "object" && letters !== null && Symbol.iterator in letters;
     must(isList, "letters", "a list of dead letters or of their ids", letters);
-    const all = [...letters];
-    for (const letter of all) {
+    const names = [...letters].map((letter) => {
       const isId = typeof letter === "string" && letter !== "";
       const isLetter = typeof letter === "object" && DEAD_KEY.test(letter?.key);
       must(isId || isLetter, "each of letters", "a dead letter or the id of one", letter);
-    }
-    const keys = await Promise.all(all.map((letter) => this.#keyOf(letter)));
-    return [...new Set(keys.flatMap((key) => key ?? []))];
-  }
-
-  async #keyOf(letter: DeadLetterName): Promise<string | null> {
-    const name = typeof letter === "string" ? letter : letter.key;
-    if (DEAD_KEY.test(name)) return this.#keys.of(name);
-    const place = await this.#context.kv.get(this.#keys.id(name));
-    return place !== null && DEAD_KEY.test(place.text) ? this.#keys.of(place.text) : null;
-  }
-
-  async #delete(keys: readonly string[]): Promise<number> {
-    const limits = limitsOf({ signal: this.#context.closed });
-    for (;;) {
-      const { results } = await readTogether(
-        this.#context,
-        limits,
-        ...keys.map((key) => op.get(key)),
-      );
-      const there = results.flatMap((pair) => pair ?? []);
-      if (there.length === 0) return 0;
-      const writes = there.flatMap((pair): Op<unknown>[] => {
-        const { id } = jobFrom(pair.keyText, pair.value).header;
-        return [op.delete(pair.key), ...(id === undefined ? [] : [op.delete(this.#keys.id(id))])];
-      });
-      const done = await this.#ledger.commit(
-        {
-          conditions: there.map(({ key, modRevision }) =>
-            compare({ key }).modRevision.eq(modRevision),
-          ),
-          writes,
-          otherwise: [],
-          change: { dead: -there.length },
-        },
-        this.#context.closed,
-      );
-      if (done.isDone) return there.length;
-    }
+      return typeof letter === "string" ? letter : letter.key;
+    });
+    const pathOf = async (name: string): Promise<string> =>
+      DEAD_KEY.test(name) ? name : ((await context.kv.get(keys.id(name)))?.text ?? "");
+    const paths = new Set(await Promise.all(names.map(pathOf)));
+    return [...paths].filter((path) => DEAD_KEY.test(path)).map((path) => keys.of(path));
   }
 
   #letterOf(pair: KeyValue): DeadLetter<T> {
-    const { header, payload } = jobFrom(pair.keyText, pair.value);
+    const { header, payload } = decodeJob(pair);
     let value: T | undefined;
     try {
-      value = this.#jobs.codec.decode({ keyText: pair.keyText, value: payload });
+      value = this.#queue.codec.decode({ keyText: pair.keyText, value: payload });
     } catch {
-      // It says so by being undefined.
+      // The value stays undefined.
     }
     return {
-      key: pair.keyText.slice(this.#keys.prefix.length),
+      key: this.#queue.keys.pathOf(pair.keyText),
       id: header.id ?? null,
       value,
       bytes: payload,

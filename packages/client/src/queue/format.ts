@@ -1,134 +1,92 @@
 /**
- * How a queue is kept, for whoever reads it: the console, `etcdctl`, other languages. All keys of the queue `mails` begin with
- * `conclave.queue/mails/`, within the client's namespace; its name and the ids of jobs are written as `encodeURIComponent` does.
- *
- * | key | value | what it is |
- * |---|---|---|
- * | `job/LINE/PAGE/UID` | job | waits in a line, or runs: it stays where it is until it is finished |
- * | `tail/LINE` | PAGE | which page of the line takes new jobs |
- * | `head/LINE` | PAGE`/`REVISION`/`UID | the last job of the line that was taken, so written that texts sort as jobs do |
- * | `later/DUE/UID` | job | is delayed until DUE, ms since 1970 |
- * | `in/UID` | job | was added within a transaction, and is about to be put in its line |
- * | `dead/SINCE/UID` | job | dead letter, since so many ms after 1970 |
- * | `id/ID` | `job/…`, `later/…` or `dead/…` | where the job with this id is; empty, and on a lease, once it was finished |
- * | `worker/WORKER` | `{ host, pid, since }` | a worker that lives; on the lease of its session |
- * | `run/WORKER/CLAIM` | keys of jobs as JSON, behind `job/` | what a worker took at once; those whose job is gone are finished |
- * | `over/UID` | | the job was finished by a transaction of its handler; its worker tidies up |
- * | `progress/UID` | JSON | what the handler told last; on the lease of its worker |
- * | `count/CELL` | {@link Cell} as JSON | what one writer did; the sum of all cells is how many jobs there are |
- * | `paused` | `{ since }` | while it is there, nobody takes jobs |
- * | `turn/…`, `keeper/…` | | locks: who watches for new jobs, and who looks after delayed and lost ones |
- *
- * LINE is a priority, 0 for jobs that were given back, or -1 for those that run alone; the least goes first. The jobs of a line are
- * ordered by the page, then by the revision that created their key, then by UID. A page is closed for good once `tail` names the next. So
- * whoever takes or adds reads one page, never the line, and passes no key that was deleted long ago.
- *
- * A job is one line of JSON, a {@link Header}, then `\n`, then the value as the codec wrote it.
+ * The stored format of a queue. docs/reference/job-keys.md describes every key and value, and must change with this file.
+ * The parsers accept anything, because other programs can write to these keys.
  */
+import type { Json } from "../discovery/endpoint.ts";
+import type { KeyValue } from "../kv/key-value.ts";
+
+/** Priorities range from 1, the most urgent, to this. */
+export const PRIORITY_MAX = 9;
+export const PRIORITY_DEFAULT = 5;
+/** The lane of jobs that a worker returned. Each priority has the lane of its number, and the lowest lane goes first. */
+const RETURNED_LANE = 0;
+/** The lane of jobs that run in isolation. */
+export const ISOLATED_LANE = -1;
+const NEWLINE = 10;
+
+/** The kinds of keys that sort by a time of day: `KIND/MS/SUFFIX`. */
+type TimedKind = "later" | "dead" | "expiry" | "checkpoint";
+
+/** The keys of one queue, within the client's namespace. */
 export class QueueKeys {
+  readonly name: string;
   readonly prefix: string;
 
   constructor(name: string) {
+    this.name = name;
     this.prefix = `conclave.queue/${encodeURIComponent(name)}/`;
   }
 
-  /** One of those that have a fixed name, or a range of them. */
+  /** The key or prefix at `path` below the queue's prefix. */
   of(path: string): string {
     return this.prefix + path;
   }
 
-  page(line: number, page: number): string {
-    return `${this.prefix}job/${line}/${padded(page, 10)}/`;
-  }
-
-  later(dueMs: number, uid = ""): string {
-    return `${this.prefix}later/${timeText(dueMs)}/${uid}`;
-  }
-
-  dead(sinceMs: number, uid: string): string {
-    return `${this.prefix}dead/${timeText(sinceMs)}/${uid}`;
-  }
-
-  /** What {@link of} was given. */
+  /** The inverse of {@link of}. */
   pathOf(key: string): string {
     return key.slice(this.prefix.length);
   }
 
-  /** Of a job in a line. */
-  positionOf(key: string, createRevision: number): Head {
-    return { page: Number(key.split("/").at(-2)), revision: createRevision, uid: uidOf(key) };
+  page(lane: number, page: number): string {
+    return this.of(`job/${lane}/${padded(page, 10)}/`);
   }
 
   id(id: string): string {
-    return `${this.prefix}id/${encodeURIComponent(id)}`;
+    return this.of(`id/${encodeURIComponent(id)}`);
+  }
+
+  at(kind: TimedKind, timeMs: number, suffix = ""): string {
+    return this.of(`${kind}/${padded(Math.ceil(timeMs), 15)}/${suffix}`);
+  }
+
+  /** The keys of a kind with times in `[fromMs, timeMs]`. */
+  upTo(kind: TimedKind, timeMs: number, fromMs = 0): { from: string; to: string } {
+    return { from: this.at(kind, fromMs), to: this.at(kind, Math.floor(timeMs) + 1) };
   }
 }
 
-/** What is known of a job besides its value. Times in ms since 1970. */
+/** The last segment of a key. */
+export const uidOf = (key: string): string => key.slice(key.lastIndexOf("/") + 1);
+
+/** The segment before the last: the page of a job, the time of a timed key, or the worker of a claim. */
+export const parentOf = (key: string): string => key.split("/").at(-2) ?? "";
+
+export const padded = (number: number, digits: number): string =>
+  String(number).padStart(digits, "0");
+
+export const isPriority = (given: unknown): boolean =>
+  Number.isInteger(given) && Number(given) >= 1 && Number(given) <= PRIORITY_MAX;
+
+/** The metadata of a job. Times are ms since 1970. */
 export interface Header {
-  /** As given by who added it. */
   readonly id?: string;
   readonly priority: number;
-  /** When it was added. */
+  /** When the job was added. */
   readonly at: number;
-  /** Not before. */
+  /** When its delay ends. */
   readonly due?: number;
-  /** How often it was started. Default 0. */
+  /** Attempts so far. Default 0. */
   readonly attempt?: number;
-  /** How many of these attempts do not count, for the job may not be to blame: its worker was closed, or died. Default 0. */
+  /** Attempts that do not count against `retries`, because their worker was closed or died. Default 0. */
   readonly spared?: number;
-  /** Why the last attempt ended. */
+  /** Why the last attempt failed. */
   readonly error?: string;
-  /** It was given back, and goes before those that never ran. */
+  /** A worker returned the job, so it goes before jobs that never ran. */
   readonly first?: true;
-  /** Its workers died more than once: the client of the next one runs nothing beside it, so that it shows which job is to blame. */
+  /** Its workers died more than once, so it runs in isolation to show whether it is the cause. */
   readonly alone?: true;
-  /** It was removed while it waited: whoever takes it has nothing to do. */
+  /** The job was removed from its lane. The worker that claims this placeholder discards it. */
   readonly removed?: true;
-}
-
-/** Of jobs that were given back. */
-const FIRST_LINE = 0;
-/** Of jobs that run alone. A worker takes one at a time. */
-export const ALONE_LINE = -1;
-
-export function lineOf({ alone, first, priority }: Header): number {
-  if (alone === true) return ALONE_LINE;
-  return first === true ? FIRST_LINE : priority;
-}
-
-/** Jobs up to this one were taken. */
-export interface Head {
-  readonly page: number;
-  /** Which created the last job that was taken. */
-  readonly revision: number;
-  readonly uid: string;
-}
-
-/** The later in the line, the larger as text, for the server compares nothing else. */
-export const headText = ({ page, revision, uid }: Head): string =>
-  `${padded(page, 10)}/${padded(revision, 16)}/${uid}`;
-
-export function headFrom(text: string): Head {
-  const [page, revision, uid = ""] = text.split("/");
-  return { page: Number(page), revision: Number(revision), uid };
-}
-
-/** How many jobs are in each state. */
-export interface QueueCounts {
-  /** Could be taken now. */
-  readonly waiting: number;
-  /** Their time has not come. */
-  readonly delayed: number;
-  /** A worker has them. */
-  readonly running: number;
-  /** Dead letters. */
-  readonly dead: number;
-}
-
-/** What one writer changed in all, and the nonce of its last transaction, by which it learns what became of that. */
-export interface Cell extends QueueCounts {
-  readonly nonce: string;
 }
 
 export interface StoredJob {
@@ -138,39 +96,154 @@ export interface StoredJob {
   readonly payload: Uint8Array;
 }
 
-/** What is stored while the queue is paused. */
-export const pausedText = (nowMs: number): string =>
-  JSON.stringify({ since: new Date(nowMs).toISOString() });
+/** The header of a job before its first attempt. */
+export function initialHeader({ id, priority, at }: Header): Header {
+  return { ...(id !== undefined && { id }), priority, at };
+}
 
-/** Priorities go from 1, which goes first, to this. */
-export const PRIORITY_MAX = 9;
-export const PRIORITY_DEFAULT = 5;
+export function laneOf({ alone, first, priority }: Header): number {
+  if (alone === true) return ISOLATED_LANE;
+  return first === true ? RETURNED_LANE : priority;
+}
 
-const LINE_END = 10;
-
-export function jobBytes(header: Header, payload: Uint8Array): Uint8Array {
+export function encodeJob(header: Header, payload: Uint8Array): Uint8Array {
   return Buffer.concat([Buffer.from(`${JSON.stringify(header)}\n`), payload]);
 }
 
-/** What nobody here wrote is a job all the same, of which nothing is known: it will fail, and be seen among the dead letters. */
-export function jobFrom(key: string, value: Uint8Array): StoredJob {
-  const uid = uidOf(key);
-  const end = value.indexOf(LINE_END);
+/** A value without a valid header becomes a job with a default one. Its codec will reject it, which makes it a dead letter. */
+export function decodeJob({ keyText, value }: KeyValue): StoredJob {
+  const uid = uidOf(keyText);
+  const end = value.indexOf(NEWLINE);
   try {
     const header: Header = JSON.parse(Buffer.from(value.subarray(0, end)).toString());
     if (isPriority(header.priority)) return { uid, header, payload: value.subarray(end + 1) };
   } catch {
-    // Not ours.
+    // Not written by this SDK.
   }
   return { uid, header: { priority: PRIORITY_DEFAULT, at: 0 }, payload: value };
 }
 
-export const isPriority = (given: unknown): boolean =>
-  Number.isInteger(given) && Number(given) >= 1 && Number(given) <= PRIORITY_MAX;
+/** The position of the last job that was claimed in a lane. */
+export interface Head {
+  readonly page: number;
+  /** The revision that created that job's key. */
+  readonly revision: number;
+  readonly uid: string;
+}
 
-export const uidOf = (key: string): string => key.slice(key.lastIndexOf("/") + 1);
+export const NO_HEAD: Head = { page: 0, revision: 0, uid: "" };
 
-const timeText = (ms: number): string => padded(Math.ceil(ms), 15);
+/** The texts sort as the positions do, because the server compares values only as bytes. */
+export const encodeHead = ({ page, revision, uid }: Head): string =>
+  `${padded(page, 10)}/${padded(revision, 16)}/${uid}`;
 
-export const padded = (number: number, digits: number): string =>
-  String(number).padStart(digits, "0");
+export function decodeHead(pair: KeyValue | null | undefined): Head {
+  if (!pair) return NO_HEAD;
+  const [page, revision, uid = ""] = pair.text.split("/");
+  return { page: Number(page), revision: Number(revision), uid };
+}
+
+/** A job in a page of a lane. */
+export interface PageEntry {
+  readonly key: string;
+  readonly uid: string;
+  readonly createRevision: number;
+}
+
+export function isUnclaimed({ createRevision, uid }: PageEntry, head: Head): boolean {
+  return createRevision === head.revision ? uid > head.uid : createRevision > head.revision;
+}
+
+/** The unclaimed jobs of the head's page, in the order in which workers claim them. */
+export function unclaimedIn(page: readonly KeyValue[], head: Head): PageEntry[] {
+  return page
+    .map(({ keyText: key, createRevision }) => ({ key, uid: uidOf(key), createRevision }))
+    .filter((entry) => isUnclaimed(entry, head))
+    .sort((a, b) => a.createRevision - b.createRevision || (a.uid < b.uid ? -1 : 1));
+}
+
+/** The number of jobs in each state. */
+export interface QueueCounts {
+  /** Available to workers now. */
+  readonly waiting: number;
+  /** Waiting for a delay or a backoff to end. */
+  readonly delayed: number;
+  /** Claimed by a worker. */
+  readonly running: number;
+  /** Dead letters. */
+  readonly dead: number;
+}
+
+/** The value of `count/WRITER`: the sum of one writer's changes, and the nonce of its last transaction. */
+export interface Counter extends QueueCounts {
+  readonly nonce: string;
+}
+
+export const NO_JOBS: QueueCounts = { waiting: 0, delayed: 0, running: 0, dead: 0 };
+
+export function addCounts(counts: QueueCounts, change: Partial<QueueCounts> | null): QueueCounts {
+  const sum = (state: keyof QueueCounts): number => counts[state] + (Number(change?.[state]) || 0);
+  return {
+    waiting: sum("waiting"),
+    delayed: sum("delayed"),
+    running: sum("running"),
+    dead: sum("dead"),
+  };
+}
+
+export const sumCounters = (counters: readonly KeyValue[]): QueueCounts =>
+  counters.reduce((sum, pair) => addCounts(sum, jsonOf<Counter>(pair)), NO_JOBS);
+
+/** @param inboxCount jobs that transactions added and that are not in a lane yet */
+export function countsOf(counters: readonly KeyValue[], inboxCount: number): QueueCounts {
+  const counts = sumCounters(counters);
+  // The placeholder of a removed job is subtracted twice while a worker has it.
+  return { ...counts, waiting: Math.max(0, counts.waiting + inboxCount) };
+}
+
+/** The keys of the jobs that a worker claimed in one transaction. */
+export function claimedKeys(claim: KeyValue, keys: QueueKeys): readonly string[] {
+  const paths = jsonOf(claim);
+  return Array.isArray(paths) ? paths.map((path) => keys.of(`job/${path}`)) : [];
+}
+
+/** A job that a worker has claimed. */
+export interface RunningJob {
+  /** The id that the job was added with, or else a unique string. */
+  readonly id: string;
+  /** 1 for the first attempt. */
+  readonly attempt: number;
+  /** Null if the worker has just died. */
+  readonly worker: { readonly host: string; readonly pid: number } | null;
+  /** The handler's last report, or null. */
+  readonly progress: Json;
+}
+
+/** Null if the attempt of this claim has ended. */
+export function runningJob(
+  pair: KeyValue,
+  claim: KeyValue,
+  worker: KeyValue | null | undefined,
+  progress: KeyValue | null | undefined,
+): RunningJob | null {
+  const { uid, header } = decodeJob(pair);
+  if (pair.createRevision > claim.createRevision || header.removed === true) return null;
+  return {
+    id: header.id ?? uid,
+    attempt: (header.attempt ?? 0) + 1,
+    worker: jsonOf<RunningJob["worker"]>(worker),
+    progress: jsonOf<Json>(progress),
+  };
+}
+
+/** The value of the key `paused`. */
+export const pausedText = (nowMs: number): string =>
+  JSON.stringify({ since: new Date(nowMs).toISOString() });
+
+export function jsonOf<Value>(pair: KeyValue | null | undefined): Value | null {
+  try {
+    return (pair?.json() ?? null) as Value | null;
+  } catch {
+    return null;
+  }
+}

@@ -1,5 +1,3 @@
-import { JointSignal } from "../abort.ts";
-import type { ClientContext } from "../context.ts";
 import type { Json } from "../discovery/endpoint.ts";
 import { ConclaveError, LockLostError } from "../errors.ts";
 import { allOf, type Comparison, compare } from "../kv/compare.ts";
@@ -7,33 +5,23 @@ import { type Op, op } from "../kv/op.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
 import { Fence } from "../ownership/fence.ts";
 import { GuardedKv } from "../ownership/guarded-kv.ts";
+import { OwnershipSignal } from "../ownership-signal.ts";
 import { printed } from "../printed.ts";
-import type { QueueKeys } from "./format.ts";
-import type { Post } from "./post.ts";
-import type { Taken } from "./taker.ts";
+import type { ClaimedJob } from "./claimer.ts";
+import type { QueueParts } from "./parts.ts";
+import type { WorkerRegistration } from "./registration.ts";
 
-/** What a job needs of its worker. */
-export interface JobPlace {
-  readonly context: ClientContext;
-  readonly keys: QueueKeys;
-  readonly queueName: string;
-  readonly post: Post;
-  /** Asks to end. */
-  readonly signal: AbortSignal;
-  /** The jobs are no longer ours. */
-  readonly lost: AbortSignal;
-}
-
-/** Of one job: what listens to it goes with the job, however long the worker lives. */
-class JobSignal extends JointSignal {
-  expire(reason: ConclaveError): void {
-    this.end(reason);
-  }
+/** What a job needs from its worker. */
+export interface JobOwner {
+  readonly queue: QueueParts;
+  readonly registration: WorkerRegistration;
+  /** Aborts when the client's grace period begins. */
+  readonly shutdown: AbortSignal;
 }
 
 /**
- * A job that a worker has. It is run *at least* once: if its worker dies, or cannot be reached for too long, another one gets it, with
- * the next {@link attempt}. What must happen exactly once is written together with {@link done}.
+ * A job that a worker has claimed. It runs *at least* once: if the worker dies or is unreachable for too long, another worker
+ * makes the next {@link attempt}. Writes that must happen exactly once are committed together with {@link done}.
  *
  * @example
  * ```ts
@@ -42,181 +30,183 @@ class JobSignal extends JointSignal {
  * const payments = client.queue<{ order: string }>("payments");
  * await payments.add({ order: "42" }, { id: "42" });
  * await using worker = payments.work(async (job) => {
- *   if (job.attempt > 1) console.log(`again, for the last attempt ended so: ${job.lastError}`);
+ *   if (job.attempt > 1) console.log(`the previous attempt failed: ${job.lastError}`);
  *   console.log(job.id, job.priority, job.addedAt, `${job.fence}`, job.value.order);
  *   await job.report({ percent: 50 });
- *   if (job.signal.aborted) throw job.abort("too late"); // gives it up, however many attempts are left
- *   job.assert(); // that it is ours, by the clock
- *   await job.verify(); // by the server
- *   job.lost.throwIfAborted(); // before what cannot be taken back
+ *   if (job.signal.aborted) throw job.abort("too late"); // fails the job without further retries
+ *   job.assert(); // checks ownership by the clock
+ *   await job.verify(); // checks it at the server
+ *   job.lost.throwIfAborted(); // before an irreversible step
  *   await client.txn().if(job.guard).then(op.put("seen/42", "yes")).commit();
- *   await job.kv.commit([op.put("paid/42", "yes"), job.done]); // both or none, and once
+ *   await job.kv.commit([op.put("paid/42", "yes"), job.done]); // both or neither, exactly once
  * });
  * ```
  */
 export class Job<T> {
-  /** What was added. */
+  /** The value that was added. */
   readonly value: T;
-  /** As given by who added it, else a unique text. */
+  /** The id that the job was added with, or else a unique string. */
   readonly id: string;
-  /** 1 for the first; each start counts, also of a worker that died. */
+  /** 1 for the first attempt. Every start counts, including those on a worker that died. */
   readonly attempt: number;
-  /** Why the attempt before this one ended; null for the first. */
+  /** Why the previous attempt failed; null in the first attempt. */
   readonly lastError: string | null;
-  /** From 1, which goes first, to 9. */
+  /** From 1, the most urgent, to 9. */
   readonly priority: number;
-  /** By the clock of who added it. */
+  /** By the producer's clock. */
   readonly addedAt: Date;
-  /** Grows with every worker that gets this job. Give it to whatever the job writes to. */
+  /** Increases with every attempt. Pass it to the resources that the job writes to. */
   readonly fence: Fence;
-  readonly #place: JobPlace;
-  readonly #taken: Taken;
+  readonly #owner: JobOwner;
+  readonly #claimed: ClaimedJob;
+  /** Aborts when the handler has run for too long. Null without a `timeout`. */
+  readonly #timeout: AbortSignal | null;
   #kv: GuardedKv | null = null;
-  #mayBeDone = false;
+  #done: Op<unknown> | null = null;
+  #signal: OwnershipSignal | null = null;
+  #lost: OwnershipSignal | null = null;
+  #abortError: ConclaveError | null = null;
   #hasReported = false;
-  #isOver = false;
-  #final: unknown = null;
-  #signal: JobSignal | null = null;
-  #lost: JobSignal | null = null;
-  /** Why its time is up. */
-  #expiry: ConclaveError | null = null;
+  #isClosed = false;
 
   /** @internal */
-  constructor(place: JobPlace, taken: Taken, value: T) {
-    const { uid, header } = taken.job;
+  constructor(owner: JobOwner, claimed: ClaimedJob, value: T, timeout: AbortSignal | null) {
+    const { uid, header } = claimed.job;
     this.value = value;
     this.id = header.id ?? uid;
     this.attempt = (header.attempt ?? 0) + 1;
     this.lastError = header.error ?? null;
     this.priority = header.priority;
     this.addedAt = new Date(header.at);
-    this.fence = new Fence(taken.fence);
-    this.#place = place;
-    this.#taken = taken;
+    this.fence = new Fence(claimed.fence);
+    this.#owner = owner;
+    this.#claimed = claimed;
+    this.#timeout = timeout;
   }
 
   /**
-   * Tells the work to end. Aborts when the job is lost, as {@link lost} does; before that when the client is about to be closed
-   * ({@link Client.close} with a `grace`). A job that fails after that is given to another worker at once.
+   * Asks the handler to stop. Aborts with {@link lost}, and also when {@link Client.close} begins a `grace` period. A job that
+   * fails after that goes to another worker at once.
    */
   get signal(): AbortSignal {
-    this.#signal ??= this.#signalWith(this.#place.signal);
+    this.#signal ??= this.#lostOr(this.#owner.shutdown);
     return this.#signal.signal;
   }
 
   /**
-   * Aborts when the job is no longer ours, before another worker can get it: also when its handler took longer than `timeout`. For calls
-   * that must not be cut off half-way.
+   * Aborts when the worker loses the job or the handler exceeds its `timeout`, before another worker can get the job. Use it for
+   * calls that a shutdown must not interrupt. Like {@link signal}, it checks the clock whenever it is read.
    */
   get lost(): AbortSignal {
-    this.#lost ??= this.#signalWith(this.#place.lost);
+    this.#lost ??= this.#lostOr();
     return this.#lost.signal;
   }
 
-  #signalWith(source: AbortSignal): JobSignal {
-    const own = new JobSignal(source);
-    if (this.#expiry !== null) own.expire(this.#expiry);
-    if (this.#isOver) own[Symbol.dispose]();
-    return own;
-  }
-
-  /** Writes that commit only while the job is ours. */
+  /** Writes that commit only while this worker owns the job. At most one commit with {@link done} succeeds. */
   get kv(): GuardedKv {
-    this.#kv ??= new GuardedKv(() => this.#place.context.txn(), {
+    this.#kv ??= new GuardedKv(() => this.#owner.queue.context.txn(), {
       names: [],
-      guards: () => [this.guard],
+      guards: (ops) => [this.#done && ops.includes(this.#done) ? this.guard : this.#isOwned()],
       assert: () => this.assert(),
       onGuardFailed: () => this.#lostError("deleted"),
     });
     return this.#kv;
   }
 
-  /** A condition for your own transactions: true while the job is ours. `tx.require(job)` does the same in {@link Client.transact}. */
+  /**
+   * A condition for your own transactions: true while this worker owns the job and {@link done} has not been committed.
+   * `tx.require(job)` does the same in {@link Client.transact}.
+   */
   get guard(): Comparison {
-    const { key, createRevision } = this.#taken;
-    return allOf(this.#place.post.guard, compare({ key }).createRevision.eq(createRevision));
+    return allOf(this.#isOwned(), compare({ key: this.#keyOf("over") }).absent());
   }
 
   /**
-   * Finishes the job as a part of a transaction: with `job.kv.commit([…, job.done])`, or `tx.require(job)` and `tx.add(job.done)`. The
-   * writes beside it happen exactly once, whatever becomes of the worker and of answers.
+   * Finishes the job as part of a transaction: `job.kv.commit([…, job.done])`, or `tx.require(job)` with `tx.add(job.done)`. The
+   * other writes happen exactly once, even if the worker dies or repeats the transaction after a lost response. A repetition of
+   * one that was applied rejects with LockLostError.
    */
   get done(): Op<unknown> {
-    this.#mayBeDone = true;
-    return op.put(this.#place.keys.of(`over/${this.#taken.job.uid}`), "");
+    this.#done ??= op.put(this.#keyOf("over"), "");
+    return this.#done;
   }
 
-  /** @throws LockLostError if it is not ours by the clock; ConclaveError CLOSED if its handler has ended, TIMEOUT if it took too long */
+  /** @throws LockLostError if the job is lost by the clock; ConclaveError CLOSED after the handler has ended, TIMEOUT after its `timeout` */
   assert(): void {
-    if (this.#expiry !== null) {
-      const { message } = this.#expiry;
-      throw new ConclaveError("TIMEOUT", "not-applied", message, { cause: this.#expiry });
+    if (this.#timeout?.aborted) {
+      const cause: Error = this.#timeout.reason;
+      throw new ConclaveError("TIMEOUT", "not-applied", cause.message, { cause });
     }
-    if (this.#isOver) {
+    if (this.#isClosed) {
       throw new ConclaveError("CLOSED", "not-applied", `job ${this.id}: its handler has ended`);
     }
-    if (this.#place.post.session.remaining() === 0 || this.#place.lost.aborted) {
-      throw this.#lostError("expired");
-    }
+    if (this.#owner.registration.lost.aborted) throw this.#lostError("expired");
   }
 
-  /** Asks the server whether the job is still ours. @throws LockLostError if not; ConclaveError if the server cannot be asked */
+  /** Checks {@link guard} at the server. @throws LockLostError if it is false; ConclaveError if the server is unreachable */
   async verify(options: CallOptions = {}): Promise<void> {
     this.assert();
-    const { succeeded } = await this.#place.context
+    const { succeeded } = await this.#owner.queue.context
       .txn()
       .if(this.guard)
-      .then(op.getAll({ key: this.#taken.key }, { countOnly: true }))
+      .then(op.getAll({ key: this.#claimed.key }, { countOnly: true }))
       .commitAs("read", limitsOf(options));
     if (!succeeded) throw this.#lostError("deleted");
   }
 
   /**
-   * Tells how far it is, for {@link Queue.running}.
-   * @throws TypeError for what has no JSON; LockLostError if the job is not ours any more; ConclaveError
+   * Reports progress, which {@link Queue.running} shows.
+   * @throws TypeError for a value that is not JSON; LockLostError if the job is lost; ConclaveError
    */
   async report(progress: Json): Promise<void> {
-    const leaseId = await this.#place.post.session.open();
-    const key = this.#place.keys.of(`progress/${this.#taken.job.uid}`);
+    const { leaseId } = this.#owner.registration;
     this.#hasReported = true;
-    await this.kv.put(key, JSON.stringify(progress), { leaseId });
+    await this.kv.put(this.#keyOf("progress"), JSON.stringify(progress), { leaseId });
   }
 
-  /**
-   * The error to throw to give the job up for good: `throw job.abort("no such address")`. It goes to the dead letters at once,
-   * however many attempts are left.
-   */
+  /** Returns an error that makes the job a dead letter without further retries: `throw job.abort("no such address")`. */
   abort(reason: string | Error): ConclaveError {
     const message = typeof reason === "string" ? reason : reason.message;
-    this.#final = new ConclaveError("ABORTED", "unknown", message, { cause: reason });
-    return this.#final as ConclaveError;
+    this.#abortError = new ConclaveError("ABORTED", "unknown", message, { cause: reason });
+    return this.#abortError;
   }
 
-  /** Its handler took too long: it is not ours from now on. @internal */
-  expire(reason: ConclaveError): void {
-    this.#expiry = reason;
-    this.#signal?.expire(reason);
-    this.#lost?.expire(reason);
+  /** Whether `error` came from {@link abort}. @internal */
+  isAbortError(error: unknown): boolean {
+    return error !== null && error === this.#abortError;
   }
 
-  /** Its handler has ended, with `error` if it failed. @internal */
-  close(error?: unknown) {
-    this.#isOver = true;
+  /** Ends the attempt, and returns which keys the handler may have written. @internal */
+  close(): { readonly mayBeDone: boolean; readonly mayHaveProgress: boolean } {
+    this.#isClosed = true;
     this.#signal?.[Symbol.dispose]();
     this.#lost?.[Symbol.dispose]();
-    return {
-      // A handler that goes on after its time may ask for `done` until the attempt has ended.
-      mayBeOver: this.#mayBeDone || this.#expiry !== null,
-      hasProgress: this.#hasReported,
-      isFinal: error !== undefined && error === this.#final,
-    };
+    // A handler that timed out is still running, and may commit `done` until the result is recorded.
+    const mayBeDone = this.#done !== null || this.#timeout?.aborted === true;
+    return { mayBeDone, mayHaveProgress: this.#hasReported };
+  }
+
+  #lostOr(...others: readonly AbortSignal[]): OwnershipSignal {
+    const sources = [this.#timeout ?? [], this.#owner.registration.lost, others].flat();
+    const follower = OwnershipSignal.following(...sources);
+    if (this.#isClosed) follower[Symbol.dispose]();
+    return follower;
+  }
+
+  #isOwned(): Comparison {
+    const { key, createRevision } = this.#claimed;
+    const isSameAttempt = compare({ key }).createRevision.eq(createRevision);
+    return allOf(this.#owner.registration.guard, isSameAttempt);
+  }
+
+  #keyOf(kind: "over" | "progress"): string {
+    return this.#owner.queue.keys.of(`${kind}/${this.#claimed.job.uid}`);
   }
 
   #lostError(reason: "expired" | "deleted"): LockLostError {
-    const name = `${this.#place.queueName}, job ${this.id}`;
-    return new LockLostError("LOCK_LOST", "not-applied", name, reason, {
-      cause: this.#expiry ?? this.#place.lost.reason,
-    });
+    const name = `${this.#owner.queue.keys.name}, job ${this.id}`;
+    const cause: unknown = this.#timeout?.reason ?? this.#owner.registration.lost.reason;
+    return new LockLostError("LOCK_LOST", "not-applied", name, reason, { cause });
   }
 }
 

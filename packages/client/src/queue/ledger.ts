@@ -1,162 +1,161 @@
-import { pause } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
-import { Backoff, isUncertain } from "../retry.ts";
+import type { Results } from "../kv/txn.ts";
+import { isUncertain, retry } from "../retry.ts";
 import { drawNonce } from "../runtime.ts";
-import type { Cell, QueueCounts, QueueKeys } from "./format.ts";
+import type { CallLimits } from "../transport/transport.ts";
+import {
+  addCounts,
+  type Counter,
+  jsonOf,
+  NO_JOBS,
+  type QueueCounts,
+  type QueueKeys,
+} from "./format.ts";
 
-/** One transaction. */
-export interface Step {
-  readonly conditions: readonly Comparison[];
-  readonly writes: readonly Op<unknown>[];
-  /** Reads that tell which condition failed. */
-  readonly otherwise: readonly Op<unknown>[];
-  /** What it changes in the numbers of jobs. */
-  readonly change: Partial<QueueCounts>;
+/** A linearizable read of several keys and ranges at one revision. @throws ConclaveError */
+export async function readAll<const Ops extends readonly Op<unknown>[]>(
+  context: ClientContext,
+  limits: CallLimits,
+  ...ops: Ops
+): Promise<{ readonly revision: number; readonly results: Results<Ops> }> {
+  const txn = context.txn().then(...ops);
+  const { revision, results } = await txn.commitAs("read", limits);
+  return { revision, results: results as Results<Ops> };
 }
 
-export type Committed =
-  | {
-      readonly isDone: true;
-      readonly revision: number;
-      /** Of the writes; null if they were lost with the answer. */
-      readonly results: readonly unknown[] | null;
-    }
-  | { readonly isDone: false; readonly revision: number; readonly results: readonly unknown[] };
+export interface LedgerTxn {
+  readonly conditions: readonly Comparison[];
+  readonly writes: readonly Op<unknown>[];
+  /** Reads that show which condition failed. */
+  readonly otherwise?: readonly Op<unknown>[];
+  readonly change?: Partial<QueueCounts>;
+}
 
-const SETTLE_RETRY_MIN_MS = 50;
-const SETTLE_RETRY_MAX_MS = 1_000;
-const NO_JOBS: QueueCounts = { waiting: 0, delayed: 0, running: 0, dead: 0 };
+export type LedgerResult = { readonly revision: number } & (
+  | { readonly succeeded: true; readonly results: readonly unknown[] | null } // Null: the response was lost.
+  | { readonly succeeded: false; readonly results: readonly unknown[] }
+);
+
+/** The worker on whose behalf a ledger writes. */
+export interface LedgerOwner {
+  /** Receives each error that delays the resolution of a lost response. */
+  report(error: unknown): void;
+  /** The outcome of a transaction will never be known. */
+  abandon(): void;
+}
 
 /**
- * Commits the transactions of one writer, one after the other, each exactly once, and counts jobs on the way.
+ * Commits the transactions of one writer, each at most once, and counts jobs.
  *
- * Every transaction also writes the writer's own cell, and demands that it is as the last one left it. So nobody runs into
- * anybody over a counter; and if an answer is lost, the cell tells whether the transaction took effect. If it did not,
- * writing the cell again makes sure that it never will.
+ * Every transaction also writes the writer's own counter, and requires that it is unchanged since the previous one. So writers
+ * never conflict over a count, and after a lost response the counter shows whether the transaction was applied. If it was not,
+ * rewriting the counter ensures that the late request fails.
  */
 export class Ledger {
   readonly #context: ClientContext;
   readonly #keys: QueueKeys;
+  readonly #owner: LedgerOwner | undefined;
   #key = "";
-  /** Of the cell; 0 while it does not exist. */
+  /** Of the counter; 0 while it does not exist. */
   #modRevision = 0;
   #counts = NO_JOBS;
 
-  constructor(context: ClientContext, keys: QueueKeys) {
+  constructor(context: ClientContext, keys: QueueKeys, owner?: LedgerOwner) {
     this.#context = context;
     this.#keys = keys;
-    this.#beginCell();
+    this.#owner = owner;
+    this.#startCounter();
   }
 
   /**
-   * Requires: the one before is over.
-   * @throws ConclaveError; with outcome `"unknown"` only if `signal` aborted before the end could be learned
+   * Requires: the previous commit has settled.
+   * @throws ConclaveError; with outcome `"unknown"` only if `signal` aborted, or the counter was deleted, before the outcome was known
    */
-  async commit(step: Step, signal: AbortSignal): Promise<Committed> {
+  async commit(txn: LedgerTxn, signal: AbortSignal): Promise<LedgerResult> {
     for (;;) {
-      const counts = sumOf(this.#counts, step.change);
+      const counts = addCounts(this.#counts, txn.change ?? null);
       const nonce = drawNonce(this.#context.runtime.prng);
       try {
         const { succeeded, revision, results } = await this.#context
           .txn()
-          .if(this.#isAsLeft(), ...step.conditions)
-          .then(this.#put(nonce, counts), ...step.writes)
-          .else(op.get(this.#key), ...step.otherwise)
+          .if(this.#isUnchanged(), ...txn.conditions)
+          .then(this.#put(nonce, counts), ...txn.writes)
+          .else(op.get(this.#key), ...(txn.otherwise ?? []))
           .commit({ signal });
-        const [own, ...others] = results as readonly unknown[];
+        const [counter, ...others] = results as readonly unknown[];
         if (succeeded) {
           this.#modRevision = revision;
           this.#counts = counts;
-          return { isDone: true, revision, results: others };
+        } else if (!this.#isCurrent(counter as KeyValue | null)) {
+          this.#startCounter(); // It was idle, and the sweeper merged it into the total.
+          continue;
         }
-        if (((own as KeyValue | null)?.modRevision ?? 0) === this.#modRevision) {
-          return { isDone: false, revision, results: others };
-        }
-        // The cell was idle for long, and was added to the total.
-        this.#beginCell();
+        return { succeeded, revision, results: others };
       } catch (error) {
         if (!isUncertain(error)) throw error;
-        const revision = await this.#settle(nonce, error as ConclaveError, signal);
-        if (revision === null) continue;
-        this.#modRevision = revision;
+        if (!(await this.#wasApplied(nonce, error as ConclaveError, signal))) continue;
         this.#counts = counts;
-        return { isDone: true, revision, results: null };
+        return { succeeded: true, revision: this.#modRevision, results: null };
       }
     }
   }
 
-  /** The revision at which the transaction with `nonce` took effect; null if it did not, and never will. */
-  async #settle(nonce: string, error: ConclaveError, signal: AbortSignal): Promise<number | null> {
-    const { clock, prng } = this.#context.runtime;
-    const backoff = new Backoff(prng, SETTLE_RETRY_MIN_MS, SETTLE_RETRY_MAX_MS);
-    // A store without space has answered: nothing is under way, and nothing can be written.
+  /** Resolves the outcome of the transaction with `nonce`. Ensures: if false, it never will be applied. */
+  async #wasApplied(nonce: string, error: ConclaveError, signal: AbortSignal): Promise<boolean> {
+    const { kv, runtime } = this.#context;
+    // A full store has responded, so no request is in flight; and it would refuse the rewrite.
     const isFull = error.code === "NO_SPACE";
-    while (!signal.aborted) {
-      try {
-        const cell = isFull ? await this.#read(signal) : await this.#void(nonce, signal);
-        if (cell === "void") return null;
-        if (cell !== null && (cell.json() as Cell).nonce === nonce) return cell.modRevision;
-        if (isFull && (cell?.modRevision ?? 0) === this.#modRevision) {
-          throw new ConclaveError("NO_SPACE", "not-applied", error.message, { cause: error });
-        }
-        break; // It was added to the total meanwhile, with or without this transaction.
-      } catch (settling) {
-        if (settling instanceof ConclaveError && settling.cause === error) throw settling;
-        await pause(clock, backoff.nextDelayMs(), signal).catch(() => {});
-      }
+    const voided = `void ${nonce}`;
+    const retryIf = (failure: unknown): boolean => {
+      this.#owner?.report(failure);
+      return true;
+    };
+    const counter = await retry(runtime, { signal, retryIf }, () =>
+      isFull ? kv.get(this.#key, { signal }) : this.#rewrite(voided, signal),
+    ).catch(() => undefined);
+    const found = jsonOf<Counter>(counter)?.nonce;
+    if (counter && (found === nonce || found === voided)) {
+      this.#modRevision = counter.modRevision;
+      return found === nonce;
     }
-    this.#beginCell();
+    if (isFull && counter !== undefined && this.#isCurrent(counter)) {
+      throw new ConclaveError("NO_SPACE", "not-applied", error.message, { cause: error });
+    }
+    this.#startCounter();
+    this.#owner?.abandon();
     throw error;
   }
 
-  #read(signal: AbortSignal): Promise<KeyValue | null> {
-    return this.#context.kv.get(this.#key, { signal });
-  }
-
-  async #void(nonce: string, signal: AbortSignal): Promise<KeyValue | null | "void"> {
-    const mark = `void ${nonce}`;
-    const { succeeded, revision, results } = await this.#context
+  /** Writes `nonce` to the counter if it is unchanged, and returns the counter. */
+  async #rewrite(nonce: string, signal: AbortSignal): Promise<KeyValue | null> {
+    const { results } = await this.#context
       .txn()
-      .if(this.#isAsLeft())
-      .then(this.#put(mark, this.#counts))
+      .if(this.#isUnchanged())
+      .then(this.#put(nonce, this.#counts), op.get(this.#key))
       .else(op.get(this.#key))
       .commitAs("idempotent", { signal });
-    if (succeeded) {
-      this.#modRevision = revision;
-      return "void";
-    }
-    const [cell] = results;
-    if (cell === null || (cell.json() as Cell).nonce !== mark) return cell;
-    this.#modRevision = cell.modRevision;
-    return "void";
+    return results.at(-1) as KeyValue | null;
   }
 
-  #beginCell(): void {
+  #startCounter(): void {
     this.#key = this.#keys.of(`count/${drawNonce(this.#context.runtime.prng)}`);
     this.#modRevision = 0;
     this.#counts = NO_JOBS;
   }
 
-  #isAsLeft(): Comparison {
+  #isCurrent(counter: KeyValue | null): boolean {
+    return (counter?.modRevision ?? 0) === this.#modRevision;
+  }
+
+  #isUnchanged(): Comparison {
     return compare({ key: this.#key }).modRevision.eq(this.#modRevision);
   }
 
   #put(nonce: string, counts: QueueCounts): Op<unknown> {
-    return op.put(this.#key, JSON.stringify({ nonce, ...counts } satisfies Cell));
+    return op.put(this.#key, JSON.stringify({ nonce, ...counts } satisfies Counter));
   }
 }
-
-export function sumOf(counts: QueueCounts, change: Partial<QueueCounts>): QueueCounts {
-  return {
-    waiting: counts.waiting + (change.waiting ?? 0),
-    delayed: counts.delayed + (change.delayed ?? 0),
-    running: counts.running + (change.running ?? 0),
-    dead: counts.dead + (change.dead ?? 0),
-  };
-}
-
-export { NO_JOBS };

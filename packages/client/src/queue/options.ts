@@ -1,9 +1,9 @@
-import type { Json } from "../discovery/endpoint.ts";
+import { checkOptions, must, mustCount, type Rules } from "../arguments.ts";
 import type { KeyCodec } from "../kv/typed-key.ts";
-import type { Duration } from "../limits.ts";
+import { type Duration, durationMs, timeoutMsOf } from "../limits.ts";
 
 /**
- * What {@link Client.queue} takes besides the name. Who adds and who works should say the same.
+ * Options of {@link Client.queue}. Producers and workers should pass the same ones.
  *
  * @example
  * ```ts
@@ -12,56 +12,97 @@ import type { Duration } from "../limits.ts";
  *     encode: (side: number) => String(side),
  *     decode: (bytes) => Number(new TextDecoder().decode(bytes)),
  *   },
- *   remember: "10m",
+ *   keep: "10m",
  * });
  * console.log(await squares.add(12, { id: "a" })); // true
  * ```
  */
 export interface QueueOptions<T> {
-  /**
-   * A Standard Schema (of zod, valibot, arktype and others), or two functions, as for {@link Client.key}. Default: whatever has
-   * JSON, unchecked.
-   */
+  /** A Standard Schema (zod, valibot, arktype and others) or two functions, as for {@link Client.key}. Default: unchecked JSON. */
   readonly codec?: KeyCodec<T>;
-  /** How long the id of a job is remembered after the job was finished, at least. 0: not at all. Default `"1h"`. */
+  /** How long the id of a finished job stays taken, at least. 0 frees it at once. Default `"1h"`. */
+  readonly keep?: Duration;
+  /** @deprecated Use {@link keep}. */
   readonly remember?: Duration;
 }
 
-/** How jobs are worked on. */
+/** Options of {@link Queue.work}. */
 export interface WorkOptions {
   /** Jobs that this worker runs at once. Default 1. */
   readonly concurrency?: number;
   /**
-   * How often a job is tried before it becomes a dead letter. An attempt that ended because its worker died counts if the job ran alone there.
-   * With 1, a job is not started again after its worker died. Default 5.
+   * Attempts after the first, before a job becomes a dead letter. An attempt whose worker died counts only if the job ran in
+   * isolation. With 0, a job is not started again after its worker died. Default 4.
    */
+  readonly retries?: number;
+  /** @deprecated Use {@link retries}, which does not count the first attempt. */
   readonly attempts?: number;
-  /**
-   * How long a job waits after its first failed attempt; the time doubles with each, up to an hour. Or a function of the number of the
-   * attempt and of its error. Default `"1s"`.
-   */
+  /** The delay before the first retry, which doubles with each retry up to an hour; or a function that returns each delay. Default `"1s"`. */
   readonly backoff?: Duration | ((attempt: number, error: unknown) => Duration);
   /**
-   * How long a handler may take. After it, `job.signal` and `job.lost` abort, the attempt has failed with code TIMEOUT, and the worker takes
-   * the next job, whether or not the handler heeds the signal. Default: as long as it likes.
+   * How long a handler may run. After that, `job.signal` and `job.lost` abort, the attempt fails with TIMEOUT, and the worker takes
+   * the next job even if the handler ignores the signal. Default: no limit.
    */
   readonly timeout?: Duration;
+  /**
+   * Receives the worker's own errors, such as a denied permission or a full store; the worker keeps retrying. Outages are not
+   * reported, and a handler's errors are stored with its job. Default: a process warning for each kind of error.
+   */
+  readonly onError?: (error: unknown) => unknown;
 }
 
-/** Takes jobs until it is closed. */
-export interface Worker extends AsyncDisposable {
-  /** Takes no more jobs, and resolves when those that run have ended. Never rejects. */
-  close(): Promise<void>;
+export interface ResolvedWorkOptions {
+  readonly concurrency: number;
+  readonly retries: number;
+  /** The delay after the attempt with this number. Throws if the user's function does. */
+  readonly backoffMs: (attempt: number, error: unknown) => number;
+  readonly timeoutMs: number | null;
+  readonly onError: WorkOptions["onError"];
 }
 
-/** A job that a worker has. */
-export interface RunningJob {
-  /** As given, else a unique text. */
-  readonly id: string;
-  /** 1 for the first. */
-  readonly attempt: number;
-  /** Its worker; null if that died a moment ago. */
-  readonly worker: { readonly host: string; readonly pid: number } | null;
-  /** What the handler reported last; null if it did not. */
-  readonly progress: Json;
+const QUEUE_RULES: Rules<QueueOptions<unknown>> = { codec: 0, keep: 0, remember: 0 };
+const WORK_RULES: Rules<WorkOptions> = {
+  concurrency: "number",
+  retries: "number",
+  attempts: "number",
+  backoff: 0,
+  timeout: 0,
+  onError: "function",
+};
+const BACKOFF_MAX_MS = 3_600_000;
+
+/** @throws TypeError, RangeError */
+export function keepMsOf<T>(options: QueueOptions<T>): number {
+  checkOptions(options, QUEUE_RULES);
+  const { keep, remember } = options;
+  if (remember === undefined) return durationMs(keep ?? "1h", "keep");
+  must(keep === undefined, "remember", "omitted when keep is given", remember);
+  return durationMs(remember ?? "1h", "remember");
+}
+
+/** @throws TypeError, RangeError */
+export function resolveWorkOptions(options: WorkOptions): ResolvedWorkOptions {
+  checkOptions(options, WORK_RULES);
+  const { concurrency = 1, attempts = 5, retries = attempts - 1, backoff = "1s" } = options;
+  const hasBoth = options.attempts !== undefined && options.retries !== undefined;
+  must(!hasBoth, "attempts", "omitted when retries is given", attempts);
+  mustCount(concurrency >= 1, "concurrency", "1 or more", concurrency);
+  mustCount(attempts >= 1, "attempts", "1 or more", attempts);
+  mustCount(retries >= 0, "retries", "0 or more", retries);
+  const timeoutMs = options.timeout === undefined ? null : timeoutMsOf(options.timeout);
+  mustCount(timeoutMs !== 0, "timeout", "more than 0", options.timeout);
+  const onError = options.onError ?? undefined;
+  return { concurrency, retries, backoffMs: backoffOf(backoff), timeoutMs, onError };
+}
+
+function backoffOf(backoff: NonNullable<WorkOptions["backoff"]>): ResolvedWorkOptions["backoffMs"] {
+  if (typeof backoff === "function") {
+    return (attempt, error) => durationMs(backoff(attempt, error), "backoff");
+  }
+  const isDuration = typeof backoff === "string" || typeof backoff === "number";
+  must(isDuration, "backoff", "a duration or a function", backoff);
+  const firstMs = durationMs(backoff, "backoff");
+  // The exponent is capped because 0 * Infinity is NaN.
+  return (attempt) =>
+    Math.max(firstMs, Math.min(BACKOFF_MAX_MS, firstMs * 2 ** Math.min(attempt - 1, 64)));
 }

@@ -1,18 +1,39 @@
+import { OperationLimit } from "../abort.ts";
 import { must, nameOf } from "../arguments.ts";
 import { type Asked, asyncFacade } from "../async-facade.ts";
 import type { ClientContext } from "../context.ts";
+import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
-import type { CallOptions } from "../limits.ts";
-import type { DeadLetters } from "./dead-letters.ts";
-import { jobBytes, type QueueCounts, QueueKeys } from "./format.ts";
+import { type CallOptions, limitsOf } from "../limits.ts";
+import { wallNowMs } from "../runtime.ts";
+import { DeadLetters } from "./dead-letters.ts";
+import { FinishedIds } from "./finished-ids.ts";
+import {
+  claimedKeys,
+  countsOf,
+  encodeJob,
+  parentOf,
+  pausedText,
+  type QueueCounts,
+  QueueKeys,
+  type RunningJob,
+  runningJob,
+  uidOf,
+} from "./format.ts";
 import type { Job } from "./job.ts";
-import { type AddOptions, NewJobs } from "./new-jobs.ts";
-import type { QueueOptions, RunningJob, Worker, WorkOptions } from "./options.ts";
-import { QueueRoom } from "./queue-room.ts";
-import { workTerms } from "./work-terms.ts";
+import { ADD_RULES, type AddOptions, checkSegment, JobFactory } from "./job-factory.ts";
+import { readAll } from "./ledger.ts";
+import { keepMsOf, type QueueOptions, resolveWorkOptions, type WorkOptions } from "./options.ts";
+import { type QueueParts, SharedWriters } from "./parts.ts";
+import { type Worker, WorkerLoop } from "./worker.ts";
+
+/** Jobs of `addAll` that are in flight at once. Count. */
+const ADDING_MAX = 1_000;
+/** Jobs that `running` reads in one request. Count. */
+const READ_MAX = 100;
 
 /**
- * Jobs that are run at least once, by whichever worker is free, on any machine. Made by {@link Client.queue}.
+ * Jobs that run at least once, on any free worker on any machine. Created by {@link Client.queue}.
  *
  * @example
  * ```ts
@@ -26,46 +47,52 @@ import { workTerms } from "./work-terms.ts";
  *
  * await using worker = mails.work(async (job) => console.log(`to ${job.value.to}`), {
  *   concurrency: 8,
- *   attempts: 5,
+ *   retries: 4,
  *   backoff: "1s",
  *   timeout: "1m",
+ *   onError: (error) => console.error("the worker will retry:", error),
  * });
  * ```
  */
 export class Queue<T> {
-  /** As given. */
+  /** The name passed to {@link Client.queue}. */
   readonly name: string;
-  /** What failed for good. */
+  /** Jobs that have failed permanently. */
   readonly dead: Asked<DeadLetters<T>>;
-  readonly #keys: QueueKeys;
-  readonly #jobs: NewJobs<T>;
-  readonly #room: () => QueueRoom<T>;
+  readonly #parts: QueueParts<T>;
+  readonly #jobs: JobFactory<T>;
 
   /** @internal */
   constructor(context: ClientContext, name: string, options: QueueOptions<T>) {
     this.name = nameOf(name);
-    this.#keys = new QueueKeys(this.name);
-    this.#jobs = new NewJobs(context.runtime, this.name, options.codec);
-    let room: QueueRoom<T> | null = null;
-    this.#room = () => {
-      room ??= new QueueRoom(context, this.#keys, this.#jobs, this.name, options);
-      return room;
-    };
-    this.dead = asyncFacade(() => this.#room().dead);
+    checkSegment(this.name, "name");
+    const keys = new QueueKeys(this.name);
+    const finishedIds = new FinishedIds(context, keys, keepMsOf(options));
+    this.#jobs = new JobFactory(context.runtime, options.codec);
+    const writers = context.shared(SharedWriters).of(keys);
+    this.#parts = { context, keys, codec: this.#jobs.codec, finishedIds, ...writers };
+    this.dead = asyncFacade(() => new DeadLetters(this.#parts));
   }
 
   /**
-   * Adds a job. @returns whether it was added: false if its `id` is known
-   * @throws TypeError, RangeError; ConclaveError INVALID_VALUE, TOO_LARGE, LOCAL_QUEUE_FULL, or with outcome `"unknown"` if it may be
-   *   added all the same: with an `id`, adding it again is safe
+   * Adds a job. @returns false if its `id` is taken
+   * @throws TypeError, RangeError; ConclaveError INVALID_VALUE, TOO_LARGE, LOCAL_QUEUE_FULL, or with outcome `"unknown"` if the job
+   *   may have been added: with an `id`, it is safe to add it again
    */
   async add(value: T, options: AddOptions & CallOptions = {}): Promise<boolean> {
-    return this.#room().add(value, options);
+    const { context, adds } = this.#parts;
+    const job = this.#jobs.create(value, options);
+    const { id, due, priority } = job.header;
+    const placement = { job, lane: due === undefined ? priority : null, newId: id };
+    const limits = limitsOf(options, ADD_RULES);
+    if (limits.timeoutMs === undefined && limits.signal === undefined) return adds.place(placement);
+    using limit = new OperationLimit(context.runtime.clock, "adding a job", limits);
+    return await adds.place(placement, limit.signal);
   }
 
   /**
    * Adds many jobs, about a hundred in each transaction. @returns how many were added
-   * @throws as {@link add} does, after which some may be added
+   * @throws the same errors as {@link add}, after which some jobs may have been added
    * @example
    * ```ts
    * const thumbnails = client.queue<{ image: string }>("thumbnails");
@@ -77,13 +104,23 @@ export class Queue<T> {
     values: Iterable<T>,
     optionsOf: (value: T) => AddOptions = () => ({}),
   ): Promise<number> {
-    return this.#room().addAll(values, optionsOf);
+    let added = 0;
+    const adding: Promise<boolean>[] = [];
+    const settle = async (): Promise<void> => {
+      added += (await Promise.all(adding.splice(0))).filter(Boolean).length;
+    };
+    for (const value of values) {
+      adding.push(this.add(value, optionsOf(value)));
+      if (adding.length === ADDING_MAX) await settle();
+    }
+    await settle();
+    return added;
   }
 
   /**
-   * Adds a job as a part of a transaction: it exists exactly if what is written beside it does. A worker puts it in its line a moment
-   * later. If its `id` is known by then, it is dropped.
-   * @throws as {@link add} does
+   * Adds a job as part of a transaction, so that it exists if and only if the other writes do. A worker queues it shortly after
+   * the commit, and drops it if its `id` is taken by then.
+   * @throws the same errors as {@link add}
    * @example
    * ```ts
    * import { op } from "conclave/client";
@@ -97,14 +134,13 @@ export class Queue<T> {
    * ```
    */
   op(value: T, options: AddOptions = {}): Op<unknown> {
-    const { uid, header, payload } = this.#jobs.make(value, options);
-    return op.put(this.#keys.of(`in/${uid}`), jobBytes(header, payload));
+    const { uid, header, payload } = this.#jobs.create(value, options);
+    return op.put(this.#parts.keys.of(`in/${uid}`), encodeJob(header, payload));
   }
 
   /**
-   * Removes the job with this `id`, unless a worker has it: whether it waits, is delayed, or is a dead letter. Then the id can be added
-   * again, with another value or delay. @returns whether it was removed: then it does not run any more
-   * @throws TypeError; ConclaveError, with outcome `"unknown"` if it may be removed all the same
+   * Removes the waiting, delayed or dead job with this `id`, and frees the id. @returns false if it is running, finished or unknown
+   * @throws TypeError; ConclaveError, with outcome `"unknown"` if the job may have been removed
    * @example
    * ```ts
    * const reminders = client.queue<{ to: string }>("reminders");
@@ -113,39 +149,93 @@ export class Queue<T> {
    * ```
    */
   async remove(id: string, options: CallOptions = {}): Promise<boolean> {
-    return this.#room().remove(id, options);
+    checkSegment(id, "id");
+    using limit = this.#limit("removing a job", options);
+    return await this.#parts.removals.removeJob(id, limit.signal);
   }
 
   /**
-   * Runs `handler` for jobs, until the worker or the client is closed. A job is finished when its handler has returned; if it throws, the
-   * job is tried again later, behind those that wait.
+   * Deletes a drained queue: its counters, the ids of its finished jobs and its paused state. The name can be used again.
+   * @returns false if nothing was stored
+   * @throws ConclaveError; FAILED_PRECONDITION if the queue has jobs, dead letters or workers
+   * @example
+   * ```ts
+   * const imports = client.queue<string>("imports");
+   * await imports.add("a.csv", { id: "a" });
+   * await imports.remove("a");
+   * console.log(await imports.delete()); // true
+   * ```
+   */
+  async delete(options: CallOptions = {}): Promise<boolean> {
+    using limit = this.#limit("deleting a queue", options);
+    return await this.#parts.removals.removeQueue(limit.signal);
+  }
+
+  /**
+   * Runs `handler` for jobs until the worker or the client is closed. A job is finished when its handler returns. If the handler
+   * throws, the job is retried after a backoff, behind the waiting jobs.
    * @throws TypeError, RangeError
    */
   work(handler: (job: Job<T>) => unknown, options: WorkOptions = {}): Worker {
     must(typeof handler === "function", "handler", "a function", handler);
-    const terms = workTerms(options);
-    const worker = this.#room().work(handler, terms);
-    const close = () => worker.close();
+    const loop = new WorkerLoop(this.#parts, handler, resolveWorkOptions(options));
+    const close = (): Promise<void> => loop.close();
     return { close, [Symbol.asyncDispose]: close };
   }
 
-  /** How many jobs there are, in one short read, however many there are. @throws ConclaveError */
+  /** Counts the jobs in each state, in one read whose cost does not depend on their number. @throws ConclaveError */
   async counts(options: CallOptions = {}): Promise<QueueCounts> {
-    return this.#room().counts(options);
+    const { context, keys } = this.#parts;
+    const { results } = await readAll(
+      context,
+      limitsOf(options),
+      op.getAll(keys.of("count/")),
+      op.getAll(keys.of("in/"), { countOnly: true }),
+    );
+    return countsOf(results[0].items, results[1].count);
   }
 
-  /** What is being worked on, by whom, and how far it is. @throws ConclaveError */
+  /** Lists the running jobs with their workers and progress. @throws ConclaveError */
   async running(options: CallOptions = {}): Promise<readonly RunningJob[]> {
-    return this.#room().running(options);
+    const { context, keys } = this.#parts;
+    const limits = limitsOf(options);
+    const reads = ["run/", "worker/", "progress/"].map((path) => op.getAll(keys.of(path)));
+    const pairs = (await readAll(context, limits, ...reads)).results.map(({ items }) => items);
+    const byKey = new Map<string, KeyValue>(pairs.flat().map((pair) => [pair.keyText, pair]));
+    const claimed = pairs[0]!.flatMap((claim) =>
+      claimedKeys(claim, keys).map((key) => ({ claim, key })),
+    );
+    const running: RunningJob[] = [];
+    while (claimed.length > 0) {
+      const some = claimed.splice(0, READ_MAX);
+      const { results } = await readAll(context, limits, ...some.map(({ key }) => op.get(key)));
+      for (const [index, { claim, key }] of some.entries()) {
+        const pair = results[index];
+        const worker = byKey.get(keys.of(`worker/${parentOf(claim.keyText)}`));
+        const progress = byKey.get(keys.of(`progress/${uidOf(key)}`));
+        const job = pair && runningJob(pair, claim, worker, progress);
+        if (job) running.push(job);
+      }
+    }
+    return running;
   }
 
-  /** Has all workers take no more jobs, until {@link resume}. Those that run go on. @throws ConclaveError */
+  /** Stops all workers from claiming jobs until {@link resume}. Running jobs continue. @throws ConclaveError */
   async pause(options: CallOptions = {}): Promise<void> {
-    return this.#room().pause(options);
+    const { context, keys } = this.#parts;
+    await context.kv.put(keys.of("paused"), pausedText(wallNowMs(context.runtime)), options);
   }
 
   /** Ends {@link pause}. @throws ConclaveError */
   async resume(options: CallOptions = {}): Promise<void> {
-    return this.#room().resume(options);
+    const { context, keys } = this.#parts;
+    await context.kv.delete(keys.of("paused"), options);
+  }
+
+  #limit(what: string, options: CallOptions): OperationLimit {
+    const { runtime, closed } = this.#parts.context;
+    const limit = new OperationLimit(runtime.clock, what, limitsOf(options));
+    limit.alsoEndWith(closed);
+    return limit;
   }
 }

@@ -1,20 +1,24 @@
 import type { ClientContext } from "../context.ts";
-import { type Comparison, compare } from "../kv/compare.ts";
+import { ConclaveError } from "../errors.ts";
+import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
-import { headText, jobBytes, jobFrom, type QueueKeys } from "./format.ts";
-import { Ledger, type Step } from "./ledger.ts";
-import { readTogether } from "./read.ts";
+import { expireIds } from "./finished-ids.ts";
+import { countsOf, decodeJob, encodeHead, encodeJob, parentOf, type QueueKeys } from "./format.ts";
+import { Ledger, type LedgerTxn, readAll } from "./ledger.ts";
 
-/** Jobs added within transactions that are looked through at once. Count. */
+/** Jobs of the inbox that are searched in one read. Count. */
 const INBOX_READ_MAX = 100;
 
-/** Removes jobs that no worker has, one after the other. */
+/** The transaction that removes a job; `"moved"` if it has to be located again; null if it cannot be removed. */
+type RemovalPlan = LedgerTxn | "moved" | null;
+
+/** Removes jobs that no worker has claimed, and drained queues. All methods throw ConclaveError. */
 export class Removals {
   readonly #context: ClientContext;
   readonly #keys: QueueKeys;
   readonly #ledger: Ledger;
-  #last: Promise<unknown> = Promise.resolve();
+  #previous: Promise<unknown> = Promise.resolve();
 
   constructor(context: ClientContext, keys: QueueKeys) {
     this.#context = context;
@@ -22,75 +26,118 @@ export class Removals {
     this.#ledger = new Ledger(context, keys);
   }
 
-  /** Resolves with false if there is no such job, or a worker has it. @throws ConclaveError */
-  remove(id: string, signal: AbortSignal): Promise<boolean> {
-    const removing = this.#last.then(() => this.#remove(id, signal));
-    this.#last = removing.catch(() => {});
-    return removing;
+  /** Resolves with false if there is no such job, or a worker has it. */
+  removeJob(id: string, signal: AbortSignal): Promise<boolean> {
+    return this.#serially(async () => {
+      for (;;) {
+        const idPair = await this.#context.kv.get(this.#keys.id(id), { signal });
+        const plan = await (idPair
+          ? this.#planById(idPair, signal)
+          : this.#planInInbox(id, signal));
+        if (plan === null) return false;
+        if (plan !== "moved" && (await this.#ledger.commit(plan, signal)).succeeded) return true;
+      }
+    });
   }
 
-  async #remove(id: string, signal: AbortSignal): Promise<boolean> {
+  /** Resolves with the number of letters that still existed. */
+  removeDeadLetters(keys: readonly string[], signal: AbortSignal): Promise<number> {
+    return this.#serially(async () => {
+      for (;;) {
+        const read = await readAll(this.#context, { signal }, ...keys.map((key) => op.get(key)));
+        const letters = read.results.flatMap((pair) => pair ?? []);
+        if (letters.length === 0) return 0;
+        const ids = letters.flatMap((pair) => decodeJob(pair).header.id ?? []);
+        const deleted = [...letters.map(({ key }) => key), ...ids.map((id) => this.#keys.id(id))];
+        const txn = {
+          conditions: letters.map(({ key, modRevision }) =>
+            compare({ key }).modRevision.eq(modRevision),
+          ),
+          writes: deleted.map((key) => op.delete(key)),
+          change: { dead: -letters.length },
+        };
+        if ((await this.#ledger.commit(txn, signal)).succeeded) return letters.length;
+      }
+    });
+  }
+
+  /** Deletes every key of a queue without jobs and workers. Resolves with whether it had any keys. */
+  async removeQueue(signal: AbortSignal): Promise<boolean> {
+    const range = (path: string) => ({ prefix: this.#keys.of(path) });
     for (;;) {
-      const known = await this.#context.kv.get(this.#keys.id(id), { signal });
-      const step = await (known === null
-        ? this.#stepFromInbox(id, signal)
-        : this.#stepFrom(known, signal));
-      if (step === null) return false;
-      // Otherwise it went elsewhere meanwhile.
-      if (step !== "moved" && (await this.#ledger.commit(step, signal)).isDone) return true;
+      const { revision, results } = await readAll(
+        this.#context,
+        { signal },
+        op.getAll(range("count/")),
+        op.getAll(range("in/"), { countOnly: true }),
+        op.getAll(range("worker/"), { countOnly: true }),
+        op.getAll(range("expiry/")),
+      );
+      const [counters, inbox, workers, expiries] = results;
+      const usage = { ...countsOf(counters.items, inbox.count), workers: workers.count };
+      const left = Object.entries(usage).filter(([, count]) => count > 0);
+      if (left.length > 0) {
+        const found = left.map((entry) => entry.join(": ")).join(", ");
+        const message = `the queue "${this.#keys.name}" is still in use (${found}): finish or remove its jobs, and close its workers`;
+        throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
+      }
+      // Every change to the set of jobs or workers writes a key in one of these ranges.
+      const ranges = ["count/", "in/", "worker/"].map(range);
+      const result = await this.#context
+        .txn()
+        .if(...ranges.map((each) => compare(each).modRevision.lt(revision + 1)))
+        .then(op.deleteAll(range("")))
+        .commit({ signal });
+      if (!result.succeeded) continue;
+      await expireIds(this.#context, expiries.items, signal);
+      return result.results[0].deleted > 0;
     }
   }
 
-  /** `known` says where the job is, and is written whenever the job moves. Null: it cannot be removed. */
-  async #stepFrom(known: KeyValue, signal: AbortSignal): Promise<Step | "moved" | null> {
-    const place = known.text;
-    if (place === "") return null; // It was finished.
-    const [kind, line] = place.split("/");
-    const key = this.#keys.of(place);
-    const headKey = this.#keys.of(`head/${line}`);
-    const { results } = await readTogether(
-      this.#context,
-      { signal },
-      op.get(known.key),
-      op.get(key),
-      op.get(headKey),
-    );
-    const [now, job, head] = results;
-    if (now?.modRevision !== known.modRevision) return "moved";
-    if (job === null) return null;
-    const conditions: Comparison[] = [compare({ key: known.key }).modRevision.eq(now.modRevision)];
-    const forget = op.delete(known.key);
+  /** The ledger commits one transaction at a time. */
+  #serially<Result>(act: () => Promise<Result>): Promise<Result> {
+    const result = this.#previous.then(act);
+    this.#previous = result.catch(() => {});
+    return result;
+  }
+
+  /** `idPair` holds the path of the job's key, and is rewritten whenever the job moves. */
+  async #planById(idPair: KeyValue, signal: AbortSignal): Promise<RemovalPlan> {
+    if (idPair.text === "") return null; // The job has finished.
+    const [kind, lane] = idPair.text.split("/");
+    const key = this.#keys.of(idPair.text);
+    const headKey = this.#keys.of(`head/${lane}`);
+    const reads = [op.get(idPair.key), op.get(key), op.get(headKey)] as const;
+    const [current, pair, head] = (await readAll(this.#context, { signal }, ...reads)).results;
+    if (current?.modRevision !== idPair.modRevision) return "moved";
+    if (pair === null) return null;
+    const conditions = [compare({ key: idPair.key }).modRevision.eq(idPair.modRevision)];
+    const freeId = op.delete(idPair.key);
     if (kind !== "job") {
       const change = kind === "later" ? { delayed: -1 } : { dead: -1 };
-      return { conditions, writes: [forget, op.delete(key)], otherwise: [], change };
+      return { conditions, writes: [freeId, op.delete(key)], change };
     }
-    const position = headText(this.#keys.positionOf(key, job.createRevision));
-    if (head !== null && head.text >= position) return null; // It was taken.
-    const taken = compare({ key: headKey });
-    conditions.push(head === null ? taken.absent() : taken.value.lt(position));
-    // Workers may have seen its key: they find that there is nothing to do.
-    const { priority, at } = jobFrom(key, job.value).header;
-    const rest = jobBytes({ priority, at, removed: true }, new Uint8Array());
-    const writes = [forget, op.put(key, rest)];
-    return { conditions, writes, otherwise: [], change: { waiting: -1 } };
+    const { uid, header } = decodeJob(pair);
+    const page = Number(parentOf(key));
+    const position = encodeHead({ page, revision: pair.createRevision, uid });
+    if (head !== null && head.text >= position) return null; // A worker has claimed it.
+    const claimed = compare({ key: headKey });
+    conditions.push(head === null ? claimed.absent() : claimed.value.lt(position));
+    // Workers may have read the page already, so the key stays as a placeholder.
+    const { priority, at } = header;
+    const placeholder = encodeJob({ priority, at, removed: true }, new Uint8Array());
+    return { conditions, writes: [freeId, op.put(key, placeholder)], change: { waiting: -1 } };
   }
 
-  /** It may have been added within a transaction, and not be in its line yet. While a worker lives, few are. */
-  async #stepFromInbox(id: string, signal: AbortSignal): Promise<Step | "moved" | null> {
+  /** A job that a transaction added has no id key while it is in the inbox. The inbox is small while a worker runs. */
+  async #planInInbox(id: string, signal: AbortSignal): Promise<RemovalPlan> {
+    const { kv } = this.#context;
     const to = this.#keys.of("in0");
     for (let from = this.#keys.of("in/"); ; ) {
-      const read = { limit: INBOX_READ_MAX, signal };
-      const { items, more } = await this.#context.kv.getAll({ from, to }, read);
-      const job = items.find(({ keyText, value }) => jobFrom(keyText, value).header.id === id);
-      if (job !== undefined) {
-        const { key } = job;
-        const conditions = [compare({ key }).exists()];
-        return { conditions, writes: [op.delete(key)], otherwise: [], change: {} };
-      }
-      if (!more) {
-        const known = await this.#context.kv.get(this.#keys.id(id), { signal });
-        return known === null ? null : "moved";
-      }
+      const { items, more } = await kv.getAll({ from, to }, { limit: INBOX_READ_MAX, signal });
+      const key = items.find((pair) => decodeJob(pair).header.id === id)?.key;
+      if (key) return { conditions: [compare({ key }).exists()], writes: [op.delete(key)] };
+      if (!more) return (await kv.get(this.#keys.id(id), { signal })) === null ? null : "moved";
       from = `${items.at(-1)!.keyText}\0`;
     }
   }

@@ -1,17 +1,16 @@
 import {
-  byOrder,
-  claimedIn,
-  countsIn,
-  headIn,
-  isBehind,
-  jobFrom,
+  claimedKeys,
+  countsOf,
+  decodeHead,
+  decodeJob,
   type KeyValue,
   NO_HEAD,
+  parentOf,
   QueueKeys,
   type RunningJob,
   runningJob,
   uidOf,
-  workerIn,
+  unclaimedIn,
 } from "@conclave/client/internal";
 import type {
   DeadJob,
@@ -47,7 +46,7 @@ export const JOB_QUEUES: Shown<JobQueueRow> = {
     const keys = new QueueKeys(name);
     if (store.list({ prefix: keys.prefix }, { countOnly: true }).count === 0) return null;
     const added = store.list({ prefix: keys.of("in/") }, { countOnly: true }).count;
-    const counts = countsIn(store.list({ prefix: keys.of("count/") }).items, added);
+    const counts = countsOf(store.list({ prefix: keys.of("count/") }).items, added);
     const workers = store.list({ prefix: keys.of("worker/") }, { countOnly: true }).count;
     const pausedAt = store.get(keys.of("paused"))?.createRevision ?? 0;
     return { row: { name, counts, workers, pausedAt }, isTrouble: counts.dead > 0 };
@@ -85,7 +84,7 @@ function pausedMsOf(pair: KeyValue | null): number | null {
 }
 
 function waitingJob(store: StoreReader, pair: KeyValue): WaitingJob {
-  const { uid, header, payload } = jobFrom(pair.keyText, pair.value);
+  const { uid, header, payload } = decodeJob(pair);
   return {
     id: String(header.id ?? uid),
     key: nameOfKey(store.keyOf(pair.keyText)),
@@ -98,7 +97,7 @@ function waitingJob(store: StoreReader, pair: KeyValue): WaitingJob {
 }
 
 function deadJob(store: StoreReader, keys: QueueKeys, pair: KeyValue): DeadJob {
-  const { header, payload } = jobFrom(pair.keyText, pair.value);
+  const { header, payload } = decodeJob(pair);
   const letter = pair.keyText.slice(keys.prefix.length);
   return {
     ...waitingJob(store, pair),
@@ -115,13 +114,13 @@ function runningIn(store: StoreReader, keys: QueueKeys): readonly RunningJobRow[
   // Of a claim only some may be left.
   const claims = store.list({ prefix: keys.of("run/") }, { limit: RUNNING_MAX }).items;
   for (const claim of claims) {
-    const worker = store.get(keys.of(`worker/${workerIn(claim)}`)) ?? undefined;
-    for (const key of claimedIn(claim, keys)) {
+    const worker = store.get(keys.of(`worker/${parentOf(claim.keyText)}`));
+    for (const key of claimedKeys(claim, keys)) {
       if (running.length === RUNNING_MAX) return running;
       const pair = store.get(key);
       if (pair === null) continue;
-      const progress = store.get(keys.of(`progress/${uidOf(key)}`)) ?? undefined;
-      const job = runningJob({ pair, claim, worker, progress });
+      const progress = store.get(keys.of(`progress/${uidOf(key)}`));
+      const job = runningJob(pair, claim, worker, progress);
       if (job !== null) running.push(runningRow(job));
     }
   }
@@ -144,18 +143,14 @@ function waitingIn(store: StoreReader, keys: QueueKeys): readonly KeyValue[] {
   const waiting: KeyValue[] = [];
   for (const tail of store.list({ prefix: keys.of("tail/") }).items) {
     const line = Number(uidOf(tail.keyText));
-    let head = headIn(store.get(keys.of(`head/${line}`)) ?? undefined);
+    let head = decodeHead(store.get(keys.of(`head/${line}`)));
     for (let pages = 0; pages < PAGES_MAX && head.page <= Number(tail.text); pages += 1) {
       const left = { keysOnly: true, minCreateRevision: Number(head.revision) || 0 };
       const page = store.list({ prefix: keys.page(line, head.page) }, left).items;
-      const behind = page
-        .map(({ keyText: key, createRevision }) => ({ key, uid: uidOf(key), createRevision }))
-        .filter((job) => isBehind(job, head))
-        .sort(byOrder);
-      for (const { key } of behind) {
+      for (const { key } of unclaimedIn(page, head)) {
         if (waiting.length === WAITING_MAX) return waiting;
         const pair = store.get(key);
-        if (pair !== null && jobFrom(key, pair.value).header.removed !== true) waiting.push(pair);
+        if (pair !== null && decodeJob(pair).header.removed !== true) waiting.push(pair);
       }
       head = { ...NO_HEAD, page: head.page + 1 };
     }

@@ -1,8 +1,8 @@
 import { type Deferred, deferred } from "@conclave/base";
 
-/** Writes and conditions of one transaction; a server takes 128, and up to eleven more are needed for all. Count. */
+/** Operations of the items in one transaction. A server accepts 128, and the batch as a whole needs up to 13. Count. */
 const OPS_MAX = 112;
-/** Values in one transaction, unless a single one is larger; a server takes 1.5 MiB. */
+/** Values in one transaction, unless a single one is larger. A server accepts 1.5 MiB. */
 const BYTES_MAX = 512 * 1024;
 
 export interface Entry<Item, Result> {
@@ -10,26 +10,26 @@ export interface Entry<Item, Result> {
   readonly settled: Deferred<Result>;
 }
 
-interface Terms<Item, Result> {
-  /** What an item needs of a transaction. Parts of an operation are shared by several items. */
+interface BatchWriter<Item, Result> {
+  /** The item's share of a transaction. `ops` is fractional if items share an operation. */
   costOf(item: Item): { readonly ops: number; readonly bytes: number };
-  /** Items of the same id never go together. */
+  /** Items with the same id never share a batch. */
   idOf?(item: Item): string | undefined;
-  /** Settles every entry, or rejects, which rejects those that are not settled. */
+  /** Settles every entry. If it rejects, the unsettled entries reject too. */
   write(entries: readonly Entry<Item, Result>[]): Promise<void>;
 }
 
-/** Has many items written at once, one batch after the other: what comes while one is under way goes with the next. */
-export class Batches<Item, Result> {
-  readonly #terms: Terms<Item, Result>;
+/** Writes items in batches, one batch at a time. Items that arrive during a write join the next batch. */
+export class Batcher<Item, Result> {
+  readonly #writer: BatchWriter<Item, Result>;
   #waiting: Entry<Item, Result>[] = [];
   #isRunning = false;
 
-  constructor(terms: Terms<Item, Result>) {
-    this.#terms = terms;
+  constructor(writer: BatchWriter<Item, Result>) {
+    this.#writer = writer;
   }
 
-  /** Those that are in no batch yet. */
+  /** Items that are not in a batch yet. */
   get waiting(): number {
     return this.#waiting.length;
   }
@@ -41,7 +41,7 @@ export class Batches<Item, Result> {
     return entry;
   }
 
-  /** Returns false if it is in a batch already. */
+  /** Returns false if the entry is already in a batch. */
   withdraw(entry: Entry<Item, Result>): boolean {
     const at = this.#waiting.indexOf(entry);
     if (at >= 0) this.#waiting.splice(at, 1);
@@ -50,11 +50,11 @@ export class Batches<Item, Result> {
 
   async #run(): Promise<void> {
     this.#isRunning = true;
-    await null; // What is added in the same turn goes along.
+    await null; // Items added in the same tick join the first batch.
     while (this.#waiting.length > 0) {
       const batch = this.#take();
       try {
-        await this.#terms.write(batch);
+        await this.#writer.write(batch);
       } catch (error) {
         for (const { settled } of batch) settled.reject(error);
       }
@@ -68,8 +68,8 @@ export class Batches<Item, Result> {
     let bytesLeft = BYTES_MAX;
     let count = 0;
     for (const { item } of this.#waiting) {
-      const { ops, bytes } = this.#terms.costOf(item);
-      const id = this.#terms.idOf?.(item);
+      const { ops, bytes } = this.#writer.costOf(item);
+      const id = this.#writer.idOf?.(item);
       opsLeft -= ops;
       bytesLeft -= bytes;
       const fits = opsLeft >= 0 && bytesLeft >= 0 && (id === undefined || !ids.has(id));

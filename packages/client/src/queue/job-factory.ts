@@ -1,0 +1,88 @@
+import { types } from "node:util";
+import { checkOptions, jsonText, must, mustCount, type Rules, shown } from "../arguments.ts";
+import { ConclaveError } from "../errors.ts";
+import { bytesFrom } from "../kv/keys.ts";
+import { type KeyCodec, keyTemplate, type TypedKey } from "../kv/typed-key.ts";
+import { CALL_RULES, type CallOptions, type Duration, durationMs } from "../limits.ts";
+import { drawNonce, type Runtime, wallNowMs } from "../runtime.ts";
+import { isPriority, PRIORITY_DEFAULT, PRIORITY_MAX, padded, type StoredJob } from "./format.ts";
+
+/** Leaves room in a request for the job's header and keys. */
+const VALUE_BYTES_MAX = 1024 * 1024;
+
+/** Options of one job. */
+export interface AddOptions {
+  /**
+   * Prevents duplicates: adding this id again has no effect while the job exists, and for {@link QueueOptions.keep} after it has
+   * finished. Default: none.
+   */
+  readonly id?: string;
+  /** Delay before the job becomes available. Default: none. */
+  readonly delay?: Duration;
+  /** From 1, the most urgent, to 9. Jobs of one priority start in the order in which they were added. Default 5. */
+  readonly priority?: number;
+}
+
+export const ADD_RULES: Rules<AddOptions & CallOptions> = {
+  ...CALL_RULES,
+  id: 0,
+  delay: 0,
+  priority: 0,
+};
+
+/** @throws TypeError unless `text` can be a segment of a key */
+export function checkSegment(text: unknown, name: string): void {
+  const isValid = typeof text === "string" && text !== "" && !/\p{Surrogate}/u.test(text);
+  must(isValid, name, "well-formed Unicode text that is not empty", text);
+}
+
+/** @throws TypeError for a value that JSON would turn into `null`, or into an object without its contents */
+function losslessInJson(part: unknown): unknown {
+  const isLost =
+    typeof part === "object"
+      ? types.isMap(part) || types.isSet(part) || part instanceof Error || ArrayBuffer.isView(part)
+      : typeof part === "number" && !Number.isFinite(part);
+  if (isLost) throw new TypeError(`it cannot represent ${shown(part)}`);
+  return part;
+}
+
+const JSON_CODEC: KeyCodec<unknown> = {
+  encode: (value) => jsonText(value, "value", losslessInJson),
+  decode: (bytes) => JSON.parse(Buffer.from(bytes).toString()),
+};
+
+/** Validates and encodes new jobs. */
+export class JobFactory<T> {
+  readonly codec: TypedKey<T>;
+  readonly #runtime: Runtime;
+  readonly #nonce: string;
+  #count = 0;
+
+  /** @throws TypeError for an invalid codec */
+  constructor(runtime: Runtime, codec: KeyCodec<T> | undefined) {
+    this.#runtime = runtime;
+    this.#nonce = drawNonce(runtime.prng);
+    this.codec = keyTemplate("job", codec ?? (JSON_CODEC as KeyCodec<T>))();
+  }
+
+  /** @throws TypeError, RangeError; ConclaveError INVALID_VALUE, TOO_LARGE */
+  create(value: T, options: AddOptions): StoredJob {
+    checkOptions(options, ADD_RULES);
+    const { id, delay = 0, priority = PRIORITY_DEFAULT } = options;
+    if (id !== undefined) checkSegment(id, "id");
+    const priorities = `a whole number from 1 to ${PRIORITY_MAX}`;
+    mustCount(isPriority(priority), "priority", priorities, priority);
+    const payload = bytesFrom(this.codec.encode(value));
+    if (payload.length > VALUE_BYTES_MAX) {
+      const message = `a job of ${payload.length} bytes is too large, the limit is ${VALUE_BYTES_MAX}: store the value elsewhere, and add its key`;
+      throw new ConclaveError("TOO_LARGE", "not-applied", message);
+    }
+    const at = wallNowMs(this.#runtime);
+    const delayMs = durationMs(delay, "delay");
+    const due = delayMs > 0 && { due: at + delayMs };
+    const header = { ...(id !== undefined && { id }), priority, at, ...due };
+    // The count orders the jobs of one transaction, which share a revision.
+    this.#count += 1;
+    return { uid: `${this.#nonce}-${padded(this.#count, 9)}`, header, payload };
+  }
+}

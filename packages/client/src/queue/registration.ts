@@ -1,0 +1,93 @@
+import { hostname } from "node:os";
+import type { ClientContext } from "../context.ts";
+import { ConclaveError } from "../errors.ts";
+import { type Comparison, compare } from "../kv/compare.ts";
+import { op } from "../kv/op.ts";
+import { OwnershipSignal } from "../ownership-signal.ts";
+import { BACKGROUND_DELAY, isKind, retry } from "../retry.ts";
+import { drawNonce, wallNowMs } from "../runtime.ts";
+import type { Session } from "../session/session.ts";
+import type { ErrorReporter } from "../supervisor.ts";
+import { Ledger, type LedgerOwner } from "./ledger.ts";
+import type { QueueParts } from "./parts.ts";
+
+/**
+ * A worker's key, on the lease of its session. Every write of the worker requires the key, and the sweeper reassigns the jobs of
+ * a worker without one. Once deleted, the key never returns: its name is used once, and the ledger rejects a late request.
+ */
+export class WorkerRegistration implements LedgerOwner, AsyncDisposable {
+  readonly name: string;
+  readonly key: string;
+  readonly leaseId: bigint;
+  /** Commits the registration, and then the claims. */
+  readonly ledger: Ledger;
+  /** True while the key exists. */
+  readonly guard: Comparison;
+  readonly #context: ClientContext;
+  readonly #session: Session;
+  readonly #reporter: ErrorReporter;
+  readonly #lost: OwnershipSignal;
+  #mayExist = false;
+
+  constructor(queue: QueueParts, session: Session, leaseId: bigint, reporter: ErrorReporter) {
+    this.#context = queue.context;
+    this.#session = session;
+    this.#reporter = reporter;
+    this.#lost = OwnershipSignal.following(session.signal);
+    this.leaseId = leaseId;
+    this.name = `${leaseId.toString(16)}-${drawNonce(queue.context.runtime.prng)}`;
+    this.key = queue.keys.of(`worker/${this.name}`);
+    this.guard = compare({ key: this.key }).exists();
+    this.ledger = new Ledger(queue.context, queue.keys, this);
+  }
+
+  /** Aborts before another worker can get the jobs of this registration. */
+  get lost(): AbortSignal {
+    return this.#lost.signal;
+  }
+
+  /** @throws ConclaveError */
+  async register(): Promise<void> {
+    const since = new Date(wallNowMs(this.#context.runtime)).toISOString();
+    const value = JSON.stringify({ host: hostname(), pid: process.pid, since });
+    const writes = [op.put(this.key, value, { leaseId: this.leaseId })];
+    try {
+      await this.ledger.commit({ conditions: [], writes }, this.lost);
+      this.#mayExist = true;
+    } catch (error) {
+      if (error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND") {
+        this.#session.onLeaseNotFound();
+      }
+      throw this.lost.aborted ? this.lost.reason : error;
+    }
+  }
+
+  report(error: unknown): void {
+    if (!isKind(error, "outage", "lost", "stopped")) this.#reporter.report(error);
+  }
+
+  /** Gives up the registration and its jobs, because its key is gone or its claims are unknown. */
+  abandon(): void {
+    this.#mayExist = true;
+    const message = "the worker's registration was lost";
+    this.#lost.abort(() => new ConclaveError("SESSION_LOST", "unknown", message));
+  }
+
+  /** Retries `attempt` after any error. @throws once `signal` has aborted */
+  persist<Result>(attempt: () => Promise<Result>, signal = this.lost): Promise<Result> {
+    const retryIf = (error: unknown): boolean => {
+      this.report(error);
+      return true;
+    };
+    return retry(this.#context.runtime, { signal, retryIf, delay: BACKGROUND_DELAY }, attempt);
+  }
+
+  /** Deletes the key. If that fails it is retried in the background, because the session may outlive the worker. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#lost[Symbol.dispose]();
+    const { signal } = this.#session;
+    if (!this.#mayExist || signal.aborted) return;
+    const deleteKey = () => this.#context.kv.delete(this.key, { signal });
+    await deleteKey().catch(() => void this.persist(deleteKey, signal).catch(() => {}));
+  }
+}
