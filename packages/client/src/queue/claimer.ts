@@ -87,7 +87,9 @@ export class JobClaimer {
   /** Claims up to `count` jobs. `signal` does not cancel a claim that was sent, because its jobs must then run. @throws ConclaveError */
   async claim(count: number, signal: AbortSignal): Promise<ClaimResult> {
     const isFresh = this.#context.runtime.clock.nowMs() - this.#readAtMs < LANES_FRESH_MS;
-    if (!isFresh || !this.#lanes.some(hasJobs)) {
+    // A lane whose page is used up may continue on its next page, which goes before less urgent lanes.
+    const next = this.#lanes.find((lane) => hasJobs(lane) || lane.head.page < lane.tailPage);
+    if (!isFresh || next === undefined || !hasJobs(next)) {
       const unavailable = await this.#readLanes(signal);
       if (unavailable !== null) return unavailable;
     }
