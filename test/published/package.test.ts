@@ -261,6 +261,13 @@ for (const tool of RUNTIMES) {
         expect(output).toMatch(/error: a Conclave server cannot run on Bun.*npx conclave serve/);
         expect(code).toBe(1);
       });
+
+      test.concurrent("conclave serve refuses to start", async () => {
+        const args = ["node_modules/conclave/packages/server/dist/cli.js", "serve"];
+        const { code, output } = await run(tool.path, args, { cwd: project, isQuiet: true });
+        expect(output).toContain("a Conclave server cannot run on Bun");
+        expect(code).toBe(1);
+      });
     } else {
       test.concurrent("a member on disk serves gRPC and HTTP", async () => {
         const DATA = await mkdtemp(join(folder, "data-"));

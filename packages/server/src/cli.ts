@@ -6,7 +6,8 @@ import { processHost } from "./cli/process-host.ts";
 import { startServer } from "./server.ts";
 import { findStartProblems } from "./start-problems.ts";
 
-if (!isHeapGrowthSet(process.execArgv, process.env.NODE_OPTIONS)) {
+const isV8 = process.versions.bun === undefined;
+if (isV8 && !isHeapGrowthSet(process.execArgv, process.env.NODE_OPTIONS)) {
   giveHeapRoom(processHeap(), systemClock({ keepsProcessAlive: false }));
 }
 const exitCode = await runCommandLine(processHost(), startServer, findStartProblems);
