@@ -24,8 +24,11 @@ const CONNECTED_TO_SYSTEMD = [
   "socket(S, AF_UNIX, SOCK_DGRAM, 0) && connect(S, sockaddr_un($path)) && ($ENV{CONCLAVE_NOTIFY_FD} = fileno S)};",
   'exec @ARGV or die "$ARGV[0]: $!\\n"',
 ].join(" ");
+/** Node resets an ignored SIGHUP, so the shell checks for `nohup`: it cannot trap a signal that was ignored when it started. */
+const DETECT_NOHUP =
+  'h=1; trap h= HUP; kill -HUP $$; trap - HUP; test "$h" && export CONCLAVE_NOHUP=1;';
 const PROGRAM_START = `#!/usr/bin/env sh
-":" /*; test "$NOTIFY_SOCKET" && command -v perl >/dev/null && exec perl -e '${CONNECTED_TO_SYSTEMD}' node "$0" "$@"; exec node "$0" "$@" # */;`;
+":" /*; ${DETECT_NOHUP} test "$NOTIFY_SOCKET" && command -v perl >/dev/null && exec perl -e '${CONNECTED_TO_SYSTEMD}' node "$0" "$@"; exec node "$0" "$@" # */;`;
 
 /** Programs begin with a line that names Node. No line is added: the source map counts them. */
 const programStart: NonNullable<Options["plugins"]>[number] = {

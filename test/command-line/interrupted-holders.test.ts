@@ -50,7 +50,7 @@ async function holding(
     ...["--grace", "500ms", name, "--", "sh", "-c", scriptWith(prefix)],
   ];
   const started = new Started(
-    options.isNohup ? ["bash", "-c", `nohup ${quoted(words)} | cat`] : words,
+    options.isNohup ? ["sh", "-c", `nohup ${quoted(words)} | cat`] : words,
     options,
   );
   const pid = Number((await started.printed(/conclave (\d+)\./))[1]);

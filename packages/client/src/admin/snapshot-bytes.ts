@@ -114,7 +114,7 @@ async function writeChecked(
   let tail: Uint8Array = new Uint8Array(0);
   let [sizeBytes, syncedBytes] = [0, 0];
   for await (const chunk of bytes) {
-    await file.write(chunk);
+    await file.appendFile(chunk); // `write` would accept a short write to a full disk.
     sizeBytes += chunk.length;
     if (sizeBytes - syncedBytes >= SYNC_BYTES) {
       await file.datasync();

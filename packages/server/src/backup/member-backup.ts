@@ -139,7 +139,7 @@ async function saveHere(
     await using file = await open(path, "w", 0o600); // all keys are in it
     for await (const piece of pieces) {
       options.signal.throwIfAborted();
-      await file.write(piece);
+      await file.appendFile(piece);
     }
     await file.sync();
   }
