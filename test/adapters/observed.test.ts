@@ -10,6 +10,7 @@ import {
 import * as prometheus from "prom-client";
 import { expect, onTestFinished, test } from "vitest";
 import { clientsOf } from "../client/client-support.ts";
+import { recordedSdks } from "../golden/releases.ts";
 import { describeEachServer } from "../support/each-server.ts";
 
 /** What OpenTelemetry's SDK for Node registers. */
@@ -50,6 +51,7 @@ function spans() {
         attributes: span.attributes,
         status: span.status,
         id: span.spanContext().spanId,
+        linkedIds: span.links.map((link) => link.context.spanId),
         parentId: span.parentSpanContext?.spanId,
       })),
   };
@@ -162,6 +164,40 @@ describeEachServer(
         "conclave.job report",
       ]);
     });
+
+    test.each(recordedSdks())(
+      "every attempt at a job links to its producer, and release $commit can read such a job",
+      async ({ sdk }) => {
+        const { tracer, finished } = spans();
+        context.setGlobalContextManager(new Contexts());
+        onTestFinished(() => context.disable());
+        onTestFinished(traceConclave({ tracer }));
+        const mails = (await clients.connect()).queue<string>("mails");
+        const add = (value: string) =>
+          tracer.startActiveSpan("request", (span) => mails.add(value).finally(() => span.end()));
+        const named = (name: string) => finished().filter((span) => span.name === name);
+        await add("ada");
+        const worker = mails.work(() => Promise.reject(new Error("no answer")), {
+          attempts: 2,
+          backoff: 10,
+        });
+        await expect.poll(() => named("conclave.job mails"), { timeout: 10_000 }).toHaveLength(2);
+        await worker.close();
+        const [added] = named("conclave.add mails");
+        expect(added?.parentId).toBe(named("request")[0]?.id);
+        expect(named("conclave.job mails").map(({ linkedIds }) => linkedIds)).toEqual([
+          [added?.id],
+          [added?.id],
+        ]);
+
+        await add("bob");
+        const { namespace } = clients;
+        await using earlier = await sdk.connect(server.deployment.endpoints, { namespace });
+        const values: string[] = [];
+        await using _ = earlier.queue<string>("mails").work(({ value }) => void values.push(value));
+        await expect.poll(() => values, { timeout: 10_000 }).toEqual(["bob"]);
+      },
+    );
 
     test("a scrape leaves out a queue that cannot be read, and reads none after stop()", async () => {
       const { client, faults } = await clients.connectFaulty({ retry: { retries: 0 } });

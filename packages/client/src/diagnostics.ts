@@ -26,6 +26,8 @@ export interface ObservedJob {
   readonly kind: "queue" | "schedule" | "once";
   /** Of the queue, the schedule or the job. */
   readonly name: string;
+  /** For a job of a queue: what a subscriber of `conclave.job.add` stored with it. */
+  readonly traceparent?: string | undefined;
   /** 1 for the first. */
   readonly attempt: number;
   /** Does the job. Who is told of the begin may put a function in its place that calls it, such as within an `AsyncLocalStorage`. */
@@ -34,6 +36,15 @@ export interface ObservedJob {
   error?: unknown;
 }
 
+/** Published when a job is about to be added to a queue. */
+export interface ObservedAdd {
+  /** The name of the queue. */
+  readonly name: string;
+  /** A subscriber may set a W3C trace context, which is stored with the job. */
+  traceparent?: string;
+}
+
+const jobAdds: Channel = channel("conclave.job.add");
 const waitBegins: Channel = channel("conclave.wait.begin");
 const waitEnds: Channel = channel("conclave.wait.end");
 const holdBegins: Channel = channel("conclave.hold.begin");
@@ -65,6 +76,14 @@ export function beginHold(
     hold.end = end;
     holdEnds.publish(hold);
   };
+}
+
+/** Publishes that a job is being added. Returns the trace context to store with it, if a subscriber set one. */
+export function observeAdd(name: string): string | undefined {
+  if (!jobAdds.hasSubscribers) return undefined;
+  const add: ObservedAdd = { name };
+  jobAdds.publish(add);
+  return add.traceparent;
 }
 
 /** Runs an attempt at a job, and tells whoever listens of its begin and end. Settles as `run` does. */

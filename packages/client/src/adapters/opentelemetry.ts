@@ -2,6 +2,8 @@ import {
   type Attributes,
   context,
   createContextKey,
+  isSpanContextValid,
+  type Link,
   ROOT_CONTEXT,
   type Span,
   SpanKind,
@@ -36,7 +38,7 @@ const tracerOf = ({ tracer }: TraceOptions): Tracer =>
 const IN_JOB = createContextKey("conclave.job");
 
 /** Semantic conventions for messaging spans: opentelemetry.io/docs/specs/semconv/messaging. */
-const messaging = (queue: string, operation: "send" | "process"): Attributes => ({
+const messaging = (queue: string, operation: "create" | "process"): Attributes => ({
   "messaging.system": "conclave",
   "messaging.destination.name": queue,
   "messaging.operation.name": operation,
@@ -46,6 +48,13 @@ const messaging = (queue: string, operation: "send" | "process"): Attributes => 
 /** The SDK's own locks for queues and jobs are of interest only within a trace of the application. */
 const isBackground = ([name]: readonly string[]): boolean =>
   /^conclave\.(queue|jobs)\//.test(name ?? "") && trace.getActiveSpan() === undefined;
+
+/** The link to the span in a `traceparent` of W3C Trace Context, version 00. */
+function linksTo(traceparent: string | undefined): Link[] {
+  const [, traceId = "", spanId = "", flags = ""] = String(traceparent).split("-");
+  const producer = { traceId, spanId, traceFlags: Number.parseInt(flags, 16), isRemote: true };
+  return isSpanContextValid(producer) ? [{ context: producer }] : [];
+}
 
 /** @param error null for success */
 function endSpan(span: Span, error: unknown): void {
@@ -64,6 +73,7 @@ function endSpan(span: Span, error: unknown): void {
  * |---|---|
  * | `conclave.wait lock`, `conclave.wait election` | `conclave.names` |
  * | `conclave.hold lock`, `conclave.hold election` | `conclave.names`, `conclave.fence`, `conclave.end`: `released`, or why it was lost |
+ * | `conclave.add QUEUE`, for a job that is added within a trace; the job's spans link to it | `messaging.*` |
  * | `conclave.job QUEUE`, `conclave.job SCHEDULE`, `conclave.job once` | `conclave.kind`, `conclave.names`, `conclave.attempt`; for a queue `messaging.*` |
  *
  * @returns a function that stops tracing
@@ -98,6 +108,17 @@ export function traceConclave(options: TraceOptions = {}): () => void {
         span.end();
       };
     },
+    onAdd: (add) => {
+      if (trace.getActiveSpan() === undefined) return;
+      const attributes = messaging(add.name, "create");
+      const span = tracer.startSpan(`conclave.add ${add.name}`, {
+        kind: SpanKind.PRODUCER,
+        attributes,
+      });
+      const { traceId, spanId, traceFlags } = span.spanContext();
+      add.traceparent = `00-${traceId}-${spanId}-${traceFlags.toString(16).padStart(2, "0")}`;
+      span.end();
+    },
     onJob: (job) => {
       const { kind, name, attempt } = job;
       const attributes = {
@@ -110,7 +131,11 @@ export function traceConclave(options: TraceOptions = {}): () => void {
       const spanKind = kind === "queue" ? SpanKind.CONSUMER : SpanKind.INTERNAL;
       // The name of a `once` job usually contains an id, and span names must be few.
       const spanName = `conclave.job ${kind === "once" ? kind : name}`;
-      const span = tracer.startSpan(spanName, { kind: spanKind, attributes }, parent);
+      const span = tracer.startSpan(
+        spanName,
+        { kind: spanKind, attributes, links: linksTo(job.traceparent) },
+        parent,
+      );
       const within = trace.setSpan(parent, span).setValue(IN_JOB, true);
       job.run = context.bind(within, job.run);
       return () => endSpan(span, job.error);

@@ -73,6 +73,8 @@ export interface Header {
   readonly priority: number;
   /** When the job was added. */
   readonly at: number;
+  /** The W3C trace context of the producer. */
+  readonly traceparent?: string;
   /** When its delay ends. */
   readonly due?: number;
   /** Attempts so far. Default 0. */
@@ -97,8 +99,8 @@ export interface StoredJob {
 }
 
 /** The header of a job before its first attempt. */
-export function initialHeader({ id, priority, at }: Header): Header {
-  return { ...(id !== undefined && { id }), priority, at };
+export function initialHeader({ id, priority, at, traceparent }: Header): Header {
+  return { ...(id !== undefined && { id }), priority, at, ...(traceparent && { traceparent }) };
 }
 
 export function laneOf({ alone, first, priority }: Header): number {

@@ -1,5 +1,6 @@
 import { types } from "node:util";
 import { checkOptions, jsonText, must, mustCount, type Rules, shown } from "../arguments.ts";
+import { observeAdd } from "../diagnostics.ts";
 import { ConclaveError } from "../errors.ts";
 import { bytesFrom } from "../kv/keys.ts";
 import { type KeyCodec, keyTemplate, type TypedKey } from "../kv/typed-key.ts";
@@ -54,12 +55,14 @@ const JSON_CODEC: KeyCodec<unknown> = {
 /** Validates and encodes new jobs. */
 export class JobFactory<T> {
   readonly codec: TypedKey<T>;
+  readonly #queueName: string;
   readonly #runtime: Runtime;
   readonly #nonce: string;
   #count = 0;
 
   /** @throws TypeError for an invalid codec */
-  constructor(runtime: Runtime, codec: KeyCodec<T> | undefined) {
+  constructor(runtime: Runtime, queueName: string, codec: KeyCodec<T> | undefined) {
+    this.#queueName = queueName;
     this.#runtime = runtime;
     this.#nonce = drawNonce(runtime.prng);
     this.codec = keyTemplate("job", codec ?? (JSON_CODEC as KeyCodec<T>))();
@@ -80,7 +83,14 @@ export class JobFactory<T> {
     const at = wallNowMs(this.#runtime);
     const delayMs = durationMs(delay, "delay");
     const due = delayMs > 0 && { due: at + delayMs };
-    const header = { ...(id !== undefined && { id }), priority, at, ...due };
+    const traceparent = observeAdd(this.#queueName);
+    const header = {
+      ...(id !== undefined && { id }),
+      priority,
+      at,
+      ...due,
+      ...(traceparent && { traceparent }),
+    };
     // The count orders the jobs of one transaction, which share a revision.
     this.#count += 1;
     return { uid: `${this.#nonce}-${padded(this.#count, 9)}`, header, payload };

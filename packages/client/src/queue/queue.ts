@@ -68,7 +68,7 @@ export class Queue<T> {
     checkSegment(this.name, "name");
     const keys = new QueueKeys(this.name);
     const finishedIds = new FinishedIds(context, keys, keepMsOf(options));
-    this.#jobs = new JobFactory(context.runtime, options.codec);
+    this.#jobs = new JobFactory(context.runtime, this.name, options.codec);
     const writers = context.shared(SharedWriters).of(keys);
     this.#parts = { context, keys, codec: this.#jobs.codec, finishedIds, ...writers };
     this.dead = asyncFacade(() => new DeadLetters(this.#parts));

@@ -166,6 +166,7 @@ export class WorkerLoop<T> {
         kind: "queue",
         name: owner.queue.keys.name,
         attempt: job.attempt,
+        traceparent: header.traceparent,
       } as const;
       await runObserved(observed, timeout === null ? handle : handleInTime);
     } catch (error) {
