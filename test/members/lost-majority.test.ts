@@ -29,9 +29,8 @@ async function expectToGoOn(cluster: GrowingCluster, left: MemberProcess): Promi
   expect(await cluster.get("kept", "m1")).toBe("by all");
   expect(await cluster.members("m1")).toHaveLength(1);
   // Nobody is given a fence that the others may have given out.
-  expect(await cluster.succeed("m1", "put", "next", "1", "-w", "json")).toMatch(
-    /"revision":1000000003/,
-  );
+  const { header } = JSON.parse(await cluster.succeed("m1", "put", "next", "1", "-w", "json"));
+  expect(header.revision).toBeGreaterThan(1_000_000_003);
   for (const name of ["m2", "m3"]) cluster.member(name).start();
   for (const name of ["m2", "m3"]) expect(await cluster.member(name).ended()).toBe(0);
   await cluster.grow("m4", "m1");

@@ -10,6 +10,7 @@ import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { version } from "../package.json";
 import type { CallGuard } from "./api/call-guard.ts";
 import { registerServices } from "./api/services.ts";
+import { StartupGate } from "./api/startup-gate.ts";
 import type { AuditLog } from "./auth/audit-log.ts";
 import type { ServerConfig } from "./config/options.ts";
 import { clusterVersionOf } from "./config/values.ts";
@@ -21,6 +22,7 @@ import { HttpCounts } from "./http/http-counts.ts";
 import { HttpService } from "./http/http-service.ts";
 import { registerMemberMetrics } from "./http/member-metrics.ts";
 import type { Listener } from "./listener.ts";
+import type { CatchUp } from "./member/catch-up.ts";
 import type { Member } from "./member/member.ts";
 import type { Logger } from "./observe/logger.ts";
 import type { MetricsRegistry } from "./observe/metrics.ts";
@@ -28,6 +30,10 @@ import { sayingSeldom } from "./observe/seldom.ts";
 
 /** How long calls in progress may take to end when the server stops. Milliseconds. */
 const DRAIN_TIMEOUT_MS = 2_000;
+/** How long a stopping server waits for a client without calls to close its connection. Milliseconds. */
+const IDLE_TIMEOUT_MS = 250;
+/** With more connections, a stopping server does not wait for idle ones at all: the round trips would take seconds. Count. */
+const DRAINED_CONNECTIONS_MAX = 1_000;
 
 /** etcd's receive limit is its request limit and half a MiB: between the two lies "request is too large". */
 const RECEIVE_OVERHEAD_BYTES = 512 * 1024;
@@ -39,6 +45,7 @@ export interface ClientDoorsOptions {
   /** Where clients are told to connect to. */
   readonly clientUrls: readonly string[];
   readonly member: Member;
+  readonly catchUp: CatchUp;
   readonly metrics: MetricsRegistry;
   readonly clock: Clock;
   readonly atTurnEnd: NonNullable<RpcServerOptions["atTurnEnd"]>;
@@ -54,16 +61,21 @@ export class ClientDoors {
   /** Clients' HTTP where it has URLs of its own, over HTTP/2: without services, too. */
   readonly #web: RpcServer;
   readonly #guard: CallGuard;
+  readonly #gate: StartupGate;
   /** With the gateway. */
   readonly #http: HttpService;
   readonly #probes: HttpService;
   readonly #console: ConsoleDoor;
 
   constructor(options: ClientDoorsOptions) {
-    const { config, clientUrls, member, metrics, clock, atTurnEnd, logger } = options;
+    const { config, clientUrls, member, catchUp, metrics, clock, atTurnEnd, logger } = options;
     const onRefused = refusalLog(logger, clock);
     this.#api = createRpcServer({ clock, atTurnEnd, limits: limitsOf(config), onRefused });
     this.#guard = registerServices(this.#api, member, config, logger, options.auditLog);
+    const isRefusing = (): boolean => member.health.refusal !== null;
+    this.#gate = new StartupGate({ catchUp, isRefusing, clock, holdMsMax: member.peers.timeoutMs });
+    this.#gate.guard(this.#api);
+    member.onTick((nowMs) => this.#gate.expire(nowMs));
     const hostNames = [
       ...config.allowedHosts,
       ...config.advertiseClientUrls.map((url) => url.host),
@@ -81,7 +93,7 @@ export class ClientDoors {
     const settings = { version: emulatedVersion, clusterVersion, quotaBytes };
     registerMemberMetrics(metrics, member, settings);
     const told = {
-      health: healthSourceOf(member),
+      health: healthSourceOf(member, catchUp),
       version: emulatedVersion,
       clusterVersion,
       metrics,
@@ -146,10 +158,14 @@ export class ClientDoors {
 
   /** Streams never end by themselves: their clients go elsewhere, and calls in progress get their answers. */
   async endCalls(): Promise<void> {
+    this.#gate.expire(Number.POSITIVE_INFINITY);
+    if (this.#api.connectionCount > DRAINED_CONNECTIONS_MAX) this.#api.closeIdleConnections();
     this.#guard.endStreams(EtcdErrors.stopped);
     this.#console.close();
     const drained = Promise.all([this.#api.drain(), this.#http.drain()]);
+    const closing = setInterval(() => this.#api.closeIdleConnections(), IDLE_TIMEOUT_MS);
     await Promise.race([drained, after(DRAIN_TIMEOUT_MS)]);
+    clearInterval(closing);
   }
 
   close(): void {

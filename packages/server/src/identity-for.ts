@@ -71,11 +71,15 @@ async function withMembers(
 
 const placeOf = ({ name, peerUrls }: KnownMember) => [name, peerUrls];
 
-/** A cluster whose token, members or addresses changed since its data was made has the names or an address in common with what it was. */
+/**
+ * Whether the flags can describe the cluster of the data, after changes of its token, members or addresses: they have the same names, or
+ * an address in common. Flags that list only this member, as after `member update`, name no other cluster either.
+ */
 function isRelated(told: Identity, known: Identity): boolean {
   const namesOf = ({ members }: Identity) => members.map(({ name }) => name).join();
   const urls = new Set(known.members.flatMap(({ peerUrls }) => peerUrls));
   return (
+    told.members.length === 1 ||
     namesOf(told) === namesOf(known) ||
     told.members.some(({ peerUrls }) => peerUrls.some((url) => urls.has(url)))
   );

@@ -15,6 +15,7 @@ import { resolveServerConfig } from "./config/resolve.ts";
 import { identityFor } from "./identity-for.ts";
 import { withPort } from "./listener.ts";
 import { Listeners } from "./listeners.ts";
+import { CatchUp } from "./member/catch-up.ts";
 import { Member } from "./member/member.ts";
 import { type Logger, silentLogger } from "./observe/logger.ts";
 import { MetricsRegistry } from "./observe/metrics.ts";
@@ -157,6 +158,7 @@ async function startListening(
       clientUrls,
       peerUrls: config.initialAdvertisePeerUrls.map((url) => withPort(url, peerPort)),
       founders: identity.members,
+      clusterToken: config.initialClusterToken,
       contacts: identity.contacts ?? [],
       strictReconfigCheck: config.strictReconfigCheck,
       maxLearners: config.maxLearners,
@@ -211,11 +213,14 @@ async function startListening(
       for (const certificate of listeners.certificates) certificate.lookAtEnd();
     });
     const auditLog = await openAuditLog(config, clock, logger, metrics);
-    const backups = await scheduleBackups(config, member, clock, logger, metrics);
+    const catchUp = new CatchUp(member.consensus, member.state.machine.appliedIndex > 0);
+    member.onTick(() => catchUp.check());
+    const backups = await scheduleBackups(config, member, catchUp, logger, metrics);
     const doors = new ClientDoors({
       config,
       clientUrls,
       member,
+      catchUp,
       metrics,
       clock,
       atTurnEnd,
@@ -224,11 +229,15 @@ async function startListening(
     });
     doors.open(listeners.client, listeners.metrics, listeners.http);
     member.start();
+    const ready = member.membership.published.then(() => {
+      catchUp.check();
+      return catchUp.done;
+    });
     // Alone, it is ready in a moment; among others it may have to wait for them.
-    const { isAlone, published } = member.membership;
-    if (isAlone) await Promise.race([published, failure.raised]);
+    if (member.membership.isAlone) await Promise.race([ready, failure.raised]);
     return new Server({
       member,
+      ready,
       storage,
       listeners,
       doors,
@@ -262,7 +271,7 @@ async function openAuditLog(
 async function scheduleBackups(
   { name, backupSchedule: schedule, storage }: ServerConfig,
   member: Member,
-  clock: Clock,
+  catchUp: CatchUp,
   logger: Logger,
   metrics: MetricsRegistry,
 ): Promise<ScheduledBackups | null> {
@@ -275,7 +284,8 @@ async function scheduleBackups(
     if (refusal !== null) throw new Error(refusal.message);
     return saveBackup(member, writer.id, since, path, options);
   };
-  const backups = await ScheduledBackups.start({ schedule, name, writer, save, clock, logger });
+  const options = { schedule, name, writer, save, catchUp, clock: member.clock, logger };
+  const backups = await ScheduledBackups.start(options);
   const help =
     "Seconds since the last successful scheduled backup, or since the start if there is none.";
   metrics.add(
@@ -325,6 +335,7 @@ class Failure {
 
 interface ServerParts {
   readonly member: Member;
+  readonly ready: Promise<void>;
   readonly storage: MemberStorage;
   readonly listeners: Listeners;
   readonly doors: ClientDoors;
@@ -352,7 +363,7 @@ class Server implements RejoinableServer {
     this.peerUrls = parts.listeners.peer.map(({ urlText }) => urlText);
     this.metricsUrls = parts.listeners.metrics.map(({ urlText }) => urlText);
     this.clientHttpUrls = parts.listeners.http.map(({ urlText }) => urlText);
-    this.ready = parts.member.membership.published;
+    this.ready = parts.ready;
     this.failed = parts.failure.happened;
   }
 

@@ -342,10 +342,15 @@ export class StateMachine {
 
   /**
    * For a state that may lack revisions that somebody knows: no later one is taken for them, and whoever goes on from them is told that
-   * they are compacted. Takes force when the state is loaded next.
+   * they are compacted.
    */
   skipRevisions(count: number): void {
-    this.#store.put(META.compact, encodeCounts(this.revision + count));
+    const revision = this.revision + count;
+    this.#store.put(META.compact, encodeCounts(revision));
+    this.users.skipTo(revision);
+    this.watchHub.beforeReset();
+    this.#state.mvcc.loadRevisions(revision, revision);
+    this.watchHub.afterLoad();
   }
 
   #takeCheckpoint(): void {

@@ -210,4 +210,18 @@ describe("what we must do", () => {
     expect(peer.closed).toBe(true);
     await drained;
   });
+
+  test("6.8: a connection with only streams counts as idle, and one with a unary call in progress does not", () => {
+    const client = greetedClient();
+    const { peer, server } = client;
+    open(client, 1);
+    open(client, 3, ECHO);
+    server.closeIdleConnections();
+    expect(server.connectionCount).toBe(1); // the unary call is in progress
+
+    client.say(frame(FrameType.DATA, END_STREAM, 3, message(EMPTY)));
+    expect(peer.fieldsOf(3)).toContain("grpc-status: 0");
+    server.closeIdleConnections();
+    expect(server.connectionCount).toBe(0);
+  });
 });

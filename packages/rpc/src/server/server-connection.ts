@@ -523,6 +523,22 @@ export class ServerConnection extends Connection implements ServerCallConnection
     this.askFlush();
   }
 
+  /**
+   * Closes at once, unless a request waits for its response or output waits for the client. Open streams are cancelled. The one GOAWAY
+   * names the last stream, so the client knows that later requests were not processed.
+   */
+  closeIfIdle(): void {
+    for (const stream of this.streams.values()) {
+      if (!(stream instanceof StreamServerCall) || stream.queuedBytes > 0) return;
+    }
+    if (this.phase === "open" && this.#draining !== "final") {
+      this.#draining = "final";
+      this.writer.goAway(this.lastPeerStreamId, ErrorCode.NO_ERROR, "");
+      this.output.flush();
+    }
+    if (!this.output.writing) this.destroy("server stopped");
+  }
+
   protected override onStreamGone(): void {
     if (this.#draining === "final" && this.streams.size === 0) this.shutDown("server stopped");
   }

@@ -139,6 +139,14 @@ export class RpcServer implements ServerCore {
     });
   }
 
+  /**
+   * Closes the connections that have only streams, or no call at all, without the round trip of {@link drain}. That costs one write for
+   * each, and does not wait for clients.
+   */
+  closeIdleConnections(): void {
+    for (const connection of [...this.#connections]) connection.closeIfIdle();
+  }
+
   /** Ends every connection now; calls in progress are cancelled. */
   close(): void {
     this.#phase = "closed";

@@ -1,7 +1,6 @@
 import { Status, type StatusCode } from "@conclave/base";
 import type {
   RpcServer,
-  ServerStream,
   ServerStreamHandler,
   StreamOpener,
   UnaryCall,
@@ -23,6 +22,7 @@ import {
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Caller, Callers } from "../auth/callers.ts";
 import { failWith } from "./answers.ts";
+import { HeldStream, IGNORING } from "./held-stream.ts";
 
 /**
  * Who may call a method, once users are asked for:
@@ -150,54 +150,5 @@ export class Access {
     }
     if (caller === "") return EtcdErrors.userEmpty;
     return users.since(caller) === null ? EtcdErrors.permissionDenied : null;
-  }
-}
-
-const IGNORING: ServerStreamHandler = {
-  onMessage() {},
-  onHalfClose() {},
-  onCancel() {},
-  onDrain() {},
-};
-
-/** Keeps what comes on a stream until it is known whose it is: one window at most. */
-class HeldStream implements ServerStreamHandler {
-  #handler: ServerStreamHandler | null = null;
-  #held: ((handler: ServerStreamHandler) => void)[] = [];
-
-  constructor(stream: ServerStream, opening: Promise<ServerStreamHandler>) {
-    stream.pause();
-    void opening.then((handler) => {
-      stream.resume();
-      this.#handler = handler;
-      for (const tell of this.#held) tell(handler);
-      this.#held = [];
-    });
-  }
-
-  #tell(event: (handler: ServerStreamHandler) => void): void {
-    if (this.#handler === null) this.#held.push(event);
-    else event(this.#handler);
-  }
-
-  onMessage(message: Uint8Array, isOwned: boolean): void {
-    if (this.#handler !== null) {
-      this.#handler.onMessage(message, isOwned);
-      return;
-    }
-    const owned = isOwned ? message : Uint8Array.from(message);
-    this.#held.push((handler) => handler.onMessage(owned, true));
-  }
-
-  onHalfClose(): void {
-    this.#tell((handler) => handler.onHalfClose());
-  }
-
-  onCancel(): void {
-    this.#tell((handler) => handler.onCancel());
-  }
-
-  onDrain(): void {
-    this.#tell((handler) => handler.onDrain());
   }
 }

@@ -48,7 +48,7 @@ export class CallGuard {
       const refusal = this.#o.refusal();
       if (refusal !== null) failWith(call, refusal);
       else if (!isForLearners && this.#o.isLearner()) failWith(call, NOT_FOR_LEARNERS);
-      else if (this.#o.hasLeader() || !isRequired(call.metadata)) handler(call, message);
+      else if (this.#o.hasLeader() || !requiresLeader(call.metadata)) handler(call, message);
       else failWith(call, EtcdErrors.noLeader);
     };
   }
@@ -132,7 +132,7 @@ class GuardedStream implements ServerStream {
     this.#stream = stream;
     this.isServedInDoubt = isServedInDoubt;
     this.#onEnd = onEnd;
-    this.requiresLeader = isRequired(stream.metadata);
+    this.requiresLeader = requiresLeader(stream.metadata);
   }
 
   cutOff(error: EtcdError): void {
@@ -188,6 +188,7 @@ class GuardedStream implements ServerStream {
   }
 }
 
-function isRequired(metadata: Metadata): boolean {
+/** Whether the client asked to be refused by a member without a leader. */
+export function requiresLeader(metadata: Metadata): boolean {
   return firstValueOf(metadata, HEADER) === "true";
 }

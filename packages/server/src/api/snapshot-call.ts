@@ -6,6 +6,7 @@ import { beginBackup, type MemberBackup } from "../backup/member-backup.ts";
 import type { BackupEnd } from "../backup/snapshot-survey.ts";
 import type { Member } from "../member/member.ts";
 import type { CallGuard } from "./call-guard.ts";
+import { IGNORING } from "./held-stream.ts";
 
 /** As etcd's. Bytes. */
 const BLOB_BYTES = 32 * 1024;
@@ -42,13 +43,6 @@ function headOf({ length }: Uint8Array, remainingBytes: number): Uint8Array {
     Uint8Array.of(BLOB_TAG, ...varint),
   ]);
 }
-
-const IGNORING: ServerStreamHandler = {
-  onMessage() {},
-  onHalfClose() {},
-  onCancel() {},
-  onDrain() {},
-};
 
 class SnapshotCall implements ServerStreamHandler {
   /** Resolves when nothing is held for it any more. */

@@ -30,15 +30,19 @@ export function etcdUsers(records: readonly StateRecord[]): ReadonlyMap<string, 
   ]);
 }
 
-/** The way back. */
-export function* usersIn(reader: BackupReader): Generator<StateRecord> {
+/**
+ * The records of our tables, from the buckets of users and roles.
+ * @param revisionMin the revision of users is raised to this, so that a new password also ends tokens that were issued after the backup
+ */
+export function* usersIn(reader: BackupReader, revisionMin: number): Generator<StateRecord> {
   const settings = new Map(
     [...recordsOf(reader, Bucket.auth)].map(([key, value]) => [`${key}`, value]),
   );
   const revisionBytes = settings.get(AUTH_REVISION);
   const revision = revisionBytes?.length === 8 ? readMain(revisionBytes) : 1;
   const isEnabled = settings.get(AUTH_ENABLED)?.[0] === 1;
-  if (settings.size > 0) yield [TABLE.auth, encodeCounts(isEnabled ? 1 : 0, revision)];
+  if (settings.size > 0)
+    yield [TABLE.auth, encodeCounts(isEnabled ? 1 : 0, Math.max(revision, revisionMin))];
   for (const [name, user] of recordsOf(reader, Bucket.authUsers)) {
     yield [TABLE.user + byteStringOf(name), Buffer.concat([encodeCounts(revision), user])];
   }

@@ -1,11 +1,14 @@
+import { createHash } from "node:crypto";
 import { access, readlink, rm, rmdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { systemClock } from "@conclave/base";
-import { membershipOf } from "@conclave/raft";
+import { type Entry, membershipOf } from "@conclave/raft";
 import { encodeCounts, leaseKey, META, revisionKey } from "@conclave/state-machine";
+import { KeyValue } from "@conclave/wire";
 import type { ServerConfig } from "../config/options.ts";
 import { initialIds } from "../config/resolve.ts";
 import { reserveOf } from "../member/disk-space.ts";
+import { encodeRestartEntry, restartRevision } from "../member/restart-revision.ts";
 import {
   isNoData,
   MEMBER,
@@ -31,6 +34,7 @@ const FIRST = 1;
 /** What LevelDB takes more than the records while it merges tables, and what the log begins with. */
 const STATE_FACTOR = 1.5;
 const LOG_BYTES = 64 * 1024 * 1024;
+const LEASE_ID_MASK = 2n ** 63n - 1n;
 
 /** Time of a lease of which only its keys are known. */
 export const LOST_LEASE_SECONDS = 60;
@@ -41,42 +45,53 @@ export interface RestoreOptions {
   readonly path: string;
   /** Where the log goes; null: within `path`. */
   readonly walPath: string | null;
-  /** Revisions that are left out, so that none is given out twice; all before is then compacted. */
-  readonly revisionsSkipped: number;
+  /** Revisions to skip, so that none is issued twice; all earlier ones are then compacted. Null: see {@link restartRevision}. */
+  readonly revisionsSkipped: number | null;
   /** Leaves out leases and the keys that go with them. */
   readonly dropsLeases: boolean;
+  /** Gives leases new ids. Their clients can then no longer renew them, and their keys are deleted when the TTL ends. */
+  readonly expiresLeases?: boolean;
   /** Whether the peer URLs were told, and are no defaults. */
   readonly isAddressTold?: boolean;
+}
+
+export interface RestoredMember {
+  readonly identity: Identity;
+  /** The revision at which this member would continue. Several members agree on one: see {@link restartEntryOf}. */
+  readonly revision: number;
 }
 
 /**
  * Makes a data directory out of a snapshot that was surveyed. Each member of the new cluster is made out of the same file: the ids of the
  * cluster and its members come from the file, too, so that neither the old cluster nor one that was restored from another file is taken for
  * it.
- * @returns whose directory it is
  * @throws DataDirectoryError, and leaves nothing behind
  */
 export async function restoreSnapshot(
   file: BackupContent,
   survey: SnapshotSurvey,
   options: RestoreOptions,
-): Promise<Identity> {
-  const { path, walPath } = options;
-  const identity = identityOf(file, options.config);
+): Promise<RestoredMember> {
+  const { path, walPath, revisionsSkipped } = options;
+  const identity = identityOf(file, options);
+  const revision =
+    revisionsSkipped === null
+      ? restartRevision(survey.revision, Date.now())
+      : survey.revision + revisionsSkipped;
   const existed = await checkFree(path);
   const logPlaceExisted = walPath === null || (await checkEmpty(walPath));
   await checkSpace(path, survey);
   const unfinished = join(path, UNFINISHED_RESTORE);
   try {
     await makeDirectories(nodeDisk, resolve(unfinished));
-    await writeMember(unfinished, identity, file, survey, options);
+    await writeMember(unfinished, { identity, revision }, file, survey, options);
     if (identity.members.length === 1) {
       await markRestored(join(unfinished, MEMBER), options.isAddressTold ?? true);
     }
     await nodeDisk.rename(join(unfinished, MEMBER), join(path, MEMBER));
     await rmdir(unfinished);
     await nodeDisk.syncDirectory(path);
-    return identity;
+    return { identity, revision };
   } catch (error) {
     if (walPath !== null) await (logPlaceExisted ? empty(walPath) : remove(walPath));
     await remove(existed ? unfinished : path);
@@ -93,8 +108,15 @@ async function empty(directory: string): Promise<void> {
 const namesIn = async (directory: string): Promise<readonly string[]> =>
   (await nodeDisk.list(directory)).filter((name) => !isNoData(name));
 
-function identityOf(file: BackupContent, config: ServerConfig): Identity {
-  const initialClusterToken = `${config.initialClusterToken} ${file.digest}`;
+/** Each member reads its own clock, so several members have to agree on a revision that comes from the clock. */
+const needsAgreement = ({ config, revisionsSkipped }: RestoreOptions): boolean =>
+  revisionsSkipped === null && config.initialMembers.length > 1;
+
+function identityOf(file: BackupContent, options: RestoreOptions): Identity {
+  const { config, expiresLeases } = options;
+  // Members that begin with different logs or leases must not form one cluster.
+  const variant = `${needsAgreement(options) ? " restart" : ""}${expiresLeases ? " expire" : ""}`;
+  const initialClusterToken = `${config.initialClusterToken} ${file.digest}${variant}`;
   const { clusterId, memberId, memberIds } = initialIds({ ...config, initialClusterToken });
   const members = config.initialMembers.map(({ name, peerUrls }, at) => {
     return { id: memberIds[at]!, name, peerUrls: peerUrls.map(({ text }) => text) };
@@ -176,7 +198,7 @@ async function checkSpace(path: string, { contentBytes }: SnapshotSurvey): Promi
 
 async function writeMember(
   path: string,
-  identity: Identity,
+  restored: RestoredMember,
   file: BackupContent,
   survey: SnapshotSurvey,
   options: RestoreOptions,
@@ -187,6 +209,7 @@ async function writeMember(
   });
   failed.catch(() => {}); // told to whoever waits
   const clock = systemClock({ keepsProcessAlive: true });
+  const { identity } = restored;
   const { walPath } = options;
   const storage = await openStorage(path, {
     identity,
@@ -196,47 +219,74 @@ async function writeMember(
   });
   try {
     const { store, wal } = storage;
-    await Promise.race([writeState(store, file, survey, options), failed]);
+    const entries = needsAgreement(options) ? [restartEntryOf(restored)] : [];
+    const reached = entries.length > 0 ? survey.revision : restored.revision;
+    await Promise.race([writeState(store, file, survey, reached, options), failed]);
     const membership = membershipOf(identity.members.map(({ id }) => id));
     const reset = { index: FIRST, term: FIRST, membership };
-    const hardState = { term: FIRST, vote: 0n, commit: FIRST };
-    const written = new Promise<void>((done) => wal.append({ reset, hardState }, done));
+    // Every leader's term must be above the terms of all restart entries.
+    const term = entries.length > 0 ? FIRST + identity.members.length : FIRST;
+    const hardState = { term, vote: 0n, commit: FIRST };
+    const written = new Promise<void>((done) => wal.append({ reset, entries, hardState }, done));
     await Promise.race([written, failed]);
   } finally {
     await storage.close();
   }
 }
 
+/**
+ * This member's proposal for the revision at which the cluster continues, as an uncommitted entry. Each member uses a term of its own, so
+ * Raft treats the proposals as conflicting entries and commits that of the first leader, before any command of a client.
+ */
+function restartEntryOf({ identity, revision }: RestoredMember): Entry {
+  const rank = identity.members.filter(({ id }) => id <= identity.memberId).length;
+  const data = encodeRestartEntry(revision);
+  return { index: FIRST + 1, term: FIRST + rank, kind: "command", data };
+}
+
+/** The id of an expiring lease: the same on all members, and unknown to the lease's client. */
+function expiringLeaseId(id: bigint, file: BackupContent): bigint {
+  return (
+    createHash("sha256").update(`${file.digest} ${id}`).digest().readBigInt64BE() & LEASE_ID_MASK
+  );
+}
+
 async function writeState(
   store: DurableStateStore,
   file: BackupContent,
   { revision, compactRevision, leasedKeys, lostLeases }: SnapshotSurvey,
-  { revisionsSkipped, dropsLeases }: RestoreOptions,
+  reached: number,
+  { revisionsSkipped, dropsLeases, expiresLeases }: RestoreOptions,
 ): Promise<void> {
   const put = (key: string, value: Uint8Array): void => {
     store.put(key, value);
     store.seal(0);
   };
+  const leaseIdOf = (id: bigint): bigint => (expiresLeases ? expiringLeaseId(id, file) : id);
+  const pairOf = (stored: EtcdRevision): Uint8Array => {
+    if (!expiresLeases || stored.isTombstone || stored.lease === 0n) return stored.pair();
+    return KeyValue.encode({ ...KeyValue.decode(stored.pair()), lease: leaseIdOf(stored.lease) });
+  };
+  const isByClock = revisionsSkipped === null && reached > revision;
   const reader = file.open();
   if (!dropsLeases) {
     for (const [, value] of recordsOf(reader, Bucket.lease)) {
       const { id, ttlSeconds } = readEtcdLease(value);
-      put(leaseKey(id), encodeCounts(ttlSeconds));
+      put(leaseKey(leaseIdOf(id)), encodeCounts(ttlSeconds));
     }
-    for (const id of lostLeases) put(leaseKey(id), encodeCounts(LOST_LEASE_SECONDS));
+    for (const id of lostLeases) put(leaseKey(leaseIdOf(id)), encodeCounts(LOST_LEASE_SECONDS));
   }
-  for (const record of usersIn(reader)) put(...record);
+  for (const record of usersIn(reader, isByClock ? reached : 0)) put(...record);
   const stored = new EtcdRevision();
   const visiting = reader.visit(Bucket.key, (bytes, key, value, end) => {
     stored.read(bytes, key, value, end);
     if (stored.isMark || (dropsLeases && leasedKeys.has(stored.key()))) return;
-    put(revisionKey(stored.main, stored.sub), stored.pair());
+    put(revisionKey(stored.main, stored.sub), pairOf(stored));
   });
   for (const _ of visiting) {
     if (store.isOverlayFull) await new Promise<void>((go) => store.whenBelowLimit(go));
   }
-  const reached = revision + revisionsSkipped;
-  const compacted = revisionsSkipped > 0 ? reached : compactRevision;
+  const compacted = reached > revision ? reached : compactRevision;
   if (compacted >= 0) store.put(META.compact, encodeCounts(compacted));
   store.put(META.applied, encodeCounts(FIRST, FIRST, reached));
   store.seal(FIRST);

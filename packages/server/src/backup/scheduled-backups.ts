@@ -3,6 +3,7 @@ import { join, resolve } from "node:path";
 import type { Clock, Timer } from "@conclave/base";
 import type { BackupSchedule } from "../config/options.ts";
 import { ConfigError } from "../config/values.ts";
+import type { CatchUp } from "../member/catch-up.ts";
 import type { Logger } from "../observe/logger.ts";
 import { makeDirectories } from "../storage/data-directory.ts";
 import { nodeDisk } from "../storage/disk/node-disk.ts";
@@ -15,6 +16,10 @@ import type { BackupEnd } from "./snapshot-survey.ts";
 /** After one that failed the next try comes after so long at the latest. Milliseconds. */
 const RETRY_MS_MAX = 10 * 60_000;
 
+/** How long after its start a member with data waits to catch up. Without a majority it then saves what it has. Milliseconds. */
+const CATCH_UP_WAIT_MS = 30_000;
+const CATCH_UP_POLL_MS = 100;
+
 export interface ScheduledBackupsOptions {
   readonly schedule: BackupSchedule;
   /** The member's: others may write to the same directory. */
@@ -26,6 +31,7 @@ export interface ScheduledBackupsOptions {
     path: string,
     options: SaveOptions,
   ) => Promise<SavedBackup>;
+  readonly catchUp: Pick<CatchUp, "isDone" | "hasState">;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Wall clock: the names of files say when they were made. Default: the system's. */
@@ -111,8 +117,16 @@ export class ScheduledBackups {
   #wait(delayMs: number): void {
     if (this.#stop.signal.aborted) return;
     this.#timer = this.#o.clock.setTimer(delayMs, () => {
-      this.#running = this.#run();
+      if (this.#isCatchingUp) this.#wait(CATCH_UP_POLL_MS);
+      else this.#running = this.#run();
     });
+  }
+
+  /** An empty or stale backup would count as the newest one, and rotation would delete a good one for it. */
+  get #isCatchingUp(): boolean {
+    const { isDone, hasState } = this.#o.catchUp;
+    if (isDone) return false;
+    return !hasState || this.#now().getTime() - this.#startedMs < CATCH_UP_WAIT_MS;
   }
 
   async #run(): Promise<void> {

@@ -165,3 +165,21 @@ test("the last line of a name counts, as in etcd", async () => {
   const { options } = await readConfigFile(await fileWith("name: a\nname: b\n"));
   expect(options).toEqual({ name: "b" });
 });
+
+test.each(["snapshot-schedule: 86400", "snapshot-schedule: 86400000", "snapshot-increments: 900"])(
+  "%s is refused: backups at that many nanoseconds would rotate the real ones away",
+  async (line) => {
+    const { options, problems } = await readConfigFile(await fileWith(line));
+    expect(options).toEqual({});
+    expect(problems.map(({ message }) => message)).toEqual([
+      expect.stringContaining("add the unit"),
+    ]);
+  },
+);
+
+test("a plausible number of nanoseconds is accepted, and an implausible one for a setting of etcd gets a warning", async () => {
+  const path = await fileWith("snapshot-schedule: 86400000000000\ngrpc-keepalive-timeout: 20");
+  const { options, warnings, problems } = await readConfigFile(path);
+  expect([options.snapshotScheduleMs, problems]).toEqual([86_400_000, []]);
+  expect(warnings).toEqual([expect.stringMatching(/^grpc-keepalive-timeout .* is 20 nanoseconds/)]);
+});

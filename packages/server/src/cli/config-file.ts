@@ -36,6 +36,11 @@ const RENAMED: Readonly<Record<string, string>> = {
   "experimental-snapshot-catch-up-entries": "experimental-snapshot-catchup-entries",
 };
 
+/** Backups at a very short interval would rotate the real ones away. */
+const BACKUP_INTERVALS = ["snapshot-schedule", "snapshot-increments"];
+const MILLISECOND_NS = 1_000_000;
+const SECOND_NS = 1_000_000_000;
+
 /**
  * A configuration file of etcd, YAML or JSON, as the settings that it stands for.
  * @throws ConfigError if it cannot be read
@@ -43,10 +48,20 @@ const RENAMED: Readonly<Record<string, string>> = {
 export async function readConfigFile(path: string): Promise<ReadSettings> {
   const assignments: Assignment[] = [];
   const warnings: string[] = [];
+  const problems: ConfigError[] = [];
   const add = (name: string, value: unknown, place: string): void => {
     const label = `${place} in ${path}`;
     const text = textOf(name, value);
     if (text === null) return;
+    if (typeof value === "number" && text.endsWith("ns") && value > 0) {
+      const hint = `is ${value} nanoseconds, because a number without a unit has that unit in this file; add the unit, for example ${value}s`;
+      if (BACKUP_INTERVALS.includes(name) && value < SECOND_NS) {
+        problems.push(new ConfigError(label, hint));
+        return;
+      }
+      // etcd starts with such a line.
+      if (value < MILLISECOND_NS) warnings.push(`${label} ${hint}`);
+    }
     // etcd reads past them, so files have them; but a name that was mistyped should be heard of.
     if (isSetting(name)) assignments.push({ name, value: text, label });
     else warnings.push(`${label} is ignored: no setting has that name`);
@@ -56,7 +71,7 @@ export async function readConfigFile(path: string): Promise<ReadSettings> {
     if (section === undefined) add(RENAMED[key] ?? key, value, key);
     else addSection(section, value, (name, part, own) => add(name, own, `${key}.${part}`));
   }
-  return readAssignments(assignments, { warnings, problems: [] });
+  return readAssignments(assignments, { warnings, problems });
 }
 
 /** Sections of a section count as if they were none: only `discovery-config` has them. */

@@ -2,7 +2,7 @@ import { connect } from "node:net";
 import { idText } from "../config/initial-cluster.ts";
 import { ConfigError } from "../config/values.ts";
 import { silentLogger } from "../observe/logger.ts";
-import { goAlone, REVISIONS_SKIPPED } from "../offline/go-alone.ts";
+import { goAlone } from "../offline/go-alone.ts";
 import { type DirectoryReport, inspectDirectory, reportOf } from "../offline/inspect.ts";
 import { OfflineMember } from "../offline/offline-member.ts";
 import { prepareDisk } from "../prepare-disk.ts";
@@ -128,7 +128,7 @@ async function recover(directory: string, line: ProgressLine): Promise<string> {
       isIncomplete
         ? "Acknowledged writes are lost: this member's disk had lost them, and only the removed members had copies. Check the data for missing keys."
         : "Later writes that only the removed members had are lost.",
-      `The next revision is ${revision + REVISIONS_SKIPPED + 1}. Each recovery skips a billion revisions, so that no fencing token is issued twice.`,
+      `The next revision is ${member.machine.revision + 1}. Each recovery skips revisions, so that no fencing token is issued twice.`,
       `Removed: ${removed.join("; ") || "none"}.`,
       "Start this member as before. The removed members cannot rejoin with their old data: empty their data directories and add them as new members, each when the one before is ready.",
     ].join("\n");

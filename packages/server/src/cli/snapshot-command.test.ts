@@ -53,13 +53,15 @@ describe("conclave snapshot restore", () => {
   test("makes a directory that a member starts on, with all keys and leases, and revisions far above", async () => {
     const { call } = await savedMember();
     const before = await call(KV.Range, ALL);
-    expect(await restore("new")).toMatchObject({ code: 0, errors: "" });
+    const { output, ...result } = await restore("new");
+    expect(result).toEqual({ code: 0, errors: "" });
 
     const restored = await runningMember({ dataDirectory: join(directory, "new") });
     const after = await restored.call(KV.Range, ALL);
     expect(after.kvs).toEqual(before.kvs);
-    const revision = before.header!.revision + BILLION;
-    expect(after.header).toMatchObject({ revision });
+    const { revision } = after.header!;
+    expect(revision).toBeGreaterThan(before.header!.revision + BILLION);
+    expect(output).toContain(`The next revision is ${revision + 1}.`);
     expect(after.header!.clusterId).not.toBe(before.header!.clusterId);
     expect(after.header!.memberId).not.toBe(before.header!.memberId);
     const put = await restored.call(KV.Put, { key: bytes("next"), value: bytes("x") });

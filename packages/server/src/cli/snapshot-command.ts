@@ -12,9 +12,6 @@ import { ProgressLine } from "./progress-line.ts";
 import { sizeText } from "./texts.ts";
 import { parseOptions, type Usage, UsageError } from "./usage.ts";
 
-/** More than a cluster writes after its last backup: a fence is a revision, and none may be given out twice. */
-const REVISIONS_SKIPPED_DEFAULT = 1_000_000_000;
-
 const SKIP_HASH_CHECK = ["--skip-hash-check", "do not verify the file's checksum"] as const;
 
 /** Commands that work on a saved file, without a cluster. */
@@ -37,6 +34,7 @@ export const snapshotCommands = {
       ["--revision N", "restore the state at this revision"],
       ["--bump-revision N", "revisions to skip, so that no fencing token repeats"],
       ["--drop-leases", "omit leases and their keys"],
+      ["--expire-leases", "keep leased keys for one TTL; clients cannot renew them"],
       SKIP_HASH_CHECK,
     ],
   },
@@ -127,12 +125,14 @@ async function restore(host: ProcessHost, args: readonly string[]): Promise<stri
     "bump-revision": { type: "string" },
     "mark-compacted": { type: "boolean" },
     "drop-leases": { type: "boolean" },
+    "expire-leases": { type: "boolean" },
   } as const;
   const { values, positionals } = parseOptions(args, options, snapshotCommands.restore);
   const upToRevision = countIn(values.revision, "--revision must be a revision such as 1200");
-  const revisionsSkipped =
-    countIn(values["bump-revision"], "--bump-revision must be a number of revisions") ??
-    REVISIONS_SKIPPED_DEFAULT;
+  const revisionsSkipped = countIn(
+    values["bump-revision"],
+    "--bump-revision must be a number of revisions",
+  );
   if (revisionsSkipped === 0 && values["mark-compacted"] === true) {
     throw new UsageError("--mark-compacted requires --bump-revision above 0");
   }
@@ -159,15 +159,18 @@ async function restore(host: ProcessHost, args: readonly string[]): Promise<stri
     const isAddressTold =
       (values["initial-cluster"] ?? values["initial-advertise-peer-urls"]) !== undefined;
     const settings = { config, path, walPath, revisionsSkipped, dropsLeases, isAddressTold };
-    const { clusterId, name, members } = await restoreSnapshot(file, survey, settings);
+    const expiresLeases = values["expire-leases"] === true;
+    const restored = await restoreSnapshot(file, survey, { ...settings, expiresLeases });
+    const { clusterId, name, members } = restored.identity;
     line.clear();
     for (const warning of warningsOf(survey, dropsLeases))
       host.printError(`conclave: ${warning}\n`);
     const { keys, leases, leasedKeys, revision } = survey;
     const kept = dropsLeases ? keys - leasedKeys.size : keys;
     const others = members.length - 1;
+    const about = others > 0 && revisionsSkipped === null ? "about " : "";
     return [
-      `Restored ${path} up to revision ${revision}: keys ${kept}, leases ${dropsLeases ? 0 : leases}. The next revision is ${revision + revisionsSkipped + 1}.`,
+      `Restored ${path} up to revision ${revision}: keys ${kept}, leases ${dropsLeases ? 0 : leases}. The next revision is ${about}${restored.revision + 1}.`,
       `The data directory belongs to member ${name} of the new cluster ${idText(clusterId)}.`,
       ...(others > 0
         ? [`Restore the other members (${others}) from the same file before you start them.`]

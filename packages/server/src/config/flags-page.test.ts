@@ -50,8 +50,8 @@ test("docs/reference/flags.md has every flag (npx vitest run THIS_FILE -u writes
 
 - **Flags**: \`--name value\`, \`--name=value\`, also with one dash. A switch stands alone or takes \`=true\` or \`=false\`.
 - **Variables**: \`ETCD_DATA_DIR\` for \`--data-dir\`. A flag wins over its variable. An empty variable sets nothing.
-- **A configuration file** of etcd, in YAML or JSON: \`--config-file FILE\` or \`ETCD_CONFIG_FILE\`. It replaces all flags and variables. Durations are in
-  nanoseconds there.
+- **A configuration file** of etcd, in YAML or JSON: \`--config-file FILE\` or \`ETCD_CONFIG_FILE\`. It replaces all flags and variables. A duration without a
+  unit is in nanoseconds there, so write \`24h\`. A backup interval below one second without a unit is refused.
 
 Numbers may be written as in Go: \`0x10\`, \`1_000\`. Durations are \`5s\`, \`1h30m\` or \`100ms\`.
 

@@ -11,6 +11,7 @@ const pageAt = (path: string) =>
 const FLAGS_OF_OTHERS = [
   "bump-revision",
   "drop-leases",
+  "expire-leases",
   "insecure-skip-tls-verify",
   "skip-hash-check",
 ];

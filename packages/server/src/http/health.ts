@@ -1,5 +1,6 @@
 import { WHOLE_CLUSTER } from "@conclave/state-machine";
 import { AlarmType } from "@conclave/wire";
+import type { CatchUp } from "../member/catch-up.ts";
 import type { Member } from "../member/member.ts";
 import type { HttpCounts } from "./http-counts.ts";
 
@@ -196,7 +197,7 @@ function messageOf(error: unknown): string {
 }
 
 /** What the health endpoints want to know, from the member itself. */
-export function healthSourceOf(member: Member): HealthSource {
+export function healthSourceOf(member: Member, catchUp: CatchUp): HealthSource {
   const { state, consensus, membership } = member;
   const isFor = (id: bigint): boolean => id === member.id || id === WHOLE_CLUSTER;
   return {
@@ -208,9 +209,10 @@ export function healthSourceOf(member: Member): HealthSource {
         .alarms()
         .filter(({ alarm, memberID }) => alarm !== AlarmType.CORRUPT || isFor(memberID))
         .map(({ alarm }) => alarmNameOf(alarm)),
-    // As in etcd, a member is healthy once the others can find it.
+    // As in etcd, a member is healthy once the others can find it and it serves calls.
     linearizableRead: async () => {
       await membership.published;
+      await catchUp.done;
       await new Promise<void>((resolve, reject) => {
         consensus.readLinearizable({
           onReadable: resolve,

@@ -1,15 +1,18 @@
 import { decodeMembershipEntry, type Entry } from "@conclave/raft";
 import type { ApplyObserver, StateMachine } from "@conclave/state-machine";
+import { decodeRestartEntry } from "./restart-revision.ts";
 
 const NO_COMMANDS = new Uint8Array(0);
 
 /** Brings a committed entry of the log into the state. */
 export function applyEntry(machine: StateMachine, entry: Entry, observer: ApplyObserver): void {
+  const { index, term, data } = entry;
   if (entry.kind === "command") {
-    machine.apply(entry, observer);
+    const restart = decodeRestartEntry(data);
+    if (restart !== null) machine.skipRevisions(restart - machine.revision);
+    machine.apply(restart === null ? entry : { index, term, data: NO_COMMANDS }, observer);
     return;
   }
-  const { index, term, data } = entry;
   const { change, id, context, membership } = decodeMembershipEntry(data);
   const memberIds = [...membership.voters, ...membership.learners];
   const command = { change, id, context, memberIds };

@@ -165,6 +165,9 @@ const logEnd = (index: LogIndex, term: Term): string =>
 const REMEDY =
   "its votes and acknowledgements may be lost, so it cannot rejoin with this data: remove it from the cluster, then add it again with an empty data directory; if all members were restored from copies, make a new cluster from the newest copy with `conclave recover`";
 
+/** Why a member is refused that took the address of another one: see {@link Peers.judgeOutsider}. */
+export const REPLACED_DIRECTORY = `${REPLACED}; ${REMEDY}`;
+
 /**
  * Remembers which start of its directory each peer was last seen in. A peer whose directory was lost, or replaced by an old copy, has
  * forgotten votes and acknowledgements. It is refused here, because its start does not follow the one that was seen.
@@ -200,6 +203,11 @@ export class KnownPeers {
     this.#before.set(member, { boot, promise: this.#promiseOf(member) });
   }
 
+  /** Whether the member ever introduced itself to this one. */
+  has(member: MemberId): boolean {
+    return this.#known.has(member);
+  }
+
   #promisedBefore(member: MemberId, boot: bigint): HeardPromise | null {
     const now = this.#promiseOf(member);
     const before = this.#before.get(member);
@@ -233,7 +241,7 @@ function refusalOf(
 ): string | null {
   const { log } = request;
   if (known !== undefined && known.directory !== request.directory) {
-    return `${REPLACED}; ${REMEDY}`;
+    return REPLACED_DIRECTORY;
   }
   if (known !== undefined && !leadsTo(request, known)) {
     return `${OLD_COPY}: it reports start number ${request.boots}, which does not follow the known start number ${known.boots}; ${REMEDY}`;

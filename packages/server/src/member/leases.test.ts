@@ -15,6 +15,8 @@ import type { ProposalWaiter } from "./proposer.ts";
 import type { ReadWaiter } from "./read-gate.ts";
 
 const TERM = 3;
+/** A leader that answers only when the test says so. */
+const HUNG = 9n;
 const ANSWERED = { code: Status.OK, message: "", mayHaveReachedServer: true };
 const NOT_LEADING = { ...ANSWERED, code: Status.FAILED_PRECONDITION };
 
@@ -25,6 +27,7 @@ function keeper() {
   machine.finishLoad();
   const cluster = { isLeading: false, leader: 0n, provesLeadership: true };
   const asked: bigint[] = [];
+  const unanswered: (() => void)[] = [];
   const expired: { term: number; leases: readonly bigint[] }[] = [];
   const proposals: ProposalWaiter[] = [];
   const reads: ReadWaiter[] = [];
@@ -53,6 +56,7 @@ function keeper() {
           expect(path).toBe(PeerPath.leaseRenew);
           asked.push(leader);
           if (leader === 2n) answer(ANSWERED, encodeNumbers(60));
+          else if (leader === HUNG) unanswered.push(() => answer(ANSWERED, encodeNumbers(1)));
           else answer(NOT_LEADING, null);
         },
       },
@@ -101,6 +105,7 @@ function keeper() {
     cluster,
     leases,
     asked,
+    unanswered,
     expired,
     proposals,
     reads,
@@ -232,4 +237,33 @@ test("a question asked without a leader is answered once there is one", () => {
   cluster.leader = 2n;
   clock.advance(200);
   expect(outcome.text).toBe("TTL 60");
+});
+
+test("a renewal that waits for a hung leader goes to its successor at once, and is answered once", () => {
+  const { cluster, leases, asked, unanswered, renew } = keeper();
+  cluster.leader = HUNG;
+  const renewal = renew(7n);
+  for (const leader of [0n, HUNG]) {
+    cluster.leader = leader;
+    leases.onRole("follower");
+  }
+  expect([renewal.text, asked]).toEqual(["waiting", [HUNG]]);
+
+  cluster.leader = 2n;
+  leases.onRole("follower");
+  expect([renewal.text, asked]).toEqual(["TTL 60", [HUNG, 2n]]);
+  for (const answer of unanswered) answer();
+  expect(renewal.text).toBe("TTL 60");
+});
+
+test("a renewal that waits for a hung leader is granted by this member once it leads", () => {
+  const { cluster, leases, grant, lead, renew, tick } = keeper();
+  grant(7n, 30);
+  cluster.leader = HUNG;
+  const renewal = renew(7n);
+  cluster.leader = 1n;
+  leases.onRole("leader");
+  lead();
+  tick(100);
+  expect(renewal.text).toBe("TTL 30");
 });

@@ -55,6 +55,8 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
   readonly #expiry = new LeaseExpiry();
   /** Renewals of leases that have expired and are being revoked. Answered 0 after the revocation, `null` if this member stops leading. */
   readonly #awaitingEnd = new Map<bigint, RenewalAnswer[]>();
+  /** For each request that waits for a remote leader: repeats it if that leader was replaced. Bounded by the calls of clients. */
+  readonly #forwarded = new Set<() => void>();
   #term: Term = 0;
   /** Renewals that this member granted as the leader. Count. */
   renewals = 0;
@@ -113,6 +115,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
   }
 
   onRole(role: Role): void {
+    for (const onLeaderChange of [...this.#forwarded]) onLeaderChange();
     if (role === "leader") return;
     this.#expiry.demote();
     const waiting = [...this.#awaitingEnd.values()];
@@ -237,7 +240,20 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
       const leader = this.#consensus.raft.leader;
       if (this.#consensus.isSoundLeader) askHere(onAnswer);
       else if (leader === 0n) onAnswer(null);
-      else askLeader(leader, onAnswer);
+      else forward(leader);
+    };
+    const forward = (leader: MemberId): void => {
+      // A leader that hangs never answers. Both requests are safe to repeat, so its successor is asked without waiting.
+      const onLeaderChange = (): void => {
+        const successor = this.#consensus.raft.leader;
+        if (successor === leader || successor === 0n) return;
+        this.#forwarded.delete(onLeaderChange);
+        attempt();
+      };
+      this.#forwarded.add(onLeaderChange);
+      askLeader(leader, (value) => {
+        if (this.#forwarded.delete(onLeaderChange)) onAnswer(value);
+      });
     };
     attempt();
   }

@@ -1,4 +1,5 @@
 import type { MemberId, Message, Raft } from "@conclave/raft";
+import { memberIdOf } from "../config/initial-cluster.ts";
 import type { Logger } from "../observe/logger.ts";
 import { DamagedFrames } from "../peer/peer-frame.ts";
 import {
@@ -18,6 +19,7 @@ import {
   Introduction,
   KnownPeers,
   MemberRejected,
+  REPLACED_DIRECTORY,
 } from "./introduction.ts";
 import type { MemberOptions } from "./member-options.ts";
 import { SharedCommands } from "./shared-commands.ts";
@@ -202,6 +204,32 @@ export class Peers {
   ): Promise<string | null> {
     const refusal = this.sharedCommands.refusalOfMember(batchVersion);
     return refusal ?? (await this.#known.judge(from, request));
+  }
+
+  /**
+   * A member of another cluster introduces itself. A restore gives a cluster new ids, so a member of a restored cluster that starts on an
+   * empty directory computes other ids from its flags. It must be refused like any member that lost its data: two such members would
+   * otherwise form a second cluster.
+   * @returns why the caller must stop; null if it is not such a member
+   */
+  judgeOutsider(
+    from: MemberId,
+    peerUrls: readonly string[],
+    { boots, log }: IntroductionRequest,
+  ): string | null {
+    const { founders, clusterToken } = this.#o;
+    if (clusterToken === undefined || from !== memberIdOf(peerUrls, clusterToken)) return null;
+    const isRestored = founders.every(
+      (each) => each.id !== memberIdOf(each.peerUrls, clusterToken),
+    );
+    if (!isRestored) return null;
+    const members = [...this.#state.machine.members()].map(([id, member]) => ({ ...member, id }));
+    const displaced = [...founders, ...members].filter((each) =>
+      each.peerUrls.some((url) => peerUrls.includes(url)),
+    );
+    // A single restored member must not stop the cluster that its backup came from: those members have data, and never ran in this one.
+    const isNew = boots === 1 || log?.lastIndex === 0;
+    return displaced.some(({ id }) => isNew || this.#known.has(id)) ? REPLACED_DIRECTORY : null;
   }
 
   /** Nothing is answered, and so promised, before this member is known to its peers. */

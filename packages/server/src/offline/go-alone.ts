@@ -1,15 +1,10 @@
 import { changedMembership, type Entry, encodeMembershipEntry } from "@conclave/raft";
 import { applyEntry } from "../member/apply-entry.ts";
+import { restartRevision } from "../member/restart-revision.ts";
 import { DataDirectoryError } from "../storage/disk/errors.ts";
 import type { OfflineMember } from "./offline-member.ts";
 
 const NO_BYTES = new Uint8Array(0);
-
-/**
- * A fence is a revision: one that only the others knew must not be given out again. More than a cluster writes in the time that it can be
- * without a member. As etcd's restore does it.
- */
-export const REVISIONS_SKIPPED = 1_000_000_000;
 
 /**
  * Removes all other members in the log of this one, so that it is a majority by itself from its next start on. All that it has is kept,
@@ -56,7 +51,7 @@ export async function goAlone(member: OfflineMember): Promise<void> {
   const written = new Promise<void>((resolve) => storage.wal.append(batch, resolve));
   await Promise.race([written, member.failed]);
   for (const entry of changes) applyEntry(machine, entry, { onResult() {} });
-  machine.skipRevisions(REVISIONS_SKIPPED);
+  machine.skipRevisions(restartRevision(machine.revision, Date.now()) - machine.revision);
   storage.store.seal(machine.appliedIndex);
   await Promise.race([storage.store.sync(), member.failed]);
   // Members that come later have to be sent this state: the entries before it do not lead there.

@@ -82,6 +82,7 @@ function peerPort() {
       removedMembers: () => removed,
       onLink: (from, caller) => seen.push({ from, ...caller }),
       judge: async () => null,
+      judgeOutsider: () => null,
       onMessage: (message) => messages.push(message),
       snapshots: {
         accept: (_from, stream) => endStream(stream),

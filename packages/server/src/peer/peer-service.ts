@@ -64,6 +64,12 @@ interface AskedMember {
       request: IntroductionRequest,
       batchVersion: number,
     ): Promise<string | null>;
+    /** For a caller of another cluster: why it must stop, or null. */
+    judgeOutsider(
+      from: MemberId,
+      peerUrls: readonly string[],
+      request: IntroductionRequest,
+    ): string | null;
     readonly snapshots: {
       /** Takes a snapshot stream of an identified member. */
       accept(from: MemberId, stream: ServerStream): ServerStreamHandler;
@@ -151,7 +157,12 @@ export function registerPeerService(server: RpcServer, member: AskedMember): voi
   ): void => {
     server.unary(path, (call, frame) => {
       const from = identify(call.metadata);
-      if (typeof from === "object") return call.fail(from.code, from.reason);
+      if (typeof from === "object") {
+        const reason = path === PeerPath.introduce ? outsiderRefusal(call, frame, member) : null;
+        return reason === null
+          ? call.fail(from.code, from.reason)
+          : reject(call, reason, peers.logger);
+      }
       peers.traffic.of(from).bytesReceived += frame.length;
       const body = openFrame(frame);
       if (body !== null) return serve(call, body, from);
@@ -291,14 +302,32 @@ function introduce(
         call.reply(sealFrame(encodeIntroductionAnswer(peers.removedMembers())));
         return;
       }
-      peers.logger.warn(
-        "rejected a member: its data directory or release does not fit this cluster",
-        { peer: formatId(from), reason: refusal },
-      );
-      call.fail(Status.FAILED_PRECONDITION, refusal);
+      reject(call, refusal, peers.logger);
     },
     () => call.fail(Status.UNAVAILABLE, "the peer's start could not be recorded on disk"),
   );
+}
+
+/** Why a member of another cluster that introduces itself must stop; null if it may keep trying. */
+function outsiderRefusal(
+  { metadata }: UnaryCall,
+  frame: Uint8Array,
+  { clusterId, peers }: AskedMember,
+): string | null {
+  const from = parseId(metadata.get(PeerHeader.from));
+  if (from === null || parseId(metadata.get(PeerHeader.clusterId)) === clusterId) return null;
+  const body = openFrame(frame);
+  const request = body && decodeIntroductionRequest(body);
+  return request && peers.judgeOutsider(from, peerUrlsOf(metadata), request);
+}
+
+/** Refuses an introduction, which stops the caller. */
+function reject(call: UnaryCall, reason: string, logger: Logger): void {
+  logger.warn("rejected a member: its data directory or release does not fit this cluster", {
+    peer: call.metadata.get(PeerHeader.from),
+    reason,
+  });
+  call.fail(Status.FAILED_PRECONDITION, reason);
 }
 
 const IGNORING: ServerStreamHandler = {

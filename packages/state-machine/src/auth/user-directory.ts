@@ -311,6 +311,15 @@ export class UserDirectory {
     return null;
   }
 
+  /**
+   * For a state that went back in time: later password changes must also end the tokens that were issued in the lost part of its history.
+   * A state that never had users gets no record, because the first release cannot load one.
+   */
+  skipTo(revision: number): void {
+    if (this.#revision === FIRST_REVISION || this.#revision >= revision) return;
+    this.#saveSettings(this.#isEnabled, revision);
+  }
+
   #saveSettings(isEnabled: boolean, revision: number): void {
     this.#isEnabled = isEnabled;
     this.#revision = revision;

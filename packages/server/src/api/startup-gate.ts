@@ -1,0 +1,178 @@
+import { type Clock, Status, type StatusCode } from "@conclave/base";
+import {
+  firstValueOf,
+  type RpcServer,
+  type ServerStream,
+  type ServerStreamHandler,
+  type StreamOpener,
+  type UnaryHandler,
+} from "@conclave/rpc";
+import { isTxnReadOnly, isTxnSerializable } from "@conclave/state-machine";
+import {
+  Cluster,
+  DecodeError,
+  type EtcdError,
+  Health,
+  KV,
+  Maintenance,
+  RangeRequest,
+  TxnRequestView,
+} from "@conclave/wire";
+import * as EtcdErrors from "@conclave/wire/etcd-errors";
+import type { CatchUp } from "../member/catch-up.ts";
+import { failWith } from "./answers.ts";
+import { requiresLeader } from "./call-guard.ts";
+import { HeldStream, IGNORING } from "./held-stream.ts";
+
+/** How long a call is held if its client will retry on another member. It keeps such clients from spinning. Milliseconds. */
+const BRIEF_HOLD_MS = 100;
+/** Memory for held calls; further calls are refused at once. Bytes. */
+export const HELD_BYTES_MAX = 64 * 1024 * 1024;
+/** What a held call counts for, in addition to its request. Bytes. */
+const CALL_BYTES = 1024;
+
+/** Only etcd's Go client sends this header. */
+const GO_CLIENT_HEADER = "client-api-version";
+/** The Go client retries a write only after an error with this text (`isSafeRetryMutableRPC` in client/v3/retry.go). */
+const RETRY_ELSEWHERE: EtcdError = {
+  code: Status.UNAVAILABLE,
+  message: "there is no connection available",
+};
+
+const pathsOf = (methods: readonly { readonly path: string }[]): ReadonlySet<string> =>
+  new Set(methods.map(({ path }) => path));
+
+/** Methods that describe the member, not its keys. */
+const ALWAYS_SERVED = pathsOf([Health.Check, Health.Watch, Maintenance.Status, Cluster.MemberList]);
+/** Methods that operators need without a majority, such as Snapshot. */
+const SERVED_FROM_OWN_STATE = pathsOf(Object.values(Maintenance));
+
+type Call = Pick<ServerStream, "metadata" | "deadlineMs">;
+
+interface HeldCall {
+  readonly call: Call;
+  readonly untilMs: number;
+  readonly sizeBytes: number;
+  /** Null: serve the call. */
+  readonly release: (refusal: EtcdError | null) => void;
+}
+
+export interface StartupGateOptions {
+  readonly catchUp: Pick<CatchUp, "done" | "isDone" | "hasState" | "check">;
+  /** Whether the member refuses all calls for another reason, which clients should see. */
+  readonly isRefusing: () => boolean;
+  readonly clock: Clock;
+  /** The longest that a call is held. Milliseconds. */
+  readonly holdMsMax: number;
+}
+
+/**
+ * Keeps calls away from a member that has not caught up since it started. Its writes would time out with an unknown outcome, and a new
+ * member does not know the users yet. A call is held for a limited time, then refused with an error that means "not applied".
+ *
+ * etcd accepts no connection until it is ready. That would prevent saving a snapshot from a member without a majority.
+ */
+export class StartupGate {
+  readonly #o: StartupGateOptions;
+  readonly #held = new Set<HeldCall>();
+  #heldBytes = 0;
+
+  constructor(options: StartupGateOptions) {
+    this.#o = options;
+    void options.catchUp.done.then(() => {
+      for (const held of this.#held) this.#release(held, null);
+    });
+  }
+
+  /** Wraps all registered methods. Requires: they have their access checks, which must run after the gate. */
+  guard(server: RpcServer): void {
+    for (const [path, method] of [...server.methods]) {
+      if (ALWAYS_SERVED.has(path)) continue;
+      server.methods.set(
+        path,
+        method.kind === "unary"
+          ? { ...method, handler: this.#guardUnary(path, method.handler) }
+          : { ...method, opener: this.#guardStream(path, method.opener) },
+      );
+    }
+  }
+
+  /** Refuses the calls that were held until `nowMs` or earlier. */
+  expire(nowMs: number): void {
+    for (const held of this.#held) {
+      if (held.untilMs <= nowMs) this.#release(held, refusalFor(held.call));
+    }
+  }
+
+  #guardUnary(path: string, handler: UnaryHandler): UnaryHandler {
+    return (call, message) => {
+      if (this.#admits(path, message)) return handler(call, message);
+      const owned = Uint8Array.from(message);
+      this.#hold(call, owned.length, (refusal) => {
+        if (refusal !== null) failWith(call, refusal);
+        else if (call.cancelled) failWith(call, EtcdErrors.requestCanceled);
+        else handler(call, owned);
+      });
+    };
+  }
+
+  #guardStream(path: string, opener: StreamOpener): StreamOpener {
+    return (stream) => {
+      if (this.#admits(path, null)) return opener(stream);
+      const released = new Promise<EtcdError | null>((resolve) => this.#hold(stream, 0, resolve));
+      const opening = released.then((refusal): ServerStreamHandler => {
+        if (refusal === null) return opener(stream);
+        stream.end(refusal.code as StatusCode, refusal.message);
+        return IGNORING;
+      });
+      return new HeldStream(stream, opening);
+    };
+  }
+
+  #admits(path: string, message: Uint8Array | null): boolean {
+    const { catchUp, isRefusing } = this.#o;
+    if (catchUp.isDone || isRefusing()) return true;
+    if (!catchUp.hasState) return false;
+    return SERVED_FROM_OWN_STATE.has(path) || (message !== null && isSerializable(path, message));
+  }
+
+  #hold(call: Call, requestBytes: number, release: HeldCall["release"]): void {
+    const { catchUp, clock, holdMsMax } = this.#o;
+    const sizeBytes = CALL_BYTES + requestBytes;
+    if (this.#heldBytes + sizeBytes > HELD_BYTES_MAX) {
+      release(refusalFor(call));
+      return;
+    }
+    const nowMs = clock.nowMs();
+    const holdMs = isFromGo(call) || requiresLeader(call.metadata) ? BRIEF_HOLD_MS : holdMsMax;
+    // The refusal must arrive before the deadline, with time left to try another member.
+    const untilMs = nowMs + Math.min(holdMs, (call.deadlineMs - nowMs) / 2);
+    this.#held.add({ call, untilMs, sizeBytes, release });
+    this.#heldBytes += sizeBytes;
+    catchUp.check();
+  }
+
+  #release(held: HeldCall, refusal: EtcdError | null): void {
+    this.#held.delete(held);
+    this.#heldBytes -= held.sizeBytes;
+    held.release(refusal);
+  }
+}
+
+const isFromGo = ({ metadata }: Call): boolean =>
+  firstValueOf(metadata, GO_CLIENT_HEADER) !== undefined;
+
+const refusalFor = (call: Call): EtcdError =>
+  isFromGo(call) ? RETRY_ELSEWHERE : EtcdErrors.noLeader;
+
+function isSerializable(path: string, message: Uint8Array): boolean {
+  try {
+    if (path === KV.Range.path) return RangeRequest.decode(message).serializable;
+    if (path !== KV.Txn.path) return false;
+    const request = TxnRequestView.decode(message);
+    return isTxnReadOnly(request) && isTxnSerializable(request);
+  } catch (error) {
+    if (!(error instanceof DecodeError)) throw error;
+    return false;
+  }
+}

@@ -1,0 +1,272 @@
+import { readdir, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { deferred } from "@conclave/base";
+import { Auth, Cluster, KV, Lease } from "@conclave/wire";
+import { expect, onTestFinished, test } from "vitest";
+import { freePorts } from "../../../../test/support/free-ports.ts";
+import type { ServerOptions } from "../config/options.ts";
+import { type Logger, silentLogger } from "../observe/logger.ts";
+import { type RunningServer, startServer } from "../server.ts";
+import { temporaryDirectory } from "../storage/testing/directory-run.ts";
+import { runConclave } from "../testing/run-conclave.ts";
+import { bytes, clientOf } from "../testing/running-member.ts";
+
+const TIMEOUT_MS = 120_000;
+const KEY = { key: bytes("key") };
+
+/** Members in this process, at fixed addresses, that can be stopped, restored and started again. */
+async function clusterOf(size: number, common: ServerOptions = {}) {
+  const directory = await temporaryDirectory();
+  const ports = await freePorts(2 * size);
+  const all = Array.from({ length: size }, (_, at) => at);
+  const peerUrl = (at: number) => `http://127.0.0.1:${ports[at]}`;
+  const clientUrl = (at: number) => `http://127.0.0.1:${ports[size + at]}`;
+  const pathOf = (at: number) => join(directory, `m${at}`);
+  const initialCluster = all.map((at) => `m${at}=${peerUrl(at)}`).join();
+  const backup = join(directory, "backup.db");
+  const running = new Map<number, RunningServer>();
+  const stop = async (members: readonly number[] = all): Promise<void> => {
+    await Promise.all(members.map((at) => running.get(at)?.close()));
+  };
+  onTestFinished(() => stop());
+  const launch = async (at: number, options: ServerOptions = {}, logger = silentLogger) => {
+    const place = { name: `m${at}`, dataDirectory: pathOf(at), initialCluster };
+    const urls = { listenPeerUrls: [peerUrl(at)], listenClientUrls: [clientUrl(at)] };
+    const server = await startServer({ ...place, ...urls, ...common, ...options }, { logger });
+    running.set(at, server);
+    return server;
+  };
+  const start = async (members: readonly number[] = all, options: ServerOptions = {}) => {
+    await Promise.all(members.map(async (at) => (await launch(at, options)).ready));
+  };
+  const erase = (at: number) => rm(pathOf(at), { recursive: true });
+  const conclave = async (...args: readonly string[]): Promise<void> => {
+    expect(await runConclave(...args)).toMatchObject({ code: 0 });
+  };
+  const save = (...flags: readonly string[]) =>
+    conclave(...flags, "--endpoints", clientUrl(0), "snapshot", "save", backup);
+  const restore = async (members: readonly number[] = all, ...flags: readonly string[]) => {
+    await stop(members);
+    for (const at of members) {
+      await erase(at);
+      const place = [
+        "--name",
+        `m${at}`,
+        "--data-dir",
+        pathOf(at),
+        "--initial-cluster",
+        initialCluster,
+      ];
+      await conclave(
+        "snapshot",
+        "restore",
+        backup,
+        ...place,
+        "--initial-advertise-peer-urls",
+        peerUrl(at),
+        ...flags,
+      );
+    }
+  };
+  const callAt = (at: number) => clientOf({ clientUrls: [clientUrl(at)] }).call;
+  /** Writes a key. @returns its revision, which a lock would use as its fence */
+  const fence = async () => (await callAt(0)(KV.Put, KEY)).header!.revision;
+  await start();
+  return { directory, pathOf, launch, start, stop, erase, conclave, save, restore, callAt, fence };
+}
+
+/** Resolves `logged` when the member logs a warning with this text in its fields. */
+function warningWith(text: string): { logger: Logger; logged: Promise<void> } {
+  const { promise: logged, resolve } = deferred<void>();
+  const warn: Logger["warn"] = (_message, fields) => {
+    if (Object.values(fields ?? {}).some((value) => String(value).includes(text))) resolve();
+  };
+  const logger: Logger = { ...silentLogger, warn, with: () => logger };
+  return { logger, logged };
+}
+
+test(
+  "fences grow over repeated restores and a recovery, and all members agree on the revision",
+  async () => {
+    const { pathOf, start, stop, conclave, save, restore, callAt, fence } = await clusterOf(3);
+    const fences = [await fence()];
+    await save();
+    await restore();
+    await start();
+    fences.push(await fence(), await fence());
+
+    await restore();
+    await start([0, 1]);
+    fences.push(await fence());
+    await start([2]); // restored last, so its own proposal is the highest
+    await stop([1]);
+    await start([1]);
+    for (const at of [0, 1, 2]) {
+      const { header, kvs } = await callAt(at)(KV.Range, KEY);
+      expect([header!.revision, kvs[0]!.modRevision]).toEqual([fences.at(-1), fences.at(-1)]);
+      await expect(callAt(at)(KV.Range, { ...KEY, revision: fences[0]! })).rejects.toThrow(
+        "compacted",
+      );
+    }
+
+    await stop();
+    await conclave("recover", "--data-dir", pathOf(0));
+    await start([0]);
+    fences.push(await fence());
+    await restore();
+    await start();
+    fences.push(await fence());
+    expect(fences).toEqual([...new Set(fences)].sort((a, b) => a - b));
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  "members of a restored cluster that start without data are refused, or replaced if they ask for it",
+  async () => {
+    const { launch, start, stop, erase, save, restore, callAt, fence } = await clusterOf(3);
+    await fence();
+    await save();
+    await restore();
+    await start([0, 1]);
+
+    const expectRefused = async (at: number): Promise<void> => {
+      expect((await (await launch(at)).failed).message).toContain(
+        "its data directory was replaced",
+      );
+      await stop([at]);
+    };
+    // This member never ran in the restored cluster. A supervisor would start it again.
+    await erase(2);
+    await expectRefused(2);
+    await expectRefused(2);
+    await start([2], { rejoinWithoutData: true });
+    expect((await callAt(2)(KV.Range, KEY)).kvs).toHaveLength(1);
+
+    await stop([1, 2]);
+    await Promise.all([1, 2].map(erase));
+    await Promise.all([1, 2].map(expectRefused));
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  "a member that is restored alone does not stop the cluster that the backup came from",
+  async () => {
+    const { launch, start, stop, save, restore, fence } = await clusterOf(3);
+    await stop(); // in their first start, members cannot be told from empty ones
+    await start();
+    await save();
+    await restore([2]);
+    const { logger, logged } = warningWith("cluster ID mismatch");
+    await launch(2, {}, logger);
+    await logged;
+    await stop([1]);
+    await start([1]);
+    expect(await fence()).toBe(2);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  "a new member writes its first scheduled backup only when it has the cluster's keys",
+  async () => {
+    const { directory, launch, start, stop, erase, callAt, fence } = await clusterOf(3);
+    await fence();
+    await stop();
+    await erase(2);
+    const snapshotDirectory = join(directory, "backups");
+    await launch(2, { rejoinWithoutData: true, snapshotScheduleMs: 86_400_000, snapshotDirectory });
+    const read = callAt(2)(
+      KV.Range,
+      { ...KEY, serializable: true },
+      { metadata: { hasleader: "true" } },
+    );
+    await expect(read).rejects.toThrow("no leader");
+    await start([0, 1]);
+    const backups = async () =>
+      (await readdir(snapshotDirectory)).filter((name) => name.endsWith(".db"));
+    await expect.poll(backups, { timeout: TIMEOUT_MS }).toHaveLength(1);
+    const [name = ""] = await backups();
+    const { output } = await runConclave(
+      "snapshot",
+      "status",
+      join(snapshotDirectory, name),
+      "-w",
+      "json",
+    );
+    expect(JSON.parse(output)).toMatchObject({ totalKey: 1 });
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  "a member with data starts when --initial-cluster names only its new peer URL",
+  async () => {
+    const { start, stop, callAt } = await clusterOf(2);
+    const url = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+    const { members } = await callAt(0)(Cluster.MemberList, { linearizable: true });
+    await callAt(0)(Cluster.MemberUpdate, {
+      ID: members.find(({ name }) => name === "m1")!.ID,
+      peerURLs: [url],
+    });
+    await stop([1]);
+    await start([1], { listenPeerUrls: [url], initialCluster: `m1=${url}` });
+    expect((await callAt(1)(KV.Put, KEY)).header!.revision).toBe(2);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  "with --expire-leases, keys stay for the TTL of their lease, which its client can no longer find",
+  async () => {
+    const { start, save, restore, callAt } = await clusterOf(1);
+    await callAt(0)(Lease.LeaseGrant, { ID: 7n, TTL: 500 });
+    await callAt(0)(KV.Put, { ...KEY, lease: 7n });
+    const [before] = (await callAt(0)(KV.Range, KEY)).kvs;
+    await save();
+    await restore([0], "--expire-leases");
+    await start();
+    const call = callAt(0);
+    const [after] = (await call(KV.Range, KEY)).kvs;
+    expect({ ...after, lease: 7n }).toEqual(before);
+    expect(await call(Lease.LeaseTimeToLive, { ID: 7n })).toMatchObject({ TTL: -1 });
+    expect(await call(Lease.LeaseTimeToLive, { ID: after!.lease })).toMatchObject({
+      grantedTTL: 500,
+    });
+    await call(Lease.LeaseRevoke, { ID: after!.lease });
+    expect((await call(KV.Range, KEY)).kvs).toEqual([]);
+  },
+  TIMEOUT_MS,
+);
+
+test.each([1, 2])(
+  "a JWT survives restores of %i members until its user gets a new password",
+  async (size) => {
+    // Any file serves as an HMAC key.
+    const authToken = `jwt,sign-method=HS256,priv-key=${import.meta.filename},ttl=1h`;
+    const { start, save, restore, callAt } = await clusterOf(size, { authToken, bcryptCost: 4 });
+    const root = { name: "root", password: "old" };
+    await callAt(0)(Auth.UserAdd, root);
+    await callAt(0)(Auth.UserGrantRole, { user: "root", role: "root" });
+    await callAt(0)(Auth.AuthEnable, {});
+    await save("--user", "root:old");
+    const tokens: { metadata: { token: string } }[] = [];
+    for (let restores = 0; restores < 2; restores += 1) {
+      // Takes the revision of users beyond what the restored cluster will have.
+      const signIn = async () => ({
+        metadata: { token: (await callAt(0)(Auth.Authenticate, root)).token },
+      });
+      for (const name of ["a", "b", "c"]) await callAt(0)(Auth.RoleAdd, { name }, await signIn());
+      tokens.push(await signIn());
+      await restore();
+      await start();
+    }
+    for (const token of tokens) await callAt(0)(KV.Put, KEY, token);
+    await callAt(0)(Auth.UserChangePassword, { name: "root", password: "new" }, tokens[0]);
+    for (const token of tokens) {
+      await expect(callAt(0)(KV.Put, KEY, token)).rejects.toThrow("invalid auth token");
+    }
+  },
+  TIMEOUT_MS,
+);
