@@ -46,7 +46,7 @@ const former = Object.entries(formerFlags).map(([name, [now]]) => `\`--${name}\`
 test("docs/reference/flags.md has every flag (npx vitest run THIS_FILE -u writes it)", async () => {
   const page = `# Flags of a member
 
-\`conclave serve\` has etcd's flags, and some of its own. The same settings can come from three places:
+\`conclave serve\` has etcd's flags, and some of its own; \`conclave help flags\` prints them. The same settings can come from three places:
 
 - **Flags**: \`--name value\`, \`--name=value\`, also with one dash. A switch stands alone or takes \`=true\` or \`=false\`.
 - **Variables**: \`ETCD_DATA_DIR\` for \`--data-dir\`. A flag wins over its variable. An empty variable sets nothing.
