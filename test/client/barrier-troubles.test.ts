@@ -130,6 +130,73 @@ describeEachServer(
       expect(await stateOf(pair(b!).arriveAndWait(), 300)).toBe("pending");
     });
 
+    test.each(["release", "hold and release"])(
+      "a hold request that arrives after a %s does not hold the barrier",
+      async (next) => {
+        const [other] = await fleet(1);
+        const stop = new AbortController();
+        let deliver = async () => {};
+        const { client } = await clients.connectThrough((channel) => ({
+          // From the transaction on, nothing that this client sends arrives in time.
+          unary(path, request, options, callback) {
+            if (stop.signal.aborted) return;
+            if (path !== TXN) return channel.unary(path, request, options, callback);
+            deliver = () =>
+              new Promise((done) =>
+                channel.unary(path, request, { timeoutMs: 5_000 }, () => done()),
+              );
+            stop.abort();
+            const cancelled = { code: 1, message: "cancelled", metadata: {}, details: [] };
+            setImmediate(() => callback(cancelled as never, null));
+          },
+          stream: channel.stream.bind(channel),
+          close: channel.close.bind(channel),
+        }));
+        await expect(client.barrier("gate").hold({ signal: stop.signal })).rejects.toThrow();
+        if (next !== "release") await other!.barrier("gate").hold();
+        await other!.barrier("gate").release();
+        await deliver();
+        expect(await other!.kv.count({ prefix: "" })).toBe(0);
+      },
+    );
+
+    test("an arrival that is cancelled at any step leaves no key and no watch", async () => {
+      for (const step of [1, 2, 3]) {
+        const stop = new AbortController();
+        let calls = Number.NEGATIVE_INFINITY;
+        let watches = 0;
+        const { client } = await clients.connectThrough((channel) => ({
+          unary(path, request, options, callback) {
+            channel.unary(path, request, options, callback);
+            calls += 1;
+            if (calls === step) queueMicrotask(() => stop.abort());
+          },
+          stream(path, ...rest) {
+            const stream = channel.stream(path, ...rest);
+            if (!path.endsWith("/Watch")) return stream;
+            const send = stream.send.bind(stream);
+            stream.send = (bytes) => {
+              // The first byte is the field: 1 creates a watch, and 2 cancels one.
+              watches += bytes[0]! >> 3 === 1 ? 1 : bytes[0]! >> 3 === 2 ? -1 : 0;
+              return send(bytes);
+            };
+            return stream;
+          },
+          close: channel.close.bind(channel),
+        }));
+        await client.session.open();
+        await client.mirror("other/"); // Keeps the watch stream open.
+        calls = 0;
+        const arriving = pair(client).arriveAndWait({ signal: stop.signal });
+        await expect(arriving).rejects.toMatchObject({ code: "CANCELLED" });
+        // Two writes later, the cleanup has had its response.
+        for (const value of ["1", "2"]) await client.kv.put("marker", value);
+        await eventually(async () => {
+          expect([await client.kv.count({ prefix: "b/" }), watches]).toEqual([0, 1]);
+        });
+      }
+    });
+
     test("a refused party leaves nothing that would refuse others", async () => {
       const { client: stranger, faults } = await clients.connectFaulty();
       const [a, b] = await fleet(2);

@@ -1,3 +1,4 @@
+import { nextBelow, type Prng } from "@conclave/base";
 import type { Client, Schedule, ScheduledRun, ScheduleOptions } from "@conclave/client";
 import type { Simulation } from "@conclave/testing";
 
@@ -10,6 +11,8 @@ export interface Attempt {
   readonly beganMs: number;
   /** Null while its process stands still. */
   endedMs: number | null;
+  end?: "returned" | "threw" | "stopped";
+  readonly signal: AbortSignal;
 }
 
 /** Processes of a simulation that schedule one job, and what they did. */
@@ -20,6 +23,10 @@ export class JobBook {
   readonly #options: ScheduleOptions;
   /** How long a run takes, ms. */
   workMs = 5;
+  /** Whether a run throws if its signal aborted while it worked. */
+  obeysSignal = false;
+  /** Attempts that started while another one was running and had not been told to stop. */
+  readonly overlaps: Attempt[] = [];
   /** Has a run throw. */
   failure: (run: ScheduledRun) => unknown = () => null;
 
@@ -56,12 +63,41 @@ export class JobBook {
       client,
       beganMs: this.#sim.nowMs,
       endedMs: null,
+      signal: run.signal,
     };
+    const isActive = ({ endedMs, signal }: Attempt) => endedMs === null && !signal.aborted;
+    if (this.attempts.some(isActive)) this.overlaps.push(entry);
     this.attempts.push(entry);
     await this.#sim.sleep(this.workMs, client);
     entry.endedMs = this.#sim.nowMs;
+    entry.end = "stopped";
+    if (this.obeysSignal) run.signal.throwIfAborted();
     const failure = this.failure(run);
+    entry.end = failure === null ? "returned" : "threw";
     if (failure !== null) throw failure;
     return "done";
   }
+}
+
+/** Injects a random fault into a cluster of three or into `client`. @returns false if it closed the client */
+export async function injectFault(sim: Simulation, prng: Prng, client: Client): Promise<boolean> {
+  const close = () => client.close();
+  const faults: readonly (() => unknown)[] = [
+    () => sim.pause(client, 100 + nextBelow(prng, 15_000)),
+    () => sim.partition(client, "all"),
+    () => sim.dropAcks(client),
+    close,
+    () => sim.changeLeader(),
+    () => sim.kill(sim.leader ?? 0),
+    () => sim.expire(client).catch(() => {}), // The client may already be closed.
+  ];
+  const fault = faults[nextBelow(prng, faults.length)]!;
+  await fault();
+  return fault !== close;
+}
+
+/** Ends the effects of {@link injectFault}. */
+export async function repair(sim: Simulation): Promise<void> {
+  sim.heal();
+  for (const member of [0, 1, 2]) await sim.restart(member);
 }

@@ -1,12 +1,12 @@
 import { nextBelow, nextChance, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
-import type { Client, ScheduleOptions } from "@conclave/client";
+import type { Client, ScheduledRun, ScheduleOptions } from "@conclave/client";
 import { simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
 import { describeEachServer } from "../support/each-server.ts";
 import { isQuick } from "../support/quick-contract.ts";
 import { clientsOf } from "./client-support.ts";
-import { JobBook } from "./schedule-support.ts";
+import { injectFault, JobBook, repair } from "./schedule-support.ts";
 
 const EVERY_TEN_SECONDS = "*/10 * * * * *";
 const time = (text: string) => new Date(`2026-01-01T${text}Z`);
@@ -168,23 +168,13 @@ describe("seeds", () => {
         });
         book.failure = () => (nextChance(prng, 0.1) ? new Error("chance") : null);
         const processes = [book.start(), book.start(), book.start()];
-        const faults: readonly ((client: Client) => unknown)[] = [
-          (client) => sim.pause(client, 100 + nextBelow(prng, 15_000)),
-          (client) => sim.partition(client, "all"),
-          (client) => sim.dropAcks(client),
-          (client) => client.close(),
-          () => sim.changeLeader(),
-          () => sim.kill(sim.leader ?? 0),
-          (client) => sim.expire(client),
-        ];
         for (let fault = 0; fault < 6; fault += 1) {
           book.workMs = nextBelow(prng, 3_000);
           await sim.sleep(nextBelow(prng, 8_000));
           const place = nextBelow(prng, processes.length);
-          await faults[nextBelow(prng, faults.length)]?.(processes[place]!.client);
+          await injectFault(sim, prng, processes[place]!.client);
           await sim.sleep(nextBelow(prng, 8_000));
-          sim.heal();
-          for (const member of [0, 1, 2]) await sim.restart(member);
+          await repair(sim);
           processes[place] = book.start();
         }
         book.failure = () => null;
@@ -206,6 +196,84 @@ describe("seeds", () => {
           expect(begun.at(-1)?.attempt).toBe(run.attempt);
         }
         await client.close();
+      });
+    },
+    60_000,
+  );
+
+  test.each(testSeeds(101, isQuick ? 1 : 12))(
+    "%i: every combination of options keeps its limits under faults, and then catches up",
+    async (seed) => {
+      printReplayOnFailure(seed);
+      const prng = seededPrng(seed);
+      const missed = (["none", "latest", "all"] as const)[seed % 3]!;
+      const crashed = seed % 2 === 0 ? "leave" : "rerun";
+      const overlap = seed % 4 > 1;
+      const retries = nextBelow(prng, 3);
+      await simulate({ members: 3, seed }, async (sim) => {
+        const options = { missed, crashed, overlap, retries, backoff: 100, onError() {} } as const;
+        const book = new JobBook(sim, "*/5 * * * * *", options);
+        book.obeysSignal = true;
+        book.failure = () => (nextChance(prng, 0.3) ? new Error("chance") : null);
+        const processes = [book.start(), book.start()];
+        for (let fault = 0; fault < 5; fault += 1) {
+          book.workMs = nextBelow(prng, 9_000);
+          await sim.sleep(nextBelow(prng, 8_000));
+          const victim = book.attempts.at(-1)?.client ?? processes[0]!.client;
+          if (!(await injectFault(sim, prng, victim))) processes.push(book.start());
+          await sim.sleep(nextBelow(prng, 12_000));
+          await repair(sim);
+        }
+        book.failure = () => null;
+        book.workMs = 1;
+        const { schedule } = book.start();
+        await sim.sleep(45_000 - (sim.nowMs % 5_000) + 4_000);
+        const runs = await schedule.runs({ limit: 1_000 });
+
+        // Progress: nothing is left unfinished, and the most recent times ran on time.
+        expect(runs.filter(({ state }) => state === "due" || state === "running")).toEqual([]);
+        const lastSecond = Math.floor(sim.nowMs / 5_000) * 5;
+        expect(book.moments.slice(-2)).toEqual(at(lastSecond - 5, lastSecond));
+        if (missed === "all") expect(runs).toHaveLength(lastSecond / 5);
+        for (const run of runs) {
+          const moment = run.moment.toISOString().slice(0, 19);
+          const attempts = book.attempts.filter((each) => each.moment === moment);
+          const fences = attempts.map(({ fence }) => fence);
+          expect(fences).toEqual([...new Set(fences)].sort((a, b) => a - b));
+          expect(run.attempt).toBeLessThanOrEqual(retries + (crashed === "leave" ? 1 : 5));
+          if (run.state === "skipped") expect(attempts).toEqual([]);
+          if (run.state === "done") expect(attempts.at(-1)).toMatchObject({ end: "returned" });
+          // With "leave", only a job that threw by itself is started again.
+          const repeated = attempts.slice(0, -1).map(({ end }) => end);
+          if (crashed === "leave") expect(repeated.filter((end) => end !== "threw")).toEqual([]);
+        }
+        if (!overlap) expect(book.overlaps).toEqual([]);
+      });
+    },
+    60_000,
+  );
+
+  test.each(testSeeds(201, 1))(
+    "%i: a month of runs, deploys and restarts leaves a bounded number of keys",
+    async (seed) => {
+      printReplayOnFailure(seed);
+      const prng = seededPrng(seed);
+      await simulate({ members: 1, seed }, async (sim) => {
+        const book = new JobBook(sim, "0 */4 * * *", { missed: "all", history: 10, onError() {} });
+        book.failure = () => (nextChance(prng, 0.2) ? new Error("chance") : null);
+        for (let day = 0; day <= 30; day += 1) {
+          const { client, schedule } = book.start(new Date(Date.UTC(2026, 0, 1 + day, 0, 1)));
+          if (nextChance(prng, 0.3)) await schedule.runNow();
+          if (nextChance(prng, 0.3)) sim.kill(0);
+          await sim.restart(0);
+          await sim.sleep("5s");
+          await schedule.close();
+          // The history, the definition and the floor.
+          expect(await client.kv.count({ prefix: "" })).toBeLessThanOrEqual(12);
+          await client.close();
+        }
+        const scheduled = book.moments.filter((moment) => moment.endsWith(":00:00"));
+        expect(scheduled).toEqual(at(...Array.from({ length: 180 }, (_, n) => (n + 1) * 14_400)));
       });
     },
     60_000,
@@ -314,7 +382,135 @@ describe("clocks", () => {
   );
 });
 
+test.each([
+  { night: "2027-03-27T23:00Z", expected: ["2027-03-28T01:00:00", "2027-03-28T12:30:00"] },
+  { night: "2027-10-30T23:00Z", expected: ["2027-10-31T00:30:00", "2027-10-31T13:30:00"] },
+])("a list of fixed times runs each once on the day after $night", async ({ night, expected }) => {
+  await simulate({ members: 1, seed: 20 }, async (sim) => {
+    const book = new JobBook(sim, "30 2,14 * * *", { timezone: "Europe/Berlin", missed: "all" });
+    const { client } = book.start(new Date(night));
+    await sim.sleep("1s");
+    sim.setTime(client, new Date(Date.parse(night) + 20 * 3_600_000));
+    await sim.sleep("11s");
+    expect(book.moments).toEqual(expected);
+  });
+});
+
+test.each(["all", "latest"] as const)(
+  "manual runs, even more than the history holds, hide no missed run: %s",
+  async (missed) => {
+    await simulate({ members: 1, seed: 21 }, async (sim) => {
+      const book = new JobBook(sim, "0 * * * *", { missed, history: 10 });
+      const first = book.start(time("00:59:59"));
+      await sim.sleep("3s");
+      await first.schedule.close();
+      for (let minute = 10; minute < 35; minute += 1) {
+        const moment = time(`04:${minute}:00`).toISOString();
+        await first.client.kv.put(`conclave.jobs/run/job/${moment}`, '{"isManual":true}');
+        await first.client.kv.put(`conclave.jobs/open/job/${moment}`, "");
+      }
+      book.start(time("04:40:00"));
+      await sim.sleep("10s");
+      const hours = book.moments.filter((each) => each.endsWith("00:00")).map((each) => each[12]);
+      expect(hours.join("")).toBe(missed === "all" ? "1234" : "14");
+      expect(book.moments).toHaveLength(25 + hours.length);
+    });
+  },
+);
+
+test("removeSchedule deletes every key of one idle schedule, and nothing else", async () => {
+  await simulate({ members: 1, seed: 22 }, async (sim) => {
+    const client = sim.client();
+    const start = (name: string) => client.schedule(name, "0 3 * * *", () => sim.sleep("2s"));
+    const [old, other] = [start("report"), start("report/2")];
+    const runs = Promise.all([old.runNow(), other.runNow()]);
+    await sim.sleep("1s");
+    const refused = { code: "FAILED_PRECONDITION" };
+    await expect(client.removeSchedule("report")).rejects.toMatchObject(refused);
+    await runs;
+    await old.stop();
+    expect(await client.removeSchedule("report")).toBe(true);
+    expect(await client.removeSchedule("report")).toBe(false);
+    await other.close();
+    const { items } = await client.kv.getAll("conclave.jobs/");
+    expect(items.map(({ keyText }) => keyText.split("/")[2])).toEqual(Array(3).fill("report%2F2"));
+  });
+});
+
+test("a schedule that is removed while in use is created again, and continues", async () => {
+  await simulate({ members: 1, seed: 23 }, async (sim) => {
+    const book = new JobBook(sim, EVERY_TEN_SECONDS);
+    const { client, schedule } = book.start();
+    await sim.sleep("15s");
+    await client.removeSchedule("job");
+    expect(await schedule.runNow()).toMatchObject({ state: "done" });
+    await sim.sleep("1s");
+    await client.removeSchedule("job");
+    await sim.sleep("30s");
+    expect(book.moments.slice(-2)).toEqual(at(30, 40));
+  });
+});
+
 describe("a run", () => {
+  /** A job that waits until it is told to stop. */
+  const obedient = (started: number[]) => (run: ScheduledRun) =>
+    new Promise((_, reject) => {
+      started.push(run.attempt);
+      run.signal.addEventListener("abort", () => reject(run.signal.reason));
+    });
+
+  test.each([
+    { crashed: "leave", attempts: [1] },
+    { crashed: "rerun", attempts: [1, 2, 3, 4, 5] },
+  ] as const)(
+    "that keeps losing its lock ends as failed: $crashed",
+    async ({ crashed, attempts }) => {
+      await simulate({ members: 1, seed: 24 }, async (sim) => {
+        const client = sim.client();
+        const started: number[] = [];
+        const options = { crashed, onError: () => {} };
+        const run = client.schedule("job", "0 3 * * *", obedient(started), options).runNow();
+        for (let loss = 0; loss < 7; loss += 1) {
+          await sim.sleep("5s");
+          await sim.expire(client);
+        }
+        expect(await run).toMatchObject({ state: "failed", attempt: attempts.length });
+        expect(started).toEqual(attempts);
+      });
+    },
+  );
+
+  test.each([
+    { crashed: "leave", attempts: [1], state: "failed" },
+    { crashed: "rerun", attempts: [1, 2], state: "running" },
+  ] as const)("that is stopped by a shutdown is $state with $crashed", async (expected) => {
+    await simulate({ members: 1, seed: 25 }, async (sim) => {
+      const started: number[] = [];
+      const options = { crashed: expected.crashed, onError: () => {} };
+      const start = (client: Client) =>
+        client.schedule("job", EVERY_TEN_SECONDS, obedient(started), options);
+      const old = sim.client();
+      start(old);
+      await sim.sleep("11s");
+      await old.close({ grace: "2s" });
+      const successor = start(sim.client());
+      await sim.sleep("5s");
+      expect(started).toEqual(expected.attempts);
+      expect(await successor.runs()).toMatchObject([{ state: expected.state }]);
+    });
+  });
+
+  test("does not stop the schedule if onError throws or rejects", async () => {
+    await simulate({ members: 1, seed: 26 }, async (sim) => {
+      const onError = () => Promise.reject(new Error("the logger is broken"));
+      const book = new JobBook(sim, EVERY_TEN_SECONDS, { onError });
+      book.failure = () => new Error("no paper");
+      book.start();
+      await sim.sleep("35s");
+      expect(book.moments).toEqual(at(10, 20, 30));
+    });
+  });
+
   test("is repeated after failures, as often as it may, and then recorded as failed", async () => {
     await simulate({ members: 1, seed: 12 }, async (sim) => {
       const told: unknown[] = [];
@@ -454,8 +650,31 @@ describeEachServer(
       await client.kv.put(`conclave.jobs/run/job/${moment}`, '{"state":"due","isManual":true}');
       await client.kv.put(`conclave.jobs/open/job/${moment}`, "");
       await expect.poll(() => ran, { timeout: 15_000 }).toContain(moment);
-      await Promise.all(schedules.map((schedule) => schedule.stop()));
+      await Promise.all(schedules.map((schedule) => schedule.close()));
       expect(ran).toEqual([...new Set(ran)]);
+    }, 60_000);
+
+    test("report denied credentials, and continue without repeating a run", async () => {
+      let isDenied = false;
+      const denial = { code: 16, message: "invalid auth token", metadata: {}, details: [] };
+      const { client } = await clients.connectThrough((channel) => ({
+        unary(path, request, options, callback) {
+          if (isDenied) setImmediate(() => callback(denial as never, null));
+          else channel.unary(path, request, options, callback);
+        },
+        stream: channel.stream.bind(channel),
+        close: channel.close.bind(channel),
+      }));
+      const attempts: number[] = [];
+      const errors: unknown[] = [];
+      const job = ({ attempt }: ScheduledRun) => {
+        isDenied = attempts.push(attempt) === 1;
+      };
+      client.schedule("job", "* * * * * *", job, { onError: (error) => errors.push(error) });
+      await expect.poll(() => errors.length, { timeout: 15_000 }).toBeGreaterThan(2);
+      isDenied = false;
+      await expect.poll(() => attempts.slice(0, 2), { timeout: 15_000 }).toEqual([1, 1]);
+      expect(errors[0]).toMatchObject({ code: "UNAUTHENTICATED" });
     }, 60_000);
   },
   { sizes: [1] },

@@ -5,11 +5,11 @@ import { clientsOf } from "../client/client-support.ts";
 import { describeEachServer } from "../support/each-server.ts";
 
 describeEachServer(
-  "failure mode 24, the job that runs twice for clocks that differ",
+  "failure mode 24, a scheduled job runs twice because clocks differ",
   (server) => {
     const clients = clientsOf(server);
 
-    test("each moment of a timetable runs once, although clocks differ by seconds", async () => {
+    test("each scheduled time runs once, although clocks differ by seconds", async () => {
       const ran: string[] = [];
       const job = async ({ moment }: ScheduledRun) => {
         ran.push(moment.toISOString());
@@ -19,7 +19,7 @@ describeEachServer(
         const { client } = await clients.connectThrough((channel) => channel, {}, runtime);
         client.schedule("report", "* * * * * *", job, { missed: "all" });
       }
-      // The last clock comes to the first of these moments three seconds after the fastest.
+      // The slowest clock reaches each moment three seconds after the fastest.
       await expect.poll(() => new Set(ran).size, { timeout: 15_000 }).toBeGreaterThan(5);
       expect(ran).toEqual([...new Set(ran)]);
     });

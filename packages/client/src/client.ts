@@ -4,10 +4,9 @@ import { Admin } from "./admin/admin.ts";
 import { Users } from "./admin/users.ts";
 import { checkOptions, must, type Rules } from "./arguments.ts";
 import { type Asked, asyncFacade } from "./async-facade.ts";
-import type { Barrier, BarrierOptions, LatchOptions } from "./barriers/barrier.ts";
-import { openBarrier, openLatch } from "./barriers/barrier.ts";
+import { type Barrier, type BarrierOptions, openBarrier } from "./barriers/barrier.ts";
 import type { CyclicBarrier } from "./barriers/cyclic-barrier.ts";
-import type { Latch } from "./barriers/latch.ts";
+import { KeyLatch, type Latch, type LatchOptions } from "./barriers/latch.ts";
 import { withChaos } from "./chaos.ts";
 import { ClientContext } from "./context.ts";
 import { Services } from "./discovery/services.ts";
@@ -16,9 +15,8 @@ import { ConclaveError } from "./errors.ts";
 import type { JobRun, ScheduledRun } from "./jobs/job-run.ts";
 import type { OnceOptions } from "./jobs/once.ts";
 import { forgetOnce, once } from "./jobs/once.ts";
-import { Schedule } from "./jobs/schedule.ts";
-import type { ScheduleOptions } from "./jobs/schedule-options.ts";
-import { openScheduler } from "./jobs/scheduler.ts";
+import { removeSchedule, Schedule } from "./jobs/schedule.ts";
+import { resolveSchedule, type ScheduleOptions } from "./jobs/schedule-options.ts";
 import type { KeyValue } from "./kv/key-value.ts";
 import { type Bytes, checkBytes, type Target } from "./kv/keys.ts";
 import type { Kv } from "./kv/kv.ts";
@@ -198,8 +196,8 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * A barrier that somebody puts up and releases; with `parties`, one at which so many wait for each other. See
-   * {@link Barrier} and {@link CyclicBarrier}. Their methods reject with TypeError or RangeError for wrong arguments here.
+   * A {@link Barrier} that is held and released or, with `parties`, a {@link CyclicBarrier} at which that many parties wait for
+   * each other. An invalid argument makes their methods reject with a TypeError or RangeError.
    */
   barrier(name: string): Barrier;
   barrier(name: string, options: BarrierOptions): CyclicBarrier;
@@ -209,18 +207,18 @@ export class Client implements AsyncDisposable {
     );
   }
 
-  /** What is counted down to 0 by many, and waited for by many. See {@link Latch}. */
+  /** A counter that processes count down, and that others wait for until it reaches 0. See {@link Latch}. */
   latch(name: string, options: LatchOptions = {}): Latch {
-    return asyncFacade<Latch>(() => openLatch(this.#context, name, options));
+    return asyncFacade<Latch>(() => new KeyLatch(this.#context, name, options));
   }
 
   /**
-   * Runs `body` once under this name, whoever asks, and remembers what it returned. Others who call it wait for the result, and later
-   * calls return it at once. If its process crashes, the next one begins it again, with `run.attempt` larger by 1; if it throws, so do those who
-   * waited, and a later call tries anew. See {@link JobRun} and {@link OnceOptions}.
+   * Runs `body` once under this name across all processes, and stores its result. Concurrent callers wait for the result, and
+   * later callers get it immediately. After a crash, a waiting caller starts the next attempt. If `body` throws, the waiting
+   * callers reject too, and a later call tries again. See {@link JobRun} and {@link OnceOptions}.
    *
-   * @returns the result as it was stored, for every caller alike
-   * @throws what `body` threw here; ConclaveError ABORTED if it threw elsewhere; TIMEOUT, CANCELLED
+   * @returns the stored result, which is the same for every caller
+   * @throws what `body` threw in this call; ConclaveError ABORTED if it threw in another; DeadlockError; TIMEOUT, CANCELLED
    * @example
    * ```ts
    * const { rows } = await client.once("migrate/42", async (run) => {
@@ -235,11 +233,11 @@ export class Client implements AsyncDisposable {
     body: (run: JobRun) => Result | Promise<Result>,
     options: OnceOptions<Result> = {},
   ): Promise<Result> {
-    return once(this.#context, name, body, options);
+    return await once(this.#context, name, body, options);
   }
 
   /**
-   * Has the next {@link once} of this name run again.
+   * Deletes the stored result, so that the next {@link once} of this name runs again.
    * @returns whether there was anything to forget
    * @throws ConclaveError FAILED_PRECONDITION while it runs somewhere; UNAVAILABLE, TIMEOUT, CANCELLED
    * @example
@@ -254,8 +252,8 @@ export class Client implements AsyncDisposable {
 
   /**
    * Runs `job` whenever `cron` says, once for all processes that schedule it under this name. See {@link Schedule} and
-   * {@link ScheduleOptions}. Wrong arguments are found a moment later: `await schedule.next()` throws them. If nothing of the schedule is awaited,
-   * they end the process, with an error that points to this call.
+   * {@link ScheduleOptions}. An invalid argument is reported by the schedule's methods, such as `await schedule.next()`. If none is
+   * called, it is an unhandled rejection that points to this call.
    *
    * @param cron five fields, or six with seconds first, such as `"0 3 * * *"`
    * @example
@@ -268,7 +266,7 @@ export class Client implements AsyncDisposable {
    * );
    * console.log(await nightly.next());
    * // …
-   * await nightly.stop(); // lets a run under way here end
+   * await nightly.close(); // waits for a run in progress
    * ```
    */
   schedule<Result>(
@@ -278,11 +276,25 @@ export class Client implements AsyncDisposable {
     options: ScheduleOptions<Result> = {},
   ): Schedule {
     if (this.#context.closed.aborted) throw closedError();
-    const call = new Error();
-    const open = async () => {
-      return openScheduler(this.#context, name, cron, job, options, call);
-    };
-    return new Schedule(open());
+    const resolve = () => resolveSchedule(name, cron, job, options as ScheduleOptions<unknown>);
+    return new Schedule(this.#context, resolve, Client.prototype.schedule as () => never);
+  }
+
+  /**
+   * Deletes the definition and the run records of a schedule that was renamed or retired. A process that still has the
+   * schedule creates it again.
+   * @returns whether there was anything to delete
+   * @throws ConclaveError FAILED_PRECONDITION while a run is in progress; UNAVAILABLE, TIMEOUT, CANCELLED
+   * @example
+   * ```ts
+   * const old = client.schedule("old-report", "0 3 * * *", async () => "sent");
+   * await old.runNow();
+   * await old.close();
+   * console.log(await client.removeSchedule("old-report")); // true
+   * ```
+   */
+  async removeSchedule(name: string, options: CallOptions = {}): Promise<boolean> {
+    return removeSchedule(this.#context, name, options);
   }
 
   /** Jobs for workers on any machine, each run at least once. See {@link Queue}. */

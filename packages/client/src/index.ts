@@ -5,7 +5,6 @@ export type {
   Barrier,
   BarrierOptions,
   HoldBarrierOptions,
-  LatchOptions,
 } from "./barriers/barrier.ts";
 export type {
   ArriveOptions,
@@ -13,7 +12,7 @@ export type {
   CyclicBarrier,
   Tripped,
 } from "./barriers/cyclic-barrier.ts";
-export type { CountDownOptions, Latch } from "./barriers/latch.ts";
+export type { CountDownOptions, Latch, LatchOptions } from "./barriers/latch.ts";
 export { Client, type CloseOptions, connect } from "./client.ts";
 export type { Endpoint, EndpointStatus, Instance, Json } from "./discovery/endpoint.ts";
 export type { Balance, HealthCheck, RegisterOptions, UseOptions } from "./discovery/options.ts";
@@ -36,11 +35,10 @@ export {
   SessionLostError,
   type WaitingLock,
 } from "./errors.ts";
+export type { RunReport, RunState } from "./jobs/format.ts";
 export type { JobRun, ScheduledRun } from "./jobs/job-run.ts";
 export type { OnceOptions } from "./jobs/once.ts";
-export type { RunReport, RunsOptions } from "./jobs/reports.ts";
-export type { RunState } from "./jobs/run-record.ts";
-export type { Schedule } from "./jobs/schedule.ts";
+export type { RunsOptions, Schedule } from "./jobs/schedule.ts";
 export type { Missed, ScheduleOptions } from "./jobs/schedule-options.ts";
 export { type Comparable, type Comparison, compare, type Relations } from "./kv/compare.ts";
 export type { KeyValue } from "./kv/key-value.ts";

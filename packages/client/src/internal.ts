@@ -1,10 +1,8 @@
 /** The formats that the SDK stores, and the parts of a client, for the server's console. No semver. */
 export { Client } from "./client.ts";
 export { decodeEndpoint, type Endpoint } from "./discovery/endpoint.ts";
-export { definitionOf } from "./jobs/definition.ts";
-export { onceKeys, scheduleKeys } from "./jobs/keys.ts";
-export { recordByHand } from "./jobs/new-run.ts";
-export { type RunReport, reportOf } from "./jobs/reports.ts";
+export { definitionOf, onceKeys, type RunReport, reportOf, scheduleKeys } from "./jobs/format.ts";
+export { requestRun } from "./jobs/stored-run.ts";
 export { KeyValue } from "./kv/key-value.ts";
 export { Namespace } from "./kv/keys.ts";
 export { entryFacts, isDelay, ownerOf, type StandingEntry, standingIn } from "./locks/query.ts";

@@ -1,60 +1,56 @@
-import { OperationLimit } from "../abort.ts";
 import type { Rules } from "../arguments.ts";
-import type { ClientContext } from "../context.ts";
-import { sessionFor } from "../context.ts";
+import { type ClientContext, sessionFor } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { op } from "../kv/op.ts";
-import type { Duration } from "../limits.ts";
-import { CALL_RULES, type CallOptions, limitsOf } from "../limits.ts";
+import { CALL_RULES, type CallOptions, type Duration } from "../limits.ts";
 import { isTimeout, LOOK_MS, withFinding } from "../locks/explain-timeout.ts";
-import { nobodyIn } from "../ownership/entry.ts";
+import { nobodyIn, queuePrefix } from "../ownership/entry.ts";
 import type { Session } from "../session/session.ts";
-import { namingAbsent } from "./naming-absent.ts";
-import { arrive, Party } from "./party.ts";
-import type { Round } from "./rounds.ts";
-import { readView, roundsKey } from "./rounds.ts";
+import { Party } from "./party.ts";
+import { arrivalsAmong, oldestAfter, type Round, Rounds, roundsKey } from "./rounds.ts";
+import { limiterFor } from "./waits.ts";
 
 /**
- * What {@link CyclicBarrier} methods that wait take. All of it is optional.
+ * Options of {@link CyclicBarrier.arriveAndWait} and {@link CyclicBarrier.enter}.
  *
  * @example
  * ```ts
- * const giveUp = new AbortController(); // aborts when our caller does
+ * const stop = new AbortController(); // aborts when our caller does
  * const own = client.session.fork({ ttl: "5s" }); // the others learn within 5 s that we died
  * const arrive = () =>
  *   client
  *     .barrier("loaded", { parties: 2 })
- *     .arriveAndWait({ session: own, signal: giveUp.signal, timeout: "1m" });
+ *     .arriveAndWait({ session: own, signal: stop.signal, timeout: "1m" });
  * await Promise.all([arrive(), arrive()]);
  * await own.close();
  * ```
  */
 export interface ArriveOptions {
-  /** Gives up, which breaks the barrier for the parties that wait with this one. */
+  /** Cancels the wait, which breaks the generation for the other parties. */
   readonly signal?: AbortSignal;
-  /** As `signal`, after this time. Default: wait as long as it takes. */
+  /** Like `signal`, after this time. Default: none; the wait continues through outages while the session lives. */
   readonly timeout?: Duration;
-  /** What proves that this party is alive: if it is lost, the others are told. Default `"shared"`. */
+  /** The session of this party. If it is lost, the generation is broken. Default `"shared"`. */
   readonly session?: "shared" | Session;
 }
 
-/** All parties had arrived. */
+/** The result of a wait in which all parties arrived. */
 export interface Tripped {
-  /** Which time this was, from 1. */
+  /** The number of the generation, from 1. */
   readonly generation: number;
-  /** This party was the last to arrive: true for exactly one of them, which is a way to choose one. */
+  /** Whether this party arrived last. True for exactly one party, so it can be used to choose one. */
   readonly isLast: boolean;
 }
 
 /** The time between entering and leaving together. */
 export interface BarrierPhase extends Tripped, AsyncDisposable {
-  /** Aborts when the session is lost: the others no longer wait for this party to leave. */
+  /** Aborts when the session is lost. The other parties then no longer wait for this one to leave. */
   readonly signal: AbortSignal;
-  /** The same signal, by the name that it has on a lock and a term. */
+  /** The same signal, under the name that it has on a lock. */
   readonly lost: AbortSignal;
   /**
-   * Says that this party is done, and waits until all are, or have died. A call that gave up can be made again.
-   * @throws ConclaveError TIMEOUT, CANCELLED, …: this party has left, but others may not have
+   * Leaves the phase, and waits until all parties have left or died. It can be called again after a timeout.
+   * @throws ConclaveError TIMEOUT, CANCELLED: this party has left, but others may not have
    * @example
    * ```ts
    * const barrier = client.barrier("copy", { parties: 2 });
@@ -70,18 +66,18 @@ export interface BarrierPhase extends Tripped, AsyncDisposable {
 }
 
 /**
- * A place where a fixed number of parties wait for each other, again and again: each time all have arrived is a
- * generation. If one gives up or dies before all have arrived, that generation is broken, and everyone who waits in it is
- * told; the next generation begins at once. Made by {@link Client.barrier} with `parties`.
+ * A fixed number of parties wait for each other, repeatedly. Each round is a generation. If a party cancels or dies before
+ * all have arrived, the generation is broken, its waiters reject, and the next one starts. Created by {@link Client.barrier}
+ * with `parties`.
  *
- * How a generation ended is kept under `<name>/rounds`, until {@link remove}.
+ * The outcomes of recent generations are stored under `<name>/rounds` until {@link remove}.
  */
 export interface CyclicBarrier {
   /**
    * Waits until all parties have arrived.
-   * @throws ConclaveError BARRIER_BROKEN if another party gave up or died; FAILED_PRECONDITION if those who wait are for
-   *   another number of parties; TIMEOUT or CANCELLED, up to a second late, with the outcome `"unknown"` if it could not be
-   *   found out whether the others were let through; SessionLostError
+   * @throws ConclaveError BARRIER_BROKEN if another party cancelled or died; FAILED_PRECONDITION if the waiting parties
+   *   expect a different number; TIMEOUT or CANCELLED, up to a second late, with outcome `"unknown"` if the other parties
+   *   may have continued; SessionLostError
    * @example
    * ```ts
    * const parties = [1, 2, 3].map(async (part) => {
@@ -96,27 +92,27 @@ export interface CyclicBarrier {
    */
   arriveAndWait(options?: ArriveOptions): Promise<Tripped>;
   /**
-   * Waits until all parties have entered; they then leave together as well (a double barrier). A party that dies inside
-   * keeps nobody from leaving.
+   * Waits until all parties have entered. They also leave together (a double barrier). A party that dies inside does not
+   * block the others.
    * @throws as `arriveAndWait` does
    * @example
    * ```ts
    * const round = async (player: string) => {
    *   await using phase = await client.barrier("round", { parties: 2 }).enter();
    *   console.log(`${player} plays in round ${phase.generation}`);
-   * }; // left when both have
+   * }; // waits here until both are done
    * await Promise.all([round("ada"), round("bob")]);
    * ```
    */
   enter(options?: ArriveOptions): Promise<BarrierPhase>;
   /**
-   * How many parties wait now.
+   * The number of parties that are waiting now.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
   waiting(options?: CallOptions): Promise<number>;
   /**
-   * Deletes what is kept of a barrier that is no longer needed.
-   * @throws ConclaveError FAILED_PRECONDITION while parties are there
+   * Deletes the stored state of a barrier that is no longer needed.
+   * @throws ConclaveError FAILED_PRECONDITION while parties are present
    * @example
    * ```ts
    * const barrier = client.barrier("end-of-season", { parties: 1 });
@@ -129,17 +125,20 @@ export interface CyclicBarrier {
 }
 
 const RULES: Rules<ArriveOptions> = { ...CALL_RULES, session: 0 };
+/** Parties that the message of a timeout names. Count. */
+const NAMED_MAX = 20;
 
-/** The {@link CyclicBarrier} of one name. */
 export class NamedCyclicBarrier implements CyclicBarrier {
   readonly #context: ClientContext;
   readonly #name: string;
   readonly #parties: number;
+  readonly #limit: ReturnType<typeof limiterFor>;
 
   constructor(context: ClientContext, name: string, parties: number) {
     this.#context = context;
     this.#name = name;
     this.#parties = parties;
+    this.#limit = limiterFor(context, name, RULES);
   }
 
   async arriveAndWait(options: ArriveOptions = {}): Promise<Tripped> {
@@ -155,7 +154,7 @@ export class NamedCyclicBarrier implements CyclicBarrier {
       try {
         await party.untilAllLeft(round, limit.signal);
       } finally {
-        party.leave(); // Whatever came in between: the others are not to wait for this one.
+        party.leave(); // Even after an error, the others must not wait for this party.
       }
     };
     return {
@@ -169,8 +168,13 @@ export class NamedCyclicBarrier implements CyclicBarrier {
   }
 
   async waiting(options: CallOptions = {}): Promise<number> {
-    const { arrivals, rounds } = await readView(this.#context, this.#name, options);
-    return arrivals.filter((arrival) => arrival.revision > rounds.upTo).length;
+    const name = this.#name;
+    const { items } = await this.#context.kv.getAll({ prefix: queuePrefix(name) }, options);
+    const { upTo } = Rounds.read(
+      name,
+      items.find(({ keyText }) => keyText === roundsKey(name)),
+    );
+    return arrivalsAmong(name, items).filter(({ revision }) => revision > upTo).length;
   }
 
   async remove(options: CallOptions = {}): Promise<void> {
@@ -190,34 +194,34 @@ export class NamedCyclicBarrier implements CyclicBarrier {
     using limit = this.#limit("waiting at", options);
     limit.alsoEndWith(lifecycle.signal);
     limit.alsoEndWith(session.signal);
-    const isPatient = options.timeout !== undefined;
-    const terms = { name: this.#name, parties: this.#parties, session, isPatient };
-    const arrived = await arrive(this.#context, terms, limit.signal).catch(
-      async (error: unknown) => {
-        const waiting = () => this.waiting({ timeout: LOOK_MS });
-        const look = async () => `${await waiting()} of ${this.#parties} parties are here`;
-        throw isTimeout(error) ? await withFinding(error, look) : error;
-      },
-    );
-    const party = new Party(this.#context, terms, arrived);
+    const party = new Party(this.#context, this.#name, this.#parties, session);
+    await party.arrive(limit.signal).catch(async (error: unknown) => {
+      throw await this.#explained(error, null);
+    });
+    const { rounds } = party;
     const round = await party.untilRoundEnded(limit.signal).catch(async (error: unknown) => {
       const reason = limit.signal.aborted ? limit.signal.reason : error;
-      const { rounds } = arrived.glance;
-      return party.giveUp(reason, namingAbsent(this.#context, terms, rounds, reason));
+      return party.giveUp(reason, this.#explained(reason, rounds));
     });
     if (round.tripped) return { party, round };
     party.leave();
     const what = `generation ${round.generation} of ${JSON.stringify(this.#name)}`;
-    const message = `${what} is broken: one of its parties gave up or died`;
+    const message = `${what} is broken: one of its parties cancelled or died`;
     throw new ConclaveError("BARRIER_BROKEN", "not-applied", message);
   }
 
-  #limit(what: string, options: CallOptions): OperationLimit {
-    const { clock } = this.#context.runtime;
-    return new OperationLimit(
-      clock,
-      `${what} ${JSON.stringify(this.#name)}`,
-      limitsOf(options, RULES),
-    );
+  /** Adds to a timeout which parties have arrived since the last of `rounds`. Null reads them. */
+  async #explained(error: unknown, rounds: Rounds | null): Promise<unknown> {
+    if (!isTimeout(error)) return error;
+    const total = `of ${this.#parties} parties are here`;
+    return await withFinding(error, async () => {
+      if (rounds === null) return `${await this.waiting({ timeout: LOOK_MS })} ${total}`;
+      const { items, more } = await this.#context.kv.getAll(
+        { prefix: queuePrefix(this.#name) },
+        { ...oldestAfter(rounds), limit: NAMED_MAX, timeout: LOOK_MS },
+      );
+      const names = arrivalsAmong(this.#name, items).map(({ who }) => who ?? "unknown");
+      return `${more ? "more than " : ""}${names.length} ${total}: ${names.join(", ")}`;
+    });
   }
 }

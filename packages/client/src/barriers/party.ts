@@ -1,15 +1,16 @@
 import { EventType, type Event as WireEvent } from "@conclave/wire";
-import { inDoubt, OperationLimit, pause } from "../abort.ts";
+import { inDoubt, OperationLimit } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError, type Outcome } from "../errors.ts";
-import { compare } from "../kv/compare.ts";
+import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { textOf } from "../kv/keys.ts";
-import { op, type RangeResult } from "../kv/op.ts";
+import { type Op, op, type RangeResult } from "../kv/op.ts";
+import type { CallOptions } from "../limits.ts";
 import { discardEntry } from "../ownership/cleanup.ts";
 import { abandon, type Creation, entryKey, queuePrefix, sendCreation } from "../ownership/entry.ts";
 import { disagreementError } from "../ownership/order.ts";
-import { Backoff, FOREGROUND_DELAY, isOutage, isUncertain, retry } from "../retry.ts";
+import { isOutage, isUncertain, retry } from "../retry.ts";
 import { drawNonce } from "../runtime.ts";
 import { assertHadSpace, isFull } from "../session/full-store.ts";
 import type { Session } from "../session/session.ts";
@@ -19,235 +20,185 @@ import {
   arrivalOf,
   arrivalsAmong,
   arrivalText,
-  arrivedBetween,
-  type Glance,
-  type GlanceResults,
-  glanceOf,
-  glanceReads,
+  oldestAfter,
   Roster,
   type Round,
-  type Rounds,
-  readBefore,
-  readFront,
+  Rounds,
   roundsKey,
   type Step,
 } from "./rounds.ts";
 
-const TRIP_UNKNOWN = "whether the barrier tripped could not be found out";
-
-/** Where a party stands, and for whom. */
-export interface PartyTerms {
-  readonly name: string;
-  readonly parties: number;
-  readonly session: Session;
-  /** Whether to go on trying to arrive while the cluster is away, until the signal aborts. */
-  readonly isPatient: boolean;
-}
-
-/** A party whose key is there. */
-interface Arrived {
-  readonly arrival: Arrival;
-  /** Of its key. */
-  readonly leaseId: bigint;
-  /** The generation that had ended when it arrived. */
-  readonly after: number;
-  /** Whether an attempt to create the key was answered by silence, so that it may come late. */
-  readonly wasUncertain: boolean;
-  readonly glance: Glance;
-}
-
-/**
- * Puts a party's key.
- * @throws ConclaveError (FAILED_PRECONDITION: those before it wait for another number of parties), SessionLostError,
- *   or the signal's reason, with outcome `"unknown"` if the others may have counted on this party. The key is gone then,
- *   or will be.
- */
-export async function arrive(
-  context: ClientContext,
-  terms: PartyTerms,
-  signal: AbortSignal,
-): Promise<Arrived> {
-  const { name, parties, session, isPatient } = terms;
-  const { runtime } = context;
-  const persist = <Result>(step: () => Promise<Result>) =>
-    isPatient ? retry(runtime, { signal }, step) : step();
-  const leaseId = await persist(() => session.open({ signal }));
-  const key = entryKey(name, leaseId, drawNonce(runtime.prng));
-  let isUnderWay = false;
-  const creation: Creation = { session, leaseId, wasUncertain: false, inFlight: null };
-  let refusal: unknown = null;
-  const backoff = new Backoff(runtime.prng, FOREGROUND_DELAY.minMs, FOREGROUND_DELAY.maxMs);
-  try {
-    const before = await persist(() => readBefore(context, name, { signal }));
-    let { rounds, roundsRevision } = before;
-    const after = rounds.generation;
-    assertAgreement(name, { key, revision: Number.POSITIVE_INFINITY, parties }, before.first);
-    for (;;) {
-      try {
-        isUnderWay = true;
-        // Guarded by the rounds, so that a request that comes late, when this party has gone on, is no party.
-        const isSame = compare({ key: roundsKey(name) }).modRevision.eq(roundsRevision);
-        const reads = glanceReads(name, key, rounds);
-        const txn = context.txn();
-        // A full store refuses every transaction that may write.
-        const arriving = isFull(refusal)
-          ? txn.then(...reads)
-          : txn
-              .if(compare({ key }).absent(), isSame)
-              .then(op.put(key, arrivalText(parties), { leaseId }), ...reads)
-              .else(...reads);
-        const { results } = await sendCreation<{ readonly results: readonly unknown[] }>(
-          creation,
-          (options) => arriving.commit(options),
-          signal,
-        );
-        isUnderWay = false;
-        const glance = glanceOf(name, results.slice(-reads.length) as unknown as GlanceResults);
-        ({ rounds, roundsRevision } = glance);
-        if (glance.own === null) {
-          assertHadSpace(refusal);
-          continue; // A round ended meanwhile.
-        }
-        const arrival = { key, revision: glance.own.createRevision, parties };
-        assertAgreement(name, arrival, glance.first);
-        return { arrival, leaseId, after, wasUncertain: creation.wasUncertain, glance };
-      } catch (error) {
-        // The same key again: two arrivals cannot come of it.
-        const mayAskAgain = isUncertain(error) || (isPatient && isOutage(error));
-        if (!mayAskAgain || signal.aborted) throw error;
-        creation.wasUncertain ||= isUncertain(error);
-        refusal = error;
-        await pause(runtime.clock, backoff.nextDelayMs(), signal);
-      }
-    }
-  } catch (error) {
-    const reason = abandon(context, creation, [key], signal, error);
-    throw isUnderWay && (signal.aborted || isUncertain(error))
-      ? inDoubt(reason, TRIP_UNKNOWN)
-      : reason;
-  }
-}
-
-/** @throws ConclaveError FAILED_PRECONDITION */
-function assertAgreement(name: string, own: Arrival, first: Arrival | null): void {
-  if (first === null || first.revision > own.revision || first.parties === own.parties) return;
-  throw disagreementError(name, `it is for ${first.parties} parties, not for ${own.parties}`);
-}
-
-/** How long one who gives up may take to learn whether the barrier has tripped meanwhile, ms. */
+const TRIP_UNKNOWN = "the barrier may have tripped";
+/** How long a party that gives up may take to learn whether the barrier has tripped, ms. */
 const GIVE_UP_MS = 1_000;
-/** Keys that are read to find one party that has not left, at first: other barriers below the name may lie among them. Count. */
-const LEFT_MIN = 8;
+/** Keys read to find one party. Count. The rounds and other barriers below the name may be among them. */
+const SCAN_KEYS = 8;
+
+/** What a party knows of its barrier. Its size does not depend on the number of parties. */
+interface View {
+  readonly revision: number;
+  readonly rounds: Rounds;
+  readonly own: KeyValue | null;
+  /** The first arrival since the last round; null if other keys hide it. */
+  readonly first: Arrival | null;
+  /** An upper bound of the number of parties present. */
+  readonly partiesMax: number;
+}
 
 /**
- * One party of a cyclic barrier, from its arrival until it leaves: a key on its session's lease, of the same form as a
- * lock's. A round is ended by one write to the key of the rounds, guarded by the write before it; so all parties agree on
- * how it ended, whatever each of them saw.
+ * One party of a cyclic barrier: a key on its session's lease, in the same form as a lock's. A round ends with one conditional
+ * write to the rounds key, so all parties agree on its outcome.
  *
- * The first of a round watches all others, and breaks the round when one of them goes. The others watch the first, so that
- * their work does not grow with their number. Whoever may be the last looks at all once, and trips the barrier if it is.
+ * The first party of a round watches all others, and breaks the round if one disappears. The others watch only the first, so
+ * their work does not grow with their number. A party that may be the last reads all of them, and trips the barrier if it is.
  */
 export class Party {
+  readonly session: Session;
   readonly #context: ClientContext;
-  readonly #terms: PartyTerms;
-  readonly #own: Arrival;
-  readonly #leaseId: bigint;
-  readonly #wasUncertain: boolean;
-  readonly #after: number;
-  readonly #roster: Roster;
-  #glance: Glance;
-  /** Whoever arrived first of those who wait now. Null: it watches all by itself, for it is the first, or does not see who is. */
+  readonly #name: string;
+  readonly #parties: number;
+  #key = "";
+  /** The last generation that had ended before the arrival. */
+  #after = 0;
+  // Valid after `arrive`.
+  #creation!: Creation;
+  #own!: Arrival;
+  #roster!: Roster;
+  #view!: View;
+  /** The party that this one watches. Null: it watches all, because it is the first or cannot see the first. */
   #first: Arrival | null = null;
 
-  constructor(context: ClientContext, terms: PartyTerms, arrived: Arrived) {
+  constructor(context: ClientContext, name: string, parties: number, session: Session) {
     this.#context = context;
-    this.#terms = terms;
-    this.#own = arrived.arrival;
-    this.#leaseId = arrived.leaseId;
-    this.#wasUncertain = arrived.wasUncertain;
-    this.#after = arrived.after;
-    this.#glance = arrived.glance;
-    this.#roster = new Roster(arrived.arrival);
-    this.#beginRound();
+    this.#name = name;
+    this.#parties = parties;
+    this.session = session;
   }
 
-  get session(): Session {
-    return this.#terms.session;
+  get rounds(): Rounds {
+    return this.#view.rounds;
   }
 
-  /** Whether it was the last to arrive of a round that tripped. Exactly one party is. */
+  /** True for exactly one party of a round that tripped. */
   isLastOf(round: Round): boolean {
     return this.#own.revision === round.upTo;
   }
 
   /**
-   * Waits until its round has ended.
-   * @throws ConclaveError BARRIER_BROKEN if its key was deleted; the signal's reason
+   * Creates the party's key. After an error the key is deleted in the background.
+   * @throws ConclaveError FAILED_PRECONDITION if earlier parties expect a different number; SessionLostError; the signal's
+   *   reason, with outcome `"unknown"` if the other parties may have counted this one
    */
+  async arrive(signal: AbortSignal): Promise<void> {
+    const { runtime, kv } = this.#context;
+    const name = this.#name;
+    const leaseId = await this.#retry(signal, () => this.session.open({ signal }));
+    this.#creation = { session: this.session, leaseId, wasUncertain: false, inFlight: null };
+    this.#key = entryKey(name, leaseId, drawNonce(runtime.prng));
+    const stored = await this.#retry(signal, () => kv.get(roundsKey(name), { signal }));
+    const rounds = Rounds.read(name, stored);
+    const range = { ...oldestAfter(rounds), limit: SCAN_KEYS, signal };
+    const oldest = await this.#retry(signal, () => kv.getAll({ prefix: queuePrefix(name) }, range));
+    this.#view = this.#viewOf([null, stored, oldest]);
+    this.#after = rounds.generation;
+    this.#assertAgreement(Number.POSITIVE_INFINITY);
+    await this.#createKey(signal);
+    this.#beginRound();
+  }
+
+  async #createKey(signal: AbortSignal): Promise<void> {
+    const key = this.#key;
+    const creation = this.#creation;
+    const put = op.put(key, arrivalText(this.#parties), { leaseId: creation.leaseId });
+    let lastError: unknown = null;
+    const create = async (): Promise<number> => {
+      for (;;) {
+        const reads = this.#viewReads();
+        // Conditional on the rounds, so that a delayed request cannot add a party to a later round.
+        const ifCurrent = this.#ifSameRounds(compare({ key }).absent());
+        // A full store refuses every transaction that may write.
+        const txn = isFull(lastError)
+          ? this.#context.txn().then(...reads)
+          : ifCurrent.then(put, ...reads).else(...reads);
+        const commit = async (options: CallOptions) => (await txn.commit(options)).results;
+        this.#view = this.#viewOf(await sendCreation(creation, commit, signal));
+        if (this.#view.own !== null) return this.#view.own.createRevision;
+        assertHadSpace(lastError); // Otherwise a round ended in the meantime.
+      }
+    };
+    const retryIf = (error: unknown): boolean => {
+      lastError = error;
+      creation.wasUncertain ||= isUncertain(error);
+      return isUncertain(error) || isOutage(error);
+    };
+    try {
+      const revision = await retry(this.#context.runtime, { signal, retryIf }, create);
+      this.#own = { key, revision, parties: this.#parties };
+      this.#assertAgreement(revision);
+    } catch (error) {
+      const reason = abandon(this.#context, creation, [key], signal, error);
+      throw creation.inFlight !== null && signal.aborted ? inDoubt(reason, TRIP_UNKNOWN) : reason;
+    }
+  }
+
+  /** @throws ConclaveError BARRIER_BROKEN if the party's key was deleted; the signal's reason */
   async untilRoundEnded(signal: AbortSignal): Promise<Round> {
-    await this.#lookAtAll(signal);
+    await this.#readRoster(signal);
     for (;;) {
-      if (this.#glance.own === null) this.session.renewNow(); // Its lease may have gone, and the key with it.
       const round = this.#ownRound();
-      if (round !== null) return this.#assertCounted(round);
-      if (this.#glance.own === null) throw this.#broken("its key was deleted", "not-applied");
-      const step = this.#roster.nextStep(this.#glance.revision);
-      if (step.kind === "wait") await this.#untilNews(signal);
-      else await this.#end(step, signal);
-      await this.#look(signal);
+      if (this.#view.own === null) {
+        this.session.renewNow(); // The lease may have expired.
+        // A round that tripped may not have counted this party.
+        if (round?.tripped) throw this.#broken("its key was deleted", "unknown");
+        if (round === null) throw this.#broken("its key was deleted", "not-applied");
+      }
+      if (round !== null) return round;
+      const step = this.#roster.nextStep(this.#view.revision);
+      if (step.kind === "wait") await this.#untilChange(signal);
+      else await this.#endRound(step, signal);
+      await this.#refresh(signal);
     }
   }
 
   /**
-   * Breaks its round, for it waits no longer because of `reason`, and leaves.
-   * @param telling ends with that reason as the caller is to see it; it is found out beside the breaking
-   * @returns the round if it tripped all the same
-   * @throws what `telling` ended with, with the outcome `"unknown"` if it could not be found out whether the barrier tripped
+   * Breaks the round and leaves.
+   * @param explained `reason` with details for the caller, which are read concurrently
+   * @returns the round if it had already tripped
+   * @throws that error, with outcome `"unknown"` if the barrier may have tripped
    */
-  async giveUp(reason: unknown, telling: Promise<unknown>): Promise<Round> {
+  async giveUp(reason: unknown, explained: Promise<unknown>): Promise<Round> {
     const { clock } = this.#context.runtime;
     using limit = new OperationLimit(clock, "giving up", { timeoutMs: GIVE_UP_MS });
     limit.alsoEndWith(this.session.signal);
-    let round: Round | null;
+    let mayHaveTripped: boolean;
     try {
-      round = await this.#breakRound(limit.signal);
+      const round = await this.#breakRound(limit.signal);
+      if (round?.tripped && this.#view.own !== null) return round;
+      mayHaveTripped = round?.tripped === true;
     } catch {
-      this.leave();
-      const error = await telling;
-      throw reason === this.session.signal.reason ? error : inDoubt(error, TRIP_UNKNOWN);
+      mayHaveTripped = reason !== this.session.signal.reason;
     }
-    if (round?.tripped && this.#glance.own !== null) return round;
     this.leave();
-    const error = await telling;
-    throw round?.tripped ? inDoubt(error, TRIP_UNKNOWN) : error;
+    throw mayHaveTripped ? inDoubt(await explained, TRIP_UNKNOWN) : await explained;
   }
 
-  /** Takes its key away, in the background. */
+  /** Deletes the party's key in the background. */
   leave(): void {
-    const footing = { session: this.session, leaseId: this.#leaseId };
-    discardEntry(this.#context, footing, this.#own.key, { again: this.#wasUncertain });
+    discardEntry(this.#context, this.#creation, this.#key, { again: this.#creation.wasUncertain });
   }
 
-  /** Takes its key away, and waits until nobody of its round is left: for one of them at a time, for they leave together. */
+  /** Deletes the party's key, and waits until all parties of its round have left. It watches one of them at a time. */
   async untilAllLeft(round: Round, signal: AbortSignal): Promise<void> {
-    const { runtime, kv } = this.#context;
-    const { name } = this.#terms;
-    const { key } = this.#own;
-    const after = this.#glance.rounds.upToBefore(round.generation);
-    let limit = LEFT_MIN;
-    for (;;) {
-      const { results, revision } = await retry(runtime, { signal }, () =>
-        this.#context
-          .txn()
-          .then(op.get(key), arrivedBetween(name, after + 1, round.upTo, limit))
-          .commit({ signal }),
-      );
-      const [own, { items, more }] = results as [KeyValue | null, RangeResult];
-      const [left] = arrivalsAmong(name, items);
-      if (own !== null) await settled(kv.delete(key, { signal }));
-      else if (left !== undefined) {
+    const minCreateRevision = this.rounds.upToBefore(round.generation) + 1;
+    for (let limit = SCAN_KEYS; ; ) {
+      const bounds = { minCreateRevision, maxCreateRevision: round.upTo, limit };
+      const range = op.getAll({ prefix: queuePrefix(this.#name) }, bounds);
+      const [own, { items, more, revision }] = await this.#read(signal, op.get(this.#key), range);
+      const [remaining] = arrivalsAmong(this.#name, items);
+      if (own !== null) await ignoreOutage(this.#context.kv.delete(this.#key, { signal }));
+      else if (remaining !== undefined) {
         await untilEvent(signal, (resolve, onFailed) => [
-          onFirst(this.#context, "delete", left.key, revision + 1, resolve, onFailed),
+          onFirst(this.#context, "delete", remaining.key, revision + 1, resolve, onFailed),
         ]);
       } else if (more) limit *= 8;
       else return;
@@ -256,154 +207,144 @@ export class Party {
 
   async #breakRound(signal: AbortSignal): Promise<Round | null> {
     for (;;) {
-      await this.#look(signal);
+      await this.#refresh(signal);
       const round = this.#ownRound();
       if (round !== null) return round;
-      this.#roster.remove(this.#own.key);
-      const step = this.#roster.nextStep(this.#glance.revision);
-      if (step.kind !== "break") {
-        if (this.#glance.own === null) return null;
-        await this.#stepOut(signal);
-      } else await this.#end(step, signal);
+      this.#roster.remove(this.#key);
+      const step = this.#roster.nextStep(this.#view.revision);
+      if (step.kind === "break") await this.#endRound(step, signal);
+      else if (this.#view.own === null) return null;
+      // It was waiting for a later round, so it can leave without breaking this one.
+      else await ignoreOutage(this.#ifSameRounds().then(op.delete(this.#key)).commit({ signal }));
     }
   }
 
-  /** @throws ConclaveError BARRIER_BROKEN if that is no longer known */
+  /** Does nothing if another party was faster. The next read shows the outcome. */
+  async #endRound(step: Exclude<Step, { kind: "wait" }>, signal: AbortSignal): Promise<void> {
+    const text = this.rounds.with(step.upTo, step.kind === "trip").toText();
+    const put = op.put(roundsKey(this.#name), text);
+    await ignoreOutage(this.#ifSameRounds().then(put).commit({ signal }));
+  }
+
   #ownRound(): Round | null {
-    const round = this.#glance.rounds.roundOf(this.#own.revision, this.#after);
+    const round = this.rounds.roundOf(this.#own.revision, this.#after);
     if (round !== "forgotten") return round;
-    throw this.#broken(
-      "it was cut off for so long that the end of its round is forgotten",
-      "unknown",
-    );
+    throw this.#broken("it was disconnected until the outcome of its round was deleted", "unknown");
   }
 
-  /**
-   * A key that was deleted while its party could not look counted for nobody, or for a round that has gone on without it.
-   * @throws ConclaveError BARRIER_BROKEN
-   */
-  #assertCounted(round: Round): Round {
-    if (!round.tripped || this.#glance.own !== null) return round;
-    throw this.#broken("its key was deleted", "unknown");
+  #assertAgreement(revision: number): void {
+    const { first } = this.#view;
+    if (first === null || first.revision > revision || first.parties === this.#parties) return;
+    const difference = `it is for ${first.parties} parties, not for ${this.#parties}`;
+    throw disagreementError(this.#name, difference);
   }
 
-  #broken(why: string, outcome: Outcome): ConclaveError {
-    const message = `${JSON.stringify(this.#terms.name)}: a party cannot go on, for ${why}`;
+  #broken(cause: string, outcome: Outcome): ConclaveError {
+    const message = `${JSON.stringify(this.#name)}: this party cannot continue, because ${cause}`;
     return new ConclaveError("BARRIER_BROKEN", outcome, message);
   }
 
-  /** Resolves when the rounds were written, or somebody whom it watches is gone. */
-  #untilNews(signal: AbortSignal): Promise<void> {
+  /** Resolves when a round ends or a watched party disappears. */
+  #untilChange(signal: AbortSignal): Promise<void> {
     const { hub, namespace } = this.#context;
-    const rounds = roundsKey(this.#terms.name);
+    const rounds = roundsKey(this.#name);
     const first = this.#first;
-    const startRevision = this.#glance.revision + 1;
+    const startRevision = this.#view.revision + 1;
+    const range = namespace.rangeOf(first ? { key: rounds } : { prefix: queuePrefix(this.#name) });
+    const apply = ({ type, kv }: WireEvent): boolean => {
+      const { createRevision, lease: leaseId, value } = kv!;
+      const key = textOf(namespace.strip(kv!.key));
+      if (key === rounds) return true;
+      if (type === EventType.DELETE) return this.#roster.remove(key);
+      this.#roster.add(
+        arrivalOf(this.#name, key, { createRevision, leaseId, text: textOf(value) }),
+      );
+      return false;
+    };
     return untilEvent(signal, (resolve, onFailed) => {
-      if (first !== null) {
-        const range = namespace.rangeOf({ key: rounds });
-        return [
-          hub.open({ ...range, startRevision }, { onEvents: resolve, onFailed }),
-          onFirst(this.#context, "delete", first.key, startRevision, resolve, onFailed),
-        ];
-      }
-      const onEvents = (events: readonly WireEvent[]) => {
-        const news = events.filter((event) => {
-          const key = textOf(namespace.strip(event.kv!.key));
-          return key === rounds || this.#isLoss(event, key);
-        });
-        if (news.length > 0) resolve();
-      };
-      const range = namespace.rangeOf({ prefix: queuePrefix(this.#terms.name) });
-      return [hub.open({ ...range, startRevision }, { onEvents, onFailed })];
+      const onEvents = (events: readonly WireEvent[]) =>
+        events.map(apply).includes(true) && resolve();
+      const watch = hub.open({ ...range, startRevision }, { onEvents, onFailed });
+      if (first === null) return [watch];
+      return [watch, onFirst(this.#context, "delete", first.key, startRevision, resolve, onFailed)];
     });
   }
 
-  /** Takes note of who comes and goes. @returns whether somebody has gone who counted */
-  #isLoss({ type, kv }: WireEvent, key: string): boolean {
-    if (type === EventType.DELETE) return this.#roster.remove(key);
-    const { createRevision, lease: leaseId, value } = kv!;
-    const found = { createRevision, leaseId, text: textOf(value) };
-    this.#roster.add(arrivalOf(this.#terms.name, key, found));
-    return false;
-  }
-
-  async #look(signal: AbortSignal): Promise<void> {
-    const before = this.#glance;
-    this.#glance = await this.#readGlance(before.rounds, signal);
-    if (this.#glance.roundsRevision !== before.roundsRevision) {
+  async #refresh(signal: AbortSignal): Promise<void> {
+    const { modRevision } = this.rounds;
+    this.#view = this.#viewOf(await this.#read(signal, ...this.#viewReads()));
+    if (this.rounds.modRevision !== modRevision) {
       if (this.#ownRound() !== null) return;
-      // It waits for a later round. Who is first in that, is read from where the last one ended.
-      this.#glance = await this.#readGlance(this.#glance.rounds, signal);
+      // It waits for a later round, whose first party is found by reading from the end of the last one.
+      this.#view = this.#viewOf(await this.#read(signal, ...this.#viewReads()));
       this.#beginRound();
-    } else if (this.#first !== null && this.#first.key !== this.#glance.first?.key) {
+    } else if (this.#first !== null && this.#first.key !== this.#view.first?.key) {
       this.#roster.remove(this.#first.key);
     }
-    await this.#lookAtAll(signal);
-  }
-
-  async #readGlance(ended: Rounds, signal: AbortSignal): Promise<Glance> {
-    const { name } = this.#terms;
-    const { results } = await retry(this.#context.runtime, { signal }, () =>
-      this.#context
-        .txn()
-        .then(...glanceReads(name, this.#own.key, ended))
-        .commit({ signal }),
-    );
-    return glanceOf(name, results as unknown as GlanceResults);
+    await this.#readRoster(signal);
   }
 
   #beginRound(): void {
-    const { first } = this.#glance;
-    const isWatched = first?.parties === this.#own.parties && first.key !== this.#own.key;
-    this.#first = isWatched ? first : null;
-    this.#roster.clear();
+    const { first } = this.#view;
+    this.#first = first?.parties === this.#parties && first.key !== this.#key ? first : null;
+    this.#roster = new Roster(this.#own);
     this.#roster.add(this.#first);
-    this.#roster.add(this.#own);
   }
 
-  /** Reads who is in the round, if it is the first of it, or may be the last. */
-  async #lookAtAll(signal: AbortSignal): Promise<void> {
-    const { name, parties } = this.#terms;
-    const { rounds, roundsRevision, partiesMax } = this.#glance;
-    if (this.#first !== null && partiesMax < parties) return;
-    const front = await retry(this.#context.runtime, { signal }, () =>
-      readFront(this.#context, name, rounds, parties, signal),
-    );
-    if (front.roundsRevision !== roundsRevision) return this.#look(signal);
-    this.#glance = { ...this.#glance, revision: front.revision };
-    this.#roster.takeIn(front);
+  /** Reads all parties of the round, if this one is the first or may be the last. */
+  async #readRoster(signal: AbortSignal, limit = this.#parties + SCAN_KEYS): Promise<void> {
+    if (this.#first !== null && this.#view.partiesMax < this.#parties) return;
+    const reads = [op.get(roundsKey(this.#name)), this.#oldest(limit)] as const;
+    const [stored, { items, more, revision }] = await this.#read(signal, ...reads);
+    if ((stored?.modRevision ?? 0) !== this.rounds.modRevision) return await this.#refresh(signal);
+    const arrivals = arrivalsAmong(this.#name, items);
+    // Other keys hide some of the parties, so read without a limit.
+    if (more && arrivals.length < this.#parties) return await this.#readRoster(signal, 0);
+    this.#view = { ...this.#view, revision };
+    this.#roster.update(arrivals, more ? items.at(-1)!.createRevision : revision);
   }
 
-  /** Goes, unless a round has ended meanwhile, which may be its own. */
-  async #stepOut(signal: AbortSignal): Promise<void> {
-    const { key } = this.#own;
-    const isSame = compare({ key: roundsKey(this.#terms.name) }).modRevision;
-    await settled(
-      this.#context
-        .txn()
-        .if(isSame.eq(this.#glance.roundsRevision))
-        .then(op.delete(key))
-        .commit({ signal }),
-    );
+  #viewReads() {
+    return [op.get(this.#key), op.get(roundsKey(this.#name)), this.#oldest(SCAN_KEYS)] as const;
   }
 
-  /** Ends the round, unless somebody else has. A lost answer does not matter: the next look tells. */
-  async #end(step: Exclude<Step, { kind: "wait" }>, signal: AbortSignal): Promise<void> {
-    const key = roundsKey(this.#terms.name);
-    const { rounds, roundsRevision } = this.#glance;
-    const text = rounds.with(step.upTo, step.kind === "trip").toText();
-    await settled(
-      this.#context
-        .txn()
-        .if(compare({ key }).modRevision.eq(roundsRevision))
-        .then(op.put(key, text))
-        .commit({ signal }),
+  /** @param results end with those of {@link #viewReads} */
+  #viewOf(results: readonly unknown[]): View {
+    const [own, stored, oldest] = results.slice(-3) as [
+      KeyValue | null,
+      KeyValue | null,
+      RangeResult,
+    ];
+    const rounds = Rounds.read(this.#name, stored);
+    const first = arrivalsAmong(this.#name, oldest.items).find(
+      (each) => each.revision > rounds.upTo,
     );
+    const partiesMax = oldest.count - (stored === null ? 0 : 1);
+    return { revision: oldest.revision, rounds, own, first: first ?? null, partiesMax };
+  }
+
+  #oldest(limit: number): Op<RangeResult> {
+    return op.getAll({ prefix: queuePrefix(this.#name) }, { ...oldestAfter(this.rounds), limit });
+  }
+
+  #ifSameRounds(...others: readonly Comparison[]) {
+    const isSame = compare({ key: roundsKey(this.#name) }).modRevision.eq(this.rounds.modRevision);
+    return this.#context.txn().if(...others, isSame);
+  }
+
+  async #read<const Ops extends readonly Op<unknown>[]>(signal: AbortSignal, ...ops: Ops) {
+    const txn = this.#context.txn().then(...ops);
+    const { results } = await this.#retry(signal, () => txn.commit({ signal }));
+    return results as { [At in keyof Ops]: Ops[At] extends Op<infer Result> ? Result : never };
+  }
+
+  #retry<Result>(signal: AbortSignal, attempt: () => Promise<Result>): Promise<Result> {
+    return retry(this.#context.runtime, { signal }, attempt);
   }
 }
 
-/** Waits for a write whose effect is looked up afterwards. @throws what it would be refused with again */
-async function settled(write: Promise<unknown>): Promise<void> {
+/** For a write whose effect is read afterwards. @throws an error that would occur again */
+async function ignoreOutage(write: Promise<unknown>): Promise<void> {
   try {
     await write;
   } catch (error) {

@@ -48,11 +48,12 @@ test("a round is forgotten only if it may be older than those that are kept", ()
   expect(rounds.roundOf(51, 3)).toMatchObject({ generation: 6 });
 });
 
-test("rounds survive the store, and what is none is refused", () => {
+test("stored rounds are read back, and other values are refused", () => {
+  const read = (text: string) => Rounds.read("k", { text, modRevision: 1 });
   const rounds = new Rounds([]).with(7, true);
-  expect(Rounds.fromText("k", rounds.toText()).roundOf(7, 0)).toMatchObject({ tripped: true });
-  expect(Rounds.fromText("k", null).generation).toBe(0);
+  expect(read(rounds.toText()).roundOf(7, 0)).toMatchObject({ tripped: true });
+  expect(Rounds.read("k", null).generation).toBe(0);
   for (const text of ["", "[]", "{}", '[{"generation":1}]', "null"]) {
-    expect(() => Rounds.fromText("k", text)).toThrow('the value of "k" is not valid');
+    expect(() => read(text)).toThrow('the value of "k/rounds" is not valid');
   }
 });

@@ -1,149 +1,188 @@
-import type { Timer } from "@conclave/base";
-import { JointSignal } from "../abort.ts";
+/** One attempt of a job under its lock: the part that `once` and schedules share. */
+import { hostname } from "node:os";
+import { deferred } from "@conclave/base";
+import { JointSignal, pause } from "../abort.ts";
+import { mustCount } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { type ObservedJob, runObserved } from "../diagnostics.ts";
 import { ConclaveError } from "../errors.ts";
 import type { Op } from "../kv/op.ts";
+import { type Duration, durationMs, FOREVER } from "../limits.ts";
+import { Locks } from "../locks/locks.ts";
 import type { Lock } from "../locks/options.ts";
+import { runHeld } from "../locks/task-holds.ts";
+import { OwnershipSignal } from "../ownership-signal.ts";
+import { Backoff } from "../retry.ts";
 import { wallNowMs } from "../runtime.ts";
-import { RunUnderLock } from "./job-run.ts";
-import { DUE, errorText, RUNNER, type RunKey, type RunRecord } from "./run-record.ts";
+import { DUE, type RunRecord } from "./format.ts";
+import { jobRun, type ScheduledRun } from "./job-run.ts";
+import type { ResultCodec } from "./result-codec.ts";
+import type { StoredRun, WriteOptions } from "./stored-run.ts";
 
-/** How long a job may take to end after its time was over, ms. Then it is given up, and others go on beside it. */
+/** How long a job may take to stop after its timeout, ms. Then it is abandoned, and other runs proceed. */
 const OVERRUN_MS = 10_000;
+/** The longest delay between retries, unless `backoff` is longer, ms. */
+const RETRY_DELAY_MAX_MS = 60_000;
+/** Of the stored error message. Characters. */
+const ERROR_TEXT_MAX = 2_000;
 
-/** What an attempt is made under. */
-export interface AttemptTerms<Result> {
+export interface JobRetries {
+  readonly retries: number;
+  readonly backoffMs: number;
+}
+
+/** @throws TypeError, RangeError */
+export function jobRetries(options: { retries?: number; backoff?: Duration }): JobRetries {
+  const { retries = 0, backoff = "1s" } = options;
+  mustCount(Number.isSafeInteger(retries) && retries >= 0, "retries", "0 or more", retries);
+  return { retries, backoffMs: durationMs(backoff, "backoff") };
+}
+
+/** Waits before the retry of a failed run. The delay follows from the record, because any process may make the retry. */
+export async function waitBeforeRetry(
+  { runtime: { clock, prng }, lifecycle }: ClientContext,
+  { record }: StoredRun,
+  { backoffMs }: JobRetries,
+  signal: AbortSignal,
+): Promise<void> {
+  const doubledMs = backoffMs * 2 ** ((record?.failures ?? 1) - 1);
+  const delayMs = Math.min(doubledMs, Math.max(RETRY_DELAY_MAX_MS, backoffMs));
+  using stop = new JointSignal(signal, lifecycle.signal);
+  await pause(clock, new Backoff(prng, delayMs, delayMs).nextDelayMs(), stop.signal);
+}
+
+/**
+ * Waits for the lock of a run, through any outage, so that this process takes over if the current one crashes.
+ * @returns null if `finished` aborts first
+ * @throws the reason of `signal`; DeadlockError; ConclaveError if the request is refused
+ */
+export async function acquireRunLock(
+  context: ClientContext,
+  { lock, label }: { readonly lock: string; readonly label: string },
+  finished: AbortSignal,
+  signal: AbortSignal,
+): Promise<Lock | null> {
+  using stop = new JointSignal(signal, finished);
+  try {
+    return await new Locks(context).acquire(lock, { signal: stop.signal, timeout: FOREVER, label });
+  } catch (error) {
+    signal.throwIfAborted();
+    if (finished.aborted) return null;
+    throw error;
+  }
+}
+
+export interface Attempt<Result> extends Pick<JobRetries, "retries"> {
   readonly kind: ObservedJob["kind"];
   readonly name: string;
   readonly moment: Date;
-  /** Of this attempt. Null: as long as it takes. */
-  readonly timeoutMs: number | null;
-  /** Tells the job to end, as its caller wishes. */
-  readonly stop: AbortSignal;
-  /** Until it aborts, what is to be recorded waits for a cluster that is away. */
-  readonly patience: AbortSignal;
-  /** Failures after which it is not repeated. Count. */
-  readonly failuresMax: number;
-  /** What is stored of a result. */
-  readonly stored: (value: Result) => Pick<RunRecord, "result" | "error">;
-  /** Done in the step that ends the run for good. */
-  readonly lastOps: readonly Op<unknown>[];
-  /** Of the final record. Default: it stays. */
-  readonly lease?: () => Promise<bigint | undefined>;
+  readonly job: (run: ScheduledRun) => Result | Promise<Result>;
+  readonly codec: ResultCodec<Result>;
+  readonly timeoutMs: number | undefined;
+  /** The user's signal, which tells the job to stop. */
+  readonly cancel: AbortSignal | undefined;
+  /** Whether a job that was told to stop may start again. If not, it has failed. */
+  readonly isRestartable: boolean;
+  /** For the write that makes the record final. Its `signal` applies to all writes. */
+  readonly finalWrite: WriteOptions;
 }
 
 /**
- * How an attempt ended.
- * - `done`: it returned, and that is recorded
- * - `failed`: it threw; `isFinal` if it is not to be repeated
- * - `cut-off`: it ended because it was told to, or because it lost its lock; the run goes on elsewhere
- * - `overtaken`: somebody else has changed the record meanwhile
+ * - `done`: the job returned, and its result is recorded
+ * - `failed`: it threw or timed out, and is not retried
+ * - `retry`: it threw or timed out, and has retries left
+ * - `interrupted`: it lost its lock or was told to stop; any process may start it again
+ * - `superseded`: another process has changed the record
  */
-export type Ended =
-  | { readonly kind: "done" }
-  | { readonly kind: "failed"; readonly error: unknown; readonly isFinal: boolean }
-  | { readonly kind: "cut-off"; readonly error: unknown }
-  | { readonly kind: "overtaken" };
-
-const OVERTAKEN: Ended = { kind: "overtaken" };
+export type AttemptOutcome =
+  | { readonly kind: "done" | "superseded" }
+  | { readonly kind: "failed" | "retry" | "interrupted"; readonly error: unknown };
 
 /**
- * One attempt at a run, by who holds its lock and has seen its record: says in the record that it begins, calls `body`, and
- * records how that ended. The record is replaced only as the attempt left it, so a runner that comes back after another took
- * over changes nothing; and a job that ended while the cluster was away is recorded when that is back, unless somebody did take over.
- * @throws ConclaveError if the record cannot be written; with outcome `"unknown"` if the job may have been done
+ * Records the start of an attempt, runs the job and records the outcome. The outcome needs no lock, only an unchanged record:
+ * a job that ends during an outage is recorded afterwards, unless another process has taken over.
+ * Requires: `lock` is held, and `run` has been read.
+ * @throws ConclaveError if the record cannot be written
  */
-export async function attemptRun<Result>(
+export async function runAttempt<Result>(
   context: ClientContext,
   lock: Lock,
-  run: RunKey,
-  terms: AttemptTerms<Result>,
-  body: (run: RunUnderLock) => Result | Promise<Result>,
-): Promise<Ended> {
-  const { runtime } = context;
-  const { patience } = terms;
-  const now = () => new Date(wallNowMs(runtime)).toISOString();
-  const before = run.record ?? DUE;
-  const begun: RunRecord = {
+  run: StoredRun,
+  attempt: Attempt<Result>,
+): Promise<AttemptOutcome> {
+  const { kind, name, moment, finalWrite } = attempt;
+  const { signal } = finalWrite;
+  const now = () => new Date(wallNowMs(context.runtime)).toISOString();
+  const previous = run.record ?? DUE;
+  const started: RunRecord = {
     state: "running",
-    attempt: before.attempt + 1,
-    failures: before.state === "failed" ? 0 : before.failures,
-    crashes: before.crashes + (before.state === "running" ? 1 : 0),
-    ...(before.isManual && { isManual: true }),
-    ...RUNNER,
+    attempt: previous.attempt + 1,
+    failures: previous.state === "failed" ? 0 : previous.failures,
+    crashes: previous.crashes + (previous.state === "running" ? 1 : 0),
+    ...(previous.isManual && { isManual: true }),
+    host: hostname(),
+    pid: process.pid,
     fence: lock.fence.revision,
     startedAt: now(),
   };
-  if (!(await run.replace({ record: begun, guards: lock.guards, patience }))) {
-    return OVERTAKEN;
+  if (!(await run.replace(started, { guards: lock.guards, signal }))) return { kind: "superseded" };
+  const finish = async (changes: Partial<RunRecord>, write: WriteOptions, end: AttemptOutcome) =>
+    (await run.replace({ ...started, endedAt: now(), ...changes }, write))
+      ? end
+      : ({ kind: "superseded" } as const);
+
+  const timeout = new AbortController();
+  const cancel = attempt.cancel ?? context.closed;
+  using stop = OwnershipSignal.following(lock.signal, cancel, timeout.signal);
+  const committed: Op<unknown>[] = [];
+  const facts = { name, attempt: started.attempt };
+  const current = jobRun({ ...facts, moment, lock, signal: stop.signal }, committed);
+  const job = () => runObserved({ ...facts, kind }, () => attempt.job(current));
+  let value: Result;
+  try {
+    lock.assert(); // The response to the write may have been late.
+    value = await withTimeout(context, attempt, timeout, () => runHeld(context, lock, job));
+  } catch (thrown) {
+    const error: unknown = timeout.signal.aborted ? timeout.signal.reason : thrown;
+    // The record stays "running", so that the next process counts a crash.
+    if (!timeout.signal.aborted && lock.loss() !== null) return { kind: "interrupted", error };
+    const wasStopped = !timeout.signal.aborted && stop.signal.aborted;
+    if (wasStopped && attempt.isRestartable) {
+      await run.replace({ ...started, state: "due", endedAt: now() }, { signal }).catch(() => {});
+      return { kind: "interrupted", error };
+    }
+    const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+    const failure = { failures: started.failures + 1, error: text.slice(0, ERROR_TEXT_MAX) };
+    return await (wasStopped || failure.failures > attempt.retries
+      ? finish({ ...failure, state: "failed" }, finalWrite, { kind: "failed", error })
+      : finish({ ...failure, state: "due" }, { signal }, { kind: "retry", error }));
   }
-  const late = new AbortController();
-  using ending = new JointSignal(lock.signal, terms.stop, late.signal);
-  const { signal } = ending;
-  const current = new RunUnderLock(terms.name, begun.attempt, terms.moment, lock, signal);
-  const observed = { kind: terms.kind, name: terms.name, attempt: begun.attempt };
-  const result = await resultOf(context, late, terms, () =>
-    runObserved(observed, () => body(current)),
-  );
-  const ended = { ...begun, endedAt: now() };
-  if (result.kind === "returned") {
-    const record: RunRecord = { ...ended, state: "done", ...terms.stored(result.value) };
-    const ops = [...terms.lastOps, ...current.ops];
-    const leaseId = await terms.lease?.();
-    return (await run.replace({ record, ops, leaseId, patience })) ? { kind: "done" } : OVERTAKEN;
-  }
-  const { error } = result;
-  const wasToldToEnd = signal.aborted || lock.loss() !== null;
-  if (result.kind === "threw" && wasToldToEnd) {
-    await run.replace({ record: { ...ended, state: "due" }, patience }).catch(() => {}); // Else it counts as crashed.
-    return { kind: "cut-off", error };
-  }
-  const failures = begun.failures + 1;
-  const isFinal = failures > terms.failuresMax;
-  const state = isFinal ? "failed" : "due";
-  const record: RunRecord = { ...ended, state, failures, error: errorText(error) };
-  const ops = isFinal ? terms.lastOps : [];
-  return (await run.replace({ record, ops, patience }))
-    ? { kind: "failed", error, isFinal }
-    : OVERTAKEN;
+  const write = { ...finalWrite, ops: [...(finalWrite.ops ?? []), ...committed] };
+  return await finish({ state: "done", ...attempt.codec.encode(value) }, write, { kind: "done" });
 }
 
-type BodyResult<Result> =
-  | { readonly kind: "returned"; readonly value: Result }
-  | { readonly kind: "threw"; readonly error: unknown }
-  | { readonly kind: "timed-out"; readonly error: unknown };
-
-/** Settles when the body has, or gives it up a while after its time was over. Never rejects. */
-function resultOf<Result>(
+/** Aborts `timeout` when the time is up, and rejects if the job has not settled {@link OVERRUN_MS} later. */
+async function withTimeout<Result>(
   { runtime: { clock } }: ClientContext,
-  late: AbortController,
-  { name, timeoutMs }: AttemptTerms<Result>,
-  body: () => Promise<Result>,
-): Promise<BodyResult<Result>> {
-  return new Promise((resolve) => {
-    let timer: Timer | null = null;
-    const settle = (result: BodyResult<Result>) => {
-      timer?.cancel();
-      resolve(result);
-    };
-    const endLate = (): BodyResult<Result> => ({ kind: "timed-out", error: late.signal.reason });
-    if (timeoutMs !== null) {
-      const message = `${JSON.stringify(name)} ran for longer than its timeout of ${Math.round(timeoutMs)} ms`;
-      timer = clock.setTimer(timeoutMs, () => {
-        late.abort(new ConclaveError("TIMEOUT", "unknown", message));
-        timer = clock.setTimer(OVERRUN_MS, () => {
-          const grace = `${OVERRUN_MS / 1_000} s after it was told to end`;
-          process.emitWarning(`${message}; ${grace} it is given up, though it may still work`, {
-            code: "CONCLAVE_JOB",
-          });
-          resolve(endLate());
-        });
-      });
-    }
-    body().then(
-      (value) => settle({ kind: "returned", value }),
-      (error: unknown) => settle(late.signal.aborted ? endLate() : { kind: "threw", error }),
-    );
+  { name, timeoutMs }: Attempt<Result>,
+  timeout: AbortController,
+  job: () => Promise<Result>,
+): Promise<Result> {
+  if (timeoutMs === undefined) return await job();
+  const abandoned = deferred<never>();
+  const message = `${JSON.stringify(name)} ran for longer than its timeout of ${Math.round(timeoutMs)} ms`;
+  let timer = clock.setTimer(timeoutMs, () => {
+    timeout.abort(new ConclaveError("TIMEOUT", "unknown", message));
+    timer = clock.setTimer(OVERRUN_MS, () => {
+      const warning = `${message} and did not stop within ${OVERRUN_MS / 1_000} s; it may still be running`;
+      process.emitWarning(warning, { code: "CONCLAVE_JOB" });
+      abandoned.reject(timeout.signal.reason);
+    });
   });
+  try {
+    // Deadlock detection follows the async stack trace, which passes through Promise.race.
+    return await Promise.race([job(), abandoned.promise]);
+  } finally {
+    timer.cancel();
+  }
 }

@@ -1,35 +1,28 @@
-import { OperationLimit, pause } from "../abort.ts";
-import { must, mustCount, type Rules } from "../arguments.ts";
+import { OperationLimit } from "../abort.ts";
+import { must, type Rules } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import type { KeyCodec } from "../kv/typed-key.ts";
-import {
-  CALL_RULES,
-  type CallOptions,
-  type Duration,
-  durationMs,
-  leaseTtlMs,
-  limitsOf,
-} from "../limits.ts";
+import { CALL_RULES, type CallOptions, type Duration, leaseTtlMs, limitsOf } from "../limits.ts";
 import { Locks } from "../locks/locks.ts";
 import type { Lock } from "../locks/options.ts";
-import { Backoff, retry } from "../retry.ts";
-import { type AttemptTerms, attemptRun, type Ended } from "./attempt.ts";
+import { retry } from "../retry.ts";
+import { acquireRunLock, jobRetries, runAttempt, waitBeforeRetry } from "./attempt.ts";
+import { maybeExpire, OnceSweeper } from "./expiry.ts";
+import { onceKeys } from "./format.ts";
 import type { JobRun } from "./job-run.ts";
-import { type OnceKeys, onceKeys } from "./keys.ts";
-import { ResultStore } from "./result.ts";
-import { RunKey } from "./run-record.ts";
-import { FinalRecord, takeTurn } from "./turn.ts";
+import { ResultCodec } from "./result-codec.ts";
+import { StoredRun } from "./stored-run.ts";
 
 /**
- * How {@link Client.once} runs and remembers. All of it is optional.
+ * Options of {@link Client.once}.
  *
  * @example
  * ```ts
  * const stop = new AbortController();
  * const total = await client.once("import/2026-12", async () => 42, {
  *   signal: stop.signal,
- *   timeout: "10m", // for the waiting and the import
+ *   timeout: "10m", // for the wait and the import together
  *   retries: 3,
  *   backoff: "5s",
  *   keep: "30d", // then it may run again
@@ -42,149 +35,95 @@ import { FinalRecord, takeTurn } from "./turn.ts";
  * ```
  */
 export interface OnceOptions<Result = unknown> {
-  /** How the result is written, as text, and read. Default: JSON, with bigints kept exact. */
+  /** Converts the result to and from text. Default: JSON, with exact bigints. */
   readonly codec?: KeyCodec<Result>;
-  /** How often it is begun anew after the function threw. Default 0. */
+  /** Attempts after the first, if the function throws. Default 0. */
   readonly retries?: number;
-  /** Before the first of these; doubles from there, up to a minute. Default `"1s"`. */
+  /** The delay before the first retry. It doubles up to a minute. Default `"1s"`. */
   readonly backoff?: Duration;
-  /** How long the result is remembered, by the server's clock. Default: until it is forgotten. */
+  /** How long the record of the result or the failure is kept. Default: until {@link Client.forgetOnce}. */
   readonly keep?: Duration;
-  /** For the whole call: the waiting for another's run, and the run here. Default: as long as it takes. */
+  /** For the whole call: waiting for another process, and running the function. Default: none. */
   readonly timeout?: Duration;
-  /** Gives the waiting up, and tells a run that is under way here to end: others go on with it. */
+  /** Ends the wait, and tells a run in this process to stop. Another caller then starts it again. */
   readonly signal?: AbortSignal;
 }
 
 const RULES: Rules<OnceOptions> = { ...CALL_RULES, codec: 0, retries: 0, backoff: 0, keep: 0 };
 
-/** Longest stored result. As a text within JSON it may take twice that, of the 1.5 MiB that etcd takes in one request. */
+/** The largest stored result. Escaping can double it, and etcd accepts 1.5 MiB in one request. */
 const RESULT_BYTES_MAX = 512 * 1024;
 
-/** The longest pause between attempts at a job that fails, unless the first is longer. */
-const PAUSE_MAX_MS = 60_000;
-
-/** How often a job is repeated after failures, and when. */
-export interface RetryTerms {
-  readonly retries: number;
-  readonly backoffMs: number;
-}
-
-/** @throws TypeError, RangeError */
-export function retryTerms({ retries = 0, backoff = "1s" }: OnceOptions): RetryTerms {
-  mustCount(Number.isSafeInteger(retries) && retries >= 0, "retries", "0 or more", retries);
-  return { retries, backoffMs: durationMs(backoff, "backoff") };
-}
-
-/** Waits after the given failure, the first being 1. */
-export async function pauseAfter(
-  failures: number,
-  { backoffMs }: RetryTerms,
-  { runtime: { clock, prng } }: ClientContext,
-  signal: AbortSignal,
-): Promise<void> {
-  const fullMs = Math.min(backoffMs * 2 ** (failures - 1), Math.max(PAUSE_MAX_MS, backoffMs));
-  await pause(clock, new Backoff(prng, fullMs, fullMs).nextDelayMs(), signal);
-}
-
-/** See {@link Client.once}. */
+/** See {@link Client.once}. Deadlock detection needs an `await` at every step from here to the lock request. */
 export async function once<Result>(
   context: ClientContext,
   name: string,
-  body: (run: JobRun) => Result | Promise<Result>,
+  job: (run: JobRun) => Result | Promise<Result>,
   options: OnceOptions<Result>,
 ): Promise<Result> {
   const limits = limitsOf(options, RULES);
-  must(typeof body === "function", "body", "a function, before the options", body);
-  const { clock } = context.runtime;
-  const retrying = retryTerms(options);
-  const results = new ResultStore(options.codec, RESULT_BYTES_MAX);
-  const keepMs = options.keep === undefined ? null : leaseTtlMs(options.keep, "keep");
+  must(typeof job === "function", "body", "a function, before the options", job);
+  const { runtime, lifecycle } = context;
+  const { clock } = runtime;
+  const retries = jobRetries(options);
+  const codec = new ResultCodec(options.codec, RESULT_BYTES_MAX);
+  const keepMs = options.keep === undefined ? undefined : leaseTtlMs(options.keep, "keep");
   const keys = onceKeys(name);
-  const endMs = limits.timeoutMs === undefined ? null : clock.nowMs() + limits.timeoutMs;
+  const deadlineMs = limits.timeoutMs === undefined ? null : clock.nowMs() + limits.timeoutMs;
   using limit = new OperationLimit(clock, `once ${JSON.stringify(name)}`, limits);
   const { signal } = limit;
-  const run = new RunKey(context, keys.record);
+  const run = new StoredRun(context, keys.record);
   await run.read(signal);
-  const askedAt = run.seenAt;
-  const terms = (): AttemptTerms<Result> => ({
-    kind: "once",
-    name,
-    moment: new Date(0),
-    timeoutMs: endMs === null ? null : Math.max(0, endMs - clock.nowMs()),
-    stop: limits.signal ?? context.closed,
-    patience: signal,
-    failuresMax: retrying.retries,
-    stored: (value) => results.write(value),
-    lastOps: [],
-    lease: async () => (keepMs === null ? undefined : grantFor(context, keepMs, signal)),
-  });
+  const expire = () => maybeExpire(context, run.pair, keepMs ?? 0, signal);
+  if (await retry(runtime, { signal }, expire)) await run.read(signal);
+  const calledAt = run.revision;
+  // A failure counts only for the callers that waited for it. A later call tries again.
+  const isSettled = ({ record, modRevision } = run) =>
+    record?.state === "done" || (record?.state === "failed" && modRevision > calledAt);
 
-  for (;;) {
-    const { record } = run;
-    if (record !== null && isDecided(run, askedAt)) {
-      if (record.state === "done") return results.read(name, record);
-      const who = `attempt ${record.attempt}, by process ${record.pid} on ${record.host}`;
-      const message = `${JSON.stringify(name)} failed in ${who}: ${record.error}`;
-      throw new ConclaveError("ABORTED", "unknown", message);
-    }
-    await using lock = await turnOf(context, name, keys, run, askedAt, signal);
-    if (lock === null) continue;
-    const ended = await attemptRun(context, lock, run, terms(), body);
-    if (ended.kind === "failed" && !ended.isFinal) {
-      await pauseAfter(run.record?.failures ?? 1, retrying, context, signal);
-    } else if (isToBeThrown(ended, signal, context)) throw ended.error;
+  while (!isSettled()) {
+    // If the record has changed since it was read, the attempt's first write finds that out.
+    const tryLock = () => new Locks(context).try(keys.lock, { signal, label: name });
+    const free = await retry(runtime, { signal }, tryLock);
+    await using lock = free ?? (await waitForRunner(context, name, run, signal));
+    if (free === null) await run.read(signal);
+    if (lock === null || isSettled()) continue;
+    if (keepMs !== undefined) context.shared(OnceSweeper).sweepIfDue(keepMs);
+    const outcome = await runAttempt(context, lock, run, {
+      ...{ kind: "once", name, moment: new Date(0), job, codec, retries: retries.retries },
+      timeoutMs: deadlineMs === null ? undefined : Math.max(0, deadlineMs - clock.nowMs()),
+      cancel: limits.signal,
+      isRestartable: true,
+      finalWrite: { signal, keepMs },
+    });
+    if (outcome.kind === "retry") await waitBeforeRetry(context, run, retries, signal);
+    if (outcome.kind === "failed") throw outcome.error;
+    const isCancelled = signal.aborted || lifecycle.signal.aborted;
+    if (outcome.kind === "interrupted" && isCancelled) throw outcome.error;
   }
+  const record = run.record!;
+  if (record.state === "done") return codec.decode(name, record);
+  const where = `attempt ${record.attempt}, by process ${record.pid} on ${record.host}`;
+  const message = `${JSON.stringify(name)} failed in ${where}: ${record.error}`;
+  throw new ConclaveError("ABORTED", "unknown", message);
 }
 
-/** Whether its result is there. A failure is one for those who waited for it; who asks later tries anew. */
-function isDecided({ record, modRevision }: RunKey, askedAt: number): boolean {
-  return record?.state === "done" || (record?.state === "failed" && modRevision > askedAt);
-}
-
-/** What a run was cut off from by the loss of its lock is gone on with, here or elsewhere. */
-function isToBeThrown(
-  ended: Ended,
-  signal: AbortSignal,
-  { closed, lifecycle }: ClientContext,
-): ended is Extract<Ended, { readonly error: unknown }> {
-  if (ended.kind === "failed") return true;
-  const isGivenUp = signal.aborted || closed.aborted || lifecycle.signal.aborted;
-  return ended.kind === "cut-off" && isGivenUp;
-}
-
-/** The lock, with the record as it is under it; or null, with the record as somebody else has left it. */
-async function turnOf(
+/** Waits for the lock. @returns null if the run finishes first */
+async function waitForRunner(
   context: ClientContext,
-  name: string,
-  keys: OnceKeys,
-  run: RunKey,
-  askedAt: number,
+  label: string,
+  run: StoredRun,
   signal: AbortSignal,
 ): Promise<Lock | null> {
-  const free = await retry(context.runtime, { signal }, () =>
-    new Locks(context).try(keys.lock, { signal, label: name }),
-  );
-  if (free !== null) return free; // If the record has changed, the attempt finds it so.
-  using final = new FinalRecord(context, keys.record, run.seenAt);
-  const lock = await takeTurn(context, keys.lock, name, final.signal, signal);
-  let isMine = false;
+  const finished = new AbortController();
+  const finish = () => finished.abort();
+  run.untilFinal(finished.signal).then(finish, finish);
   try {
-    await run.read(signal);
-    isMine = !isDecided(run, askedAt);
+    const { lock } = onceKeys(label);
+    return await acquireRunLock(context, { lock, label }, finished.signal, signal);
   } finally {
-    if (!isMine) await lock?.release();
+    finish();
   }
-  return isMine ? lock : null;
-}
-
-async function grantFor(
-  { leases, runtime }: ClientContext,
-  ttlMs: number,
-  signal: AbortSignal,
-): Promise<bigint> {
-  const { leaseId } = await retry(runtime, { signal }, () => leases.grant(ttlMs));
-  return leaseId;
 }
 
 /** See {@link Client.forgetOnce}. */
@@ -199,7 +138,7 @@ export async function forgetOnce(
   const keys = onceKeys(name);
   await using lock = await new Locks(context).try(keys.lock, { signal, label: name });
   if (lock === null) {
-    const message = `${JSON.stringify(name)} is under way; wait for its end before it is forgotten`;
+    const message = `${JSON.stringify(name)} is running; wait for it to finish, then forget it`;
     throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
   }
   const { deleted } = await lock.kv.delete(keys.record, { signal });

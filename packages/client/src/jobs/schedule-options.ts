@@ -1,22 +1,25 @@
 import { checkOptions, must, mustCount, type Rules } from "../arguments.ts";
 import type { KeyCodec } from "../kv/typed-key.ts";
-import { type Duration, durationMs } from "../limits.ts";
+import { type Duration, timeoutMsOf } from "../limits.ts";
+import { type JobRetries, jobRetries } from "./attempt.ts";
+import { CronTimes } from "./cron-times.ts";
+import { type ScheduleKeys, scheduleKeys } from "./format.ts";
 import type { ScheduledRun } from "./job-run.ts";
-import { type RetryTerms, retryTerms } from "./once.ts";
+import { ResultCodec } from "./result-codec.ts";
 
-/** What becomes of moments that nobody was there for, or that came while an earlier run was under way. */
+/** Which runs are made up for after no process was available, or after an earlier run was still in progress. */
 export type Missed = "none" | "latest" | "all";
 
 /**
- * How {@link Client.schedule} runs a job. All of it is optional. Processes that share a schedule give the same options.
+ * Options of {@link Client.schedule}. All processes that share a schedule should give the same options.
  *
  * @example
  * ```ts
- * const ending = new AbortController();
+ * const stop = new AbortController();
  * await using invoices = client.schedule("invoices", "0 3 1 * *", async () => 12, {
- *   signal: ending.signal,
+ *   signal: stop.signal,
  *   timezone: "Europe/Berlin",
- *   missed: "all", // a month that was missed is made up for
+ *   missed: "all", // a missed month is made up for
  *   overlap: false,
  *   retries: 3,
  *   backoff: "1m",
@@ -30,37 +33,38 @@ export type Missed = "none" | "latest" | "all";
  * ```
  */
 export interface ScheduleOptions<Result = unknown> {
-  /** Whose time of day the pattern means, with its summer time. Default `"UTC"`, on every machine. */
+  /** The IANA time zone of the pattern. Default `"UTC"`, on every machine. */
   readonly timezone?: string;
   /**
-   * What becomes of a moment that nobody was there for (deploys, outages), or, without `overlap`, that came while another run was under way.
-   * - `"none"`: it is left out, once it is a minute ago
-   * - `"latest"` (the default): the last of them runs as soon as somebody is there and nothing else runs
-   * - `"all"`: each of them runs, one after the other
+   * What happens to runs that were missed during a deploy or an outage or, without `overlap`, during another run.
+   * - `"none"`: they are skipped, once they are a minute late
+   * - `"latest"` (the default): the most recent one runs as soon as possible
+   * - `"all"`: all of them run, in order
    */
   readonly missed?: Missed;
-  /** Whether a run may begin while another one is under way, anywhere. Default false. */
+  /** Whether a run may start while another is in progress in any process. Default false. */
   readonly overlap?: boolean;
-  /** How often a run is repeated after the job threw or took too long. Default 0. */
+  /** Attempts after the first, if the job throws or times out. Default 0. */
   readonly retries?: number;
-  /** Before the first of these; doubles from there, up to a minute. Default `"1s"`. */
+  /** The delay before the first retry. It doubles up to a minute. Default `"1s"`. */
   readonly backoff?: Duration;
-  /**
-   * For one attempt. Then its signal aborts, and ten seconds later it has failed, even if the job goes on. Default: as long as it takes.
-   */
+  /** For one attempt. Its signal aborts then, and ten seconds later it has failed, even if the job continues. Default: none. */
   readonly timeout?: Duration;
   /**
-   * What becomes of a run whose process crashed or lost its lock: `"rerun"` (the default) begins it again elsewhere, with `run.attempt`
-   * larger by 1, at most five times; `"leave"` records it as failed, for jobs that must not be begun twice.
+   * What happens to a run whose process crashed, lost its lock or was told to stop. `"rerun"` (the default) starts it again,
+   * until it has crashed five times. `"leave"` records it as failed, for jobs that must not start twice.
    */
   readonly crashed?: "rerun" | "leave";
-  /** How many runs are remembered, with their results. 10 to 10,000; default 100. */
+  /** The number of run records that are kept. 10 to 10,000; default 100. */
   readonly history?: number;
-  /** How results are written, as text. Default: JSON. */
+  /** Converts results to text. Default: JSON. */
   readonly codec?: KeyCodec<Result>;
-  /** Told, in the process that ran it, of each attempt that failed. Default: a process warning. */
+  /**
+   * Called for each failed attempt, in the process that ran it. Also called for errors that the schedule retries in the
+   * background, such as a wrong password; `run.moment` is then the current time. Default: a process warning.
+   */
   readonly onError?: (error: unknown, run: Pick<ScheduledRun, "name" | "moment">) => void;
-  /** Ends the schedule in this process, and tells a run that is under way here to end: others go on with it. */
+  /** Closes the schedule in this process, and tells a run in progress here to stop. See `crashed` for what follows. */
   readonly signal?: AbortSignal;
 }
 
@@ -78,45 +82,51 @@ const RULES: Rules<ScheduleOptions> = {
   signal: "signal",
 };
 
-const HISTORY_DEFAULT = 100;
-/** Fewer records would tell too little of what has run: see {@link scheduleKeys}, `floor`. Count. */
+/** With fewer records, a clock that is briefly wrong would raise the floor into the future. Count. */
 const HISTORY_MIN = 10;
 const HISTORY_MAX = 10_000;
+/** The largest stored result of one run. */
+const RESULT_BYTES_MAX = 16 * 1024;
 
-/** Options, checked, in ms. */
-export interface ScheduleTerms extends RetryTerms {
+export type Job<Result> = (run: ScheduledRun) => Result | Promise<Result>;
+
+/** The validated arguments of {@link Client.schedule}. */
+export interface ResolvedSchedule<Result> extends JobRetries {
+  readonly name: string;
+  readonly keys: ScheduleKeys;
+  readonly times: CronTimes;
+  readonly job: Job<Result>;
+  readonly codec: ResultCodec<Result>;
   readonly missed: Missed;
-  readonly overlaps: boolean;
-  readonly timeoutMs: number | null;
-  readonly isRerun: boolean;
+  readonly overlap: boolean;
+  readonly timeoutMs: number | undefined;
+  readonly isRestartable: boolean;
   readonly history: number;
-  readonly onError: NonNullable<ScheduleOptions["onError"]>;
-  readonly signal: AbortSignal | undefined;
+  readonly onError: ScheduleOptions["onError"];
+  readonly cancel: AbortSignal | undefined;
 }
 
-/** @throws TypeError or RangeError naming what is wrong */
-export function scheduleTerms(options: ScheduleOptions<never>): ScheduleTerms {
+/** @throws TypeError, RangeError */
+export function resolveSchedule<Result>(
+  name: string,
+  cron: string,
+  job: Job<Result>,
+  options: ScheduleOptions<Result>,
+): ResolvedSchedule<Result> {
+  must(typeof job === "function", "job", "a function, after the cron pattern", job);
   checkOptions(options, RULES);
-  const { missed = "latest", overlap = false, timeout, crashed = "rerun" } = options;
-  const { history = HISTORY_DEFAULT, onError = warnOfFailure } = options;
+  const { missed = "latest", overlap = false, history = 100, timeout, onError } = options;
   must(typeof overlap === "boolean", "overlap", "true or false", overlap);
   const isCount = Number.isSafeInteger(history) && history >= HISTORY_MIN && history <= HISTORY_MAX;
   mustCount(isCount, "history", `a whole number from ${HISTORY_MIN} to ${HISTORY_MAX}`, history);
   return {
-    ...retryTerms(options),
-    missed,
-    overlaps: overlap,
-    timeoutMs: timeout === undefined ? null : durationMs(timeout, "timeout"),
-    isRerun: crashed === "rerun",
-    history,
-    onError: onError ?? warnOfFailure,
-    signal: options.signal,
+    ...{ name, job, missed, overlap, history, ...jobRetries(options) },
+    timeoutMs: timeout === undefined ? undefined : timeoutMsOf(timeout),
+    times: new CronTimes(cron, options.timezone),
+    codec: new ResultCodec(options.codec, RESULT_BYTES_MAX),
+    keys: scheduleKeys(name),
+    isRestartable: options.crashed !== "leave",
+    onError: onError ?? undefined,
+    cancel: options.signal,
   };
-}
-
-function warnOfFailure(error: unknown, { name, moment }: Pick<ScheduledRun, "name" | "moment">) {
-  const what = `the job ${JSON.stringify(name)} of ${moment.toISOString()} failed`;
-  process.emitWarning(`${what}: ${error instanceof Error ? error.stack : error}`, {
-    code: "CONCLAVE_JOB",
-  });
 }

@@ -1,18 +1,24 @@
-import type { CallOptions } from "../limits.ts";
-import type { RunReport, RunsOptions } from "./reports.ts";
+import { OperationLimit } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
+import { ConclaveError } from "../errors.ts";
+import { compare } from "../kv/compare.ts";
+import { op } from "../kv/op.ts";
+import { type CallOptions, limitsOf } from "../limits.ts";
+import { wallNowMs } from "../runtime.ts";
+import { isFinal, type RunReport, reportOf, scheduleKeys } from "./format.ts";
+import { Runner } from "./runner.ts";
+import type { ResolvedSchedule } from "./schedule-options.ts";
+import { StoredRun } from "./stored-run.ts";
 
-/** What does the work, and is loaded when a schedule is made. */
-export interface Scheduling {
-  next(): Date | null;
-  runs(options: RunsOptions): Promise<readonly RunReport[]>;
-  runNow(options: CallOptions): Promise<RunReport>;
-  stop(): Promise<void>;
+/** Options of {@link Schedule.runs}. */
+export interface RunsOptions extends CallOptions {
+  /** The largest number of runs to return. Default 10. */
+  readonly limit?: number;
 }
 
 /**
- * A job that runs by a timetable, once for all processes that schedule it. Made by {@link Client.schedule}.
- *
- * Disposing of it is {@link stop}.
+ * A job that runs on a cron pattern, once for all processes that schedule it. Created by {@link Client.schedule}. If an
+ * argument of that call was invalid, every method rejects with a TypeError or RangeError.
  *
  * @example
  * ```ts
@@ -22,24 +28,32 @@ export interface Scheduling {
  * ```
  */
 export class Schedule implements AsyncDisposable {
-  /** Rejects for wrong arguments, and the process hears of it, for nobody need ask for anything. */
-  readonly #scheduler: Promise<Scheduling>;
+  readonly #context: ClientContext;
+  /** Rejected if an argument is invalid. The rejection is deliberately unhandled unless a method is called. */
+  readonly #runner: Promise<Runner<unknown>>;
 
-  /** @internal */
-  constructor(scheduler: Promise<Scheduling>) {
-    this.#scheduler = scheduler;
+  /** @internal @param entry the function that the user called; the stack trace of an invalid argument starts at its caller */
+  constructor(context: ClientContext, resolve: () => ResolvedSchedule<unknown>, entry: () => void) {
+    this.#context = context;
+    try {
+      this.#runner = Promise.resolve(new Runner(context, resolve()));
+    } catch (error) {
+      Error.captureStackTrace(error as Error, entry);
+      this.#runner = Promise.reject(error);
+    }
   }
 
   /**
-   * The next moment of the timetable, by the clock of this machine; null if there is none.
-   * @throws TypeError or RangeError for wrong arguments of {@link Client.schedule}
+   * The next scheduled time by this machine's clock; null if there is none.
+   * @throws TypeError or RangeError for an invalid argument of {@link Client.schedule}
    */
   async next(): Promise<Date | null> {
-    return (await this.#scheduler).next();
+    const { times } = (await this.#runner).schedule;
+    return times.after(new Date(wallNowMs(this.#context.runtime)));
   }
 
   /**
-   * The last runs, in whatever process, the newest first.
+   * The most recent runs of all processes, newest first.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    * @example
    * ```ts
@@ -50,33 +64,81 @@ export class Schedule implements AsyncDisposable {
    * ```
    */
   async runs(options: RunsOptions = {}): Promise<readonly RunReport[]> {
-    return (await this.#scheduler).runs(options);
+    const { keys } = (await this.#runner).schedule;
+    const { items } = await this.#context.kv.getAll(
+      { prefix: keys.runs },
+      { ...options, limit: options.limit ?? 10, sort: { by: "key", order: "descend" } },
+    );
+    return items.map(reportOf);
   }
 
   /**
-   * Runs the job now, once, in one of its processes, and resolves to how that ended. Without `overlap` it waits for the run under way.
-   * @param options end the waiting, and not the run
-   * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
+   * Runs the job now in one of its processes, and resolves to the record of that run. Without `overlap`, the run waits for
+   * one that is in progress.
+   * @param options limit the wait, not the run
+   * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED; ABORTED if the record is deleted before it is read
    */
   async runNow(options: CallOptions = {}): Promise<RunReport> {
-    return (await this.#scheduler).runNow(options);
+    const runner = await this.#runner;
+    using limit = new OperationLimit(this.#context.runtime.clock, "the run", limitsOf(options));
+    const key = runner.schedule.keys.runs + (await runner.request(limit.signal));
+    const run = new StoredRun(this.#context, key);
+    while ((await run.read(limit.signal)) !== null) {
+      if (isFinal(run.record!)) return reportOf(run.pair!);
+      await run.untilFinal(limit.signal);
+    }
+    throw new ConclaveError("ABORTED", "unknown", `the record of the run was deleted: ${key}`);
   }
 
   /**
-   * Begins nothing new in this process, and resolves when its runs have ended. Other processes go on.
-   * @throws what ended the schedule before: ConclaveError PERMISSION_DENIED, UNAUTHENTICATED, INVALID_ARGUMENT
+   * Starts no further run in this process, and resolves when its runs have ended. Other processes continue.
+   * @throws TypeError or RangeError for an invalid argument of {@link Client.schedule}
    * @example
    * ```ts
    * const report = client.schedule("report", "0 3 * * *", async () => "sent");
-   * process.once("SIGTERM", () => void report.stop()); // the run under way here may end
-   * await report.stop();
+   * process.once("SIGTERM", () => void report.close()); // a run in progress may finish
+   * await report.close();
    * ```
    */
-  async stop(): Promise<void> {
-    await (await this.#scheduler).stop();
+  async close(): Promise<void> {
+    await (await this.#runner).close();
+  }
+
+  /**
+   * @deprecated Use {@link close}.
+   * @throws as `close` does
+   * @example
+   * ```ts
+   * await client.schedule("report", "0 3 * * *", async () => "sent").stop();
+   * ```
+   */
+  stop(): Promise<void> {
+    return this.close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.stop();
+    return this.close();
   }
+}
+
+/** See {@link Client.removeSchedule}. */
+export async function removeSchedule(
+  context: ClientContext,
+  name: string,
+  options: CallOptions,
+): Promise<boolean> {
+  const { definition, floor, runs, open, lock } = scheduleKeys(name);
+  const done = await context
+    .txn()
+    .if(compare({ prefix: `${lock}/` }).absent(), compare({ prefix: `${lock}@` }).absent())
+    .then(
+      op.delete(definition),
+      op.delete(floor),
+      op.deleteAll({ prefix: runs }),
+      op.deleteAll({ prefix: open }),
+    )
+    .commit(options);
+  if (done.succeeded) return done.results.some(({ deleted }) => deleted > 0);
+  const message = `the schedule ${JSON.stringify(name)} is running; close it in every process, then remove it`;
+  throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
 }

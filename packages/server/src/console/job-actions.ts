@@ -5,7 +5,7 @@ import {
   onceKeys,
   pausedText,
   QueueKeys,
-  recordByHand,
+  requestRun,
   scheduleKeys,
 } from "@conclave/client/internal";
 import type { Action } from "@conclave/console";
@@ -31,7 +31,7 @@ const JOB_ACTIONS: JobActions = {
     const signal = AbortSignal.timeout(RECORD_MS);
     const seen = revision(createRevision);
     const run = { nowMs: Date.now(), signal, seen };
-    if ((await recordByHand(client, scheduleKeys(name), run)) === null) throw GONE;
+    if ((await requestRun(client, scheduleKeys(name), run)) === null) throw GONE;
   },
   "forget-once": async ({ name, modRevision }, client) => {
     // The lock only has to be free: its next holder finds that there is no record.

@@ -2,26 +2,26 @@ import { ConclaveError } from "../errors.ts";
 import { bytesFrom, textOf } from "../kv/keys.ts";
 import { type KeyCodec, keyTemplate, type TypedKey } from "../kv/typed-key.ts";
 import type { StandardSchema } from "../kv/value-codec.ts";
-import type { RunRecord } from "./run-record.ts";
+import type { RunRecord } from "./format.ts";
 
-/** Takes everything that JSON can hold. */
+/** Accepts any JSON value. */
 const ANYTHING: StandardSchema<unknown> = {
   "~standard": { version: 1, vendor: "conclave", validate: (value) => ({ value }) },
 };
 
-/** How the results of one job are stored, within their records. */
-export class ResultStore<Result> {
+/** Converts between the result of a job and the fields of its record. */
+export class ResultCodec<Result> {
   readonly #codec: TypedKey<Result>;
   readonly #sizeBytesMax: number;
 
-  /** @throws TypeError for what is no codec */
+  /** @throws TypeError for an invalid codec */
   constructor(codec: KeyCodec<Result> | undefined, sizeBytesMax: number) {
     this.#codec = keyTemplate("result", codec ?? (ANYTHING as StandardSchema<Result>))();
     this.#sizeBytesMax = sizeBytesMax;
   }
 
   /** Never throws: the job is done, whatever it returned. */
-  write(value: Result): Pick<RunRecord, "result" | "error"> {
+  encode(value: Result): Pick<RunRecord, "result" | "error"> {
     if (value === undefined) return {};
     try {
       const bytes = bytesFrom(this.#codec.encode(value));
@@ -33,8 +33,8 @@ export class ResultStore<Result> {
     }
   }
 
-  /** @throws ConclaveError ABORTED if the result could not be stored, INVALID_VALUE if the codec does not take it */
-  read(name: string, { result, error }: RunRecord): Result {
+  /** @throws ConclaveError ABORTED if the result could not be stored, INVALID_VALUE if the codec rejects it */
+  decode(name: string, { result, error }: RunRecord): Result {
     if (error !== undefined) {
       const message = `${JSON.stringify(name)} is done, but ${error}`;
       throw new ConclaveError("ABORTED", "unknown", message);

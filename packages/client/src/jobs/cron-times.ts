@@ -1,16 +1,21 @@
 import { Cron } from "croner";
 import { must } from "../arguments.ts";
 
-/** Machines are in different zones, and have to mean the same moments. */
+/** Machines in different time zones must compute the same moments. */
 const TIMEZONE_DEFAULT = "UTC";
+/**
+ * A pattern without a wildcard or step in its time fields, such as `30 2,14 * * *`, names fixed times of day: each runs once
+ * when daylight saving time starts or ends. `0/15` is accepted for `0-59/15`, as in Quartz and @nestjs/schedule.
+ */
+const DIALECT = { fixedTimeRule: "no-wildcard", sloppyRanges: true } as const;
 
-/** The moments of a cron pattern in a time zone, as croner computes them; summer time included. All are whole seconds. */
-export class Timetable {
+/** The moments that match a cron pattern in a time zone. All are whole seconds. */
+export class CronTimes {
   readonly pattern: string;
   readonly timezone: string;
   readonly #cron: Cron;
 
-  /** @throws TypeError or RangeError for a pattern or zone that croner refuses, or a pattern that has no moment */
+  /** @throws TypeError or RangeError for an invalid pattern or time zone, or a pattern that never matches */
   constructor(pattern: string, timezone: string = TIMEZONE_DEFAULT) {
     must(typeof pattern === "string", "cron", 'a pattern such as "0 3 * * *"', pattern);
     must(typeof timezone === "string", "timezone", 'such as "Europe/Berlin"', timezone);
@@ -25,7 +30,7 @@ export class Timetable {
     this.pattern = pattern;
     this.timezone = timezone;
     try {
-      this.#cron = new Cron(pattern, { paused: true, timezone });
+      this.#cron = new Cron(pattern, { ...DIALECT, paused: true, timezone });
     } catch (refusal) {
       const why = (refusal as Error).message.replace(/^CronPattern: /, "");
       const expected = 'a pattern such as "0 3 * * *"';

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { DUE, runRecordOf } from "./run-record.ts";
+import { DUE, runRecordOf } from "./format.ts";
 
 test.each([
   { text: "", record: DUE },

@@ -1,0 +1,66 @@
+/** The limits and the waiting that barriers and latches share. */
+import type { Event } from "@conclave/wire";
+import { OperationLimit } from "../abort.ts";
+import { mustCount, type RuleTable } from "../arguments.ts";
+import type { ClientContext } from "../context.ts";
+import type { KeyValue } from "../kv/key-value.ts";
+import { type CallOptions, limitsOf } from "../limits.ts";
+import { isTimeout, withFinding } from "../locks/explain-timeout.ts";
+import { retry } from "../retry.ts";
+import { untilEvent } from "../watch/until-event.ts";
+
+/** @throws TypeError, RangeError */
+export function positiveCount(value: number, what: string): number {
+  mustCount(Number.isSafeInteger(value) && value >= 1, what, "a whole number from 1 up", value);
+  return value;
+}
+
+/** Returns the function that validates the options of a call on `name`, and starts its time limit. */
+export function limiterFor({ runtime }: ClientContext, name: string, rules: RuleTable) {
+  return (action: string, options: CallOptions): OperationLimit =>
+    new OperationLimit(
+      runtime.clock,
+      `${action} ${JSON.stringify(name)}`,
+      limitsOf(options, rules),
+    );
+}
+
+export interface KeyWait {
+  /** Whether the wait is over, given the current pair. */
+  isOver(pair: KeyValue | null): boolean;
+  /** What a change of the key means: the wait is over, the key must be read again, or nothing. */
+  onEvent(event: Event): "over" | "read" | null;
+  /** Describes the current state, for the message of a timeout. */
+  describe(): Promise<string | null>;
+}
+
+/** Waits for a state of one key, through any outage, until `limit` aborts or the client shuts down. */
+export async function waitForKey(
+  { kv, hub, namespace, lifecycle, runtime }: ClientContext,
+  key: string,
+  limit: OperationLimit,
+  wait: KeyWait,
+): Promise<void> {
+  limit.alsoEndWith(lifecycle.signal);
+  const { signal } = limit;
+  const read = () => kv.getAll({ key }, { signal });
+  try {
+    for (let isOver = false; !isOver; ) {
+      const { items, revision } = await retry(runtime, { signal }, read);
+      if (wait.isOver(items[0] ?? null)) return;
+      const spec = { ...namespace.rangeOf({ key }), startRevision: revision + 1 };
+      await untilEvent(signal, (resolve, onFailed) => {
+        const onEvents = (events: readonly Event[]) => {
+          for (const event of events) {
+            const meaning = wait.onEvent(event);
+            isOver = meaning === "over";
+            if (meaning !== null) return resolve();
+          }
+        };
+        return [hub.open(spec, { onEvents, onFailed })];
+      });
+    }
+  } catch (error) {
+    throw isTimeout(error) ? await withFinding(error, wait.describe) : error;
+  }
+}

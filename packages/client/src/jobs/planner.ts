@@ -1,0 +1,192 @@
+import type { ClientContext } from "../context.ts";
+import { compare } from "../kv/compare.ts";
+import { op } from "../kv/op.ts";
+import { wallNowMs } from "../runtime.ts";
+import { type Definition, DUE, definitionOf, momentIn, runRecordOf } from "./format.ts";
+import type { ResolvedSchedule } from "./schedule-options.ts";
+import { createRun, StoredRun } from "./stored-run.ts";
+
+/** Unfinished runs of one schedule. Count. Later moments wait. */
+const OPEN_MAX = 100;
+/** A run that is this late counts as missed, ms. Timers, restarts and clock skew cause smaller delays. */
+const LATE_MS = 60_000;
+/** The longest time between two checks of the wall clock, which may have been set, ms. */
+const CLOCK_CHECK_MS = 10_000;
+/** A floor this far in the future indicates a wrong clock, ms. */
+const AHEAD_MS = 60_000;
+/** Records deleted in one transaction. Count. */
+const PRUNED_MAX = 20;
+
+/**
+ * Creates and prunes the run records of a schedule.
+ *
+ * Every process tries to create a record when its own clock reaches a moment, and the first transaction wins. Clocks are never
+ * compared: a fast one starts runs early, and a slow one finds them recorded. The floor stands in for pruned records. A clock
+ * that is ahead for more runs than the history holds moves the floor into the future, and a warning reports that.
+ */
+export class Planner<Result> {
+  readonly #context: ClientContext;
+  readonly #schedule: ResolvedSchedule<Result>;
+  /** This process has dealt with all moments up to here. Null until the schedule is registered. */
+  #cursor: Date | null = null;
+  #since = "";
+  #hasWarned = false;
+
+  constructor(context: ClientContext, schedule: ResolvedSchedule<Result>) {
+    this.#context = context;
+    this.#schedule = schedule;
+  }
+
+  /** Stores the definition, and finds the moment up to which runs are recorded. */
+  async register(signal: AbortSignal): Promise<Date> {
+    const { kv } = this.#context;
+    const { keys, times } = this.#schedule;
+    for (;;) {
+      const now = this.#now();
+      const [definition, floor, last] = await Promise.all([
+        kv.get(keys.definition, { signal }),
+        kv.get(keys.floor, { signal }),
+        this.#lastScheduled(now, signal),
+      ]);
+      const stored = definitionOf(definition?.text ?? "");
+      const isSame = stored.cron === times.pattern && stored.timezone === times.timezone;
+      const since = (isSame && stored.since) || now.toISOString();
+      const { succeeded } = await this.#context
+        .txn()
+        .if(
+          compare({ key: keys.definition }).modRevision.eq(definition?.modRevision ?? 0),
+          compare({ key: keys.floor }).modRevision.eq(floor?.modRevision ?? 0),
+        )
+        .then(this.#putDefinition(since, now), op.put(keys.floor, floor?.text ?? now.toISOString()))
+        .commit({ signal });
+      if (!succeeded) continue;
+      this.#since = since;
+      this.#cursor = new Date([since, floor?.text ?? "", last].sort().at(-1)!);
+      return this.#cursor;
+    }
+  }
+
+  /**
+   * Records the next run that is due, if `openCount` unfinished runs leave room for it.
+   * @returns its moment if this process recorded it and should start it; else the delay until the next call, ms
+   */
+  async advance(openCount: number, signal: AbortSignal): Promise<string | number> {
+    const { times, missed } = this.#schedule;
+    let cursor = this.#cursor ?? (await this.register(signal));
+    const now = this.#now();
+    // A clock that was set back passes moments again. Their records prevent a second run.
+    if (now < cursor) cursor = this.#cursor = now;
+    const due = missed === "all" ? times.after(cursor) : times.latest(now);
+    if (due === null || due > now || due <= cursor) {
+      return Math.min(CLOCK_CHECK_MS, Number(times.after(now) ?? Infinity) - now.getTime());
+    }
+    if (openCount >= OPEN_MAX) return 1_000;
+    const shouldStart = !this.#isTooLate(due) && (await this.#record(due, signal));
+    this.#cursor = due;
+    return shouldStart ? due.toISOString() : 0;
+  }
+
+  /** Deletes the oldest records beyond the history, and raises the floor to them. */
+  async prune(signal: AbortSignal): Promise<void> {
+    if (this.#cursor === null) return;
+    const { keys, times, history } = this.#schedule;
+    // Manual runs can be later than moments that are still to be recorded, and the floor must stay below those.
+    const unrecorded = times.after(this.#cursor);
+    const { items, count } = await this.#context.kv.getAll(
+      { prefix: keys.runs },
+      { signal, keysOnly: true, limit: PRUNED_MAX, sort: { by: "key", order: "ascend" } },
+    );
+    const moments = items
+      .slice(0, Math.max(0, count - history))
+      .map(({ keyText }) => momentIn(keyText))
+      .filter((moment) => unrecorded === null || new Date(moment) < unrecorded);
+    const highest = moments.at(-1);
+    if (highest === undefined) return;
+    await this.#context
+      .txn()
+      .if(
+        compare({ key: keys.floor }).value.lt(highest),
+        compare({ from: keys.open, to: `${keys.open}${highest}\0` }).absent(),
+      )
+      .then(op.put(keys.floor, highest), ...moments.map((each) => op.delete(keys.runs + each)))
+      .commit({ signal });
+  }
+
+  /** Skips a run that was recorded but not started in time, if `missed` is `"none"`. @returns whether it did */
+  async maybeSkipLate(moment: string, signal: AbortSignal): Promise<boolean> {
+    const isLate = this.#isTooLate(new Date(moment));
+    return isLate && (await this.#maybeSkip(moment, "nobody was there in time", signal));
+  }
+
+  /** The last recorded moment up to `now`, or `""`. A manual run does not show that the moments before it were recorded. */
+  async #lastScheduled(now: Date, signal: AbortSignal): Promise<string> {
+    const { runs: from } = this.#schedule.keys;
+    const sort = { by: "key", order: "descend" } as const;
+    for (let to = `${from}${now.toISOString()}\0`, limit = 1; ; limit = PRUNED_MAX) {
+      const { items, more } = await this.#context.kv.getAll({ from, to }, { signal, limit, sort });
+      const last = items.find(({ text }) => !runRecordOf(text).isManual);
+      if (last !== undefined || !more) return momentIn(last?.keyText ?? "");
+      to = items.at(-1)!.keyText;
+    }
+  }
+
+  /** Creates the record, and applies `missed` if other runs are unfinished. @returns whether to start the run here */
+  async #record(due: Date, signal: AbortSignal): Promise<boolean> {
+    const { keys, overlap, missed } = this.#schedule;
+    const moment = due.toISOString();
+    const run = { moment, record: DUE, ops: [this.#putDefinition(this.#since, due)] };
+    const done = await createRun(this.#context, keys, run).commit({ signal });
+    if (!done.succeeded) {
+      const [floor] = done.results;
+      if (floor === null)
+        await this.register(signal); // The schedule was removed while in use.
+      else this.#warnIfAhead(floor.text);
+      return false;
+    }
+    if (overlap || missed === "all") return true;
+    let isBusy = false;
+    for (const { keyText } of done.results[0].items) {
+      const other = momentIn(keyText);
+      if (missed === "latest") await this.#maybeSkip(other, "a later moment had come", signal);
+      else isBusy ||= !(await this.maybeSkipLate(other, signal));
+    }
+    return !isBusy || !(await this.#maybeSkip(moment, "another run was under way", signal));
+  }
+
+  /** Marks a run as skipped, unless it has started or is manual. */
+  async #maybeSkip(moment: string, error: string, signal: AbortSignal): Promise<boolean> {
+    const { keys } = this.#schedule;
+    const run = new StoredRun(this.#context, keys.runs + moment);
+    const record = await run.read(signal);
+    if (record?.state !== "due" || record.attempt > 0 || record.isManual) return false;
+    const ops = [op.delete(keys.open + moment)];
+    return await run.replace({ ...record, state: "skipped", error }, { ops, signal });
+  }
+
+  #isTooLate(moment: Date): boolean {
+    return this.#schedule.missed === "none" && Number(this.#now()) - Number(moment) > LATE_MS;
+  }
+
+  #putDefinition(since: string, after: Date) {
+    const { keys, times, missed, overlap } = this.#schedule;
+    const { pattern: cron, timezone } = times;
+    const next = times.after(after)?.toISOString() ?? null;
+    const definition: Definition = { cron, timezone, missed, overlap, since, next };
+    return op.put(keys.definition, JSON.stringify(definition));
+  }
+
+  #warnIfAhead(floor: string): void {
+    const { name, keys } = this.#schedule;
+    const now = this.#now();
+    if (this.#hasWarned || Date.parse(floor) - now.getTime() < AHEAD_MS) return;
+    this.#hasWarned = true;
+    const event = `the schedule ${JSON.stringify(name)} is paused until ${floor}`;
+    const cause = `it has already run up to that time, but the clock here says ${now.toISOString()}`;
+    const remedy = `If this clock is correct, delete the key ${keys.floor}`;
+    process.emitWarning(`${event}: ${cause}. ${remedy}`, { code: "CONCLAVE_JOB" });
+  }
+
+  #now(): Date {
+    return new Date(wallNowMs(this.#context.runtime));
+  }
+}
