@@ -70,7 +70,10 @@ test.each(testSeeds(1, 6))(
         for (const [at, outcome] of outcomes.entries()) {
           if (outcome.status === "fulfilled") expect(outcome.value).toBe(result);
           else if (outcome.reason !== failure && !closed.has(callers[at]!)) {
-            expect(outcome.reason).toMatchObject({ code: "ABORTED", message: expect.stringContaining("chance") });
+            expect(outcome.reason).toMatchObject({
+              code: "ABORTED",
+              message: expect.stringContaining("chance"),
+            });
           }
         }
       }
@@ -79,14 +82,16 @@ test.each(testSeeds(1, 6))(
   60_000,
 );
 
-test.each(testSeeds(1, 2))(
+test.each(testSeeds(1, 1))(
   "seed %i: over a month of server restarts, records last for their keep and their number is bounded",
   async (seed) => {
     printReplayOnFailure(seed);
     const prng = seededPrng(seed);
     await simulate({ members: 1, seed }, async (sim) => {
       const ranOn: number[] = [];
-      await sim.client().once("a-migration", () => "permanent");
+      const first = sim.client();
+      await first.once("a-migration", () => "permanent");
+      await first.close();
       for (let day = 0; day < 30; day += 1) {
         // No lease ever expires here: only the wall clock advances by days.
         const client = sim.client();

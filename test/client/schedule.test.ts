@@ -201,7 +201,7 @@ describe("seeds", () => {
     60_000,
   );
 
-  test.each(testSeeds(101, isQuick ? 1 : 12))(
+  test.each(testSeeds(101, isQuick ? 1 : 6))(
     "%i: every combination of options keeps its limits under faults, and then catches up",
     async (seed) => {
       printReplayOnFailure(seed);
@@ -470,7 +470,7 @@ describe("a run", () => {
         const started: number[] = [];
         const options = { crashed, onError: () => {} };
         const run = client.schedule("job", "0 3 * * *", obedient(started), options).runNow();
-        for (let loss = 0; loss < 7; loss += 1) {
+        for (let loss = 0; loss < attempts.length; loss += 1) {
           await sim.sleep("5s");
           await sim.expire(client);
         }

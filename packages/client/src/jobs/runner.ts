@@ -27,6 +27,8 @@ class Lane {
   readonly startNow = new AbortController();
   /** Ends the wait for the lock, because no run is left. */
   readonly finished = new AbortController();
+  /** Whether this process got the lock. It then works through a backlog without the standby delay. */
+  hadLock = false;
 }
 
 /**
@@ -139,8 +141,9 @@ export class Runner<Result> {
     const { keys, name: label } = this.schedule;
     const { clock, prng } = this.#context.runtime;
     const lane = new Lane();
+    const hadLock = this.#lanes.get(id)?.hadLock;
     this.#lanes.set(id, lane);
-    if (!this.#runsOf(id).some((moment) => this.#open.get(moment))) {
+    if (!hadLock && !this.#runsOf(id).some((moment) => this.#open.get(moment))) {
       using stop = new JointSignal(lane.startNow.signal, this.#stopped);
       const delayMs = STANDBY_DELAY_MS * (0.5 + prng.nextUint32() / 2 ** 32);
       await pause(clock, delayMs, stop.signal).catch(() => {});
@@ -150,6 +153,7 @@ export class Runner<Result> {
     const finished = lane.finished.signal;
     await using lock = await acquireRunLock(this.#context, request, finished, this.#stopped);
     if (lock === null) return "done";
+    lane.hadLock = true;
     const moment = id === SERIAL ? await this.#oldestOpen() : id;
     if (moment !== null && (await this.#run(lock, moment))) {
       this.#forget(moment);
