@@ -1,0 +1,25 @@
+/** Keeps each shared concern of the SDK in its one module: see docs/inside/sdk.md. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+
+const COMMENT_LINE = /^\s*(\/\/|\/?\*).*$/gm;
+
+const sources = readdirSync(import.meta.dirname, { recursive: true, encoding: "utf8" })
+  .filter((path) => /(?<!\.test)\.ts$/.test(path) && !path.startsWith("testing/"))
+  .map((path) => ({
+    path,
+    code: readFileSync(join(import.meta.dirname, path), "utf8").replace(COMMENT_LINE, ""),
+  }));
+
+test.each([
+  { what: "a timer outside the injected clock", pattern: /\bset(Timeout|Interval)\(/, only: [] },
+  { what: "a list of error codes", pattern: /(Set|Record)<ErrorCode\b/, only: ["retry.ts"] },
+  { what: "a use of p-retry", pattern: /from "p-retry"/, only: ["retry.ts"] },
+  { what: "per-client state in a module", pattern: /WeakMap<ClientContext\b/, only: [] },
+  // NestJS is an optional peer dependency.
+  { what: "a dynamic import", pattern: /await import\(/, only: ["adapters/nestjs.ts"] },
+])("$what is found only in $only", ({ pattern, only }) => {
+  expect(sources.length).toBeGreaterThan(50);
+  expect(sources.filter(({ code }) => pattern.test(code)).map(({ path }) => path)).toEqual(only);
+});
