@@ -134,6 +134,10 @@ describeEachServer(
     test.each([
       ["waiting request", quiet],
       ["aborted sleep", quiet],
+      ["request with the shutdown's signal", quiet],
+      ["sleep with the shutdown's signal", quiet],
+      ["overrun grace", { ...quiet, stderr: expect.stringContaining("CONCLAVE_SHUTDOWN") }],
+      ["one client twice", quiet],
       ["loop", { ...quiet, stdout: "loop ended\n" }],
       ["once listener", { code: 0, stdout: "still running\n", stderr: "" }],
       ["second client", { ...quiet, stdout: "still running\n" }],

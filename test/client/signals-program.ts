@@ -34,6 +34,29 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     terminate();
     await sleep(60_000, null, { signal: lock.signal });
   },
+  async "request with the shutdown's signal"() {
+    const other = await connect(address, { namespace });
+    await other.locks.acquire("taken");
+    terminate();
+    await client.locks.acquire("taken", { signal: shutdown.signal });
+  },
+  async "sleep with the shutdown's signal"() {
+    terminate();
+    await sleep(60_000, null, { signal: shutdown.signal });
+  },
+  async "overrun grace"() {
+    const other = await connect(address, { namespace });
+    closeOnSignals(other, { grace: 10 });
+    await other.locks.request("payment", async ({ lost }) => {
+      terminate();
+      await sleep(60_000, null, { signal: lost });
+    });
+  },
+  async "one client twice"() {
+    const other = await connect(address, { namespace });
+    closeOnSignals([other, other], { grace: "1m" });
+    terminate();
+  },
   async loop() {
     for await (const _ of await client.services.use("catalog")) terminate();
     console.log("loop ended");

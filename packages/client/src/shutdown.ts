@@ -1,7 +1,7 @@
 import { deferred } from "@conclave/base";
 import { checkOptions, must, type Rules } from "./arguments.ts";
 import type { Client } from "./client.ts";
-import { ConclaveError } from "./errors.ts";
+import { ConclaveError, type ErrorCode, LockLostError, SessionLostError } from "./errors.ts";
 import { waitAtMost } from "./lifecycle.ts";
 import { type Duration, durationMs } from "./limits.ts";
 import { systemRuntime } from "./runtime.ts";
@@ -64,8 +64,8 @@ function processShutdowns(): ProcessShutdowns {
 
 /**
  * Shuts clients down when the process receives a signal, so that other processes need not wait for a TTL. See
- * {@link Client.close} for the order. From the signal on, an uncaught CLOSED error does not end the process: a lock request
- * that was still waiting would otherwise cut the other holders' grace period short.
+ * {@link Client.close} for the order. An uncaught error that the shutdown itself causes does not end the process: a lock
+ * request that was still waiting would otherwise cut the other holders' grace period short.
  *
  * Afterwards the signal takes its default effect and ends the process. If the program listens for the signal too, the program
  * has to end the process itself. A second signal does not wait for anything.
@@ -86,7 +86,7 @@ export function closeOnSignals(
   checkOptions(options, RULES);
   const { signals = SIGNALS_DEFAULT, grace = GRACE_DEFAULT, onDrained } = options;
   const graceMs = durationMs(grace, "grace");
-  const all: readonly Client[] = Array.isArray(clients) ? clients : [clients];
+  const all: readonly Client[] = Array.isArray(clients) ? [...new Set(clients)] : [clients];
   const areClients = all.every((client) => typeof client?.close === "function");
   must(areClients, "clients", "a client, or several", clients);
   const shutdowns = processShutdowns();
@@ -99,10 +99,11 @@ export function closeOnSignals(
     const programListens = hasProgramListener(name);
     queueMicrotask(stopListening); // After the other listeners have run: some end the process if they are alone.
     shutdowns.running += 1;
-    process.off("uncaughtExceptionMonitor", surviveClosed);
-    process.on("uncaughtExceptionMonitor", surviveClosed);
+    process.off("uncaughtExceptionMonitor", surviveShutdown);
+    process.on("uncaughtExceptionMonitor", surviveShutdown);
     const closing = closeTogether(all, graceMs, onDrained);
     started.abort();
+    abortReasons.add(started.signal.reason);
     await closing;
     closed.resolve();
     shutdowns.running -= 1;
@@ -149,11 +150,24 @@ function hasProgramListener(name: NodeJS.Signals): boolean {
   return process.listeners(name).some((listener) => !listeners.has(listener));
 }
 
+/** The reason of each {@link Shutdown.signal} that has aborted. */
+const abortReasons = new WeakSet<object>();
+
 /** Node calls monitors just before it looks for a handler, so every other error keeps its default effect. */
-function surviveClosed(error: Error): void {
-  // Node's own APIs wrap the reason of a signal such as `lock.signal`.
-  const reason = error?.name === "AbortError" ? error.cause : error;
-  if (reason instanceof ConclaveError && reason.code === "CLOSED") {
-    process.once("uncaughtException", () => {});
+function surviveShutdown(error: Error): void {
+  // Node's own APIs and the SDK both wrap the reason of a signal such as `lock.signal`.
+  const isWrapper = error?.name === "AbortError" || hasCode(error, "CANCELLED");
+  const reason = isWrapper ? (error.cause ?? error) : error;
+  const isLoss = reason instanceof LockLostError || reason instanceof SessionLostError;
+  if (isLoss && reason.reason === "shutdown") {
+    const message = `work was still running when the grace period ended: ${reason.message}`;
+    process.emitWarning(message, { code: "CONCLAVE_SHUTDOWN" });
+  } else if (!hasCode(reason, "CLOSED") && !abortReasons.has(reason as object)) {
+    return;
   }
+  process.once("uncaughtException", () => {});
+}
+
+function hasCode(error: unknown, code: ErrorCode): boolean {
+  return error instanceof ConclaveError && error.code === code;
 }
