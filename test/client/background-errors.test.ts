@@ -4,7 +4,7 @@ import { AuthServer, PASSWORD, USER } from "../support/auth-server.ts";
 
 const PATIENCE = { timeout: 20_000 };
 
-test("registrations and views report denied credentials and recover; a denied start rejects", async () => {
+test("registrations, views and holds report denied credentials and recover; a denied start rejects", async () => {
   await using server = await AuthServer.start("conclave", { tokens: "simple" });
   let password = PASSWORD;
   await using client = await connect(server.endpoints, {
@@ -33,6 +33,10 @@ test("registrations and views report denied credentials and recover; a denied st
     ...reporting("live"),
   });
 
+  const lock = await client.locks.acquire("alice/lock", {
+    session: client.session.fork({ ttl: "10m" }),
+  });
+
   await server.asRoot((root) => root.users.changePassword(USER, "new-password"));
   const member = server.deployment.members[0]!;
   await member.terminate(); // So that the watches have to be created again.
@@ -53,4 +57,9 @@ test("registrations and views report denied credentials and recover; a denied st
     live.value,
   ];
   await expect.poll(shown, PATIENCE).toEqual(["registered", 7, "changed", "changed"]);
+
+  // The holder watches its key again, too.
+  expect(lock.lost.aborted).toBe(false);
+  await server.asRoot((root) => root.kv.delete(lock.key));
+  await expect.poll(() => lock.lost.reason, PATIENCE).toMatchObject({ reason: "deleted" });
 }, 90_000);

@@ -1,7 +1,10 @@
 import { EventType } from "@conclave/wire";
+import { pause } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import type { ConclaveError, LossReason } from "../errors.ts";
 import { textOf } from "../kv/keys.ts";
+import { FOREGROUND_DELAY } from "../retry.ts";
+import { ErrorReporter, supervise } from "../supervisor.ts";
 import type { Subscription } from "../watch/subscription.ts";
 import { type QueueEntry, STOLEN } from "./entry.ts";
 
@@ -16,6 +19,7 @@ export class OwnKeyWatch {
   readonly #isTerm: boolean;
   readonly #onLost: (reason: LossReason) => void;
   #subscription: Subscription | null = null;
+  #recovering: AbortController | null = null;
   #closed = false;
 
   constructor(
@@ -40,6 +44,7 @@ export class OwnKeyWatch {
   close(): void {
     this.#closed = true;
     this.#subscription?.close();
+    this.#recovering?.abort();
   }
 
   #watchFrom(startRevision: number): void {
@@ -74,16 +79,32 @@ export class OwnKeyWatch {
     if (this.#closed) return;
     // A store that went back in time may have granted the name to another client (failure mode 13).
     if (error.code === "REVISION_REGRESSED") this.#lost("deleted");
-    // The events that the watch missed were compacted away: read the key and continue from there.
-    if (error.code === "COMPACTED") this.#lookAgain().catch(() => {});
-    // After any other error the hold relies on the session's deadline, which needs no watch.
+    else void this.#recover(error);
   }
 
-  async #lookAgain(): Promise<void> {
-    const { items, revision } = await this.#context.kv.getAll({ key: this.#key });
-    const [own] = items;
-    if (own?.createRevision !== this.#entry.createRevision) this.#lost("deleted");
-    else if (this.#isForeign(own.leaseId, own.value)) this.#lost("stolen");
-    else if (!this.#closed) this.#watchFrom(revision + 1);
+  /** Reads the key and watches it from there. Until that succeeds, only the session's deadline can end the hold. */
+  async #recover(error: ConclaveError): Promise<void> {
+    const context = this.#context;
+    this.#recovering ??= new AbortController();
+    const { signal } = this.#recovering;
+    const { reporter } = context.shared(KeyWatchErrors);
+    if (error.code !== "COMPACTED") {
+      reporter.report(error);
+      // The read may succeed although every watch fails.
+      await pause(context.runtime.clock, FOREGROUND_DELAY.maxMs, signal).catch(() => {});
+    }
+    await supervise(context, { signal, reporter }, async () => {
+      const { items, revision } = await context.kv.getAll({ key: this.#key }, { signal });
+      const [own] = items;
+      if (own?.createRevision !== this.#entry.createRevision) this.#lost("deleted");
+      else if (this.#isForeign(own.leaseId, own.value)) this.#lost("stolen");
+      else if (!this.#closed) this.#watchFrom(revision + 1);
+      return "done";
+    });
   }
+}
+
+/** One for each client, so that many holds cause one warning. */
+class KeyWatchErrors {
+  readonly reporter = new ErrorReporter("watching the key of a lock or term", "CONCLAVE_HOLD");
 }
