@@ -37,6 +37,19 @@ describe.each(waits)("%s", (_title, wait) => {
     }),
   );
 
+  test("that has no response when its session ends starts over on a new one", () =>
+    inSimulation(async (sim) => {
+      const client = sim.client({ session: { ttl: "3s" } });
+      await client.session.open();
+      sim.dropAcks(client);
+      await sim.sleep(client.session.remaining() - 500);
+      const [, held] = await Promise.all([
+        sim.sleep("1s").then(() => sim.heal()),
+        wait(client, { timeout: FOREVER }),
+      ]);
+      expect(held).toMatchObject({ name: "x" });
+    }));
+
   test("that loses its place in the queue rejects without a timeout, and waits on with FOREVER", () =>
     inSimulation(async (sim) => {
       const [holder, client] = [sim.client(), sim.client()];
@@ -109,6 +122,20 @@ test("the registrations of a service are no contenders for a lock or an election
       "10.0.0.1:80",
       "10.0.0.2:80",
     ]);
+  }));
+
+test("a registration does not make the election of the same name contended", () =>
+  inSimulation(async (sim) => {
+    const client = sim.client();
+    const term = await client.election("billing").campaign();
+    let isContended = false;
+    void term.contended.then(() => {
+      isContended = true;
+    });
+    await client.services.register("billing", { addr: "10.0.0.1:80" });
+    await sim.sleep("1s");
+    expect(isContended).toBe(false);
+    await Promise.all([term.contended, sim.client().locks.try("billing", { steal: true })]);
   }));
 
 test("a candidate whose value looks like a registration still keeps others out", () =>

@@ -1,8 +1,7 @@
 import { byteStringOf } from "@conclave/base";
-import { claimOf, FilterType, type KeyValue as WireKeyValue } from "@conclave/wire";
+import { claimOf, FilterType } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
-import type { KeyValue } from "../kv/key-value.ts";
-import { textOf } from "../kv/keys.ts";
+import { KeyValue } from "../kv/key-value.ts";
 import { type QueueEntry, queuePrefix } from "./entry.ts";
 import { LocalQueues } from "./local-queue.ts";
 import { isEntry, obstacles, placeOf } from "./order.ts";
@@ -40,13 +39,13 @@ export function untilContended(
 }
 
 /** Whether a newcomer may have to wait for our entry. */
-function isKeptOut({ claim, createRevision }: QueueEntry, newcomer: WireKeyValue): boolean {
+function isKeptOut({ claim, createRevision }: QueueEntry, newcomer: KeyValue): boolean {
   const ours = { key: byteStringOf(NO_BYTES), createRevision, claim };
-  return obstacles(claimOf(textOf(newcomer.value)), [ours]).length > 0;
+  return obstacles(claimOf(newcomer.text), [ours]).length > 0;
 }
 
-const isNewEntry = ({ createRevision, modRevision, lease }: WireKeyValue): boolean =>
-  createRevision === modRevision && lease !== 0n;
+const isNewEntry = (pair: KeyValue): boolean =>
+  pair.createRevision === pair.modRevision && isEntry(pair);
 
 function hasWaiterBehind({ createRevision }: QueueEntry, queue: readonly KeyValue[]): boolean {
   const places = queue
@@ -86,7 +85,7 @@ function onNewcomer(
   };
   const subscription = hub.open(request, {
     onEvents: (events) => {
-      const newcomers = events.flatMap(({ kv }) => (isNewEntry(kv!) ? [kv!] : []));
+      const newcomers = events.map(({ kv }) => new KeyValue(namespace, kv!)).filter(isNewEntry);
       if (entry.claim.kind === "permits" && newcomers.length > 0) lookForWaiters();
       else if (newcomers.some((newcomer) => isKeptOut(entry, newcomer))) callback();
     },
