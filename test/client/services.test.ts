@@ -1,6 +1,6 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { type Client, compare, type Endpoint, type Service } from "@conclave/client";
+import { type Client, compare, type Endpoint, FOREVER, type Service } from "@conclave/client";
 import { afterEach, expect, test } from "vitest";
 import { describeEachServer } from "../support/each-server.ts";
 import { eventually } from "../support/eventually.ts";
@@ -264,7 +264,11 @@ describeEachServer(
         const answer = await catalog.fetch("/v1/items", { timeout: "5s" });
         expect(await answer.text()).toBe("well");
       }
-      const posted = await catalog.fetch("/v1/items", { method: "POST", body: "x" });
+      const posted = await catalog.fetch("/v1/items", {
+        method: "POST",
+        body: "x",
+        timeout: FOREVER,
+      });
       expect(await posted.text()).toBe("well"); // The others are left alone for now.
       await expect(catalog.fetch("http://elsewhere/")).rejects.toThrow(TypeError);
     });

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { type Duration, durationMs } from "./limits.ts";
+import { type Duration, durationMs, FOREVER } from "./limits.ts";
+import { clientTerms } from "./options.ts";
 
 test.each<[Duration, number]>([
   [1_500, 1_500],
@@ -18,3 +19,7 @@ test.each([-1, Number.NaN, Number.POSITIVE_INFINITY, "10", "s", "10 s", "-1s"])(
     expect(() => durationMs(wrong as Duration, "session.ttl")).toThrow(/^session\.ttl/);
   },
 );
+
+test("the timeout of a client cannot be FOREVER, and the error says where that belongs", () => {
+  expect(() => clientTerms({ timeout: FOREVER })).toThrow(/pass FOREVER to single calls/);
+});

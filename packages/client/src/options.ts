@@ -1,6 +1,6 @@
 import { checkOptions, mustCount, type Rules } from "./arguments.ts";
 import { type Bytes, checkBytes } from "./kv/keys.ts";
-import { type Duration, durationMs } from "./limits.ts";
+import { type Duration, durationMs, FOREVER } from "./limits.ts";
 import { type SessionOptions, type SessionTerms, sessionTerms } from "./session/session-options.ts";
 import type { WorkerConnection } from "./session/shared-cells.ts";
 import type { OpenTransport, TlsOptions } from "./transport/h2.ts";
@@ -93,6 +93,13 @@ export function clientTerms(
 ): ClientTerms {
   checkOptions(options, CONNECT_RULES);
   const { retry = {}, timeout = TIMEOUT_DEFAULT } = options;
+  // It also limits the calls that release locks and close the client.
+  mustCount(
+    timeout !== FOREVER,
+    "timeout",
+    "finite; pass FOREVER to single calls instead",
+    timeout,
+  );
   const namespace = options.namespace ?? "";
   const retriesMax = retry.retries ?? RETRIES_DEFAULT;
   mustCount(retriesMax >= 0, "retry.retries", "0 or more", retriesMax);

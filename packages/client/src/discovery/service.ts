@@ -5,7 +5,7 @@ import { Latest } from "../async-reader.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { decoderOf } from "../kv/value-codec.ts";
-import { type CallOptions, type Duration, durationMs, limitsOf } from "../limits.ts";
+import { type CallOptions, type Duration, limitsOf, timeoutMsOf } from "../limits.ts";
 import { Mirror } from "../mirror/mirror.ts";
 import type { MirrorBatch } from "../mirror/mirror-state.ts";
 import { printed } from "../printed.ts";
@@ -63,7 +63,7 @@ export async function fetchFrom(
   const isWithin = typeof path === "string" && /^\/(?!\/)/.test(path);
   must(isWithin, "path", "a path within the service, which begins with a slash", path);
   const signal = init.signal ?? undefined;
-  const timeoutMs = timeout === undefined ? undefined : durationMs(timeout, "timeout");
+  const timeoutMs = timeout === undefined ? undefined : timeoutMsOf(timeout);
   using limit = new OperationLimit(clock, `fetching ${path} from "${service}"`, {
     signal,
     timeoutMs,
