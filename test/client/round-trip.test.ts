@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { z } from "zod";
 
 const withClient = (body: (client: Client) => Promise<void>) =>
-  simulate({ members: 1 }, (sim) => body(sim.client({ namespace: "n/" })));
+  simulate({ members: 1, seed: 1 }, (sim) => body(sim.client({ namespace: "n/" })));
 
 test("a leading U+FEFF stays in keys and text, and parsers ignore it", () =>
   withClient(async (client) => {

@@ -2,7 +2,7 @@ import type { Client } from "@conclave/client";
 import { simulate } from "@conclave/testing";
 import { expect, test } from "vitest";
 
-const ONE_MEMBER = { members: 1 } as const;
+const ONE_MEMBER = { members: 1, seed: 1 } as const;
 
 /** Every kind of loop, each resolving with how it ended. */
 async function loopsOf(client: Client) {
