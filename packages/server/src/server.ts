@@ -20,6 +20,7 @@ import { Member } from "./member/member.ts";
 import { type Logger, silentLogger } from "./observe/logger.ts";
 import { MetricsRegistry } from "./observe/metrics.ts";
 import { forceNewCluster, rememberForcing } from "./offline/force-new-cluster.ts";
+import { checkRecoveryFinished } from "./offline/go-alone.ts";
 import {
   PEER_SERVER_LIMITS,
   type PeerTls,
@@ -99,9 +100,8 @@ async function startMember(
   try {
     if (config.storage.kind === "directory") {
       await nameRestored(config.storage.path, config, options);
-    }
-    if (config.forceNewCluster && config.storage.kind === "directory") {
-      await forceNewCluster(config.storage.path, logger);
+      if (config.forceNewCluster) await forceNewCluster(config.storage.path, logger);
+      await checkRecoveryFinished(config.storage.path);
     }
     const isClusterNamed = options.initialCluster !== undefined;
     const certificate = listeners.dialCertificate;

@@ -119,7 +119,7 @@ async function recover(directory: string, line: ProgressLine): Promise<string> {
     await checkGone(member);
     const { others } = member;
     const { name, revision, keys, isIncomplete } = reportOf(member);
-    await goAlone(member);
+    await goAlone(member, directory);
     const removed = [...others.values()].map(
       (other) => `${other.name || "a member never started"} at ${other.peerUrls.join()}`,
     );

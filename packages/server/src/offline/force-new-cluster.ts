@@ -1,7 +1,7 @@
 import type { Logger } from "../observe/logger.ts";
 import { identityOf, MEMBER } from "../storage/data-directory.ts";
 import { nodeDisk } from "../storage/disk/node-disk.ts";
-import { goAlone } from "./go-alone.ts";
+import { goAlone, isRecoveryUnfinished } from "./go-alone.ts";
 import { OfflineMember } from "./offline-member.ts";
 
 const MARK = "new-cluster-forced";
@@ -23,8 +23,8 @@ export async function forceNewCluster(path: string, logger: Logger): Promise<voi
     const others = [...member.others.values()].map(({ name, peerUrls }) => `${name} ${peerUrls}`);
     // A log that ends with a removal is one that this was done to, and that has not been served since: it may not have been finished.
     const isHalfDone = member.storage.recovered.entries.at(-1)?.kind === "membership";
-    if (others.length === 0 && !isHalfDone) return;
-    await goAlone(member);
+    if (others.length === 0 && !isHalfDone && !(await isRecoveryUnfinished(path))) return;
+    await goAlone(member, path);
     logger.warn("--force-new-cluster removed all other members; this member continues alone", {
       others,
     });
