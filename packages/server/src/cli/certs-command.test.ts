@@ -1,24 +1,53 @@
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { runCertsCommand } from "./certs-command.ts";
 import type { ProcessHost } from "./process-host.ts";
 
+/** A directory with a CA and a certificate for m1. */
+async function withAuthority() {
+  const directory = await mkdtemp(join(tmpdir(), "conclave-certs-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const errors: string[] = [];
+  const certs = (names: readonly string[], overrides: Partial<ProcessHost> = {}) => {
+    const printError = (text: string) => void errors.push(text);
+    const host = { printLine: () => {}, onStopSignal: () => {}, printError, ...overrides };
+    return runCertsCommand(host as ProcessHost, [directory, ...names]);
+  };
+  expect(await certs(["m1"])).toBe(0);
+  return { directory, errors, certs };
+}
+
 test.each([".key", ".crt"])(
   "an authority whose %s is kept elsewhere is not replaced",
   async (gone) => {
-    const directory = await mkdtemp(join(tmpdir(), "conclave-certs-"));
-    onTestFinished(() => rm(directory, { recursive: true }));
-    const errors: string[] = [];
-    const print = { printLine: () => {}, printError: (text: string) => void errors.push(text) };
-    const host = print as Partial<ProcessHost> as ProcessHost;
-    expect(await runCertsCommand(host, [directory, "m1"])).toBe(0);
+    const { directory, errors, certs } = await withAuthority();
     const kept = join(directory, gone === ".key" ? "ca.crt" : "ca.key");
     const before = await readFile(kept, "utf8");
     await rm(join(directory, `ca${gone}`));
-    expect(await runCertsCommand(host, [directory, "m2"])).toBe(1);
+    expect(await certs(["m2"])).toBe(1);
     expect(errors.join()).toContain(`but ${join(directory, "ca")}${gone} is missing`);
     expect(await readFile(kept, "utf8")).toBe(before);
   },
 );
+
+test.each(["empty", "that of another key"])("a CA is refused if ca.crt is %s", async (damage) => {
+  const { directory, errors, certs } = await withAuthority();
+  const text = damage === "empty" ? "" : await readFile(join(directory, "m1.crt"));
+  await writeFile(join(directory, "ca.crt"), text);
+  expect(await certs(["m2"])).toBe(1);
+  expect(errors.join()).toMatch(/are not a PEM certificate and its .* to create a new CA/);
+  expect(await readdir(directory)).not.toContain("m2.crt");
+});
+
+test("a signal stops certs after a complete pair", async () => {
+  const { directory, certs } = await withAuthority();
+  let stop = (_signal: string): void => {};
+  const onStopSignal = (callback: typeof stop): void => {
+    stop = callback;
+  };
+  expect(await certs(["m2", "m3"], { onStopSignal, printLine: () => stop("SIGINT") })).toBe(130);
+  const written = (await readdir(directory)).filter((name) => /^m[23]/.test(name));
+  expect(written.sort()).toEqual(["m2.crt", "m2.key"]);
+});

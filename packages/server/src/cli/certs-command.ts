@@ -1,3 +1,4 @@
+import { createPrivateKey, X509Certificate } from "node:crypto";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { errorCode } from "../storage/disk/errors.ts";
@@ -6,7 +7,7 @@ import {
   type IssuedCertificate,
   issueCertificate,
 } from "../tls/issue-certificate.ts";
-import { exitCodes } from "./exit.ts";
+import { codeOfSignal, exitCodes } from "./exit.ts";
 import type { ProcessHost } from "./process-host.ts";
 import type { Usage } from "./usage.ts";
 
@@ -39,10 +40,14 @@ export async function runCertsCommand(host: ProcessHost, args: readonly string[]
     host.printError(`conclave: ${problem}; usage: conclave ${certsCommand.usage}\n`);
     return exitCodes.refused;
   }
+  // A signal takes effect between two pairs: a new key with an old certificate would be useless.
+  const stop = new AbortController();
+  host.onStopSignal((signal) => stop.abort(signal));
   try {
     await mkdir(directory, { recursive: true, mode: 0o700 });
     const authority = await authorityIn(directory, host);
     for (const argument of names) {
+      if (stop.signal.aborted) return codeOfSignal(stop.signal.reason);
       const [name = "", hosts = ""] = argument.split("=");
       const all = [...hosts.split(",").filter(Boolean), ...LOOPBACK];
       const issued = issueCertificate(authority, {
@@ -66,17 +71,31 @@ export async function runCertsCommand(host: ProcessHost, args: readonly string[]
 async function authorityIn(directory: string, host: ProcessHost): Promise<IssuedCertificate> {
   const path = join(directory, AUTHORITY);
   const [cert, key] = await Promise.all([`${path}.crt`, `${path}.key`].map(contentOf));
-  if (cert != null && key != null) return { cert, key };
+  const remedy = `restore the CA's files, or delete ${path}.crt and ${path}.key to create a new CA`;
+  if (cert != null && key != null) {
+    if (isPair({ cert, key })) return { cert, key };
+    throw new Error(
+      `${path}.crt and ${path}.key are not a PEM certificate and its unencrypted key; ${remedy}`,
+    );
+  }
   // The other one may be kept elsewhere: another authority would be trusted by nobody.
   const [held, missing] = cert != null ? [".crt", ".key"] : [".key", ".crt"];
   if ((cert ?? key) != null)
-    throw new Error(`${path}${held} exists, but ${path}${missing} is missing`);
+    throw new Error(`${path}${held} exists, but ${path}${missing} is missing; ${remedy}`);
   const authority = createAuthority({ commonName: "Conclave", days: AUTHORITY_DAYS });
   await save(directory, AUTHORITY, authority);
   host.printLine(
     `${path}.crt: the CA certificate, for all who are to trust what it signs; ${path}.key: its private key, which signs further certificates: keep it secret\n`,
   );
   return authority;
+}
+
+function isPair({ cert, key }: IssuedCertificate): boolean {
+  try {
+    return new X509Certificate(cert).checkPrivateKey(createPrivateKey(key));
+  } catch {
+    return false;
+  }
 }
 
 /** Null: there is no such file. */
