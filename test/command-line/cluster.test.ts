@@ -1,11 +1,12 @@
 import { expect, test } from "vitest";
+import { GrowingCluster } from "../members/growing-cluster.ts";
 import { freePorts } from "../support/free-ports.ts";
 import { runCommand } from "../support/run-command.ts";
 import { Deployment } from "../support/server-process.ts";
 import { conclaveServer, etcdctl, etcdServer, missingOf } from "../support/tools.ts";
 import { STEP_MS, TEST_MS, until } from "./processes.ts";
 
-function commandsOf({ endpoints }: Deployment) {
+function commandsOf({ endpoints }: Pick<Deployment, "endpoints">) {
   const env = { ...process.env, ETCDCTL_ENDPOINTS: endpoints.join() };
   const run = (path: string) => (line: string) =>
     runCommand(path, line.split(" "), { env, timeoutMs: STEP_MS });
@@ -86,6 +87,26 @@ test.skipIf(!conclaveServer.present)(
         [{ leaderId: "0", errors: [expect.stringContaining("no leader")] }, away, away],
       ]);
     });
+  },
+  TEST_MS,
+);
+
+const missingToGrow = missingOf([conclaveServer, etcdctl]);
+
+test.skipIf(missingToGrow !== "")(
+  `member promote makes a learner a voter once it has caught up${missingToGrow}`,
+  async () => {
+    await using cluster = await GrowingCluster.formed(1);
+    const { conclave } = commandsOf({ endpoints: [cluster.member("m1").endpoint] });
+    (await cluster.add("m2", "m1", "--learner")).start();
+    await until(async () => expect((await conclave("member list")).stdout).toMatch(/, m2, .*true/));
+    await until(async () =>
+      expect(await conclave("member promote m2")).toMatchObject({
+        code: 0,
+        stdout: expect.stringMatching(/^Member \w+ promoted in cluster \w+\n$/),
+      }),
+    );
+    expect(await cluster.members("m1")).toMatchObject([{ isLearner: false }, { isLearner: false }]);
   },
   TEST_MS,
 );

@@ -138,6 +138,19 @@ describe.skipIf(missing !== "")(
       });
     });
 
+    // Killing conclave hangs up its terminal, which ends the script. `timeout` remains as the parent.
+    test.concurrent.for([
+      { signal: "SIGTERM", prefix: "env -i" },
+      { signal: "SIGKILL", prefix: "timeout 600 env -i" },
+    ])(
+      "on a terminal, $signal also ends a worker whose environment was cleared",
+      async ({ signal, prefix }, { expect }) => {
+        await using holder = await holding("lock", { hasTerminal: true, prefix });
+        process.kill(holder.pid, signal);
+        await until(() => expect(holder.isWorking()).toBe(false));
+      },
+    );
+
     describe.concurrent.each(RUNNERS)("%s", (runner) => {
       test("the worker is killed while conclave is stopped, and conclave then reports the loss", async ({
         expect,
@@ -150,6 +163,7 @@ describe.skipIf(missing !== "")(
           76,
           expect.stringContaining("was lost"),
         ]);
+        expect(holder.started.errors).not.toContain("session.ttl");
       });
 
       test.for(["Ctrl-C", "closing the terminal"])(

@@ -29,6 +29,7 @@ import { codeOfSignal, exitCodes } from "./exit.ts";
 import { OutputError } from "./output.ts";
 import type { ProcessHost } from "./process-host.ts";
 import { ProgressLine } from "./progress-line.ts";
+import { inCommands } from "./texts.ts";
 import { UsageError } from "./usage.ts";
 
 /** What a command works with: `stop` aborts on the first SIGTERM or Ctrl-C. */
@@ -95,30 +96,6 @@ export async function runClientCommand(
     host.printError(`conclave: ${inCommands((error as Error).message)}\n`);
     return isRefused ? exitCodes.refused : exitCodes.failed;
   }
-}
-
-/** Remedies of the SDK name what a program writes; here they are options and commands. */
-const IN_COMMANDS: readonly (readonly [program: string, commandLine: string])[] = [
-  ["{ auth: { username, password } }", "--user NAME:PASSWORD"],
-  ['{ namespace: "shop/" }', "--namespace shop/"],
-  ["a longer session.ttl", "a longer --ttl"],
-  ["tls.ca ", "--cacert "],
-  ["tls.cert", "--cert"],
-  ["tls.key", "--key"],
-  [
-    'users.add("root", …), addRole("root") and grantRole("root", "root") come first',
-    "run conclave user add root first",
-  ],
-  [
-    "changePassword sets a password",
-    "conclave user passwd NAME sets a new password, conclave user delete NAME makes room",
-  ],
-  ["; list() tells who there is", ""],
-  ["members() tells which, removeMember makes room", "see conclave member list"],
-];
-
-function inCommands(message: string): string {
-  return IN_COMMANDS.reduce((text, [program, words]) => text.replaceAll(program, words), message);
 }
 
 const COMMANDS: Readonly<

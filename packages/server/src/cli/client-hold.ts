@@ -6,6 +6,7 @@ import type { ClientArguments } from "./client-arguments.ts";
 import { type CommandEnd, ForwardedSignals, runCommand, runExitCodes } from "./client-run.ts";
 import { exitCodes } from "./exit.ts";
 import type { ProcessHost } from "./process-host.ts";
+import { inCommands } from "./texts.ts";
 
 /** It was not our turn within `--timeout`, or at once with `--no-wait`. */
 export class NotInTimeError extends Error {
@@ -99,7 +100,7 @@ async function runHolding(
 
 function codeOf({ code, loss }: CommandEnd, host: ProcessHost): number {
   if (loss === null) return code;
-  host.printError(`conclave: ${loss.message}; the command was ended\n`);
+  host.printError(`conclave: ${inCommands(loss.message)}; the command was ended\n`);
   return runExitCodes.lost;
 }
 

@@ -107,6 +107,8 @@ export async function runCommand(
   options: RunOptions,
 ): Promise<CommandEnd> {
   const { host, graceMs, environment } = options;
+  hold.remaining(); // Checks the clock: this process may have been stopped since it got the lock.
+  if (hold.lost.aborted) return { code: runExitCodes.lost, loss: hold.lost.reason as Error };
   const env = {
     ...process.env,
     ETCD_LOCK_KEY: hold.key,
@@ -116,7 +118,7 @@ export async function runCommand(
   };
   // A child of Node cannot inherit an ignored SIGHUP, so under nohup it leaves the terminal.
   const isDetached = isHangupIgnored(host.environment) || !hasTerminal();
-  const starting = { pid: null, isDetached, lockKey: hold.key, session: ownSession() };
+  const starting = { pid: null, isDetached, lockKey: hold.key, session: ownSession(), known: [] };
   using watchdog = new Watchdog(({ message }) =>
     host.printError(`conclave: warning: cannot start the watchdog of the command: ${message}\n`),
   );

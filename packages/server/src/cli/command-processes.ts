@@ -10,10 +10,15 @@ export interface CommandProcesses {
   readonly lockKey: string;
   /** The session of a command that is not detached; null where there is no /proc. */
   readonly session: number | null;
+  /** The processes found by the latest scan, which may have lost their parent since. */
+  known: readonly string[];
 }
 
 interface ProcessStatus {
   readonly pid: number;
+  /** The pid and the start time: unlike a pid, this is never reused. */
+  readonly identity: string;
+  readonly parent: number;
   readonly isZombie: boolean;
   readonly group: number;
   readonly session: number;
@@ -30,10 +35,7 @@ export const ownSession = (): number | null => statusOf("self")?.session ?? null
 export function signalProcesses(command: CommandProcesses, signal: NodeJS.Signals | 0): boolean {
   const { pid, isDetached } = command;
   if (!existsSync("/proc/self/stat")) return pid !== null && send(isDetached ? -pid : pid, signal);
-  const running = readdirSync("/proc")
-    .filter((name) => /^\d+$/.test(name))
-    .flatMap((name) => statusOf(name) ?? [])
-    .filter((each) => !each.isZombie && belongsTo(command, each));
+  const running = scan(command);
   // Programs such as `timeout` start a group of their own. Signalling a group also reaches
   // processes that were forked after the scan, but a group on a terminal may be our own.
   const targets = running.map((each) => (isDetached ? -each.group : each.pid));
@@ -41,22 +43,49 @@ export function signalProcesses(command: CommandProcesses, signal: NodeJS.Signal
   return running.length > 0;
 }
 
-function belongsTo(command: CommandProcesses, { pid, session }: ProcessStatus): boolean {
+/** Finds the running processes of a command, and records them in `command.known`. */
+function scan(command: CommandProcesses): readonly ProcessStatus[] {
+  const all = readdirSync("/proc")
+    .filter((name) => /^\d+$/.test(name))
+    .flatMap((name) => statusOf(name) ?? [])
+    .filter((each) => !each.isZombie);
+  const found = new Set(all.filter((each) => belongsTo(command, each)));
+  // Children may have a cleared environment. The loop also visits the entries that it adds.
+  for (const { pid, session } of found) {
+    for (const each of all) if (each.parent === pid && each.session === session) found.add(each);
+  }
+  command.known = [...found].map(({ identity }) => identity);
+  return [...found];
+}
+
+function belongsTo(command: CommandProcesses, { pid, identity, session }: ProcessStatus): boolean {
   const hasLockKey = (): boolean =>
     procFile(pid, "environ").split("\0").includes(`ETCD_LOCK_KEY=${command.lockKey}`);
   if (command.pid === null) return hasLockKey();
   if (command.isDetached) return session === command.pid;
-  // The parent's id would not do: it is lost when a shell exits before its children.
-  return pid === command.pid || (session === command.session && hasLockKey());
+  if (pid === command.pid) return true;
+  // The parent's id alone would not do: it is lost when a shell exits before its children.
+  return session === command.session && (command.known.includes(identity) || hasLockKey());
 }
+
+/** Counted from the field after the name. */
+const START_TIME_FIELD = 19;
 
 /** See proc_pid_stat(5). The name in parentheses may contain any character. */
 function statusOf(name: string): ProcessStatus | null {
   const text = procFile(name, "stat");
   if (text === "") return null;
-  const [state, , group, session] = text.slice(text.lastIndexOf(")") + 2).split(" ");
+  const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
+  const [state, parent, group, session] = fields;
   const pid = Number.parseInt(text, 10);
-  return { pid, isZombie: state === "Z", group: Number(group), session: Number(session) };
+  return {
+    pid,
+    identity: `${pid}@${fields[START_TIME_FIELD]}`,
+    parent: Number(parent),
+    isZombie: state === "Z",
+    group: Number(group),
+    session: Number(session),
+  };
 }
 
 /** Empty if the process has exited or belongs to another user. */

@@ -62,3 +62,28 @@ export function sizeText(bytes: number): string {
   const digits = power > 0 && count < 9.95 ? 1 : 0;
   return `${count.toFixed(digits)} ${["B", "kB", "MB", "GB", "TB"][power]}`;
 }
+
+/** Remedies in messages of the SDK, and the equivalent options and commands. */
+const IN_COMMANDS: readonly (readonly [program: string, commandLine: string])[] = [
+  ["{ auth: { username, password } }", "--user NAME:PASSWORD"],
+  ['{ namespace: "shop/" }', "--namespace shop/"],
+  ["a longer session.ttl", "a longer --ttl"],
+  ["tls.ca ", "--cacert "],
+  ["tls.cert", "--cert"],
+  ["tls.key", "--key"],
+  [
+    'users.add("root", …), addRole("root") and grantRole("root", "root") come first',
+    "run conclave user add root first",
+  ],
+  [
+    "changePassword sets a password",
+    "conclave user passwd NAME sets a new password, conclave user delete NAME makes room",
+  ],
+  ["; list() tells who there is", ""],
+  ["members() tells which, removeMember makes room", "see conclave member list"],
+];
+
+/** Rewrites an error message of the SDK for the command line. */
+export function inCommands(message: string): string {
+  return IN_COMMANDS.reduce((text, [program, words]) => text.replaceAll(program, words), message);
+}

@@ -21,6 +21,7 @@ export class Watchdog implements Disposable {
     env: { ...process.env, NODE_OPTIONS: "" },
   });
   #reports: NodeJS.Timeout | undefined;
+  #expiryMs = Number.POSITIVE_INFINITY;
 
   constructor(onError: (error: Error) => void) {
     this.#process.on("error", onError);
@@ -36,7 +37,10 @@ export class Watchdog implements Disposable {
     const report = (): void => {
       const nowMs = Number(process.hrtime.bigint()) / 1e6;
       const leftMs = remainingMs();
-      const order: WatchdogOrder = { command, expiryMs: nowMs + leftMs + graceMs };
+      const expiryMs = nowMs + leftMs + graceMs;
+      // A loss that is noticed late, because this process was stopped, must not restart the grace.
+      this.#expiryMs = leftMs > 0 ? expiryMs : Math.min(this.#expiryMs, expiryMs);
+      const order: WatchdogOrder = { command, expiryMs: this.#expiryMs };
       this.#process.stdin?.write(`${JSON.stringify(order)}\n`);
       if (leftMs <= 0) clearInterval(this.#reports);
     };
