@@ -4,13 +4,14 @@
  * where their sources changed. --install: installs dependencies first. --types: with declarations.
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { CommandFailed, main, root, run } from "./commands.mjs";
 import { PUBLISHED, ROOT_KIT, withRelativeImports } from "./entries.mjs";
 import { fingerprintOf, isStamped, writeStamp } from "./fingerprint.mjs";
 import { install } from "./install.mjs";
+import { writeLicenses } from "./licenses.mjs";
 import { withLock } from "./lock.mjs";
 import { copyLevel } from "./prebuilt-level.mjs";
 import { sources } from "./sources.mjs";
@@ -108,6 +109,13 @@ async function finish(name, dist) {
     if (name === "testing")
       writeFileSync(join(root, ROOT_KIT, file), withRelativeImports(file, text));
   }
+  const bundled = readdirSync(dist)
+    .filter((file) => file.endsWith(".map"))
+    .flatMap((file) => JSON.parse(readFileSync(join(dist, file), "utf8")).sources)
+    .map((file) => resolve(dist, file));
+  // The console is bundled separately, so the source maps do not list its dependency.
+  const others = name === "server" ? [join(root, "packages/console/node_modules/preact")] : [];
+  writeLicenses(dist, bundled, others);
   if (name === "server") await copyLevel(join(dist, "level"));
 }
 

@@ -3,10 +3,11 @@
  * Copies `level` and its prebuilt binaries into the built server. As a dependency it would bring an install script, which pnpm
  * refuses to install without an allowlist, although the script only checks that a prebuilt binary exists.
  */
-import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync } from "node:fs";
 import { createRequire } from "node:module";
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import { root } from "./commands.mjs";
+import { writeLicenses } from "./licenses.mjs";
 
 /** @param {string} target the folder to create; `index.cjs` in it exports `Level` */
 export async function copyLevel(target) {
@@ -25,19 +26,9 @@ export async function copyLevel(target) {
   });
   cpSync(join(native, "prebuilds"), join(target, "prebuilds"), { recursive: true });
 
-  const packages = Object.keys(metafile.inputs).flatMap(
-    (file) => /^.*node_modules\/[^/]+/.exec(file) ?? [],
-  );
-  const folders = [...new Set(packages)].map((folder) => join(root, folder));
+  const bundled = Object.keys(metafile.inputs).map((file) => join(root, file));
   const linked = ["deps/leveldb/leveldb-1.20", "deps/snappy/snappy"].map((path) =>
     join(native, path),
   );
-  writeFileSync(join(target, "LICENSES"), [...folders, ...linked].map(licenseOf).join("\n\n"));
-}
-
-/** @param {string} folder */
-function licenseOf(folder) {
-  const file = readdirSync(folder).find((name) => /^(licen[sc]e|copying)/i.test(name));
-  if (file === undefined) throw new Error(`${folder} has no license file`);
-  return `# ${basename(folder)}\n\n${readFileSync(join(folder, file), "utf8")}`;
+  writeLicenses(target, bundled, linked);
 }

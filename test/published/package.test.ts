@@ -80,6 +80,16 @@ describe("a project that installed the tarball", { timeout }, () => {
     expect(lock).not.toContain("hasInstallScript");
   });
 
+  test.each([
+    ["client/dist", ["is-network-error", "p-retry"]],
+    ["server/dist", ["croner", "p-retry", "preact"]],
+    ["server/dist/level", ["classic-level", "leveldb-1.20", "snappy"]],
+  ])("has the licenses of the third-party code in %s", async (path, names) => {
+    const file = join(project, "node_modules/conclave/packages", path, "LICENSES");
+    const text = await readFile(file, "utf8");
+    for (const name of names) expect(text).toContain(`# ${name}\n`);
+  });
+
   test("has no source maps, and no file that refers to one", async () => {
     const installed = join(project, "node_modules/conclave");
     const files = await readdir(installed, { recursive: true });

@@ -1,0 +1,27 @@
+// @ts-check
+/** The licenses of third-party code that is copied into a build must be distributed with it. */
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, join, relative } from "node:path";
+import { root } from "./commands.mjs";
+
+/**
+ * Writes the file `LICENSES`, unless there is no third-party code.
+ * @param {string} target the folder of the build
+ * @param {readonly string[]} sources absolute paths of the bundled files; those outside `node_modules` are ignored
+ * @param {readonly string[]} [others] folders of further code in the build
+ */
+export function writeLicenses(target, sources, others = []) {
+  const packages = sources
+    .flatMap((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(relative(root, file)) ?? [])
+    .map((folder) => join(root, folder));
+  const folders = [...new Set([...packages.sort(), ...others])];
+  if (folders.length > 0)
+    writeFileSync(join(target, "LICENSES"), folders.map(licenseOf).join("\n\n"));
+}
+
+/** @param {string} folder */
+function licenseOf(folder) {
+  const file = readdirSync(folder).find((name) => /^(licen[sc]e|copying)/i.test(name));
+  if (file === undefined) throw new Error(`${folder} has no license file`);
+  return `# ${basename(folder)}\n\n${readFileSync(join(folder, file), "utf8")}`;
+}
