@@ -85,7 +85,8 @@ export default defineConfig(({ mode }) => {
     test: {
       include: process.env.CONCLAVE_PLANTED === undefined ? include : [PLANTED],
       exclude: ["**/node_modules/**", "**/dist/**", ...exclude],
-      env: mode === "quick" ? { CONCLAVE_QUICK: "1" } : {},
+      // A simulation without a seed would draw a random one. Child processes inherit the variable.
+      env: { CONCLAVE_DEFAULT_SEED: "1", ...(mode === "quick" && { CONCLAVE_QUICK: "1" }) },
       globalSetup: mode === "quick" ? ["./test/support/quick-servers.ts"] : [],
       setupFiles: ["./test/support/setup.ts"],
       cache: false, // with it, the order of files depends on the previous run

@@ -1,4 +1,5 @@
 import { fileURLToPath } from "node:url";
+import { simulate } from "@conclave/testing";
 import { expect, type RunnerTestCase, test } from "vitest";
 import { checkRetry, retryOn } from "../support/retry.ts";
 import { runCommand } from "../support/run-command.ts";
@@ -46,4 +47,9 @@ test("a test that may be retried needs a reason", () => {
     checkRetry({ file, meta: {}, ...options } as RunnerTestCase, root);
   expect(check({ retry: 1 })).toThrow("a retry needs a reason");
   expect(check(retryOn(/timed out/, "the browser may be slow"))).not.toThrow();
+});
+
+test("a simulation without a seed does not draw a random one", async () => {
+  const seed = await simulate({ members: 1 }, async (sim) => sim.seed);
+  expect(seed).toBe(Number(process.env.CONCLAVE_SEED ?? 1));
 });

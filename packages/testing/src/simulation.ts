@@ -37,7 +37,7 @@ const afterTurn = setImmediate;
 export interface SimulateOptions {
   /** Members of the cluster. 1 to 5; default 3. */
   readonly members?: number;
-  /** Draws everything that is left to chance. Default: `CONCLAVE_SEED` of the environment, else at random. */
+  /** Draws everything that is left to chance. Default: the variable `CONCLAVE_SEED`, else `CONCLAVE_DEFAULT_SEED`, else random. */
   readonly seed?: number;
   /** The longest that a message takes; each draws its own time. Default 5 ms. */
   readonly networkDelay?: Duration;
@@ -619,7 +619,7 @@ const POLL_MS = 10;
 const NOBODY = { onEvent: () => {} };
 
 function drawSeed(): number {
-  const given = process.env.CONCLAVE_SEED;
+  const given = process.env.CONCLAVE_SEED ?? process.env.CONCLAVE_DEFAULT_SEED;
   if (given !== undefined) return Number(given);
   return crypto.getRandomValues(new Uint32Array(1))[0]!;
 }

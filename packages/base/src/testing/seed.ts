@@ -32,7 +32,8 @@ export function printReplayOnFailure(seed: number): void {
 export function replayCommand(seed: number): string {
   const settings = Object.entries(process.env)
     .filter(
-      ([name]) => name.startsWith("CONCLAVE_") && !/^CONCLAVE_(SEEDS?|TEST_REPORT)$/.test(name),
+      ([name]) =>
+        name.startsWith("CONCLAVE_") && !/^CONCLAVE_(SEEDS?|DEFAULT_SEED|TEST_REPORT)$/.test(name),
     )
     .map(([name, value]) => `${name}=${value} `);
   const file = expect.getState().testPath ?? "";
