@@ -34,6 +34,7 @@ import type { QueueOptions } from "./queue/options.ts";
 import { Queue } from "./queue/queue.ts";
 import type { Limiter, LimiterOptions } from "./rate-limits/limiter.ts";
 import { limiterOf } from "./rate-limits/limiter.ts";
+import { isKind } from "./retry.ts";
 import { type Runtime, systemRuntime } from "./runtime.ts";
 import type { Leases } from "./session/leases.ts";
 import type { Session } from "./session/session.ts";
@@ -391,14 +392,11 @@ export class Client implements AsyncDisposable {
     try {
       await this.#context.transport.call(KV.Range, request, "read", { signal });
     } catch (error) {
-      // A refusal is an answer too.
-      if (!(error instanceof ConclaveError) || !isRefusal(error)) throw error;
+      // A refusal is a response too.
+      const isBadKey = error instanceof ConclaveError && error.code === "INVALID_ARGUMENT";
+      if (!isBadKey && !isKind(error, "denied")) throw error;
     }
   }
-}
-
-function isRefusal(error: ConclaveError): boolean {
-  return ["PERMISSION_DENIED", "UNAUTHENTICATED", "INVALID_ARGUMENT"].includes(error.code);
 }
 
 /**

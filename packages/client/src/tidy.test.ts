@@ -14,7 +14,11 @@ const sources = readdirSync(import.meta.dirname, { recursive: true, encoding: "u
 
 test.each([
   { what: "a timer outside the injected clock", pattern: /\bset(Timeout|Interval)\(/, only: [] },
-  { what: "a list of error codes", pattern: /(Set|Record)<ErrorCode\b/, only: ["retry.ts"] },
+  {
+    what: "a list of error codes beside the table in retry.ts",
+    pattern: /Set<ErrorCode>|includes\(error\.code\)/,
+    only: [],
+  },
   { what: "a use of p-retry", pattern: /from "p-retry"/, only: ["retry.ts"] },
   { what: "per-client state in a module", pattern: /WeakMap<ClientContext\b/, only: [] },
   // NestJS is an optional peer dependency.
