@@ -1,3 +1,4 @@
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { fileURLToPath } from "node:url";
 import { ConclaveError } from "@conclave/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -22,6 +23,21 @@ describeEachServer(
     const clients = clientsOf(server);
 
     test("a signal that aborts while the election is won gives the lead up, without running the body", async () => {
+      const [client, other] = [await clients.connect(), await clients.connect()];
+      const stop = new AbortController();
+      const abort = (): void => stop.abort();
+      subscribe("conclave.hold.begin", abort);
+      try {
+        await client
+          .election("e")
+          .lead(() => expect.unreachable("it was stopped"), { signal: stop.signal });
+      } finally {
+        unsubscribe("conclave.hold.begin", abort);
+      }
+      expect(await other.election("e").leader()).toBeNull();
+    });
+
+    test("a signal that aborts before the winning response arrives has the entry deleted", async () => {
       const wrap = (channel: ConstructorParameters<typeof HeldCaller>[0]) =>
         new HeldCaller(channel);
       const { client, caller } = await clients.connectThrough(wrap);
@@ -35,9 +51,9 @@ describeEachServer(
       await eventually(() => expect(caller.heldCount).toBe(1), 5_000, 1);
       await eventually(async () => expect(await other.election("e").leader()).not.toBeNull());
       stop.abort();
-      caller.letGo();
       await leading;
-      expect(await other.election("e").leader()).toBeNull();
+      caller.letGo();
+      await eventually(async () => expect(await other.election("e").leader()).toBeNull());
     });
 
     test("what the body fails with while the cluster is away ends the term at most", async () => {
