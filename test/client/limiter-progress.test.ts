@@ -211,3 +211,21 @@ test("keys and leases stay bounded over a month of new customers and replaced pr
   });
   await Promise.all([finished, cluster.run(31 * 24 * hourMs, { onEvent() {} }, () => isOver)]);
 }, 120_000);
+
+test("permits that are taken while giveBack is in progress are counted", async () => {
+  await simulate({ members: 1, seed: 1 }, async (sim) => {
+    const limiter = sim.client().limiter("api", { rate: 100, per: "1h" });
+    let used = 0;
+    const take = async () => {
+      if ((await limiter.take()).allowed) used += 1;
+    };
+    for (let round = 0; round < 100; round += 1) {
+      await take();
+      if (used === 100) break;
+      used -= 1;
+      await Promise.all([limiter.giveBack(), take(), take()]);
+    }
+    for (const _ of range(100)) await take();
+    expect(used).toBe(100);
+  });
+});

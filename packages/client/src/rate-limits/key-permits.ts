@@ -42,10 +42,14 @@ export interface SharedLimit {
   readonly timeoutMs: number;
 }
 
-export interface Taken {
-  readonly isAllowed: boolean;
+/** The result of {@link Limiter.take}. */
+export interface RatePermission {
+  /** Whether the permits were taken. */
+  readonly allowed: boolean;
+  /** Permits left, as far as this process knows. Permits that other processes have reserved are not included. */
   readonly remaining: number;
-  readonly retryAfterMs: number;
+  /** Milliseconds until a retry can succeed; 0 if the call was allowed. */
+  readonly retryAfter: number;
 }
 
 /** The server responds, but other processes kept writing the key first. This says nothing about other keys. */
@@ -105,7 +109,7 @@ export class KeyPermits {
   }
 
   /** @throws ConclaveError */
-  async take(count: number): Promise<Taken> {
+  async take(count: number): Promise<RatePermission> {
     const known = this.#waiting.size === 0 ? this.#takeHere(count) : null;
     if (known !== null) return known;
     if (this.#waiting.size >= WAITING_MAX) {
@@ -140,7 +144,7 @@ export class KeyPermits {
   }
 
   /** How many are free now. Takes none. @throws ConclaveError */
-  async free(): Promise<{ readonly count: number; readonly nextAfterMs: number }> {
+  async free(): Promise<RatePermission> {
     while (this.#asking !== null) await this.#asking.catch(() => {});
     await this.#inTurn(async () => {
       await this.#read();
@@ -150,7 +154,8 @@ export class KeyPermits {
     const counted = this.#counted(nowMs);
     const count = Math.max(0, this.#shared.rate - countOf(counted));
     const nextMs = Math.min(...counted.map(({ endMs }) => endMs));
-    return { count, nextAfterMs: count > 0 ? 0 : nextMs - nowMs };
+    const retryAfter = count > 0 ? 0 : Math.ceil(nextMs - nowMs);
+    return { allowed: count > 0, remaining: count, retryAfter };
   }
 
   #now(): number {
@@ -179,7 +184,7 @@ export class KeyPermits {
   }
 
   /** Answers from local state; null if the server has to be asked. */
-  #takeHere(count: number): Taken | null {
+  #takeHere(count: number): RatePermission | null {
     const nowMs = this.#now();
     const own = this.#own;
     if (own !== null && own.left >= count && nowMs < own.untilMs) {
@@ -187,13 +192,13 @@ export class KeyPermits {
       own.used += count;
       own.lastUsedMs = nowMs;
       const free = this.#shared.rate - countOf(this.#seen.taken) + own.left;
-      return { isAllowed: true, remaining: Math.max(0, free), retryAfterMs: 0 };
+      return { allowed: true, remaining: Math.max(0, free), retryAfter: 0 };
     }
     if (this.#full === null || nowMs >= this.#full.untilMs) return null;
     const remaining = this.#full.free + (own !== null && nowMs < own.untilMs ? own.left : 0);
     if (count <= remaining) return null;
     const freeAtMs = returnOf(count - remaining, this.#full.returns);
-    return { isAllowed: false, remaining, retryAfterMs: Math.max(1, freeAtMs - nowMs) };
+    return { allowed: false, remaining, retryAfter: Math.ceil(Math.max(1, freeAtMs - nowMs)) };
   }
 
   async #ask(): Promise<void> {
@@ -299,7 +304,7 @@ export class KeyPermits {
     this.#see(items[0] ?? null);
   }
 
-  #see(pair: KeyValue | null): void {
+  #see(pair: Pick<KeyValue, "modRevision" | "leaseId" | "text"> | null): void {
     this.#seen =
       pair === null
         ? NOTHING
@@ -317,6 +322,7 @@ export class KeyPermits {
    */
   async #write(taken: readonly CountedPermits[], checkDeadline: () => void): Promise<boolean> {
     const { context, times, leases, perMs, timeoutMs } = this.#shared;
+    if (this.#own !== null) this.#own.left = 0; // Before any await: `taken` gives up the unused permits.
     const lifeMs = (perMs + Math.max(0, ...taken.map(({ useMs }) => useMs))) * DRIFT;
     const { leaseId, askedAtMs } = await leases.lasting(lifeMs, timeoutMs);
     const sentAtMs = this.#now();
@@ -333,8 +339,6 @@ export class KeyPermits {
       .if(compare({ key: this.#key }).modRevision.eq(this.#seen.modRevision), this.#queue.isFirst)
       .then(write, ...this.#queue.leaveOps)
       .else(op.get(this.#key));
-    // If the response is lost, other processes may already count the unused permits as free.
-    if (this.#own !== null) this.#own.left = 0;
     const onFailure = (error: unknown): null => {
       leases.forget(leaseId);
       if (error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND") return null;
@@ -353,17 +357,10 @@ export class KeyPermits {
         await this.#onConflict(leaseId, checkDeadline).catch(onFailure);
         return false;
       }
-    } else if (taken.length === 0) {
-      this.#seen = NOTHING;
     } else {
-      const { revision } = result;
-      this.#seen = {
-        modRevision: revision,
-        leaseId,
-        taken: decodeTaken(this.#key, value, revision),
-      };
+      this.#see(taken.length === 0 ? null : { modRevision: result.revision, leaseId, text: value });
+      this.#queue.onWritten();
     }
-    if (result.succeeded) this.#queue.onWritten();
     this.#own = fresh
       ? {
           nonce: fresh.nonce,

@@ -39,8 +39,7 @@ export class LimitLeases {
   /** A lease that lasts for `lifeMs` from now on, or longer. @throws ConclaveError */
   async lasting(lifeMs: number, timeoutMs: number): Promise<LimitLease> {
     for (;;) {
-      const isThere = this.#last !== null && this.#last.untilMs - this.#clock.nowMs() >= lifeMs;
-      if (this.#last !== null && isThere) return this.#last;
+      if (this.#last && this.#last.untilMs - this.#clock.nowMs() >= lifeMs) return this.#last;
       this.#granting ??= this.#grant(2 * lifeMs, timeoutMs).finally(() => {
         this.#granting = null;
       });

@@ -2,9 +2,16 @@ import { checkOptions, must, mustCount, nameOf, type Rules } from "../arguments.
 import type { ClientContext } from "../context.ts";
 import { type Duration, durationMs, timeoutMsOf } from "../limits.ts";
 import { isOutage } from "../retry.ts";
-import { ContentionTimeout, KeyPermits, type SharedLimit } from "./key-permits.ts";
+import {
+  ContentionTimeout,
+  KeyPermits,
+  type RatePermission,
+  type SharedLimit,
+} from "./key-permits.ts";
 import { LimitLeases } from "./limit-leases.ts";
 import { RevisionTimes } from "./revision-times.ts";
+
+export type { RatePermission };
 
 /** Options of {@link Client.limiter}. */
 export interface LimiterOptions {
@@ -23,16 +30,6 @@ export interface LimiterOptions {
   readonly timeout?: Duration;
   /** Reserve nothing in advance: each call asks the server, and `remaining` is exact. Default false. */
   readonly exact?: boolean;
-}
-
-/** The result of {@link Limiter.take}. */
-export interface RatePermission {
-  /** Whether the permits were taken. */
-  readonly allowed: boolean;
-  /** Permits left, as far as this process knows. Permits that other processes have reserved are not included. */
-  readonly remaining: number;
-  /** Milliseconds until a retry can succeed; 0 if the call was allowed. */
-  readonly retryAfter: number;
 }
 
 /** How many permits to take. */
@@ -161,13 +158,9 @@ class RateLimiter implements Limiter {
     const permits = this.#permitsOf(key);
     const count = this.#countOf(options);
     try {
-      const { isAllowed, remaining, retryAfterMs } = await this.#unlessAway(() =>
-        permits.take(count),
-      );
-      return { allowed: isAllowed, remaining, retryAfter: Math.ceil(retryAfterMs) };
+      return await this.#unlessAway(() => permits.take(count));
     } catch (error) {
-      if (!isOutage(error)) throw error;
-      if (this.#unavailable === "throw") throw error;
+      if (!isOutage(error) || this.#unavailable === "throw") throw error;
       return this.#unavailable === "allow"
         ? { allowed: true, remaining: this.#shared.rate - count, retryAfter: 0 }
         : { allowed: false, remaining: 0, retryAfter: AWAY_MS };
@@ -180,8 +173,7 @@ class RateLimiter implements Limiter {
 
   async peek(key = ""): Promise<RatePermission> {
     const permits = this.#permitsOf(key);
-    const { count, nextAfterMs } = await this.#unlessAway(() => permits.free());
-    return { allowed: count > 0, remaining: count, retryAfter: Math.ceil(nextAfterMs) };
+    return await this.#unlessAway(() => permits.free());
   }
 
   async reset(key = ""): Promise<void> {
@@ -228,9 +220,6 @@ export function remembered<Value>(all: Map<string, Value>, key: string, make: ()
   const value = all.get(key) ?? make();
   all.delete(key);
   all.set(key, value);
-  if (all.size > REMEMBERED_MAX) {
-    const [oldest] = all.keys();
-    if (oldest !== undefined) all.delete(oldest);
-  }
+  if (all.size > REMEMBERED_MAX) all.delete(all.keys().next().value!);
   return value;
 }
