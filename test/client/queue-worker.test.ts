@@ -1,6 +1,6 @@
 import { deferred } from "@conclave/base";
 import { connect, type Job, op } from "@conclave/client";
-import { simulate } from "@conclave/testing";
+import { type Simulation, simulate } from "@conclave/testing";
 import { expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { Deployment } from "../support/server-process.ts";
@@ -150,5 +150,66 @@ test("attempts and remember still work, but not together with retries and keep",
     expect(() => tasks.work(fail, { attempts: 2, retries: 1 })).toThrow(TypeError);
     expect(() => tasks.work(fail, { retries: -1 })).toThrow("retries");
     expect(() => client.queue("tasks", { remember: 0, keep: 0 })).toThrow(TypeError);
+  });
+});
+
+/** Runs a worker for a second, and returns the values of its jobs in the order in which they started. */
+async function drain(sim: Simulation, name: string): Promise<unknown[]> {
+  const values: unknown[] = [];
+  const queue = sim.client().queue(name);
+  await using _ = queue.work(({ value }) => values.push(value));
+  await sim.sleep("1s");
+  return values;
+}
+
+test("jobs start in the order of the calls, although each call used its own Queue object", async () => {
+  await simulate(ONE_MEMBER, async (sim) => {
+    const client = sim.client();
+    const values = [1, 2, 3, 4, 5, 6];
+    await Promise.all(values.map((value) => client.queue("mails").add(value)));
+    expect(await drain(sim, "mails")).toEqual(values);
+  });
+});
+
+test("jobs that transactions added start in the order of their commits", async () => {
+  await simulate(ONE_MEMBER, async (sim) => {
+    const values = [1, 2, 3, 4, 5, 6];
+    for (const value of values) {
+      const client = sim.client();
+      await client.txn().then(client.queue("mails").op(value)).commit();
+    }
+    expect(await drain(sim, "mails")).toEqual(values);
+  });
+});
+
+test("an op that is committed again while its job runs adds a second job, and the counts stay exact", async () => {
+  await simulate(ONE_MEMBER, async (sim) => {
+    const client = sim.client();
+    const mails = client.queue<string>("mails");
+    const ids = new Set<string>();
+    const worker = mails.work(({ id }) => ids.add(id) && sim.sleep("2s"));
+    const add = mails.op("ada");
+    for (const _ of [1, 2]) {
+      await client.txn().then(add).commit();
+      await sim.sleep("1s");
+    }
+    await sim.sleep("4s");
+    await worker.close();
+    expect(await mails.counts()).toEqual({ waiting: 0, delayed: 0, running: 0, dead: 0 });
+    expect(ids.size).toBe(2);
+  });
+});
+
+test("concurrent retries of one dead letter queue it once, and do not fail other writes", async () => {
+  await simulate(ONE_MEMBER, async (sim) => {
+    const mails = sim.client().queue<string>("mails");
+    await mails.add("ada");
+    const worker = mails.work((job) => Promise.reject(job.abort("no such address")));
+    await sim.sleep("1s");
+    await worker.close();
+    const letters = await mails.dead.list();
+    const retried = await Promise.all([1, 2, 3].map(() => mails.dead.retry(letters)));
+    expect(retried.toSorted()).toEqual([0, 0, 1]);
+    expect(await drain(sim, "mails")).toEqual(["ada"]);
   });
 });

@@ -6,10 +6,17 @@ import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op, type RangeResult } from "../kv/op.ts";
 import { retry } from "../retry.ts";
-import { wallNowMs } from "../runtime.ts";
+import { drawNonce, wallNowMs } from "../runtime.ts";
 import { Batcher, type Entry } from "./batcher.ts";
 import { expireIds } from "./finished-ids.ts";
-import { encodeJob, NO_JOBS, type QueueCounts, type QueueKeys, type StoredJob } from "./format.ts";
+import {
+  encodeJob,
+  NO_JOBS,
+  padded,
+  type QueueCounts,
+  type QueueKeys,
+  type StoredJob,
+} from "./format.ts";
 import { Ledger } from "./ledger.ts";
 
 /** The average number of jobs in a page. A worker that looks for the next job scans one page. */
@@ -45,13 +52,15 @@ export class AddBatcher {
   readonly #context: ClientContext;
   readonly #keys: QueueKeys;
   readonly #ledger: Ledger;
+  readonly #nonce: string;
+  #count = 0;
   readonly #tails = new Map<number, Tail>();
   readonly #batcher = new Batcher<Placement, boolean>({
     costOf: ({ job, from }) => ({
       ops: 1 + Number(job.header.id !== undefined) + Number(from !== undefined),
       bytes: job.payload.length,
     }),
-    idOf: ({ job }) => job.header.id,
+    idOf: ({ job }) => job.header.id ?? job.uid,
     write: (batch) => this.#write(batch),
   });
 
@@ -59,6 +68,12 @@ export class AddBatcher {
     this.#context = context;
     this.#keys = keys;
     this.#ledger = new Ledger(context, keys);
+    this.#nonce = drawNonce(context.runtime.prng);
+  }
+
+  /** The count orders the jobs of one transaction, which share a revision. */
+  nextUid(): string {
+    return `${this.#nonce}-${padded(++this.#count, 9)}`;
   }
 
   /** Resolves with false if the job's id is taken, or its `from` key is gone. @throws ConclaveError */

@@ -69,12 +69,12 @@ export const isPriority = (given: unknown): boolean =>
 
 /** The metadata of a job. Times are ms since 1970. */
 export interface Header {
-  readonly id?: string;
+  readonly id?: string | undefined;
   readonly priority: number;
   /** When the job was added. */
   readonly at: number;
   /** The W3C trace context of the producer. */
-  readonly traceparent?: string;
+  readonly traceparent?: string | undefined;
   /** When its delay ends. */
   readonly due?: number;
   /** Attempts so far. Default 0. */
@@ -92,7 +92,7 @@ export interface Header {
 }
 
 export interface StoredJob {
-  /** Unique in its queue, and never changed. */
+  /** Unique in its queue. It changes only when the job leaves the inbox. */
   readonly uid: string;
   readonly header: Header;
   readonly payload: Uint8Array;
@@ -100,7 +100,7 @@ export interface StoredJob {
 
 /** The header of a job before its first attempt. */
 export function initialHeader({ id, priority, at, traceparent }: Header): Header {
-  return { ...(id !== undefined && { id }), priority, at, ...(traceparent && { traceparent }) };
+  return { id, priority, at, traceparent };
 }
 
 export function laneOf({ alone, first, priority }: Header): number {

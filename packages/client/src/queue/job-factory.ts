@@ -5,8 +5,14 @@ import { ConclaveError } from "../errors.ts";
 import { bytesFrom } from "../kv/keys.ts";
 import { type KeyCodec, keyTemplate, type TypedKey } from "../kv/typed-key.ts";
 import { CALL_RULES, type CallOptions, type Duration, durationMs } from "../limits.ts";
-import { drawNonce, type Runtime, wallNowMs } from "../runtime.ts";
-import { isPriority, PRIORITY_DEFAULT, PRIORITY_MAX, padded, type StoredJob } from "./format.ts";
+import { type Runtime, wallNowMs } from "../runtime.ts";
+import {
+  initialHeader,
+  isPriority,
+  PRIORITY_DEFAULT,
+  PRIORITY_MAX,
+  type StoredJob,
+} from "./format.ts";
 
 /** Leaves room in a request for the job's header and keys. */
 const VALUE_BYTES_MAX = 1024 * 1024;
@@ -57,19 +63,16 @@ export class JobFactory<T> {
   readonly codec: TypedKey<T>;
   readonly #queueName: string;
   readonly #runtime: Runtime;
-  readonly #nonce: string;
-  #count = 0;
 
   /** @throws TypeError for an invalid codec */
   constructor(runtime: Runtime, queueName: string, codec: KeyCodec<T> | undefined) {
     this.#queueName = queueName;
     this.#runtime = runtime;
-    this.#nonce = drawNonce(runtime.prng);
     this.codec = keyTemplate("job", codec ?? (JSON_CODEC as KeyCodec<T>))();
   }
 
   /** @throws TypeError, RangeError; ConclaveError INVALID_VALUE, TOO_LARGE */
-  create(value: T, options: AddOptions): StoredJob {
+  create(uid: string, value: T, options: AddOptions): StoredJob {
     checkOptions(options, ADD_RULES);
     const { id, delay = 0, priority = PRIORITY_DEFAULT } = options;
     if (id !== undefined) checkSegment(id, "id");
@@ -82,17 +85,8 @@ export class JobFactory<T> {
     }
     const at = wallNowMs(this.#runtime);
     const delayMs = durationMs(delay, "delay");
+    const header = initialHeader({ id, priority, at, traceparent: observeAdd(this.#queueName) });
     const due = delayMs > 0 && { due: at + delayMs };
-    const traceparent = observeAdd(this.#queueName);
-    const header = {
-      ...(id !== undefined && { id }),
-      priority,
-      at,
-      ...due,
-      ...(traceparent && { traceparent }),
-    };
-    // The count orders the jobs of one transaction, which share a revision.
-    this.#count += 1;
-    return { uid: `${this.#nonce}-${padded(this.#count, 9)}`, header, payload };
+    return { uid, header: { ...header, ...due }, payload };
   }
 }

@@ -81,7 +81,7 @@ export class Queue<T> {
    */
   async add(value: T, options: AddOptions & CallOptions = {}): Promise<boolean> {
     const { context, adds } = this.#parts;
-    const job = this.#jobs.create(value, options);
+    const job = this.#jobs.create(adds.nextUid(), value, options);
     const { id, due, priority } = job.header;
     const placement = { job, lane: due === undefined ? priority : null, newId: id };
     const limits = limitsOf(options, ADD_RULES);
@@ -134,7 +134,7 @@ export class Queue<T> {
    * ```
    */
   op(value: T, options: AddOptions = {}): Op<unknown> {
-    const { uid, header, payload } = this.#jobs.create(value, options);
+    const { uid, header, payload } = this.#jobs.create(this.#parts.adds.nextUid(), value, options);
     return op.put(this.#parts.keys.of(`in/${uid}`), encodeJob(header, payload));
   }
 

@@ -13,6 +13,7 @@ import {
   decodeJob,
   type Header,
   laneOf,
+  padded,
   parentOf,
   sumCounters,
   uidOf,
@@ -120,8 +121,10 @@ export class Sweeper {
   /** @param counted null for a job of the inbox, which has not taken its id yet and may have a delay */
   async #move(pair: KeyValue, counted: "delayed" | null, nowMs: number): Promise<void> {
     const job = decodeJob(pair);
+    // The revision orders transactional jobs by their commits, and separates two commits of one operation.
+    const uid = counted === null ? `${padded(pair.createRevision, 16)}-${job.uid}` : job.uid;
     const isPlaced = await this.#queue.adds.place({
-      job,
+      job: { ...job, uid },
       lane: (job.header.due ?? 0) > nowMs ? null : laneOf(job.header),
       newId: counted === null ? job.header.id : undefined,
       from: { key: pair.keyText, counted },
