@@ -183,3 +183,17 @@ describeEachServer("SDK once", (server) => {
     );
   });
 });
+
+test("a function that blocks its process and then throws is not started forever", async () => {
+  await simulate({ members: 1, seed: 1 }, async (sim) => {
+    const client = sim.client();
+    const migrate = async ({ attempt }: { readonly attempt: number }): Promise<string> => {
+      if (attempt > 5) return "started again";
+      await sim.pause(client, "15s"); // As execSync does.
+      await sim.sleep("15s");
+      throw new Error(`failed in attempt ${attempt}`);
+    };
+    await expect(client.once("migrate", migrate)).rejects.toThrow("failed in attempt 5");
+    expect(await client.once("migrate", migrate)).toBe("started again");
+  });
+});

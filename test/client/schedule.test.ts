@@ -679,3 +679,14 @@ describeEachServer(
   },
   { sizes: [1] },
 );
+
+test("the history stays bounded although each run outlasts many moments", async () => {
+  await simulate({ members: 1, seed: 23 }, async (sim) => {
+    const book = new JobBook(sim, "* * * * * *", { history: 10 });
+    book.workMs = 45_000;
+    const { client } = book.start();
+    await sim.sleep("92.5s"); // The second run has just ended.
+    expect(book.attempts).toHaveLength(3);
+    expect(await client.kv.count({ prefix: "conclave.jobs/run/" })).toBeLessThanOrEqual(12);
+  });
+});

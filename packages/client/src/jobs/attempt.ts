@@ -23,6 +23,8 @@ import type { StoredRun, WriteOptions } from "./stored-run.ts";
 const OVERRUN_MS = 10_000;
 /** The longest delay between retries, unless `backoff` is longer, ms. */
 const RETRY_DELAY_MAX_MS = 60_000;
+/** Crashes after which a run is not started again, because it is probably their cause. Count. */
+export const CRASHES_MAX = 5;
 /** Of the stored error message. Characters. */
 const ERROR_TEXT_MAX = 2_000;
 

@@ -7,7 +7,7 @@ import { CALL_RULES, type CallOptions, type Duration, leaseTtlMs, limitsOf } fro
 import { Locks } from "../locks/locks.ts";
 import type { Lock } from "../locks/options.ts";
 import { retry } from "../retry.ts";
-import { acquireRunLock, jobRetries, runAttempt, waitBeforeRetry } from "./attempt.ts";
+import { acquireRunLock, CRASHES_MAX, jobRetries, runAttempt, waitBeforeRetry } from "./attempt.ts";
 import { maybeExpire, OnceSweeper } from "./expiry.ts";
 import { onceKeys } from "./format.ts";
 import type { JobRun } from "./job-run.ts";
@@ -99,7 +99,8 @@ export async function once<Result>(
     if (outcome.kind === "retry") await waitBeforeRetry(context, run, retries, signal);
     if (outcome.kind === "failed") throw outcome.error;
     const isCancelled = signal.aborted || lifecycle.signal.aborted;
-    if (outcome.kind === "interrupted" && isCancelled) throw outcome.error;
+    const isLastCrash = (run.record?.crashes ?? 0) + 1 >= CRASHES_MAX;
+    if (outcome.kind === "interrupted" && (isCancelled || isLastCrash)) throw outcome.error;
   }
   const record = run.record!;
   if (record.state === "done") return codec.decode(name, record);

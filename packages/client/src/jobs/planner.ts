@@ -102,7 +102,7 @@ export class Planner<Result> {
       .filter((moment) => unrecorded === null || new Date(moment) < unrecorded);
     const highest = moments.at(-1);
     if (highest === undefined) return;
-    await this.#context
+    const { succeeded } = await this.#context
       .txn()
       .if(
         compare({ key: keys.floor }).value.lt(highest),
@@ -110,6 +110,8 @@ export class Planner<Result> {
       )
       .then(op.put(keys.floor, highest), ...moments.map((each) => op.delete(keys.runs + each)))
       .commit({ signal });
+    // A long run leaves a skipped record for every moment that it outlasted.
+    if (succeeded && moments.length === PRUNED_MAX) await this.prune(signal);
   }
 
   /** Skips a run that was recorded but not started in time, if `missed` is `"none"`. @returns whether it did */

@@ -5,7 +5,7 @@ import type { Lock } from "../locks/options.ts";
 import { openMirror } from "../mirror/mirror.ts";
 import { wallNowMs } from "../runtime.ts";
 import { ErrorReporter, type NextStep, supervise } from "../supervisor.ts";
-import { acquireRunLock, runAttempt, waitBeforeRetry } from "./attempt.ts";
+import { acquireRunLock, CRASHES_MAX, runAttempt, waitBeforeRetry } from "./attempt.ts";
 import { isFinal, momentIn } from "./format.ts";
 import type { ScheduledRun } from "./job-run.ts";
 import { Planner } from "./planner.ts";
@@ -16,8 +16,6 @@ import { requestRun, StoredRun } from "./stored-run.ts";
 const STANDBY_DELAY_MS = 1_000;
 /** Overlapping runs of one schedule in one process. Count. */
 const LANES_MAX = 10;
-/** Crashes after which a run is not started again, because it is probably their cause. Count. */
-const CRASHES_MAX = 5;
 /** The only lane of a schedule without `overlap`. With it, each run has a lane, named by its moment. */
 const SERIAL = "";
 
