@@ -1,0 +1,73 @@
+/** Stored formats that are newer than the last recorded release. Keys and values are literal, and later SDKs must keep reading them. */
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import type { Client } from "@conclave/client";
+import { type Simulation, simulate } from "@conclave/testing";
+import { expect, onTestFinished, test } from "vitest";
+
+const QUEUE = "conclave.queue/mails/";
+/** 2025-12-31T00:00:00Z, a day before the simulation begins. */
+const YESTERDAY = "001767139200000";
+
+function withClient(body: (client: Client, sim: Simulation) => Promise<void>): Promise<unknown> {
+  return simulate({ members: 1, seed: 1 }, (sim) => body(sim.client(), sim));
+}
+
+const keysBelow = async (client: Client, prefix: string): Promise<string[]> =>
+  (await client.kv.getAll({ prefix })).items.map(({ keyText }) => keyText.slice(prefix.length));
+
+test("an expiry key of a queue frees the ids on its lease", () =>
+  withClient(async (client) => {
+    const { leaseId } = await client.leases.grant("1h");
+    await client.kv.put(`${QUEUE}id/a`, "", { leaseId });
+    expect(await client.queue("mails").add("ada", { id: "a" })).toBe(false);
+    await client.kv.put(`${QUEUE}expiry/${YESTERDAY}/${leaseId.toString(16)}`, "", { leaseId });
+    expect(await client.queue("mails").add("ada", { id: "a" })).toBe(true);
+  }));
+
+test("a checkpoint of a queue marks the counters before it as idle", () =>
+  withClient(async (client, sim) => {
+    const counter = '{"nonce":"0123456789abcdef","waiting":0,"delayed":0,"running":0,"dead":1}';
+    await client.kv.put(`${QUEUE}count/before`, counter);
+    await client.kv.put(`${QUEUE}checkpoint/${YESTERDAY}/`, "");
+    await client.kv.put(`${QUEUE}count/after`, counter);
+    await using _ = client.queue("mails").work(() => {});
+    await sim.sleep("1s");
+    const counters = await keysBelow(client, `${QUEUE}count/`);
+    expect(counters.filter((name) => !/^[0-9a-f]{16}$/.test(name))).toEqual(["after", "total"]);
+    expect(await client.queue("mails").counts()).toMatchObject({ dead: 2 });
+  }));
+
+test("a traced job from a transaction runs with its trace context", () =>
+  withClient(async (client, sim) => {
+    const traceparent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+    const uid = "0000000000000002-0123456789abcdef-000000001";
+    const job = `{"priority":5,"at":1767139200000,"traceparent":"${traceparent}"}\n"ada"`;
+    await client.kv.put(`${QUEUE}tail/5`, "0");
+    await client.kv.put(`${QUEUE}job/5/0000000000/${uid}`, job);
+    const seen: unknown[] = [];
+    const onJob = (observed: unknown) =>
+      seen.push((observed as { traceparent: string }).traceparent);
+    subscribe("conclave.job.begin", onJob);
+    onTestFinished(() => void unsubscribe("conclave.job.begin", onJob));
+    await using _ = client.queue("mails").work(({ id, value }) => seen.push(id, value));
+    await sim.sleep("1s");
+    expect(seen).toEqual([traceparent, uid, "ada"]);
+  }));
+
+test("a writer's ticket holds up a limiter for the time that it names", () =>
+  withClient(async (client, sim) => {
+    await client.kv.put("conclave.limits/api/writers/9/60000/ada/0123456789abcdef", "500");
+    const startMs = sim.nowMs;
+    const permission = await client.limiter("api", { rate: 5, per: "1m" }).take("ada");
+    expect(permission.allowed).toBe(true);
+    expect(sim.nowMs - startMs).toBeGreaterThanOrEqual(500);
+    expect(await keysBelow(client, "conclave.limits/")).toEqual(["api/60000/ada"]);
+  }));
+
+test.each(["hold", "release"] as const)("%s consumes the ticket of a barrier", (method) =>
+  withClient(async (client) => {
+    await client.kv.put("conclave.transact/hold/maintenance", "");
+    await client.barrier("maintenance")[method]();
+    expect(await keysBelow(client, "")).toEqual(method === "hold" ? ["maintenance"] : []);
+  }),
+);
