@@ -2,7 +2,7 @@
  * The keys and values that `once` and schedules store, within the client's namespace. Other programs read them, and
  * docs/reference/job-keys.md describes them.
  */
-import { must, nameOf } from "../arguments.ts";
+import { nameOf } from "../arguments.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { Fence } from "../ownership/fence.ts";
 
@@ -24,11 +24,7 @@ export interface ScheduleKeys {
 }
 
 /** Encodes slashes, so that the keys and locks of one name never lie below those of another. */
-function encodeName(name: unknown): string {
-  const text = nameOf(name);
-  must(!/\p{Surrogate}/u.test(text), "name", "well-formed Unicode text", name);
-  return encodeURIComponent(text);
-}
+const encodeName = (name: unknown): string => encodeURIComponent(nameOf(name));
 
 export function onceKeys(name: unknown): { readonly record: string; readonly lock: string } {
   const part = encodeName(name);

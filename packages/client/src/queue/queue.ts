@@ -65,7 +65,6 @@ export class Queue<T> {
   /** @internal */
   constructor(context: ClientContext, name: string, options: QueueOptions<T>) {
     this.name = nameOf(name);
-    checkSegment(this.name, "name");
     const keys = new QueueKeys(this.name);
     const finishedIds = new FinishedIds(context, keys, keepMsOf(options));
     this.#jobs = new JobFactory(context.runtime, this.name, options.codec);
