@@ -8,8 +8,8 @@ const QUEUE = "conclave.queue/mails/";
 /** 2025-12-31T00:00:00Z, a day before the simulation begins. */
 const YESTERDAY = "001767139200000";
 
-function withClient(body: (client: Client, sim: Simulation) => Promise<void>): Promise<unknown> {
-  return simulate({ members: 1, seed: 1 }, (sim) => body(sim.client(), sim));
+async function withClient(body: (client: Client, sim: Simulation) => Promise<void>): Promise<void> {
+  await simulate({ members: 1, seed: 1 }, (sim) => body(sim.client(), sim));
 }
 
 const keysBelow = async (client: Client, prefix: string): Promise<string[]> =>
