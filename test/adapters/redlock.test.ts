@@ -43,6 +43,19 @@ describe("redlock in a simulated cluster", () => {
       expect([(await before).resources, await during]).toEqual([["a"], "ran"]);
     }));
 
+  test("concurrent extensions of one lock never end it, in whatever order their responses arrive", () =>
+    simulate({ members: 3, seed: 1, networkDelay: "20ms" }, async (sim) => {
+      const client = sim.client();
+      const redlock = new Redlock(client);
+      let lock = await redlock.acquire(["a"], 60_000);
+      for (let round = 0; round < 20; round += 1) {
+        const extend = () => redlock.extend(lock, 60_000);
+        [lock] = await Promise.all([extend(), extend(), extend()]);
+        await sim.sleep("200ms");
+        expect(await client.kv.count("redlock/")).toBe(1);
+      }
+    }));
+
   test("the lock of a blocked process ends after its duration", () =>
     simulate({ members: 1, seed: 1 }, async (sim) => {
       const blocked = sim.client();

@@ -3,6 +3,7 @@
  * resource, on a lease that nobody renews. The keys have the layout of `client.locks`, which earlier releases used for them, so
  * both exclude each other. The value is their createRevision.
  */
+
 import { hostname } from "node:os";
 import type { Timer } from "@conclave/base";
 import { JointSignal, onAbort } from "../abort.ts";
@@ -14,6 +15,7 @@ import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
 import { FOREVER } from "../limits.ts";
+import { LocalQueues } from "../ownership/local-queue.ts";
 import { BACKGROUND_DELAY, retry } from "../retry.ts";
 
 /** A lock has to fit into one transaction, and its waiter into one lock. Count. */
@@ -116,11 +118,16 @@ export class RedlockStore {
 
   /** Moves a lock to a lease that ends after `durationMs`. @returns false if the lock has ended */
   async extend(names: string[], fence: number, durationMs: number): Promise<boolean> {
+    // One at a time: each revokes the previous lease, and with reordered responses that would be the lock's current one.
+    const turn = await this.#context
+      .shared(LocalQueues)
+      .of(`conclave.redlock/${fence}`)
+      .enter(this.#context.closed);
     const moved = await this.#onNewLease(names, durationMs, async (leaseId) => {
       const pairs = await this.#find(names, fence);
       const puts = pairs.map(({ keyText, text }) => op.put(keyText, text, { leaseId }));
       return pairs.length === names.length && (await this.#whileHeld(pairs, puts)) ? fence : null;
-    });
+    }).finally(() => turn.end());
     return moved !== null;
   }
 

@@ -135,13 +135,20 @@ export async function runCommand(
   }
   const command = { ...starting, pid: child.pid };
   watchdog.watch(command, () => hold.remaining(), graceMs);
-  return await supervise(child, command, hold, options);
+  const send = (signal: NodeJS.Signals): void => {
+    // The signal may end a parent and leave its children, so the watchdog first learns which processes exist.
+    signalProcesses(command, 0);
+    watchdog.watch(command, () => hold.remaining(), graceMs);
+    signalProcesses(command, signal);
+  };
+  return await supervise(child, command, send, hold, options);
 }
 
 /** Forwards signals, ends the command if the lock is lost, and waits for its processes to exit. */
 async function supervise(
   child: ChildProcess,
   command: CommandProcesses,
+  send: (signal: NodeJS.Signals) => void,
   hold: Hold,
   { signals, graceMs }: RunOptions,
 ): Promise<CommandEnd> {
@@ -156,14 +163,14 @@ async function supervise(
   };
   const onLost = (): void => {
     isTerminating = true;
-    signalProcesses(command, "SIGTERM");
+    send("SIGTERM");
     killAfterGrace();
   };
   signals.forwardTo((signal) => {
     isTerminating ||= TERMINATING.includes(signal);
     // The terminal sends these to the command too, and many programs treat a second one as "abort".
     const isFromKeyboard = !command.isDetached && isatty(0) && /^SIG(INT|QUIT)$/.test(signal);
-    if (!isFromKeyboard) signalProcesses(command, signal);
+    if (!isFromKeyboard) send(signal);
   });
   if (hold.lost.aborted) onLost();
   else hold.lost.addEventListener("abort", onLost, { once: true });
