@@ -1,6 +1,6 @@
 import { VirtualClock } from "@conclave/base";
 import { encodeMessage, type Message, type Raft } from "@conclave/raft";
-import { clockTurn, createRpcServer, memoryChannel } from "@conclave/rpc";
+import { type CallStatus, clockTurn, createRpcServer, memoryChannel } from "@conclave/rpc";
 import { describe, expect, test } from "vitest";
 import { silentLogger } from "../observe/logger.ts";
 import type { MemberStorage } from "../storage/recovery.ts";
@@ -200,4 +200,20 @@ test("a stream that begins with anything but its message is refused, and harms n
   await until(clock, () => codes.length === 2);
   expect(codes).toEqual([13, 13]);
   expect(stepped).toEqual([]);
+});
+
+test("a snapshot that a newer one has replaced is not offered to the core when its stream ends", async () => {
+  const { clock, channel, receiver, sender, stepped, reports } = await twoMembers(10);
+  const ends: string[] = [];
+  const handler = { onMessage: () => {}, onEnd: ({ message }: CallStatus) => ends.push(message) };
+  const slow = channel.stream(PeerPath.snapshot, {}, handler);
+  slow.send(sealFrame(encodeMessage(wish(20))));
+  await until(clock, () => clock.nowMs() >= 100);
+  sender.send(2n, wish(50));
+  await until(clock, () => reports.length > 0);
+  slow.halfClose();
+  await until(clock, () => ends.length > 0);
+  expect(ends).toEqual(["a newer snapshot has replaced this one"]);
+  expect(stepped).toMatchObject([{ snapshot: { index: 50 } }]);
+  await receiver.commit({ index: 50, term: 4, membership: MEMBERSHIP });
 });

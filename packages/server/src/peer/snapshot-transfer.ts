@@ -148,6 +148,8 @@ class Reception implements ServerStreamHandler {
     this.#then(async () => {
       if (this.#install === null || this.#message === null)
         throw new Error("the snapshot is empty");
+      // It must not be offered to the core: its records are gone.
+      if (!this.#install.isReceiving) throw new Error("a newer snapshot has replaced this one");
       this.#isOver = true;
       this.#stream.end(Status.OK);
       this.#purpose.onReceived(this.#install, this.#message);
