@@ -114,7 +114,7 @@ async function finish(name, dist) {
     .flatMap((file) => JSON.parse(readFileSync(join(dist, file), "utf8")).sources)
     .map((file) => resolve(dist, file));
   // The console is bundled separately, so the source maps do not list its dependency.
-  const others = name === "server" ? [join(root, "packages/console/node_modules/preact")] : [];
+  const others = name === "server" ? [join(root, "node_modules/preact")] : [];
   writeLicenses(dist, bundled, others);
   if (name === "server") await copyLevel(join(dist, "level"));
 }
