@@ -13,13 +13,12 @@ const LOOK_AFTER_MS = 300;
 const FRAMES_MAX = 200;
 const MARK = "conclave holds ";
 
-interface Working {
-  readonly context: ClientContext;
-  readonly lock: Hold;
-}
-
 /** The lock of each running body, by the name of the function that wraps the body. */
-const working = new Map<string, Working>();
+const working = new Map<string, { readonly context: ClientContext; readonly lock: Hold }>();
+type Wrapper = <Result>(body: Body<Result>, lock: Hold) => Promise<Result>;
+/** Wrappers are reused, because creating a function with a new name is slow. At most this many are kept. */
+const IDLE_WRAPPERS_MAX = 1_024;
+const idleWrappers: Wrapper[] = [];
 let count = 0;
 /**
  * Bun's async stack traces omit these names and end at `return promise`, so there the names travel in the async context. It cannot
@@ -34,16 +33,22 @@ export async function runHeld<Result>(
   lock: Hold,
   body: Body<Result>,
 ): Promise<Result> {
-  count += 1;
-  const name = `${MARK}${count}`;
-  const marked = { [name]: async () => await body(lock) };
+  const wrapper = idleWrappers.pop() ?? newWrapper(`${MARK}${++count}`);
+  const { name } = wrapper;
   working.set(name, { context, lock });
   try {
-    if (marks !== null) return await marks.run([...(marks.getStore() ?? []), name], body, lock);
-    return await marked[name]!();
+    if (marks === null) return await wrapper(body, lock);
+    return await marks.run([...(marks.getStore() ?? []), name], body, lock);
   } finally {
     working.delete(name);
+    // A name in an async context can outlive its body, so it is not reused.
+    if (marks === null && idleWrappers.length < IDLE_WRAPPERS_MAX) idleWrappers.push(wrapper);
   }
+}
+
+function newWrapper(name: string): Wrapper {
+  const named: Record<string, Wrapper> = { [name]: async (body, lock) => await body(lock) };
+  return named[name]!;
 }
 
 /**

@@ -157,7 +157,7 @@ export async function enterQueue(
   const mayRepeat = (error: unknown): boolean => isUncertain(error) || outages.retryIf(error);
   try {
     const created = await retry(runtime, { signal, retryIf: mayRepeat }, create);
-    return { ...entry, wasUncertain: creation.wasUncertain, ...created };
+    return Object.assign(entry, { wasUncertain: creation.wasUncertain }, created); // Faster than a spread.
   } catch (error) {
     const wasSent = local === null || local.key !== "";
     if (!wasSent) context.shared(EntryNonces).giveBack(session, nonce);

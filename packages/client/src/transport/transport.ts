@@ -272,13 +272,12 @@ export class Transport {
         canMove && !endpoint && sent.endpoint === null && NEEDS_LEADER.test(method.path);
       if (this.#leaderless !== null && nowMs >= this.#leaderless.untilMs) this.#leaderless = null;
       const avoidEndpoint = sent.endpoint ?? this.#leaderless?.endpoint;
-      const options: CallOptions = {
-        timeoutMs: isOnly ? remainingMs : remainingMs * ATTEMPT_PART,
-        ...(signal && { signal }),
-        ...(endpoint && { endpoint }),
-        ...(avoidEndpoint && { avoidEndpoint }),
-        ...(needsLeader && { metadata: REQUIRE_LEADER }),
-      };
+      const timeoutMs = isOnly ? remainingMs : remainingMs * ATTEMPT_PART;
+      const options: { -readonly [Name in keyof CallOptions]: CallOptions[Name] } = { timeoutMs };
+      if (signal) options.signal = signal;
+      if (endpoint) options.endpoint = endpoint;
+      if (avoidEndpoint) options.avoidEndpoint = avoidEndpoint;
+      if (needsLeader) options.metadata = REQUIRE_LEADER;
       this.#caller.unary(method.path, bytes, options, (status, response) => {
         sent.endpoint = status.endpoint;
         if (response === null) {
