@@ -452,7 +452,7 @@ test("a schedule that is removed while in use is created again, and continues", 
 });
 
 describe("a run", () => {
-  /** A job that waits until it is told to stop. */
+  /** A job that waits until its signal aborts. */
   const obedient = (started: number[]) => (run: ScheduledRun) =>
     new Promise((_, reject) => {
       started.push(run.attempt);

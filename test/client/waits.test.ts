@@ -148,7 +148,7 @@ test("a candidate whose value looks like a registration still keeps others out",
     await expect(rival).rejects.toMatchObject({ code: "TIMEOUT" });
   }));
 
-test("a task that waits for the parent of a name it holds is told which lock is in the way", () =>
+test("the deadlock error names the held lock when a task waits for the parent of its name", () =>
   inSimulation(async (sim) => {
     const { locks } = sim.client();
     const within = await locks.acquire("tenant/8/feed");

@@ -1,5 +1,5 @@
 /**
- * How redlock's locks are stored. As in Redis, a lock belongs to whoever knows its value, not to a connection: it is one key per
+ * How redlock's locks are stored. As in Redis, a lock belongs to any process that knows its value, not to a connection: it is one key per
  * resource, on a lease that nobody renews. The keys have the layout of `client.locks`, which earlier releases used for them, so
  * both exclude each other. The value is their createRevision.
  */

@@ -3,7 +3,7 @@ import type { CommandProcesses } from "./command-processes.ts";
 import type { WatchdogOrder } from "./watchdog-main.ts";
 import script from "./watchdog-main.ts?script";
 
-/** Bounds of the interval at which the watchdog is told about renewals. */
+/** Bounds of the interval at which renewals are reported to the watchdog. */
 const REPORT_MS_MIN = 20;
 const REPORT_MS_MAX = 1_000;
 
