@@ -92,12 +92,15 @@ export class MemberProcess {
    */
   async waitHealthy(timeoutMs = HEALTHY_TIMEOUT_MS): Promise<void> {
     const deadline = performance.now() + timeoutMs;
-    while (!(await isHealthy(this.settings))) {
+    for (;;) {
+      const healthy = await isHealthy(this.settings);
+      // Checked even after a healthy response, which may come from a server that took the port.
       if (!this.running) {
         const log = this.logTail();
         if (/address already in use|EADDRINUSE/i.test(log)) throw new PortTakenError(log);
         throw new Error(`${this.name} ended before it was healthy\n${log}`);
       }
+      if (healthy) return;
       if (performance.now() > deadline) {
         throw new Error(`${this.name} was not healthy after ${timeoutMs} ms\n${this.logTail()}`);
       }
@@ -142,6 +145,7 @@ export class MemberProcess {
   }
 
   residentBytes(): number {
+    if (!this.running) throw new Error(`${this.name} has exited\n${this.logTail()}`);
     return residentBytesOf(this.pid);
   }
 
