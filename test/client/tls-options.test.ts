@@ -7,10 +7,10 @@ import {
   issueCertificate,
 } from "../../packages/server/src/tls/issue-certificate.ts";
 
-const authority = createAuthority({ commonName: "authority", days: 1 });
+const authority = await createAuthority({ commonName: "authority", days: 1 });
 const { cert: ca } = authority;
 const issue = () => issueCertificate(authority, { commonName: "app", hosts: [], days: 1 });
-const { cert, key } = issue();
+const { cert, key } = await issue();
 const passphrase = "sesame";
 const encrypted = String(
   createPrivateKey(key).export({ format: "pem", type: "pkcs8", cipher: "aes-256-cbc", passphrase }),
@@ -45,7 +45,11 @@ test.each<[what: string, tls: TlsOptions, complaint: string]>([
   ["a path in place of options", "ca.pem" as unknown as TlsOptions, "tls must be { ca, cert, key"],
   ["nothing in the file", { ca: "" }, `tls.ca ${notPem}`],
   ["a promise", { ca: Promise.resolve(ca) as unknown as string }, `tls.ca ${notPem.slice(0, 27)}`],
-  ["another's key", { cert, key: issue().key }, "tls.cert is not the certificate of tls.key"],
+  [
+    "another's key",
+    { cert, key: (await issue()).key },
+    "tls.cert is not the certificate of tls.key",
+  ],
   ["an encrypted key alone", { cert, key: encrypted }, "give its passphrase as tls.passphrase"],
   ["a wrong passphrase", { cert, key: encrypted, passphrase: "x" }, "tls.passphrase does not open"],
 ])("%s: the error names the option and what to do", (_, tls, complaint) => {

@@ -2,6 +2,7 @@ import { seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { afterAll, expect, test } from "vitest";
 import { keepFinds, keptInputs } from "./corpus.ts";
+import { credentialDoors } from "./credential-doors.ts";
 import { Knocker, type Knocks } from "./door.ts";
 import { HangGuard } from "./hang-guard.ts";
 import { httpDoors } from "./http-door.ts";
@@ -27,6 +28,7 @@ const doors = [
   ...diskDoors,
   ...sdkDoors,
   ...textDoors,
+  ...credentialDoors,
 ];
 
 const kept = keptInputs();

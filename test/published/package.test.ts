@@ -18,6 +18,7 @@ import { Deployment } from "../support/server-process.ts";
 import { bun, deno, missingOf, node26, npm, type Tool } from "../support/tools.ts";
 import {
   COMPUTING_HOLDER,
+  CREDENTIALS_PROGRAM,
   kitProgram,
   LOCKED,
   lockingProgram,
@@ -82,7 +83,7 @@ describe("a project that installed the tarball", { timeout }, () => {
 
   test.each([
     ["client/dist", ["is-network-error", "p-retry"]],
-    ["server/dist", ["croner", "p-retry", "preact"]],
+    ["server/dist", ["croner", "jose", "p-retry", "preact", "x509"]],
     ["server/dist/level", ["classic-level", "leveldb-1.20", "snappy"]],
   ])("has the licenses of the third-party code in %s", async (path, names) => {
     const file = join(project, "node_modules/conclave/packages", path, "LICENSES");
@@ -103,6 +104,21 @@ describe("a project that installed the tarball", { timeout }, () => {
   test("shares one SDK between the kit and conclave/client under require", async () => {
     expect(await succeed(project, ["node", "kit.cjs"])).toBe(SIMULATED);
   });
+
+  test.each(["mjs", "cjs"])(
+    "loads its credential libraries on demand in .%s",
+    async (extension) => {
+      const fixture = join(root, "packages/server/src/testing/released-credentials.json");
+      const { authority, emptyCrl } = readJson(fixture);
+      const program = `credentials.${extension}`;
+      const files = { "ca.crt": authority.cert, "ca.key": authority.key, "ca.crl": emptyCrl };
+      for (const [name, text] of Object.entries({ ...files, [program]: CREDENTIALS_PROGRAM })) {
+        await writeFile(join(project, name), text);
+      }
+      const output = await succeed(project, ["node", program]);
+      expect(output.trim()).toBe("loaded: false\nloaded: true\nsigned in");
+    },
+  );
 
   test("runs a Vitest test that uses the kit", async () => {
     const vitest = join(root, "node_modules/vitest/vitest.mjs");

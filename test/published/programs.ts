@@ -110,3 +110,32 @@ test("a paused holder loses its lock", () =>
     sim.history.check(mutualExclusion("report"));
   }));
 `;
+
+/** Uses the libraries that a member loads on demand, and prints whether the X.509 library was loaded before. */
+export const CREDENTIALS_PROGRAM = `(async () => {
+  const load = async (name) => (typeof require === "function" ? require(name) : import(name));
+  const { startServer } = await load("conclave/server");
+  const { connect } = await load("conclave/client");
+  const common = { dataDirectory: { inMemory: true }, listenClientUrls: ["http://127.0.0.1:0"], listenPeerUrls: ["http://127.0.0.1:0"] };
+  await (await startServer(common)).close();
+  console.log("loaded:", "getMetadata" in Reflect);
+  const server = await startServer({
+    ...common,
+    peerAutoTls: true,
+    peerTrustedCaFile: "ca.crt",
+    peerCrlFile: "ca.crl",
+    authToken: "jwt,sign-method=ES256,priv-key=ca.key",
+    bcryptCost: 4,
+  });
+  console.log("loaded:", "getMetadata" in Reflect);
+  const admin = await connect(server.clientUrls);
+  await admin.users.add("root", "secret");
+  await admin.users.grantRole("root", "root");
+  await admin.users.enableAuth();
+  await admin.close();
+  const client = await connect(server.clientUrls, { auth: { username: "root", password: "secret" } });
+  await client.kv.put("key", "value");
+  console.log("signed in");
+  await client.close();
+  await server.close();
+})();`;

@@ -22,14 +22,21 @@ export class CertificateAuthority implements AsyncDisposable {
     this.ca = { keyFile: join(directory, "ca.key"), certFile: join(directory, "ca.crt") };
   }
 
-  static async create(): Promise<CertificateAuthority> {
+  /** @param args further arguments of `openssl req`, which override the defaults */
+  static async create(args: readonly string[] = []): Promise<CertificateAuthority> {
     const authority = new CertificateAuthority(await mkdtemp(join(tmpdir(), "authority-")));
-    await request(authority.ca, ["-subj", "/CN=test authority"]);
+    await request(authority.ca, ["-subj", "/CN=test authority", ...args]);
     return authority;
   }
 
+  /** Creates an intermediate CA. */
+  intermediate(args: readonly string[] = []): Promise<CertificateAuthority> {
+    const signer = ["-CA", this.ca.certFile, "-CAkey", this.ca.keyFile];
+    return CertificateAuthority.create(["-subj", "/CN=intermediate", ...signer, ...args]);
+  }
+
   /** @param dnsName what the certificate is for, as a server's name and as a client's common name */
-  async issue(dnsName: string, ip?: string): Promise<KeyPair> {
+  async issue(dnsName: string, ip?: string, args: readonly string[] = []): Promise<KeyPair> {
     this.#issued += 1;
     const [keyFile, certFile] = ["key", "crt"].map((end) =>
       join(this.directory, `${this.#issued}.${end}`),
@@ -39,20 +46,22 @@ export class CertificateAuthority implements AsyncDisposable {
     await request({ keyFile, certFile }, [
       ...["-subj", `/CN=${dnsName}`, "-addext", `subjectAltName=${names}`],
       ...["-addext", "basicConstraints=critical,CA:FALSE"],
-      ...["-CA", ca.certFile, "-CAkey", ca.keyFile],
+      ...["-CA", ca.certFile, "-CAkey", ca.keyFile, ...args],
     ]);
     return { keyFile, certFile };
   }
 
-  /** @returns the file of a list that revokes one certificate */
-  async revoke({ certFile }: KeyPair): Promise<string> {
+  /** @returns the file of a list that revokes the certificate, and `others` further serial numbers */
+  async revoke({ certFile }: KeyPair, others = 0): Promise<string> {
     const { serialNumber } = new X509Certificate(await readFile(certFile));
     const [index, settings, list] = ["index.txt", "ca.cnf", "revoked.crl"].map((name) =>
       join(this.directory, name),
     ) as [string, string, string];
     // A line of openssl's database: revoked, its end, since when, serial number, file, subject.
-    const revoked = ["R", "490101000000Z", "250101000000Z", serialNumber, "unknown", "/CN=revoked"];
-    await writeFile(index, `${revoked.join("\t")}\n`);
+    const lineOf = (serial: string): string =>
+      `R\t490101000000Z\t250101000000Z\t${serial}\tunknown\t/CN=revoked\n`;
+    const serials = Array.from({ length: others }, (_, nth) => String(10_000_000 + nth));
+    await writeFile(index, [...serials, serialNumber].map(lineOf).join(""));
     const section = `database=${index}\ndefault_md=sha256\ndefault_crl_days=7\n`;
     await writeFile(settings, `[ca]\ndefault_ca=own\n[own]\n${section}`);
     const { code, stderr } = await runCommand(openssl.path, [

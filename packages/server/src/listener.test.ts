@@ -112,9 +112,9 @@ test("new connections get a certificate that replaced the one before, once it ca
   const directory = await mkdtemp(join(tmpdir(), "certificates-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const own = { certFile: join(directory, "own.crt"), keyFile: join(directory, "own.key") };
-  const authority = createAuthority({ commonName: "an authority", days: 30 });
+  const authority = await createAuthority({ commonName: "an authority", days: 30 });
   const issue = async (commonName: string): Promise<void> => {
-    const { cert, key } = issueCertificate(authority, { commonName, hosts: [], days: 30 });
+    const { cert, key } = await issueCertificate(authority, { commonName, hosts: [], days: 30 });
     await writeFile(own.keyFile, key);
     await writeFile(own.certFile, cert);
   };
@@ -146,8 +146,12 @@ test("new connections get a certificate that replaced the one before, once it ca
 test("who is refused for a certificate is named with its address and the reason", async () => {
   const directory = await mkdtemp(join(tmpdir(), "certificates-"));
   onTestFinished(() => rm(directory, { recursive: true }));
-  const authority = createAuthority({ commonName: "an authority", days: 30 });
-  const { cert, key } = issueCertificate(authority, { commonName: "m1", hosts: [], days: 30 });
+  const authority = await createAuthority({ commonName: "an authority", days: 30 });
+  const { cert, key } = await issueCertificate(authority, {
+    commonName: "m1",
+    hosts: [],
+    days: 30,
+  });
   const paths = ["own.crt", "own.key", "ca.crt"].map((name) => join(directory, name));
   const [certFile, keyFile, trustedCaFile] = paths;
   for (const [at, text] of [cert, key, authority.cert].entries()) await writeFile(paths[at]!, text);
@@ -156,6 +160,7 @@ test("who is refused for a certificate is named with its address and the reason"
   const reasons: unknown[] = [];
   const remotes = new Set<unknown>();
   const warn: typeof silentLogger.warn = (_message, fields) => {
+    if (fields?.port !== "client") return;
     reasons.push(fields?.reason);
     remotes.add(fields?.remote);
   };
@@ -163,8 +168,8 @@ test("who is refused for a certificate is named with its address and the reason"
   const listener = await Listener.listen(url, systemClock(), certificate);
   onTestFinished(() => listener.close());
   listener.serve({ onHttp1: () => {}, onHttp2: () => {} });
-  const other = createAuthority({ commonName: "another authority", days: 30 });
-  const untrusted = issueCertificate(other, { commonName: "m1", hosts: [], days: 30 });
+  const other = await createAuthority({ commonName: "another authority", days: 30 });
+  const untrusted = await issueCertificate(other, { commonName: "m1", hosts: [], days: 30 });
   for (const shown of [{}, untrusted]) {
     const place = { port: listener.port, host: "127.0.0.1", rejectUnauthorized: false };
     const client = connectTls({ ...place, ...shown });
@@ -174,7 +179,7 @@ test("who is refused for a certificate is named with its address and the reason"
   await expect.poll(() => reasons).toHaveLength(2);
   expect(reasons).toEqual([
     "peer did not return a certificate",
-    expect.stringMatching(/^UNABLE_TO_/),
+    expect.stringMatching(/^UNABLE_TO_.*not issued by a CA in .*ca\.crt$/),
   ]);
   expect([...remotes]).toEqual(["127.0.0.1"]);
 });

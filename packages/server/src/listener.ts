@@ -116,7 +116,11 @@ export class Listener {
   #admits(socket: Socket): boolean {
     if (this.#certificate === null || !(socket instanceof TLSSocket)) return true;
     const reason = this.#certificate.refusalOf(socket.getPeerX509Certificate());
-    if (reason === null) return true;
+    if (reason === null) {
+      // `peerOf` reports a certificate's name only for an authorized socket.
+      if (!this.#certificate.identifiesUsers) socket.authorized = false;
+      return true;
+    }
     this.#certificate.onRefused(socket.remoteAddress ?? "", reason);
     socket.destroy();
     return false;

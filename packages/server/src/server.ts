@@ -210,7 +210,7 @@ async function startListening(
     const roundTrips = new RoundTrips(member.peers.links, member.peers.traffic, clock);
     member.onTick((nowMs) => roundTrips.onTick(nowMs));
     member.onTick(() => {
-      for (const certificate of listeners.certificates) certificate.lookAtEnd();
+      for (const certificate of listeners.certificates) certificate.checkExpiry();
     });
     const auditLog = await openAuditLog(config, clock, logger, metrics);
     const catchUp = new CatchUp(member.consensus, member.state.machine.appliedIndex > 0);

@@ -8,11 +8,11 @@ const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY-----/;
 const ENCRYPTED = /-----BEGIN ENCRYPTED|^Proc-Type: .*ENCRYPTED/m;
 
 /**
- * Takes certificates and keys as people have them, and makes sure that they can be used.
- * @throws TypeError that names the option that is wrong, and what to do
+ * Normalizes the PEM text of certificates and keys, and checks that they can be used.
+ * @throws TypeError naming the invalid option and the remedy
  */
 export function checkedTls(given: TlsOptions): TlsOptions {
-  // `true`, in programs without types, is TLS as Node does it.
+  // JavaScript callers may pass `true` for Node's defaults.
   must(typeof given === "object" || given === true, "tls", "{ ca, cert, key, … }", given);
   const tls = { ...given };
   for (const name of ["ca", "cert", "key"] as const) {
@@ -22,7 +22,7 @@ export function checkedTls(given: TlsOptions): TlsOptions {
   if (holds(cert, PRIVATE_KEY) && !holds(cert, CERTIFICATE) && holds(key, CERTIFICATE)) {
     throw new TypeError("tls.cert holds a key, and tls.key a certificate: they are swapped");
   }
-  // Who trusts everybody needs no authority.
+  // The CA is unused if the server is not verified.
   if (tls.rejectUnauthorized !== false) mustHold(ca, CERTIFICATE, "tls.ca", "CERTIFICATE");
   mustHold(cert, CERTIFICATE, "tls.cert", "CERTIFICATE");
   mustHold(key, PRIVATE_KEY, "tls.key", "PRIVATE KEY");
@@ -32,11 +32,11 @@ export function checkedTls(given: TlsOptions): TlsOptions {
   } catch (cause) {
     const chain = ownFirst(tls);
     if (chain !== null) return { ...tls, cert: chain };
-    throw new TypeError(whyNot(tls, cause as Error), { cause });
+    throw new TypeError(describeFailure(tls, cause as Error), { cause });
   }
 }
 
-/** PEM is ASCII. PowerShell writes it as UTF-16, YAML indents it, and variables carry it in one line. */
+/** Undoes PowerShell's UTF-16, YAML indentation, and the escaped newlines of environment variables. */
 function asText(given: unknown, name: string): unknown {
   if (Array.isArray(given)) return given.map((each) => asText(each, name));
   const { pem } = Object(given);
@@ -56,15 +56,15 @@ function asText(given: unknown, name: string): unknown {
 const holds = (given: unknown, what: RegExp): boolean =>
   [given].flat().some((each) => what.test(String(Object(each).pem ?? each)));
 
-/** What was given is not shown: it may be a key. */
+/** The error omits the value, which may be a private key. */
 function mustHold(given: unknown, what: RegExp, name: string, label: string): void {
   if (given == null || holds(given, what)) return;
   throw new TypeError(
-    `${name} must be the content of a PEM file, with a line -----BEGIN ${label}-----; of a path, give what readFileSync returns`,
+    `${name} must be the content of a PEM file, with a line -----BEGIN ${label}-----; pass the file's contents, not its path`,
   );
 }
 
-/** The certificate of the key before those that vouch for it, as TLS wants them; null if none is of the key. */
+/** Moves the key's certificate before its issuers, as TLS requires; null if none matches the key. */
 function ownFirst({ cert, key, passphrase }: TlsOptions): string | null {
   if (typeof cert !== "string" || typeof key !== "string") return null;
   try {
@@ -73,13 +73,13 @@ function ownFirst({ cert, key, passphrase }: TlsOptions): string | null {
     const own = chain.find((each) => new X509Certificate(each).checkPrivateKey(ownKey));
     return own === undefined ? null : [own, ...chain.filter((each) => each !== own)].join("\n");
   } catch {
-    return null; // Neither can be read, which is told by what failed before.
+    return null; // The caller reports the original error.
   }
 }
 
-function whyNot({ key, passphrase }: TlsOptions, { message }: Error): string {
+function describeFailure({ key, passphrase }: TlsOptions, { message }: Error): string {
   if (/key values mismatch/.test(message)) {
-    return "tls.cert is not the certificate of tls.key: give the two that were made together";
+    return "tls.cert is not the certificate of tls.key: pass a matching certificate and key";
   }
   if (holds(key, ENCRYPTED)) {
     return passphrase === undefined

@@ -122,7 +122,13 @@ function openPlain({ address }: Target): Socket {
 }
 
 function openTls({ address }: Target, tls: TlsClientOptions): TLSSocket {
-  const options: ConnectionOptions = { minVersion: "TLSv1.2", ...tls, ALPNProtocols: ["h2"] };
+  const options: ConnectionOptions = {
+    minVersion: "TLSv1.2",
+    // As in Go, an intermediate CA in `ca` is trusted without its root. Requires Node 20.18 or 22.9.
+    allowPartialTrustChain: tls.ca !== undefined,
+    ...tls,
+    ALPNProtocols: ["h2"],
+  };
   if (address.kind === "unix") return connectTls({ ...options, path: address.path });
   const servername = tls.servername ?? (isIp(address.host) ? "" : address.host);
   return connectTls({ ...options, host: address.host, port: address.port, servername });

@@ -4,7 +4,9 @@ import { join } from "node:path";
 import { Status } from "@conclave/base";
 import { createChannel } from "@conclave/rpc";
 import { Auth, KV, type MethodDescriptor, PermissionType } from "@conclave/wire";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import type { ServerOptions } from "../config/options.ts";
+import { silentLogger } from "../observe/logger.ts";
 import { startServer } from "../server.ts";
 import { bytes, CallFailure, IN_MEMORY } from "../testing/running-member.ts";
 import {
@@ -13,29 +15,32 @@ import {
   issueCertificate,
 } from "../tls/issue-certificate.ts";
 
-/** A member that wants certificates of its clients. */
-async function memberWithTls() {
+/** A member that requires client certificates. */
+async function memberWithTls(options: ServerOptions = {}) {
   const directory = await mkdtemp(join(tmpdir(), "conclave-names-"));
   onTestFinished(() => rm(directory, { recursive: true }));
-  const authority = createAuthority({ commonName: "an authority", days: 30 });
+  const authority = await createAuthority({ commonName: "an authority", days: 30 });
   const issue = (commonName: string) =>
     issueCertificate(authority, { commonName, hosts: ["127.0.0.1"], days: 30 });
-  const own = issue("m1");
+  const own = await issue("m1");
   const fileOf = async (name: string, content: string): Promise<string> => {
     const file = join(directory, name);
     await writeFile(file, content);
     return file;
   };
-  const server = await startServer({
+  const warn = vi.fn();
+  const settings = {
     ...IN_MEMORY,
     listenClientUrls: ["https://127.0.0.1:0"],
     certFile: await fileOf("own.crt", own.cert),
     keyFile: await fileOf("own.key", own.key),
     trustedCaFile: await fileOf("ca.crt", authority.cert),
     bcryptCost: 4,
-  });
+    ...options,
+  };
+  const server = await startServer(settings, { logger: { ...silentLogger, warn } });
   onTestFinished(() => server.close());
-  /** Calls as whoever has the certificate. */
+  /** Makes calls with the certificate. */
   const callerWith = ({ cert, key }: IssuedCertificate) => {
     const tls = { ca: authority.cert, cert, key };
     const channel = createChannel({ endpoints: server.clientUrls, tls });
@@ -53,13 +58,13 @@ async function memberWithTls() {
         });
       });
   };
-  return { callerAs: (commonName: string) => callerWith(issue(commonName)) };
+  return { warn, callerAs: async (commonName: string) => callerWith(await issue(commonName)) };
 }
 
 // etcd: "Using TLS Common Name", of its guide to authentication.
 test("a user is known by the common name of its certificate, unless it brings a token", async () => {
   const { callerAs } = await memberWithTls();
-  const root = callerAs("root");
+  const root = await callerAs("root");
   await root(Auth.RoleAdd, { name: "shop" });
   const perm = {
     permType: PermissionType.READWRITE,
@@ -71,16 +76,31 @@ test("a user is known by the common name of its certificate, unless it brings a 
   await root(Auth.UserAdd, { name: "shop", options: { noPassword: true } });
   for (const name of ["root", "shop"]) await root(Auth.UserGrantRole, { user: name, role: name });
   await root(Auth.AuthEnable, {});
-  const [shop, stranger] = [callerAs("shop"), callerAs("stranger")];
+  const [shop, stranger] = [await callerAs("shop"), await callerAs("stranger")];
   await shop(KV.Put, { key: bytes("shop/a") });
   const refused = { code: Status.PERMISSION_DENIED };
   await expect(shop(KV.Put, { key: bytes("bank/a") })).rejects.toMatchObject(refused);
   await expect(stranger(KV.Range, { key: bytes("shop/a") })).rejects.toMatchObject(refused);
   await root(KV.Put, { key: bytes("bank/a") });
-  // A token says more than a certificate, even a wrong one.
+  // A token takes precedence over a certificate, even if the token is invalid.
   const { token } = await stranger(Auth.Authenticate, { name: "root", password: "root" });
   await stranger(KV.Put, { key: bytes("bank/a") }, { token });
   await expect(root(KV.Put, { key: bytes("a") }, { token: "wrong.1" })).rejects.toMatchObject({
     code: Status.UNAUTHENTICATED,
   });
+});
+
+test.each([
+  { options: {}, isUser: true, warns: true },
+  { options: { clientCertAuth: true }, isUser: true, warns: false },
+  { options: { clientCertIdentity: false }, isUser: false, warns: false },
+])("with $options, a certificate names a user: $isUser", async ({ options, isUser, warns }) => {
+  const { callerAs, warn } = await memberWithTls(options);
+  expect(warn.mock.calls.join().includes("set --client-cert-auth to confirm")).toBe(warns);
+  const root = await callerAs("root");
+  await root(Auth.UserAdd, { name: "root", password: "root" });
+  await root(Auth.UserGrantRole, { user: "root", role: "root" });
+  await root(Auth.AuthEnable, {});
+  const outcome = await root(KV.Put, { key: bytes("a") }).then(() => "OK", String);
+  expect(outcome).toContain(isUser ? "OK" : "user name is empty");
 });

@@ -1,17 +1,14 @@
-import type { UserDirectory } from "@conclave/state-machine";
-import type { SignedTokenSettings } from "../config/auth-settings.ts";
 import type { ServerConfig } from "../config/options.ts";
-import { ConfigError } from "../config/values.ts";
 import type { Member } from "../member/member.ts";
 import type { Logger } from "../observe/logger.ts";
 import { Callers } from "./callers.ts";
 import { Passwords } from "./passwords.ts";
-import { PublishedKeys } from "./published-keys.ts";
+import { ProviderTokens } from "./provider-tokens.ts";
 import { SignIn } from "./sign-in.ts";
 import { SignedTokens } from "./signed-tokens.ts";
 import { SimpleTokens } from "./simple-tokens.ts";
 
-/** Everything by which a member knows its callers. */
+/** The parts of a member that authenticate its callers. */
 export interface Authentication {
   readonly callers: Callers;
   readonly passwords: Passwords;
@@ -21,9 +18,9 @@ export interface Authentication {
 export function authenticationOf(
   {
     tokens: settings,
-    publishedKeys,
+    identityProvider,
     bcryptCost,
-  }: Pick<ServerConfig, "tokens" | "publishedKeys" | "bcryptCost">,
+  }: Pick<ServerConfig, "tokens" | "identityProvider" | "bcryptCost">,
   member: Pick<Member, "clock" | "state" | "consensus" | "onTick">,
   logger: Logger,
 ): Authentication {
@@ -33,35 +30,18 @@ export function authenticationOf(
   const tokens =
     settings.kind === "simple"
       ? new SimpleTokens(clock.nowMs(), machine.users, settings.ttlMs)
-      : openSignedTokens(machine.users, settings, logger);
+      : new SignedTokens(machine.users, settings, logger);
   const simple = tokens instanceof SimpleTokens ? tokens : null;
-  const signed = [
-    ...(tokens instanceof SignedTokens ? [tokens] : []),
-    ...(publishedKeys === null
-      ? []
-      : [new PublishedKeys(publishedKeys, machine.users, clock, logger)]),
-  ];
+  const provider =
+    identityProvider && new ProviderTokens(identityProvider, machine.users, clock, logger);
+  const signed = [tokens instanceof SignedTokens ? tokens : null, provider].filter(
+    (source) => source !== null,
+  );
+  if (provider !== null) member.onTick((nowMs) => provider.onTick(nowMs));
   if (simple !== null) member.onTick((nowMs) => simple.onTick(nowMs));
   return {
     callers: new Callers({ machine, consensus, passwords, simple, signed }),
     passwords,
     signIn: new SignIn({ machine, consensus, passwords, tokens }),
   };
-}
-
-/** @returns null without a key that can be used. Whoever has no users needs none, so the member starts all the same. */
-function openSignedTokens(
-  users: UserDirectory,
-  settings: SignedTokenSettings,
-  logger: Logger,
-): SignedTokens | null {
-  try {
-    return SignedTokens.open(users, settings);
-  } catch (error) {
-    if (!(error instanceof ConfigError)) throw error;
-    logger.warn(
-      `--auth-token ${error.problem}; this member refuses sign-ins by password until that is corrected`,
-    );
-    return null;
-  }
 }

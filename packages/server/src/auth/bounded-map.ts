@@ -1,4 +1,4 @@
-/** A map that forgets its oldest entry for each one too many. */
+/** A map with a size limit that evicts its oldest entry when it is full. */
 export class BoundedMap<Key, Value> extends Map<Key, Value> {
   readonly #sizeMax: number;
 

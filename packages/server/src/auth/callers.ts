@@ -3,22 +3,28 @@ import { firstValueOf, type Metadata, type PeerAddress } from "@conclave/rpc";
 import type { StateMachine } from "@conclave/state-machine";
 import type { EtcdError } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
+import { EtcdFailure } from "../etcd-failure.ts";
 import type { Consensus } from "../member/consensus.ts";
 import type { Passwords } from "./passwords.ts";
 import type { SimpleTokens } from "./simple-tokens.ts";
 
-/** What tells who a request is from. */
+/** The parts of a request that identify its caller. */
 export interface Credentials {
   readonly metadata: Metadata;
   readonly peer: PeerAddress;
 }
 
-/** A user's name; empty: nobody said anything. Or why what was said is not believed. */
+/** A user name, which is empty for an anonymous caller, or the reason why the credentials were rejected. */
 export type Caller = ByteString | EtcdError;
 
-/** Tokens that tell by themselves whose they are. */
-interface TokenReader {
-  userOf(text: string): ByteString | null | Promise<ByteString | null>;
+/**
+ * A source of JSON Web Tokens. Both methods return the token's user, null if the token is rejected,
+ * or undefined if they cannot tell, in which case the next source is tried.
+ */
+interface TokenSource {
+  cachedUserOf(token: string): ByteString | null | undefined;
+  /** Rejects with EtcdFailure if too many tokens are waiting for verification. */
+  userOf(token: string): Promise<ByteString | null | undefined>;
 }
 
 export interface CallersOptions {
@@ -26,38 +32,37 @@ export interface CallersOptions {
   readonly consensus: Pick<Consensus, "readLinearizable">;
   readonly passwords: Passwords;
   readonly simple: SimpleTokens | null;
-  /** The last of them may take its time. */
-  readonly signed: readonly TokenReader[];
+  readonly signed: readonly TokenSource[];
 }
 
-/** In the words of Authenticate. The code makes HTTP's clients ask for another password. */
+/** The message is that of Authenticate. The status code makes HTTP clients prompt for a password. */
 const WRONG_PASSWORD: EtcdError = {
   code: Status.UNAUTHENTICATED,
   message: EtcdErrors.authFailed.message,
 };
 
-const BEARER = /^bearer /i;
+const BEARER = /^bearer +/i;
 const BASIC = /^basic (.*)$/i;
 
 /** etcd reads the first of several values. python-etcd3 sends its token twice. */
-function proofIn(metadata: Metadata): string | undefined {
+function authorizationIn(metadata: Metadata): string | undefined {
   return firstValueOf(metadata, "token") ?? firstValueOf(metadata, "authorization");
 }
 
-/** The name in the credentials that HTTP's clients send, whether the password is right or not; null: there are none. */
+/** The user name in HTTP Basic credentials, whether or not the password is correct; null if there are none. */
 export function basicNameOf(metadata: Metadata): string | null {
-  const basic = BASIC.exec(proofIn(metadata) ?? "")?.[1];
-  return basic === undefined ? null : namedIn(basic).name;
+  const basic = BASIC.exec(authorizationIn(metadata) ?? "")?.[1];
+  return basic === undefined ? null : decodeBasic(basic).name;
 }
 
-function namedIn(basic: string): { readonly name: string; readonly password: string } {
+function decodeBasic(basic: string): { readonly name: string; readonly password: string } {
   const [name = "", ...rest] = Buffer.from(basic, "base64").toString().split(":");
   return { name, password: rest.join(":") };
 }
 
 /**
- * Finds out who calls: by a token, as `token` or `authorization`; by name and password, as HTTP's clients send them; or else by the common
- * name of the client's certificate.
+ * Identifies the caller of a request: by a token in `token` or `authorization`, by HTTP Basic
+ * credentials, or otherwise by the common name of the client certificate.
  */
 export class Callers {
   readonly #o: CallersOptions;
@@ -66,30 +71,22 @@ export class Callers {
     this.#o = options;
   }
 
-  /** Says so at once where it can. */
+  /** Returns synchronously for credentials that were verified before. */
   identify({ metadata, peer }: Credentials): Caller | Promise<Caller> {
-    const text = proofIn(metadata);
+    const text = authorizationIn(metadata);
     if (text === undefined) return utf8ByteString(peer.certificateName ?? "");
-    const known = this.#o.simple?.userOfKnown(text) ?? null;
+    const known = this.#o.simple?.cachedUserOf(text) ?? null;
     if (known !== null) return known;
     const basic = BASIC.exec(text)?.[1];
     return basic === undefined ? this.#byToken(text.replace(BEARER, "")) : this.#byPassword(basic);
   }
 
   #byToken(text: string): Caller | Promise<Caller> {
-    const { simple, signed, machine } = this.#o;
+    const { simple, machine } = this.#o;
     const index = simple?.indexOf(text) ?? null;
-    if (simple === null || index === null) {
-      for (const reader of signed) {
-        const user = reader.userOf(text);
-        if (user instanceof Promise)
-          return user.then((found) => found ?? EtcdErrors.invalidAuthToken);
-        if (user !== null) return user;
-      }
-      return EtcdErrors.invalidAuthToken;
-    }
+    if (simple === null || index === null) return this.#bySignedToken(text);
     if (index <= machine.appliedIndex) return simple.userOf(text) ?? EtcdErrors.invalidAuthToken;
-    // Another member gave it out, and this one is a little behind.
+    // Another member issued the token, and this member has not applied that entry yet.
     return new Promise((resolve) => {
       this.#o.consensus.readLinearizable({
         onReadable: () => resolve(simple.userOf(text) ?? EtcdErrors.invalidAuthToken),
@@ -98,8 +95,30 @@ export class Callers {
     });
   }
 
+  #bySignedToken(token: string): Caller | Promise<Caller> {
+    const { signed } = this.#o;
+    for (const source of signed) {
+      const user = source.cachedUserOf(token);
+      if (user !== undefined) return user ?? EtcdErrors.invalidAuthToken;
+    }
+    return signed.length === 0 ? EtcdErrors.invalidAuthToken : this.#verify(token);
+  }
+
+  async #verify(token: string): Promise<Caller> {
+    try {
+      for (const source of this.#o.signed) {
+        const user = await source.userOf(token);
+        if (user !== undefined) return user ?? EtcdErrors.invalidAuthToken;
+      }
+      return EtcdErrors.invalidAuthToken;
+    } catch (error) {
+      if (error instanceof EtcdFailure) return error.error;
+      throw error;
+    }
+  }
+
   #byPassword(encoded: string): Caller | Promise<Caller> {
-    const { name, password } = namedIn(encoded);
+    const { name, password } = decodeBasic(encoded);
     const user = utf8ByteString(name);
     const { users } = this.#o.machine;
     const known = users.user(user);
@@ -109,8 +128,8 @@ export class Callers {
     if (matches === true) return user;
     const since = users.since(user);
     return matches.then(
-      // A password that was changed while it was compared proves nothing.
-      (isRight) => (isRight && users.since(user) === since ? user : WRONG_PASSWORD),
+      // The password may have been changed during the comparison.
+      (isCorrect) => (isCorrect && users.since(user) === since ? user : WRONG_PASSWORD),
       () => EtcdErrors.tooManyRequests,
     );
   }

@@ -1,147 +1,133 @@
-import {
-  constants,
-  createHmac,
-  type KeyObject,
-  type SignKeyObjectInput,
-  sign,
-  timingSafeEqual,
-  verify,
-} from "node:crypto";
+import type { KeyObject } from "node:crypto";
+import * as EtcdErrors from "@conclave/wire/etcd-errors";
+import type { CryptoKey, JWK, JWTPayload, JWTVerifyOptions } from "jose";
+import { EtcdFailure } from "../etcd-failure.ts";
 import { BoundedMap } from "./bounded-map.ts";
 
-/** A clock may be that wrong: of the member, or of whoever made the token. Seconds. */
-const CLOCK_LEEWAY_SECONDS = 60;
+/** How far the clocks of a member and a token's issuer may differ. */
+const CLOCK_TOLERANCE_SECONDS = 60;
+/** The minimum of RFC 7518 section 3.3. */
+const RSA_BITS_MIN = 2048;
+/** Verified tokens that are cached. Count. */
+const CACHED_TOKENS_MAX = 10_000;
+/** Tokens that may wait for verification before further ones are refused. Count. */
+const PENDING_TOKENS_MAX = 10_000;
+/** Verifications share libuv's thread pool with disk writes, so only a few run concurrently. Count. */
+const LANES = 16;
 
-const PSS = {
-  padding: constants.RSA_PKCS1_PSS_PADDING,
-  saltLength: constants.RSA_PSS_SALTLEN_DIGEST,
-};
-const PAIR = { dsaEncoding: "ieee-p1363" } as const;
+/** A member that uses no JSON Web Tokens never loads the library. */
+const loadJose = (): Promise<typeof import("jose")> => import("jose");
 
-/** How each of RFC 7518's methods signs, by its name. */
-interface SignMethod {
-  /** Of the keys that it takes. */
-  readonly keyType: "secret" | "rsa" | "ec" | "ed25519";
-  readonly hash: string | null;
-  readonly options?: Omit<SignKeyObjectInput, "key">;
-  /** Of the elliptic curve. */
-  readonly curve?: string;
+export type Claims = Readonly<JWTPayload>;
+
+/** A key that is bound to one algorithm, so that a token cannot choose another (RFC 8725 section 2.1). */
+export interface TokenKey {
+  readonly algorithm: string;
+  readonly key: CryptoKey | Uint8Array;
+  /** Compared with a token's `kid` if both are present. */
+  readonly id?: string | undefined;
 }
 
-const METHODS: Readonly<Record<string, SignMethod>> = {
-  HS256: { keyType: "secret", hash: "sha256" },
-  HS384: { keyType: "secret", hash: "sha384" },
-  HS512: { keyType: "secret", hash: "sha512" },
-  RS256: { keyType: "rsa", hash: "sha256" },
-  RS384: { keyType: "rsa", hash: "sha384" },
-  RS512: { keyType: "rsa", hash: "sha512" },
-  PS256: { keyType: "rsa", hash: "sha256", options: PSS },
-  PS384: { keyType: "rsa", hash: "sha384", options: PSS },
-  PS512: { keyType: "rsa", hash: "sha512", options: PSS },
-  ES256: { keyType: "ec", hash: "sha256", options: PAIR, curve: "prime256v1" },
-  ES384: { keyType: "ec", hash: "sha384", options: PAIR, curve: "secp384r1" },
-  ES512: { keyType: "ec", hash: "sha512", options: PAIR, curve: "secp521r1" },
-  EdDSA: { keyType: "ed25519", hash: null },
-};
-
-export const signMethods: readonly string[] = Object.keys(METHODS);
-
-/** Whether the method can use the key. A public key must never serve as the secret of another method. */
-export function fits(method: string, key: KeyObject): boolean {
-  const { keyType, curve } = METHODS[method] ?? {};
-  if (key.type === "secret") return keyType === "secret";
-  if (key.asymmetricKeyType !== keyType) return false;
-  return curve === undefined || key.asymmetricKeyDetails?.namedCurve === curve;
+export function isShortRsaKey(key: KeyObject): boolean {
+  return (key.asymmetricKeyDetails?.modulusLength ?? RSA_BITS_MIN) < RSA_BITS_MIN;
 }
 
-export type Claims = Readonly<Record<string, unknown>>;
-
-/** A token in the form of RFC 7519, before anything of it is believed. */
-export interface ReadToken {
-  readonly method: string;
-  /** Which of several keys signed it. */
-  readonly keyId: string | null;
-  readonly claims: Claims;
-  readonly signed: string;
-  readonly signature: Buffer;
-}
-
-/** @returns null for a text that is no such token */
-export function readToken(text: string): ReadToken | null {
-  const [head, body, signature, more] = text.split(".");
-  if (head === undefined || body === undefined || !signature || more !== undefined) return null;
-  const header = parse(head);
-  const claims = parse(body);
-  // An extension that has to be understood is not (RFC 7515 4.1.11).
-  if (header === null || claims === null || "crit" in header) return null;
-  const { alg, kid } = header;
-  if (typeof alg !== "string") return null;
-  return {
-    method: alg,
-    keyId: typeof kid === "string" ? kid : null,
-    claims,
-    signed: `${head}.${body}`,
-    signature: Buffer.from(signature, "base64url"),
-  };
-}
-
-function parse(part: string): Claims | null {
+/** @returns null if the algorithm cannot use the key */
+export async function importKey(key: KeyObject, algorithm: string): Promise<TokenKey | null> {
+  if (algorithm.startsWith("HS") !== (key.type === "secret")) return null;
+  const { importJWK } = await loadJose();
   try {
-    const value: unknown = JSON.parse(Buffer.from(part, "base64url").toString());
-    return typeof value === "object" && value !== null ? (value as Claims) : null;
+    const imported = await importJWK(key.export({ format: "jwk" }) as JWK, algorithm);
+    if (isShortRsaKey(key) && "algorithm" in imported) {
+      // jose has no option to accept a short key, but etcd and existing deployments use them.
+      // Callers log a warning instead.
+      const value = { ...imported.algorithm, modulusLength: RSA_BITS_MIN };
+      Object.defineProperty(imported, "algorithm", { value });
+    }
+    return { algorithm, key: imported };
   } catch {
     return null;
   }
 }
 
-/** Whether the key signed the token by its own method. */
-export function isSignedBy({ method, signed, signature }: ReadToken, key: KeyObject): boolean {
-  const { hash, options } = METHODS[method] ?? {};
-  if (hash === undefined || !fits(method, key)) return false;
-  if (key.type === "secret") {
-    const expected = createHmac(hash!, key).update(signed).digest();
-    return expected.length === signature.length && timingSafeEqual(expected, signature);
-  }
-  return verify(hash, Buffer.from(signed), { key, ...options }, signature);
+/** Requires: the key is private or secret. */
+export async function signToken({ algorithm, key }: TokenKey, claims: Claims): Promise<string> {
+  const { SignJWT } = await loadJose();
+  return new SignJWT(claims).setProtectedHeader({ alg: algorithm, typ: "JWT" }).sign(key);
 }
 
-/** Requires: the key {@link fits}, and is private or secret. */
-export function signToken(method: string, key: KeyObject, claims: Claims): string {
-  const encode = (value: unknown) => Buffer.from(JSON.stringify(value)).toString("base64url");
-  const signed = `${encode({ alg: method, typ: "JWT" })}.${encode(claims)}`;
-  const { hash, options } = METHODS[method]!;
-  const signature =
-    key.type === "secret"
-      ? createHmac(hash!, key).update(signed).digest()
-      : sign(hash, Buffer.from(signed), { key, ...options });
-  return `${signed}.${signature.toString("base64url")}`;
-}
+export type Verification =
+  | { readonly kind: "valid"; readonly claims: Claims }
+  /** The signature is correct, but the token is expired or meant for another recipient. */
+  | { readonly kind: "rejected"; readonly reason: string }
+  /** None of the keys signed the token. */
+  | { readonly kind: "unknown-key" }
+  | { readonly kind: "malformed" };
 
-/** Whether the token is for now, as far as it says. */
-export function isTimely({ exp, nbf }: Claims, nowSeconds: number): boolean {
-  if (exp !== undefined && !(Number(exp) + CLOCK_LEEWAY_SECONDS > nowSeconds)) return false;
-  return nbf === undefined || Number(nbf) - CLOCK_LEEWAY_SECONDS <= nowSeconds;
-}
+export type ClaimRules = Pick<JWTVerifyOptions, "issuer" | "audience" | "requiredClaims">;
 
-/** Tokens of which it is remembered who signed them. Count. */
-const PROVED_MAX = 10_000;
+/**
+ * Verifies tokens against a fixed set of keys. Valid tokens are cached, because checking a signature
+ * takes longer than the rest of a request.
+ */
+export class TokenVerifier {
+  readonly #keys: readonly TokenKey[];
+  readonly #options: JWTVerifyOptions;
+  readonly #cache = new BoundedMap<string, Claims>(CACHED_TOKENS_MAX);
+  readonly #pending = new Map<string, Promise<Verification>>();
+  /** The last verification in each lane. */
+  readonly #lanes: Promise<unknown>[] = Array.from({ length: LANES }, () => Promise.resolve());
 
-/** Tokens whose signature was found right: to check one takes longer than all the rest of a request. */
-export class ProvedTokens {
-  readonly #tokens = new BoundedMap<string, ReadToken>(PROVED_MAX);
-
-  /** @returns null for a text that is no token, or is not signed */
-  read(text: string, isSigned: (token: ReadToken) => boolean): ReadToken | null {
-    const known = this.#tokens.get(text);
-    if (known !== undefined) return known;
-    const token = readToken(text);
-    if (token === null || !isSigned(token)) return null;
-    this.#tokens.set(text, token);
-    return token;
+  constructor(keys: readonly TokenKey[], rules: ClaimRules = {}) {
+    this.#keys = keys;
+    this.#options = { ...rules, clockTolerance: CLOCK_TOLERANCE_SECONDS };
   }
 
-  /** Other keys count from now on. */
-  clear(): void {
-    this.#tokens.clear();
+  /** The claims of a token that was verified earlier and has not expired since. */
+  cachedClaims(token: string): Claims | undefined {
+    const claims = this.#cache.get(token);
+    if (claims?.exp === undefined) return claims;
+    return claims.exp + CLOCK_TOLERANCE_SECONDS > Date.now() / 1_000 ? claims : undefined;
+  }
+
+  /**
+   * Concurrent calls for the same token share one verification.
+   * @throws EtcdFailure if too many tokens are waiting
+   */
+  verify(token: string): Promise<Verification> {
+    const pending = this.#pending.get(token);
+    if (pending !== undefined) return pending;
+    if (this.#pending.size >= PENDING_TOKENS_MAX) throw new EtcdFailure(EtcdErrors.tooManyRequests);
+    const run = (): Promise<Verification> => this.#verify(token);
+    const verification = this.#lanes
+      .shift()!
+      .then(run, run)
+      .finally(() => this.#pending.delete(token));
+    this.#lanes.push(verification);
+    this.#pending.set(token, verification);
+    return verification;
+  }
+
+  async #verify(token: string): Promise<Verification> {
+    const { decodeProtectedHeader, errors, jwtVerify } = await loadJose();
+    try {
+      const { alg, kid } = decodeProtectedHeader(token);
+      for (const { algorithm, key, id } of this.#keys) {
+        if (algorithm !== alg || (id !== undefined && kid !== undefined && id !== kid)) continue;
+        try {
+          const options = { ...this.#options, algorithms: [algorithm] };
+          const { payload } = await jwtVerify(token, key, options);
+          this.#cache.set(token, payload);
+          return { kind: "valid", claims: payload };
+        } catch (error) {
+          if (!(error instanceof errors.JWSSignatureVerificationFailed)) throw error;
+        }
+      }
+      return { kind: "unknown-key" };
+    } catch (error) {
+      if (error instanceof errors.JWTExpired) return { kind: "rejected", reason: "it has expired" };
+      if (!(error instanceof errors.JWTClaimValidationFailed)) return { kind: "malformed" };
+      return { kind: "rejected", reason: error.message };
+    }
   }
 }

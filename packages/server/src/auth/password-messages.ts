@@ -1,10 +1,10 @@
-/** What the thread is asked for: a hash of that cost, or whether a hash is of the password. */
-export type PasswordOrder = { readonly id: number; readonly password: string } & (
+/** Asks the thread to hash a password at the given cost, or to compare it with a hash. */
+export type PasswordRequest = { readonly id: number; readonly password: string } & (
   | { readonly cost: number }
   | { readonly hash: string }
 );
 
-export interface PasswordAnswer {
+export interface PasswordResponse {
   readonly id: number;
   readonly result: string | boolean;
 }

@@ -1,16 +1,17 @@
 import { parentPort } from "node:worker_threads";
 import { compareSync, hashSync } from "bcryptjs";
-import type { PasswordAnswer, PasswordOrder } from "./password-messages.ts";
+import type { PasswordRequest, PasswordResponse } from "./password-messages.ts";
 
 const port = parentPort!;
 
-port.on("message", ({ id, password, ...order }: PasswordOrder) => {
-  const result = "cost" in order ? hashSync(password, order.cost) : isOf(password, order.hash);
-  port.postMessage({ id, result } satisfies PasswordAnswer);
+port.on("message", ({ id, password, ...request }: PasswordRequest) => {
+  const result =
+    "cost" in request ? hashSync(password, request.cost) : matches(password, request.hash);
+  port.postMessage({ id, result } satisfies PasswordResponse);
 });
 
-/** Clients and backups bring hashes of their own. One that bcrypt cannot read is of no password. */
-function isOf(password: string, hash: string): boolean {
+/** Hashes also come from clients and backups. A malformed hash matches no password. */
+function matches(password: string, hash: string): boolean {
   try {
     return compareSync(password, hash);
   } catch {

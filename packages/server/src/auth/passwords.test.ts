@@ -6,7 +6,7 @@ import { Passwords } from "./passwords.ts";
 
 const SHOP = utf8ByteString("shop");
 
-test("a hash is of its password only, and as etcd's library makes them", async () => {
+test("a hash has etcd's format and matches only its own password", async () => {
   const passwords = new Passwords(4);
   const hash = await passwords.hash("früh");
   expect(hash).toMatch(/^\$2[aby]\$04\$/);
@@ -18,7 +18,7 @@ test("a hash is of its password only, and as etcd's library makes them", async (
 });
 
 test.each(["", "x".repeat(60), `$2a$99$${"a".repeat(53)}`])(
-  "the hash %j, which bcrypt cannot read, is of no password, and ends no thread",
+  "the malformed hash %j matches no password and does not end the thread",
   async (unreadable) => {
     const passwords = new Passwords(4);
     expect(await passwords.matches(SHOP, "secret", unreadable)).toBe(false);
@@ -26,7 +26,7 @@ test.each(["", "x".repeat(60), `$2a$99$${"a".repeat(53)}`])(
   },
 );
 
-test("a thread that fails refuses those who wait for it, and the next one gets another", async () => {
+test("a failed thread rejects its pending requests, and the next request starts a new one", async () => {
   const passwords = new Passwords(4);
   const hash = await passwords.hash("secret");
   const failing = vi.spyOn(Worker.prototype, "postMessage").mockImplementationOnce(function (
@@ -40,7 +40,7 @@ test("a thread that fails refuses those who wait for it, and the next one gets a
   expect(await passwords.matches(SHOP, "secret", hash)).toBe(true);
 });
 
-test("a thousand that come at once cost one comparison, and who comes later none", async () => {
+test("a thousand concurrent checks cost one comparison, and later checks none", async () => {
   const passwords = new Passwords(4);
   const hash = await passwords.hash("secret");
   const asked = vi.spyOn(Worker.prototype, "postMessage");
@@ -49,7 +49,7 @@ test("a thousand that come at once cost one comparison, and who comes later none
     expect(new Set(await Promise.all(all))).toEqual(new Set([true]));
     expect(passwords.matches(SHOP, "secret", hash)).toBe(true);
     expect(asked).toHaveBeenCalledTimes(1);
-    // Guesses take their time, though the right password is known.
+    // A wrong password is compared although the correct one is cached.
     expect(await passwords.matches(SHOP, "guess", hash)).toBe(false);
     expect(asked).toHaveBeenCalledTimes(2);
   } finally {
@@ -57,7 +57,7 @@ test("a thousand that come at once cost one comparison, and who comes later none
   }
 });
 
-test("a crowd of different passwords is refused beyond a limit", async () => {
+test("password checks beyond the limit of the queue are refused", async () => {
   const passwords = new Passwords(4);
   const hash = await passwords.hash("secret");
   const guesses = Array.from({ length: 600 }, async (_, nth) =>

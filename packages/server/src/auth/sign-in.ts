@@ -19,11 +19,10 @@ export interface SignInOptions {
   readonly machine: Pick<StateMachine, "appliedIndex" | "users">;
   readonly consensus: Pick<Consensus, "propose" | "readLinearizable">;
   readonly passwords: Passwords;
-  /** Null: this member has no key to sign them. */
-  readonly tokens: SimpleTokens | SignedTokens | null;
+  readonly tokens: SimpleTokens | SignedTokens;
 }
 
-/** Gives out tokens for passwords. */
+/** Issues a token in exchange for a password. */
 export class SignIn {
   readonly #o: SignInOptions;
 
@@ -36,7 +35,6 @@ export class SignIn {
     const { machine, passwords, tokens } = this.#o;
     const { users } = machine;
     const key = utf8ByteString(name);
-    if (tokens === null) throw new EtcdFailure(EtcdErrors.verifyOnlyKey);
     await this.#readable();
     for (;;) {
       if (!users.isEnabled) throw new EtcdFailure(EtcdErrors.authNotEnabled);
@@ -48,7 +46,7 @@ export class SignIn {
       if (!(await passwords.matches(key, password, hash))) {
         throw new EtcdFailure(EtcdErrors.authFailed);
       }
-      // A password that was changed while it was compared proves nothing: the new one is asked for.
+      // The password was changed during the comparison, so compare with the new one.
       if (users.since(key) !== since) continue;
       if ("issue" in tokens) return tokens.issue(name);
       const token = await this.#issue(tokens, key, since);
@@ -65,10 +63,10 @@ export class SignIn {
     });
   }
 
-  /** Tells all members of a new token. */
+  /** Replicates a new simple token. Resolves to null if the password has changed in the meantime. */
   #issue(tokens: SimpleTokens, user: ByteString, since: number): Promise<string | null> {
     const { machine, consensus } = this.#o;
-    const secret = tokens.drawSecret();
+    const secret = tokens.randomSecret();
     const signIn = encodeSignIn({ since, tokenHash: tokens.hashOf(secret) });
     const body = encodeAuthChange(AuthChange.SIGN_IN, signIn);
     return new Promise((resolve, reject) => {
@@ -76,7 +74,7 @@ export class SignIn {
       consensus.propose(CommandKind.AUTH, body, {
         user,
         onResult: (result) => {
-          // The entry that is being applied is the next one.
+          // appliedIndex does not yet include the entry that is being applied.
           if (result.kind !== "refused") resolve(`${secret}.${machine.appliedIndex + 1}`);
           else if (result.refusal === "authOldRevision") resolve(null);
           else refuse(result.refusal);

@@ -1,111 +1,132 @@
-import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { createPublicKey, createSecretKey, type KeyObject } from "node:crypto";
+import { readFile } from "node:fs/promises";
 import { type ByteString, utf8ByteString } from "@conclave/base";
 import type { UserDirectory } from "@conclave/state-machine";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { SignedTokenSettings } from "../config/auth-settings.ts";
 import { ConfigError, checkSetting } from "../config/values.ts";
 import { EtcdFailure } from "../etcd-failure.ts";
+import type { Logger } from "../observe/logger.ts";
+import { PemFile } from "../tls/pem.ts";
 import {
-  fits,
-  isSignedBy,
-  isTimely,
-  ProvedTokens,
-  type ReadToken,
+  type Claims,
+  importKey,
+  isShortRsaKey,
   signToken,
+  type TokenKey,
+  TokenVerifier,
 } from "./json-web-token.ts";
 
 /**
- * etcd's tokens of kind `jwt`: whoever has the key can make one, for instance every member. They outlive a restart. A token counts from the
- * revision that it names on; only a new password, or the end of its user, makes it void.
+ * etcd's `jwt` tokens. Every member that has the key can issue and verify them, and they survive a
+ * restart. A token carries the revision of the user directory at which it was issued. It becomes
+ * invalid when its user gets a new password or is deleted.
  */
 export class SignedTokens {
-  readonly #users: UserDirectory;
-  readonly #settings: SignedTokenSettings;
-  readonly #key: KeyObject;
-  /** Checks what {@link #key} signs. */
-  readonly #publicKey: KeyObject;
-  readonly #proved = new ProvedTokens();
+  readonly #users: Pick<UserDirectory, "revision" | "since">;
+  readonly #ttlMs: number;
+  /** Settles when the keys have been loaded, or found to be unusable. */
+  readonly #loading: Promise<void>;
+  /** Null if this member has no usable private key. */
+  #signingKey: TokenKey | null = null;
+  #verifier = new TokenVerifier([]);
 
-  private constructor(users: UserDirectory, settings: SignedTokenSettings, key: KeyObject) {
+  /** An unusable key is only a warning, because a cluster without users does not need one. */
+  constructor(
+    users: Pick<UserDirectory, "revision" | "since">,
+    settings: SignedTokenSettings,
+    logger: Logger,
+  ) {
     this.#users = users;
-    this.#settings = settings;
-    this.#key = key;
-    this.#publicKey = key.type === "private" ? createPublicKey(key) : key;
+    this.#ttlMs = settings.ttlMs;
+    this.#loading = this.#load(settings, logger).catch((error: Error) => {
+      const problem =
+        error instanceof ConfigError
+          ? error.problem
+          : `has a key that cannot be read: ${error.message}`;
+      logger.warn(
+        `--auth-token ${problem}; this member refuses sign-ins by password until that is corrected`,
+      );
+    });
   }
 
-  /** @throws ConfigError if a key cannot be read, or is none for the method */
-  static open(users: UserDirectory, settings: SignedTokenSettings): SignedTokens {
-    const key = keyOf(settings);
-    check(
-      fits(settings.method, key),
-      `has a key that does not fit the sign-method ${settings.method}`,
-    );
-    return new SignedTokens(users, settings, key);
+  async #load(settings: SignedTokenSettings, logger: Logger): Promise<void> {
+    const { method } = settings;
+    const key = await readKey(settings);
+    const publicKey = await importKey(key.type === "private" ? createPublicKey(key) : key, method);
+    check(publicKey !== null, `has a key that does not fit the sign-method ${method}`);
+    if (isShortRsaKey(key)) {
+      logger.warn(
+        "--auth-token has an RSA key shorter than 2048 bits, which is too weak to prevent forged tokens; replace the key",
+      );
+    }
+    this.#verifier = new TokenVerifier([publicKey]);
+    if (key.type !== "public") this.#signingKey = await importKey(key, method);
   }
 
-  /** @throws EtcdFailure if this member can only check tokens */
-  issue(user: string): string {
-    if (this.#key.type === "public") throw new EtcdFailure(EtcdErrors.verifyOnlyKey);
-    const exp = Math.floor((Date.now() + this.#settings.ttlMs) / 1_000);
-    const claims = { username: user, revision: this.#users.revision, exp };
-    return signToken(this.#settings.method, this.#key, claims);
+  /** Rejects with EtcdFailure if this member has no private key. */
+  async issue(user: string): Promise<string> {
+    // Read before the first await, so that a concurrent password change invalidates the token.
+    const { revision } = this.#users;
+    await this.#loading;
+    if (this.#signingKey === null) throw new EtcdFailure(EtcdErrors.verifyOnlyKey);
+    const exp = Math.floor((Date.now() + this.#ttlMs) / 1_000);
+    return signToken(this.#signingKey, { username: user, revision, exp });
   }
 
-  /** Whose token it is; null: nobody's. */
-  userOf(text: string): ByteString | null {
-    const token = this.#proved.read(text, (read) => this.#isSigned(read));
-    if (token === null || !isTimely(token.claims, Date.now() / 1_000)) return null;
-    const { username, revision } = token.claims;
-    if (typeof username !== "string" || typeof revision !== "number") return null;
+  cachedUserOf(token: string): ByteString | null | undefined {
+    const claims = this.#verifier.cachedClaims(token);
+    return claims && this.#userIn(claims);
+  }
+
+  async userOf(token: string): Promise<ByteString | null | undefined> {
+    await this.#loading;
+    const result = await this.#verifier.verify(token);
+    if (result.kind === "unknown-key") return undefined;
+    return result.kind === "valid" ? this.#userIn(result.claims) : null;
+  }
+
+  #userIn({ username, revision }: Claims): ByteString | null | undefined {
+    // An identity provider may use the same key for its own tokens.
+    if (typeof username !== "string" || typeof revision !== "number") return undefined;
     const user = utf8ByteString(username);
     const since = this.#users.since(user);
     return since !== null && revision >= since ? user : null;
   }
-
-  #isSigned(token: ReadToken): boolean {
-    return token.method === this.#settings.method && isSignedBy(token, this.#publicKey);
-  }
 }
 
-/** The private key, or the public one of a member that only checks. */
-function keyOf({ method, privateKeyFile, publicKeyFile }: SignedTokenSettings) {
-  const secret = contentOf(privateKeyFile);
+/** Returns the private key, or the public key for a member that only verifies tokens. */
+async function readKey(settings: SignedTokenSettings): Promise<KeyObject> {
+  const { method, privateKeyFile, publicKeyFile } = settings;
   if (method.startsWith("HS")) {
+    const secret = privateKeyFile === null ? null : await contentsOf(privateKeyFile);
     check(secret !== null && secret.length > 0, `requires the option priv-key for ${method}`);
     return createSecretKey(secret);
   }
-  const published = contentOf(publicKeyFile);
-  try {
-    const publicKey = published && createPublicKey(published);
-    if (secret === null) {
-      check(
-        publicKey !== null,
-        `requires the option priv-key for ${method}, or pub-key if this member only checks tokens`,
-      );
-      return publicKey;
-    }
-    const key = createPrivateKey(secret);
-    const isPair = publicKey === null || publicKey.equals(createPublicKey(secret));
-    check(isPair, "has a pub-key and a priv-key that do not belong together");
-    return key;
-  } catch (error) {
-    if (error instanceof ConfigError) throw error;
-    throw new ConfigError("authToken", `has a key that cannot be read: ${messageOf(error)}`);
+  const publicKey = publicKeyFile === null ? null : (await pemOf(publicKeyFile)).publicKey();
+  if (privateKeyFile === null) {
+    check(
+      publicKey !== null,
+      `requires the option priv-key for ${method}, or pub-key if this member only checks tokens`,
+    );
+    return publicKey;
   }
+  const file = await pemOf(privateKeyFile);
+  const key = file.privateKey();
+  check(key !== null, `has a priv-key without a private key: ${file.path} ${file.contents}`);
+  const isPair = publicKey === null || publicKey.equals(createPublicKey(key));
+  check(isPair, "has a pub-key and a priv-key that do not belong together");
+  return key;
 }
 
-function contentOf(file: string | null): Buffer | null {
-  if (file === null) return null;
-  try {
-    return readFileSync(file);
-  } catch (error) {
-    throw new ConfigError("authToken", `names a file that cannot be read: ${messageOf(error)}`);
-  }
+async function pemOf(path: string): Promise<PemFile> {
+  return new PemFile(path, await contentsOf(path));
 }
 
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+function contentsOf(path: string): Promise<Buffer> {
+  return readFile(path).catch((error: Error) => {
+    throw new ConfigError("authToken", `names a file that cannot be read: ${error.message}`);
+  });
 }
 
 function check(condition: boolean, problem: string): asserts condition {

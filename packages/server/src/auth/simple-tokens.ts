@@ -5,22 +5,23 @@ import { BoundedMap } from "./bounded-map.ts";
 
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 const SECRET_LENGTH = 16;
-/** etcd's form: the secret, and the index of the entry that made it known. */
+/** etcd's format: the secret, then the index of the log entry that created the token. */
 const TOKEN = /^([A-Za-z]{16})\.(\d{1,16})$/;
-/** Tokens that are known at once; beyond it the oldest ends early. Count. */
+/** Beyond this limit, the oldest token expires early. Count. */
 const TOKENS_MAX = 200_000;
-/** How often tokens that have ended are forgotten. Milliseconds. */
+/** How often expired tokens are removed. */
 const SWEEP_MS = 10_000;
 
 interface KnownToken extends Pick<SignIn, "since"> {
   readonly user: ByteString;
   readonly tokenHash: string;
-  endsMs: number;
+  expiresMs: number;
 }
 
 /**
- * etcd's simple tokens. The log tells every member of each, by its hash, so one is good at all of them. Each member counts for itself how long
- * a token was not used; a member that restarts has forgotten those it knew. No wall clock is asked.
+ * etcd's simple tokens. The log replicates the hash of each token, so a token is valid on every
+ * member. Each member measures a token's idle time on its own monotonic clock, and forgets all
+ * tokens when it restarts.
  */
 export class SimpleTokens {
   readonly #users: UserDirectory;
@@ -28,7 +29,7 @@ export class SimpleTokens {
   readonly #byHash = new BoundedMap<string, KnownToken>(TOKENS_MAX);
   #nowMs: number;
   #sweptMs: number;
-  /** Those that were used here: no hash is made for each request. Any index makes another text of the same token. */
+  /** Avoids hashing on every request. A token can have several texts, because the index is not checked. */
   readonly #byText = new BoundedMap<string, KnownToken>(TOKENS_MAX);
 
   constructor(nowMs: number, users: UserDirectory, ttlMs: number) {
@@ -45,8 +46,8 @@ export class SimpleTokens {
     );
   }
 
-  /** 91 random bits, as etcd draws them. */
-  drawSecret(): string {
+  /** 91 random bits, as in etcd. */
+  randomSecret(): string {
     return Array.from({ length: SECRET_LENGTH }, () => LETTERS[randomInt(LETTERS.length)]).join("");
   }
 
@@ -56,32 +57,32 @@ export class SimpleTokens {
 
   #add(user: ByteString, { since, tokenHash }: SignIn): void {
     const key = Buffer.from(tokenHash).toString("latin1");
-    const endsMs = this.#nowMs + this.#ttlMs;
-    this.#byHash.set(key, { user, since, tokenHash: key, endsMs });
+    const expiresMs = this.#nowMs + this.#ttlMs;
+    this.#byHash.set(key, { user, since, tokenHash: key, expiresMs });
   }
 
-  /** The entry that makes the token known; null: the text is none of these tokens. */
+  /** The index of the log entry that created the token; null if the text is not a simple token. */
   indexOf(text: string): number | null {
     const index = TOKEN.exec(text)?.[2];
     return index === undefined ? null : Number(index);
   }
 
-  /** Whose token it is, from now on for another while; null: nobody's. */
+  /** Returns the token's user and restarts its idle time; null if the token is invalid. */
   userOf(text: string): ByteString | null {
-    return this.userOfKnown(text) ?? this.#userOf(this.#lookUp(text));
+    return this.cachedUserOf(text) ?? this.#userOf(this.#lookUp(text));
   }
 
-  /** The same, of a token that was used here before; null says nothing. Every request asks. */
-  userOfKnown(text: string): ByteString | null {
+  /** The fast path of {@link userOf}, for a token that this member has seen. Null is inconclusive. */
+  cachedUserOf(text: string): ByteString | null {
     return this.#userOf(this.#byText.get(text));
   }
 
   #userOf(known: KnownToken | undefined): ByteString | null {
     if (known === undefined) return null;
     const nowMs = this.#nowMs;
-    // Whoever is deleted, or gets another password, has to prove it anew.
-    if (known.endsMs <= nowMs || this.#users.since(known.user) !== known.since) return null;
-    known.endsMs = nowMs + this.#ttlMs;
+    // Deleting a user or changing its password invalidates the user's tokens.
+    if (known.expiresMs <= nowMs || this.#users.since(known.user) !== known.since) return null;
+    known.expiresMs = nowMs + this.#ttlMs;
     return known.user;
   }
 
@@ -93,7 +94,7 @@ export class SimpleTokens {
     return known;
   }
 
-  /** Called at every heartbeat: no request has to ask for the time. */
+  /** Called at every heartbeat, so that requests need not read the clock. */
   onTick(nowMs: number): void {
     this.#nowMs = nowMs;
     if (nowMs - this.#sweptMs < SWEEP_MS) return;
@@ -101,9 +102,9 @@ export class SimpleTokens {
     this.#sweep(nowMs);
   }
 
-  /** Forgets tokens that have ended. */
   #sweep(nowMs: number): void {
-    for (const [key, { endsMs }] of this.#byHash) if (endsMs <= nowMs) this.#byHash.delete(key);
+    for (const [key, { expiresMs }] of this.#byHash)
+      if (expiresMs <= nowMs) this.#byHash.delete(key);
     for (const [text, known] of this.#byText) {
       if (this.#byHash.get(known.tokenHash) !== known) this.#byText.delete(text);
     }

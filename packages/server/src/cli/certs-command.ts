@@ -50,7 +50,7 @@ export async function runCertsCommand(host: ProcessHost, args: readonly string[]
       if (stop.signal.aborted) return codeOfSignal(stop.signal.reason);
       const [name = "", hosts = ""] = argument.split("=");
       const all = [...hosts.split(",").filter(Boolean), ...LOOPBACK];
-      const issued = issueCertificate(authority, {
+      const issued = await issueCertificate(authority, {
         commonName: name,
         hosts: [...new Set(all)],
         days: DAYS,
@@ -82,7 +82,7 @@ async function authorityIn(directory: string, host: ProcessHost): Promise<Issued
   const [held, missing] = cert != null ? [".crt", ".key"] : [".key", ".crt"];
   if ((cert ?? key) != null)
     throw new Error(`${path}${held} exists, but ${path}${missing} is missing; ${remedy}`);
-  const authority = createAuthority({ commonName: "Conclave", days: AUTHORITY_DAYS });
+  const authority = await createAuthority({ commonName: "Conclave", days: AUTHORITY_DAYS });
   await save(directory, AUTHORITY, authority);
   host.printLine(
     `${path}.crt: the CA certificate, for all who are to trust what it signs; ${path}.key: its private key, which signs further certificates: keep it secret\n`,

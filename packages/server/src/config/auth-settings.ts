@@ -57,32 +57,57 @@ export function parseTokenSettings(text: string, simpleTtlMs: number): TokenSett
   };
 }
 
-/** Tokens of an identity provider, checked by the keys that it publishes. */
-export interface PublishedKeySettings {
-  /** A file, or a URL, with a JSON Web Key Set. */
+/** How the tokens of an identity provider are verified. */
+export interface ProviderSettings {
+  /** The file or URL of a JSON Web Key Set, a single key, or an OpenID discovery document. */
   readonly source: string;
-  /** Names the user. */
+  /** The claim that names the user. */
   readonly claim: string;
-  /** Who must have made the tokens, and for whom; null: anybody. */
+  /** The required `iss` claim; null accepts any, unless a discovery document names one. */
   readonly issuer: string | null;
+  /** The required `aud` claim; null accepts any. */
   readonly audience: string | null;
+  readonly allowsUnverifiedEmail: boolean;
+  /** The CA certificates to verify the provider's server with; null uses Node's. */
+  readonly caFile: string | null;
+  /** Contains the bearer token to send to the provider's server. */
+  readonly tokenFile: string | null;
 }
 
-const LOOPBACK = /^http:\/\/(localhost|127\.0\.0\.1|\[::1\])[:/]/;
+/** Keys must not cross a network in clear text: an attacker who replaces them can be any user. */
+export function isSafeKeyUrl(text: string): boolean {
+  if (!URL.canParse(text)) return false;
+  const { protocol, hostname } = new URL(text);
+  const isLoopback = ["localhost", "127.0.0.1", "[::1]"].includes(hostname);
+  return protocol === "https:" || (protocol === "http:" && isLoopback);
+}
 
-/** Reads `FILE_OR_URL,claim=email,issuer=…,audience=…`. @throws ConfigError */
-export function parsePublishedKeySettings(text: string): PublishedKeySettings {
+const PROVIDER_OPTIONS = [
+  ...["claim", "issuer", "audience"],
+  ...["allow-unverified-email", "ca-file", "token-file"],
+];
+
+/** Parses `FILE_OR_URL,claim=email,issuer=…,audience=…`. @throws ConfigError */
+export function parseProviderSettings(text: string): ProviderSettings {
   const [source = "", ...parts] = text.split(",");
   checkSetting(source !== "", "authJwks", "must begin with a file or a URL");
-  // Whoever changes the keys on their way can be any user.
-  const isSafe = !source.startsWith("http:") || LOOPBACK.test(source);
+  const isSafe = !source.startsWith("http:") || isSafeKeyUrl(source);
   checkSetting(isSafe, "authJwks", `must be https, or on this machine: ${source}`);
-  const options = optionsOf(parts, "authJwks", ["claim", "issuer", "audience"]);
+  const options = optionsOf(parts, "authJwks", PROVIDER_OPTIONS);
+  const unverified = options.get("allow-unverified-email") ?? "false";
+  checkSetting(
+    unverified === "true" || unverified === "false",
+    "authJwks",
+    `must have true or false as allow-unverified-email, got ${JSON.stringify(unverified)}`,
+  );
   return {
     source,
     claim: options.get("claim") ?? "sub",
     issuer: options.get("issuer") ?? null,
     audience: options.get("audience") ?? null,
+    allowsUnverifiedEmail: unverified === "true",
+    caFile: options.get("ca-file") ?? null,
+    tokenFile: options.get("token-file") ?? null,
   };
 }
 

@@ -28,6 +28,7 @@ const KIND_OF: Readonly<Record<keyof ServerOptions, keyof typeof KINDS | null>> 
   keyFile: "text",
   trustedCaFile: "text",
   clientCertAuth: "switch",
+  clientCertIdentity: "switch",
   clientCrlFile: "text",
   clientCertAllowedCns: "texts",
   clientCertAllowedHostnames: "texts",

@@ -161,6 +161,10 @@ export const flags: readonly Flag[] = [
     "false",
     "Require a certificate from clients; --trusted-ca-file implies it.",
   ]),
+  flag("Member", "client-cert-identity", "clientCertIdentity", boolean, [
+    "true",
+    "Treat the common name of a client certificate as a user name.",
+  ]),
   flag("Member", "client-crl-file", "clientCrlFile", emptyIsNone(text), [
     "none",
     "Revocation list (CRL) for client certificates.",
@@ -239,7 +243,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Member", "auth-jwks", "authJwks", emptyIsNone(text), [
     "none",
-    "Keys of an identity provider whose tokens are taken: FILE or URL[,claim=sub][,issuer=...][,audience=...].",
+    "Accept an identity provider's tokens: FILE or URL of its keys,audience=...[,issuer=...][,claim=sub][,ca-file=...][,token-file=...].",
   ]),
   flag("Member", "bcrypt-cost", "bcryptCost", emptyIsNone(integer), [
     String(d.bcryptCost),

@@ -1,5 +1,5 @@
 import type { LogFormat, LogLevel } from "../observe/logger.ts";
-import type { PublishedKeySettings, TokenSettings } from "./auth-settings.ts";
+import type { ProviderSettings, TokenSettings } from "./auth-settings.ts";
 import type { InitialMember } from "./initial-cluster.ts";
 import type { EndpointUrl, EtcdVersion } from "./values.ts";
 
@@ -29,6 +29,8 @@ export interface ServerOptions {
   readonly trustedCaFile?: string | undefined;
   /** Clients have to show a certificate, as `trustedCaFile` demands by itself. True without that file is refused. */
   readonly clientCertAuth?: boolean | undefined;
+  /** Whether the common name of a client certificate identifies a user. Default true. */
+  readonly clientCertIdentity?: boolean | undefined;
   /** Revocation list (CRL) for client certificates. PEM or DER file; read again when it changes. */
   readonly clientCrlFile?: string | undefined;
   /** Common names accepted in client certificates. Default: any. */
@@ -146,8 +148,8 @@ export interface ServerOptions {
    */
   readonly authToken?: string | undefined;
   /**
-   * Tokens of an identity provider are taken, too: the file or `https` URL of its published keys, such as
-   * "https://id.example/jwks.json,claim=email,issuer=https://id.example,audience=conclave". The claim, by default `sub`, names the user.
+   * Also accept the tokens of an identity provider: the file or `https` URL of its keys, then options, such as
+   * "https://id.example/jwks.json,issuer=https://id.example,audience=conclave". The option `claim`, by default `sub`, names the user.
    */
   readonly authJwks?: string | undefined;
   /** A simple token ends when it was not used for so long. Seconds. Default 300. */
@@ -197,6 +199,8 @@ export interface TlsSettings {
   readonly allowedNames: readonly string[];
   /** Host names, for one of which a certificate has to be; empty: any. */
   readonly allowedHostnames: readonly string[];
+  /** Whether a certificate's common name identifies a user; "implied": yes, but no setting asked for it. */
+  readonly identifiesUsers: "yes" | "implied" | "no";
   readonly minVersion: TlsVersion;
   /** Null: the newest. */
   readonly maxVersion: TlsVersion | null;
@@ -264,7 +268,7 @@ export interface ServerConfig {
   readonly corsOrigins: readonly string[];
   readonly tokens: TokenSettings;
   /** Null: no provider. */
-  readonly publishedKeys: PublishedKeySettings | null;
+  readonly identityProvider: ProviderSettings | null;
   readonly bcryptCost: number;
   readonly auditLogFile: string | null;
   readonly emulatedVersion: EtcdVersion;

@@ -1,4 +1,4 @@
-import { parsePublishedKeySettings, parseTokenSettings } from "./auth-settings.ts";
+import { parseProviderSettings, parseTokenSettings } from "./auth-settings.ts";
 import { checkKinds } from "./check-kinds.ts";
 import { historyRetentionOf } from "./history-retention.ts";
 import { clusterIdOf, memberIdOf, parseInitialCluster } from "./initial-cluster.ts";
@@ -351,13 +351,13 @@ function limitsOf(options: ServerOptions): Limits {
 
 function authOf(
   options: ServerOptions,
-): Pick<ServerConfig, "tokens" | "publishedKeys" | "bcryptCost" | "auditLogFile"> {
+): Pick<ServerConfig, "tokens" | "identityProvider" | "bcryptCost" | "auditLogFile"> {
   const ttlSeconds = integerOf(options, "authTokenTtlSeconds", { min: 1, max: 2 ** 31 });
   const text = options.authToken ?? serverDefaults.authToken;
   const bcryptCost = integerOf(options, "bcryptCost", { min: 0 });
   return {
     tokens: parseTokenSettings(text, 1_000 * ttlSeconds),
-    publishedKeys: options.authJwks ? parsePublishedKeySettings(options.authJwks) : null,
+    identityProvider: options.authJwks ? parseProviderSettings(options.authJwks) : null,
     // As in etcd, a cost that bcrypt does not have is none.
     bcryptCost: bcryptCost >= 4 && bcryptCost <= 31 ? bcryptCost : serverDefaults.bcryptCost,
     auditLogFile: options.auditLog || null,

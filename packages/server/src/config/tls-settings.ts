@@ -114,8 +114,15 @@ function settingsFor(
     crlFile: options[crl] ?? null,
     allowedNames: options[names] ?? [],
     allowedHostnames: options[hostnames] ?? [],
+    identifiesUsers: to === "clients" ? certificateIdentityOf(options) : "yes",
     ...protocolOf(options),
   };
+}
+
+function certificateIdentityOf(options: ServerOptions): TlsSettings["identifiesUsers"] {
+  const { trustedCaFile, clientCertAuth, clientCertIdentity } = options;
+  if (trustedCaFile === undefined || clientCertIdentity === false) return "no";
+  return clientCertAuth === true || clientCertIdentity === true ? "yes" : "implied";
 }
 
 const VERSIONS: Readonly<Record<string, TlsVersion>> = { "TLS1.2": "TLSv1.2", "TLS1.3": "TLSv1.3" };

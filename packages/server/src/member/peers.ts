@@ -175,7 +175,12 @@ export class Peers {
       if (trouble === null) return [];
       const { name = "", peerUrls = [] } =
         members.get(id) ?? known.find((each) => each.id === id) ?? {};
-      return [`${name || formatId(id)} at ${peerUrls.join()}: ${trouble}`];
+      // In TLS 1.3, a server that rejects a client certificate closes an established connection.
+      const mayRejectCertificate =
+        peerUrls.some((url) => url.startsWith("https:")) &&
+        /connection closed|ECONNRESET|EPIPE/.test(trouble);
+      const hint = mayRejectCertificate ? " (it may reject this member's peer certificate)" : "";
+      return [`${name || formatId(id)} at ${peerUrls.join()}: ${trouble}${hint}`];
     });
     return missing.sort();
   }

@@ -1,7 +1,7 @@
 import type { MetricsRegistry } from "../observe/metrics.ts";
 import type { TlsCertificate } from "./tls-certificate.ts";
 
-/** Says of each certificate when it ends, and whether a new one could not be used. */
+/** Reports when each certificate expires, and whether its replacement was unusable. */
 export function registerCertificateMetrics(
   metrics: MetricsRegistry,
   certificates: readonly TlsCertificate[],

@@ -1,14 +1,15 @@
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
+import { readFile } from "node:fs/promises";
 import type { AddressInfo } from "node:net";
 import { connect, createServer } from "node:tls";
 import { expect, onTestFinished, test } from "vitest";
 import { createAuthority, issueCertificate } from "./issue-certificate.ts";
 
-test("a certificate is for its hosts and addresses, and its authority vouches for it", () => {
-  const authority = createAuthority({ commonName: "an authority", days: 3650 });
+test("a certificate is signed by its CA and valid for its hosts and addresses", async () => {
+  const authority = await createAuthority({ commonName: "an authority", days: 3650 });
   const hosts = ["localhost", "*.example.org", "10.0.0.1", "fe80::1"];
-  const { cert } = issueCertificate(authority, { commonName: "m1", hosts, days: 365 });
+  const { cert } = await issueCertificate(authority, { commonName: "m1", hosts, days: 365 });
   const [ca, own] = [new X509Certificate(authority.cert), new X509Certificate(cert)];
   expect(ca.ca).toBe(true);
   expect(own.ca).toBe(false);
@@ -20,14 +21,16 @@ test("a certificate is for its hosts and addresses, and its authority vouches fo
   expect(own.checkHost("other.org") ?? own.checkIP("10.0.0.2")).toBeUndefined();
   const days = (Date.parse(own.validTo) - Date.now()) / 86_400_000;
   expect(Math.round(days)).toBe(365);
-  const beyond = new X509Certificate(createAuthority({ commonName: "x", days: 36_500 }).cert);
+  const beyond = new X509Certificate(
+    (await createAuthority({ commonName: "x", days: 36_500 })).cert,
+  );
   expect(new Date(beyond.validTo).getUTCFullYear()).toBeGreaterThan(2100);
 });
 
-test("both ends of a connection take it", async () => {
-  const authority = createAuthority({ commonName: "an authority", days: 1 });
-  const terms = { commonName: "m1", hosts: ["localhost"], days: 1 };
-  const { cert, key } = issueCertificate(authority, terms);
+test("a certificate is accepted by both ends of a connection", async () => {
+  const authority = await createAuthority({ commonName: "an authority", days: 1 });
+  const subject = { commonName: "m1", hosts: ["localhost"], days: 1 };
+  const { cert, key } = await issueCertificate(authority, subject);
   const options = { cert, key, ca: authority.cert, minVersion: "TLSv1.3" } as const;
   const server = createServer({ ...options, requestCert: true, rejectUnauthorized: true });
   server.listen(0, "127.0.0.1");
@@ -39,4 +42,14 @@ test("both ends of a connection take it", async () => {
   expect(other.authorized && other.getPeerX509Certificate().subject).toBe("CN=m1");
   expect(socket.authorized).toBe(true);
   socket.destroy();
+});
+
+test("a CA from an earlier release issues certificates, with any characters in their name", async () => {
+  const file = new URL("../testing/released-credentials.json", import.meta.url);
+  const { authority } = JSON.parse(await readFile(file, "utf8"));
+  const commonName = '#é, "O=x"\\41';
+  const { cert } = await issueCertificate(authority, { commonName, hosts: [], days: 1 });
+  const [ca, own] = [new X509Certificate(authority.cert), new X509Certificate(cert)];
+  expect(own.checkIssued(ca) && own.verify(ca.publicKey)).toBe(true);
+  expect({ ...own.toLegacyObject().subject }).toEqual({ CN: commonName });
 });

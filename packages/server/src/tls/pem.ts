@@ -1,6 +1,10 @@
-import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
+import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
+import { decodeText } from "./decode-text.ts";
 
-/** A file that was given for a certificate, a key or authorities, and what people save there, by mistake or with an odd editor. */
+/**
+ * Splits a file into its PEM blocks, tolerating the ways in which editors and templates alter it.
+ * The blocks themselves are parsed by OpenSSL.
+ */
 export class PemFile {
   readonly path: string;
   readonly #bytes: Buffer;
@@ -15,7 +19,7 @@ export class PemFile {
     }));
   }
 
-  /** In the order of the file. @throws Error naming the file, if one cannot be read */
+  /** In file order. @throws Error naming the file, if a certificate is malformed */
   certificates(): X509Certificate[] {
     const sources = this.#blocks.filter(({ label }) =>
       /^(X509 |TRUSTED )?CERTIFICATE$/.test(label),
@@ -28,7 +32,7 @@ export class PemFile {
     }
   }
 
-  /** Null: there is none. @throws Error naming the file, if it cannot be used */
+  /** Null if the file has none. @throws Error naming the file, if the key cannot be used */
   privateKey(): KeyObject | null {
     const block = this.#blocks.find(({ label }) => label.endsWith("PRIVATE KEY"));
     if (block === undefined) return null;
@@ -44,7 +48,16 @@ export class PemFile {
     }
   }
 
-  /** Lists of revoked certificates, in DER. */
+  /** The public key of a key or certificate. @throws Error naming the file, if it has none */
+  publicKey(): KeyObject {
+    try {
+      return createPublicKey(this.#blocks.map(({ text }) => text).join("\n"));
+    } catch {
+      throw new Error(`${this.path} contains no valid public key: it ${this.contents}`);
+    }
+  }
+
+  /** Certificate revocation lists, in DER. */
   revocationLists(): Buffer[] {
     if (this.#isBinary) return [this.#bytes];
     return this.#blocks
@@ -52,7 +65,7 @@ export class PemFile {
       .map(({ text }) => Buffer.from(text.replaceAll(/^-----.*-----$/gm, ""), "base64"));
   }
 
-  /** What is in the file instead of what was looked for. */
+  /** Describes the file, for an error message about what it lacks. */
   get contents(): string {
     if (this.#bytes.length === 0) return "is empty";
     const labels = new Set(this.#blocks.map(({ label }) => label.toLowerCase()));
@@ -73,17 +86,9 @@ interface Block {
 
 const BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----[\s\S]+?-----END \1-----/g;
 
-/** PEM is ASCII; PowerShell writes it as UTF-16, YAML indents it, and variables carry it in one line. */
+/** Undoes Windows line endings, YAML indentation, and the escaped newlines of environment variables. */
 function textOf(bytes: Buffer): string {
-  const isLittleEndian = bytes[0] === 0xff && bytes[1] === 0xfe;
-  const isBigEndian = bytes[0] === 0xfe && bytes[1] === 0xff;
-  const even = bytes.subarray(0, bytes.length - (bytes.length % 2));
-  const text = isLittleEndian
-    ? even.toString("utf16le")
-    : isBigEndian
-      ? Buffer.from(even).swap16().toString("utf16le")
-      : bytes.toString("latin1");
-  return text
+  return decodeText(bytes)
     .replaceAll(/\\r|\r/g, "")
     .replaceAll("\\n", "\n")
     .replaceAll(/^[ \t]+|[ \t]+$/gm, "");

@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ServerOptions } from "../config/options.ts";
 import { resolveServerConfig } from "../config/resolve.ts";
-import { der, sequence, TAG } from "./der.ts";
 import { createAuthority, type IssuedCertificate, issueCertificate } from "./issue-certificate.ts";
 import { readTlsFiles } from "./read-tls-files.ts";
 
@@ -15,8 +14,8 @@ let own: IssuedCertificate;
 
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), "conclave-tls-"));
-  authority = createAuthority({ commonName: "an authority", days: 30 });
-  own = issueCertificate(authority, { commonName: "m1", hosts: ["localhost"], days: 20 });
+  authority = await createAuthority({ commonName: "an authority", days: 30 });
+  own = await issueCertificate(authority, { commonName: "m1", hosts: ["localhost"], days: 20 });
 });
 afterAll(() => rm(directory, { recursive: true }));
 
@@ -43,7 +42,7 @@ const utf16 = (text: string): Buffer => Buffer.from(`\uFEFF${text}`, "utf16le");
 test.each<{ how: string; contents: () => Contents }>([
   { how: "as openssl writes them", contents: () => ({}) },
   {
-    how: "with line ends of Windows",
+    how: "with Windows line endings",
     contents: () => ({ cert: own.cert.replaceAll("\n", "\r\n") }),
   },
   {
@@ -51,16 +50,16 @@ test.each<{ how: string; contents: () => Contents }>([
     contents: () => ({ cert: `subject=CN = m1\n\n${own.cert}` }),
   },
   {
-    how: "in the encoding of PowerShell",
+    how: "in UTF-16LE",
     contents: () => ({ cert: utf16(own.cert), key: utf16(own.key) }),
   },
   {
-    how: "in that encoding the other way round",
+    how: "in UTF-16BE",
     contents: () => ({ key: utf16(own.key).swap16() }),
   },
   { how: "indented", contents: () => ({ key: own.key.replaceAll(/^/gm, "    ") }) },
   { how: "in one line", contents: () => ({ key: own.key.replaceAll("\n", "\\n") }) },
-  { how: "the one in the other's file", contents: () => ({ cert: own.key, key: own.cert }) },
+  { how: "from swapped files", contents: () => ({ cert: own.key, key: own.cert }) },
   {
     how: "both in one file",
     contents: () => ({ cert: own.key + own.cert, key: own.key + own.cert }),
@@ -97,7 +96,7 @@ test.each<{ what: string; contents: () => Contents; problem: RegExp }>([
     problem: /^certFile contains no certificate: .* is empty/,
   },
   {
-    what: "an empty file of authorities",
+    what: "an empty CA file",
     contents: () => ({ ca: "\n" }),
     problem: /^trustedCaFile contains no CA certificate/,
   },
@@ -121,43 +120,12 @@ test.each<{ what: string; contents: () => Contents; problem: RegExp }>([
     contents: () => ({ ca: authority.cert, crl: own.cert }),
     problem: /^clientCrlFile contains no revocation list/,
   },
-  {
-    what: "a cut one",
-    contents: () => ({ ca: authority.cert, crl: listOf("0102").subarray(0, 30) }),
-    problem: /^clientCrlFile cannot be used: the DER data is truncated/,
-  },
-])("$what is refused by name", async ({ contents, problem }) => {
+])("$what is refused with the name of its setting", async ({ contents, problem }) => {
   await expect(read(contents())).rejects.toThrow(problem);
 });
 
-test("what is wrong with a certificate and with its key is told at once", async () => {
+test("problems with a certificate and its key are reported together", async () => {
   const problem = await read({ cert: "", key: encrypted() }).catch((error: Error) => error.message);
   expect(problem).toMatch(/certFile contains no certificate/);
   expect(problem).toMatch(/keyFile .*is encrypted/);
-});
-
-/** A revocation list with a name, two dates and an extension, as long as those of openssl. */
-function listOf(...serials: readonly string[]): Buffer {
-  const time = der(TAG.utcTime, Buffer.from("261222000000Z"));
-  const entries = serials.map((serial) =>
-    sequence(der(TAG.integer, Buffer.from(serial, "hex")), time),
-  );
-  const revoked = entries.length === 0 ? [] : [sequence(...entries)];
-  const extensions = der(0xa0, sequence(sequence()));
-  const version = der(TAG.integer, Buffer.of(1));
-  return sequence(
-    sequence(version, sequence(), sequence(), time, time, ...revoked, extensions),
-    sequence(),
-  );
-}
-
-test("who is on the revocation list is known by the serial number", async () => {
-  const { serialNumber } = new X509Certificate(own.cert);
-  const crl = listOf("00a1", serialNumber);
-  const pem = `-----BEGIN X509 CRL-----\n${crl.toString("base64")}\n-----END X509 CRL-----\n`;
-  for (const list of [crl, pem]) {
-    const { revoked } = await read({ ca: authority.cert, crl: list });
-    expect(revoked).toEqual(new Set(["A1", serialNumber]));
-  }
-  expect((await read({ ca: authority.cert, crl: listOf() })).revoked.size).toBe(0);
 });

@@ -6,31 +6,34 @@ import { TLS_SETTINGS } from "../config/tls-settings.ts";
 import { ConfigError } from "../config/values.ts";
 import { createAuthority, issueCertificate } from "./issue-certificate.ts";
 import { PemFile } from "./pem.ts";
-import { revokedSerials } from "./revoked-serials.ts";
+import type { RevocationList } from "./revocation-list.ts";
+import { trustAnchorsOf } from "./trust-anchors.ts";
 
-/** What to serve TLS with. */
-export interface ReadTlsFiles {
+/** The contents of a port's TLS files. */
+export interface TlsFiles {
   readonly options: TlsOptions;
-  /** When the certificate, or one between it and its authority, ends first. */
+  /** The earliest expiry in the certificate chain. */
   readonly validTo: Date;
-  /** Serial numbers of certificates that were taken back. */
-  readonly revoked: ReadonlySet<string>;
+  readonly revocationLists: readonly RevocationList[];
 }
 
 /**
- * Reads the files as people have them, and makes sure that they can be used: a member shall not start and then turn everybody away.
+ * Reads and validates the files, so that a member does not start and then reject every connection.
  * @throws ConfigError naming the file's setting
  */
-export async function readTlsFiles(settings: TlsSettings): Promise<ReadTlsFiles> {
+export async function readTlsFiles(settings: TlsSettings): Promise<TlsFiles> {
   const { minVersion, maxVersion, ciphers, trustedCaFile, crlFile } = settings;
   const names = TLS_SETTINGS[settings.to];
-  const [own, ca, revoked] = await allOf([
-    settings.own === null ? madeByItself() : readOwn(settings.own, names),
-    trustedCaFile === null ? null : authoritiesIn(names.ca, trustedCaFile),
-    crlFile === null ? new Set<string>() : revokedIn(names.crl, crlFile),
+  const readingOwn = settings.own === null ? generateOwn() : readOwn(settings.own, names);
+  const readingAuthorities = trustedCaFile === null ? null : authoritiesIn(names.ca, trustedCaFile);
+  const [own, authorities, revocationLists] = await allOf([
+    readingOwn,
+    readingAuthorities,
+    crlFile === null ? [] : revocationListsIn(names.crl, crlFile, readingOwn, readingAuthorities),
   ]);
+  const ca = authorities && trustAnchorsOf(authorities);
   const options: TlsOptions = {
-    cert: own.cert,
+    cert: own.chain.map(String).join(""),
     key: own.key,
     minVersion,
     ...(maxVersion && { maxVersion }),
@@ -43,16 +46,17 @@ export async function readTlsFiles(settings: TlsSettings): Promise<ReadTlsFiles>
   } catch (error) {
     throw new ConfigError(names.cert, `and its key cannot be used: ${(error as Error).message}`);
   }
-  return { options, validTo: own.validTo, revoked };
+  const validTo = new Date(Math.min(...own.chain.map((each) => Date.parse(each.validTo))));
+  return { options, validTo, revocationLists };
 }
 
-/** As `Promise.all`, but with all that is wrong: who has to correct files learns of each at once. */
+/** Like `Promise.all`, but reports every ConfigError, so that all files can be corrected at once. */
 async function allOf<const T extends readonly unknown[]>(
   reading: T,
 ): Promise<{ -readonly [K in keyof T]: Awaited<T[K]> }> {
-  const ends = await Promise.allSettled(reading);
-  const problems = ends.flatMap((end) =>
-    end.status === "rejected" ? [end.reason as unknown] : [],
+  const results = await Promise.allSettled(reading);
+  const problems = results.flatMap((result) =>
+    result.status === "rejected" ? [result.reason as unknown] : [],
   );
   const refused = problems.filter((problem) => problem instanceof ConfigError);
   if (refused.length > 0) throw ConfigError.of(refused);
@@ -60,14 +64,13 @@ async function allOf<const T extends readonly unknown[]>(
 }
 
 interface OwnCertificate {
-  readonly cert: string;
+  readonly chain: readonly X509Certificate[];
   readonly key: string;
-  readonly validTo: Date;
 }
 
 type SettingNames = (typeof TLS_SETTINGS)[TlsSettings["to"]];
 
-/** The files may be one, or each have what belongs into the other. */
+/** The certificate and the key may be in the same file, or in swapped files. */
 async function readOwn(
   { certFile, keyFile }: NonNullable<TlsSettings["own"]>,
   names: SettingNames,
@@ -86,14 +89,10 @@ async function readOwn(
     const problem = `does not match its private key: ${certFile}, ${keyFile}`;
     throw new ConfigError(names.cert, problem);
   }
-  return {
-    cert: chain.map(String).join(""),
-    key: String(key.export({ format: "pem", type: "pkcs8" })),
-    validTo: new Date(Math.min(...chain.map(({ validTo }) => Date.parse(validTo)))),
-  };
+  return { chain, key: String(key.export({ format: "pem", type: "pkcs8" })) };
 }
 
-/** @param other may contain it instead; whether that file can be read is told by its own setting */
+/** @param other searched second; a failure to read it is reported under its own setting */
 async function findIn<T>(
   file: Promise<PemFile>,
   other: Promise<PemFile>,
@@ -102,30 +101,41 @@ async function findIn<T>(
   read: (file: PemFile) => T | null,
 ): Promise<T> {
   const [own, second] = await Promise.all([file, other.catch(() => null)]);
-  const found = refusing(setting, () => read(own) ?? (second && read(second)));
+  const found = asConfigError(setting, () => read(own) ?? (second && read(second)));
   if (found !== null) return found;
   throw new ConfigError(setting, `contains no ${what}: ${own.path} ${own.contents}`);
 }
 
 const AUTOMATIC_DAYS = 3_650;
 
-function madeByItself(): OwnCertificate {
-  const authority = createAuthority({ commonName: "conclave", days: AUTOMATIC_DAYS });
-  const terms = { commonName: "conclave", hosts: ["localhost"], days: AUTOMATIC_DAYS };
-  const made = issueCertificate(authority, terms);
-  return { ...made, validTo: new Date(new X509Certificate(made.cert).validTo) };
+async function generateOwn(): Promise<OwnCertificate> {
+  const options = { commonName: "conclave", hosts: ["localhost"], days: AUTOMATIC_DAYS };
+  const { cert, key } = await issueCertificate(await createAuthority(options), options);
+  return { chain: [new X509Certificate(cert)], key };
 }
 
-async function revokedIn(setting: string, path: string): Promise<Set<string>> {
+/** A list may be signed by a trusted CA, or by an intermediate CA in the member's own chain. */
+async function revocationListsIn(
+  setting: string,
+  path: string,
+  own: Promise<OwnCertificate>,
+  authorities: Promise<readonly X509Certificate[]> | null,
+): Promise<RevocationList[]> {
   const file = await open(setting, path);
   const lists = file.revocationLists();
   if (lists.length === 0) {
     throw new ConfigError(setting, `contains no revocation list: ${path} ${file.contents}`);
   }
-  return refusing(setting, () => new Set(lists.flatMap((list) => [...revokedSerials(list)])));
+  // A failure to read these is reported under their own settings.
+  const intermediates = await own.then(({ chain }) => chain.slice(1)).catch(() => []);
+  const signers = [...((await authorities?.catch(() => null)) ?? []), ...intermediates];
+  const { RevocationList } = await import("./revocation-list.ts");
+  return RevocationList.parse(lists, signers).catch((error: Error) => {
+    throw new ConfigError(setting, `cannot be used: ${error.message}`);
+  });
 }
 
-/** The key's own certificate, then those that vouch for it, in whatever order the file has them. */
+/** The certificate of the key followed by its issuers, whatever their order in the file. */
 function chainOf(certificates: readonly X509Certificate[], key: KeyObject): X509Certificate[] {
   const own = certificates.find((certificate) => certificate.checkPrivateKey(key));
   const chain: X509Certificate[] = [];
@@ -137,10 +147,10 @@ function chainOf(certificates: readonly X509Certificate[], key: KeyObject): X509
   return chain;
 }
 
-async function authoritiesIn(setting: string, path: string): Promise<string[]> {
+async function authoritiesIn(setting: string, path: string): Promise<X509Certificate[]> {
   const file = await open(setting, path);
-  const authorities = refusing(setting, () => file.certificates());
-  if (authorities.length > 0) return authorities.map(String);
+  const authorities = asConfigError(setting, () => file.certificates());
+  if (authorities.length > 0) return authorities;
   throw new ConfigError(setting, `contains no CA certificate: ${path} ${file.contents}`);
 }
 
@@ -152,7 +162,7 @@ async function open(setting: string, path: string): Promise<PemFile> {
   }
 }
 
-function refusing<T>(setting: string, read: () => T): T {
+function asConfigError<T>(setting: string, read: () => T): T {
   try {
     return read();
   } catch (error) {

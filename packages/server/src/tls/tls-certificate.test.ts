@@ -9,11 +9,11 @@ import { silentLogger } from "../observe/logger.ts";
 import { createAuthority, issueCertificate } from "./issue-certificate.ts";
 import { TlsCertificate } from "./tls-certificate.ts";
 
-test("a certificate that ends while its member runs is told of 14 days before, and when it has ended", async () => {
+test("the log warns 14 days before a certificate expires, and again when it has expired", async () => {
   const directory = await mkdtemp(join(tmpdir(), "conclave-tls-"));
   onTestFinished(() => rm(directory, { recursive: true }));
-  const authority = createAuthority({ commonName: "an authority", days: 365 });
-  const own = issueCertificate(authority, { commonName: "m1", hosts: [], days: 365 });
+  const authority = await createAuthority({ commonName: "an authority", days: 365 });
+  const own = await issueCertificate(authority, { commonName: "m1", hosts: [], days: 365 });
   const [certFile, keyFile] = [join(directory, "m1.crt"), join(directory, "m1.key")];
   await writeFile(certFile, own.cert);
   await writeFile(keyFile, own.key);
@@ -22,36 +22,37 @@ test("a certificate that ends while its member runs is told of 14 days before, a
   const certificate = await TlsCertificate.open(peerTls!, { ...silentLogger, warn });
   vi.useFakeTimers({ toFake: ["Date"] });
   onTestFinished(() => void vi.useRealTimers());
-  const toldAfter = (days: number): readonly unknown[] => {
+  const warningsAfter = (days: number): readonly unknown[] => {
     vi.setSystemTime(certificate.validTo.getTime() + days * 86_400_000);
-    for (const _ of [1, 2]) certificate.lookAtEnd();
+    for (const _ of [1, 2]) certificate.checkExpiry();
     return warn.mock.calls.splice(0).map(([message]) => message);
   };
-  expect(toldAfter(-15)).toEqual([]);
-  expect(toldAfter(-13)).toEqual([expect.stringContaining("expires soon")]);
-  expect(toldAfter(1)).toEqual([expect.stringContaining("has expired")]);
+  expect(warningsAfter(-15)).toEqual([]);
+  expect(warningsAfter(-13)).toEqual([expect.stringContaining("expires soon")]);
+  expect(warningsAfter(1)).toEqual([expect.stringContaining("has expired")]);
 });
 
-test("of those that an authority vouches for, only who is wanted may come", async () => {
+test("only certificates with an allowed name are accepted", async () => {
   const directory = await mkdtemp(join(tmpdir(), "conclave-tls-"));
   onTestFinished(() => rm(directory, { recursive: true }));
-  const authority = createAuthority({ commonName: "an authority", days: 1 });
+  const authority = await createAuthority({ commonName: "an authority", days: 1 });
   const issue = (commonName: string, ...hosts: readonly string[]) =>
     issueCertificate(authority, { commonName, hosts, days: 1 });
-  const own = issue("m1", "m1.example.org");
+  const own = await issue("m1", "m1.example.org");
   const [certFile, keyFile, caFile] = ["m1.crt", "m1.key", "ca.crt"].map((name) =>
     join(directory, name),
   );
   await writeFile(certFile!, own.cert);
   await writeFile(keyFile!, own.key);
   await writeFile(caFile!, authority.cert);
+  const warn = vi.fn();
   const refusal = async (options: ServerOptions, { cert } = own): Promise<string | null> => {
     const files = { peerCertFile: certFile, peerKeyFile: keyFile, peerTrustedCaFile: caFile };
     const { peerTls } = resolveServerConfig({ ...files, ...options });
-    const certificate = await TlsCertificate.open(peerTls!, silentLogger);
+    const certificate = await TlsCertificate.open(peerTls!, { ...silentLogger, warn });
     return certificate.refusalOf(new X509Certificate(cert));
   };
-  const other = issue("app", "app.example.org");
+  const other = await issue("app", "app.example.org");
   expect(await refusal({}, other)).toBeNull();
   expect(await refusal({ peerCertAllowedCns: ["m2", "m1"] })).toBeNull();
   expect(await refusal({ peerCertAllowedCns: ["m2", "m1"] }, other)).toBe(
@@ -62,4 +63,11 @@ test("of those that an authority vouches for, only who is wanted may come", asyn
   expect(await refusal(hostnames, other)).toBe(
     "the certificate is valid for none of the allowed host names m1.example.org",
   );
+  const address = { peerCertAllowedHostnames: ["10.0.0.1"] };
+  expect(await refusal(address, await issue("m2", "10.0.0.1"))).toBeNull();
+  expect(await refusal(address, await issue("m3", "10.0.0.2"))).toContain("none of the allowed");
+  const warnings = (): string => warn.mock.calls.join();
+  expect(warnings()).not.toContain("common name");
+  expect(await refusal(hostnames, await issue("m1.example.org"))).toBeNull();
+  expect(warnings()).toContain("only as its common name");
 });

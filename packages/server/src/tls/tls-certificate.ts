@@ -1,36 +1,45 @@
 import type { X509Certificate } from "node:crypto";
 import { stat } from "node:fs/promises";
+import { isIP } from "node:net";
 import type { TlsOptions } from "node:tls";
 import type { TlsSettings } from "../config/options.ts";
 import type { Logger } from "../observe/logger.ts";
-import { type ReadTlsFiles, readTlsFiles } from "./read-tls-files.ts";
+import { readTlsFiles, type TlsFiles } from "./read-tls-files.ts";
 
 const DAY_MS = 86_400_000;
-/** A certificate that ends so soon is told of, and once more when it has ended. Milliseconds. */
-const NEAR_END_MS = 14 * DAY_MS;
+/** How long before a certificate expires the log warns about it. */
+const EXPIRY_WARNING_MS = 14 * DAY_MS;
+/** OpenSSL's codes for a certificate whose chain does not lead to a trusted CA. */
+const UNKNOWN_ISSUER = /^UNABLE_TO_(VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED|^CERT_SIGNATURE_FAILURE/;
 
 /**
- * The certificate that new connections are served with, and who may make them. Its files are looked at for each of them, as etcd does:
- * what renews certificates replaces the files and tells nobody.
+ * The certificate that a port serves, and the rules for the certificates that it accepts. As in
+ * etcd, the files are checked for changes at each new connection, because tools that renew
+ * certificates replace the files without notifying the server.
  */
 export class TlsCertificate {
   readonly #settings: TlsSettings;
   readonly #logger: Logger;
-  #read: ReadTlsFiles;
-  /** Which files were read last. */
+  #files: TlsFiles;
+  /** Identifies the files that were read last, whether or not they were usable. */
   #version: string;
   #isOutdated = false;
-  /** What was told of its end. */
-  #told: "nothing" | "near" | "ended" = "nothing";
-  /** The look that is under way. */
-  #looking: Promise<TlsOptions> | null = null;
+  /** The state of the certificate at the last check; only changes are logged. */
+  #expiry: "valid" | "soon" | "expired" = "valid";
+  #isCrlExpiryLogged = false;
+  #reloading: Promise<TlsOptions> | null = null;
 
-  private constructor(settings: TlsSettings, logger: Logger, read: ReadTlsFiles, version: string) {
+  private constructor(settings: TlsSettings, logger: Logger, files: TlsFiles, version: string) {
     this.#settings = settings;
     this.#logger = logger;
-    this.#read = read;
+    this.#files = files;
     this.#version = version;
-    this.lookAtEnd();
+    if (settings.identifiesUsers === "implied") {
+      logger.warn(
+        "the common name of a client certificate identifies a user although --client-cert-auth is not set, so a certificate named root has the rights of root; set --client-cert-auth to confirm this, or --client-cert-identity=false to ignore the name as etcd does",
+      );
+    }
+    this.#onLoaded();
   }
 
   /** @throws ConfigError naming the setting of a file that cannot be used */
@@ -44,93 +53,143 @@ export class TlsCertificate {
   }
 
   get validTo(): Date {
-    return this.#read.validTo;
+    return this.#files.validTo;
   }
 
-  /** The files were replaced, and cannot be used: those before them are. */
+  /** Whether the files were replaced by unusable ones, so that the previous contents are still in use. */
   get isOutdated(): boolean {
     return this.#isOutdated;
   }
 
-  /** The same object as long as the files are the same. Files that cannot be used change nothing. */
-  latest(): Promise<TlsOptions> {
-    this.#looking ??= this.#look().finally(() => {
-      this.#looking = null;
-    });
-    return this.#looking;
+  /** Whether the common name of an accepted certificate identifies a user. */
+  get identifiesUsers(): boolean {
+    return this.#settings.identifiesUsers !== "no";
   }
 
-  async #look(): Promise<TlsOptions> {
+  /** Resolves to the same object until the files are replaced by usable ones. */
+  latest(): Promise<TlsOptions> {
+    this.#reloading ??= this.#reload().finally(() => {
+      this.#reloading = null;
+    });
+    return this.#reloading;
+  }
+
+  async #reload(): Promise<TlsOptions> {
     const version = await versionOf(this.#settings);
-    if (version === this.#version) return this.#read.options;
+    if (version === this.#version) return this.#files.options;
     this.#version = version;
-    const file = this.#file;
     try {
-      this.#read = await readTlsFiles(this.#settings);
+      this.#files = await readTlsFiles(this.#settings);
       this.#isOutdated = false;
-      this.#logger.info("TLS files were reloaded; new connections use them", {
-        file,
-      });
-      this.#told = "nothing";
-      this.lookAtEnd();
+      this.#logger.info("TLS files were reloaded; new connections use them", { file: this.#file });
+      this.#onLoaded();
     } catch (error) {
       this.#isOutdated = true;
       this.#logger.warn(
         "the changed TLS files cannot be used; connections keep the previous certificate",
-        {
-          error: error as Error,
-        },
+        { error: error as Error },
       );
     }
-    return this.#read.options;
+    return this.#files.options;
   }
 
   get #file(): string {
     return this.#settings.own?.certFile ?? "generated at start";
   }
 
-  /** Called again and again: a member may run for longer than its certificate. */
-  lookAtEnd(): void {
-    const { validTo } = this.#read;
+  #onLoaded(): void {
+    for (const { isVerified, issuer } of this.#files.revocationLists) {
+      if (isVerified) continue;
+      this.#logger.warn(
+        "the revocation list is not signed by a trusted CA, so its serial numbers are rejected for every CA; replace the list, or add its issuer to the trusted CA file",
+        { file: this.#settings.crlFile, issuer },
+      );
+    }
+    this.#expiry = "valid";
+    this.#isCrlExpiryLogged = false;
+    this.checkExpiry();
+  }
+
+  /** Called periodically, because a member may run for longer than its files are valid. */
+  checkExpiry(): void {
+    this.#checkCrlExpiry();
+    const { validTo } = this.#files;
     const leftMs = validTo.getTime() - Date.now();
-    const state = leftMs < 0 ? "ended" : leftMs <= NEAR_END_MS ? "near" : "nothing";
-    if (state === this.#told) return;
-    this.#told = state;
-    if (state === "nothing") return;
+    const expiry = leftMs < 0 ? "expired" : leftMs <= EXPIRY_WARNING_MS ? "soon" : "valid";
+    if (expiry === this.#expiry) return;
+    this.#expiry = expiry;
+    if (expiry === "valid") return;
     const message =
-      state === "ended"
-        ? "the TLS certificate has expired: others refuse it; replace its file"
+      expiry === "expired"
+        ? "the TLS certificate has expired, so clients and members reject it; replace its file"
         : "the TLS certificate expires soon; replace its file";
     this.#logger.warn(message, { file: this.#file, validTo: validTo.toISOString() });
   }
 
-  onRefused(remote: string, reason: string): void {
-    this.#logger.warn("rejected a TLS connection", { remote, reason });
+  #checkCrlExpiry(): void {
+    if (this.#isCrlExpiryLogged) return;
+    const expired = this.#files.revocationLists.find((list) => list.nextUpdateMs < Date.now());
+    if (expired === undefined) return;
+    this.#isCrlExpiryLogged = true;
+    this.#logger.warn(
+      "the revocation list has expired; it is still enforced, but may lack recent revocations; replace its file",
+      { file: this.#settings.crlFile, nextUpdate: new Date(expired.nextUpdateMs).toISOString() },
+    );
   }
 
-  /** Why somebody who showed a certificate of a trusted authority is turned away all the same; null: it may come. */
-  refusalOf(shown: X509Certificate | undefined): string | null {
+  onRefused(remote: string, reason: string): void {
+    const { to, trustedCaFile } = this.#settings;
+    const cause = UNKNOWN_ISSUER.test(reason)
+      ? `${reason}: the certificate was not issued by a CA in ${trustedCaFile}`
+      : reason;
+    const port = to === "clients" ? "client" : "peer";
+    this.#logger.warn("rejected a TLS connection", { port, remote, reason: cause });
+  }
+
+  /** Why a certificate from a trusted CA is rejected nevertheless, or null if it is accepted. */
+  refusalOf(certificate: X509Certificate | undefined): string | null {
     const { allowedNames, allowedHostnames } = this.#settings;
-    const isChosen = allowedNames.length + allowedHostnames.length > 0;
-    if (shown === undefined) return isChosen ? "the caller sent no certificate" : null;
-    const revoked = chainOf(shown).find(({ serialNumber }) => this.#read.revoked.has(serialNumber));
+    const isRestricted = allowedNames.length + allowedHostnames.length > 0;
+    if (certificate === undefined) return isRestricted ? "the caller sent no certificate" : null;
+    const { revocationLists } = this.#files;
+    const revoked = chainOf(certificate).find((each) =>
+      revocationLists.some((list) => list.revokes(each)),
+    );
     if (revoked !== undefined) return `certificate ${revoked.serialNumber} is revoked`;
-    const names = [...shown.subject.matchAll(/^CN=(.*)$/gm)].map(([, name = ""]) => name);
+    const names = [...(certificate.subject ?? "").matchAll(/^CN=(.*)$/gm)].map(
+      ([, name = ""]) => name,
+    );
     if (allowedNames.length > 0 && !names.some((name) => allowedNames.includes(name))) {
       return `the certificate's common name ${names.join()} is not allowed`;
     }
-    const isAllowed = (host: string): boolean => shown.checkHost(host) !== undefined;
-    if (allowedHostnames.length > 0 && !allowedHostnames.some(isAllowed)) {
+    if (allowedHostnames.length > 0 && !this.#hasAllowedHost(certificate)) {
       return `the certificate is valid for none of the allowed host names ${allowedHostnames.join()}`;
     }
     return null;
   }
+
+  #hasAllowedHost(certificate: X509Certificate): boolean {
+    const { allowedHostnames } = this.#settings;
+    const isAlternativeName = (host: string): boolean =>
+      (isIP(host) === 0
+        ? certificate.checkHost(host, { subject: "never" })
+        : certificate.checkIP(host)) !== undefined;
+    if (allowedHostnames.some(isAlternativeName)) return true;
+    // etcd ignores the common name, but existing deployments of Conclave may depend on it.
+    const host = allowedHostnames.find((each) => certificate.checkHost(each) !== undefined);
+    if (host === undefined) return false;
+    this.#logger.warn(
+      "accepted a certificate that has the allowed host name only as its common name, which etcd rejects; reissue it with a subject alternative name",
+      { host },
+    );
+    return true;
+  }
 }
 
-/** A certificate and the authorities above it, as far as they were sent or are known. */
-function chainOf(shown: X509Certificate): X509Certificate[] {
+/** A certificate and its issuers, as far as they were sent or are known. */
+function chainOf(certificate: X509Certificate): X509Certificate[] {
   const chain: X509Certificate[] = [];
-  let next: X509Certificate | undefined = shown;
+  let next: X509Certificate | undefined = certificate;
   while (
     next !== undefined &&
     !chain.some(({ fingerprint256 }) => fingerprint256 === next?.fingerprint256)
@@ -141,7 +200,7 @@ function chainOf(shown: X509Certificate): X509Certificate[] {
   return chain;
 }
 
-/** Changes with each replacement of a file. */
+/** Changes whenever one of the files is replaced. */
 async function versionOf(settings: TlsSettings): Promise<string> {
   const { own, trustedCaFile, crlFile } = settings;
   const files = [own?.certFile, own?.keyFile, trustedCaFile, crlFile];
