@@ -93,7 +93,8 @@ module.exports = {
     {
       name: "rpc-knows-only-sockets",
       severity: "error",
-      from: { path: "^packages/rpc/src", pathNot: "\\.test\\.ts$" },
+      // route.ts asks the system which loopback interface a socket is on.
+      from: { path: "^packages/rpc/src", pathNot: "(\\.test|http2/route)\\.ts$" },
       to: { dependencyTypes: ["core"], pathNot: "^(node:)?(net|tls)$" },
     },
     { name: "not-resolvable", severity: "error", from: {}, to: { couldNotResolve: true } },

@@ -96,6 +96,7 @@ export type {
   RatePermission,
   TakeOptions,
 } from "./rate-limits/limiter.ts";
+export type { FailoverStatus } from "./session/bindings.ts";
 export type { GrantedLease, Leases, LeaseTime } from "./session/leases.ts";
 export type { SessionTiming } from "./session/renewal-times.ts";
 export type { Session, SessionState } from "./session/session.ts";

@@ -1,4 +1,5 @@
 import { type Clock, nextUint64, type Prng, seededPrng, systemClock } from "@conclave/base";
+import type { ChannelOptions, Dial } from "@conclave/rpc";
 import { beforeContinuations } from "./stall-guard.ts";
 
 /** A hold, as far as whoever records a run needs to know it. */
@@ -9,6 +10,11 @@ export interface BegunHold {
   /** Aborts when it is over. */
   readonly lost: AbortSignal;
 }
+
+/** Where fast failover connects. Requires: the links of `dial` announce every close. */
+export type BindingNetwork = Pick<ChannelOptions, "endpoints" | "atTurnEnd"> & {
+  readonly dial: Dial;
+};
 
 /** Where time and chance come from. Tests put a virtual clock and a seeded generator here. */
 export interface Runtime {
@@ -26,6 +32,8 @@ export interface Runtime {
   readonly beforeContinuations?: (look: () => number) => () => void;
   /** Told of every hold as it begins, by which a simulated run knows who held what and when. */
   readonly onHold?: (hold: BegunHold) => void;
+  /** Default: sockets to the client's endpoints. @internal */
+  readonly bindingNetwork?: BindingNetwork;
 }
 
 export function systemRuntime(): Runtime {

@@ -1,9 +1,9 @@
 /** Runs the SDK's background work: leaders, schedules, workers, registrations and mirrors. */
 import { inspect } from "node:util";
 import { JointSignal, pause } from "./abort.ts";
-import type { ClientContext } from "./context.ts";
 import { ConclaveError } from "./errors.ts";
 import { BACKGROUND_DELAY, Backoff, type DelayRange, isKind } from "./retry.ts";
+import type { Runtime } from "./runtime.ts";
 
 /** Distinct errors that one reporter warns about. Count. Further ones are dropped. */
 const WARNED_MAX = 100;
@@ -63,7 +63,7 @@ export interface Supervision {
  * @throws only an error that `isFatal` accepts
  */
 export async function supervise(
-  { runtime: { clock, prng }, closed }: Pick<ClientContext, "runtime" | "closed">,
+  { runtime: { clock, prng }, closed }: { readonly runtime: Runtime; readonly closed: AbortSignal },
   { signal, reporter, isFatal, delay = BACKGROUND_DELAY }: Supervision,
   step: () => Promise<NextStep>,
 ): Promise<void> {

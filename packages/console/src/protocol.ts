@@ -198,6 +198,17 @@ export interface LeaseTime {
 export interface LeaseList extends Rows<LeaseRow> {
   /** Leases with keys that the person may not read are left out. */
   readonly all: number;
+  /** The latest leases with keys that their owners did not release, the newest first. */
+  readonly ended: readonly EndedLease[];
+}
+
+export interface EndedLease {
+  readonly id: string;
+  readonly cause: "exited" | "expired";
+  /** When this member saw it end. Milliseconds since 1970. */
+  readonly atMs: number;
+  readonly keys: number;
+  readonly firstKey: string;
 }
 
 export interface LeaseRow {

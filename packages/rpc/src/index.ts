@@ -25,6 +25,8 @@ export {
   type ServerLimits,
 } from "./http2/limits.ts";
 export { type ByteLink, type LinkReceiver, type PeerAddress, peerOf } from "./http2/link.ts";
+export { GOODBYE } from "./http2/peer-exit.ts";
+export { type Route, routeText } from "./http2/route.ts";
 export { type AtTurnEnd, clockTurn, eventLoopTurn } from "./http2/turn.ts";
 export { type MemoryNetwork, memoryChannel, memoryDial, memoryLinks } from "./in-memory.ts";
 export {
@@ -35,6 +37,7 @@ export {
 } from "./server/direct-call.ts";
 export type { MethodCounts } from "./server/method-counts.ts";
 export { createRpcServer, RpcServer, type RpcServerOptions } from "./server/server.ts";
+export type { ExitWatch } from "./server/server-connection.ts";
 export type { Fallback } from "./server/server-core.ts";
 export {
   createPort,

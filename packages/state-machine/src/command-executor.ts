@@ -6,6 +6,7 @@ import {
   DecodeError,
   DeleteRangeRequestView,
   DowngradeRequest,
+  isRevokeAfterExit,
   LeaseGrantRequest,
   LeaseRevokeRequest,
   Member,
@@ -236,6 +237,7 @@ export class CommandExecutor {
     );
     if (denied !== null) return this.#refuse(denied);
     if (!this.#state.lessor.has(ID)) return this.#refuse("leaseNotFound");
+    if (isRevokeAfterExit(command.body())) this.#state.lessor.announceEnd(ID, "exited");
     this.#endLease(ID);
     return { kind: "lease-revoke", revision: this.#state.mvcc.revision };
   }
@@ -247,6 +249,7 @@ export class CommandExecutor {
     const expired: bigint[] = [];
     for (const id of expire.term === term ? expire.leases : []) {
       if (!lessor.has(id)) continue;
+      lessor.announceEnd(id, "expired");
       this.#endLease(id);
       expired.push(id);
       lessor.counts.expired += 1;

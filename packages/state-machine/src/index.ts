@@ -15,7 +15,7 @@ export {
 } from "./command.ts";
 export { HeaderEncoder, type HeaderFacts } from "./header-encoder.ts";
 export { LeaseExpiry } from "./lease-expiry.ts";
-export { LEASE_TTL_SECONDS_MAX, type LeaseObserver } from "./lessor.ts";
+export { LEASE_TTL_SECONDS_MAX, type LeaseEnd, type LeaseObserver } from "./lessor.ts";
 export type { ClusterMember, Founder, MembershipCommand } from "./member-directory.ts";
 export { KeyValueHash } from "./mvcc/compaction.ts";
 export { encodeTombstone, isSurelyLive, KeyValueView } from "./mvcc/key-value.ts";

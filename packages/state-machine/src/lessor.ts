@@ -36,6 +36,15 @@ class Lease {
   }
 }
 
+/** A lease with keys that its owner did not release. */
+export interface LeaseEnd {
+  readonly id: bigint;
+  readonly cause: "exited" | "expired";
+  readonly keyCount: number;
+  /** The oldest of its keys. */
+  readonly firstKey: ByteString;
+}
+
 /** Told of leases that come and go, by the one who watches their time. */
 export interface LeaseObserver {
   onLeaseGranted(id: bigint, ttlSeconds: number): void;
@@ -58,6 +67,7 @@ export class Lessor implements LeaseAttachments {
   /** Of leases granted since the start. */
   readonly grantedSeconds = new Histogram(exponentialBounds(1, 2, 24));
   #observer: LeaseObserver | null = null;
+  onEnd: ((end: LeaseEnd) => void) | null = null;
 
   constructor(store: StateStore, ttlSecondsMin: number, digest: StateDigest) {
     this.#store = store;
@@ -120,6 +130,13 @@ export class Lessor implements LeaseAttachments {
     this.#digest.add(hashOfLease(id, granted));
     this.#observer?.onLeaseGranted(id, granted);
     return { ok: true, value: granted };
+  }
+
+  /** Tells {@link onEnd} why a lease is about to end, if it has keys. */
+  announceEnd(id: bigint, cause: LeaseEnd["cause"]): void {
+    const keys = this.#leases.get(id)?.keys;
+    const [firstKey] = keys ?? [];
+    if (keys && firstKey !== undefined) this.onEnd?.({ id, cause, keyCount: keys.size, firstKey });
   }
 
   /** Forgets a lease. Requires: no key hangs on it any more. */

@@ -7,7 +7,7 @@ import { UserDirectory } from "./auth/user-directory.ts";
 import { CommandKind, CommandReader } from "./command.ts";
 import { CommandExecutor, type ReplicatedState, stateHash } from "./command-executor.ts";
 import { Downgrade } from "./downgrade.ts";
-import { type LeaseObserver, Lessor } from "./lessor.ts";
+import { type LeaseEnd, type LeaseObserver, Lessor } from "./lessor.ts";
 import {
   type ClusterMember,
   type Founder,
@@ -448,6 +448,11 @@ export class StateMachine {
   /** The one who watches the time of leases is told of those there are, then of each that comes and goes. */
   observeLeases(observer: LeaseObserver | null): void {
     this.#state.lessor.observe(observer);
+  }
+
+  /** Calls back for each lease with keys that expires, or is revoked because its process exited. */
+  observeLeaseEnds(onEnd: (end: LeaseEnd) => void): void {
+    this.#state.lessor.onEnd = onEnd;
   }
 
   /** Active alarms, of one type if given. */

@@ -8,8 +8,14 @@ import {
   mustCount,
   type Rules,
 } from "@conclave/client/simulation";
-import { Channel, clockTurn } from "@conclave/rpc";
-import { Cluster, type ClusterOptions, forkPrng, type SimulatedMember } from "./cluster/index.ts";
+import { Channel, clockTurn, type Dial } from "@conclave/rpc";
+import {
+  Cluster,
+  type ClusterOptions,
+  forkPrng,
+  type Network,
+  type SimulatedMember,
+} from "./cluster/index.ts";
 import { History } from "./history.ts";
 import { RecordedClient, recordHold, SimulatedProcess, StoreRecorder } from "./recorded-client.ts";
 
@@ -93,6 +99,7 @@ export class Simulation implements AsyncDisposable {
   readonly #prng: Prng;
   readonly #limitMs: number;
   readonly #processes = new Map<Client, SimulatedProcess>();
+  readonly #crashed = new Set<Client>();
   /** Clients whose answers are held back. */
   readonly #deaf = new Set<SimulatedProcess>();
   /** Pending while somebody lets time pass. */
@@ -216,10 +223,41 @@ export class Simulation implements AsyncDisposable {
   resume(client: Client): void {
     const process = this.#processOf(client);
     const stop = this.history.stops.findLast(({ client }) => client === process.name);
-    if (!process.isStopped || stop === undefined) return;
+    if (!process.isStopped || stop === undefined || this.#crashed.has(client)) return;
     stop.toMs = this.nowMs;
     this.history.note(`${process.name} goes on`);
     process.goOn();
+  }
+
+  /**
+   * Kills a client's process, as SIGKILL does: none of its timers or calls ever completes, and its connections close.
+   * @example
+   * ```ts
+   * import { simulate } from "conclave/testing";
+   *
+   * await simulate({ members: 3, seed: 7 }, async (sim) => {
+   *   const holder = sim.client({ session: { fastFailover: true } });
+   *   await holder.locks.acquire("job");
+   *   const crashedAtMs = sim.nowMs;
+   *   sim.crash(holder);
+   *   await sim.client().locks.acquire("job");
+   *   console.log(sim.nowMs - crashedAtMs < 1_000); // true
+   * });
+   * ```
+   */
+  crash(client: Client): void {
+    const process = this.#processOf(client);
+    this.history.note(`${process.name} crashes`);
+    const toMs = Number.POSITIVE_INFINITY;
+    this.history.stops.push({ client: process.name, fromMs: this.nowMs, toMs });
+    process.stop();
+    this.#cluster.network.kill(process.name);
+    this.#crashed.add(client);
+  }
+
+  /** For faults that this class does not offer. @internal */
+  get network(): Network {
+    return this.#cluster.network;
   }
 
   /**
@@ -506,6 +544,7 @@ export class Simulation implements AsyncDisposable {
 
   /** Closes every client and stops the members. */
   async [Symbol.asyncDispose](): Promise<void> {
+    for (const client of this.#crashed) this.#processes.delete(client);
     for (const { name } of this.#processes.values()) this.#cluster.network.goOn(name);
     this.#cluster.network.heal();
     const clients = [...this.#processes.keys()];
@@ -566,22 +605,28 @@ export class Simulation implements AsyncDisposable {
     const { network, clock, members } = this.#cluster;
     const process = new SimulatedProcess(name, clock, network);
     const prng = forkPrng(this.#prng);
-    const channel = new Channel({
-      endpoints: members.map((member) => `${member.name}:2379`),
-      clock: process,
-      atTurnEnd: clockTurn(process),
-      prng: forkPrng(prng),
-      dial: (target, result) => {
+    const endpoints = members.map((member) => `${member.name}:2379`);
+    const atTurnEnd = clockTurn(process);
+    const dialer =
+      (announcesClose: boolean): Dial =>
+      (target, result) => {
         const to = target.endpoint.split(":")[0] ?? "";
-        return network.dialer(name, name, to, `${to}/client`)(target, result);
-      },
+        return network.dialer(name, name, to, `${to}/client`, announcesClose)(target, result);
+      };
+    const bindingNetwork = { endpoints, atTurnEnd, dial: dialer(true) };
+    const channel = new Channel({
+      endpoints,
+      clock: process,
+      atTurnEnd,
+      prng: forkPrng(prng),
+      dial: dialer(false),
       limits: { keepaliveTimeMs: 7_000, keepaliveTimeoutMs: 3_000 },
       connectTimeoutMs: 1_000,
     });
     const { beforeContinuations } = process;
     const onHold = (hold: BegunHold) => recordHold(this.history, name, hold);
     const wallMs = () => process.wallMs;
-    const runtime = { clock: process, wallMs, prng, beforeContinuations, onHold };
+    const runtime = { clock: process, wallMs, prng, beforeContinuations, onHold, bindingNetwork };
     const parts = [channel, clientTerms(options), runtime, options.signal] as const;
     const client = new RecordedClient(name, this.history, [...parts]);
     this.#processes.set(client, process);

@@ -14,6 +14,7 @@ export {
 } from "./codec/reader.ts";
 export { Writer } from "./codec/writer.ts";
 export { type EtcdError, goErrorText } from "./etcd-error.ts";
+export * from "./failover.ts";
 export * from "./generated/index.ts";
 export * from "./generated/views.ts";
 export {

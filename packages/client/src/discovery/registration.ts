@@ -64,6 +64,8 @@ export class Registration implements AsyncDisposable {
   readonly #leave = new AbortController();
   readonly #stops: (() => void)[] = [];
   #instance: Instance;
+  /** The last session on which fast failover was requested for the key. */
+  #boundSession: Session | null = null;
   /** Null until the first health check has answered. */
   #isHealthy: boolean | null;
   #error: unknown = null;
@@ -259,8 +261,12 @@ export class Registration implements AsyncDisposable {
   async #put(value: string, session: Session) {
     const { signal } = this.#leave;
     const leaseId = await session.open({ signal });
+    const key = this.#context.namespace.keyOf(this.key);
+    const bound = this.#boundSession === session ? null : session.bindKey(key, leaseId, signal);
+    this.#boundSession = session;
     try {
-      return await this.#key.put(value, leaseId, signal);
+      const [outcome] = await Promise.all([this.#key.put(value, leaseId, signal), bound]);
+      return outcome;
     } catch (error) {
       const isLeaseGone = error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND";
       if (isLeaseGone) session.onLeaseNotFound();

@@ -48,6 +48,12 @@ export interface SessionOptions {
    * doubt, and it is lost at its deadline. For work that can hang without blocking the thread. It must not throw.
    */
   readonly renewWhile?: () => boolean;
+  /**
+   * Releases everything the session holds as soon as its process is known to have exited, instead of after `ttl`. A dead
+   * holder's last write may still be in flight then, so use fences. {@link Session.failover} tells whether it is in effect.
+   * Default: only service registrations are released early; `false` turns that off too.
+   */
+  readonly fastFailover?: boolean;
 }
 
 const RULES: Rules<SessionOptions> = {
@@ -56,6 +62,7 @@ const RULES: Rules<SessionOptions> = {
   keepalive: 0,
   stallLimit: 0,
   renewWhile: "function",
+  fastFailover: 0,
 };
 
 /** Session options, checked, in ms. */
@@ -66,6 +73,8 @@ export interface SessionTerms {
   /** Without a meaning for "main". */
   readonly stallLimitMs: number;
   readonly renewWhile: () => boolean;
+  /** Undefined: for registrations only. */
+  readonly fastFailover?: boolean | undefined;
 }
 
 const TTL_DEFAULT_MS = 10_000;
@@ -94,12 +103,16 @@ export function sessionTerms(options: SessionOptions, defaults?: SessionTerms): 
   const isThread = keepalive === "main" || keepalive === "worker";
   must(isThread, "keepalive", '"main" or "worker"', keepalive);
   const renewWhile = options.renewWhile ?? defaults?.renewWhile ?? (() => true);
+  const fastFailover = options.fastFailover ?? defaults?.fastFailover;
+  const isSwitch = fastFailover === undefined || typeof fastFailover === "boolean";
+  must(isSwitch, "fastFailover", "true or false", fastFailover);
   return {
     ttlMs,
     marginMs: marginOf(options, ttlMs, inherited),
     keepalive,
     stallLimitMs: stallLimitOf(options, ttlMs, keepalive, inherited),
     renewWhile,
+    fastFailover,
   };
 }
 

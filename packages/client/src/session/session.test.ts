@@ -5,6 +5,7 @@ import { LockLostError, SessionLostError } from "../errors.ts";
 import type { Runtime } from "../runtime.ts";
 import { ScriptedCaller, StoppableClock, settle } from "../testing/scripted-caller.ts";
 import { Transport } from "../transport/transport.ts";
+import { Bindings } from "./bindings.ts";
 import { Renewer } from "./renewer.ts";
 import { Session, type SessionParts } from "./session.ts";
 import { type SessionOptions, type SessionTerms, sessionTerms } from "./session-options.ts";
@@ -25,6 +26,7 @@ function partsOf(transport: Transport, runtime: Runtime): SessionParts {
   const parts: SessionParts = {
     transport,
     runtime,
+    bindings: new Bindings(runtime, null),
     prepareKeepAlive:
       async ({ renewWhile }) =>
       (lease, listener) =>

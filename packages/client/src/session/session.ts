@@ -6,6 +6,7 @@ import { OwnershipSignal } from "../ownership-signal.ts";
 import { printed } from "../printed.ts";
 import { drawLeaseId, type Runtime } from "../runtime.ts";
 import type { Transport } from "../transport/transport.ts";
+import { type Binding, type Bindings, type FailoverStatus, failoverStatus } from "./bindings.ts";
 import type { KeepAlive, StartKeepAlive } from "./keep-alive.ts";
 import { grantLease, revokeLease } from "./leases.ts";
 import { RenewalTimes, type SessionTiming } from "./renewal-times.ts";
@@ -43,6 +44,7 @@ type Phase =
 export interface SessionParts {
   readonly transport: Transport;
   readonly runtime: Runtime;
+  readonly bindings: Pick<Bindings, "bind">;
   /** How leases of these terms are renewed, once that is ready. */
   prepareKeepAlive(terms: SessionTerms): Promise<StartKeepAlive>;
   makeFork(terms: SessionTerms): Session;
@@ -70,6 +72,7 @@ export class Session implements AsyncDisposable {
   readonly #lost = new OwnershipSignal(() => this.#loseIfOverdue());
   readonly #renewalTimes: RenewalTimes;
   #phase: Phase = { kind: "idle" };
+  #binding: Binding | null = null;
 
   /** @internal */
   constructor(parts: SessionParts, terms: SessionTerms) {
@@ -90,6 +93,18 @@ export class Session implements AsyncDisposable {
     const phase = this.#phase;
     if (phase.kind === "live") return phase.doubted ? "doubt" : "held";
     return phase.kind === "lost" ? "lost" : "idle";
+  }
+
+  /** Whether the session ends as soon as this process exits, and why. See {@link SessionOptions.fastFailover}. */
+  get failover(): FailoverStatus {
+    if (!this.#terms.fastFailover) return failoverStatus("disabled");
+    return failoverStatus((this.state !== "lost" && this.#binding?.reason) || "no-lease");
+  }
+
+  /** Has a key on this session's lease deleted when the process exits, unless `signal` has aborted. Never rejects. @internal */
+  async bindKey(key: Uint8Array, lease: bigint, signal: AbortSignal): Promise<void> {
+    if (this.#terms.fastFailover !== undefined) return;
+    await this.#parts.bindings.bind({ lease, key }, this.signal, signal).settled();
   }
 
   /** Aborts with a {@link SessionLostError} when the session is lost. */
@@ -227,6 +242,10 @@ export class Session implements AsyncDisposable {
       throw this.#phase.error;
     }
     this.#goLive(leaseId, sentAtMs, ...granted);
+    if (this.#terms.fastFailover) {
+      this.#binding = this.#parts.bindings.bind({ lease: leaseId }, this.signal);
+      await this.#binding.settled();
+    }
     this.assert();
     return leaseId;
   }

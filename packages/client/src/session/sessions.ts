@@ -3,6 +3,7 @@ import { must } from "../arguments.ts";
 import { ConclaveError, type LossReason } from "../errors.ts";
 import type { Runtime } from "../runtime.ts";
 import { closedError, type Transport } from "../transport/transport.ts";
+import { Bindings } from "./bindings.ts";
 import type { StartKeepAlive } from "./keep-alive.ts";
 import { KeepAliveWorker } from "./keep-alive-worker.ts";
 import { Renewer } from "./renewer.ts";
@@ -85,6 +86,7 @@ export class Sessions {
     this.#parts = {
       transport,
       runtime,
+      bindings: new Bindings(runtime, connection),
       prepareKeepAlive: (forTerms) => this.#keepAlives.prepare(forTerms),
       makeFork: (forked) => this.#make(forked),
     };

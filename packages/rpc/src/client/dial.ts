@@ -1,6 +1,7 @@
 import { connect as connectTcp, type Socket } from "node:net";
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
 import { type ByteLink, SocketLink } from "../http2/link.ts";
+import { announceClose } from "../http2/peer-exit.ts";
 
 /** Where an endpoint is, as `node:net` wants to know it. */
 export interface Target {
@@ -83,8 +84,14 @@ export type TlsClientOptions = Pick<
   | "servername"
 >;
 
-/** Connects over TCP or unix sockets, with TLS where the endpoint's scheme or the presence of `tls` asks for it. */
-export function socketDial(tls: TlsClientOptions | undefined): Dial {
+/**
+ * Connects over TCP or unix sockets, with TLS where the endpoint's scheme or the presence of `tls` asks for it.
+ * With `announcesClose`, only the exit of the process closes a connection without GOAWAY.
+ */
+export function socketDial(
+  tls: TlsClientOptions | undefined,
+  { announcesClose = false }: { readonly announcesClose?: boolean } = {},
+): Dial {
   return (target, result) => {
     const encrypted = target.tls ?? tls !== undefined;
     const socket = encrypted ? openTls(target, tls ?? {}) : openPlain(target);
@@ -107,6 +114,7 @@ export function socketDial(tls: TlsClientOptions | undefined): Dial {
         return;
       }
       over = true;
+      if (announcesClose) announceClose(socket);
       result.onLink(new SocketLink(socket));
     });
     return () => {

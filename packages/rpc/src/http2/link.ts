@@ -1,5 +1,8 @@
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
+import type { Clock } from "@conclave/base";
+import { watchPeerExit } from "./peer-exit.ts";
+import { type Route, routeOf } from "./route.ts";
 
 /** What is known about the connection a call came on. */
 export interface PeerAddress {
@@ -37,6 +40,10 @@ export interface ByteLink {
   end(): void;
   /** Ends both directions now. `onClosed` follows, later. */
   destroy(): void;
+  /** The addresses of both ends; null or absent if the link has none. */
+  route?(): Route | null;
+  /** Calls back, before `onClosed`, if the peer closes in order and its socket is then gone. Requires: a route. */
+  watchPeerExit?(clock: Clock, onExit: () => void): void;
 }
 
 /** A TCP, TLS or unix socket. The socket must have an 'error' listener from its first moment on: this adds one. */
@@ -94,6 +101,14 @@ export class SocketLink implements ByteLink {
 
   destroy(): void {
     this.#socket.destroy();
+  }
+
+  route(): Route | null {
+    return routeOf(this.#socket);
+  }
+
+  watchPeerExit(clock: Clock, onExit: () => void): void {
+    watchPeerExit(this.#socket, clock, onExit);
   }
 }
 

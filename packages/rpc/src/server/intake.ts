@@ -38,6 +38,10 @@ export class Intake {
     return this.#counts.size;
   }
 
+  isWaiting(reader: IntakeReader): boolean {
+    return this.#counts.has(reader);
+  }
+
   /** Gives the chunk to its reader: at once, or in a later turn. */
   admit(reader: IntakeReader, chunk: Buffer): void {
     const isSmall = chunk.length <= SMALL_BYTES_MAX;

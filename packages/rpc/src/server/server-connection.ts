@@ -17,6 +17,7 @@ import {
 import { FieldKind } from "../http2/header-field.ts";
 import type { ServerLimits } from "../http2/limits.ts";
 import type { ByteLink } from "../http2/link.ts";
+import type { Route } from "../http2/route.ts";
 import type { Stream } from "../http2/stream.ts";
 import { MESSAGE_PREFIX_BYTES } from "../http2/stream.ts";
 import { LatePings, PING_MEASURED_BYTES } from "./late-pings.ts";
@@ -31,6 +32,13 @@ import { type WebConnection, type WebHead, type WebRequest, WebServerCall } from
 
 /** Payload of the PING whose answer says that every request sent before GOAWAY has come (RFC 9113 6.8). */
 const DRAIN_PING = Buffer.from("drain\0\0\0", "latin1");
+
+/** Tells whether a connection ended because the client's process exited: see peer-exit.ts. */
+export interface ExitWatch {
+  readonly route: Route;
+  /** Becomes true just before the connection's calls are cancelled. Meaningful only if the client announces every close. */
+  readonly hasExited: boolean;
+}
 
 /** The server's end of a connection: requests in, answers out. */
 export class ServerConnection extends Connection implements ServerCallConnection, WebConnection {
@@ -55,6 +63,8 @@ export class ServerConnection extends Connection implements ServerCallConnection
   #lastPingMs = Number.NEGATIVE_INFINITY;
   #pingStrikes = 0;
   readonly #latePings: LatePings;
+  #hasGoAway = false;
+  #exitWatch: ExitWatch | null = null;
 
   constructor(
     link: ByteLink,
@@ -545,6 +555,23 @@ export class ServerConnection extends Connection implements ServerCallConnection
 
   onGoAway(): void {
     // The client opens no more streams; it will close when it is done.
+    this.#hasGoAway = true;
+  }
+
+  /** Starts watching on the first call. Null if the link cannot tell. */
+  exitWatch(): ExitWatch | null {
+    if (this.#exitWatch !== null) return this.#exitWatch;
+    const route = this.link.route?.() ?? null;
+    if (route === null) return null;
+    const watch = { route, hasExited: false };
+    this.#exitWatch = watch;
+    this.link.watchPeerExit?.(this.clock, () => {
+      // Input that has not been processed may contain a GOAWAY.
+      if (this.phase !== "open" || this.#hasGoAway || this.#core.intake.isWaiting(this)) return;
+      watch.hasExited = true;
+      this.destroy("the client's process exited");
+    });
+    return watch;
   }
 
   protected onPeerSettings(): void {}

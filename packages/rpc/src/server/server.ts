@@ -3,14 +3,14 @@ import { assert, type Clock, Status, systemClock } from "@conclave/base";
 import type { StreamOpener, UnaryHandler } from "../grpc/call.ts";
 import { DeadlineWheel } from "../grpc/deadlines.ts";
 import { SERVER_LIMITS, type ServerLimits } from "../http2/limits.ts";
-import { type ByteLink, SocketLink } from "../http2/link.ts";
+import { type ByteLink, type PeerAddress, SocketLink } from "../http2/link.ts";
 import { OutputBudget } from "../http2/output-budget.ts";
 import { type AtTurnEnd, eventLoopTurn } from "../http2/turn.ts";
 import { AnswerRuns } from "./answer-runs.ts";
 import { Intake } from "./intake.ts";
 import { MethodCounts } from "./method-counts.ts";
 import { UnaryServerCall } from "./server-call.ts";
-import { ServerConnection } from "./server-connection.ts";
+import { type ExitWatch, ServerConnection } from "./server-connection.ts";
 import type { Fallback, Method, ServerCore } from "./server-core.ts";
 import type { WebRequest } from "./web-call.ts";
 
@@ -46,6 +46,7 @@ export class RpcServer implements ServerCore {
   readonly #onRefused: () => void;
   readonly #services = new Set<string>();
   readonly #connections = new Set<ServerConnection>();
+  readonly #connectionsByPeer = new WeakMap<PeerAddress, ServerConnection>();
   readonly #freeCalls: UnaryServerCall[] = [];
   #phase: "serving" | "draining" | "closed" = "serving";
   #onIdle: (() => void)[] = [];
@@ -109,10 +110,16 @@ export class RpcServer implements ServerCore {
     const context = { clock: this.clock, atTurnEnd: this.#atTurnEnd, outputBudget };
     const connection = new ServerConnection(link, this, context, this.#onGone);
     this.#connections.add(connection);
+    this.#connectionsByPeer.set(link.peer, connection);
     link.start(connection);
     if (firstBytes !== undefined && firstBytes.length > 0) {
       connection.onBytes(Buffer.from(firstBytes));
     }
+  }
+
+  /** For the connection of a call, given the call's `peer`. Null if it is not a TCP connection of this server. */
+  exitWatchOf(peer: PeerAddress): ExitWatch | null {
+    return this.#connectionsByPeer.get(peer)?.exitWatch() ?? null;
   }
 
   get connectionCount(): number {

@@ -12,6 +12,7 @@ import {
   Auth,
   Cluster,
   Election,
+  FailoverBind,
   KV,
   Lease,
   LeaseGrantResponse,
@@ -57,6 +58,7 @@ const WRITES: ReadonlyMap<string, Describe> = new Map([
   // Without an id the member chooses one, which its answer tells.
   describing(Lease.LeaseGrant, ({ ID }) => (ID === 0n ? [] : [leaseName(ID)])),
   describing(Lease.LeaseRevoke, ({ ID }) => [leaseName(ID)]),
+  describing(FailoverBind, ({ lease }) => [leaseName(lease)]),
   describing(Lock.Lock, ({ name }) => [textOf(name)]),
   describing(Lock.Unlock, (request) => [rangeOf(request)]),
   describing(Election.Campaign, ({ name }) => [textOf(name)]),

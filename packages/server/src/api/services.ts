@@ -10,6 +10,7 @@ import { registerAuthService } from "./auth-service.ts";
 import { CallGuard } from "./call-guard.ts";
 import { registerClusterService } from "./cluster-service.ts";
 import { registerElectionService } from "./election-service.ts";
+import { FailoverService } from "./failover-service.ts";
 import { HealthService } from "./health-service.ts";
 import { registerKvService } from "./kv-service.ts";
 import { registerLeaseService } from "./lease-service.ts";
@@ -39,6 +40,7 @@ export function registerServices(
   registerKvService(server, member, guard, limits);
   registerWatchService(server, member, guard, callers);
   registerLeaseService(server, member, guard);
+  new FailoverService(member, logger).register(server, guard);
   registerLockService(server, client, guard);
   registerElectionService(server, client, guard);
   registerClusterService(server, member, guard);

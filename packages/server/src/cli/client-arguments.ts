@@ -27,6 +27,7 @@ const OPTIONS = {
   timeout: { type: "string" },
   "no-wait": { type: "boolean" },
   grace: { type: "string" },
+  "fast-failover": { type: "boolean" },
   force: { type: "boolean" },
   forget: { type: "boolean" },
   since: { type: "string" },
@@ -54,12 +55,13 @@ const CONNECTION = [
 
 const PREFIX_ROW = ["--prefix", "all keys that start with KEY"] as const;
 const JSON_ROW = ["-w, --write-out json", "print JSON"] as const;
-const RUN_OPTIONS = ["ttl", "timeout", "no-wait", "grace"] as const;
+const RUN_OPTIONS = ["ttl", "timeout", "no-wait", "grace", "fast-failover"] as const;
 const RUN_ROWS = [
   ["--timeout TIME", "maximum wait for the server and the lock (default: no limit for the lock)"],
   ["--no-wait", "do not wait for the lock"],
   ["--ttl TIME", "time after a crash until the lock is released (default 10s)"],
   ["--grace TIME", "time between SIGTERM and SIGKILL if the lock is lost (default 30% of --ttl)"],
+  ["--fast-failover", "if conclave is killed, release as soon as the command has ended"],
 ] as const;
 
 export const clientCommands = {
@@ -198,6 +200,7 @@ export interface ClientArguments {
   readonly waitMs: number | null;
   /** How long a command has to end after what it runs under was lost. */
   readonly graceMs: number;
+  readonly isFastFailover: boolean;
   readonly isForced: boolean;
   readonly isForgetting: boolean;
   readonly peerUrls: readonly string[];
@@ -274,12 +277,16 @@ export function parseClientArguments(
   const isAnybodyTrusted = given["insecure-skip-tls-verify"] === true;
   // As for etcdctl: whoever gives certificates wants TLS, also where the address does not say so.
   const scheme = tls.tls === undefined ? "" : "https://";
+  const isFastFailover = given["fast-failover"] === true;
+  // With a command, the watchdog releases instead: see client-release.ts.
+  const isBound = isFastFailover && toRun.length === 0;
   return {
     endpoints: endpoints.map((endpoint) =>
       endpoint.includes("://") ? endpoint : `${scheme}${endpoint}`,
     ),
     connection: {
       ...(session !== null && session.ttl !== undefined && { session }),
+      ...(isBound && { session: { ...session, fastFailover: true } }),
       ...(given.namespace !== undefined && { namespace: given.namespace }),
       ...authOf(given.user ?? environment.ETCDCTL_USER, environment.ETCDCTL_PASSWORD),
       ...tls,
@@ -294,6 +301,7 @@ export function parseClientArguments(
     command: toRun,
     waitMs,
     graceMs: graceMs ?? (ttlMs ?? TTL_DEFAULT_MS) * MARGIN_PART,
+    isFastFailover,
     isForced: given.force === true,
     isForgetting: given.forget === true,
     peerUrls: listOf(given["peer-urls"] ?? ""),

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { systemClock } from "@conclave/base";
 import { type Client, ConclaveError, type JobRun, type Lock, type Term } from "@conclave/client";
 import type { ClientArguments } from "./client-arguments.ts";
+import { releaseOf } from "./client-release.ts";
 import { type CommandEnd, ForwardedSignals, runCommand, runExitCodes } from "./client-run.ts";
 import { exitCodes } from "./exit.ts";
 import type { ProcessHost } from "./process-host.ts";
@@ -90,7 +91,8 @@ async function runHolding(
     await using hold = await take(signals.signal);
     if (hold === null) throw notInTimeError(args.words[0] ?? "");
     if (signals.first !== null) return signals.exitCode;
-    const end = await runCommand(args.command, hold, { host, signals, graceMs: args.graceMs });
+    const options = { host, signals, graceMs: args.graceMs, release: releaseOf(args, hold.key) };
+    const end = await runCommand(args.command, hold, options);
     return codeOf(end, host);
   } catch (error) {
     if (signals.first !== null) return signals.exitCode; // Success would say that the command has run.
@@ -149,6 +151,7 @@ export async function runOnce(
       signals,
       graceMs: args.graceMs,
       environment,
+      release: releaseOf(args, current.lock.key),
     });
     if (end.loss === null && end.code === 0)
       return { host: hostname(), at: host.now().toISOString() };

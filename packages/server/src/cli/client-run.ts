@@ -15,6 +15,7 @@ import {
 import { codeOfSignal } from "./exit.ts";
 import { isHangupIgnored, type ProcessHost } from "./process-host.ts";
 import { Watchdog } from "./watchdog.ts";
+import type { Release } from "./watchdog-release.ts";
 
 /** Exit codes of `conclave lock`, `elect` and `run-once` that do not come from their command. */
 export const runExitCodes = {
@@ -87,6 +88,8 @@ export interface RunOptions {
   readonly signals: ForwardedSignals;
   /** Time between SIGTERM and SIGKILL after the lock is lost. */
   readonly graceMs: number;
+  /** Sent by the watchdog if this process is killed, once the command has ended. */
+  readonly release?: Release | null;
   /** Additional variables for the command. */
   readonly environment?: Readonly<Record<string, string>>;
 }
@@ -106,7 +109,7 @@ export async function runCommand(
   hold: Hold,
   options: RunOptions,
 ): Promise<CommandEnd> {
-  const { host, graceMs, environment } = options;
+  const { host, graceMs, environment, release = null } = options;
   hold.remaining(); // Checks the clock: this process may have been stopped since it got the lock.
   if (hold.lost.aborted) return { code: runExitCodes.lost, loss: hold.lost.reason as Error };
   const env = {
@@ -119,7 +122,7 @@ export async function runCommand(
   // A child of Node cannot inherit an ignored SIGHUP, so under nohup it leaves the terminal.
   const isDetached = isHangupIgnored(host.environment) || !hasTerminal();
   const starting = { pid: null, isDetached, lockKey: hold.key, session: ownSession(), known: [] };
-  using watchdog = new Watchdog(({ message }) =>
+  using watchdog = new Watchdog(release, ({ message }) =>
     host.printError(`conclave: warning: cannot start the watchdog of the command: ${message}\n`),
   );
   // The command may run, and this process may be killed, before `spawn` returns.

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import type { CommandProcesses } from "./command-processes.ts";
 import type { WatchdogOrder } from "./watchdog-main.ts";
 import script from "./watchdog-main.ts?script";
+import type { Release } from "./watchdog-release.ts";
 
 /** Bounds of the interval at which renewals are reported to the watchdog. */
 const REPORT_MS_MIN = 20;
@@ -23,7 +24,10 @@ export class Watchdog implements Disposable {
   #reports: NodeJS.Timeout | undefined;
   #expiryMs = Number.POSITIVE_INFINITY;
 
-  constructor(onError: (error: Error) => void) {
+  readonly #release: Release | null;
+
+  constructor(release: Release | null, onError: (error: Error) => void) {
+    this.#release = release;
     this.#process.on("error", onError);
     this.#process.stdin?.on("error", () => {}); // It exits after it has killed the command.
   }
@@ -34,13 +38,16 @@ export class Watchdog implements Disposable {
    * @param graceMs time between that and the earliest expiry at the server
    */
   watch(command: CommandProcesses, remainingMs: () => number, graceMs: number): void {
+    // Until the command has an id, the watchdog cannot be sure to find it.
+    let release = command.pid === null ? null : this.#release;
     const report = (): void => {
       const nowMs = Number(process.hrtime.bigint()) / 1e6;
       const leftMs = remainingMs();
       const expiryMs = nowMs + leftMs + graceMs;
       // A loss that is noticed late, because this process was stopped, must not restart the grace.
       this.#expiryMs = leftMs > 0 ? expiryMs : Math.min(this.#expiryMs, expiryMs);
-      const order: WatchdogOrder = { command, expiryMs: this.#expiryMs };
+      const order: WatchdogOrder = { command, expiryMs: this.#expiryMs, release };
+      release = null; // Once is enough, and it may contain certificates.
       this.#process.stdin?.write(`${JSON.stringify(order)}\n`);
       if (leftMs <= 0) clearInterval(this.#reports);
     };

@@ -6,6 +6,7 @@ import { registerPeerService } from "../peer/peer-service.ts";
 import type { KnownBoots } from "../storage/boot-record.ts";
 import { Consensus, restoreRaft } from "./consensus.ts";
 import { Health } from "./health.ts";
+import { LeaseEnds } from "./lease-ends.ts";
 import { Leases } from "./leases.ts";
 import type { MemberOptions } from "./member-options.ts";
 import { Membership } from "./membership.ts";
@@ -25,6 +26,7 @@ export class Member {
   readonly state: MemberState;
   readonly consensus: Consensus;
   readonly leases: Leases;
+  readonly leaseEnds: LeaseEnds;
   readonly health: Health;
   readonly membership: Membership;
   readonly #heartbeatIntervalMs: number;
@@ -62,6 +64,8 @@ export class Member {
     this.state = state;
     this.consensus = consensus;
     this.leases = leases;
+    this.leaseEnds = new LeaseEnds(options, consensus);
+    state.machine.observeLeaseEnds((end) => this.leaseEnds.add(end));
     this.health = health;
     this.membership = membership;
     this.#heartbeatIntervalMs = options.heartbeatIntervalMs;

@@ -1,5 +1,5 @@
 import { assert, type VirtualClock } from "@conclave/base";
-import type { ByteLink, LinkReceiver } from "@conclave/rpc";
+import { type ByteLink, GOODBYE, type LinkReceiver, type Route } from "@conclave/rpc";
 
 /** What is on its way on one connection before its writer has to wait: a socket's send buffer. Bytes. */
 const IN_FLIGHT_BYTES_MAX = 64 * 1024;
@@ -79,6 +79,9 @@ class Socket implements ByteLink {
   #isPaused = false;
   #doesOtherWait = false;
   isClosed = false;
+  /** As `announceClose` of a real socket. Such a socket is silent, so the death of its process closes it in order. */
+  announcesClose = false;
+  #onPeerExit: (() => void) | null = null;
 
   constructor(network: Wires, connection: Connection, place: Place) {
     this.#network = network;
@@ -112,19 +115,29 @@ class Socket implements ByteLink {
   }
 
   end(): void {
-    if (!this.isClosed) this.#sendToOther({ kind: "end" });
+    if (this.announcesClose) this.destroy();
+    else if (!this.isClosed) this.#sendToOther({ kind: "end" });
   }
 
   destroy(): void {
     if (this.isClosed) return;
-    this.#sendToOther({ kind: "reset" });
+    if (this.announcesClose) this.write([GOODBYE]);
+    this.#sendToOther({ kind: this.announcesClose ? "end" : "reset" });
     this.#close(null);
+  }
+
+  route(): Route {
+    return { local: this.place.machine, remote: this.other.place.machine };
+  }
+
+  watchPeerExit(_clock: unknown, onExit: () => void): void {
+    this.#onPeerExit = onExit;
   }
 
   /** Its process is gone: nobody here is told, and the other end hears of it if it can. */
   die(): void {
     if (this.isClosed) return;
-    this.#sendToOther({ kind: "reset" });
+    this.#sendToOther({ kind: this.announcesClose && !this.hasArriving ? "end" : "reset" });
     this.isClosed = true;
     this.#receiver = null;
     this.#connection.onEndClosed();
@@ -179,8 +192,16 @@ class Socket implements ByteLink {
       if (this.#isPaused && next.kind !== "reset") return;
       this.#arriving.shift();
       if (next.kind === "bytes") this.#onBytes(next.chunk);
-      else this.#close(next.kind === "end" ? null : new Error("connection reset by peer"));
+      else if (next.kind === "end") this.#onEnd();
+      else this.#close(new Error("connection reset by peer"));
     }
+  }
+
+  #onEnd(): void {
+    // A real socket probes whether the other one is gone, or has closed one direction only.
+    const canProbe = !this.#network.isCut(this.place.machine, this.other.place.machine);
+    if (this.other.isClosed && canProbe) this.#onPeerExit?.();
+    if (!this.isClosed) this.#close(null);
   }
 
   #onBytes(chunk: Buffer): void {

@@ -158,7 +158,7 @@ export class Network implements Wires {
   }
 
   /** How `process` at `machine` reaches the listener `host` at machine `to`. */
-  dialer(process: string, machine: string, to: string, host: string): Dial {
+  dialer(process: string, machine: string, to: string, host: string, announcesClose = false): Dial {
     return (_target, result) => {
       let isGivenUp = false;
       this.#clock.setTimer(this.drawDelayMs(), () => {
@@ -171,6 +171,7 @@ export class Network implements Wires {
           return;
         }
         const connection = new Connection(this, { process, machine }, { process: to, machine: to });
+        connection.ends[0].announcesClose = announcesClose;
         this.#connections.add(connection);
         // The kernel of a stopped process connects in its name; it accepts when it goes on.
         this.whenRunning(to, () => {

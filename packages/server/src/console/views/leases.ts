@@ -1,5 +1,5 @@
 import type { ByteString } from "@conclave/base";
-import type { LeaseList, LeaseRow } from "@conclave/console";
+import type { EndedLease, LeaseList, LeaseRow } from "@conclave/console";
 import type { ViewContext } from "../feed/view-context.ts";
 import { ownerOfEntry } from "./owner.ts";
 import { EVERYTHING } from "./readable-queues.ts";
@@ -17,7 +17,22 @@ export function readLeases(context: ViewContext, query: URLSearchParams): LeaseL
     ? ids
     : ids.filter((id) => context.mayReadAll(machine.keysOnLease(id)));
   const found = searched === "" ? all : all.filter((id) => isFound(context, id, searched));
-  return { all: all.length, ...rowsOf(context, found, query, (id) => rowOf(context, id)) };
+  const rows = rowsOf(context, found, query, (id) => rowOf(context, id));
+  return { all: all.length, ...rows, ended: endedLeases(context, searched) };
+}
+
+function endedLeases({ member, mayReadAll }: ViewContext, searched: string): EndedLease[] {
+  return member.leaseEnds.recent
+    .filter(({ firstKey }) => mayReadAll([firstKey]))
+    .map(({ id, cause, atMs, keyCount, firstKey }) => ({
+      id: BigInt.asUintN(64, id).toString(16),
+      cause,
+      atMs,
+      keys: keyCount,
+      firstKey: textOf(firstKey),
+    }))
+    .filter(({ id, firstKey }) => `${id} ${firstKey}`.toLowerCase().includes(searched))
+    .reverse();
 }
 
 /** @returns the first keys on a lease, in no order */

@@ -1,0 +1,91 @@
+import { isMainThread } from "node:worker_threads";
+import {
+  type CallStatus,
+  Channel,
+  type Dial,
+  type Route,
+  routeText,
+  socketDial,
+} from "@conclave/rpc";
+import { FailoverBind } from "@conclave/wire";
+import { onAbort } from "../abort.ts";
+import type { BindingNetwork, Runtime } from "../runtime.ts";
+import type { WorkerConnection } from "./shared-cells.ts";
+
+/** The network of this process, or why the close of its sockets would not prove its exit. */
+export function systemNetwork(
+  connection: WorkerConnection | null,
+): BindingNetwork | "custom-transport" | "worker-thread" | "platform" {
+  if (connection === null) return "custom-transport";
+  // Node closes the sockets of a terminated thread without running any of its code.
+  if (!isMainThread) return "worker-thread";
+  // Windows resets the connections of a dead process. Bun and Deno have sockets of their own.
+  const { bun, deno } = process.versions;
+  if (process.platform === "win32" || bun !== undefined || deno !== undefined) return "platform";
+  const dial = socketDial(connection.tls, { announcesClose: true });
+  return { endpoints: [...new Set(connection.endpoints)], dial };
+}
+
+/** What is released when the process exits: a lease, or only one of its keys. */
+export interface BindingTarget {
+  readonly lease: bigint;
+  /** With the namespace. */
+  readonly key?: Uint8Array;
+}
+
+/**
+ * The connection that carries a client's bindings, to one member. It is silent, and sends no pings: the kernel resets a
+ * connection that has unread data when its process dies, and a reset proves nothing.
+ */
+export class BindingConnection {
+  readonly endpoint: string;
+  readonly #channel: Channel;
+  /** Requests that wait for the route, which is known once the socket is connected. One for each binding. */
+  readonly #waiting: ((route: Route | null) => void)[] = [];
+  #route: Route | null | undefined;
+
+  constructor(network: BindingNetwork, endpoint: string, { clock, prng }: Runtime) {
+    this.endpoint = endpoint;
+    const dial: Dial = (target, result) =>
+      network.dial(target, {
+        onFailed: (...failure) => result.onFailed(...failure),
+        onLink: (link) => {
+          this.#route = link.route?.() ?? null;
+          for (const send of this.#waiting.splice(0)) send(this.#route);
+          result.onLink(link);
+        },
+      });
+    const limits = { keepaliveTimeMs: Number.POSITIVE_INFINITY };
+    this.#channel = new Channel({ ...network, endpoints: [endpoint], dial, clock, prng, limits });
+  }
+
+  /** Keeps `target` bound until `signal` aborts or the binding fails. Resolves with how it ended. */
+  bind(
+    target: BindingTarget,
+    token: string,
+    signal: AbortSignal,
+    onBound: () => void,
+  ): Promise<CallStatus> {
+    return new Promise((resolve) => {
+      // A member that has lost its leader could not release anything, so it ends the stream.
+      const metadata = { hasleader: "true", ...(token !== "" && { token }) };
+      const onEnd = (status: CallStatus): void => {
+        stopListening();
+        resolve(status);
+      };
+      const handler = { onMessage: onBound, onEnd };
+      const stream = this.#channel.stream(FailoverBind.path, { metadata }, handler);
+      const stopListening = onAbort(signal, () => stream.cancel());
+      const send = (route: Route | null): void => {
+        const value = Buffer.from(route === null ? "" : routeText(route.local, route.remote));
+        stream.send(FailoverBind.request.encode({ ...target, value }));
+      };
+      if (this.#route === undefined) this.#waiting.push(send);
+      else send(this.#route);
+    });
+  }
+
+  close(): void {
+    this.#channel.close();
+  }
+}

@@ -1,0 +1,187 @@
+import { deferred, Status } from "@conclave/base";
+import type { CallStatus } from "@conclave/rpc";
+import { notDirect, tooManyBindings } from "@conclave/wire";
+import { JointSignal } from "../abort.ts";
+import { ConclaveError } from "../errors.ts";
+import { waitAtMost } from "../lifecycle.ts";
+import type { BindingNetwork, Runtime } from "../runtime.ts";
+import { ErrorReporter, type NextStep, supervise } from "../supervisor.ts";
+import { isTokenRefusal } from "../transport/tokens.ts";
+import { BindingConnection, type BindingTarget, systemNetwork } from "./binding-connection.ts";
+import type { WorkerConnection } from "./shared-cells.ts";
+
+/**
+ * How the cluster learns that this process has died.
+ * - `fast`: a member watches a direct connection, and releases everything when the process exits
+ * - `lease`: the lease has to expire
+ *
+ * @example
+ * ```ts
+ * await using session = client.session.fork({ fastFailover: true });
+ * await session.open();
+ * const { mode, reason, message } = session.failover;
+ * if (mode === "lease") console.warn(`no fast failover (${reason}): ${message}`);
+ * ```
+ */
+export interface FailoverStatus {
+  /** The current mode. It changes when connections do. */
+  readonly mode: "fast" | "lease";
+  /** Why, as a stable word. `"direct"` in the fast mode. */
+  readonly reason:
+    | "direct"
+    | "disabled"
+    | "no-lease"
+    | "connecting"
+    | "proxy"
+    | "unsupported"
+    | "limit"
+    | "denied"
+    | "custom-transport"
+    | "worker-thread"
+    | "platform";
+  /** Why, as a sentence. */
+  readonly message: string;
+}
+
+type Reason = FailoverStatus["reason"];
+
+const MESSAGES: Readonly<Record<Reason, string>> = {
+  direct: "a member watches a direct connection to this process",
+  disabled: "session.fastFailover is not set",
+  "no-lease": "the session has not been opened, or is lost",
+  connecting: "no member has confirmed the binding yet",
+  proxy: "the endpoint is a proxy, a translated address or a unix socket; list members' addresses",
+  unsupported: "the server is etcd, or an earlier release of Conclave",
+  limit: "the member has reached its limit of bindings",
+  denied: "the user is not permitted to revoke the lease",
+  "custom-transport": "the client has a custom transport",
+  "worker-thread": "the client runs in a worker thread, which can end while its process lives",
+  platform: "fast failover needs Node.js, and does not work on Windows",
+};
+
+export function failoverStatus(reason: Reason): FailoverStatus {
+  return { mode: reason === "direct" ? "fast" : "lease", reason, message: MESSAGES[reason] };
+}
+
+/** When a refused binding is requested again: members are upgraded, and permissions change. Milliseconds. */
+const REFUSED_RETRY_MS = 60_000;
+/** How long a caller waits for the first outcome. Milliseconds. */
+const SETTLE_MS_MAX = 250;
+
+export interface Binding {
+  readonly reason: Reason;
+  /** Resolves when it is bound or has failed for now, and after a short time at the latest. */
+  settled(): Promise<void>;
+}
+
+interface Attempts {
+  readonly target: BindingTarget;
+  readonly signal: AbortSignal;
+  /** Endpoints that failed since the last success or delay. */
+  readonly failed: Map<string, Reason>;
+  readonly report: (reason: Reason) => void;
+}
+
+/** The bindings of one client. They share one connection, which is open only while there are any. */
+export class Bindings {
+  readonly #runtime: Runtime;
+  readonly #connectionOptions: WorkerConnection | null;
+  readonly #reporter = new ErrorReporter("fast failover", "CONCLAVE_FAILOVER");
+  #connection: BindingConnection | null = null;
+  /** Selects the endpoint of the next connection. Starts at random, so that clients spread over the members. */
+  #turn: number | null = null;
+  #count = 0;
+
+  constructor(runtime: Runtime, connection: WorkerConnection | null) {
+    this.#runtime = runtime;
+    this.#connectionOptions = connection;
+  }
+
+  /** Keeps `target` bound to the life of this process, at whichever member accepts it, until one of the signals aborts. */
+  bind(target: BindingTarget, ...signals: readonly [AbortSignal, AbortSignal?]): Binding {
+    const network = this.#runtime.bindingNetwork ?? systemNetwork(this.#connectionOptions);
+    if (typeof network === "string") return { reason: network, settled: async () => {} };
+    const first = deferred<void>();
+    const binding = {
+      reason: "connecting" as Reason,
+      settled: () => waitAtMost(this.#runtime.clock, SETTLE_MS_MAX, first.promise),
+    };
+    const report = (reason: Reason): void => {
+      binding.reason = reason;
+      first.resolve();
+    };
+    void this.#keep(network, target, signals, report);
+    return binding;
+  }
+
+  async #keep(
+    network: BindingNetwork,
+    target: BindingTarget,
+    signals: readonly [AbortSignal, AbortSignal?],
+    report: Attempts["report"],
+  ): Promise<void> {
+    using ended = new JointSignal(...signals);
+    const { signal } = ended;
+    const attempts = { target, signal, failed: new Map(), report };
+    const owner = { runtime: this.#runtime, closed: signal };
+    this.#count += 1;
+    await supervise(owner, { signal, reporter: this.#reporter }, () =>
+      this.#attempt(network, attempts),
+    );
+    report("no-lease");
+    this.#count -= 1;
+    if (this.#count === 0) this.#disconnect();
+  }
+
+  async #attempt(network: BindingNetwork, attempts: Attempts): Promise<NextStep> {
+    const { target, signal, failed, report } = attempts;
+    const { endpoints } = network;
+    const tokens = this.#connectionOptions?.tokens;
+    const token = tokens?.token ?? "";
+    this.#turn ??= this.#runtime.prng.nextUint32();
+    const endpoint = endpoints[this.#turn % endpoints.length]!;
+    this.#connection ??= new BindingConnection(network, endpoint, this.#runtime);
+    const connection = this.#connection;
+    let wasBound = false;
+    const status = await connection.bind(target, token, signal, () => {
+      wasBound = true;
+      failed.clear();
+      report("direct");
+    });
+    if (signal.aborted) return "done";
+    if (wasBound) report("connecting");
+    const reason = reasonOf(status);
+    // The connection may be serving other bindings well.
+    if (reason === "denied" || (reason === "limit" && this.#count > 1)) {
+      report(reason);
+      return REFUSED_RETRY_MS;
+    }
+    if (isTokenRefusal(status) && tokens !== undefined) {
+      await tokens.replace(token).catch(() => {}); // The client's other calls report why.
+    } else if (this.#connection === connection) {
+      this.#disconnect();
+      this.#turn += 1;
+    }
+    const isRepeated = failed.has(connection.endpoint);
+    failed.set(connection.endpoint, reason);
+    if (wasBound) return "again";
+    if (!isRepeated && failed.size < endpoints.length) return 0;
+    const isOutage = [...failed.values()].includes("connecting");
+    failed.clear();
+    report(isOutage ? "connecting" : reason);
+    if (isOutage) throw new ConclaveError("UNAVAILABLE", "not-applied", status.message);
+    return REFUSED_RETRY_MS;
+  }
+
+  #disconnect(): void {
+    this.#connection?.close();
+    this.#connection = null;
+  }
+}
+
+function reasonOf({ code, message }: CallStatus): Reason {
+  if (message === notDirect.message) return "proxy";
+  if (message === tooManyBindings.message) return "limit";
+  if (code === Status.PERMISSION_DENIED) return "denied";
+  return code === Status.UNIMPLEMENTED ? "unsupported" : "connecting";
+}
