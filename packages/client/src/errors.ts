@@ -159,10 +159,26 @@ export class SessionLostError extends ConclaveError {
   readonly reason: LossReason;
 
   constructor(reason: LossReason, options?: ErrorOptions) {
-    const message = `the session was lost: ${reason}${refusalText(options?.cause)}`;
+    const message = `the session was lost: ${reason}${causeText(options?.cause)}`;
     super("SESSION_LOST", "unknown", message, options);
     this.reason = reason;
   }
+}
+
+/** The cause of a stall although a worker thread renews the lease. */
+export class MainThreadStall extends Error {
+  override readonly name = "MainThreadStall";
+
+  constructor(stallLimitMs: number) {
+    super(
+      `the main thread was busy or at a breakpoint for longer than session.stallLimit (${stallLimitMs} ms), ` +
+        "or the whole process was paused: raise stallLimit for the first, and ttl for the second",
+    );
+  }
+}
+
+function causeText(cause: unknown): string {
+  return cause instanceof MainThreadStall ? `; ${cause.message}` : refusalText(cause);
 }
 
 /** Says that the server refused to renew the lease, if `cause` is such a refusal: no longer time would have helped. */
@@ -179,7 +195,7 @@ function refusalText(cause: unknown): string {
 const REMEDY: Readonly<Partial<Record<LossReason, string>>> = {
   expired: "; the lease was not renewed in time: a longer session.ttl survives longer outages",
   stalled:
-    '; this process did not run for too long: divide long computations, or set session.keepalive to "worker"',
+    '; this process was paused or busy for too long: raise session.ttl, or set session.keepalive to "worker"',
   stolen: "; another client took it with { steal: true }, or wrote to its key: stop the work",
   "max-hold": "; it was held for longer than its maxHold: give it more time, or divide the work",
 };
@@ -218,8 +234,8 @@ export class LockLostError extends ConclaveError {
   ) {
     const what = code === "LOCK_LOST" ? "lock" : "leadership of";
     const cause = options?.cause;
-    const refusal = cause instanceof SessionLostError ? refusalText(cause.cause) : "";
-    const remedy = refusal || (REMEDY[reason] ?? "");
+    const explanation = cause instanceof SessionLostError ? causeText(cause.cause) : "";
+    const remedy = explanation || (REMEDY[reason] ?? "");
     const message = `${what} ${JSON.stringify(holdName)} was lost: ${reason}${remedy}`;
     super(code, outcome, message, options);
     this.reason = reason;

@@ -91,6 +91,7 @@ export class Bindings {
   /** Selects the endpoint of the next connection. Starts at random, so that clients spread over the members. */
   #turn: number | null = null;
   #count = 0;
+  #boundCount = 0;
 
   constructor(runtime: Runtime, connection: WorkerConnection | null) {
     this.#runtime = runtime;
@@ -98,7 +99,7 @@ export class Bindings {
   }
 
   /** Keeps `target` bound to the life of this process, at whichever member accepts it, until one of the signals aborts. */
-  bind(target: BindingTarget, ...signals: readonly [AbortSignal, AbortSignal?]): Binding {
+  bind(target: BindingTarget, ...signals: readonly AbortSignal[]): Binding {
     const network = this.#runtime.bindingNetwork ?? systemNetwork(this.#connectionOptions);
     if (typeof network === "string") return { reason: network, settled: async () => {} };
     const first = deferred<void>();
@@ -117,7 +118,7 @@ export class Bindings {
   async #keep(
     network: BindingNetwork,
     target: BindingTarget,
-    signals: readonly [AbortSignal, AbortSignal?],
+    signals: readonly AbortSignal[],
     report: Attempts["report"],
   ): Promise<void> {
     using ended = new JointSignal(...signals);
@@ -144,15 +145,17 @@ export class Bindings {
     const connection = this.#connection;
     let wasBound = false;
     const status = await connection.bind(target, token, signal, () => {
+      if (!wasBound) this.#boundCount += 1;
       wasBound = true;
       failed.clear();
       report("direct");
     });
+    if (wasBound) this.#boundCount -= 1;
     if (signal.aborted) return "done";
     if (wasBound) report("connecting");
     const reason = reasonOf(status);
     // The connection may be serving other bindings well.
-    if (reason === "denied" || (reason === "limit" && this.#count > 1)) {
+    if (reason === "denied" || (reason === "limit" && this.#boundCount > 0)) {
       report(reason);
       return REFUSED_RETRY_MS;
     }

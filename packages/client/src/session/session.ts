@@ -1,7 +1,12 @@
 import type { Timer } from "@conclave/base";
 import { keepListening } from "@conclave/rpc";
 import { orAborted } from "../abort.ts";
-import { type ConclaveError, type LossReason, SessionLostError } from "../errors.ts";
+import {
+  type ConclaveError,
+  type LossReason,
+  MainThreadStall,
+  SessionLostError,
+} from "../errors.ts";
 import { OwnershipSignal } from "../ownership-signal.ts";
 import { printed } from "../printed.ts";
 import { drawLeaseId, type Runtime } from "../runtime.ts";
@@ -357,7 +362,10 @@ export class Session implements AsyncDisposable {
       phase.keepAlive.stop();
       phase.stopGuarding();
     }
-    const cause = phase.kind === "live" && reason === "expired" ? phase.failure : null;
+    const { keepalive, stallLimitMs } = this.#terms;
+    const isWorkerStall = reason === "stalled" && keepalive === "worker";
+    const failure = phase.kind === "live" && reason === "expired" ? phase.failure : null;
+    const cause = isWorkerStall ? new MainThreadStall(stallLimitMs) : failure;
     const error = new SessionLostError(reason, cause === null ? {} : { cause });
     this.#phase = { kind: "lost", error };
     this.#lost.abort(() => error);

@@ -3,7 +3,7 @@ import { count } from "../format.ts";
 import { LeaseLeft } from "../lease-left.tsx";
 import { useLive } from "../live.ts";
 import { LongTable } from "../long-table.tsx";
-import { Act, Empty, Page, Waiting, Who } from "../parts.tsx";
+import { Act, Empty, Page, Section, Since, Waiting, Who } from "../parts.tsx";
 import type { EndedLease, LeaseRow } from "../protocol.ts";
 import { addressOf, Link, usePlace } from "../route.tsx";
 import { Search } from "../search.tsx";
@@ -60,32 +60,35 @@ const CAUSES = { exited: "Process exited", expired: "Lease expired" } as const;
 
 function Ended({ leases }: { readonly leases: readonly EndedLease[] }) {
   return (
-    <section>
-      <h2>Ended without a release</h2>
-      <table>
-        <thead>
-          <tr>
-            <th>Lease</th>
-            <th>Cause</th>
-            <th>Time</th>
-            <th>Keys</th>
-          </tr>
-        </thead>
-        <tbody>
-          {leases.map(({ id, cause, atMs, keys, firstKey }) => (
-            <tr key={`${id} ${atMs}`}>
-              <td class="name mono">{id}</td>
-              <td>{CAUSES[cause]}</td>
-              <td>{new Date(atMs).toLocaleString()}</td>
-              <td class="some mono" title={firstKey}>
-                {firstKey}
-                {keys > 1 && <span class="muted"> and {count(keys - 1)} more</span>}
-              </td>
+    <Section title="Ended without a release">
+      <div class="table">
+        <table>
+          <thead>
+            <tr>
+              <th>Lease</th>
+              <th>Cause</th>
+              <th>Time</th>
+              <th>Keys</th>
             </tr>
-          ))}
-        </tbody>
-      </table>
-    </section>
+          </thead>
+          <tbody>
+            {leases.map(({ id, cause, atMs, keys, firstKey }) => (
+              <tr key={`${id} ${atMs}`}>
+                <td class="name mono">{id}</td>
+                <td>{CAUSES[cause]}</td>
+                <td>
+                  <Since ms={atMs} isPast />
+                </td>
+                <td class="some mono" title={firstKey}>
+                  {firstKey}
+                  {keys > 1 && <span class="muted"> and {count(keys - 1)} more</span>}
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </Section>
   );
 }
 

@@ -6,7 +6,7 @@ import type { Socket } from "node:net";
 import type { Clock } from "@conclave/base";
 import { FRAME_HEADER_BYTES, FrameType, writeFrameHeader } from "./frame.ts";
 
-function frameOfZeros(type: FrameType): Buffer {
+function frameOfZeros(type: number): Buffer {
   const frame = Buffer.alloc(FRAME_HEADER_BYTES + 8);
   writeFrameHeader(frame, 0, 8, type, 0, 0);
   return frame;
