@@ -1,79 +1,14 @@
-import { readdir, rm } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { deferred } from "@conclave/base";
 import { Auth, Cluster, KV, Lease } from "@conclave/wire";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { freePorts } from "../../../../test/support/free-ports.ts";
-import type { ServerOptions } from "../config/options.ts";
 import { type Logger, silentLogger } from "../observe/logger.ts";
-import { type RunningServer, startServer } from "../server.ts";
-import { temporaryDirectory } from "../storage/testing/directory-run.ts";
+import { clusterOf, KEY } from "../testing/restorable-cluster.ts";
 import { runConclave } from "../testing/run-conclave.ts";
-import { bytes, clientOf } from "../testing/running-member.ts";
 
 const TIMEOUT_MS = 120_000;
-const KEY = { key: bytes("key") };
-
-/** Members in this process, at fixed addresses, that can be stopped, restored and started again. */
-async function clusterOf(size: number, common: ServerOptions = {}) {
-  const directory = await temporaryDirectory();
-  const ports = await freePorts(2 * size);
-  const all = Array.from({ length: size }, (_, at) => at);
-  const peerUrl = (at: number) => `http://127.0.0.1:${ports[at]}`;
-  const clientUrl = (at: number) => `http://127.0.0.1:${ports[size + at]}`;
-  const pathOf = (at: number) => join(directory, `m${at}`);
-  const initialCluster = all.map((at) => `m${at}=${peerUrl(at)}`).join();
-  const backup = join(directory, "backup.db");
-  const running = new Map<number, RunningServer>();
-  const stop = async (members: readonly number[] = all): Promise<void> => {
-    await Promise.all(members.map((at) => running.get(at)?.close()));
-  };
-  onTestFinished(() => stop());
-  const launch = async (at: number, options: ServerOptions = {}, logger = silentLogger) => {
-    const place = { name: `m${at}`, dataDirectory: pathOf(at), initialCluster };
-    const urls = { listenPeerUrls: [peerUrl(at)], listenClientUrls: [clientUrl(at)] };
-    const server = await startServer({ ...place, ...urls, ...common, ...options }, { logger });
-    running.set(at, server);
-    return server;
-  };
-  const start = async (members: readonly number[] = all, options: ServerOptions = {}) => {
-    await Promise.all(members.map(async (at) => (await launch(at, options)).ready));
-  };
-  const erase = (at: number) => rm(pathOf(at), { recursive: true });
-  const conclave = async (...args: readonly string[]): Promise<void> => {
-    expect(await runConclave(...args)).toMatchObject({ code: 0 });
-  };
-  const save = (...flags: readonly string[]) =>
-    conclave(...flags, "--endpoints", clientUrl(0), "snapshot", "save", backup);
-  const restore = async (members: readonly number[] = all, ...flags: readonly string[]) => {
-    await stop(members);
-    for (const at of members) {
-      await erase(at);
-      const place = [
-        "--name",
-        `m${at}`,
-        "--data-dir",
-        pathOf(at),
-        "--initial-cluster",
-        initialCluster,
-      ];
-      await conclave(
-        "snapshot",
-        "restore",
-        backup,
-        ...place,
-        "--initial-advertise-peer-urls",
-        peerUrl(at),
-        ...flags,
-      );
-    }
-  };
-  const callAt = (at: number) => clientOf({ clientUrls: [clientUrl(at)] }).call;
-  /** Writes a key. @returns its revision, which a lock would use as its fence */
-  const fence = async () => (await callAt(0)(KV.Put, KEY)).header!.revision;
-  await start();
-  return { directory, pathOf, launch, start, stop, erase, conclave, save, restore, callAt, fence };
-}
 
 /** Resolves `logged` when the member logs a warning with this text in its fields. */
 function warningWith(text: string): { logger: Logger; logged: Promise<void> } {
@@ -146,6 +81,26 @@ test(
     await stop([1, 2]);
     await Promise.all([1, 2].map(erase));
     await Promise.all([1, 2].map(expectRefused));
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  "members that were added to a cluster and lose their data form no second cluster",
+  async () => {
+    const { launch, start, stop, erase, peerUrl, callAt } = await clusterOf(3);
+    await stop();
+    await Promise.all([0, 1, 2].map(erase));
+    const upTo = (last: number) =>
+      [0, 1, 2].slice(0, last + 1).map((at) => `m${at}=${peerUrl(at)}`);
+    await start([0], { initialCluster: upTo(0).join(), strictReconfigCheck: false });
+    for (const at of [1, 2]) {
+      await callAt(0)(Cluster.MemberAdd, { peerURLs: [peerUrl(at)] });
+      await start([at], { initialCluster: upTo(at).join(), initialClusterState: "existing" });
+    }
+    await stop([1]);
+    await erase(1);
+    expect((await (await launch(1)).failed).message).toContain("its data directory was replaced");
   },
   TIMEOUT_MS,
 );

@@ -212,9 +212,9 @@ export class Peers {
   }
 
   /**
-   * A member of another cluster introduces itself. A restore gives a cluster new ids, so a member of a restored cluster that starts on an
-   * empty directory computes other ids from its flags. It must be refused like any member that lost its data: two such members would
-   * otherwise form a second cluster.
+   * A member of another cluster introduces itself. If a cluster was restored or has grown, a member that starts on an empty directory
+   * computes other ids from its flags. It must be refused like any member that lost its data: two such members would otherwise form a
+   * second cluster.
    * @returns why the caller must stop; null if it is not such a member
    */
   judgeOutsider(
@@ -227,13 +227,12 @@ export class Peers {
     const isRestored = founders.every(
       (each) => each.id !== memberIdOf(each.peerUrls, clusterToken),
     );
-    if (!isRestored) return null;
     const members = [...this.#state.machine.members()].map(([id, member]) => ({ ...member, id }));
     const displaced = [...founders, ...members].filter((each) =>
       each.peerUrls.some((url) => peerUrls.includes(url)),
     );
     // A single restored member must not stop the cluster that its backup came from: those members have data, and never ran in this one.
-    const isNew = boots === 1 || log?.lastIndex === 0;
+    const isNew = isRestored && (boots === 1 || log?.lastIndex === 0);
     return displaced.some(({ id }) => isNew || this.#known.has(id)) ? REPLACED_DIRECTORY : null;
   }
 
