@@ -122,7 +122,7 @@ export class CompactedError extends ConclaveError {
  * - `expired`: no renewal was acknowledged in time, so validity could no longer be proven
  * - `stalled`: as `expired`, and this process was not running when the deadline passed (pause, busy event loop); or, renewed
  *   by a worker, its main thread was silent for longer than the `stallLimit`
- * - `revoked`: the server said that the lease is gone, before its time
+ * - `revoked`: the server said that the lease is gone before its time, or the cluster was restored
  * - `deleted`: someone deleted the key that stands for the hold
  * - `stolen`: someone overwrote that key, so it no longer belongs to this session
  * - `max-hold`: it was held for longer than its `maxHold`, and given up
@@ -181,10 +181,11 @@ function causeText(cause: unknown): string {
   return cause instanceof MainThreadStall ? `; ${cause.message}` : refusalText(cause);
 }
 
-/** Says that the server refused to renew the lease, if `cause` is such a refusal: no longer time would have helped. */
+/** Names a cause against which a longer TTL would not have helped: a restore, or a refusal to renew the lease. */
 function refusalText(cause: unknown): string {
   if (!(cause instanceof ConclaveError)) return "";
   const { code, message } = cause;
+  if (code === "REVISION_REGRESSED") return `; ${message}`;
   if (code !== "PERMISSION_DENIED" && code !== "UNAUTHENTICATED") return "";
   const remedy =
     code === "PERMISSION_DENIED" ? "; its user needs the right to write every key on it" : "";

@@ -8,6 +8,7 @@ export { resolveServerConfig } from "./config/resolve.ts";
 export { Member as MemberNode } from "./member/member.ts";
 export type { MembershipRequest } from "./member/membership-rules.ts";
 export { JOIN_WAIT_MS, JoinTimeout, MemberRemoved } from "./member/own-membership.ts";
+export { encodeRestartEntry } from "./member/restart-revision.ts";
 export { type Logger, silentLogger } from "./observe/logger.ts";
 export { PeerHeader, PeerPath, parseId } from "./peer/peer-protocol.ts";
 export type { PeerCaller } from "./peer/peer-transport.ts";

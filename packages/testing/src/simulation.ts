@@ -9,9 +9,11 @@ import {
   type Rules,
 } from "@conclave/client/simulation";
 import { Channel, clockTurn, type Dial } from "@conclave/rpc";
+import { encodeRestartEntry } from "@conclave/server/simulation";
 import {
   Cluster,
   type ClusterOptions,
+  type DiskCopy,
   forkPrng,
   type Network,
   type SimulatedMember,
@@ -534,6 +536,34 @@ export class Simulation implements AsyncDisposable {
     await this.ready();
   }
 
+  /** @internal What the disks of all members hold at this moment. Requires: all members run. */
+  backup(): readonly DiskCopy[] {
+    return this.#cluster.members.map((member) => member.copyDurably());
+  }
+
+  /**
+   * @internal Goes back to a backup as `conclave snapshot restore` does: the cluster gets a new id, and skips revisions before
+   * clients can reach it. Ends all partitions.
+   */
+  async restore(backup: readonly DiskCopy[]): Promise<void> {
+    this.history.note("the cluster is restored");
+    const { members } = this.#cluster;
+    for (const client of this.#processes.keys()) this.partition(client, "all");
+    for (const member of members) if (member.isUp) member.crash();
+    this.#cluster.clusterIdOffset += 1n;
+    for (const [at, member] of members.entries()) {
+      member.disk.putBack(backup[at]!);
+      member.start();
+    }
+    await this.ready();
+    const revision = Number(this.#cluster.clusterIdOffset) * RESTORE_REVISIONS;
+    const { consensus } = this.#memberAt(this.leader!).node!;
+    consensus.proposeForwarded(encodeRestartEntry(revision), consensus.raft.term);
+    const hasSkipped = () => members.every(({ node }) => node!.state.machine.revision >= revision);
+    await this.#passUntil(Promise.resolve(), hasSkipped);
+    this.heal();
+  }
+
   /** @internal Waits until all members that are up serve, under a leader. */
   ready(): Promise<void> {
     const isReady = () =>
@@ -661,6 +691,8 @@ export class Simulation implements AsyncDisposable {
 
 /** Between two looks at something that no promise tells of. Virtual ms. */
 const POLL_MS = 10;
+/** Revisions between two restores. */
+const RESTORE_REVISIONS = 1_000_000_000;
 const NOBODY = { onEvent: () => {} };
 
 function drawSeed(): number {

@@ -1,6 +1,7 @@
 import { Worker } from "node:worker_threads";
 import type { Clock, Timer } from "@conclave/base";
 import { ConclaveError } from "../errors.ts";
+import type { ClusterMark } from "../transport/restore-detector.ts";
 import type { TokenKeeper } from "../transport/tokens.ts";
 import type {
   KeepAlive,
@@ -104,6 +105,10 @@ export class WorkerKeepAlive implements KeepAlive {
     this.#listener.onGone();
   }
 
+  onRestored(): void {
+    this.#listener.onRestored?.();
+  }
+
   onWorkerDown(): void {
     this.#listener.onNews();
     if (this.#isStopped) return;
@@ -181,13 +186,15 @@ export class KeepAliveWorker {
     return this.#isDown;
   }
 
-  /** `startHere` takes over if the thread ends. */
+  /** `startHere` takes over if the thread ends. `cluster` has granted the lease. */
   keep(
     lease: LeaseToKeep,
     listener: KeepAliveListener,
     { stallLimitMs, renewWhile }: SessionTerms,
     startHere: StartKeepAlive,
+    cluster: ClusterMark,
   ): KeepAlive {
+    this.#post({ kind: "cluster", cluster });
     const aheadMs = this.#clock.nowMs() - sharedNowMs();
     const kept = new WorkerKeepAlive(lease, listener, {
       stallLimitMs,
@@ -240,6 +247,7 @@ export class KeepAliveWorker {
       this.#kept.get(report.leaseId)?.onFailed(error);
     }
     if (report.kind === "gone") this.#kept.get(report.leaseId)?.onGone();
+    if (report.kind === "restored") this.#kept.get(report.leaseId)?.onRestored();
   }
 
   #onExit(): void {

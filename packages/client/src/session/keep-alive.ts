@@ -32,6 +32,8 @@ export interface KeepAliveListener {
   onFailed(error: ConclaveError): void;
   /** The server says that the lease is gone. Last. */
   onGone(): void;
+  /** A worker found that the cluster was restored, and renews no more. Last. */
+  onRestored?(): void;
 }
 
 /** The effort to keep one lease alive. It never gives up by itself: its owner stops it at the deadline. */
@@ -74,8 +76,11 @@ export class KeepAliveLane {
     avoidEndpoint: string | null,
   ) {
     this.#leaseId = leaseId;
+    let isFirst = true;
     const handler: MessageHandler<LeaseKeepAliveResponse> = {
       onMessage: (answer) => {
+        if (isFirst) void transport.restores.verify(answer.header);
+        isFirst = false;
         const sentAtMs = answer.ID === leaseId ? this.#sentAtMs.shift() : undefined;
         if (sentAtMs !== undefined) listener.onAnswer(this, sentAtMs, answer.TTL);
       },

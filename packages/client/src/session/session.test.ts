@@ -31,6 +31,7 @@ function partsOf(transport: Transport, runtime: Runtime): SessionParts {
       async ({ renewWhile }) =>
       (lease, listener) =>
         new Renewer(transport, runtime, lease, listener, renewWhile),
+    revokeLater: () => {},
     makeFork: (forked: SessionTerms) => new Session(parts, forked),
   };
   return parts;

@@ -1,12 +1,7 @@
 import type { Timer } from "@conclave/base";
 import { keepListening } from "@conclave/rpc";
 import { orAborted } from "../abort.ts";
-import {
-  type ConclaveError,
-  type LossReason,
-  MainThreadStall,
-  SessionLostError,
-} from "../errors.ts";
+import { ConclaveError, type LossReason, MainThreadStall, SessionLostError } from "../errors.ts";
 import { OwnershipSignal } from "../ownership-signal.ts";
 import { printed } from "../printed.ts";
 import { drawLeaseId, type Runtime } from "../runtime.ts";
@@ -53,6 +48,8 @@ export interface SessionParts {
   /** How leases of these terms are renewed, once that is ready. */
   prepareKeepAlive(terms: SessionTerms): Promise<StartKeepAlive>;
   makeFork(terms: SessionTerms): Session;
+  /** Revokes a lease after `delayMs`, or when the client is closed. */
+  revokeLater(leaseId: bigint, delayMs: number): void;
 }
 
 /**
@@ -267,6 +264,7 @@ export class Session implements AsyncDisposable {
         onLate: () => this.#onLate(),
         onFailed: (error) => this.#onFailed(error),
         onGone: () => this.#onGone(),
+        onRestored: () => this.onRestored(),
       },
     );
     const guard = this.#parts.runtime.beforeContinuations;
@@ -300,6 +298,19 @@ export class Session implements AsyncDisposable {
   /** The server refused something on this lease, for there is no such lease any more. @internal */
   onLeaseNotFound(): void {
     this.#onGone();
+  }
+
+  /**
+   * The cluster was restored. If the lease is in the backup, it may carry keys that were released since, and renewing it would
+   * keep them forever. Holders get the margin to stop before it is revoked, as they do before it expires.
+   * @internal
+   */
+  onRestored(): void {
+    const phase = this.#phase;
+    if (phase.kind !== "live") return;
+    this.#parts.revokeLater(phase.leaseId, this.#terms.marginMs);
+    const message = "the cluster was restored, recovered or replaced";
+    this.#lose("revoked", new ConclaveError("REVISION_REGRESSED", "not-applied", message));
   }
 
   #onGone(): void {
@@ -354,7 +365,7 @@ export class Session implements AsyncDisposable {
     return Math.min(this.#phase.validity.deadlineMs, stallLookMs);
   }
 
-  #lose(reason: LossReason): void {
+  #lose(reason: LossReason, knownCause: ConclaveError | null = null): void {
     const phase = this.#phase;
     if (phase.kind === "lost") return;
     if (phase.kind === "live") {
@@ -364,7 +375,7 @@ export class Session implements AsyncDisposable {
     }
     const { keepalive, stallLimitMs } = this.#terms;
     const isWorkerStall = reason === "stalled" && keepalive === "worker";
-    const failure = phase.kind === "live" && reason === "expired" ? phase.failure : null;
+    const failure = phase.kind === "live" && reason === "expired" ? phase.failure : knownCause;
     const cause = isWorkerStall ? new MainThreadStall(stallLimitMs) : failure;
     const error = new SessionLostError(reason, cause === null ? {} : { cause });
     this.#phase = { kind: "lost", error };

@@ -1,4 +1,4 @@
-import { onAbort } from "../abort.ts";
+import { onAbort, pause } from "../abort.ts";
 import { must } from "../arguments.ts";
 import { ConclaveError, type LossReason } from "../errors.ts";
 import type { Runtime } from "../runtime.ts";
@@ -6,6 +6,7 @@ import { closedError, type Transport } from "../transport/transport.ts";
 import { Bindings } from "./bindings.ts";
 import type { StartKeepAlive } from "./keep-alive.ts";
 import { KeepAliveWorker } from "./keep-alive-worker.ts";
+import { revokeLease } from "./leases.ts";
 import { Renewer } from "./renewer.ts";
 import { Session, type SessionParts } from "./session.ts";
 import type { SessionTerms } from "./session-options.ts";
@@ -33,7 +34,8 @@ class KeepAlives {
       new Renewer(this.#transport, this.#runtime, lease, listener, renewWhile);
     if (terms.keepalive === "main") return startHere;
     const worker = await this.#startedWorker();
-    return (lease, listener) => worker.keep(lease, listener, terms, startHere);
+    return (lease, listener) =>
+      worker.keep(lease, listener, terms, startHere, this.#transport.restores.mark);
   }
 
   close(): void {
@@ -71,8 +73,10 @@ export class Sessions {
   readonly #keepAlives: KeepAlives;
   readonly #terms: SessionTerms;
   readonly #all = new Set<Session>();
+  /** Of leases that a restore may have revived. At most one for each session. */
+  readonly #revocations = new Set<Promise<void>>();
+  readonly #closed = new AbortController();
   #shared: Session;
-  #isClosed = false;
 
   /** `connection` is what a keep-alive worker connects with, null if there can be none. */
   constructor(
@@ -89,6 +93,10 @@ export class Sessions {
       bindings: new Bindings(runtime, connection),
       prepareKeepAlive: (forTerms) => this.#keepAlives.prepare(forTerms),
       makeFork: (forked) => this.#make(forked),
+      revokeLater: (leaseId, delayMs) => this.#revokeLater(leaseId, delayMs),
+    };
+    transport.restores.onRestore = () => {
+      for (const session of [...this.#all]) session.onRestored();
     };
     this.#shared = this.#make(terms);
   }
@@ -120,14 +128,25 @@ export class Sessions {
   }
 
   async closeAll(reason: LossReason): Promise<void> {
-    this.#isClosed = true;
-    await Promise.all([...this.#all].map((session) => session.close(reason)));
+    this.#closed.abort();
+    const closing = [...this.#all].map((session) => session.close(reason));
+    await Promise.all([...closing, ...this.#revocations]);
     this.#keepAlives.close();
   }
 
   /** @throws ConclaveError CLOSED after {@link closeAll} */
   assertOpen(): void {
-    if (this.#isClosed) throw closedError();
+    if (this.#closed.signal.aborted) throw closedError();
+  }
+
+  #revokeLater(leaseId: bigint, delayMs: number): void {
+    const { transport, runtime } = this.#parts;
+    const revoke = async (): Promise<void> => {
+      await revokeLease(transport, leaseId);
+      this.#revocations.delete(revocation);
+    };
+    const revocation = pause(runtime.clock, delayMs, this.#closed.signal).then(revoke, revoke);
+    this.#revocations.add(revocation);
   }
 
   #make(terms: SessionTerms): Session {

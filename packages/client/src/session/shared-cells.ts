@@ -1,6 +1,7 @@
 import { type Clock, systemClock } from "@conclave/base";
 import type { ErrorCode } from "../errors.ts";
 import type { TlsOptions } from "../transport/h2.ts";
+import type { ClusterMark } from "../transport/restore-detector.ts";
 import type { TokenKeeper } from "../transport/tokens.ts";
 import type { LeaseToKeep, Renewal } from "./keep-alive.ts";
 
@@ -122,6 +123,7 @@ export type WorkerRequest =
       readonly cells: SharedArrayBuffer;
       readonly stallLimitMs: number;
     }
+  | { readonly kind: "cluster"; readonly cluster: ClusterMark }
   | { readonly kind: "renew"; readonly leaseId: bigint }
   | { readonly kind: "token"; readonly token: string }
   | { readonly kind: "drop"; readonly leaseId: bigint }
@@ -138,7 +140,7 @@ export type WorkerReport =
       readonly code: ErrorCode;
       readonly message: string;
     }
-  | { readonly kind: "gone"; readonly leaseId: bigint };
+  | { readonly kind: "gone" | "restored"; readonly leaseId: bigint };
 
 /** The shared time as the main thread reads it: monotonic, ms. Unlike `performance.now()`, it has one origin for all threads on Node. */
 export function sharedNowMs(): number {

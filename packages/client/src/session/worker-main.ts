@@ -17,8 +17,8 @@ const port = parentPort;
 const heartbeat = new Heartbeat(heartbeatBuffer);
 const clock = sharedClock(heartbeat);
 const runtime = { clock, prng: systemRuntime().prng };
-// Only streams are opened, which have no time limit and repeat themselves.
-const noRetries = { timeoutMs: 0, retry: { retriesMax: 0, delayMinMs: 0, delayMaxMs: 0 } };
+// Streams have no time limit and repeat themselves. The only call is the probe for a restore.
+const noRetries = { timeoutMs: 5_000, retry: { retriesMax: 0, delayMinMs: 0, delayMaxMs: 0 } };
 /** The main thread signs in. It is told of a refusal, and hands over each new token. */
 const tokens = {
   token,
@@ -60,10 +60,20 @@ function drop(leaseId: bigint): void {
   renewers.delete(leaseId);
 }
 
+transport.restores.onRestore = () => {
+  for (const leaseId of renewers.keys()) {
+    drop(leaseId);
+    report({ kind: "restored", leaseId });
+  }
+};
+
 port.on("message", (message: WorkerRequest) => {
   switch (message.kind) {
     case "keep":
       return keep(message.lease, new SharedLease(message.cells), message.stallLimitMs);
+    case "cluster":
+      transport.restores.mark = message.cluster;
+      return;
     case "renew":
       return renewers.get(message.leaseId)?.renewNow();
     case "token":

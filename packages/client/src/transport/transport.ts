@@ -6,12 +6,13 @@ import type {
   ClientStreamHandler,
   TlsClientOptions as TlsOptions,
 } from "@conclave/rpc";
-import type { MethodDescriptor } from "@conclave/wire";
+import { KV, type MethodDescriptor } from "@conclave/wire";
 import { endedBy } from "../abort.ts";
 import { ConclaveError, type Outcome } from "../errors.ts";
 import { isOutage, type RetryPlan, retryAfter } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import { explained, type FailedCall } from "./explain.ts";
+import { RestoreDetector } from "./restore-detector.ts";
 import { type Effect, errorOfStatus, methodOf } from "./status-errors.ts";
 
 /** How often and how fast a call is repeated. Times in ms. */
@@ -156,6 +157,10 @@ const NEEDS_LEADER = /^\/etcdserverpb\.(KV|Lease)\//;
 
 /** Typed calls on a {@link Caller}: encodes, decodes, limits, retries, and turns statuses into errors. */
 export class Transport {
+  /** Its probe is a nested transaction: that goes through the log, changes nothing and needs no permission. */
+  readonly restores: RestoreDetector = new RestoreDetector(
+    async () => (await this.call(KV.Txn, { success: [{ requestTxn: {} }] }, "idempotent")).header,
+  );
   readonly #caller: Caller;
   readonly #runtime: Runtime;
   readonly #defaults: TransportDefaults;
@@ -292,7 +297,9 @@ export class Transport {
           return;
         }
         try {
-          resolve(method.response.decode(response));
+          const message = method.response.decode(response);
+          if (effect !== "read") this.restores.observe(message);
+          resolve(message);
         } catch (cause) {
           reject(protocolError(method.path, effect, cause));
         }
@@ -339,7 +346,8 @@ export class Transport {
           stream.cancel();
           return;
         }
-        handler.onMessage(message);
+        this.restores.observe(message);
+        if (!over) handler.onMessage(message);
       },
       onEnd: (status) => {
         if (status.code !== Status.OK || handler.onDone === undefined) {

@@ -307,6 +307,7 @@ export class WatchHub implements WatchStreamOwner {
       return;
     }
     if (storeRevision >= expected) return;
+    this.#transport.restores.onStoreBehind(storeRevision, expected);
     subscription.fail(
       regressedError(`the store is at revision ${storeRevision}, before ${expected}`),
     );

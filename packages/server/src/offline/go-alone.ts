@@ -10,6 +10,12 @@ import type { OfflineMember } from "./offline-member.ts";
 const NO_BYTES = new Uint8Array(0);
 
 /**
+ * A recovered cluster keeps its id, so the SDK recognises it by a Raft term that has grown by more than a million, and ends its
+ * sessions. The other members may have reached later terms than this one knows.
+ */
+const TERMS_SKIPPED = 2_000_000;
+
+/**
  * Exists while the log and the state are changed, which takes two writes. A member that started between them would be alone, but
  * would not have skipped any revisions.
  */
@@ -53,8 +59,7 @@ export async function goAlone(member: OfflineMember, path: string): Promise<void
       "this member was removed from its cluster: use the data directory of another member",
     );
   }
-  // Above every term in which the others may have elected somebody that this member heard of.
-  const term = Math.max(hardState?.term ?? 0, last.term) + 1;
+  const term = Math.max(hardState?.term ?? 0, last.term) + TERMS_SKIPPED;
   const changes: Entry[] = [];
   let membership = member.membership;
   const change = (type: "promote" | "remove", id: bigint): void => {

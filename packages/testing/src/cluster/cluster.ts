@@ -40,6 +40,8 @@ export class Cluster implements Surroundings {
   readonly options: ClusterOptions;
   /** Changes when the cluster is replaced by another one. */
   clusterId = 0xc1n;
+  /** Members add this to the id on their disks, so that old disks can form a new cluster. */
+  clusterIdOffset = 0n;
   /** States replaced by a received snapshot, as the members log it. Count. */
   snapshotsInstalled = 0;
   readonly #clockJumps: { readonly atMs: number; readonly byMs: number }[] = [];

@@ -68,6 +68,7 @@ export interface Surroundings {
   readonly failpoints: Failpoints;
   readonly tampering: MessageTampering;
   readonly clusterId: bigint;
+  readonly clusterIdOffset: bigint;
   snapshotsInstalled: number;
   note(text: string): void;
   fail(error: unknown): void;
@@ -361,7 +362,7 @@ export class SimulatedMember {
     });
     const node = await MemberNode.create({
       id: this.id,
-      clusterId,
+      clusterId: clusterId + this.#cluster.clusterIdOffset,
       name: this.name,
       clientUrls: [`http://${this.name}:2379`],
       peerUrls: [peerUrlOf(this.id)],

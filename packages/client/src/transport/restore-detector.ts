@@ -1,0 +1,78 @@
+import type { ResponseHeader } from "@conclave/wire";
+
+/** Which cluster has answered, and how far it has come. A field is 0 if it is unknown: proxies may leave it out. */
+export type ClusterMark = Pick<ResponseHeader, "clusterId" | "raftTerm" | "revision">;
+
+/** `conclave recover` keeps the cluster id, and skips more than this many Raft terms. No client sees so many elections. */
+const RECOVERY_TERMS_MIN = 1_000_000;
+
+/**
+ * Notices that the cluster was restored, recovered or replaced. Such a cluster may have lost acknowledged writes, so a lease
+ * that it still knows can carry keys that their owner has released.
+ *
+ * There are three signs: another cluster id, a jump of the Raft term, and a revision or term that went back. The last is all
+ * that shows of an etcd that was restored with the same flags, and only until it has caught up.
+ */
+export class RestoreDetector {
+  /** Called before the response that showed the restore reaches its caller. */
+  onRestore: () => void = () => {};
+  readonly #probe: () => Promise<ClusterMark | null>;
+  #clusterId = 0n;
+  /** The highest that this cluster has reported. */
+  #raftTerm = 0;
+  #revision = 0;
+
+  /** @param probe resolves with the header of a response that went through the Raft log */
+  constructor(probe: () => Promise<ClusterMark | null>) {
+    this.#probe = probe;
+  }
+
+  get mark(): ClusterMark {
+    return { clusterId: this.#clusterId, raftTerm: this.#raftTerm, revision: this.#revision };
+  }
+
+  /** Continues from what another thread knows. */
+  set mark({ clusterId, raftTerm, revision }: ClusterMark) {
+    this.#clusterId = clusterId;
+    this.#raftTerm = raftTerm;
+    this.#revision = revision;
+  }
+
+  /** For responses to writes, and messages of streams. Reads are left out: a proxy's cache or a former member may answer them. */
+  observe(response: unknown): void {
+    const { header } = response as { readonly header?: ClusterMark | null };
+    if (!header || header.clusterId === 0n) return;
+    const isRecovered = this.#raftTerm > 0 && header.raftTerm > this.#raftTerm + RECOVERY_TERMS_MIN;
+    if (this.#clusterId === 0n) this.mark = header;
+    else if (header.clusterId !== this.#clusterId || isRecovered) this.#restoredAt(header);
+    else {
+      this.#raftTerm = Math.max(this.#raftTerm, header.raftTerm);
+      this.#revision = Math.max(this.#revision, header.revision);
+    }
+  }
+
+  /** For the first message of a new stream. A member that is behind may just lag, so the cluster is asked. Never rejects. */
+  async verify(header: ClusterMark | null): Promise<void> {
+    const known = this.mark;
+    if (header === null || !isBehind(header, known)) return;
+    const current = await this.#probe().catch(() => null);
+    // The second condition fails if the restore was noticed in the meantime.
+    if (current !== null && isBehind(current, known) && !isBehind(this.mark, known)) {
+      this.#restoredAt(current);
+    }
+  }
+
+  /** A linearizable read found the store at `revision`, although a watch expected `expected`, which its user may have chosen. */
+  onStoreBehind(revision: number, expected: number): void {
+    if (expected <= this.#revision) this.#restoredAt({ ...this.mark, raftTerm: 0, revision });
+  }
+
+  #restoredAt(mark: ClusterMark): void {
+    this.mark = mark;
+    this.onRestore();
+  }
+}
+
+function isBehind({ raftTerm, revision }: ClusterMark, known: ClusterMark): boolean {
+  return (revision > 0 && revision < known.revision) || (raftTerm > 0 && raftTerm < known.raftTerm);
+}
