@@ -88,12 +88,14 @@ test(
 test(
   "members that were added to a cluster and lose their data form no second cluster",
   async () => {
-    const { launch, start, stop, erase, peerUrl, callAt } = await clusterOf(3);
+    const { launch, start, stop, erase, peerUrl, callAt } = await clusterOf(3, {
+      strictReconfigCheck: false,
+    });
     await stop();
     await Promise.all([0, 1, 2].map(erase));
     const upTo = (last: number) =>
       [0, 1, 2].slice(0, last + 1).map((at) => `m${at}=${peerUrl(at)}`);
-    await start([0], { initialCluster: upTo(0).join(), strictReconfigCheck: false });
+    await start([0], { initialCluster: upTo(0).join() });
     for (const at of [1, 2]) {
       await callAt(0)(Cluster.MemberAdd, { peerURLs: [peerUrl(at)] });
       await start([at], { initialCluster: upTo(at).join(), initialClusterState: "existing" });

@@ -1,0 +1,55 @@
+import { expect, test } from "vitest";
+import { type ClusterMark, RestoreDetector } from "./restore-detector.ts";
+
+const KNOWN: ClusterMark = { clusterId: 1n, raftTerm: 5, revision: 100 };
+
+/** A detector that has seen {@link KNOWN}, and whose probes find `current`. */
+function detectorOf(current: Partial<ClusterMark> = {}) {
+  const counts = { probes: 0, restores: 0 };
+  const detector = new RestoreDetector(async () => {
+    counts.probes += 1;
+    return { ...KNOWN, ...current };
+  });
+  detector.onRestore = () => {
+    counts.restores += 1;
+  };
+  detector.observe({ header: KNOWN });
+  return { detector, counts };
+}
+
+test.each([
+  { what: "another cluster id", header: { clusterId: 2n }, restores: 1 },
+  { what: "the term of a recovery", header: { raftTerm: 2_000_003 }, restores: 1 },
+  { what: "many elections", header: { raftTerm: 50_000 }, restores: 0 },
+  { what: "a proxy's header without an id", header: { clusterId: 0n }, restores: 0 },
+  { what: "a response that was overtaken", header: { revision: 99 }, restores: 0 },
+])("$what counts as $restores restores", ({ header, restores }) => {
+  const { detector, counts } = detectorOf();
+  for (const _ of [1, 2]) detector.observe({ header: { ...KNOWN, ...header } });
+  expect(counts).toEqual({ probes: 0, restores });
+});
+
+test.each([{ revision: 99 }, { raftTerm: 2 }])(
+  "a member at %o is a restore only if the log confirms it, and is reported once",
+  async (behind) => {
+    const [lagging, restored] = [detectorOf(), detectorOf(behind)];
+    for (const { detector } of [lagging, restored]) {
+      await Promise.all([1, 2].map(() => detector.verify({ ...KNOWN, ...behind })));
+    }
+    expect([lagging.counts.restores, restored.counts.restores]).toEqual([0, 1]);
+  },
+);
+
+test("a member that is not behind causes no probe", async () => {
+  const { detector, counts } = detectorOf();
+  await detector.verify(KNOWN);
+  expect(counts.probes).toBe(0);
+});
+
+test("a watch from a revision that the cluster never reported is no sign of a restore", () => {
+  const { detector, counts } = detectorOf();
+  detector.onStoreBehind(100, 500);
+  expect(counts.restores).toBe(0);
+  detector.onStoreBehind(50, 100);
+  expect(counts.restores).toBe(1);
+});
