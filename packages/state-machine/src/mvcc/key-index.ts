@@ -1,5 +1,6 @@
 import type { ByteString } from "@conclave/base";
 import { KeyTree } from "../store/key-tree.ts";
+import { type Created, CreationOrders, type CreationQuery } from "./creation-order.ts";
 import { NO_SLOT, RevisionTable } from "./revision.ts";
 
 /**
@@ -10,6 +11,7 @@ export class KeyIndex {
   readonly revisions = new RevisionTable();
   /** What counts of it are the keys that exist now. */
   readonly #newest = new KeyTree();
+  readonly #creationOrders = new CreationOrders();
   #latest = 0;
 
   /** Keys that exist now. */
@@ -50,11 +52,30 @@ export class KeyIndex {
     version: number,
     bytes: number,
   ): number {
+    if (!this.#creationOrders.isEmpty) this.#updateCreationOrders(key, newest, create);
     const slot = this.revisions.add(main, sub, create, version, bytes, newest);
     if (newest === NO_SLOT) this.#newest.insertFound(key, slot, version !== 0);
     else this.#newest.setFound(slot, version !== 0);
     if (main > this.#latest) this.#latest = main;
     return slot;
+  }
+
+  #updateCreationOrders(key: ByteString, newest: number, create: number): void {
+    const existed = newest !== NO_SLOT && !this.revisions.isTombstone(newest);
+    if (existed && create === 0) this.#creationOrders.onDeleted(key, this.revisions.create(newest));
+    if (!existed && create !== 0) this.#creationOrders.onCreated(key, create);
+  }
+
+  /** See {@link CreationOrders.select}; of the keys that exist now. */
+  selectByCreation(start: string, end: string, query: CreationQuery): readonly ByteString[] | null {
+    return this.#creationOrders.select(start, end, this.countLive(start, end), query, () => {
+      const entries: Created[] = [];
+      this.visitLive(start, end, this.#latest, (key, slot) => {
+        entries.push({ key, createRevision: this.revisions.create(slot) });
+        return true;
+      });
+      return entries;
+    });
   }
 
   /** Forgets a key whose last revision was removed. Requires: it does not exist now. */
@@ -111,6 +132,7 @@ export class KeyIndex {
 
   clear(): void {
     this.#newest.clear();
+    this.#creationOrders.clear();
     this.revisions.clear();
     this.#latest = 0;
   }

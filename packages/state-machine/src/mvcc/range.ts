@@ -1,6 +1,7 @@
 import { assert, type ByteString, byteStringOf } from "@conclave/base";
 import { type RangeRequest, type RangeResponseInit, SortOrder, SortTarget } from "@conclave/wire";
 import { varintSize, writeVarint } from "../protobuf.ts";
+import { ORDERED_KEYS_MIN } from "./creation-order.ts";
 import { KeyValueView } from "./key-value.ts";
 import { NO_SLOT } from "./revision.ts";
 import { type Sorting, sortingOf } from "./sliced-sort.ts";
@@ -228,12 +229,35 @@ export class RangeReading {
   #select(): boolean {
     const { index } = this.#store;
     const isLatest = index.isLatest(this.revision);
+    if (isLatest && this.#maybeSelectByCreation()) return true;
     if (!(isLatest && this.#isSelected())) this.#selectKeys(isLatest);
     if (isLatest && this.#isSelected()) {
       this.#count += index.countLive(this.#nextKey, this.#end);
       return true;
     }
     return this.#workLeft > 0;
+  }
+
+  /**
+   * Selects the oldest or newest keys of a long queue without a scan.
+   * Requires: the index holds exactly the changes that this reading sees.
+   */
+  #maybeSelectByCreation(): boolean {
+    const request = this.#request;
+    const { limit, sortOrder, minCreateRevision, maxCreateRevision } = request;
+    const isFirstStep = this.#count === 0;
+    if (!isFirstStep || this.#end === null || !isEndOfQueue(request)) return false;
+    const { index } = this.#store;
+    const isDescending = sortOrder === SortOrder.DESCEND;
+    const query = { count: limit + 1, isDescending, minCreateRevision, maxCreateRevision };
+    const keys = index.selectByCreation(this.#nextKey, this.#end, query);
+    if (keys === null) return false;
+    for (const key of keys) {
+      if (request.keysOnly) this.#keys.push(key);
+      this.#slots.push(index.newest(key));
+    }
+    this.#count = index.countLive(this.#nextKey, this.#end);
+    return true;
   }
 
   /** Goes over the keys until the work of the step is done, or only counting is left that needs no visit. */
@@ -338,6 +362,14 @@ export class RangeReading {
 /** What a pair takes in an answer: a tag, its length and its bytes. */
 function fieldBytes(length: number): number {
   return 1 + varintSize(length) + length;
+}
+
+/** Whether a request asks for a few of the oldest or newest keys. */
+function isEndOfQueue(request: RangeRequest): boolean {
+  const { sortTarget, sortOrder, limit, countOnly, minModRevision, maxModRevision } = request;
+  const isSorted = sortTarget === SortTarget.CREATE && sortOrder !== SortOrder.NONE;
+  const isFew = limit > 0 && limit < ORDERED_KEYS_MIN;
+  return isSorted && isFew && !countOnly && minModRevision === 0 && maxModRevision === 0;
 }
 
 function hasRevisionBounds(request: RangeRequest): boolean {
