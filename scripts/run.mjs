@@ -24,6 +24,7 @@ const PROGRAMS = {
       main: "test/bench/main.ts",
       worker: "test/bench/sdk/worker.ts",
       "bare-server": "test/bench/pairs/bare-server.ts",
+      "floor-server": "test/bench/locks/floor-server.ts",
       probe: "test/bench/cost/probe.ts",
       "hand-over-worker": "test/bench/cost/hand-over-worker.ts",
     },

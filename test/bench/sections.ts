@@ -1,4 +1,5 @@
 import { costSection } from "./cost/section.ts";
+import { locksSection } from "./locks/section.ts";
 import { consoleSection } from "./pairs/console.ts";
 import { floorSection } from "./pairs/floor.ts";
 import { tenfoldSection, tenMillionSection } from "./pairs/tenfold.ts";
@@ -13,6 +14,7 @@ import { requestsSection } from "./servers/requests.ts";
 
 /** Everything that `npm run bench` knows, in the order of docs/benchmarks.md. */
 export const sections: readonly Section[] = [
+  locksSection,
   requestsSection,
   floorSection,
   costSection,

@@ -16,7 +16,7 @@ export function uniqueName(word: string): string {
 type Prepare<Library> = (client: Library) => Operate | Promise<Operate>;
 type Operate = (task: number) => Promise<unknown>;
 
-async function loadOf(operate: Operate, close: () => unknown): Promise<Load> {
+export async function loadOf(operate: Operate, close: () => unknown): Promise<Load> {
   return {
     async operate(task) {
       const done = await operate(task);
@@ -30,7 +30,7 @@ async function loadOf(operate: Operate, close: () => unknown): Promise<Load> {
 
 export function conclave(prepare: Prepare<Client>) {
   return async (address: string): Promise<Load> => {
-    const client = await connect(address);
+    const client = await connect(address.split(","));
     return loadOf(await prepare(client), () => client.close());
   };
 }

@@ -48,7 +48,7 @@ export const plan: Plan = {
   }),
 };
 
-function said(program: string, version: RegExp): string {
+export function said(program: string, version: RegExp): string {
   const { stdout } = spawnSync(program, ["--version"], { encoding: "utf8" });
   return version.exec(stdout ?? "")?.[1] ?? "(not installed)";
 }

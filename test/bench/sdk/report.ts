@@ -1,7 +1,7 @@
 import { dayAndMachine } from "../../support/page-section.ts";
 import type { Effort, SectionReport } from "../section.ts";
 import { table } from "../servers/report.ts";
-import { median } from "../statistics.ts";
+import { figureText, median } from "../statistics.ts";
 import type { Measurement, Plan } from "./row.ts";
 import type { Result } from "./runner.ts";
 
@@ -58,13 +58,23 @@ function tableOf(results: readonly Result[]): string {
     return [
       contestant.title,
       `**${rateText(median(rates))}** (${range})`,
-      median(sorted(rounds, "medianMs")).toPrecision(3),
+      figureText(median(sorted(rounds, "medianMs"))),
+      figureText(median(sorted(rounds, "p99Ms"))),
+      figureText(sorted(rounds, "longestMs").at(-1)!),
       microsText(median(sorted(rounds, "clientCpuMicros"))),
       microsText(median(sorted(rounds, "serverCpuMicros"))),
     ];
   });
-  const heading = ["", "per second", "median ms", "client CPU µs", "server CPU µs"];
-  return table([heading, ["---", "--:", "--:", "--:", "--:"], ...lines]);
+  const heading = [
+    "",
+    "per second",
+    "median ms",
+    "p99 ms",
+    "longest ms",
+    "client CPU µs",
+    "server CPU µs",
+  ];
+  return table([heading, ["---", ...heading.slice(1).map(() => "--:")], ...lines]);
 }
 
 function sorted(rounds: readonly Measurement[], figure: keyof Measurement): number[] {
@@ -76,5 +86,6 @@ function rateText(rate: number): string {
 }
 
 function microsText(micros: number): string {
+  if (Number.isNaN(micros)) return "–";
   return micros >= 10 ? Math.round(micros).toLocaleString("en") : micros.toFixed(1);
 }

@@ -10,6 +10,8 @@ export interface Row {
   readonly title: string;
   /** How many tasks of the one process work at once. */
   readonly tasks: number;
+  /** How many processes run the row at once. Default 1. */
+  readonly processes?: number;
   /** Opens a connection to `address` for this load; by the library's name. */
   readonly libraries: Readonly<Record<string, (address: string) => Promise<Load>>>;
 }
@@ -21,10 +23,11 @@ export interface Contestant {
   readonly server: string;
 }
 
-/** A running server, and whose CPU is its. */
+/** A running server or cluster. */
 export interface BenchServer extends AsyncDisposable {
   readonly address: string;
-  readonly pid: number;
+  /** Empty if its CPU time is not measured. */
+  readonly pids: readonly number[];
 }
 
 /** The rows of the SDK, with the contestants that they are measured with. */
@@ -44,6 +47,9 @@ export interface Measurement {
   readonly operationsPerSecond: number;
   /** Median time of a unit of work, ms. */
   readonly medianMs: number;
+  readonly p99Ms: number;
+  readonly longestMs: number;
   readonly clientCpuMicros: number;
+  /** NaN if it is not measured. */
   readonly serverCpuMicros: number;
 }

@@ -6,15 +6,14 @@ import { Deployment, type ServerKind } from "../../support/server-process.ts";
 import { redisServer, type Tool } from "../../support/tools.ts";
 import type { BenchServer } from "./row.ts";
 
-/** One member of a kind. Both sync the log to the disk before they answer. */
-export function member(kind: ServerKind, tool: Tool) {
+/** A cluster. Both kinds sync the log to the disk before they respond. */
+export function member(kind: ServerKind, tool: Tool, members: 1 | 3 = 1) {
   return async (): Promise<BenchServer | null> => {
     if (!tool.present) return null;
-    const deployment = await Deployment.start({ kind, dataPlace: tmpdir() });
-    const [first] = deployment.members;
+    const deployment = await Deployment.start({ kind, members, dataPlace: tmpdir() });
     return {
-      address: first!.endpoint,
-      pid: first!.pid,
+      address: deployment.endpoints.join(),
+      pids: deployment.members.map(({ pid }) => pid),
       [Symbol.asyncDispose]: () => deployment[Symbol.asyncDispose](),
     };
   };
@@ -30,7 +29,7 @@ export function redis(appendfsync: "everysec" | "always") {
     ]);
     return {
       address: `127.0.0.1:${server.port}`,
-      pid: server.pid,
+      pids: [server.pid],
       async [Symbol.asyncDispose]() {
         await server[Symbol.asyncDispose]();
         await rm(directory, { recursive: true, force: true });

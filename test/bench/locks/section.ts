@@ -1,0 +1,83 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { freePorts } from "../../support/free-ports.ts";
+import { startPostgres } from "../../support/postgres-process.ts";
+import { RunningCommand } from "../../support/run-command.ts";
+import { conclaveServer, postgresql, redisServer } from "../../support/tools.ts";
+import { said } from "../sdk/plan.ts";
+import { reportOf } from "../sdk/report.ts";
+import type { BenchServer, Plan } from "../sdk/row.ts";
+import { runPlan } from "../sdk/runner.ts";
+import { member, redis } from "../sdk/servers.ts";
+import type { Section } from "../section.ts";
+import { lockRows } from "./rows.ts";
+
+async function postgres(): Promise<BenchServer | null> {
+  if (!postgresql.present) return null;
+  const server = await startPostgres();
+  return { address: server.url, pids: [], [Symbol.asyncDispose]: server[Symbol.asyncDispose] };
+}
+
+async function floor(): Promise<BenchServer> {
+  const directory = await mkdtemp(join(tmpdir(), "bench-floor-"));
+  const [port = 0] = await freePorts(1);
+  const program = fileURLToPath(new URL("./floor-server.mjs", import.meta.url));
+  const server = new RunningCommand(process.execPath, [program, `${port}`, join(directory, "log")]);
+  process.once("exit", () => server.kill("SIGKILL"));
+  await server.waitForOutput(/ready/, 60_000);
+  return {
+    address: `${port}`,
+    pids: [server.pid],
+    async [Symbol.asyncDispose]() {
+      await server[Symbol.asyncDispose]();
+      await rm(directory, { recursive: true, force: true });
+    },
+  };
+}
+
+const plan: Plan = {
+  title: "Locks, beside redlock and PostgreSQL",
+  notes: [
+    [
+      "Each operation acquires a lock, runs a body that yields once, and releases the lock, with default options. Conclave syncs every grant and",
+      "release to the disk, and gives every holder a fence. Redis syncs only with `appendfsync always`, and PostgreSQL's advisory locks are in",
+      "memory; neither has a fence. redlock runs `using` with a retry delay of 10 ms, and PostgreSQL has one connection for each task. The floor is",
+      "a 60-line Node server and client that do nothing but queue the requests and sync them.",
+    ].join("\n"),
+  ],
+  rows: lockRows,
+  contestants: [
+    { title: "Conclave, one member", library: "conclave", server: "one" },
+    { title: "Conclave, three members", library: "conclave", server: "three" },
+    { title: "redlock, `always`", library: "redlock", server: "always" },
+    { title: "redlock, `everysec`", library: "redlock", server: "everysec" },
+    { title: "PostgreSQL", library: "postgres", server: "postgres" },
+    { title: "floor", library: "floor", server: "floor" },
+  ],
+  servers: {
+    one: member("conclave", conclaveServer),
+    three: member("conclave", conclaveServer, 3),
+    always: redis("always"),
+    everysec: redis("everysec"),
+    postgres,
+    floor,
+  },
+  versions: () => ({
+    Node: process.versions.node,
+    Redis: said(redisServer.path, /v=(\S+)/),
+    PostgreSQL: said(postgresql.path, /\) (\S+)/),
+  }),
+};
+
+export const locksSection: Section = {
+  name: "locks",
+  title: plan.title,
+  rows: plan.rows,
+  async run({ rows, effort, remark, progress }) {
+    const chosen = { ...plan, rows: plan.rows.filter(({ name }) => rows.includes(name)) };
+    const { details } = reportOf(chosen, await runPlan(chosen, effort, progress), effort, remark);
+    return { page: details, details, drawings: new Map() };
+  },
+};
