@@ -84,7 +84,10 @@ class Record {
         expect(later.fence, `${label(later)} after ${label(grant)}`).toBeGreaterThan(grant.fence);
       }
     }
-    expect(new Set(this.grants.map(({ fence }) => fence)).size).toBe(this.grants.length);
+    const named = this.grants.flatMap(({ names, fence }) =>
+      names.map((name) => `${name} ${fence}`),
+    );
+    expect(new Set(named).size).toBe(named.length);
   }
 }
 

@@ -5,14 +5,14 @@ import { clientsOf } from "../client/client-support.ts";
 import { describeEachServer } from "../support/each-server.ts";
 import { eventually } from "../support/eventually.ts";
 
-const WAITING = 5;
+const WAITING = 12;
 
 describeEachServer(
   "failure mode 16, the herd",
   (server) => {
     const clients = clientsOf(server);
 
-    test("a release wakes the next waiter, and none of those behind it", async () => {
+    test("a release causes a request from at most one waiter", async () => {
       const holder = await clients.connect();
       const lock = await holder.locks.acquire("job");
       const rigs: { client: Client; faults: FaultyCaller; waiting: Promise<Lock> }[] = [];
@@ -24,15 +24,17 @@ describeEachServer(
       }
       const callsOf = () =>
         rigs.map(({ faults }) => [...faults.calls.values()].reduce((sum, calls) => sum + calls, 0));
-      await eventually(() => expect(callsOf().every((calls) => calls >= 3)).toBe(true));
-      const before = callsOf();
-      await lock.release();
-      const first = await rigs[0]!.waiting;
-      await holder.kv.get("anything"); // What the release set off has been sent by now.
-      const woken = callsOf().filter((calls, at) => calls !== before[at]);
-      expect(woken.length).toBe(1);
-      await first.release();
-      for (const { waiting } of rigs.slice(1)) await (await waiting).release();
+      let held = lock;
+      for (const [next, { waiting }] of rigs.entries()) {
+        const before = callsOf();
+        await held.release();
+        held = await waiting;
+        await holder.kv.get("anything"); // What the release set off has been sent by now.
+        // Those that lead or have led send requests of their own.
+        const behind = (calls: readonly number[]) => calls.slice(next + 1);
+        expect(behind(callsOf())).toEqual(behind(before));
+      }
+      await held.release();
     });
 
     test("five hundred tasks of one process are a few entries and one lease", async () => {

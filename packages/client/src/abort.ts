@@ -1,9 +1,10 @@
 import type { Clock } from "@conclave/base";
+import { Callbacks } from "./callbacks.ts";
 import { ConclaveError, type Outcome } from "./errors.ts";
 
 interface Audience {
-  readonly callbacks: Set<() => void>;
-  readonly onAbort: () => void;
+  readonly callbacks: Callbacks;
+  readonly onEmpty: () => void;
 }
 
 /**
@@ -19,22 +20,21 @@ export function onAbort(signal: AbortSignal | undefined, callback: () => void): 
     callback();
     return () => {};
   }
-  const audience = audiences.get(signal) ?? audienceOf(signal);
-  audience.callbacks.add(callback);
-  return () => {
-    if (!audience.callbacks.delete(callback) || audience.callbacks.size > 0) return;
-    audiences.delete(signal);
-    signal.removeEventListener("abort", audience.onAbort);
-  };
+  const { callbacks, onEmpty } = audiences.get(signal) ?? audienceOf(signal);
+  return callbacks.add(callback, onEmpty);
 }
 
 function audienceOf(signal: AbortSignal): Audience {
-  const callbacks = new Set<() => void>();
+  const callbacks = new Callbacks();
   const onAbort = () => {
     audiences.delete(signal);
-    for (const callback of callbacks) callback();
+    callbacks.callAll();
   };
-  const audience = { callbacks, onAbort };
+  const onEmpty = () => {
+    audiences.delete(signal);
+    signal.removeEventListener("abort", onAbort);
+  };
+  const audience = { callbacks, onEmpty };
   audiences.set(signal, audience);
   signal.addEventListener("abort", onAbort, { once: true });
   return audience;
@@ -128,7 +128,16 @@ export class OperationLimit extends JointSignal {
 export function orAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise<T>((resolve, reject) => {
     const stop = onAbort(signal, () => reject(signal.reason));
-    promise.then(resolve, reject).finally(stop);
+    promise.then(
+      (value) => {
+        stop();
+        resolve(value);
+      },
+      (error: unknown) => {
+        stop();
+        reject(error);
+      },
+    );
   });
 }
 

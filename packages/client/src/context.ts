@@ -43,8 +43,11 @@ export class ClientContext {
 
   /** This client's only instance of `type`, created on first use. Recipes keep their per-client state in such classes. */
   shared<State>(type: new (context: ClientContext) => State): State {
-    if (!this.#state.has(type)) this.#state.set(type, new type(this));
-    return this.#state.get(type) as State;
+    const known = this.#state.get(type);
+    if (known !== undefined) return known as State;
+    const state = new type(this);
+    this.#state.set(type, state);
+    return state;
   }
 
   txn(): Txn {

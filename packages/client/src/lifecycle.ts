@@ -1,6 +1,7 @@
 import { type Clock, type Deferred, deferred } from "@conclave/base";
 import { keepListening } from "@conclave/rpc";
-import { JointSignal } from "./abort.ts";
+import { JointSignal, onAbort } from "./abort.ts";
+import { Callbacks } from "./callbacks.ts";
 import { ConclaveError } from "./errors.ts";
 
 /**
@@ -19,7 +20,8 @@ export class Lifecycle {
   readonly #finished = new AbortController();
   readonly #drains = new Set<() => Promise<void>>();
   /** The callback of each current holder. */
-  readonly #holds = new Set<() => void>();
+  readonly #holds = new Callbacks();
+  readonly #onAllReleased = (): void => this.#allReleased?.resolve();
   readonly #sessionSignals = new WeakMap<object, AbortSignal>();
   #isShuttingDown = false;
   #allReleased: Deferred<void> | null = null;
@@ -41,7 +43,7 @@ export class Lifecycle {
 
   /** Whether this client holds anything. */
   get hasHolds(): boolean {
-    return this.#holds.size > 0;
+    return !this.#holds.isEmpty;
   }
 
   /** Aborts with {@link signal} or when the session ends. All callers share one signal for each session. */
@@ -50,6 +52,7 @@ export class Lifecycle {
     if (known !== undefined) return known;
     const { signal } = new JointSignal(this.signal, session.signal);
     keepListening(signal);
+    onAbort(signal, () => {}); // Keeps the event listener between acquisitions.
     this.#sessionSignals.set(session, signal);
     return signal;
   }
@@ -62,12 +65,9 @@ export class Lifecycle {
 
   /** Adds a holder, which `onEnding` asks to finish. Returns the function to call, once, when it has finished. */
   enter(onEnding: () => void): () => void {
-    this.#holds.add(onEnding);
+    const leave = this.#holds.add(onEnding, this.#onAllReleased);
     if (this.signal.aborted) onEnding();
-    return () => {
-      this.#holds.delete(onEnding);
-      if (this.#holds.size === 0) this.#allReleased?.resolve();
-    };
+    return leave;
   }
 
   /** Runs steps 1 to 4. Step 2 waits for `afterDrain`, which must not reject, and is synchronous if nothing precedes it. */
@@ -90,8 +90,8 @@ export class Lifecycle {
   begin(): Promise<void> {
     this.#allReleased ??= deferred();
     this.endWaits();
-    for (const notify of this.#holds) notify();
-    if (this.#holds.size === 0) this.#allReleased.resolve();
+    this.#holds.callAll();
+    if (this.#holds.isEmpty) this.#allReleased.resolve();
     return this.#allReleased.promise;
   }
 }

@@ -1,4 +1,5 @@
 import { onAbort } from "./abort.ts";
+import { enableGuard } from "./stall-guard.ts";
 
 const { prototype } = AbortSignal;
 const abortedOf = Object.getOwnPropertyDescriptor(prototype, "aborted")!.get!;
@@ -16,6 +17,9 @@ export class OwnershipSignal implements Disposable {
   readonly #stops: (() => void)[] = [];
   #controller: AbortController | null = null;
   #makeReason: (() => unknown) | null = null;
+  /** Whether the guard was enabled, or must no longer be. */
+  #isGuarded = false;
+  #disableGuard: (() => void) | null = null;
 
   /** @param check runs before each read of the signal, and may abort it */
   constructor(check: () => unknown) {
@@ -31,7 +35,17 @@ export class OwnershipSignal implements Disposable {
     return follower;
   }
 
+  /** For user code. Until it aborts or is disposed of, its listeners run before code resumes after a pause of the process. */
   get signal(): AbortSignal {
+    if (!this.#isGuarded) {
+      this.#isGuarded = true;
+      this.#disableGuard = enableGuard();
+    }
+    return this.internalSignal;
+  }
+
+  /** The same signal without that guarantee, and without its cost. */
+  get internalSignal(): AbortSignal {
     if (this.#controller !== null) return this.#controller.signal;
     this.#controller = new AbortController();
     const { signal } = this.#controller;
@@ -52,10 +66,18 @@ export class OwnershipSignal implements Disposable {
   abort(makeReason: () => unknown): void {
     if (this.#makeReason !== null) return;
     this.#makeReason = makeReason;
+    this.#endGuard();
     this.#controller?.abort(makeReason());
   }
 
+  #endGuard(): void {
+    this.#isGuarded = true;
+    this.#disableGuard?.();
+    this.#disableGuard = null;
+  }
+
   [Symbol.dispose](): void {
+    this.#endGuard();
     for (const stop of this.#stops.splice(0)) stop();
   }
 }

@@ -1,6 +1,9 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { beforeContinuations } from "./stall-guard.ts";
+import { OwnershipSignal } from "./ownership-signal.ts";
+import { beforeContinuations, enableGuard } from "./stall-guard.ts";
+
+let disableGuard = enableGuard();
 
 const ALWAYS = Number.NEGATIVE_INFINITY;
 const NEVER = Number.POSITIVE_INFINITY;
@@ -85,4 +88,30 @@ test("a look that ends others, and itself, is not repeated, nor are they", async
   await null;
   await null;
   expect(looks).toEqual(["other", "ending"]);
+});
+
+test("checks run only while user code has the signal of something that is held", async () => {
+  disableGuard();
+  let looks = 0;
+  const stop = beforeContinuations(() => {
+    looks += 1;
+    return ALWAYS;
+  });
+  const isChecked = async () => {
+    looks = 0;
+    await nextTurn();
+    return looks > 0;
+  };
+  for (const end of ["abort", Symbol.dispose] as const) {
+    const held = new OwnershipSignal(() => {});
+    void held.internalSignal;
+    expect(await isChecked()).toBe(false);
+    void held.signal;
+    expect(await isChecked()).toBe(true);
+    held[end](() => new Error("released"));
+    void held.signal;
+    expect(await isChecked()).toBe(false);
+  }
+  stop();
+  disableGuard = enableGuard();
 });

@@ -1,7 +1,7 @@
 import v8 from "node:v8";
 import { Heap, systemClock } from "@conclave/base";
 
-/** Looks whether something is over, and returns when to look again, in ms of the system's monotonic clock. */
+/** Checks a deadline, and returns when to check again, in ms of the system's monotonic clock. */
 type Look = () => number;
 
 interface Guarded {
@@ -11,10 +11,12 @@ interface Guarded {
 
 const clock = systemClock();
 const guarded = new Set<Guarded>();
-/** All that are guarded, the next one first, and at most as many that no longer are. */
+/** The guarded entries by due time, and at most as many that were removed. */
 let queue = newQueue();
 let earliestMs = Number.POSITIVE_INFINITY;
-let stopHook = () => {};
+/** How many callers of {@link enableGuard} still need the hook. */
+let demand = 0;
+let stopHook: (() => void) | null = null;
 
 function newQueue(): Heap<Guarded> {
   const next = new Heap<Guarded>((a, b) => a.dueMs < b.dueMs);
@@ -32,7 +34,6 @@ function lookAtThoseDue(): void {
     each.dueMs = each.look();
     if (guarded.has(each)) queue.push(each);
   }
-  if (queue.size > 2 * guarded.size) queue = newQueue();
   earliestMs = queue.peek()?.dueMs ?? Number.POSITIVE_INFINITY;
 }
 
@@ -40,30 +41,51 @@ function startHook(): () => void {
   try {
     return v8.promiseHooks.onBefore(lookAtThoseDue) as () => void;
   } catch {
-    return () => {}; // Absent, or said not to be implemented.
+    return () => {}; // Bun and Deno do not implement it.
   }
 }
 
+function updateHook(): void {
+  if (demand > 0 && guarded.size > 0) {
+    stopHook ??= startHook();
+    return;
+  }
+  stopHook?.();
+  stopHook = null;
+}
+
 /**
- * Calls `look` before code of this thread goes on after any `await`, first after the next one, then whenever the time has
- * come that it returned, until told to stop.
+ * Registers a check that runs before any code resumes from an `await`, whenever it is due and the guard is enabled.
  *
- * After a pause of the process, or of its event loop, timers are not the first to run: promises that were settled come
- * before them, and so do answers that waited in a socket. Code that goes on there would not know yet that its time is
- * over; with this it does. Each await costs one look at the clock and one comparison, however many are guarded, and nothing
- * while there is nothing to lose. Callbacks without a promise are not covered, for Node does not bear what a look may do (such
- * as cancelling the very timer that is about to run); they find out when they ask the signal. Where there is no such hook
- * (Bun, Deno), so do all.
+ * After a pause of the process or its event loop, settled promises and buffered responses run before timers do. Without the
+ * check, that code would not know yet that its lease is over. Callbacks without a promise are not covered, because Node does not
+ * tolerate what a check may do there, such as cancelling the timer that is about to run; they find out when they read the signal.
+ * @returns a function that removes the check
  */
 export function beforeContinuations(look: Look): () => void {
-  if (guarded.size === 0) stopHook = startHook();
   const entry: Guarded = { look, dueMs: Number.NEGATIVE_INFINITY };
   guarded.add(entry);
   queue.push(entry);
   earliestMs = entry.dueMs;
+  updateHook();
   return () => {
-    if (!guarded.delete(entry) || guarded.size > 0) return;
-    stopHook();
-    queue = newQueue();
+    if (!guarded.delete(entry)) return;
+    if (queue.size > 2 * guarded.size) queue = newQueue();
+    updateHook();
   };
+}
+
+/**
+ * Enables the checks until the returned function is called, once. They need a promise hook, which adds a reading of the clock to
+ * every `await` of the process, so they run only while user code has the signal of something that it holds.
+ */
+export function enableGuard(): () => void {
+  demand += 1;
+  updateHook();
+  return disableGuard;
+}
+
+function disableGuard(): void {
+  demand -= 1;
+  updateHook();
 }

@@ -6,14 +6,9 @@ import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
-import {
-  CANDIDATE_SUFFIX,
-  type QueueEntry,
-  queuePrefix,
-  type ReleaseResult,
-} from "../ownership/entry.ts";
+import { CANDIDATE_SUFFIX, type QueueEntry, type ReleaseResult } from "../ownership/entry.ts";
 import { Hold } from "../ownership/hold.ts";
-import { isEntry } from "../ownership/order.ts";
+import { isEntry, queuePrefix } from "../ownership/order.ts";
 import { isUncertain } from "../retry.ts";
 import { assertHadSpace } from "../session/full-store.ts";
 import { type ElectionValue, electionBytes, type Leader } from "./leader.ts";
@@ -58,6 +53,22 @@ async function transferLead(
   }
 }
 
+/** Whether a transfer to the candidate would be accepted now. @throws ConclaveError if the queue cannot be read */
+export async function mayTransfer(
+  context: ClientContext,
+  outgoing: Pick<Outgoing, "name" | "key">,
+  to: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const queue = await candidatesOf(context, outgoing.name, signal);
+  try {
+    planOf(queue, outgoing, to);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 async function handOver(
   context: ClientContext,
   outgoing: Outgoing,
@@ -73,19 +84,22 @@ async function handOver(
       return attempt.wasUncertain && queue[0]?.keyText === to;
     }
     assertHadSpace(refusal);
-    const { inBetween, named } = planOf(queue, outgoing, to);
+    const { inBetween: all, named } = planOf(queue, outgoing, to);
+    // If there are more, they step back first, while the leader stays.
+    const inBetween = all.slice(0, STEP_BACK_MAX);
+    const isLast = inBetween.length === all.length;
     const places = [...inBetween, named];
     try {
       const { succeeded } = await context
         .txn()
         .if(outgoing.guard, ...places.map(standsStill))
         .then(
-          op.delete(outgoing.key),
+          ...(isLast ? [op.delete(outgoing.key)] : []),
           ...inBetween.map(({ key }) => op.delete(key)),
           ...inBetween.map((each) => markOf(each, named)),
         )
         .commit({ signal });
-      if (succeeded) return true;
+      if (succeeded && isLast) return true;
     } catch (error) {
       if (!isUncertain(error)) throw error;
       attempt.wasUncertain = true;
@@ -114,7 +128,11 @@ async function candidatesOf(
   return items.filter(isEntry);
 }
 
-function planOf(queue: readonly KeyValue[], { name, key }: Outgoing, to: string) {
+function planOf(
+  queue: readonly KeyValue[],
+  { name, key }: Pick<Outgoing, "name" | "key">,
+  to: string,
+) {
   const named = queue.find(({ keyText }) => keyText === to);
   if (named === undefined) throw refusal(name, `${to} is no candidate`);
   const at = (text: string) => queue.findIndex(({ keyText }) => keyText === text);
@@ -123,9 +141,6 @@ function planOf(queue: readonly KeyValue[], { name, key }: Outgoing, to: string)
   const foreign = inBetween.find(({ keyText }) => !CANDIDATE.test(keyText.slice(length)));
   if (foreign !== undefined) {
     throw refusal(name, `${foreign.keyText} stands before it, and its client cannot step back`);
-  }
-  if (inBetween.length > STEP_BACK_MAX) {
-    throw refusal(name, `more than ${STEP_BACK_MAX} candidates stand before it`);
   }
   return { inBetween, named };
 }

@@ -97,7 +97,8 @@ export function endOfPrefix(prefix: Uint8Array): Uint8Array {
   let length = prefix.length;
   while (length > 0 && prefix[length - 1] === 0xff) length -= 1;
   if (length === 0) return NO_END;
-  const end = Uint8Array.from(prefix.subarray(0, length)); // Not slice: of a Buffer that is a view.
+  const end = new Uint8Array(length);
+  for (let at = 0; at < length; at += 1) end[at] = prefix[at]!;
   end[length - 1] = end[length - 1]! + 1;
   return end;
 }

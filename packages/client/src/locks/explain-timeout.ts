@@ -3,9 +3,8 @@ import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import type { RangeResult } from "../kv/op.ts";
-import { queuePrefix } from "../ownership/entry.ts";
 import { LocalQueues } from "../ownership/local-queue.ts";
-import { isEntry } from "../ownership/order.ts";
+import { isEntry, queuePrefix } from "../ownership/order.ts";
 import { entryFacts, ownerOf, type StandingEntry, standingEntries } from "./query.ts";
 
 /** How long the explanation may delay a timeout, ms. */

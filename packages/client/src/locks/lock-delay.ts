@@ -1,6 +1,7 @@
 import type { Timer } from "@conclave/base";
 import type { ClientContext } from "../context.ts";
-import { type Companion, entryKey } from "../ownership/entry.ts";
+import { entryKey } from "../ownership/entry.ts";
+import type { Companion } from "../ownership/entry-requests.ts";
 import { drawLeaseId, drawNonce } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
 

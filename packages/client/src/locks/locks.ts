@@ -201,8 +201,9 @@ export class Locks {
     try {
       for (const name of terms.names) {
         const queue = this.#context.shared(LocalQueues).of(name);
-        const turn = await (queue.enterNow(terms.share) ??
-          this.#waitForTurn(queue.enter(signal, terms.share)));
+        const turn =
+          queue.enterNow(terms.share) ??
+          (await this.#waitForTurn(queue.enter(signal, terms.share)));
         if (!(turn instanceof LocalTurn)) {
           endAll(turns);
           return { turns: [], held: turn };
@@ -267,8 +268,8 @@ export class Locks {
     let delay: LockDelay | null = null;
     const cleanUp = async (isClean: boolean): Promise<void> => {
       endAll(turns);
-      await delay?.close(isClean);
-      await closeOwn();
+      if (delay !== null) await delay.close(isClean);
+      if (choice === "own") await closeOwn();
     };
     try {
       const chosen = context.sessions.choose(choice);

@@ -186,6 +186,7 @@ function maxHoldMsOf(maxHold: Duration): number {
 }
 
 function namesOf(given: string | Iterable<string>): readonly string[] {
+  if (typeof given === "string") return [nameOf(given)];
   const name = typeof given === "object" && given?.[Symbol.iterator] ? [...given] : [given];
   const names = name.map((each) => nameOf(each)).sort();
   must(names.length > 0, "name", "text, or several of them", given);
@@ -214,12 +215,20 @@ function claimAsked({ mode = "exclusive", permits, of }: LockOptions): Claim {
 /** The JSON value of the queue entry, which describes the requester. */
 function entryValue({ label }: LockOptions, claim: Claim, names: readonly string[]): string {
   must(label === undefined || isOfValue(String(label), label), "label", "text", label);
-  return JSON.stringify({
-    host: HOST,
-    pid: process.pid,
-    label: label == null ? undefined : String(label),
-    since: new Date().toISOString(),
-    ...(names.length > 1 && { names }),
-    ...claimFields(claim),
-  });
+  if (label != null || names.length > 1 || claim.kind !== "exclusive") {
+    const text = label == null ? undefined : String(label);
+    return describeRequester(text, { ...(names.length > 1 && { names }), ...claimFields(claim) });
+  }
+  const nowMs = Date.now();
+  if (plainValue.atMs !== nowMs)
+    plainValue = { atMs: nowMs, text: describeRequester(undefined, {}) };
+  return plainValue.text;
+}
+
+/** The value of the last request without a label, which is the same for a whole millisecond. */
+let plainValue = { atMs: Number.NaN, text: "" };
+
+function describeRequester(label: string | undefined, fields: object): string {
+  const since = new Date().toISOString();
+  return JSON.stringify({ host: HOST, pid: process.pid, label, since, ...fields });
 }

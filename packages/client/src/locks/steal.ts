@@ -1,8 +1,8 @@
 import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
-import { type QueueEntry, queuePrefix, releaseLater, STOLEN } from "../ownership/entry.ts";
-import { isEntry } from "../ownership/order.ts";
+import { type QueueEntry, releaseLater, STOLEN } from "../ownership/entry.ts";
+import { isEntry, queuePrefix } from "../ownership/order.ts";
 import { retry } from "../retry.ts";
 
 /** Entries removed in one transaction. Each takes two of its 128 conditions and operations. */

@@ -13,9 +13,15 @@ const LOOK_AFTER_MS = 300;
 const FRAMES_MAX = 200;
 const MARK = "conclave holds ";
 
-/** The lock of each running body, by the name of the function that wraps the body. */
-const working = new Map<string, { readonly context: ClientContext; readonly lock: Hold }>();
-type Wrapper = <Result>(body: Body<Result>, lock: Hold) => Promise<Result>;
+/** A uniquely named function that runs bodies, one at a time. */
+interface Wrapper {
+  readonly name: string;
+  readonly run: <Result>(body: Body<Result>, lock: Hold) => Promise<Result>;
+  /** Null while it is idle. */
+  running: { readonly context: ClientContext; readonly lock: Hold } | null;
+}
+
+const wrappersByName = new Map<string, Wrapper>();
 /** Wrappers are reused, because creating a function with a new name is slow. At most this many are kept. */
 const IDLE_WRAPPERS_MAX = 1_024;
 const idleWrappers: Wrapper[] = [];
@@ -35,20 +41,23 @@ export async function runHeld<Result>(
 ): Promise<Result> {
   const wrapper = idleWrappers.pop() ?? newWrapper(`${MARK}${++count}`);
   const { name } = wrapper;
-  working.set(name, { context, lock });
+  wrapper.running = { context, lock };
   try {
-    if (marks === null) return await wrapper(body, lock);
+    if (marks === null) return await wrapper.run(body, lock);
     return await marks.run([...(marks.getStore() ?? []), name], body, lock);
   } finally {
-    working.delete(name);
+    wrapper.running = null;
     // A name in an async context can outlive its body, so it is not reused.
     if (marks === null && idleWrappers.length < IDLE_WRAPPERS_MAX) idleWrappers.push(wrapper);
+    else wrappersByName.delete(name);
   }
 }
 
 function newWrapper(name: string): Wrapper {
-  const named: Record<string, Wrapper> = { [name]: async (body, lock) => await body(lock) };
-  return named[name]!;
+  const named: Record<string, Wrapper["run"]> = { [name]: async (body, lock) => await body(lock) };
+  const wrapper: Wrapper = { name, run: named[name]!, running: null };
+  wrappersByName.set(name, wrapper);
+  return wrapper;
 }
 
 /**
@@ -73,7 +82,7 @@ export async function awaitedHolds(
   timer?.cancel();
   if (hasSettled) return [];
   const names = marks === null ? functionsOnStack() : (marks.getStore() ?? []);
-  const held = names.flatMap((name) => working.get(name) ?? []);
+  const held = names.flatMap((name) => wrappersByName.get(name)?.running ?? []);
   return held.filter((each) => each.context === context).map(({ lock }) => lock);
 }
 
@@ -102,6 +111,8 @@ interface Held {
 
 /** The reentrant locks of the current async context, innermost last. */
 const heldHere = new AsyncLocalStorage<readonly Held[]>();
+/** Running reentrant bodies. Without any, the storage is disabled, because before Node 24 it slows down every `await`. */
+let reentrantCount = 0;
 
 /**
  * The reentrant lock on all these names that the current task holds, or null.
@@ -134,10 +145,13 @@ export async function runReentrant<Result>(
   body: Body<Result>,
 ): Promise<Result> {
   const held: Held = { context, lock, claim, inside: new Set() };
+  reentrantCount += 1;
   try {
     return await heldHere.run([...(heldHere.getStore() ?? []), held], body, lock);
   } finally {
     while (held.inside.size > 0) await Promise.allSettled(held.inside);
+    reentrantCount -= 1;
+    if (reentrantCount === 0) heldHere.disable();
   }
 }
 

@@ -9,7 +9,6 @@ import {
   entryKey,
   nobodyIn,
   type QueueEntry,
-  queuePrefix,
   sendCreation,
 } from "../ownership/entry.ts";
 import { EntryNonces } from "../ownership/entry-nonces.ts";
@@ -20,6 +19,7 @@ import {
   isEntry,
   obstacles,
   placeOf,
+  queuePrefix,
 } from "../ownership/order.ts";
 import { Backoff, isUncertain } from "../retry.ts";
 import { assertHadSpace } from "../session/full-store.ts";

@@ -1,8 +1,8 @@
 import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op, type RangeResult } from "../kv/op.ts";
-import { type QueueEntry, queuePrefix } from "../ownership/entry.ts";
-import { isEntry } from "../ownership/order.ts";
+import type { QueueEntry } from "../ownership/entry.ts";
+import { isEntry, queuePrefix } from "../ownership/order.ts";
 import { entryFacts, type StandingEntry, standingIn } from "./query.ts";
 
 /** Tasks of the longest circle that is found. Count. Each takes a round trip of its own, if it is of another client. */
@@ -80,6 +80,8 @@ export class WaitGraph {
           if (keys.includes(next)) return pathTo(key, cameFrom);
           const age = this.#ages.get(next);
           if (age === undefined || age > createRevision || cameFrom.has(next)) continue;
+          // Entries that were created by one request have the same age.
+          if (age === createRevision && next > keys[0]!) continue;
           cameFrom.set(next, key);
           further.push(next);
         }

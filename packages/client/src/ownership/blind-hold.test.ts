@@ -22,7 +22,7 @@ async function warningsOf(use: (lock: Hold) => unknown): Promise<readonly string
   grant.reply(Lease.LeaseGrant, { ID, TTL: 9 });
   await settle();
   const header = { revision: 7 };
-  const responses = [{ responsePut: {} }, { responseRange: { header } }];
+  const responses = [{ responseRange: { header } }, { responsePut: {} }];
   caller.takeUnary().reply(KV.Txn, { succeeded: true, header, responses });
 
   const warnings: string[] = [];

@@ -2,9 +2,9 @@ import { byteStringOf } from "@conclave/base";
 import { claimOf, FilterType } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
 import { KeyValue } from "../kv/key-value.ts";
-import { type QueueEntry, queuePrefix } from "./entry.ts";
+import type { QueueEntry } from "./entry.ts";
 import { LocalQueues } from "./local-queue.ts";
-import { isEntry, obstacles, placeOf } from "./order.ts";
+import { isEntry, obstacles, placeOf, queuePrefix } from "./order.ts";
 
 const NO_BYTES = new Uint8Array(0);
 

@@ -3,22 +3,23 @@ import { orAborted } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { allOf, type Comparison, compare } from "../kv/compare.ts";
-import type { KeyValue } from "../kv/key-value.ts";
 import type { Bytes } from "../kv/keys.ts";
-import { type Op, op, type RangeOptions, type RangeResult } from "../kv/op.ts";
+import type { RangeResult } from "../kv/op.ts";
 import { isOutage, isUncertain, retry } from "../retry.ts";
 import { assertHadSpace } from "../session/full-store.ts";
 import type { Session } from "../session/session.ts";
 import { discardEntry, type LeaseRef } from "./cleanup.ts";
 import { EntryNonces } from "./entry-nonces.ts";
+import { type Companion, EntryRequests } from "./entry-requests.ts";
 import type { LocalTurn } from "./local-queue.ts";
 import { LocalQueues } from "./local-queue.ts";
 import {
-  decidingCount,
+  isContenderKey,
   isGrantedJointly,
   isWide,
   obstacles,
   placesBefore,
+  queuePrefix,
   type View,
 } from "./order.ts";
 
@@ -33,6 +34,8 @@ export interface Entering {
   /** Describes the contender. */
   readonly value: Bytes;
   readonly session: Session;
+  /** Put before the lease id in the keys. Default: none. */
+  readonly mark?: string;
   /** Appended to the keys to mark the kind of entry. Default: none. */
   readonly suffix?: string;
   /**
@@ -44,12 +47,6 @@ export interface Entering {
   readonly waitsOutOutages?: boolean;
   /** Keys on leases of their own that are created and deleted with the entry. */
   readonly companions?: readonly Companion[];
-}
-
-export interface Companion {
-  readonly key: string;
-  readonly leaseId: bigint;
-  readonly value: Bytes;
 }
 
 /**
@@ -84,7 +81,7 @@ export interface QueueEntry {
   readonly local: LocalTurn | null;
   /** The task of this client that was directly ahead of it when it was created, if any. */
   readonly ahead: LocalTurn | null;
-  /** The queue as read at creation, if that tells a wide claim what to wait for. */
+  /** The queue as read at creation, if that shows what to wait for. */
   readonly view?: View | undefined;
   /** The value that the entry was created with. */
   readonly value?: Bytes;
@@ -93,8 +90,6 @@ export interface QueueEntry {
 /** Written into the entries of a stolen lock before they are deleted. */
 export const STOLEN = "stolen";
 
-export const queuePrefix = (name: string): string => `${name}/`;
-
 /** Marks the keys of candidates, which can step back during a transfer; a lock request in the same queue cannot. */
 export const CANDIDATE_SUFFIX = "c";
 
@@ -102,8 +97,8 @@ export const CANDIDATE_SUFFIX = "c";
 export const NOTIFYING_SUFFIX = "p";
 
 /** The key of an entry on `leaseId`. */
-export function entryKey(name: string, leaseId: bigint, nonce: string): string {
-  return `${queuePrefix(name)}${leaseId.toString(16)}-${nonce}`;
+export function entryKey(name: string, leaseId: bigint, nonce: string, mark = ""): string {
+  return `${queuePrefix(name)}${mark}${leaseId.toString(16)}-${nonce}`;
 }
 
 /** True while no leased key lies below the name. */
@@ -127,9 +122,8 @@ export async function enterQueue(
   const outages = { signal, retryIf: (error: unknown) => waitsOutOutages && isOutage(error) };
   const leaseId = await retry(runtime, outages, () => session.open({ signal }));
   const nonce = context.shared(EntryNonces).take(session);
-  const keys = names.map((name) => entryKey(name, leaseId, nonce) + suffix);
+  const keys = names.map((name) => entryKey(name, leaseId, nonce, entering.mark) + suffix);
   const companionKeys = (entering.companions ?? []).map(({ key }) => key);
-  const entry = { names, claim, value, keys, companionKeys, session, leaseId, nonce, local };
   const creation: EntryCreation = {
     session,
     keys,
@@ -156,8 +150,28 @@ export async function enterQueue(
   };
   const mayRepeat = (error: unknown): boolean => isUncertain(error) || outages.retryIf(error);
   try {
-    const created = await retry(runtime, { signal, retryIf: mayRepeat }, create);
-    return Object.assign(entry, { wasUncertain: creation.wasUncertain }, created); // Faster than a spread.
+    const { createRevision, wasGranted, ahead, view } = await retry(
+      runtime,
+      { signal, retryIf: mayRepeat },
+      create,
+    );
+    const { wasUncertain } = creation;
+    return {
+      names,
+      claim,
+      value,
+      keys,
+      companionKeys,
+      session,
+      leaseId,
+      nonce,
+      local,
+      createRevision,
+      wasUncertain,
+      wasGranted,
+      ahead,
+      view,
+    };
   } catch (error) {
     const wasSent = local === null || local.key !== "";
     if (!wasSent) context.shared(EntryNonces).giveBack(session, nonce);
@@ -241,51 +255,34 @@ async function createEntry(
   signal: AbortSignal,
 ): Promise<Created | null> {
   const { keys, leaseId, local } = creation;
-  const puts = [
-    ...keys.map((key) => op.put(key, value, { leaseId })),
-    ...companions.map((each) => op.put(each.key, each.value, { leaseId: each.leaseId })),
-  ];
-  const conditions = keys.map((key) => compare({ key }).absent());
-  if (ahead !== null) conditions.push(compare({ key: ahead.key }).exists());
-  // An exclusive claim needs only the entry before it; other claims need the claims of the earlier entries. All of an
-  // entry's own keys may be in one queue: those of `order` and `order/42` are both below `order/`.
-  const ownCount = names.length + companions.length;
-  const reads = names.flatMap((name) =>
-    wantedOf(claim, ownCount).map((wanted) => op.getAll({ prefix: queuePrefix(name) }, wanted)),
-  );
-  const txn = context
-    .txn()
-    .if(...conditions)
-    .then(...(puts as Op<unknown>[]), ...reads)
-    .else(op.get(keys[0]!), ...reads);
+  const entry = { names, claim, value, keys, leaseId, companions };
   local?.send(keys[0]!, context.runtime.clock.nowMs());
-  const { revision, succeeded, results } = await sendCreation(
+  const { revision, isNew, createRevision, queues } = await sendCreation(
     creation,
-    (options) => txn.commit(options),
+    (options) => context.shared(EntryRequests).create(entry, ahead?.key ?? null, options.signal),
     signal,
   );
-  const found = succeeded ? null : (results[0] as KeyValue | null);
-  if (ahead !== null && !succeeded && found === null) return null;
-  const createRevision = found?.createRevision ?? revision;
+  if (createRevision === null) return null;
   // Immediately, because the response for the next task may have arrived with this one.
   local?.stand(createRevision);
-  const ranges = results.slice(-reads.length) as RangeResult[];
-  const queues = isWide(claim) ? [joined(ranges)] : ranges;
-  // The keys of one entry, companions included, share its revision.
-  const older = queues.map(({ items }) =>
-    items.filter((other) => other.createRevision < createRevision),
-  );
-  const wasGranted =
-    claim.kind === "exclusive"
-      ? // If the entry was found by a second attempt, younger entries may hide the older ones.
-        succeeded && older.every(({ length }) => length === 0)
-      : await isGrantedJointly(names, claim, createRevision, queues, (name) =>
-          context.kv.getAll({ prefix: queuePrefix(name) }, { signal }),
-        );
-  const [last] = succeeded && local !== null ? older[0]! : [];
-  const view = isWide(claim) && succeeded ? viewOf(claim, revision, queues[0]!) : undefined;
-  const standsAhead = last === undefined ? null : context.shared(LocalQueues).find(names[0]!, last);
-  return { createRevision, wasGranted, ahead: standsAhead, view };
+  if (claim.kind !== "exclusive") {
+    const read = isWide(claim) ? [joined(queues)] : queues;
+    const wasGranted = await isGrantedJointly(names, claim, createRevision, read, (name) =>
+      context.kv.getAll({ prefix: queuePrefix(name) }, { signal }),
+    );
+    const view = isWide(claim) && isNew ? viewOf(claim, revision, read[0]!) : undefined;
+    return { createRevision, wasGranted, ahead: null, view };
+  }
+  const wasGranted = isNew && queues.every(({ items }) => items.length === 0);
+  if (wasGranted || !isNew || names.length > 1) {
+    return { createRevision, wasGranted, ahead: null, view: undefined };
+  }
+  const { items } = queues[0]!;
+  const previous = local && context.shared(LocalQueues).find(names[0]!, items[0]!);
+  // Only the value tells whether another kind of key is an entry.
+  const isClear = previous === null && items.every(isContenderKey);
+  const view = isClear ? viewOf(claim, revision, queues[0]!) : undefined;
+  return { createRevision, wasGranted, ahead: previous, view };
 }
 
 /** The entries ahead of a new one, if they show what it has to wait for. Keys that are not entries may hide them. */
@@ -293,16 +290,6 @@ function viewOf(claim: Claim, revision: number, queue: RangeResult): View | unde
   const ahead = placesBefore(revision, queue);
   const isTold = obstacles(claim, ahead).length > 0;
   return isTold ? { revision, ahead, isWhole: !queue.more } : undefined;
-}
-
-/** The reads that show whether a claim has to wait and agrees with the others. A shared claim needs the whole queue. */
-function wantedOf(claim: Claim, ownCount: number): readonly RangeOptions[] {
-  const count = decidingCount(claim);
-  if (count === 0) return [{}];
-  const newest = { limit: count + ownCount, sort: { by: "create", order: "descend" } } as const;
-  if (claim.kind === "exclusive") return [{ ...newest, keysOnly: true }];
-  const oldest = { ...newest, sort: { by: "create" } } as const;
-  return isWide(claim) ? [{ ...oldest, limit: 1 + ownCount }, newest] : [oldest];
 }
 
 /** Merges the oldest and the newest entries of a queue. */
@@ -360,16 +347,7 @@ export function releaseLater(
 async function tryToRemove(context: ClientContext, entry: QueueEntry): Promise<ReleaseResult> {
   const { session, nonce, wasUncertain } = entry;
   const { signal } = session;
-  const deletes = [...entry.keys, ...entry.companionKeys].map((key) => op.delete(key));
-  // If one of several keys is gone, the others must still be deleted.
-  const rest = deletes.length > 1 ? deletes : [];
-  const remove = () =>
-    context
-      .txn()
-      .if(...entryGuards(entry))
-      .then(...deletes)
-      .else(...rest)
-      .commit({ signal });
+  const remove = () => context.shared(EntryRequests).delete(entry, signal);
   let wasRepeated = false;
   try {
     const { succeeded } = await remove().catch((error: unknown) => {

@@ -40,15 +40,10 @@ async function grantLease({ caller }: Rig): Promise<void> {
 /** Answers the transaction that enters the queue: the entry is the oldest, at revision FENCE. */
 async function answerEntered({ caller }: Rig): Promise<void> {
   const txn = caller.takeUnary();
-  const [put] = txn.request(KV.Txn).success;
-  const own = { key: put!.requestPut!.key, createRevision: FENCE, modRevision: FENCE };
   const response: TxnResponseInit = {
     succeeded: true,
     header: { revision: FENCE },
-    responses: [
-      { responsePut: {} },
-      { responseRange: { kvs: [own], count: 1, header: { revision: FENCE } } },
-    ],
+    responses: [{ responseRange: {} }, { responsePut: {} }],
   };
   txn.reply(KV.Txn, response);
   await settle();

@@ -166,12 +166,12 @@ export class Hold implements AsyncDisposable {
    */
   get signal(): AbortSignal {
     this.#isObserved = true;
-    return this.ending;
+    return this.#stopped.signal;
   }
 
   /** {@link signal} for internal use: reading it does not suppress the development warning. @internal */
   get ending(): AbortSignal {
-    return this.#stopped.signal;
+    return this.#stopped.internalSignal;
   }
 
   /**

@@ -296,7 +296,7 @@ export class LocalTurn {
   }
 
   #tell(): void {
-    for (const look of [...this.#waiting]) look();
+    if (this.#waiting.length > 0) for (const look of [...this.#waiting]) look();
   }
 
   #until(isSo: () => boolean, signal: AbortSignal | undefined): Promise<void> {

@@ -4,6 +4,8 @@ import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import type { RangeResult } from "../kv/op.ts";
 
+export const queuePrefix = (name: string): string => `${name}/`;
+
 /** An entry as other contenders see it. */
 export interface Place {
   /** Without the namespace. The key of another client need not be text. */
@@ -48,6 +50,8 @@ export function obstacles(claim: Claim, ahead: readonly Place[]): readonly Place
   return from === -1 ? [] : ahead.slice(from);
 }
 
+/** An exclusive claim with at most this many entries before it watches the whole queue, and needs no read to take over. */
+export const FRONT_MAX = 4;
 /** Keys that a waiter watches one by one. Count. */
 export const WATCHED_MAX = 8;
 /** The number of waiters at the front that watch the whole queue, if more than {@link WATCHED_MAX} keys could free a permit. */
@@ -59,11 +63,11 @@ export function isWide(claim: Claim): boolean {
 }
 
 /**
- * How many earlier entries prove that a claim has to wait, whatever they claim; 0 if all are needed. For a wide claim they
- * also show whether it is near the front.
+ * How many earlier entries prove that a claim has to wait, whatever they claim; 0 if all are needed. For an exclusive or a wide
+ * claim they also show whether it is near the front.
  */
 export function decidingCount(claim: Claim): number {
-  if (claim.kind === "exclusive") return 1;
+  if (claim.kind === "exclusive") return FRONT_MAX;
   if (claim.kind === "shared") return 0;
   return isWide(claim) ? claim.of + NEXT_MAX : claim.of - claim.permits + 1;
 }

@@ -6,8 +6,8 @@ import { textOf } from "../kv/keys.ts";
 import { op } from "../kv/op.ts";
 import { retry } from "../retry.ts";
 import { onFirst, untilEvent } from "../watch/until-event.ts";
-import { NOTIFYING_SUFFIX, type QueueEntry, queuePrefix } from "./entry.ts";
-import { NEXT_MAX, obstacles, type Place, type View, waitersIn } from "./order.ts";
+import { NOTIFYING_SUFFIX, type QueueEntry } from "./entry.ts";
+import { NEXT_MAX, obstacles, type Place, queuePrefix, type View, waitersIn } from "./order.ts";
 
 /**
  * Waits for permits of a large semaphore. Any holder may free one, so the first {@link NEXT_MAX} waiters watch the whole

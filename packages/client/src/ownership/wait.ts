@@ -5,15 +5,18 @@ import type { KeyValue } from "../kv/key-value.ts";
 import { op, type RangeResult } from "../kv/op.ts";
 import { retry } from "../retry.ts";
 import { onFirst, untilEvent } from "../watch/until-event.ts";
-import { type LossCode, type QueueEntry, queuePrefix, releaseLater } from "./entry.ts";
+import { type LossCode, type QueueEntry, releaseLater } from "./entry.ts";
+import { FrontWatches } from "./front-watch.ts";
 import {
   decidingCount,
   disagreement,
   disagreementError,
+  FRONT_MAX,
   isEntry,
   isWide,
   obstacles,
   placeOf,
+  queuePrefix,
   type View,
   WATCHED_MAX,
 } from "./order.ts";
@@ -26,11 +29,11 @@ import { notifyGranted, untilPermits } from "./permits-wait.ts";
 const UNVERIFIED_MAX_MS = 50;
 
 /**
- * Waits until the entry is granted in all of its queues, and confirms it with a linearizable read of its keys: a waiter
- * whose own key is gone must not become the holder (failure mode 4). An entry directly behind another task of this client is
- * granted when that task releases, and needs the read only if it is older than {@link UNVERIFIED_MAX_MS}. After any failure the
- * entry is gone, or will be deleted.
- * @returns the revision of that read, or of the creation
+ * Waits until the entry is granted in all of its queues. A waiter whose own key is gone must not become the holder (failure mode
+ * 4), so the grant is confirmed by a linearizable read, or by a watch that includes that key. An entry directly behind another
+ * task of this client is granted when that task releases, and needs the read only if it is older than
+ * {@link UNVERIFIED_MAX_MS}. After any failure the entry is gone, or will be deleted.
+ * @returns the revision that proves the grant
  * @throws LockLostError if the entry is gone; the signal's reason
  */
 export async function waitUntilGranted(
@@ -76,7 +79,16 @@ async function waitInQueue(
     if (inTheWay.length === 0) return revision;
     // No entry after the last obstacle blocks a claim without permits, so the next read can start there.
     if (entry.claim.kind !== "permits") newest = inTheWay[0]!.createRevision;
-    if (inTheWay.length > WATCHED_MAX) {
+    if (entry.claim.kind === "exclusive" && view.isWhole && ahead.length <= FRONT_MAX) {
+      const watches = context.shared(FrontWatches);
+      const grantRevision = await watches.untilFirst(
+        entry.names[at]!,
+        entry.keys[at]!,
+        view,
+        signal,
+      );
+      if (grantRevision !== null) return grantRevision;
+    } else if (inTheWay.length > WATCHED_MAX) {
       const hasRoom = await untilPermits(context, entry, view, signal);
       if (hasRoom) return await findAllKeys(context, entry, code, signal);
     } else {

@@ -1,7 +1,7 @@
 /** Process warnings about two common mistakes with holds. Each is emitted once per process. */
 import { type Bytes, textOf } from "../kv/keys.ts";
 import type { Op } from "../kv/op.ts";
-import { queuePrefix } from "./entry.ts";
+import { queuePrefix } from "./order.ts";
 
 const warned = { blindHold: false, keyBelowName: false };
 

@@ -43,7 +43,7 @@ export class WorkerRegistration implements LedgerOwner, AsyncDisposable {
 
   /** Aborts before another worker can get the jobs of this registration. */
   get lost(): AbortSignal {
-    return this.#lost.signal;
+    return this.#lost.internalSignal;
   }
 
   /** @throws ConclaveError */

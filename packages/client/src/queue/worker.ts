@@ -193,7 +193,7 @@ export class WorkerLoop<T> {
       deadlineMs = Number.POSITIVE_INFINITY;
       timer.cancel();
     };
-    return { signal: source.signal, cancel };
+    return { signal: source.internalSignal, cancel };
   }
 
   #resultOfError(

@@ -81,7 +81,7 @@ export class Session implements AsyncDisposable {
     this.#parts = parts;
     this.#terms = terms;
     this.#renewalTimes = new RenewalTimes(terms.marginMs);
-    keepListening(this.#lost.signal);
+    keepListening(this.#lost.internalSignal);
   }
 
   /** What it asks the server for, ms. @internal */
@@ -111,7 +111,7 @@ export class Session implements AsyncDisposable {
 
   /** Aborts with a {@link SessionLostError} when the session is lost. */
   get signal(): AbortSignal {
-    return this.#lost.signal;
+    return this.#lost.internalSignal;
   }
 
   /** How long the lease is still proven alive, ms; 0 if it is not. Compares clocks at the moment of the call. */

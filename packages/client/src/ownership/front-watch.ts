@@ -1,0 +1,171 @@
+/** How a waiter near the front of a queue learns of its grant from events alone, without another read. */
+import { type ByteString, byteStringOf, type Timer } from "@conclave/base";
+import { FilterType, type Event as WireEvent } from "@conclave/wire";
+import type { ClientContext } from "../context.ts";
+import type { ConclaveError } from "../errors.ts";
+import { bytesToSend } from "../kv/keys.ts";
+import type { Subscription } from "../watch/subscription.ts";
+import { untilEvent } from "../watch/until-event.ts";
+import { queuePrefix, type View } from "./order.ts";
+
+/** A watch without waiters is kept for the next one, for one to two times this long, ms. */
+const LINGER_MS = 100;
+/** Deletions that a watch remembers for the next waiter. A watch that receives this many without a waiter is closed. */
+const RECENT_MAX = 16;
+
+interface Deletion {
+  readonly key: ByteString;
+  readonly revision: number;
+}
+
+interface Waiter {
+  readonly ownKey: ByteString;
+  /** The keys before its own that have not been deleted yet. */
+  readonly ahead: Set<ByteString>;
+  /** At which `ahead` was read. */
+  readonly revision: number;
+  readonly onOver: (grantRevision: number | null) => void;
+  readonly onFailed: (error: ConclaveError) => void;
+}
+
+/** The watches of one client, by name. */
+export class FrontWatches {
+  readonly #context: ClientContext;
+  readonly #watches = new Map<string, FrontWatch>();
+
+  constructor(context: ClientContext) {
+    this.#context = context;
+  }
+
+  /**
+   * Waits until all keys of `view` are deleted. Requires: `view` is whole, and `ownKey` existed at its revision.
+   * @returns the revision at which `ownKey` became the first; null if it was deleted too, or events were compacted away
+   * @throws the signal's reason, or the error of the watch
+   */
+  async untilFirst(
+    name: string,
+    ownKey: string,
+    { revision, ahead }: View,
+    signal: AbortSignal,
+  ): Promise<number | null> {
+    let grantRevision: number | null = null;
+    await untilEvent(signal, (resolve, onFailed) => [
+      this.#watchAfter(name, revision).add({
+        ownKey: byteStringOf(bytesToSend(ownKey)),
+        ahead: new Set(ahead.map(({ key }) => key)),
+        revision,
+        onOver: (at) => {
+          grantRevision = at;
+          resolve();
+        },
+        onFailed,
+      }),
+    ]);
+    return grantRevision;
+  }
+
+  #watchAfter(name: string, revision: number): FrontWatch {
+    const known = this.#watches.get(name);
+    if (known !== undefined && known.completeAfter <= revision) return known;
+    const watch: FrontWatch = new FrontWatch(this.#context, name, revision, () => {
+      if (this.#watches.get(name) === watch) this.#watches.delete(name);
+    });
+    this.#watches.set(name, watch);
+    return watch;
+  }
+}
+
+/**
+ * Watches all deletions in one queue. It must be a single watch, because only that orders the deletion of a waiter's own key
+ * against those of the keys before it (failure mode 4).
+ */
+class FrontWatch {
+  /** Every deletion after this revision is remembered, or has yet to arrive. */
+  completeAfter: number;
+  readonly #context: ClientContext;
+  readonly #subscription: Subscription;
+  readonly #onClosed: () => void;
+  readonly #waiters = new Set<Waiter>();
+  /** The oldest first. */
+  readonly #recent: Deletion[] = [];
+  #unneededCount = 0;
+  #wasUsed = false;
+  #timer: Timer | null = null;
+
+  constructor(context: ClientContext, name: string, revision: number, onClosed: () => void) {
+    this.completeAfter = revision;
+    this.#context = context;
+    this.#onClosed = onClosed;
+    const queue = context.namespace.rangeOf({ prefix: queuePrefix(name) });
+    this.#subscription = context.hub.open(
+      { ...queue, startRevision: revision + 1, filters: [FilterType.NOPUT] },
+      {
+        onEvents: (events) => this.#onEvents(events),
+        onFailed: (error) => {
+          this.#close();
+          for (const waiter of this.#waiters) waiter.onFailed(error);
+        },
+      },
+    );
+  }
+
+  add(waiter: Waiter): { close(): void } {
+    this.#waiters.add(waiter);
+    this.#wasUsed = true;
+    this.#unneededCount = 0;
+    notify(waiter, this.#recent);
+    return {
+      close: () => {
+        this.#waiters.delete(waiter);
+        // A waiter that gave up is unlikely to return.
+        if (this.#waiters.size === 0 && waiter.ahead.size > 0) this.#close();
+        else this.#linger();
+      },
+    };
+  }
+
+  #onEvents(events: readonly WireEvent[]): void {
+    const { namespace } = this.#context;
+    const deletions = events.map(({ kv }) => ({
+      key: byteStringOf(namespace.strip(kv!.key)),
+      revision: kv!.modRevision,
+    }));
+    for (const deletion of deletions) {
+      this.#recent.push(deletion);
+      if (this.#recent.length <= RECENT_MAX) continue;
+      this.completeAfter = this.#recent.shift()!.revision;
+    }
+    if (this.#waiters.size === 0) this.#unneededCount += deletions.length;
+    if (this.#unneededCount >= RECENT_MAX) this.#close();
+    for (const waiter of this.#waiters) notify(waiter, deletions);
+  }
+
+  #linger(): void {
+    if (this.#timer !== null || this.#waiters.size > 0 || this.#subscription.isClosed) return;
+    this.#wasUsed = false;
+    this.#timer = this.#context.runtime.clock.setTimer(LINGER_MS, () => {
+      this.#timer = null;
+      if (this.#wasUsed) this.#linger();
+      else this.#close();
+    });
+  }
+
+  #close(): void {
+    this.#timer?.cancel();
+    this.#subscription.close();
+    this.#onClosed();
+  }
+}
+
+/** Requires: `deletions` end with a whole revision. */
+function notify(waiter: Waiter, deletions: readonly Deletion[]): void {
+  let grantRevision: number | null = null;
+  let isOwnDeleted = false;
+  for (const { key, revision } of deletions) {
+    if (revision <= waiter.revision) continue;
+    isOwnDeleted ||= key === waiter.ownKey;
+    if (waiter.ahead.delete(key) && waiter.ahead.size === 0) grantRevision = revision;
+  }
+  if (isOwnDeleted) waiter.onOver(null);
+  else if (grantRevision !== null) waiter.onOver(grantRevision);
+}
