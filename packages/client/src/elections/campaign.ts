@@ -17,9 +17,10 @@ import {
   type ElectionValue,
   electionBytes,
 } from "./leader.ts";
+import { priorityMark } from "./priority.ts";
 import { Term, transferMark } from "./term.ts";
 
-type Candidacy = CampaignOptions & { readonly value: ElectionValue };
+type Candidacy = CampaignOptions & { readonly value: ElectionValue; readonly priority: number };
 
 /**
  * Campaigns until elected.
@@ -52,7 +53,8 @@ async function campaignOnce(
   try {
     acquisition.bindTo(session);
     const { signal } = acquisition;
-    const kind = { claim: EXCLUSIVE, suffix: CANDIDATE_SUFFIX };
+    const mark = priorityMark(options.priority);
+    const kind = { claim: EXCLUSIVE, mark, suffix: CANDIDATE_SUFFIX };
     const entering = { names: [name], ...kind, value: electionBytes(value), session };
     let entry = await enterQueue(context, entering, signal);
     let revision = entry.createRevision;

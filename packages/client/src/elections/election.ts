@@ -7,6 +7,7 @@ import type { LeadOptions } from "./lead.ts";
 import { lead } from "./lead.ts";
 import type { CampaignOptions, ElectionValue, Leader, ResumeOptions } from "./leader.ts";
 import { observeLeader, readCandidates, readFirst } from "./observe.ts";
+import { checkedPriority } from "./priority.ts";
 import { resumeTerm } from "./resume.ts";
 import type { Term } from "./term.ts";
 
@@ -14,6 +15,11 @@ import type { Term } from "./term.ts";
 export interface ElectionOptions {
   /** The value that observers see while this candidate leads. Default: an empty string. */
   readonly value?: ElectionValue;
+  /**
+   * A whole number from 0 to 999. A leader that runs {@link Election.lead} stops its body and transfers the leadership when a
+   * candidate with a higher priority joins. Default 0.
+   */
+  readonly priority?: number;
 }
 
 /**
@@ -32,13 +38,15 @@ export class Election {
   readonly name: string;
   readonly #context: ClientContext;
   readonly #value: ElectionValue;
+  readonly #priority: number;
 
   /** @internal */
   constructor(context: ClientContext, name: string, options: ElectionOptions) {
     this.name = nameOf(name);
-    checkOptions(options, { value: 0 } satisfies Rules<ElectionOptions>);
+    checkOptions(options, { value: 0, priority: 0 } satisfies Rules<ElectionOptions>);
     this.#context = context;
     this.#value = options.value ?? "";
+    this.#priority = checkedPriority(options.priority ?? 0);
   }
 
   /**
@@ -47,7 +55,8 @@ export class Election {
    *   `timeout` and the candidate loses its place together with its session: pass `FOREVER`, or use {@link lead}
    */
   async campaign(options: CampaignOptions = {}): Promise<Term> {
-    return campaign(this.#context, this.name, { ...options, value: options.value ?? this.#value });
+    const value = options.value ?? this.#value;
+    return campaign(this.#context, this.name, { ...options, value, priority: this.#priority });
   }
 
   /**
@@ -80,7 +89,8 @@ export class Election {
   async lead(body: (term: Term) => void | Promise<void>, options: LeadOptions = {}): Promise<void> {
     this.#context.sessions.assertOpen();
     must(typeof body === "function", "body", "a function", body);
-    return lead(this.#context, this.name, this.#value, body, options);
+    const candidate = { value: this.#value, priority: this.#priority };
+    return lead(this.#context, this.name, candidate, body, options);
   }
 
   /**

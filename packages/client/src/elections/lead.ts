@@ -9,6 +9,7 @@ import type { Runtime } from "../runtime.ts";
 import { ErrorReporter, type Supervision, supervise } from "../supervisor.ts";
 import { campaign } from "./campaign.ts";
 import type { ElectionValue } from "./leader.ts";
+import { Preemption } from "./preemption.ts";
 import type { Term } from "./term.ts";
 
 /**
@@ -71,7 +72,7 @@ type Body = (term: Term) => void | Promise<void>;
 export async function lead(
   context: ClientContext,
   name: string,
-  value: ElectionValue,
+  candidate: { readonly value: ElectionValue; readonly priority: number },
   body: Body,
   options: LeadOptions,
 ): Promise<void> {
@@ -98,11 +99,13 @@ export async function lead(
   };
   await supervise(context, supervision, async () => {
     afterBody = null;
-    const term = await campaign(context, name, { value, ...(signal && { signal }) }, () => {
+    const term = await campaign(context, name, { ...candidate, ...(signal && { signal }) }, () => {
       hasStarted = true;
     });
     if (signal) term.endWith(signal);
-    await runTerm(term, context.runtime, body, options, (error) => {
+    const preemption = new Preemption(context, term);
+    await preemption.start(warnings);
+    await runTerm(term, context.runtime, body, options, preemption, (error) => {
       afterBody = "throw"; // In case onError itself throws.
       afterBody = afterError(error, options);
     });
@@ -119,6 +122,7 @@ async function runTerm(
   runtime: Runtime,
   body: Body,
   options: LeadOptions,
+  preemption: Preemption,
   onFailed: (error: unknown) => void,
 ): Promise<void> {
   let overrun: Timer | null = null;
@@ -139,6 +143,7 @@ async function runTerm(
   } finally {
     stopWatching();
     (overrun as Timer | null)?.cancel();
+    await preemption.handOver();
     await term.resign();
   }
 }

@@ -6,6 +6,7 @@ import { CALL_RULES, type Duration } from "../limits.ts";
 import { Fence } from "../ownership/fence.ts";
 import { printed } from "../printed.ts";
 import type { Session } from "../session/session.ts";
+import { priorityOfKey } from "./priority.ts";
 
 /**
  * A leader or a candidate, as observers see it.
@@ -38,6 +39,11 @@ export class Leader {
     this.fence = new Fence(kv.createRevision);
     this.key = kv.keyText;
     this.text = kv.text;
+  }
+
+  /** The `priority` that it campaigned with; 0 if none. */
+  get priority(): number {
+    return priorityOfKey(this.key);
   }
 
   /** The value parsed as JSON. @throws SyntaxError if it is not JSON */
@@ -92,7 +98,11 @@ export interface CampaignOptions {
   readonly session?: "shared" | "own" | Session;
 }
 
-export const CAMPAIGN_RULES: Rules<CampaignOptions> = { ...CALL_RULES, value: 0, session: 0 };
+export const CAMPAIGN_RULES: Rules<CampaignOptions> = {
+  ...CALL_RULES,
+  value: 0,
+  session: 0,
+};
 
 /** What {@link Election.resume} takes besides the token. */
 export type ResumeOptions = Omit<CampaignOptions, "value">;

@@ -1,0 +1,66 @@
+/**
+ * Priorities in an election. The queue keeps its order, so that all etcd clients agree on the leader: a leader that finds a
+ * candidate with a higher priority transfers the term to it. The priority is part of the key, `<name>/0<three digits><lease>-…`.
+ * Lease ids have no leading zero, so the candidates above any priority are one range of keys.
+ */
+import { FilterType } from "@conclave/wire";
+import { mustCount } from "../arguments.ts";
+import type { ClientContext } from "../context.ts";
+import type { KeyValue } from "../kv/key-value.ts";
+import { queuePrefix } from "../ownership/order.ts";
+import { retry } from "../retry.ts";
+import { untilEvent } from "../watch/until-event.ts";
+
+export const PRIORITY_MAX = 999;
+const PRIORITIZED = /\/0(\d{3})[0-9a-f]+-[0-9a-f]{16}c$/;
+
+/** @throws TypeError, RangeError */
+export function checkedPriority(priority: number): number {
+  const isValid = Number.isInteger(priority) && priority >= 0 && priority <= PRIORITY_MAX;
+  mustCount(isValid, "priority", `a whole number from 0 to ${PRIORITY_MAX}`, priority);
+  return priority;
+}
+
+/** What precedes the lease id in the key of a candidate. */
+export function priorityMark(priority: number): string {
+  return priority === 0 ? "" : `${priority}`.padStart(4, "0");
+}
+
+export function priorityOfKey(key: string): number {
+  return Number(PRIORITIZED.exec(key)?.[1] ?? 0);
+}
+
+const rangeAbove = (name: string, priority: number) => ({
+  from: queuePrefix(name) + priorityMark(priority + 1),
+  to: `${queuePrefix(name)}1`,
+});
+
+/** The oldest candidate of the highest priority above `priority`, if any, and the revision of the read. @throws ConclaveError */
+export async function readPreferred(
+  { kv, runtime }: ClientContext,
+  name: string,
+  priority: number,
+  signal: AbortSignal,
+): Promise<{ readonly key: string | null; readonly revision: number }> {
+  const { items, revision } = await retry(runtime, { signal }, () =>
+    kv.getAll(rangeAbove(name, priority), { keysOnly: true, signal }),
+  );
+  const rankOf = ({ keyText }: KeyValue): number =>
+    keyText.lastIndexOf("/") === name.length ? priorityOfKey(keyText) : 0;
+  const [best] = items
+    .filter((item) => rankOf(item) > priority)
+    .sort((a, b) => rankOf(b) - rankOf(a) || a.createRevision - b.createRevision);
+  return { key: best?.keyText ?? null, revision };
+}
+
+/** Resolves when a candidate above `priority` may have joined after `revision`. @throws the signal's reason; ConclaveError */
+export function untilPreferredJoins(
+  { hub, namespace }: ClientContext,
+  name: string,
+  { priority, revision }: { readonly priority: number; readonly revision: number },
+  signal: AbortSignal,
+): Promise<void> {
+  const range = namespace.rangeOf(rangeAbove(name, priority));
+  const spec = { ...range, startRevision: revision + 1, filters: [FilterType.NODELETE] };
+  return untilEvent(signal, (onEvents, onFailed) => [hub.open(spec, { onEvents, onFailed })]);
+}

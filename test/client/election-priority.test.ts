@@ -1,0 +1,83 @@
+import type { Client, Term } from "@conclave/client";
+import { expect, test } from "vitest";
+import { describeEachServer } from "../support/each-server.ts";
+import { eventually } from "../support/eventually.ts";
+import { clientsOf } from "./client-support.ts";
+
+describeEachServer(
+  "priorities in an election",
+  (server) => {
+    const clients = clientsOf(server);
+    const candidates = (client: Client, count: number) =>
+      eventually(async () => expect(await client.election("e").candidates()).toHaveLength(count));
+
+    /** Leads until stopped, and logs the start and the end of each body. */
+    function lead(client: Client, log: string[], value: string, priority = 0) {
+      const stop = new AbortController();
+      const body = async (term: Term) => {
+        log.push(`+${value}`);
+        await term.until();
+        await term.kv.put("state", value); // The term is still valid.
+        log.push(`-${value}`);
+      };
+      const done = client.election("e", { value, priority }).lead(body, { signal: stop.signal });
+      return () => {
+        stop.abort();
+        return done;
+      };
+    }
+
+    test("a preferred candidate takes over after the leader's body has ended, ahead of 45 others", async () => {
+      const [client, log] = [await clients.connect(), [] as string[]];
+      const stops = [lead(client, log, "first")];
+      await eventually(() => expect(log).toEqual(["+first"]));
+      for (let at = 0; at < 45; at++) stops.push(lead(client, log, "other"));
+      await candidates(client, 46);
+      const stopPreferred = lead(await clients.connect(), log, "preferred", 5);
+      await eventually(() => expect(log).toEqual(["+first", "-first", "+preferred"]));
+      await candidates(client, 47);
+      // Other etcd clients take the oldest key for the leader.
+      const { items } = await client.kv.getAll("e/", { sort: { by: "create" }, limit: 1 });
+      expect(items[0]?.text).toBe("preferred");
+      expect((await client.election("e").leader())?.priority).toBe(5);
+      await Promise.all(stops.map((stop) => stop()));
+      await stopPreferred();
+    });
+
+    test("equal priorities do not take over, and the highest that waits is the next to run", async () => {
+      const [client, log] = [await clients.connect(), [] as string[]];
+      const stops = [];
+      for (const [at, priority] of [9, 0, 3, 9, 9].entries()) {
+        stops.push(lead(client, log, `${at}`, priority));
+        await candidates(client, at + 1);
+      }
+      await eventually(() => expect(log).toEqual(["+0"]));
+      await stops[0]!();
+      await eventually(() => expect(log).toEqual(["+0", "-0", "+3"]));
+      await Promise.all(stops.map((stop) => stop()));
+    });
+
+    test("the leader continues while a candidate of another client is before the preferred one", async () => {
+      const [client, log] = [await clients.connect(), [] as string[]];
+      const stopFirst = lead(client, log, "first");
+      await eventually(() => expect(log).toEqual(["+first"]));
+      const leaseId = await client.session.open();
+      await client.kv.put(`e/${leaseId.toString(16)}`, "go", { leaseId });
+      const stopPreferred = lead(client, log, "preferred", 1);
+      await candidates(client, 3);
+      await client.kv.put("later", "");
+      expect(log).toEqual(["+first"]);
+      await client.kv.delete(`e/${leaseId.toString(16)}`);
+      await expect.poll(() => log, { timeout: 20_000 }).toEqual(["+first", "-first", "+preferred"]);
+      await Promise.all([stopFirst(), stopPreferred()]);
+    });
+
+    test("a priority outside 0 to 999 is refused", async () => {
+      const client = await clients.connect();
+      for (const priority of [-1, 1.5, 1_000]) {
+        expect(() => client.election("e", { priority })).toThrow(/priority must be .* 0 to 999/);
+      }
+    });
+  },
+  { sizes: [1] },
+);
