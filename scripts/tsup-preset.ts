@@ -1,4 +1,6 @@
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { type Plugin, transform } from "esbuild";
 import type { Options } from "tsup";
 import { scriptModules } from "./script-modules.ts";
 import { packages, sources } from "./sources.mjs";
@@ -34,6 +36,20 @@ const PROGRAM_START = `#!/usr/bin/env sh
 const programStart: NonNullable<Options["plugins"]>[number] = {
   name: "program-start",
   renderChunk: (code) => ({ code: code.replace(/^#!.*\n/, () => PROGRAM_START) }),
+};
+
+/**
+ * tsup converts chunks to CommonJS with Sucrase, which writes invalid code for a class that has both fields and `super(), …` in its
+ * constructor, as jose's errors do. This plugin removes the field syntax first.
+ */
+const joseWithoutClassFields: Plugin = {
+  name: "jose-without-class-fields",
+  setup({ onLoad }) {
+    onLoad({ filter: /node_modules[\\/]jose[\\/].*errors\.js$/ }, async ({ path }) => {
+      const supported = { "class-field": false, "class-static-field": false };
+      return { contents: (await transform(await readFile(path), { supported })).code };
+    });
+  },
 };
 
 export interface PublishedPackage {
@@ -94,6 +110,7 @@ export function published(options: PublishedPackage): Options[] {
       format: ["cjs"],
       define: { "import.meta.url": "__filename" }, // used only for `createRequire`, which accepts both
       entry: mapValues(entries, sourceOf),
+      esbuildPlugins: [scriptModules, joseWithoutClassFields],
       noExternal: [...bundled.map(([name]) => name), ...bundledForRequire],
     },
     // `npm start` runs the code and has no use for declarations.

@@ -86,10 +86,9 @@ interface Block {
 
 const BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----[\s\S]+?-----END \1-----/g;
 
-/** Undoes Windows line endings, YAML indentation, and the escaped newlines of environment variables. */
+/** Undoes CR line endings, YAML indentation, and the escaped newlines of environment variables. */
 function textOf(bytes: Buffer): string {
   return decodeText(bytes)
-    .replaceAll(/\\r|\r/g, "")
-    .replaceAll("\\n", "\n")
+    .replaceAll(/(\\r|\r){0,2}(\\n|\n)|\\r|\r/g, "\n")
     .replaceAll(/^[ \t]+|[ \t]+$/gm, "");
 }

@@ -57,6 +57,7 @@ test.each<{ how: string; contents: () => Contents }>([
     how: "in UTF-16BE",
     contents: () => ({ key: utf16(own.key).swap16() }),
   },
+  { how: "with CR line endings", contents: () => ({ key: own.key.replaceAll("\n", "\r") }) },
   { how: "indented", contents: () => ({ key: own.key.replaceAll(/^/gm, "    ") }) },
   { how: "in one line", contents: () => ({ key: own.key.replaceAll("\n", "\\n") }) },
   { how: "from swapped files", contents: () => ({ cert: own.key, key: own.cert }) },
