@@ -94,7 +94,6 @@ export class Passwords {
 
   #start(): Worker {
     const thread = new Worker(script, { eval: true, name: "conclave-passwords", execArgv: [] });
-    thread.unref();
     thread.on("message", ({ id, result }: PasswordResponse) => {
       this.#pending.get(id)?.resolve(result);
       this.#pending.delete(id);
@@ -107,6 +106,7 @@ export class Passwords {
       this.#pending.clear();
       for (const { reject } of waiting) reject(new EtcdFailure(EtcdErrors.tooManyRequests));
     });
+    thread.unref(); // must follow the message listener, which would keep the process alive again
     return thread;
   }
 
