@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readFile, rename, rm, rmdir } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rename, rm, rmdir, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { systemClock } from "@conclave/base";
@@ -47,6 +47,19 @@ test("the audit log goes on in a new file after its file was moved", async () =>
   expect(await usersIn(path)).toEqual(["after"]);
   expect(await usersIn(`${path}.1`)).toEqual(["before"]);
 });
+
+test.each(['{"time":"20', '{"user":"before"}\n'])(
+  "the first entry after %j has a line of its own",
+  async (end) => {
+    const path = join(await directoryForTest(), "audit.log");
+    await writeFile(path, end);
+    const log = await AuditLog.open(path, systemClock(), silentLogger);
+    log.write(entryOf("after"));
+    await log.close();
+    const [before, after = "", ...rest] = (await readFile(path, "utf8")).split("\n");
+    expect([before, JSON.parse(after).user, rest]).toEqual([end.trim(), "after", [""]]);
+  },
+);
 
 test("lines wait while the audit log cannot be written", async () => {
   const path = join(await directoryForTest(), "audit.log");

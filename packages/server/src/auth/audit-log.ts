@@ -1,4 +1,4 @@
-import { open } from "node:fs/promises";
+import { open, stat } from "node:fs/promises";
 import type { Clock } from "@conclave/base";
 import { ConfigError } from "../config/values.ts";
 import type { Logger } from "../observe/logger.ts";
@@ -7,6 +7,7 @@ import type { Logger } from "../observe/logger.ts";
 const WAITING_MAX = 64 * 1024 * 1024;
 /** Between two attempts while the file cannot be written. Milliseconds. */
 const RETRY_MS = 1_000;
+const NEWLINE = 0x0a;
 
 /** Who did what, or was refused. Never a value, a password or a token. */
 export interface AuditEntry {
@@ -40,6 +41,8 @@ export class AuditLog {
   #leftOut = 0;
   #writing: Promise<void> | null = null;
   #isFailing = false;
+  /** A full disk cuts a line short, in this process or in an earlier one. */
+  #mayEndInCutLine = true;
   #isClosed = false;
   #retry: () => void = () => {};
 
@@ -111,14 +114,19 @@ export class AuditLog {
     this.#writing = null;
   }
 
-  /** Writes the batch. After a failure the rest of it is left. */
+  /** Writes the batch. After a failure, the batch begins with the first line that was not written completely. */
   async #append(): Promise<void> {
     const file = await open(this.#path, "a", 0o600);
+    const batch = this.#batch;
     try {
-      while (this.#batch.length > 0) {
-        const { bytesWritten } = await file.write(this.#batch);
-        this.#batch = this.#batch.subarray(bytesWritten);
+      if (batch.length === 0) return;
+      if (this.#mayEndInCutLine && (await endsInCutLine(this.#path))) await file.write("\n");
+      this.#mayEndInCutLine = true;
+      for (let done = 0; done < batch.length; ) {
+        done += (await file.write(batch, done)).bytesWritten;
+        this.#batch = batch.subarray(batch.subarray(0, done).lastIndexOf(NEWLINE) + 1);
       }
+      this.#mayEndInCutLine = false;
     } finally {
       await file.close();
     }
@@ -133,5 +141,18 @@ export class AuditLog {
         resolve();
       };
     });
+  }
+}
+
+/** False for a pipe or a device, and for a file that this process may only write. */
+async function endsInCutLine(path: string): Promise<boolean> {
+  const { size } = await stat(path);
+  const file = size === 0 ? null : await open(path, "r").catch(() => null);
+  if (file === null) return false;
+  try {
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(1), 0, 1, size - 1);
+    return bytesRead === 1 && buffer[0] !== NEWLINE;
+  } finally {
+    await file.close();
   }
 }
