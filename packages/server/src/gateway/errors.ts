@@ -82,8 +82,11 @@ export function streamErrorText(code: StatusCode, message: string): string {
   return `${JSON.stringify({ error })}\n`;
 }
 
+/** RFC 7617 requires the realm, and some clients send no password without it. */
+const CHALLENGE = 'Basic realm="conclave", charset="UTF-8"';
+
 export function headersOfError(code: StatusCode, headers: Headers): Headers {
-  return code === Status.UNAUTHENTICATED ? [...headers, ["www-authenticate", "Basic"]] : headers;
+  return code === Status.UNAUTHENTICATED ? [...headers, ["www-authenticate", CHALLENGE]] : headers;
 }
 
 /** Answers with an error instead of a message. */

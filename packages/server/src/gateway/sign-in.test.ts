@@ -80,7 +80,10 @@ test("a stream is refused likewise, and serves who signs in", async () => {
 
 test("a browser is asked for name and password", async () => {
   const asked = await fetch(`${url}/v3/text/keys/a`);
-  expect([asked.status, asked.headers.get("www-authenticate")]).toEqual([401, "Basic"]);
+  expect([asked.status, asked.headers.get("www-authenticate")]).toEqual([
+    401,
+    'Basic realm="conclave", charset="UTF-8"',
+  ]);
   const headers = { authorization: `Basic ${base64("root:secret")}` };
   await fetch(`${url}/v3/text/keys/a`, { method: "PUT", body: "1", headers });
   expect(await (await fetch(`${url}/v3/text/keys/a`, { headers })).text()).toBe("1");
