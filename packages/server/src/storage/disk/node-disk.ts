@@ -3,6 +3,7 @@ import { constants } from "node:fs";
 import { access, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
+import { blockBytesOf } from "./block-size.ts";
 import { closeFile, openFile, writeFully, writeFullyNow } from "./descriptors.ts";
 import { DirectFile } from "./direct-file.ts";
 import type { Disk, DiskFile } from "./disk.ts";
@@ -45,6 +46,11 @@ export const nodeDisk: Disk = {
     const descriptor = await openFile(path, fs.constants.O_RDONLY);
     try {
       await syncFile(descriptor);
+    } catch (cause) {
+      if (process.platform !== "win32" || errorCode(cause) !== "EPERM") throw cause;
+      const problem = `${path} cannot be synced: data directories are not supported on Windows`;
+      const remedy = "run the member in WSL or in a container";
+      throw new DataDirectoryError("UNWRITABLE", `${problem}; ${remedy}`, { cause });
     } finally {
       await closeFile(descriptor);
     }
@@ -66,8 +72,9 @@ interface SpaceLeft {
 
 async function spaceAt(path: string): Promise<SpaceLeft> {
   try {
-    const { bavail, blocks, bsize } = await fs.promises.statfs(path);
-    return { availableBytes: bavail * bsize, totalBytes: blocks * bsize };
+    const facts = await fs.promises.statfs(path);
+    const blockBytes = await blockBytesOf(path, facts);
+    return { availableBytes: facts.bavail * blockBytes, totalBytes: facts.blocks * blockBytes };
   } catch (error) {
     if (errorCode(error) !== "ENOENT" || dirname(path) === path) throw error;
     return spaceAt(dirname(path));

@@ -1,0 +1,35 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+
+/** What `statfs` reports. Only recent versions of Node have `frsize`. */
+interface FileSystemFacts {
+  readonly type: number;
+  readonly bsize: number;
+  readonly frsize?: number;
+}
+
+/** The type of all FUSE file systems on Linux, virtiofs among them. */
+export const FUSE_TYPE = 0x65735546;
+const STAT_TIMEOUT_MS = 5_000;
+
+/** By path. A member asks about its data directory and its log only. */
+const fuseBlockBytes = new Map<string, Promise<number>>();
+
+/**
+ * The unit of the block counts that `statfs` reports for `path`: `frsize`. `bsize` is the preferred transfer size, which virtiofs reports
+ * as 1 MiB beside blocks of 4 KiB. Where Node lacks `frsize`, the `stat` program provides it.
+ */
+export async function blockBytesOf(
+  path: string,
+  { type, bsize, frsize }: FileSystemFacts,
+): Promise<number> {
+  if (frsize || type !== FUSE_TYPE) return frsize || bsize;
+  const asked =
+    fuseBlockBytes.get(path) ??
+    promisify(execFile)("stat", ["-f", "-c", "%S", "--", path], { timeout: STAT_TIMEOUT_MS }).then(
+      ({ stdout }) => Number(stdout),
+      () => 0,
+    );
+  fuseBlockBytes.set(path, asked);
+  return (await asked) || bsize;
+}
