@@ -68,12 +68,16 @@ spec:
           env:
             - name: NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - name: NAMESPACE
+              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
           args:
             - serve
             - --name=$(NAME)
             - --data-dir=/data
             - --listen-client-urls=http://0.0.0.0:2379
             - --advertise-client-urls=http://$(NAME).conclave-members:2379
+            # HTTP requests may use these names, besides the advertised one and IP addresses.
+            - --host-whitelist=conclave,conclave.$(NAMESPACE),conclave.$(NAMESPACE).svc,conclave.$(NAMESPACE).svc.cluster.local,$(NAME).conclave-members.$(NAMESPACE).svc.cluster.local
             - --listen-peer-urls=http://0.0.0.0:2380
             - --initial-advertise-peer-urls=http://$(NAME).conclave-members:2380
             # A member whose volume was lost comes back as a new one, without an operator.
