@@ -49,6 +49,12 @@ async function downgrade({ endpoint }: MemberProcess): Promise<string> {
   return await client.admin.downgrade("enable", "3.5.0");
 }
 
+/** Sends a member a command that no release knows. */
+async function limitUser({ endpoint }: MemberProcess): Promise<void> {
+  await using client = await connect(endpoint);
+  await client.users.setLimits("nobody", { leases: 1 });
+}
+
 async function clusterVersionAt({ endpoint }: MemberProcess): Promise<unknown> {
   const answer = await fetch(`http://${endpoint}/version`);
   return ((await answer.json()) as { readonly etcdcluster?: unknown }).etcdcluster;
@@ -141,6 +147,7 @@ for (const { commit, title } of RELEASES) {
         if (isLacking && at > 0) {
           await expect(downgrade(members[0]!)).rejects.toThrow("runs an earlier release");
         }
+        if (at > 0) await expect(limitUser(members[0]!)).rejects.toThrow("runs an earlier release");
         await member.terminate();
         await goOn(); // more than the log keeps for it
         const { command: _, ...today } = member.settings;
@@ -151,6 +158,8 @@ for (const { commit, title } of RELEASES) {
         await goOn();
       }
       await eventually(async () => expect(await downgrade(members[0]!)).toBe("3.6"));
+      // The command is in the log now, and every member has found that there is no such user.
+      await eventually(() => expect(limitUser(members[0]!)).rejects.toThrow("user name not found"));
       await goOn();
 
       if (isLacking) await expectNoWayBack(command, members[0]!, client);

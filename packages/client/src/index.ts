@@ -1,5 +1,12 @@
 export type { Admin, Alarm, ClusterMember, MemberStatus } from "./admin/admin.ts";
-export type { AuthState, Permission, PermissionKind, Users } from "./admin/users.ts";
+export type {
+  AuthState,
+  Permission,
+  PermissionKind,
+  UserLimits,
+  Users,
+  UserUsage,
+} from "./admin/users.ts";
 export type { Asked } from "./async-facade.ts";
 export type {
   Barrier,

@@ -366,6 +366,16 @@ export interface MembersView {
 export interface UserRights {
   readonly name: string;
   readonly roles: readonly RoleRights[];
+  /** Empty: the user has no limits. */
+  readonly usage: readonly ResourceUsage[];
+}
+
+export interface ResourceUsage {
+  readonly resource: "storedBytes" | "leases" | "watches" | "requestsPerSecond";
+  /** Watches and requests are those of this member. */
+  readonly used: number;
+  /** Null: unlimited. */
+  readonly limit: number | null;
 }
 
 export interface RoleRights {

@@ -21,6 +21,7 @@ import { healthSourceOf } from "./http/health.ts";
 import { HttpCounts } from "./http/http-counts.ts";
 import { HttpService } from "./http/http-service.ts";
 import { registerMemberMetrics } from "./http/member-metrics.ts";
+import { registerUserMetrics } from "./http/user-metrics.ts";
 import type { Listener } from "./listener.ts";
 import type { CatchUp } from "./member/catch-up.ts";
 import type { Member } from "./member/member.ts";
@@ -92,6 +93,7 @@ export class ClientDoors {
     registerCallMetrics(metrics, this.#api);
     const settings = { version: emulatedVersion, clusterVersion, quotaBytes };
     registerMemberMetrics(metrics, member, settings);
+    registerUserMetrics(metrics, member.limits);
     const told = {
       health: healthSourceOf(member, catchUp),
       version: emulatedVersion,

@@ -13,6 +13,7 @@ import {
   PutRequestView,
   Reader,
   type RequestOp,
+  SetLimitsRequest,
   type TxnRequest,
   TxnRequestView,
 } from "@conclave/wire";
@@ -129,7 +130,7 @@ export class CommandExecutor {
       case CommandKind.COMPACT:
         return this.#compact(command.body());
       case CommandKind.LEASE_GRANT:
-        return this.#grantLease(command.body());
+        return this.#grantLease(command);
       case CommandKind.LEASE_REVOKE:
         return this.#revokeLease(command);
       case CommandKind.LEASE_EXPIRE:
@@ -137,6 +138,7 @@ export class CommandExecutor {
       case CommandKind.ALARM:
         return this.#alarm(AlarmRequest.decode(command.body()));
       case CommandKind.AUTH:
+      case CommandKind.USER_LIMITS:
         return this.#changeUsers(command);
       case CommandKind.MEMBER_ATTRIBUTES:
         if (!this.#state.members.publish(command.body())) return this.#refuse("memberNotFound");
@@ -150,7 +152,10 @@ export class CommandExecutor {
 
   #changeUsers(command: CommandReader): CommandResult {
     const { users, mvcc } = this.#state;
-    const refusal = users.execute(command.body(), command.user);
+    const refusal =
+      command.kind === CommandKind.AUTH
+        ? users.execute(command.body(), command.user)
+        : users.setLimits(SetLimitsRequest.decode(command.body()), command.user);
     return refusal === null ? { kind: "auth", revision: mvcc.revision } : this.#refuse(refusal);
   }
 
@@ -222,10 +227,12 @@ export class CommandExecutor {
     return { kind: "compact", revision: mvcc.revision };
   }
 
-  #grantLease(body: Uint8Array): CommandResult {
-    const { mvcc, lessor } = this.#state;
-    const { ID, TTL } = LeaseGrantRequest.decode(body);
-    const granted = lessor.grant(ID, TTL);
+  #grantLease(command: CommandReader): CommandResult {
+    const { mvcc, lessor, users } = this.#state;
+    const { ID, TTL } = LeaseGrantRequest.decode(command.body());
+    // Earlier releases store no owner. Where a user has limits, no member runs one of them.
+    const owner = users.limits.has(command.user) ? command.user : undefined;
+    const granted = lessor.grant(ID, TTL, owner);
     if (!granted.ok) return this.#refuse(granted.refusal);
     return { kind: "lease-grant", revision: mvcc.revision, id: ID, ttlSeconds: granted.value };
   }

@@ -112,6 +112,7 @@ test("each kind of command keeps the version of its batch, and none is above the
     ["MEMBER_ATTRIBUTES", 1, 2],
     ["AUTH", 2, 2],
     ["DOWNGRADE", 2, 2],
+    ["USER_LIMITS", 3, 3],
   ]);
   expect(Math.max(...versions.flat().map(Number).filter(Number.isInteger))).toBe(
     COMMAND_BATCH_VERSION,

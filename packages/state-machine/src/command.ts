@@ -13,7 +13,7 @@ import { assert, type ByteString, byteStringOf } from "@conclave/base";
  * The version is the least that has all that the batch holds: a member that lacks some of it stops there, and cannot pass over it. A
  * release with new kinds raises the version by one. `consensus.propose` of a member refuses them until every member reads that version.
  */
-export const COMMAND_BATCH_VERSION = 2;
+export const COMMAND_BATCH_VERSION = 3;
 
 const HEADER_BYTES = 17;
 const TWO_32 = 2 ** 32;
@@ -43,6 +43,8 @@ export const CommandKind = {
   AUTH: 10,
   /** etcdserverpb.DowngradeRequest to enable or cancel. */
   DOWNGRADE: 11,
+  /** conclavepb.SetLimitsRequest. */
+  USER_LIMITS: 20,
 } as const;
 export type CommandKind = (typeof CommandKind)[keyof typeof CommandKind];
 
@@ -59,6 +61,7 @@ const KNOWN_SINCE: Readonly<Record<CommandKind, number>> = {
   [CommandKind.MEMBER_ATTRIBUTES]: 1,
   [CommandKind.AUTH]: 2,
   [CommandKind.DOWNGRADE]: 2,
+  [CommandKind.USER_LIMITS]: 3,
 };
 
 /** The least version of a batch that may hold a command of this kind, given by a user or not. */

@@ -1,7 +1,7 @@
 export { WHOLE_CLUSTER } from "./alarms.ts";
 export { AuthChange, encodeAuthChange, encodeSignIn, type SignIn } from "./auth/auth-change.ts";
 export { type Rights, ROOT_PERMISSION } from "./auth/rights.ts";
-export type { UserDirectory } from "./auth/user-directory.ts";
+export { RESOURCES, type Resource, type UserDirectory } from "./auth/user-directory.ts";
 export {
   batchVersionOf,
   COMMAND_BATCH_VERSION,
@@ -13,6 +13,7 @@ export {
   type LeaseExpire,
   USER_NAME_BYTES_MAX,
 } from "./command.ts";
+export type { Footprint } from "./footprint.ts";
 export { HeaderEncoder, type HeaderFacts } from "./header-encoder.ts";
 export { LeaseExpiry } from "./lease-expiry.ts";
 export { LEASE_TTL_SECONDS_MAX, type LeaseEnd, type LeaseObserver } from "./lessor.ts";
@@ -34,6 +35,7 @@ export {
   isTxnReadOnly,
   isTxnSerializable,
 } from "./mvcc/txn-check.ts";
+export type { StoredBytes, UsageSegment } from "./mvcc/usage.ts";
 export type {
   AlarmResult,
   AuthResult,

@@ -1,8 +1,15 @@
-import { assert, type ByteString, exponentialBounds, Histogram } from "@conclave/base";
+import {
+  assert,
+  type ByteString,
+  byteStringOf,
+  bytesOf,
+  exponentialBounds,
+  Histogram,
+} from "@conclave/base";
 import type { KeysOnLease } from "./auth/rights.ts";
 import type { LeaseAttachments } from "./mvcc/store.ts";
 import { hashOfRecord, type StateDigest } from "./store/digest.ts";
-import { encodeCounts, idAt, leaseKey, TABLE } from "./store/records.ts";
+import { countAt, encodeCounts, idAt, leaseKey, TABLE } from "./store/records.ts";
 import type { Outcome } from "./store/refusal.ts";
 import type { StateStore } from "./store/state-store.ts";
 
@@ -11,6 +18,9 @@ export const LEASE_TTL_SECONDS_MAX = 9_000_000_000;
 
 /** No lease. */
 export const NO_LEASE = 0n;
+
+const NO_OWNER = "" as ByteString;
+const TTL_BYTES = 8;
 
 /** The keys on a lease. */
 class AttachedKeys extends Set<ByteString> implements KeysOnLease {
@@ -27,12 +37,20 @@ class AttachedKeys extends Set<ByteString> implements KeysOnLease {
 class Lease {
   readonly id: bigint;
   readonly ttlSeconds: number;
+  /** The user whose lease limit it counts against. Empty: none. */
+  readonly owner: ByteString;
   /** Made with the first key: most leases have one key or none yet. */
   keys: AttachedKeys | null = null;
 
-  constructor(id: bigint, ttlSeconds: number) {
+  constructor(id: bigint, ttlSeconds: number, owner: ByteString) {
     this.id = id;
     this.ttlSeconds = ttlSeconds;
+    this.owner = owner;
+  }
+
+  record(): Uint8Array {
+    const ttl = encodeCounts(this.ttlSeconds);
+    return this.owner === "" ? ttl : Buffer.concat([ttl, bytesOf(this.owner)]);
   }
 }
 
@@ -62,6 +80,7 @@ export class Lessor implements LeaseAttachments {
   readonly #digest: StateDigest;
   readonly #leases = new Map<bigint, Lease>();
   readonly #leaseOfKey = new Map<ByteString, Lease>();
+  readonly #countByOwner = new Map<ByteString, number>();
   /** What became of leases since the start: of those that ended, some expired. */
   readonly counts = { granted: 0, ended: 0, expired: 0 };
   /** Of leases granted since the start. */
@@ -84,6 +103,10 @@ export class Lessor implements LeaseAttachments {
 
   get count(): number {
     return this.#leases.size;
+  }
+
+  countOwnedBy(user: ByteString): number {
+    return this.#countByOwner.get(user) ?? 0;
   }
 
   has(id: bigint): boolean {
@@ -117,18 +140,17 @@ export class Lessor implements LeaseAttachments {
   }
 
   /** @returns the TTL granted, in seconds: one too short, or not positive, is raised to the least there is */
-  grant(id: bigint, ttlSeconds: number): Outcome<number> {
+  grant(id: bigint, ttlSeconds: number, owner: ByteString = NO_OWNER): Outcome<number> {
     // The server draws an id before it proposes; a command without one cannot be granted alike everywhere.
     if (id === NO_LEASE) return { ok: false, refusal: "leaseNotFound" };
     if (ttlSeconds > LEASE_TTL_SECONDS_MAX) return { ok: false, refusal: "leaseTtlTooLarge" };
     if (this.#leases.has(id)) return { ok: false, refusal: "leaseExists" };
     const granted = Math.max(ttlSeconds, this.#ttlSecondsMin);
-    this.#leases.set(id, new Lease(id, granted));
+    const lease = new Lease(id, granted, owner);
     this.counts.granted += 1;
     this.grantedSeconds.observe(granted);
-    this.#store.put(leaseKey(id), encodeCounts(granted));
-    this.#digest.add(hashOfLease(id, granted));
-    this.#observer?.onLeaseGranted(id, granted);
+    this.#store.put(leaseKey(id), lease.record());
+    this.#add(lease);
     return { ok: true, value: granted };
   }
 
@@ -139,6 +161,20 @@ export class Lessor implements LeaseAttachments {
     if (keys && firstKey !== undefined) this.onEnd?.({ id, cause, keyCount: keys.size, firstKey });
   }
 
+  #add(lease: Lease): void {
+    this.#leases.set(lease.id, lease);
+    this.#countOwner(lease, 1);
+    this.#digest.add(hashOfLease(lease));
+    this.#observer?.onLeaseGranted(lease.id, lease.ttlSeconds);
+  }
+
+  #countOwner({ owner }: Lease, change: number): void {
+    if (owner === NO_OWNER) return;
+    const count = this.countOwnedBy(owner) + change;
+    if (count === 0) this.#countByOwner.delete(owner);
+    else this.#countByOwner.set(owner, count);
+  }
+
   /** Forgets a lease. Requires: no key hangs on it any more. */
   remove(id: bigint): void {
     const lease = this.#leases.get(id);
@@ -147,7 +183,8 @@ export class Lessor implements LeaseAttachments {
     this.#leases.delete(id);
     this.counts.ended += 1;
     this.#store.delete(leaseKey(id));
-    this.#digest.remove(hashOfLease(id, lease.ttlSeconds));
+    this.#countOwner(lease, -1);
+    this.#digest.remove(hashOfLease(lease));
     this.#observer?.onLeaseRevoked(id);
   }
 
@@ -172,11 +209,9 @@ export class Lessor implements LeaseAttachments {
   }
 
   /** Boot: takes in one record of the lease table. */
-  load(key: string, ttlSeconds: number): void {
+  load(key: string, record: Uint8Array): void {
     const id = BigInt.asIntN(64, idAt(key, TABLE.lease.length));
-    this.#leases.set(id, new Lease(id, ttlSeconds));
-    this.#digest.add(hashOfLease(id, ttlSeconds));
-    this.#observer?.onLeaseGranted(id, ttlSeconds);
+    this.#add(new Lease(id, countAt(record, 0), byteStringOf(record, TTL_BYTES, record.length)));
   }
 
   clear(): void {
@@ -184,9 +219,10 @@ export class Lessor implements LeaseAttachments {
     if (observer !== null) for (const id of this.#leases.keys()) observer.onLeaseRevoked(id);
     this.#leases.clear();
     this.#leaseOfKey.clear();
+    this.#countByOwner.clear();
   }
 }
 
-function hashOfLease(id: bigint, ttlSeconds: number): number {
-  return hashOfRecord(leaseKey(id), encodeCounts(ttlSeconds));
+function hashOfLease(lease: Lease): number {
+  return hashOfRecord(leaseKey(lease.id), lease.record());
 }

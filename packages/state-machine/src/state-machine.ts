@@ -1,12 +1,20 @@
 import { assert, type ByteString, byteStringOf, type Histogram } from "@conclave/base";
-import type { AlarmMember, AlarmType, RangeRequest, TxnRequestView } from "@conclave/wire";
+import type {
+  AlarmMember,
+  AlarmType,
+  PutRequest,
+  RangeRequest,
+  TxnRequest,
+  TxnRequestView,
+} from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { Alarms } from "./alarms.ts";
-import type { KeysOnLease } from "./auth/rights.ts";
+import type { KeysOnLease, Rights } from "./auth/rights.ts";
 import { UserDirectory } from "./auth/user-directory.ts";
 import { CommandKind, CommandReader } from "./command.ts";
 import { CommandExecutor, type ReplicatedState, stateHash } from "./command-executor.ts";
 import { Downgrade } from "./downgrade.ts";
+import { type Footprint, footprintOf } from "./footprint.ts";
 import { type LeaseEnd, type LeaseObserver, Lessor } from "./lessor.ts";
 import {
   type ClusterMember,
@@ -27,6 +35,7 @@ import { NO_SLOT } from "./mvcc/revision.ts";
 import { type Change, MvccStore, NEVER_COMPACTED } from "./mvcc/store.ts";
 import { TxnEvaluation } from "./mvcc/txn.ts";
 import { isTxnReadOnly } from "./mvcc/txn-check.ts";
+import type { StorageUsage } from "./mvcc/usage.ts";
 import type { CommandResult, RangeResult, RefusedResult, TxnResult } from "./result.ts";
 import {
   CHECKPOINT_ENTRIES,
@@ -219,6 +228,21 @@ export class StateMachine {
     return this.#state.mvcc.index.revisions.historyBytes;
   }
 
+  /** Bytes stored by key range. {@link reset} ends all tracking. */
+  get usage(): StorageUsage {
+    return this.#state.mvcc.usage;
+  }
+
+  /** What a write by a user with these rights would add to the current state. */
+  footprintOf(rights: Rights, request: PutRequest | TxnRequest): Footprint {
+    return footprintOf(this.#state.mvcc, rights, request);
+  }
+
+  /** Leases that a user was granted while it had limits. Count. */
+  leaseCountOf(user: ByteString): number {
+    return this.#state.lessor.countOwnedBy(user);
+  }
+
   /** Boot: takes in one record. */
   load(key: string, value: Uint8Array): void {
     assert(!this.#isLoaded, "a record after the end of loading");
@@ -228,7 +252,7 @@ export class StateMachine {
         mvcc.loadRecord(mainOfRevisionKey(key), subOfRevisionKey(key), value, 0, value.length);
         break;
       case TABLE.lease:
-        lessor.load(key, countAt(value, 0));
+        lessor.load(key, value);
         break;
       case TABLE.alarm:
         alarms.load(key);
@@ -242,6 +266,7 @@ export class StateMachine {
       case TABLE.auth:
       case TABLE.user:
       case TABLE.role:
+      case TABLE.limits:
         this.users.load(key, value);
         break;
       case TABLE.downgrade:

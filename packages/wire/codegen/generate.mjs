@@ -21,6 +21,7 @@ const PROTOS = [
   "v3lockpb/lock.proto",
   "v3electionpb/election.proto",
   "grpc/health/v1/health.proto",
+  "conclavepb/limits.proto",
 ];
 
 /** The protos as protobufjs sees them. */

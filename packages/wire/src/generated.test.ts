@@ -25,7 +25,7 @@ describe("generated code", () => {
         typeof value === "object" && value !== null && "typeName" in value,
     );
     expect(codecs.map((codec) => codec.typeName).sort()).toEqual(inProtos.sort());
-    expect(inProtos.length).toBe(120);
+    expect(inProtos.length).toBe(125);
   });
 });
 
@@ -40,6 +40,7 @@ describe("method tables", () => {
     "v3lockpb.Lock": wire.Lock,
     "v3electionpb.Election": wire.Election,
     "grpc.health.v1.Health": wire.Health,
+    "conclavepb.Limits": wire.Limits,
   };
 
   test("there is a table for every service", () => {

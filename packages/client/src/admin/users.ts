@@ -1,5 +1,5 @@
-import { Auth, PermissionType, type Permission as WirePermission } from "@conclave/wire";
-import { must, nameOf } from "../arguments.ts";
+import { Auth, Limits, PermissionType, type Permission as WirePermission } from "@conclave/wire";
+import { checkOptions, must, mustCount, nameOf, type Rules } from "../arguments.ts";
 import type { Namespace, Target } from "../kv/keys.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
 import { printed } from "../printed.ts";
@@ -26,6 +26,33 @@ export interface Permission {
   /** Keys in `[key, rangeEnd)`; empty: `key` alone; one zero byte: all from `key` on. */
   readonly rangeEnd: Uint8Array;
 }
+
+/** The limits of a user. Null: unlimited. */
+export interface UserLimits {
+  /** Bytes of the keys and values that the user may write. */
+  readonly storedBytes: number | null;
+  /** Leases in the cluster. */
+  readonly leases: number | null;
+  /** Watches on each member. */
+  readonly watches: number | null;
+  /** Requests per second to each member. */
+  readonly requestsPerSecond: number | null;
+}
+
+/** The usage of a user that has limits. Watches and requests are those of the member that responded. */
+export interface UserUsage extends Readonly<Record<keyof UserLimits, number>> {
+  /** Bytes of replaced and deleted values that are not compacted yet. */
+  readonly historyBytes: number;
+  /** The limits that apply. */
+  readonly limits: UserLimits;
+}
+
+const LIMIT_RULES: Rules<UserLimits> = {
+  storedBytes: 0,
+  leases: 0,
+  watches: 0,
+  requestsPerSecond: 0,
+};
 
 const TYPE_OF_KIND = {
   read: PermissionType.READ,
@@ -184,6 +211,55 @@ export class Users {
     const limits = limitsOf(options);
     const changing = this.#transport.call(Auth.UserChangePassword, request, "idempotent", limits);
     await withRemedy(changing, { user });
+  }
+
+  /**
+   * Changes the given limits of a user; null removes one. etcd has no limits.
+   * @throws TypeError, RangeError; ConclaveError FAILED_PRECONDITION if there is no such user, it has the role root, or a member runs an
+   * earlier release
+   * @example
+   * ```ts
+   * await client.users.add("reports", null);
+   * await client.users.setLimits("reports", { storedBytes: 100e6, leases: 50, watches: 200, requestsPerSecond: 500 });
+   * await client.users.setLimits("reports", { watches: null });
+   * const usage = await client.users.usageOf("reports");
+   * console.log(usage?.limits.leases, usage?.leases, usage?.historyBytes); // 50 0 0
+   * ```
+   */
+  async setLimits(
+    name: string,
+    changes: Partial<UserLimits>,
+    options: CallOptions = {},
+  ): Promise<void> {
+    const user = nameOf(name);
+    checkOptions(changes, LIMIT_RULES, "limits");
+    const limits: Record<string, number> = {};
+    for (const [limit, value] of Object.entries(changes)) {
+      if (value === undefined) continue;
+      const isValid = value === null || (Number.isSafeInteger(value) && value > 0);
+      mustCount(isValid, limit, "a positive integer or null", value);
+      limits[limit] = value ?? -1;
+    }
+    const setting = this.#transport.call(
+      Limits.SetLimits,
+      { user, limits },
+      "idempotent",
+      limitsOf(options),
+    );
+    await withRemedy(setting, { user });
+  }
+
+  /**
+   * The limits and usage of a user, or null if it has no limits. Every user may ask for its own.
+   * @throws ConclaveError FAILED_PRECONDITION if there is no such user
+   */
+  async usageOf(name: string, options: CallOptions = {}): Promise<UserUsage | null> {
+    const user = nameOf(name);
+    const asking = this.#transport.call(Limits.GetLimits, { user }, "read", limitsOf(options));
+    const { limits, usage, historyBytes } = await withRemedy(asking, { user });
+    if (limits === null || usage === null) return null;
+    const entries = Object.entries(limits).map(([limit, value]) => [limit, value || null]);
+    return { ...usage, historyBytes, limits: Object.fromEntries(entries) };
   }
 
   /**

@@ -1,6 +1,6 @@
 import { Status, type StatusCode } from "@conclave/base";
 import type { CallStatus } from "@conclave/rpc";
-import { quarantined } from "@conclave/wire";
+import { LIMIT_EXCEEDED, quarantined } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { CompactedError, ConclaveError, type ErrorCode, type Outcome } from "../errors.ts";
 
@@ -54,6 +54,12 @@ const ERROR_BY_TEXT: ReadonlyMap<string, Meaning> = new Map([
   [EtcdErrors.authFailed.message, refused("UNAUTHENTICATED")],
   [EtcdErrors.userEmpty.message, refused("UNAUTHENTICATED")],
   [EtcdErrors.authOldRevision.message, refused("UNAUTHENTICATED")],
+]);
+
+/** The same for refusals by a limit of the user, whose text continues with details after a colon. */
+const ERROR_BY_LIMIT: ReadonlyMap<string | undefined, Meaning> = new Map([
+  [LIMIT_EXCEEDED.storedBytes, refused("NO_SPACE")],
+  [LIMIT_EXCEEDED.requestsPerSecond, refused("TOO_MANY_REQUESTS")],
 ]);
 
 /** For what the texts leave open. Codes not listed keep their doubt: see {@link outcomeOf}. */
@@ -130,7 +136,8 @@ export function errorOfStatus(
   path: string,
   requestBytes = 0,
 ): ConclaveError {
-  const meaning = ERROR_BY_TEXT.get(status.message);
+  const meaning =
+    ERROR_BY_TEXT.get(status.message) ?? ERROR_BY_LIMIT.get(status.message.split(":", 1)[0]);
   const code = meaning?.code ?? codeOf(status);
   const known = status.mayHaveReachedServer ? meaning?.outcome : "not-applied";
   const outcome = effect === "read" ? "not-applied" : (known ?? outcomeOf(status, requestBytes));

@@ -17,6 +17,7 @@ const CODE_BY_NAME: ReadonlyMap<string, ErrorCode> = new Map([
   ["PermissionDenied", "PERMISSION_DENIED"],
   ["Unauthenticated", "UNAUTHENTICATED"],
   ["InvalidArgument", "INVALID_ARGUMENT"],
+  ["FailedPrecondition", "FAILED_PRECONDITION"],
   ["Unavailable", "UNAVAILABLE"],
 ]);
 

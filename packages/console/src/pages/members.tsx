@@ -1,8 +1,8 @@
-import { count } from "../format.ts";
+import { bytes, count } from "../format.ts";
 import { useLive } from "../live.ts";
 import { MembersTable } from "../members-table.tsx";
 import { Empty, Page, Section, Waiting } from "../parts.tsx";
-import type { MembersView } from "../protocol.ts";
+import type { MembersView, ResourceUsage } from "../protocol.ts";
 
 export function MembersPage() {
   const view = useLive("members")?.view;
@@ -18,6 +18,18 @@ export function MembersPage() {
       )}
     </Page>
   );
+}
+
+const UNITS = {
+  storedBytes: "stored",
+  leases: "leases",
+  watches: "watches on this member",
+  requestsPerSecond: "requests/s to this member",
+} as const;
+
+function usageText({ resource, used, limit }: ResourceUsage): string {
+  const shown = resource === "storedBytes" ? bytes : count;
+  return `${shown(used)}${limit === null ? "" : ` of ${shown(limit)}`} ${UNITS[resource]}`;
 }
 
 function Users({ view: { users, isSignInNeeded } }: { readonly view: MembersView }) {
@@ -44,10 +56,11 @@ function Users({ view: { users, isSignInNeeded } }: { readonly view: MembersView
                   <th>User</th>
                   <th>Roles</th>
                   <th class="wide">May do</th>
+                  <th>Usage and limits</th>
                 </tr>
               </thead>
               <tbody>
-                {users.map(({ name, roles }) => (
+                {users.map(({ name, roles, usage }) => (
                   <tr key={name}>
                     <td>{name}</td>
                     <td>
@@ -57,6 +70,12 @@ function Users({ view: { users, isSignInNeeded } }: { readonly view: MembersView
                       {roles.flatMap(({ rights }) => rights).join("; ") || (
                         <span class="muted">nothing</span>
                       )}
+                    </td>
+                    <td>
+                      {usage.length === 0 && <span class="muted">no limits</span>}
+                      {usage.map((each) => (
+                        <div key={each.resource}>{usageText(each)}</div>
+                      ))}
                     </td>
                   </tr>
                 ))}

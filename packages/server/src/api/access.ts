@@ -16,12 +16,14 @@ import {
   Health,
   KV,
   Lease,
+  Limits,
   Lock,
   Maintenance,
   Watch,
 } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Caller, Callers } from "../auth/callers.ts";
+import type { Member } from "../member/member.ts";
 import { failWith } from "./answers.ts";
 import { HeldStream, IGNORING } from "./held-stream.ts";
 
@@ -35,6 +37,7 @@ type Need = "anybody" | "user" | "root";
 
 /** Of every method; whatever is not named is for root. */
 const NEEDS: ReadonlyMap<string, Need> = new Map<string, Need>([
+  // AuthStatus: clients ask it to learn whether they must sign in. etcd 3.7 answers anybody too.
   ...[Health.Check, Health.Watch, Auth.Authenticate, Auth.AuthStatus, Watch.Watch].map(
     ({ path }) => [path, "anybody"] as const,
   ),
@@ -63,6 +66,7 @@ const NEEDS: ReadonlyMap<string, Need> = new Map<string, Need>([
     // Of oneself; others are root's.
     Auth.UserGet,
     Auth.RoleGet,
+    Limits.GetLimits,
   ].map(({ path }) => [path, "user"] as const),
 ]);
 
@@ -74,6 +78,7 @@ const CODELESS: ReadonlySet<string> = new Set(
 export interface AccessOptions {
   readonly users: UserDirectory;
   readonly callers: Callers;
+  readonly limits: Member["limits"];
 }
 
 /** Stands before every method: finds out who calls, and turns away who may not. It asks nobody until users are asked for. */
@@ -99,11 +104,12 @@ export class Access {
   }
 
   #guardUnary(handler: UnaryHandler, need: Need): UnaryHandler {
-    const { users, callers } = this.#o;
+    const { users, callers, limits } = this.#o;
     const serve = (call: UnaryCall, message: Uint8Array, caller: Caller): void => {
       // Before a refusal, too: the audit log tells who is refused.
       if (typeof caller === "string") call.user = caller;
-      const refusal = this.#refusal(caller, need);
+      const refusal =
+        this.#refusal(caller, need) ?? limits.admitRequest(call.user, call.path, message);
       if (refusal !== null) {
         failWith(call, refusal);
         return;
@@ -125,12 +131,13 @@ export class Access {
   }
 
   #guardStream(opener: StreamOpener, need: Need, isCodeless: boolean): StreamOpener {
-    const { users, callers } = this.#o;
+    const { users, callers, limits } = this.#o;
     return (stream) => {
       if (!users.isEnabled) return opener(stream);
       const open = (caller: Caller): ServerStreamHandler => {
         if (typeof caller === "string") stream.user = caller;
-        const refusal = this.#refusal(caller, need);
+        const refusal =
+          this.#refusal(caller, need) ?? limits.admitRequest(stream.user, stream.path, null);
         if (refusal !== null) {
           const code = isCodeless ? Status.UNKNOWN : (refusal.code as StatusCode);
           stream.end(code, refusal.message);

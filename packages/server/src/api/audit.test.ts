@@ -37,6 +37,11 @@ test("the audit log tells who wrote what, and who was refused, and no secret", a
   await call(KV.DeleteRange, { key: bytes("a"), rangeEnd: bytes("b") }, shop);
   await call(Lock.Lock, { name: bytes("a/lock") }, shop);
   await expect(call(KV.Range, { key: bytes("c") }, shop)).rejects.toThrow("denied");
+  const get = (key: string) => ({ requestRange: { key: bytes(key) } });
+  await call(KV.Txn, { success: [get("a/1")] }, shop);
+  const foreign = { compare: [{ key: bytes("c/1") }], success: [put], failure: [get("c/2")] };
+  await expect(call(KV.Txn, foreign, shop)).rejects.toThrow("denied");
+  await expect(call(KV.Txn, { success: [get("c/3")] }, shop)).rejects.toThrow("denied");
   const watch = { createRequest: { key: bytes("c"), rangeEnd: bytes("d") } };
   await new Promise<void>((resolve) => {
     const stream = channel.stream(Watch.Watch.path, shop, {
@@ -57,7 +62,7 @@ test("the audit log tells who wrote what, and who was refused, and no secret", a
     .trimEnd()
     .split("\n")
     .map((line) => JSON.parse(line));
-  const told = lines.slice(-9).map(({ time, from, ...line }) => {
+  const told = lines.slice(-11).map(({ time, from, ...line }) => {
     expect(Date.parse(time)).toBeGreaterThan(0);
     expect(from).toMatch(/^127\.0\.0\.1:\d+$/);
     return line;
@@ -70,6 +75,8 @@ test("the audit log tells who wrote what, and who was refused, and no secret", a
     { user: "shop", method: "KV.DeleteRange", about: [["a", "b"]], revision: 4 },
     { user: "shop", method: "Lock.Lock", about: ["a/lock"], revision: 5 },
     { user: "shop", method: "KV.Range", about: ["c"], refused: denied },
+    { user: "shop", method: "KV.Txn", about: ["c/1", "a/2", "c/2"], refused: denied },
+    { user: "shop", method: "KV.Txn", about: ["c/3"], refused: denied },
     { user: "shop", method: "Watch.Watch", about: [["c", "d"]], refused: denied },
     { user: null, method: "KV.Put", about: ["c"], refused: "etcdserver: user name is empty" },
     expect.objectContaining({ user: null, method: "Auth.Authenticate", about: ["shop"] }),

@@ -16,6 +16,7 @@ import {
   KV,
   Lease,
   LeaseGrantResponse,
+  Limits,
   Lock,
   Maintenance,
   type MethodDescriptor,
@@ -53,7 +54,7 @@ const member = ({ ID }: { readonly ID: bigint }) => [`member ${ID.toString(16)}`
 const WRITES: ReadonlyMap<string, Describe> = new Map([
   describing(KV.Put, (request) => [rangeOf(request)]),
   describing(KV.DeleteRange, (request) => [rangeOf(request)]),
-  describing(KV.Txn, writesOf),
+  describing(KV.Txn, (request) => rangesOf(request, "writes")),
   describing(KV.Compact, nothing),
   // Without an id the member chooses one, which its answer tells.
   describing(Lease.LeaseGrant, ({ ID }) => (ID === 0n ? [] : [leaseName(ID)])),
@@ -79,6 +80,7 @@ const WRITES: ReadonlyMap<string, Describe> = new Map([
   describing(Auth.UserAdd, ({ name }) => [name]),
   describing(Auth.UserDelete, ({ name }) => [name]),
   describing(Auth.UserChangePassword, ({ name }) => [name]),
+  describing(Limits.SetLimits, ({ user }) => [user]),
   describing(Auth.UserGrantRole, ({ user, role }) => [user, role]),
   describing(Auth.UserRevokeRole, ({ name, role }) => [name, role]),
   describing(Auth.RoleAdd, ({ name }) => [name]),
@@ -98,6 +100,7 @@ const READS: ReadonlyMap<string, Describe> = new Map([
   describing(Election.Leader, ({ name }) => [textOf(name)]),
   describing(Election.Observe, ({ name }) => [textOf(name)]),
   describing(Auth.UserGet, ({ name }) => [name]),
+  describing(Limits.GetLimits, ({ user }) => [user]),
   describing(Auth.RoleGet, ({ role }) => [role]),
   describing(Watch.Watch, ({ createRequest }) =>
     createRequest === null ? [] : [rangeOf(createRequest)],
@@ -136,9 +139,20 @@ function auditUnary(
   isWrite: boolean,
 ): UnaryHandler {
   return (call, message) => {
-    handler(new AuditedCall(call, log, isWrite, aboutOf(describe, message)), message);
+    const audited = new AuditedCall(call, log, isWrite, aboutOf(describe, message));
+    if (call.path === KV.Txn.path) {
+      // A transaction without puts and deletes is a read. Any of its keys can be the reason for a refusal.
+      audited.isWrite = audited.about.length > 0;
+      audited.aboutRefusal = aboutOf(allOfTxn, message);
+    }
+    handler(audited, message);
   };
 }
+
+/** Each key once: a transaction usually compares the keys that it writes. */
+const [, allOfTxn] = describing(KV.Txn, (request) => [
+  ...new Map(rangesOf(request, "all").map((range) => [JSON.stringify(range), range])).values(),
+]);
 
 /** A request that cannot be read is about nothing. */
 function aboutOf(describe: Describe, message: Uint8Array): readonly About[] {
@@ -174,17 +188,19 @@ function auditStream(
 class Audited<Call extends Pick<UnaryCall, "path" | "metadata" | "peer" | "user" | "deadlineMs">> {
   protected readonly call: Call;
   readonly #log: AuditLog;
-  readonly #isWrite: boolean;
+  isWrite: boolean;
   about: readonly About[] = [];
+  /** Replaces `about` in the line of a refusal. */
+  aboutRefusal: readonly About[] | null = null;
 
   constructor(call: Call, log: AuditLog, isWrite: boolean) {
     this.call = call;
     this.#log = log;
-    this.#isWrite = isWrite;
+    this.isWrite = isWrite;
   }
 
   protected onAnswer(message: Uint8Array): void {
-    if (!this.#isWrite) return;
+    if (!this.isWrite) return;
     if (this.path === Lease.LeaseGrant.path) {
       this.about = [leaseName(LeaseGrantResponse.decode(message).ID)];
     }
@@ -192,7 +208,9 @@ class Audited<Call extends Pick<UnaryCall, "path" | "metadata" | "peer" | "user"
   }
 
   protected onFailure(message: string): void {
-    if (REFUSALS.has(message)) this.#write({ refused: message });
+    if (!REFUSALS.has(message)) return;
+    this.about = this.aboutRefusal ?? this.about;
+    this.#write({ refused: message });
   }
 
   #write(outcome: Pick<AuditEntry, "revision" | "refused">): void {
@@ -339,14 +357,19 @@ function rangeOf({ key, rangeEnd = new Uint8Array(0) }: Ranged): About {
   return rangeEnd.length === 0 ? textOf(key) : [textOf(key), textOf(rangeEnd)];
 }
 
-/** Of both branches: which one ran is not told. */
-function writesOf({ success, failure }: TxnRequest): readonly About[] {
-  const ofOperation = ({ requestPut, requestDeleteRange, requestTxn }: RequestOp) => [
+/** The keys of both branches of a transaction: those that it writes, or also those that it compares and reads. */
+function rangesOf(
+  { compare, success, failure }: TxnRequest,
+  which: "writes" | "all",
+): readonly About[] {
+  const ofOperation = ({ requestRange, requestPut, requestDeleteRange, requestTxn }: RequestOp) => [
+    ...(requestRange === null || which === "writes" ? [] : [rangeOf(requestRange)]),
     ...(requestPut === null ? [] : [rangeOf(requestPut)]),
     ...(requestDeleteRange === null ? [] : [rangeOf(requestDeleteRange)]),
-    ...(requestTxn === null ? [] : writesOf(requestTxn)),
+    ...(requestTxn === null ? [] : rangesOf(requestTxn, which)),
   ];
-  return [...success, ...failure].flatMap(ofOperation);
+  const compared = which === "all" ? compare.map(rangeOf) : [];
+  return [...compared, ...[...success, ...failure].flatMap(ofOperation)];
 }
 
 const leaseName = (id: bigint): string => `lease ${BigInt.asUintN(64, id).toString(16)}`;

@@ -1,15 +1,16 @@
-import { type ByteString, bytesOf, utf8ByteString } from "@conclave/base";
+import { type ByteString, bytesOf, Status, utf8ByteString } from "@conclave/base";
 import type { RpcServer, UnaryCall, UnaryHandler } from "@conclave/rpc";
 import {
   AuthChange,
   CommandKind,
   encodeAuthChange,
   errorOfRefusal,
+  RESOURCES,
   ROOT_PERMISSION,
   USER_NAME_BYTES_MAX,
   type UserDirectory,
 } from "@conclave/state-machine";
-import { Auth, type MethodDescriptor, type ResponseHeader } from "@conclave/wire";
+import { Auth, Limits, type MethodDescriptor, type ResponseHeader } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Passwords } from "../auth/passwords.ts";
 import type { SignIn } from "../auth/sign-in.ts";
@@ -37,6 +38,7 @@ export function registerAuthService(
   const service = new AuthService(server, guard, options);
   service.serveChanges();
   service.serveQuestions();
+  service.serveLimits();
   service.serveSignIn();
 }
 
@@ -88,13 +90,8 @@ class AuthService {
     change: AuthChange,
     prepare?: (request: Request) => Promise<RequestInit>,
   ): void {
-    const { member } = this.#o;
-    const propose = (call: UnaryCall, request: Uint8Array): void => {
-      const waiter = new CommandCall(call, "auth", ({ revision }) =>
-        method.response.encode({ header: member.state.header(revision) }),
-      );
-      member.consensus.propose(CommandKind.AUTH, encodeAuthChange(change, request), waiter);
-    };
+    const propose = (call: UnaryCall, request: Uint8Array): void =>
+      this.#propose(call, method, CommandKind.AUTH, encodeAuthChange(change, request));
     this.#serve(method, (call, request, body) => {
       if (prepare === undefined) propose(call, body);
       else {
@@ -103,6 +100,38 @@ class AuthService {
           (error: unknown) => failOn(call, error),
         );
       }
+    });
+  }
+
+  #propose(
+    call: UnaryCall,
+    method: MethodDescriptor<unknown, unknown, never, Headed>,
+    kind: CommandKind,
+    body: Uint8Array,
+  ): void {
+    const { member } = this.#o;
+    const waiter = new CommandCall(call, "auth", ({ revision }) =>
+      method.response.encode({ header: member.state.header(revision) }),
+    );
+    member.consensus.propose(kind, body, waiter);
+  }
+
+  serveLimits(): void {
+    this.#serve(Limits.SetLimits, (call, { user, limits }, body) => {
+      const isRoot = this.#users.rightsOf(utf8ByteString(user))?.isRoot === true;
+      if (isRoot && RESOURCES.some((resource) => (limits?.[resource] ?? 0) > 0)) {
+        const problem = `user ${JSON.stringify(user)} has the role root, to which no limit applies`;
+        call.fail(Status.FAILED_PRECONDITION, problem);
+      } else this.#propose(call, Limits.SetLimits, CommandKind.USER_LIMITS, body);
+    });
+    this.#question(Limits.GetLimits, ({ user }, caller) => {
+      const name = utf8ByteString(user);
+      if (caller !== name) this.#requireRoot(caller);
+      if (this.#users.user(name) === null) throw new EtcdFailure(EtcdErrors.userNotFound);
+      const account = this.#o.member.limits.accounts.get(name);
+      if (account === undefined) return {};
+      const { limits, historyBytes } = account;
+      return { limits, usage: account.usage(), historyBytes };
     });
   }
 

@@ -117,8 +117,9 @@ class KvService {
   put(call: UnaryCall, request: PutRequestView, body: Uint8Array): void {
     if (answerIfRefused(call, checkPutRequest(request))) return;
     if (answerIfRefused(call, checkCommandBytes(body, this.#limits))) return;
-    if (answerIfRefused(call, this.#member.health.quota.check(body.length))) return;
-    this.#consensus.propose(CommandKind.PUT, body, new CommandCall(call, "put", this.#encodePut));
+    const waiter = new CommandCall(call, "put", this.#encodePut);
+    const admitted = this.#member.limits.admitPut(request, body.length, waiter);
+    if (admitted !== null) this.#consensus.propose(CommandKind.PUT, body, admitted);
   }
 
   deleteRange(call: UnaryCall, request: DeleteRangeRequestView, body: Uint8Array): void {
@@ -138,8 +139,9 @@ class KvService {
       return;
     }
     if (answerIfRefused(call, checkCommandBytes(body, this.#limits))) return;
-    if (answerIfRefused(call, this.#member.health.quota.checkTxn(request, body.length))) return;
-    this.#consensus.propose(CommandKind.TXN, body, new CommandCall(call, "txn", this.#encodeTxn));
+    const waiter = new CommandCall(call, "txn", this.#encodeTxn);
+    const admitted = this.#member.limits.admitTxn(request, body.length, waiter);
+    if (admitted !== null) this.#consensus.propose(CommandKind.TXN, body, admitted);
   }
 
   compact(call: UnaryCall, request: CompactionRequest, body: Uint8Array): void {

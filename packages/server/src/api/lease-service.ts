@@ -23,7 +23,7 @@ import {
 } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Member } from "../member/member.ts";
-import { answerIfForbidden, answerIfRefused, CommandCall, decoding, failWith } from "./answers.ts";
+import { answerIfForbidden, CommandCall, decoding, failWith } from "./answers.ts";
 import type { CallGuard } from "./call-guard.ts";
 
 /** Keep-alives of one stream waiting for their answer before the client has to wait. Count. */
@@ -48,7 +48,6 @@ function registerGrantAndRevoke(register: Register, member: Member): void {
     Lease.LeaseGrant,
     decoding(LeaseGrantRequest, (call, request) => {
       if (request.TTL > LEASE_TTL_SECONDS_MAX) return failWith(call, EtcdErrors.leaseTtlTooLarge);
-      if (answerIfRefused(call, member.health.quota.checkLeaseGrant())) return;
       const waiter = new CommandCall(call, "lease-grant", ({ id, ttlSeconds, revision }) =>
         LeaseGrantResponse.encode({
           header: member.state.header(revision),
@@ -56,7 +55,8 @@ function registerGrantAndRevoke(register: Register, member: Member): void {
           TTL: ttlSeconds,
         }),
       );
-      member.leases.grant(request.TTL, request.ID, waiter);
+      const admitted = member.limits.admitLease(request.ID, waiter);
+      if (admitted !== null) member.leases.grant(request.TTL, request.ID, admitted);
     }),
   );
   register(

@@ -148,8 +148,11 @@ export class MemberClient implements LocalClient {
     const request = TxnRequestView.decode(body);
     if (isTxnReadOnly(request)) throw new TypeError("a transaction that only reads is a range");
     this.#require(checkCommandBytes(body, this.#limits));
-    this.#require(this.#member.health.quota.checkTxn(request, body.length));
-    return this.#propose(CommandKind.TXN, body, (result) => {
+    const submit = (waiter: ProposalWaiter): void => {
+      const admitted = this.#member.limits.admitTxn(request, body.length, waiter);
+      if (admitted !== null) this.#consensus.propose(CommandKind.TXN, body, admitted);
+    };
+    return this.#outcome(submit, (result) => {
       if (result.kind !== "txn") return null;
       const { succeeded, responses, revision } = result;
       const header = this.#state.header(revision);
@@ -169,11 +172,11 @@ export class MemberClient implements LocalClient {
   }
 
   async grantLease(ttlSeconds: number): Promise<bigint> {
-    this.#require(this.#member.health.quota.checkLeaseGrant());
-    return this.#outcome(
-      (waiter) => this.#member.leases.grant(ttlSeconds, 0n, waiter),
-      (result) => (result.kind === "lease-grant" ? result.id : null),
-    );
+    const submit = (waiter: ProposalWaiter): void => {
+      const admitted = this.#member.limits.admitLease(0n, waiter);
+      if (admitted !== null) this.#member.leases.grant(ttlSeconds, 0n, admitted);
+    };
+    return this.#outcome(submit, (result) => (result.kind === "lease-grant" ? result.id : null));
   }
 
   #require(refusal: EtcdError | null): void {
@@ -218,6 +221,7 @@ export class MemberClient implements LocalClient {
     const wake = (): void => buffer.wake();
     signal.addEventListener("abort", wake);
     try {
+      this.#require(this.#member.limits.admitWatch(this.#user, stream));
       stream.create(WatchCreateRequest.create({ key, rangeEnd, startRevision }));
       while (!signal.aborted) {
         const change = buffer.take();
@@ -231,6 +235,7 @@ export class MemberClient implements LocalClient {
     } finally {
       signal.removeEventListener("abort", wake);
       stream.close();
+      this.#member.limits.onWatchesClosed(this.#user, stream);
     }
   }
 }

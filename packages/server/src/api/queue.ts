@@ -2,6 +2,7 @@ import {
   CompareResult,
   CompareTarget,
   type EtcdError,
+  LIMIT_EXCEEDED,
   type ResponseHeader,
   SortOrder,
   SortTarget,
@@ -117,7 +118,9 @@ export async function waitInQueue(
   } catch (error) {
     // An entry that was there before may be held by another call, unless it was seen to wait.
     const isOurs = !entry.existed || error === signal.reason;
-    if (signal.aborted && isOurs) await leaveQueue(client, entry);
+    const isAtLimit =
+      error instanceof EtcdFailure && error.message.startsWith(LIMIT_EXCEEDED.watches);
+    if ((signal.aborted || isAtLimit) && isOurs) await leaveQueue(client, entry);
     throw error;
   }
 }

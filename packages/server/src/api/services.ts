@@ -53,7 +53,7 @@ export function registerServices(
   member.onTick(() => health.onTick());
   registerAuthService(server, guard, { member, passwords, signIn });
   // Last: no method may be without it.
-  new Access({ users: member.state.machine.users, callers }).guard(server);
+  new Access({ users: member.state.machine.users, callers, limits: member.limits }).guard(server);
   if (auditLog !== null) auditMethods(server, auditLog);
   return guard;
 }

@@ -112,7 +112,9 @@ class WatchCall implements ServerStreamHandler {
     }
     const decide = (range: WatchCreateRequest, caller: Caller): void => {
       if (this.#watches.isClosed) return;
-      const refusal = this.#refusal(caller, (rights) => rights.mayWatch(keyRangeOfWatch(range)));
+      const refusal =
+        this.#refusal(caller, (rights) => rights.mayWatch(keyRangeOfWatch(range))) ??
+        this.#member.limits.admitWatch(this.#stream.user, this.#watches);
       if (refusal === null) this.#watches.create(range, id);
       else this.#watches.refuse(goTextOf(refusal));
     };
@@ -178,6 +180,7 @@ class WatchCall implements ServerStreamHandler {
   onCancel(): void {
     this.#onEnd();
     this.#watches.close();
+    this.#member.limits.onWatchesClosed(this.#stream.user, this.#watches);
   }
 
   onDrain(): void {
@@ -190,6 +193,7 @@ const GO_NAMES: Readonly<Partial<Record<number, string>>> = {
   [Status.INVALID_ARGUMENT]: "InvalidArgument",
   [Status.PERMISSION_DENIED]: "PermissionDenied",
   [Status.UNAUTHENTICATED]: "Unauthenticated",
+  [Status.FAILED_PRECONDITION]: "FailedPrecondition",
   [Status.RESOURCE_EXHAUSTED]: "ResourceExhausted",
 };
 

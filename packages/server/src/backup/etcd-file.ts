@@ -148,7 +148,7 @@ async function smallBuckets(
   meta.set(MetaKey.origin, encodeOrigin(origin, meta));
   if (writer !== undefined) meta.set(MetaKey.writer, Buffer.from(writer, "hex"));
   const users: (readonly [string, Uint8Array])[] = [];
-  for (const table of [TABLE.auth, TABLE.user, TABLE.role]) {
+  for (const table of [TABLE.auth, TABLE.user, TABLE.role, TABLE.limits]) {
     for await (const chunk of scan(snapshot, table)) users.push(...chunk);
   }
   return new Map<string, readonly EtcdRecord[]>([

@@ -25,6 +25,7 @@ import { SnapshotDamage } from "./snapshot-damage.ts";
  * | | `confState` | voters and learners as JSON |
  * | | `conclave` | what a member of Conclave adds: see `backup-origin.ts` |
  * | `auth` | `authEnabled` | one byte |
+ * | | `conclaveLimits/`, then a user's name | conclavepb.UserResources; etcd ignores it |
  * | `authUsers`, `authRoles` | name | authpb.User, authpb.Role |
  *
  * `storageVersion` in `meta` and `clusterVersion` in `cluster` are left out: an etcd refuses a file of a later version than its own.

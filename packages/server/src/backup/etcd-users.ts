@@ -1,5 +1,12 @@
 import { type ByteString, byteStringOf, bytesOf } from "@conclave/base";
-import { countAt, encodeCounts, TABLE } from "@conclave/state-machine";
+import {
+  batchVersionOf,
+  CommandKind,
+  countAt,
+  encodeCounts,
+  META,
+  TABLE,
+} from "@conclave/state-machine";
 import { type BackupReader, recordsOf } from "./backup-reader.ts";
 import { Bucket, type EtcdRecord, encodeUint64, readMain } from "./etcd-records.ts";
 
@@ -7,6 +14,8 @@ type StateRecord = readonly [key: string, value: Uint8Array];
 
 const AUTH_ENABLED = "authEnabled";
 const AUTH_REVISION = "authRevision";
+/** Followed by the name of a user. etcd and earlier releases ignore these keys. */
+const LIMITS_PREFIX = "conclaveLimits/";
 /** Before each of our users stands the revision of its password. Bytes. */
 const SINCE_BYTES = 8;
 
@@ -17,10 +26,18 @@ export function etcdUsers(records: readonly StateRecord[]): ReadonlyMap<string, 
   return new Map<string, EtcdRecord[]>([
     [
       Bucket.auth,
-      of(TABLE.auth).flatMap(([, settings]) => [
-        [Buffer.from(AUTH_ENABLED), Uint8Array.of(countAt(settings, 0))],
-        [Buffer.from(AUTH_REVISION), encodeUint64(countAt(settings, 1))],
-      ]),
+      [
+        ...of(TABLE.auth).flatMap(([, settings]): EtcdRecord[] => [
+          [Buffer.from(AUTH_ENABLED), Uint8Array.of(countAt(settings, 0))],
+          [Buffer.from(AUTH_REVISION), encodeUint64(countAt(settings, 1))],
+        ]),
+        ...of(TABLE.limits).map(
+          ([key, limits]): EtcdRecord => [
+            Buffer.concat([Buffer.from(LIMITS_PREFIX), nameIn(key)]),
+            limits,
+          ],
+        ),
+      ],
     ],
     [Bucket.authRoles, of(TABLE.role).map(([key, role]) => [nameIn(key), role])],
     [
@@ -45,6 +62,11 @@ export function* usersIn(reader: BackupReader, revisionMin: number): Generator<S
     yield [TABLE.auth, encodeCounts(isEnabled ? 1 : 0, Math.max(revision, revisionMin))];
   for (const [name, user] of recordsOf(reader, Bucket.authUsers)) {
     yield [TABLE.user + byteStringOf(name), Buffer.concat([encodeCounts(revision), user])];
+    const limits = settings.get(`${LIMITS_PREFIX}${name}`);
+    if (limits === undefined) continue;
+    yield [TABLE.limits + byteStringOf(name), limits];
+    // Keeps members of earlier releases out, as the command that set the limits did.
+    yield [META.batchVersion, encodeCounts(batchVersionOf(CommandKind.USER_LIMITS))];
   }
   for (const [name, role] of recordsOf(reader, Bucket.authRoles)) {
     yield [TABLE.role + byteStringOf(name), role];

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import type { ConnectOptions } from "@conclave/client";
+import type { ConnectOptions, UserLimits } from "@conclave/client";
+import { LIMIT_OPTIONS, parseLimits } from "./client-limits.ts";
 import { type Options, parseOptions, type Usage, UsageError } from "./usage.ts";
 
 /** A command that connects to a cluster. Arguments and output follow etcdctl. */
@@ -21,6 +22,11 @@ const OPTIONS = {
   key: { type: "string" },
   "insecure-skip-tls-verify": { type: "boolean" },
   prefix: { type: "boolean" },
+  "no-password": { type: "boolean" },
+  "max-bytes": { type: "string" },
+  "max-leases": { type: "string" },
+  "max-watches": { type: "string" },
+  "max-rate": { type: "string" },
   "print-value-only": { type: "boolean" },
   listen: { type: "boolean", short: "l" },
   ttl: { type: "string" },
@@ -153,16 +159,22 @@ export const clientCommands = {
     actions: ["save", "status", "restore"],
   },
   user: {
-    usage: "user add NAME --prefix PREFIX | delete NAME | passwd NAME",
-    summary: "Add or delete a user, or replace its password",
+    usage: "user add NAME --prefix PREFIX | limit NAME | delete NAME | passwd NAME",
+    summary: "Add, limit or delete a user, or replace its password",
     rows: [
       ["add", "add a user with access to the keys below PREFIX, and print its password"],
+      ["limit", "change the given limits, and print limits and usage; none removes a limit"],
       ["delete", "delete a user and the role that add created for it"],
       ["passwd", "generate and print a new password"],
+      ["--no-password", "add: the user signs in with a certificate or a provider's token"],
+      ["--max-bytes SIZE", "add, limit: stored bytes, such as 500MB"],
+      ["--max-leases N", "add, limit: leases in the cluster"],
+      ["--max-watches N", "add, limit: watches on each member"],
+      ["--max-rate N", "add, limit: requests per second to each member"],
     ],
-    options: ["prefix"],
+    options: ["prefix", "no-password", ...LIMIT_OPTIONS],
     words: [2, 2],
-    actions: ["add", "delete", "passwd"],
+    actions: ["add", "limit", "delete", "passwd"],
   },
   auth: {
     usage: "auth enable | disable",
@@ -190,6 +202,9 @@ export interface ClientArguments {
   readonly isPrefix: boolean;
   /** Of a user's keys; empty: none was given. */
   readonly prefix: string;
+  readonly hasNoPassword: boolean;
+  /** The limits of a user that are to change. */
+  readonly limits: Partial<UserLimits>;
   readonly isValueOnly: boolean;
   readonly isListening: boolean;
   /** A saved file to go on from; empty: none. */
@@ -295,6 +310,8 @@ export function parseClientArguments(
     words,
     isPrefix: given.prefix === true,
     prefix: String(given.prefix ?? ""),
+    hasNoPassword: given["no-password"] === true,
+    limits: parseLimits(given),
     isValueOnly: given["print-value-only"] === true,
     isListening: given.listen === true,
     since: given.since ?? "",

@@ -153,9 +153,48 @@ describe("the commands of a client", () => {
     expect(again.errors).toContain('"clerk"; conclave user passwd NAME sets a new password');
   });
 
-  test("user add refuses a name that no login can carry, and warns of a prefix that covers its neighbours", async () => {
-    const colon = await conclave(["user", "add", "a:b", "--prefix", "x/"]);
-    expect([colon.code, colon.errors]).toEqual([2, expect.stringContaining('got "a:b"')]);
+  test.each([["system:serviceaccount:shop:api"], ["lin@example.com", "--no-password"]])(
+    "user add gives %s its keys and no password",
+    async (name, ...options) => {
+      const { output, code } = await conclave(["user", "add", name, "--prefix", "x/", ...options]);
+      expect([code, output]).toEqual([
+        0,
+        expect.stringMatching(/^password {2}none.*\nkeys +x\/$/m),
+      ]);
+    },
+  );
+
+  test("user add and user limit set limits, and print them with the usage", async () => {
+    await conclave(["put", "hog/a", "x".repeat(3_000)]);
+    const added = await conclave(
+      "user add hog --prefix hog/ --max-bytes 1.5MB --max-rate 20".split(" "),
+    );
+    expect(added.output).toMatch(/^stored bytes +1\.5 MB +3\.0 kB +plus 0 B of history$/m);
+    const changed = await conclave("user limit hog --max-leases 7 --max-bytes none".split(" "));
+    expect(changed.output).toMatch(/^stored bytes +none .*\nleases +7 +0\n.*\nrequests\/s +20 /m);
+    expect(await conclave(["user", "limit", "hog"])).toEqual(changed);
+    expect(await conclave("user limit hog --max-leases none --max-rate none".split(" "))).toEqual(
+      printed("User hog has no limits\n"),
+    );
+  });
+
+  test.each([
+    [
+      "user limit hog --max-bytes lots",
+      2,
+      '--max-bytes must be a size such as 500MB or 1GiB, or none, got "lots"',
+    ],
+    ["user limit hog --max-leases 0", 2, "--max-leases must be a positive whole number"],
+    ["user passwd hog --max-rate 5", 2, "use conclave user limit hog"],
+    ["user limit nobody --max-rate 5", 1, 'user name not found: "nobody"'],
+  ])("%s is refused", async (line, code, problem) => {
+    expect(await conclave(line.split(" "))).toMatchObject({
+      code,
+      errors: expect.stringContaining(problem),
+    });
+  });
+
+  test("user add warns of a prefix that covers its neighbours", async () => {
     const open = await conclave(["user", "add", "noslash", "--prefix", "noslash"]);
     expect([open.code, open.errors]).toEqual([0, expect.stringContaining("covers noslash2/…")]);
   });

@@ -22,6 +22,7 @@ import {
   runLocked,
   runOnce,
 } from "./client-hold.ts";
+import { limitUser } from "./client-limits.ts";
 import { runExitCodes } from "./client-run.ts";
 import { addUser, deleteUser, renewPassword } from "./client-user.ts";
 import { explainName } from "./client-why.ts";
@@ -197,9 +198,13 @@ const COMMANDS: Readonly<
       }
       return exitCodes.stopped;
     }
-    const act = action === "delete" ? deleteUser : renewPassword;
     if (prefix !== "") throw new UsageError(`user ${action} takes no --prefix`);
-    await print(...(await act(client, name)));
+    if (args.hasNoPassword) throw new UsageError(`user ${action} takes no --no-password`);
+    if (action !== "limit" && Object.keys(args.limits).length > 0) {
+      throw new UsageError(`user ${action} sets no limits; use conclave user limit ${name}`);
+    }
+    const act = { limit: limitUser, delete: deleteUser }[action] ?? renewPassword;
+    await print(...(await act(client, name, args.limits)));
     return exitCodes.stopped;
   },
 

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { type Client, ConclaveError, type Permission } from "@conclave/client";
 import type { ClientArguments } from "./client-arguments.ts";
+import { limitUser } from "./client-limits.ts";
 import { UsageError } from "./usage.ts";
 
 type Users = Client["users"];
@@ -13,20 +14,18 @@ const SAVE_IT = "Save the password now: the cluster keeps only a hash of it.";
 const newPassword = (): string => randomBytes(18).toString("base64url");
 
 /**
- * Adds a user with a password of its own, and a role of the same name that may do anything below a prefix, and nothing else.
+ * Adds a user, and a role of the same name that may read and write the keys below a prefix.
  * @returns what to connect with
  */
 export async function addUser(
-  { users }: Client,
-  { endpoints, connection, prefix }: ClientArguments,
+  client: Client,
+  { endpoints, connection, prefix, limits, hasNoPassword }: ClientArguments,
   name: string,
 ): Promise<readonly string[]> {
   const isRoot = name === ROOT;
-  if (name.includes(":")) {
-    throw new UsageError(
-      `a user's name must not contain ":", which ends the name in --user NAME:PASSWORD, got ${JSON.stringify(name)}`,
-    );
-  }
+  const { users } = client;
+  const isLimited = Object.values(limits).some((limit) => limit !== null);
+  if (isRoot && isLimited) throw new UsageError("no limit applies to root: omit the --max options");
   if (isRoot !== (prefix === "")) {
     throw new UsageError(
       isRoot
@@ -35,22 +34,31 @@ export async function addUser(
     );
   }
   const keys = `${connection.namespace ?? ""}${prefix}`;
-  const password = newPassword();
+  // A colon ends the name in --user and in Basic authentication. Such names come from providers: system:serviceaccount:shop:api.
+  const password = hasNoPassword || name.includes(":") ? null : newPassword();
   await users.add(name, password);
   try {
+    if (isLimited) await users.setLimits(name, limits);
     if (!isRoot) await provideRole(users, name, prefix, keys);
     await users.grantRole(name, name);
   } catch (error) {
     await users.remove(name);
     throw error;
   }
+  // The password must be printed even if the usage cannot be read.
+  const table = isLimited ? await limitUser(client, name, {}).catch(() => []) : [];
+  const facts = [
+    `user      ${name}`,
+    `password  ${password ?? "none: the user signs in with a certificate or a provider's token"}`,
+    `keys      ${isRoot ? "all" : keys}`,
+    ...(table.length > 0 ? ["", ...table] : []),
+  ];
+  if (password === null) return facts;
   const address = JSON.stringify(endpoints.length === 1 ? endpoints[0] : endpoints);
   const namespace = isRoot ? "" : `namespace: ${JSON.stringify(keys)}, `;
   const auth = `auth: { username: ${JSON.stringify(name)}, password: ${JSON.stringify(password)} }`;
   return [
-    `user      ${name}`,
-    `password  ${password}`,
-    `keys      ${isRoot ? "all" : keys}`,
+    ...facts,
     "",
     `TypeScript       connect(${address}, { ${namespace}${auth} })`,
     `a command line   --user ${name}:${password}`,

@@ -9,7 +9,7 @@ import {
   writeFile,
 } from "node:fs/promises";
 import { join } from "node:path";
-import { Auth, Cluster, KV, Lease, PermissionType } from "@conclave/wire";
+import { Auth, Cluster, KV, Lease, Limits, PermissionType } from "@conclave/wire";
 import { beforeEach, describe, expect, test } from "vitest";
 import { restoreSnapshot } from "../backup/restore.ts";
 import { SnapshotFile } from "../backup/snapshot-file.ts";
@@ -126,7 +126,7 @@ describe("conclave snapshot restore", () => {
     expect((await restored.call(Lease.LeaseLeases, {})).leases).toEqual([]);
   });
 
-  test("keeps users, roles and passwords, and goes on asking for them", async () => {
+  test("keeps users, roles, passwords and limits, and goes on asking for them", async () => {
     const { call, server } = await runningMember({ bcryptCost: 4 });
     const role = "r".repeat(600);
     const perm = { permType: PermissionType.READ, key: bytes("open") };
@@ -136,6 +136,7 @@ describe("conclave snapshot restore", () => {
     await call(Auth.UserGrantRole, { user: "root", role: "root" });
     await call(Auth.UserGrantRole, { user: "reader", role });
     await call(KV.Put, { key: bytes("open"), value: bytes("x") });
+    await call(Limits.SetLimits, { user: "reader", limits: { watches: 3 } });
     await call(Auth.AuthEnable, {});
     const root = ["--user", "root:root!", "--endpoints", server.clientUrls[0]!];
     expect(await runConclave(...root, "snapshot", "save", file)).toMatchObject({ code: 0 });
@@ -152,6 +153,8 @@ describe("conclave snapshot restore", () => {
     expect(kvs).toHaveLength(1);
     const closed = restored.call(KV.Range, { key: bytes("closed") }, asReader);
     await expect(closed).rejects.toThrow("permission denied");
+    const { limits } = await restored.call(Limits.GetLimits, { user: "reader" }, asReader);
+    expect(limits).toMatchObject({ watches: 3, leases: 0 });
   });
 
   test("gives members of one file the same cluster, and those of another file another one", async () => {

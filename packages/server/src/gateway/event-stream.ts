@@ -1,5 +1,6 @@
 import { type Clock, Status, type Timer } from "@conclave/base";
-import { type Event, EventType, type WatchResponse } from "@conclave/wire";
+import { type Event, EventType, LIMIT_EXCEEDED, type WatchResponse } from "@conclave/wire";
+import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { type OpenWatch, openWatch, refusalOf, type Watcher } from "./direct-client.ts";
 import { CallFailed, EVENT_HEADERS } from "./errors.ts";
 import { aheadText, newestRevision } from "./newest-revision.ts";
@@ -130,20 +131,35 @@ class EventStream implements Watcher {
       return events.map((event, at) => eventText(event, events[at + 1])).join("");
     const revision = header?.revision ?? 0;
     const isAhead = (created && this.#isBehind) || revision < this.#after;
-    return isAhead ? ":\n\n" : `id: ${revision}\n\n`;
+    // Some clients ignore the id of an event without data.
+    return isAhead
+      ? ":\n\n"
+      : `id: ${revision}\nevent: progress\ndata: {"revision":${revision}}\n\n`;
   }
 
   onEnd(error: CallFailed): void {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#heartbeat?.cancel();
-    if (!this.#isBegun) {
+    // An EventSource gives up after any status but 200, and reconnects after the end of a stream.
+    const isEventSource = this.#text.request.headers.get("accept")?.includes("text/event-stream");
+    if (!this.#isBegun && !(isEventSource && isTemporary(error))) {
       sayFailure(this.#text, error);
       return;
     }
     this.#write(`event: ended\ndata: ${JSON.stringify({ reason: error.message })}\n\n`);
     this.#text.request.end();
   }
+}
+
+/** Whether the same request may succeed later, or at another member behind the same address. */
+function isTemporary({ code, message }: CallFailed): boolean {
+  return (
+    code === Status.UNAVAILABLE ||
+    message === EtcdErrors.notSupportedForLearner.message ||
+    message === EtcdErrors.tooManyRequests.message ||
+    message.startsWith(LIMIT_EXCEEDED.watches)
+  );
 }
 
 /** @throws CallFailed */

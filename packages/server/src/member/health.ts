@@ -4,6 +4,7 @@ import { ClusterAlarms, Quota } from "./alarms.ts";
 import { AutoCompaction } from "./auto-compaction.ts";
 import type { Consensus, ConsensusListener } from "./consensus.ts";
 import { DiskSpaceWatch, forgetfulMark } from "./disk-space.ts";
+import { logLargestPrefixes } from "./limits/largest-prefixes.ts";
 import type { MemberOptions } from "./member-options.ts";
 import type { Peers } from "./peers.ts";
 import type { MemberState, StateListener } from "./state.ts";
@@ -138,6 +139,7 @@ export class Health implements ConsensusListener, StateListener {
     this.#o.logger.warn(
       "space quota exceeded; raising the NOSPACE alarm, which refuses writes: delete keys, or raise --quota-backend-bytes",
     );
+    logLargestPrefixes(this.#state.machine, this.#o);
   }
 
   #watchDiskSpace(): DiskSpaceWatch | null {

@@ -8,6 +8,7 @@ import { Consensus, restoreRaft } from "./consensus.ts";
 import { Health } from "./health.ts";
 import { LeaseEnds } from "./lease-ends.ts";
 import { Leases } from "./leases.ts";
+import { Limits } from "./limits/limits.ts";
 import type { MemberOptions } from "./member-options.ts";
 import { Membership } from "./membership.ts";
 import { Peers } from "./peers.ts";
@@ -15,7 +16,7 @@ import { SlowRequests } from "./slow-requests.ts";
 import { MemberState } from "./state.ts";
 
 /**
- * One member of a cluster at work. Its five parts share one way to the other members, `peers`. Each part is made of those before it,
+ * One member of a cluster at work. Its parts share one way to the other members, `peers`. Each part is made of those before it,
  * and announces to those after it. Nothing that is asked of a member waits: answers come to the waiters. It has no services.
  */
 export class Member {
@@ -28,6 +29,7 @@ export class Member {
   readonly leases: Leases;
   readonly leaseEnds: LeaseEnds;
   readonly health: Health;
+  readonly limits: Limits;
   readonly membership: Membership;
   readonly #heartbeatIntervalMs: number;
   readonly #onTick: ((nowMs: number) => void)[] = [];
@@ -54,9 +56,10 @@ export class Member {
     const consensus = new Consensus(options, raft, state, peers, slowRequests);
     const leases = new Leases(options, state, consensus, peers);
     const health = new Health(options, state, consensus, peers);
+    const limits = new Limits(options, state.machine, health.quota);
     const membership = new Membership(options, state, consensus, peers);
-    consensus.tell([leases, health, state, membership]);
-    state.tell([leases, health, membership]);
+    consensus.tell([leases, health, limits, state, membership]);
+    state.tell([leases, health, limits, membership]);
     this.id = options.id;
     this.clusterId = options.clusterId;
     this.clock = clock;
@@ -67,6 +70,7 @@ export class Member {
     this.leaseEnds = new LeaseEnds(options, consensus);
     state.machine.observeLeaseEnds((end) => this.leaseEnds.add(end));
     this.health = health;
+    this.limits = limits;
     this.membership = membership;
     this.#heartbeatIntervalMs = options.heartbeatIntervalMs;
   }

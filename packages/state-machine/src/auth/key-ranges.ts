@@ -27,6 +27,11 @@ export class KeyRanges {
     }
   }
 
+  /** In order. The end of an open range is greater than every key. */
+  intervals(): (readonly [start: string, end: string])[] {
+    return this.#starts.map((start, at) => [start, this.#ends[at]!]);
+  }
+
   /** Whether all keys from `key` to `rangeEnd` are in it. */
   covers(key: Uint8Array, rangeEnd: Uint8Array): boolean {
     if (rangeEnd.length === 0) return this.#coversBytes(key);

@@ -41,7 +41,7 @@ export class Rights {
   /** May do everything, also change users and the cluster. */
   readonly isRoot: boolean;
   readonly #read: KeyRanges;
-  readonly #write: KeyRanges;
+  readonly writable: KeyRanges;
 
   constructor(isRoot: boolean, permissions: readonly Permission[]) {
     const rangesFor = (type: PermissionType): KeyRanges =>
@@ -52,7 +52,7 @@ export class Rights {
       );
     this.isRoot = isRoot;
     this.#read = rangesFor(PermissionType.READ);
-    this.#write = rangesFor(PermissionType.WRITE);
+    this.writable = rangesFor(PermissionType.WRITE);
   }
 
   mayRead({ key, rangeEnd }: RequestedRange): boolean {
@@ -70,19 +70,19 @@ export class Rights {
 
   /** Whoever ends a lease, or keeps it, decides over all keys on it. */
   mayWriteAll(keys: KeysOnLease): boolean {
-    return coversAll(this.#write, keys);
+    return coversAll(this.writable, keys);
   }
 
   /** A put may tell the pair before it, and ties the key to the fate of the others on its lease. */
   mayPut(request: PutRequest, keysOfLease: KeysOfLease): boolean {
     const { key, lease, prevKv } = request;
     if (prevKv && !this.#read.covers(key, NOTHING)) return false;
-    if (!this.#write.covers(key, NOTHING)) return false;
+    if (!this.writable.covers(key, NOTHING)) return false;
     return lease === 0n || this.mayWriteAll(keysOfLease(lease));
   }
 
   mayDelete({ key, rangeEnd, prevKv }: DeleteRangeRequest): boolean {
-    return this.#write.covers(key, rangeEnd) && (!prevKv || this.#read.covers(key, rangeEnd));
+    return this.writable.covers(key, rangeEnd) && (!prevKv || this.#read.covers(key, rangeEnd));
   }
 
   /** Of both branches: which one runs would tell of keys that the user may not read. */

@@ -11,7 +11,9 @@ import {
   AuthUserRevokeRoleRequest,
   type Permission,
   Role,
+  type SetLimitsRequest,
   User,
+  UserResources,
 } from "@conclave/wire";
 import { hashOfRecord, type StateDigest } from "../store/digest.ts";
 import { countAt, encodeCounts, TABLE } from "../store/records.ts";
@@ -27,6 +29,10 @@ const ROOT = "root";
 const ROOT_NAME = utf8ByteString(ROOT);
 /** etcd counts the making of its own store. */
 const FIRST_REVISION = 1;
+
+/** What can be limited for a user. */
+export const RESOURCES = ["storedBytes", "leases", "watches", "requestsPerSecond"] as const;
+export type Resource = (typeof RESOURCES)[number];
 
 /** Told of those who signed in: tokens are for a while, so they are no part of the state. */
 export type SignInObserver = (user: ByteString, signIn: SignIn) => void;
@@ -57,6 +63,7 @@ export class UserDirectory {
   readonly #records = new Map<ByteString, Uint8Array>();
   #users = new Map<ByteString, KnownUser>();
   #roles = new Map<ByteString, Role>();
+  #limits = new Map<ByteString, UserResources>();
   /** Made when first asked for, void with each change. */
   readonly #rights = new Map<ByteString, Rights>();
   #isEnabled = false;
@@ -107,6 +114,11 @@ export class UserDirectory {
     return this.#roles.get(name) ?? null;
   }
 
+  /** The users that have any limit. A limit of 0 is none. */
+  get limits(): ReadonlyMap<ByteString, UserResources> {
+    return this.#limits;
+  }
+
   /** See {@link KnownUser}; null: there is no such user. */
   since(name: ByteString): number | null {
     return this.#users.get(name)?.since ?? null;
@@ -116,7 +128,7 @@ export class UserDirectory {
   refusal(user: ByteString, test: (rights: Rights) => boolean): Refusal | null {
     if (!this.#isEnabled) return null;
     if (user === "") return "userEmpty";
-    const rights = this.#rightsOf(user);
+    const rights = this.rightsOf(user);
     return rights !== null && (rights.isRoot || test(rights)) ? null : "permissionDenied";
   }
 
@@ -126,7 +138,8 @@ export class UserDirectory {
     return refusal === "permissionDenied" && !this.#users.has(user) ? "userNotFound" : refusal;
   }
 
-  #rightsOf(name: ByteString): Rights | null {
+  /** Null: there is no such user. */
+  rightsOf(name: ByteString): Rights | null {
     const known = this.#rights.get(name);
     if (known !== undefined) return known;
     const user = this.user(name);
@@ -147,6 +160,25 @@ export class UserDirectory {
     const refusal = this.refusalButRoot(user) ?? this.#change(change, request);
     if (refusal === null && TAKES_RIGHTS.has(change)) this.#onRightsTaken();
     return refusal;
+  }
+
+  /** Executes a command of kind USER_LIMITS from `caller`. @returns why it was refused, or null */
+  setLimits({ user, limits }: SetLimitsRequest, caller: ByteString): Refusal | null {
+    const name = utf8ByteString(user);
+    const refusal = this.refusalButRoot(caller) ?? (this.#users.has(name) ? null : "userNotFound");
+    if (refusal !== null) return refusal;
+    const merged = { ...(this.#limits.get(name) ?? UserResources.create()) };
+    for (const resource of RESOURCES) {
+      if (limits?.[resource]) merged[resource] = Math.max(0, limits[resource]);
+    }
+    this.#saveLimits(name, RESOURCES.some((resource) => merged[resource] > 0) ? merged : null);
+    return this.#endChange();
+  }
+
+  #saveLimits(name: ByteString, limits: UserResources | null): void {
+    this.#save(TABLE.limits + name, limits && UserResources.encode(limits));
+    if (limits === null) this.#limits.delete(name);
+    else this.#limits.set(name, limits);
   }
 
   #change(change: number | undefined, request: Uint8Array): Refusal | null {
@@ -217,6 +249,7 @@ export class UserDirectory {
     const key = utf8ByteString(name);
     if (!this.#users.delete(key)) return "userNotFound";
     this.#save(TABLE.user + key, null);
+    if (this.#limits.has(key)) this.#saveLimits(key, null);
     return this.#endChange();
   }
 
@@ -360,11 +393,13 @@ export class UserDirectory {
     this.#revision = settings === undefined ? FIRST_REVISION : countAt(settings, 1);
     this.#users = new Map();
     this.#roles = new Map();
+    this.#limits = new Map();
     this.#rights.clear();
     for (const [key, value] of this.#records) {
       const name = key.slice(1) as ByteString;
       if (key[0] === TABLE.user) this.#users.set(name, userFrom(value));
       else if (key[0] === TABLE.role) this.#roles.set(name, Role.decode(value));
+      else if (key[0] === TABLE.limits) this.#limits.set(name, UserResources.decode(value));
     }
   }
 

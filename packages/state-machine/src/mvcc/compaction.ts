@@ -116,6 +116,7 @@ export class CompactionSweep {
     for (let slot = condemned; slot !== NO_SLOT; slot = revisions.older(slot)) {
       this.#condemned.push(slot);
     }
+    this.#store.usage.onCompacted(key, this.#condemned);
   }
 
   /** The revision that follows `slot` in the chain that begins at `newest`. */

@@ -5,6 +5,7 @@ import type { StateStore } from "../store/state-store.ts";
 import { KeyIndex } from "./key-index.ts";
 import { encodeKeyValue, encodeTombstone, KeyValueView } from "./key-value.ts";
 import { NO_SLOT } from "./revision.ts";
+import { StorageUsage } from "./usage.ts";
 import { ValueCache } from "./value-cache.ts";
 
 /** Revision of a store in which nothing was ever written. */
@@ -41,6 +42,7 @@ export interface LeaseAttachments {
  */
 export class MvccStore {
   readonly index = new KeyIndex();
+  readonly usage = new StorageUsage(this.index);
   readonly leases: LeaseAttachments;
   readonly #store: StateStore;
   readonly #cache: ValueCache;
@@ -246,6 +248,7 @@ export class MvccStore {
     assert(!this.#isWriting, "cleared inside a write");
     this.#epoch += 1;
     this.index.clear();
+    this.usage.track([]);
     this.#cache.clear();
     this.#revision = FIRST_REVISION;
     this.#compactRevision = NEVER_COMPACTED;
@@ -267,6 +270,7 @@ export class MvccStore {
     this.#cache.set(slot, pair);
     this.#addToDigest(slot, hashOfBytes(pair, sub));
     this.#sizeBytes += bytes;
+    if (this.usage.isTracking) this.usage.onWrite(key, slot);
     const isLeased = this.leases.attach(key, lease);
     const change = { key, revision, slot, pair, isDelete, isCreate, isLeased };
     // Most writes change one key: an array that is pushed to has room for seventeen.

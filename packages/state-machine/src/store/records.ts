@@ -8,13 +8,14 @@ import { type ByteString, byteStringOf } from "@conclave/base";
  * |---|---|---|
  * | `a` | name | see {@link META} |
  * | `b` | alarm type (1 byte; if it needs more: 0, then 4 bytes), member id (8) | empty |
- * | `c` | lease id (8, two's complement) | granted TTL in seconds (8, big-endian) |
+ * | `c` | lease id (8, two's complement) | granted TTL in seconds (8), then the name of its user if that user had limits |
  * | `d` | member id (8) | etcdserverpb.Member; what it leaves empty is as the cluster was founded |
  * | `e` | id of a removed member (8) | empty |
  * | `f` | empty | whether users are asked for (0 or 1), revision of users and roles: 8 bytes each |
  * | `g` | name of a user | revision of its password (8), authpb.User |
  * | `h` | name of a role | authpb.Role |
  * | `i` | empty | etcdserverpb.DowngradeInfo, while the cluster goes down to a lower version |
+ * | `j` | name of a user | conclavepb.UserResources: the limits of the user, if it has any |
  * | `k` | main revision (8), sub-revision (4) | mvccpb.KeyValue; without create revision it is a tombstone |
  *
  * All numbers are big-endian.
@@ -29,6 +30,7 @@ export const TABLE = {
   user: "g",
   role: "h",
   downgrade: "i",
+  limits: "j",
   revision: "k",
 } as const;
 

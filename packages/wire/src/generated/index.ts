@@ -280,3 +280,17 @@ export {
   ServingStatus,
   Health,
 } from "./health.ts";
+
+export {
+  UserResources,
+  type UserResourcesInit,
+  SetLimitsRequest,
+  type SetLimitsRequestInit,
+  SetLimitsResponse,
+  type SetLimitsResponseInit,
+  GetLimitsRequest,
+  type GetLimitsRequestInit,
+  GetLimitsResponse,
+  type GetLimitsResponseInit,
+  Limits,
+} from "./limits.ts";

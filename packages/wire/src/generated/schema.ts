@@ -874,6 +874,44 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
       {"name":"status","number":1,"kind":"enum","type":"ServingStatus"},
     ],
   },
+  UserResources: {
+    fullName: "conclavepb.UserResources",
+    comment: "Limits, or the usage that counts against them.",
+    fields: [
+      {"name":"stored_bytes","number":1,"kind":"int64"},
+      {"name":"leases","number":2,"kind":"int64"},
+      {"name":"watches","number":3,"kind":"int64"},
+      {"name":"requests_per_second","number":4,"kind":"int64"},
+    ],
+  },
+  SetLimitsRequest: {
+    fullName: "conclavepb.SetLimitsRequest",
+    fields: [
+      {"name":"user","number":1,"kind":"string"},
+      {"name":"limits","number":2,"kind":"message","type":"UserResources","comment":"0 leaves a limit unchanged, and a negative number removes it."},
+    ],
+  },
+  SetLimitsResponse: {
+    fullName: "conclavepb.SetLimitsResponse",
+    fields: [
+      {"name":"header","number":1,"kind":"message","type":"ResponseHeader"},
+    ],
+  },
+  GetLimitsRequest: {
+    fullName: "conclavepb.GetLimitsRequest",
+    fields: [
+      {"name":"user","number":1,"kind":"string"},
+    ],
+  },
+  GetLimitsResponse: {
+    fullName: "conclavepb.GetLimitsResponse",
+    fields: [
+      {"name":"header","number":1,"kind":"message","type":"ResponseHeader"},
+      {"name":"limits","number":2,"kind":"message","type":"UserResources","comment":"0: unlimited. Absent, like the usage, if the user has no limit at all."},
+      {"name":"usage","number":3,"kind":"message","type":"UserResources","comment":"Watches and requests are those of the member that responds."},
+      {"name":"history_bytes","number":4,"kind":"int64","comment":"Replaced and deleted values that are not compacted yet."},
+    ],
+  },
 };
 
 export const enumSchemas: Readonly<Record<string, EnumSchema>> = {

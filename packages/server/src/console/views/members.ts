@@ -1,8 +1,9 @@
 import { type ByteString, utf8ByteString } from "@conclave/base";
-import type { MembersView, RoleRights, UserRights } from "@conclave/console";
-import type { UserDirectory } from "@conclave/state-machine";
+import type { MembersView, ResourceUsage, RoleRights, UserRights } from "@conclave/console";
+import { RESOURCES, type UserDirectory } from "@conclave/state-machine";
 import { type Permission, PermissionType } from "@conclave/wire";
 import { prefixEnd } from "../../api/member-client.ts";
+import type { Account } from "../../member/limits/account.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { statusOfMembers } from "./overview.ts";
 
@@ -10,7 +11,8 @@ export function readMembers({ member, user }: ViewContext): MembersView {
   const { users } = member.state.machine;
   return {
     members: statusOfMembers(member),
-    users: users.refusalButRoot(user) === null ? rightsOfUsers(users) : null,
+    users:
+      users.refusalButRoot(user) === null ? rightsOfUsers(users, member.limits.accounts) : null,
     isSignInNeeded: users.isEnabled,
   };
 }
@@ -18,10 +20,24 @@ export function readMembers({ member, user }: ViewContext): MembersView {
 const textOf = (bytes: ByteString | Uint8Array): string =>
   (typeof bytes === "string" ? Buffer.from(bytes, "latin1") : Buffer.from(bytes)).toString();
 
-function rightsOfUsers(users: UserDirectory): UserRights[] {
+function rightsOfUsers(
+  users: UserDirectory,
+  accounts: ReadonlyMap<ByteString, Account>,
+): UserRights[] {
   return users.userNames().map((name) => ({
     name: textOf(name),
     roles: (users.user(name)?.roles ?? []).map((role) => rightsOfRole(users, role)),
+    usage: usageOf(accounts.get(name)),
+  }));
+}
+
+function usageOf(account: Account | undefined): ResourceUsage[] {
+  if (account === undefined) return [];
+  const usage = account.usage();
+  return RESOURCES.map((resource) => ({
+    resource,
+    used: usage[resource],
+    limit: account.limits[resource] || null,
   }));
 }
 

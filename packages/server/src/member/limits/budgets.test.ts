@@ -1,0 +1,34 @@
+import { expect, test } from "vitest";
+import { StorageBudget } from "./storage-budget.ts";
+import { TokenBucket } from "./token-bucket.ts";
+
+test("a token bucket admits its rate, and no more than one second's worth after a pause", () => {
+  const bucket = new TokenBucket();
+  const admittedAt = (nowMs: number) =>
+    Array.from({ length: 100 }).filter(() => bucket.maybeTake(10, nowMs)).length;
+  expect([0, 50, 500, 60_000].map(admittedAt)).toEqual([10, 0, 5, 10]);
+});
+
+const LIMIT = 1_000_000;
+const PLAIN = { putBytes: 1, growthBytes: 1, hasDelete: false, usesLease: false };
+const LEASED = { ...PLAIN, usesLease: true };
+
+test("writes in flight count against a storage limit", () => {
+  const budget = new StorageBudget();
+  expect(budget.fits(LIMIT, 0, LIMIT, PLAIN)).toBe(true);
+  budget.pendingBytes = 1;
+  expect(budget.fits(LIMIT, 0, LIMIT, PLAIN)).toBe(false);
+});
+
+test.each([LIMIT + 1, 5 * LIMIT])(
+  "a user that stores %i bytes has a reserve, which is finite",
+  (start) => {
+    const budget = new StorageBudget();
+    expect(budget.fits(LIMIT, start, 1, PLAIN)).toBe(false);
+    let stored = start;
+    while (budget.fits(LIMIT, stored, 1_000, LEASED)) stored += 1_000;
+    expect(stored - start).toBe(LIMIT / 10);
+    expect(budget.fits(LIMIT, stored, 0, PLAIN)).toBe(true);
+    expect(budget.fits(LIMIT, stored + LIMIT, 0, PLAIN)).toBe(false);
+  },
+);

@@ -1,0 +1,274 @@
+import type { ByteString } from "@conclave/base";
+import type { Footprint, StateMachine, WatchStream } from "@conclave/state-machine";
+import {
+  DecodeError,
+  Election,
+  type EtcdError,
+  FailoverBind,
+  KV,
+  Lease,
+  Lock,
+  type PutRequest,
+  type TxnRequest,
+  TxnRequestView,
+} from "@conclave/wire";
+import { sayingSeldom } from "../../observe/seldom.ts";
+import type { Quota } from "../alarms.ts";
+import type { MemberOptions } from "../member-options.ts";
+import type { ProposalWaiter } from "../proposer.ts";
+import { Account, type AccountOptions } from "./account.ts";
+
+/** Streams that a session depends on. The rate limit does not apply to them. */
+const SESSION_STREAMS: ReadonlySet<string> = new Set([
+  Lease.LeaseKeepAlive.path,
+  FailoverBind.path,
+]);
+/** Methods that only give something up. */
+const RELEASES: ReadonlySet<string> = new Set(
+  [KV.DeleteRange, Lease.LeaseRevoke, Lock.Unlock, Election.Resign].map(({ path }) => path),
+);
+/** Beyond the rate limit, deletes and releases have a rate of their own: so many times the limit, and at least the minimum. */
+const RELEASE_RATE_FACTOR = 10;
+const RELEASES_PER_SECOND_MIN = 1_000;
+
+/**
+ * A user's history counts against its limit once it is so many times the free space. The largest writer is therefore stopped first, and
+ * late enough for the automatic compaction to have reached the stage that keeps one minute.
+ */
+const HISTORY_TO_FREE_RATIO = 7;
+
+export type LimitsOptions = Pick<MemberOptions, "clock" | "defer" | "logger" | "quotaBytes">;
+
+/**
+ * Enforces the limits of users. Requests are checked before they are proposed, so a refusal is no part of the log and members cannot
+ * disagree about it. Each member counts its own requests in flight, but not those of the other members.
+ *
+ * The `admit` methods for writes also check the space quota, after the user's limits: a user at its limit must not raise the alarm. They
+ * return the waiter to propose with, or null after they have told `waiter` the refusal.
+ */
+export class Limits {
+  readonly #o: LimitsOptions;
+  readonly #machine: StateMachine;
+  readonly #quota: Quota;
+  readonly #accountOptions: AccountOptions;
+  #accounts = new Map<ByteString, Account>();
+  /** Of all users, because a limit may be set later. */
+  readonly #watchStreams = new Map<ByteString, Set<WatchStream>>();
+  /** The revision of the users that the accounts were made from. */
+  #usersRevision = 0;
+  #isCounting = false;
+
+  constructor(options: LimitsOptions, machine: StateMachine, quota: Quota) {
+    this.#o = options;
+    this.#machine = machine;
+    this.#quota = quota;
+    this.#accountOptions = {
+      clock: options.clock,
+      logger: sayingSeldom(options.logger, options.clock),
+      leaseCountOf: (user) => machine.leaseCountOf(user),
+      watchCountOf: (user) => this.#watchCountOf(user),
+    };
+  }
+
+  /** Of the users that have limits, except those with the role root. */
+  get accounts(): ReadonlyMap<ByteString, Account> {
+    if (this.#machine.users.revision !== this.#usersRevision) this.#updateAccounts();
+    return this.#accounts;
+  }
+
+  /** See {@link ConsensusListener}. */
+  onApplied(): void {
+    if (this.#machine.users.revision !== this.#usersRevision) this.#updateAccounts();
+  }
+
+  /** See {@link StateListener}. */
+  onLoaded(): void {
+    this.#updateAccounts();
+  }
+
+  admitPut(
+    request: PutRequest,
+    requestBytes: number,
+    waiter: ProposalWaiter,
+  ): ProposalWaiter | null {
+    const account = this.#accountOf(waiter.user);
+    const admitted = account ? this.#admitWrite(account, request, waiter) : waiter;
+    return admitted && unlessRefused(admitted, this.#quota.check(requestBytes));
+  }
+
+  admitTxn(
+    request: TxnRequest,
+    requestBytes: number,
+    waiter: ProposalWaiter,
+  ): ProposalWaiter | null {
+    const account = this.#accountOf(waiter.user);
+    const admitted = account ? this.#admitWrite(account, request, waiter) : waiter;
+    return admitted && unlessRefused(admitted, this.#quota.checkTxn(request, requestBytes));
+  }
+
+  /** @param id 0n: the member chooses one */
+  admitLease(id: bigint, waiter: ProposalWaiter): ProposalWaiter | null {
+    const account = this.#accountOf(waiter.user);
+    // A client that repeats a grant must learn that its lease exists.
+    const isLimited = account?.limits.leases && this.#machine.lease(id) === null;
+    const admitted = isLimited ? this.#admitLease(account, waiter) : waiter;
+    return admitted && unlessRefused(admitted, this.#quota.checkLeaseGrant());
+  }
+
+  /** Call before each watch is created on `stream`, and {@link onWatchesClosed} at its end. @returns why it is refused, or null */
+  admitWatch(user: ByteString, stream: WatchStream): EtcdError | null {
+    if (user === "") return null;
+    const account = this.#accountOf(user);
+    const limit = account?.limits.watches;
+    if (limit && this.#watchCountOf(user) >= limit) {
+      return account.refuse("watches", `may have ${limit} watches on each member; close one first`);
+    }
+    this.#watchStreams.set(user, (this.#watchStreams.get(user) ?? new Set()).add(stream));
+    return null;
+  }
+
+  onWatchesClosed(user: ByteString, stream: WatchStream): void {
+    const streams = this.#watchStreams.get(user);
+    if (streams?.delete(stream) && streams.size === 0) this.#watchStreams.delete(user);
+  }
+
+  /** @param message null for a stream @returns why the rate limit refuses the request, or null */
+  admitRequest(user: ByteString, path: string, message: Uint8Array | null): EtcdError | null {
+    const account = this.#accountOf(user);
+    if (account === undefined || SESSION_STREAMS.has(path)) return null;
+    const nowMs = this.#o.clock.nowMs();
+    const rate = account.limits.requestsPerSecond;
+    const releaseRate = Math.max(RELEASE_RATE_FACTOR * rate, RELEASES_PER_SECOND_MIN);
+    const isAdmitted =
+      rate === 0 ||
+      account.requests.maybeTake(rate, nowMs) ||
+      (this.#isRelease(account, path, message) && account.releases.maybeTake(releaseRate, nowMs));
+    if (!isAdmitted) {
+      const detail = `may send ${rate} requests per second to each member; retry later`;
+      return account.refuse("requestsPerSecond", detail);
+    }
+    account.countRequest(nowMs);
+    return null;
+  }
+
+  #accountOf(user: ByteString | undefined): Account | undefined {
+    return user && this.#machine.users.limits.size > 0 ? this.accounts.get(user) : undefined;
+  }
+
+  #admitWrite(
+    account: Account,
+    request: PutRequest | TxnRequest,
+    waiter: ProposalWaiter,
+  ): ProposalWaiter | null {
+    if (account.limits.storedBytes === 0) return waiter;
+    const write = this.#machine.footprintOf(account.rights, request);
+    if (write.putBytes === 0) return waiter;
+    if (unlessRefused(waiter, this.#storageRefusal(account, write)) === null) return null;
+    return pending(waiter, (sign) => {
+      account.live.pendingBytes += sign * Math.max(0, write.growthBytes);
+      account.total.pendingBytes += sign * write.putBytes;
+    });
+  }
+
+  /**
+   * History counts only while the store is nearly full. If it always counted, a user would stay at its limit after deleting its keys,
+   * or a compaction for one user would have to take the history of all others.
+   */
+  #storageRefusal(account: Account, write: Footprint): EtcdError | null {
+    const { live, total, liveBytes, historyBytes, isCounted } = account;
+    const limit = account.limits.storedBytes;
+    const freeBytes = this.#o.quotaBytes - this.#machine.sizeBytes;
+    const crowdsOthers = (addedBytes: number): boolean =>
+      historyBytes + addedBytes > HISTORY_TO_FREE_RATIO * (freeBytes - addedBytes);
+    const countsHistory = crowdsOthers(total.pendingBytes + write.putBytes);
+    if (!isCounted) live.reset();
+    if (!isCounted || !crowdsOthers(total.pendingBytes)) total.reset();
+    if (!live.fits(limit, liveBytes, write.growthBytes, write)) {
+      const used = `stores ${liveBytes + live.pendingBytes} of ${limit} bytes`;
+      const detail = `${used}, and the request adds ${write.growthBytes}; delete keys, or raise the limit`;
+      return account.refuse("storedBytes", detail);
+    }
+    if (!countsHistory || total.fits(limit, liveBytes + historyBytes, write.putBytes, write))
+      return null;
+    const used = `stores ${liveBytes} of ${limit} bytes, and ${historyBytes} bytes of history`;
+    const detail = `${used}, which counts while the store is nearly full; retry after the next compaction`;
+    return account.refuse("storedBytes", detail);
+  }
+
+  #admitLease(account: Account, waiter: ProposalWaiter): ProposalWaiter | null {
+    const limit = account.limits.leases;
+    if (this.#machine.leaseCountOf(waiter.user!) + account.pendingLeases >= limit) {
+      const detail = `may have ${limit} leases; revoke one, or wait until one expires`;
+      return unlessRefused(waiter, account.refuse("leases", detail));
+    }
+    return pending(waiter, (sign) => {
+      account.pendingLeases += sign;
+    });
+  }
+
+  #isRelease({ rights }: Account, path: string, message: Uint8Array | null): boolean {
+    if (path !== KV.Txn.path || message === null) return RELEASES.has(path);
+    try {
+      const write = this.#machine.footprintOf(rights, TxnRequestView.decode(message));
+      return write.hasDelete && write.growthBytes <= 0;
+    } catch (error) {
+      if (!(error instanceof DecodeError)) throw error;
+      return false;
+    }
+  }
+
+  /** Forgets streams without watches, so it visits no more streams than the user has watches. */
+  #watchCountOf(user: ByteString): number {
+    let count = 0;
+    for (const stream of this.#watchStreams.get(user) ?? []) {
+      if (stream.watcherCount === 0) this.onWatchesClosed(user, stream);
+      count += stream.watcherCount;
+    }
+    return count;
+  }
+
+  #updateAccounts(): void {
+    const { users, usage, isLoaded } = this.#machine;
+    if (!isLoaded) return;
+    this.#usersRevision = users.revision;
+    const previous = this.#accounts;
+    this.#accounts = new Map();
+    for (const [user, limits] of users.limits) {
+      const rights = users.rightsOf(user);
+      if (rights === null || rights.isRoot) continue;
+      const account = previous.get(user) ?? new Account(user, rights, this.#accountOptions);
+      this.#accounts.set(user, Object.assign(account, { limits, rights }));
+    }
+    const accounts = [...this.#accounts.values()];
+    const tracked = usage.track(accounts.map(({ rights }) => rights.writable.intervals()));
+    for (const [at, account] of accounts.entries()) account.segments = tracked[at]!;
+    if (!this.#isCounting) this.#count();
+  }
+
+  #count(): void {
+    this.#isCounting = this.#machine.usage.countStep();
+    if (this.#isCounting) this.#o.defer(() => this.#count());
+  }
+}
+
+function unlessRefused(waiter: ProposalWaiter, refusal: EtcdError | null): ProposalWaiter | null {
+  if (refusal === null) return waiter;
+  waiter.onRefused(refusal);
+  return null;
+}
+
+/** Calls `count` with 1 now, and with -1 when `waiter` is answered. */
+function pending(waiter: ProposalWaiter, count: (sign: 1 | -1) => void): ProposalWaiter {
+  count(1);
+  return {
+    user: waiter.user!,
+    onResult: (result) => {
+      count(-1);
+      waiter.onResult(result);
+    },
+    onRefused: (error) => {
+      count(-1);
+      waiter.onRefused(error);
+    },
+  };
+}

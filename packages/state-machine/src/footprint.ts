@@ -1,0 +1,79 @@
+import { type ByteString, byteStringOf } from "@conclave/base";
+import type { PutRequest, RequestOp, TxnRequest } from "@conclave/wire";
+import type { Rights } from "./auth/rights.ts";
+import { NO_SLOT } from "./mvcc/revision.ts";
+import type { MvccStore } from "./mvcc/store.ts";
+import { REVISION_KEY_BYTES } from "./store/records.ts";
+
+/** What a write would do to the stored bytes if it ran now. A transaction counts with its larger branch. */
+export interface Footprint {
+  /** Bytes of the records that its puts add to the store. 0: it has no put. */
+  readonly putBytes: number;
+  /** `putBytes`, less the current values that it replaces or deletes by key. */
+  readonly growthBytes: number;
+  readonly hasDelete: boolean;
+  /** It puts a key on a lease, or compares a key that is on one, as locks and queue workers do. */
+  readonly usesLease: boolean;
+}
+
+/** A record's key, and the usual size of its revisions, version, lease and field tags. Bytes. */
+const RECORD_OVERHEAD_BYTES = REVISION_KEY_BYTES + 32;
+
+/** The footprint of a put or a transaction. It looks only at keys that `rights` cover, so a refusal reveals nothing about other keys. */
+export function footprintOf(
+  mvcc: MvccStore,
+  rights: Rights,
+  request: PutRequest | TxnRequest,
+): Footprint {
+  let hasDelete = false;
+  let usesLease = false;
+  const ownKey = (key: Uint8Array): ByteString | null =>
+    rights.writable.covers(key, NO_END) ? byteStringOf(key) : null;
+  const isLeased = (key: ByteString | null): boolean =>
+    key !== null && mvcc.leases.leaseOf(key) !== 0n;
+  const slotOf = (key: ByteString | null): number =>
+    key === null ? NO_SLOT : mvcc.index.liveAt(key, mvcc.readRevision);
+  const ofPut = (put: PutRequest): Sizes => {
+    const key = ownKey(put.key);
+    const slot = slotOf(key);
+    usesLease ||= put.lease !== 0n || (put.ignoreLease && isLeased(key));
+    const keyBytes = RECORD_OVERHEAD_BYTES + put.key.length;
+    const oldBytes =
+      slot === NO_SLOT ? 0 : mvcc.pairBytesAt(slot) - mvcc.keyOnlyAt(key!, slot).length;
+    const newBytes = put.ignoreValue ? oldBytes : fieldBytes(put.value.length);
+    const putBytes = keyBytes + newBytes;
+    return { putBytes, growthBytes: slot === NO_SLOT ? putBytes : newBytes - oldBytes };
+  };
+  const ofOperation = ({ requestPut, requestDeleteRange, requestTxn }: RequestOp): Sizes => {
+    if (requestPut !== null) return ofPut(requestPut);
+    if (requestTxn !== null) return ofTxn(requestTxn);
+    if (requestDeleteRange === null) return NOTHING;
+    hasDelete = true;
+    const slot = slotOf(ownKey(requestDeleteRange.key));
+    return { putBytes: 0, growthBytes: slot === NO_SLOT ? 0 : -mvcc.index.revisions.bytes(slot) };
+  };
+  const ofTxn = ({ compare, success, failure }: TxnRequest): Sizes => {
+    usesLease ||= compare.some(({ key }) => isLeased(ownKey(key)));
+    const [a, b] = [success, failure].map((branch) => branch.map(ofOperation).reduce(sum, NOTHING));
+    return {
+      putBytes: Math.max(a!.putBytes, b!.putBytes),
+      growthBytes: Math.max(a!.growthBytes, b!.growthBytes),
+    };
+  };
+  const sizes = "compare" in request ? ofTxn(request) : ofPut(request);
+  return { ...sizes, hasDelete, usesLease };
+}
+
+type Sizes = Pick<Footprint, "putBytes" | "growthBytes">;
+
+const NO_END = new Uint8Array(0);
+const NOTHING: Sizes = { putBytes: 0, growthBytes: 0 };
+
+const sum = (a: Sizes, b: Sizes): Sizes => ({
+  putBytes: a.putBytes + b.putBytes,
+  growthBytes: a.growthBytes + b.growthBytes,
+});
+
+/** The size of a protobuf field of bytes: tag, length and content. An empty one is left out. */
+const fieldBytes = (length: number): number =>
+  length === 0 ? 0 : 1 + Math.ceil((32 - Math.clz32(length)) / 7) + length;

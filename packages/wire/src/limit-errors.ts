@@ -1,0 +1,7 @@
+/** How the message begins when a limit of a user refuses a request. Nothing was applied. etcd has no such errors. */
+export const LIMIT_EXCEEDED = {
+  storedBytes: "storage limit exceeded",
+  leases: "lease limit exceeded",
+  watches: "watch limit exceeded",
+  requestsPerSecond: "request rate limit exceeded",
+} as const;
