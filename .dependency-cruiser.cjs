@@ -66,7 +66,7 @@ const rooms = {
     ["locks", "discovery"],
     ["transact"],
     ["barriers", "elections", "admin", "queue", "rate-limits"],
-    ["jobs"],
+    ["jobs", "shards"],
     ["adapters", "grpc-js"],
   ],
 };

@@ -39,6 +39,8 @@ import { type Runtime, systemRuntime } from "./runtime.ts";
 import type { Leases } from "./session/leases.ts";
 import type { Session } from "./session/session.ts";
 import type { WorkerConnection } from "./session/shared-cells.ts";
+import type { ShardsOptions } from "./shards/options.ts";
+import { Shards } from "./shards/shards.ts";
 import type { Counter } from "./transact/counter.ts";
 import { CounterKey } from "./transact/counter.ts";
 import type { TransactOptions } from "./transact/options.ts";
@@ -301,6 +303,11 @@ export class Client implements AsyncDisposable {
   /** Jobs for workers on any machine, each run at least once. See {@link Queue}. */
   queue<T>(name: string, options: QueueOptions<T> = {}): Queue<T> {
     return new Queue(this.#context, name, options);
+  }
+
+  /** Work that is spread over a fleet, with one fenced owner for each shard. See {@link Shards}. */
+  shards(name: string, options: ShardsOptions = {}): Shards {
+    return new Shards(this.#context, name, options);
   }
 
   /** The changes of some keys, from now on or from a revision. See {@link Watch}. */

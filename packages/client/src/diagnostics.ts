@@ -1,7 +1,7 @@
 import { type Channel, channel } from "node:diagnostics_channel";
 
 /** What is held or waited for. */
-type Kind = "lock" | "election";
+type Kind = "lock" | "election" | "shard";
 
 /** Published when a wait begins and when it ends: the same object both times. */
 export interface ObservedWait {

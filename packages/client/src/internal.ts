@@ -22,3 +22,6 @@ export {
   unclaimedIn,
 } from "./queue/format.ts";
 export { systemRuntime } from "./runtime.ts";
+export { setDrained } from "./shards/definition.ts";
+export { SHARDS_PREFIX, ShardKeys } from "./shards/format.ts";
+export { GroupState, type ShardsStatus } from "./shards/group.ts";

@@ -5,3 +5,4 @@ export { Namespace } from "./kv/keys.ts";
 export { durationMs } from "./limits.ts";
 export { clientTerms } from "./options.ts";
 export type { BegunHold } from "./runtime.ts";
+export { ShardKeys } from "./shards/format.ts";

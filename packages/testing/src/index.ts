@@ -16,6 +16,7 @@ export {
   type SequentialModel,
   type TimedOperation,
 } from "./linearizability.ts";
+export { balancedShards, exclusiveShards } from "./shard-checks.ts";
 export { SimulationError, simulate } from "./simulate.ts";
 export {
   type Party,

@@ -1,0 +1,141 @@
+import assert from "node:assert/strict";
+import { testSeed } from "@conclave/base/testing";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { type BalancedWorker, balance } from "./balance.ts";
+
+const idsOf = (count: number) => Array.from({ length: count }, (_, at) => String(at));
+const sum = (numbers: number[]) => numbers.reduce((a, b) => a + b, 0);
+
+function worker(name: string, more: Partial<BalancedWorker> = {}): BalancedWorker {
+  return { name, weight: 1, capacity: Infinity, shards: [], failing: new Set(), ...more };
+}
+
+/** The workers with their new assignments. */
+function balanced(shards: string[], workers: BalancedWorker[]): BalancedWorker[] {
+  const result = balance(shards, workers);
+  return workers.map((each) => ({ ...each, shards: result.get(each.name)! }));
+}
+
+const sizes = (workers: BalancedWorker[]) => workers.map(({ shards }) => shards.length);
+const lost = (before: BalancedWorker, after: BalancedWorker) =>
+  before.shards.filter((id) => !after.shards.includes(id));
+
+const someIds = (maxLength: number) =>
+  fc.uniqueArray(fc.nat(45).map(String), { maxLength, size: "max" });
+const weights = fc.constantFrom(0.001, 0.1, 0.3, 1, 1, 2, 3, 1e6);
+const capacities = fc.oneof(fc.constant(Infinity), fc.nat(20));
+
+function fleets(parts: { [Part in keyof BalancedWorker]?: fc.Arbitrary<BalancedWorker[Part]> }) {
+  return fc
+    .array(fc.record({ shards: someIds(30), ...parts }), { minLength: 1, maxLength: 7 })
+    .map((all) => all.map((each, at) => worker(`w${at}`, each as Partial<BalancedWorker>)));
+}
+
+const weighted = fleets({ weight: weights, capacity: capacities });
+const troubled = fleets({
+  weight: weights,
+  capacity: capacities,
+  failing: someIds(5).map((ids) => new Set(ids)),
+});
+
+function holds(
+  workers: fc.Arbitrary<BalancedWorker[]>,
+  check: (shards: string[], before: BalancedWorker[], after: BalancedWorker[]) => void,
+): void {
+  const property = fc.property(fc.nat(40).map(idsOf), workers, (shards, before) =>
+    check(shards, before, balanced(shards, before)),
+  );
+  fc.assert(property, { seed: testSeed(1), numRuns: 100 });
+}
+
+test("every shard is assigned once, unless all workers are full", () => {
+  holds(troubled, (shards, _, after) => {
+    const assigned = after.flatMap((each) => each.shards);
+    assert.equal(new Set(assigned).size, assigned.length);
+    assert(assigned.every((id) => shards.includes(id)));
+    assert(after.every((each) => each.shards.length <= each.capacity));
+    assert.equal(assigned.length, Math.min(shards.length, sum(after.map((w) => w.capacity))));
+  });
+});
+
+test("a balanced assignment does not change", () => {
+  holds(troubled, (shards, _, after) => {
+    const again = balanced(shards, after);
+    assert.deepEqual(
+      again.map((each) => each.shards.toSorted()),
+      after.map((each) => each.shards.toSorted()),
+    );
+  });
+});
+
+test("equal workers differ by at most one shard, and no balanced result moves fewer", () => {
+  holds(fleets({}), (shards, before, after) => {
+    assert(Math.max(...sizes(after)) - Math.min(...sizes(after)) <= 1);
+    const free = new Set(shards);
+    const held = before.map((each) => ({
+      ...each,
+      shards: each.shards.filter((id) => free.delete(id)),
+    }));
+    const base = Math.floor(shards.length / held.length);
+    const extras = Math.min(
+      shards.length % held.length,
+      sizes(held).filter((n) => n > base).length,
+    );
+    const fewest = sum(sizes(held).map((size) => Math.max(0, size - base))) - extras;
+    assert.equal(sum(held.map((each, at) => lost(each, after[at]!).length)), fewest);
+  });
+});
+
+test("no move would bring two workers closer to their weights", () => {
+  holds(weighted, (_, __, after) => {
+    for (const from of after.filter(({ shards }) => shards.length > 0)) {
+      for (const to of after.filter(({ shards, capacity }) => shards.length < capacity)) {
+        const last = (from.shards.length - 0.5) / from.weight;
+        assert(last <= ((to.shards.length + 0.5) / to.weight) * (1 + 1e-6));
+      }
+    }
+  });
+});
+
+test("a join moves shards only to the new worker, and a leave moves only those of the old one", () => {
+  holds(weighted, (shards, _, settled) => {
+    const joined = balanced(shards, [...settled, worker("new")]);
+    for (const [at, before] of settled.entries()) assert.deepEqual(lost(joined[at]!, before), []);
+    const remaining = balanced(shards, settled.slice(1));
+    for (const [at, after] of remaining.entries())
+      assert.deepEqual(lost(settled[at + 1]!, after), []);
+  });
+});
+
+test("a shard is not assigned where it fails if it has not failed on another worker", () => {
+  holds(
+    fleets({ weight: weights, failing: someIds(5).map((ids) => new Set(ids)) }),
+    (_, __, after) => {
+      for (const { shards, failing } of after) {
+        for (const id of shards.filter((each) => failing.has(each))) {
+          assert(after.every((each) => each.failing.has(id)));
+        }
+      }
+    },
+  );
+});
+
+test("weights and capacities set the shares", () => {
+  const workers = [
+    worker("a"),
+    worker("b", { weight: 3 }),
+    worker("c", { weight: 9, capacity: 4 }),
+  ];
+  expect(sizes(balanced(idsOf(44), workers))).toEqual([10, 30, 4]);
+});
+
+test("a worker on which several shards fail gets no healthy shards in exchange", () => {
+  const broken = worker("a", { shards: ["0", "1", "2"], failing: new Set(["0", "1", "2"]) });
+  const after = balanced(idsOf(6), [broken, worker("b", { shards: ["3", "4", "5"] })]);
+  expect(sizes(after)).toEqual([0, 6]);
+});
+
+test("without workers nothing is assigned", () => {
+  expect(balance(idsOf(3), []).size).toBe(0);
+});

@@ -1,0 +1,136 @@
+/** The requests that create and change a group. */
+import type { ClientContext } from "../context.ts";
+import { ConclaveError } from "../errors.ts";
+import { compare } from "../kv/compare.ts";
+import { op } from "../kv/op.ts";
+import type { CallOptions } from "../limits.ts";
+import { configText, decodeConfig, decodeIds, type ShardCount, type ShardKeys } from "./format.ts";
+import { GroupState } from "./group.ts";
+import { checkedIds, checkedName, type ShardsOptions } from "./options.ts";
+
+/** The part of a client that these requests need. */
+export type Store = Pick<ClientContext, "kv" | "txn">;
+
+export interface StoredConfig {
+  readonly count: ShardCount;
+  /** The mod revision of the config key. */
+  readonly revision: number;
+}
+
+/**
+ * Reads the config of a group, after creating the group if it does not exist.
+ * @throws ConclaveError FAILED_PRECONDITION if it does not exist and `declared` is empty
+ */
+export async function openGroup(
+  store: Store,
+  keys: ShardKeys,
+  { count, ids }: ShardsOptions,
+  options: CallOptions,
+): Promise<StoredConfig> {
+  for (;;) {
+    const pair = await store.kv.get(keys.config, options);
+    if (pair !== null) return { count: decodeConfig(pair), revision: pair.modRevision };
+    if (count === undefined && ids === undefined) {
+      throw refusal(keys, "does not exist; pass { count } or { ids } to client.shards()");
+    }
+    const list = ids ? op.put(keys.ids, JSON.stringify({ ids })) : op.delete(keys.ids);
+    await store
+      .txn()
+      .if(compare({ key: keys.config }).absent())
+      .then(op.put(keys.config, configText(count ?? null)), list)
+      .commit(options);
+  }
+}
+
+/** The error for options that contradict the stored count; null if they agree. */
+export function disagreement(
+  keys: ShardKeys,
+  { count, ids }: ShardsOptions,
+  stored: ShardCount,
+): ConclaveError | null {
+  const declared = ids === undefined ? count : null;
+  if (declared === undefined || declared === stored) return null;
+  const text = (each: ShardCount) => (each === null ? "a list of ids" : `count ${each}`);
+  const remedy =
+    declared === null || stored === null
+      ? "use another name for the other kind of group"
+      : `use count ${stored}, omit count, or change the group with resize(${declared})`;
+  return refusal(keys, `has ${text(stored)}, but this client has ${text(declared)}; ${remedy}`);
+}
+
+export async function resizeGroup(
+  store: Store,
+  keys: ShardKeys,
+  count: number,
+  options: CallOptions,
+): Promise<void> {
+  for (;;) {
+    const stored = await openGroup(store, keys, { count }, options);
+    if (stored.count === count) return;
+    if (stored.count === null) throw disagreement(keys, { count }, null);
+    await store
+      .txn()
+      .if(compare({ key: keys.config }).modRevision.eq(stored.revision))
+      .then(op.put(keys.config, configText(count)))
+      .commit(options);
+  }
+}
+
+/** Replaces the list of ids atomically. `change` runs again if another client changes the list first. */
+export async function changeIds(
+  store: Store,
+  keys: ShardKeys,
+  initial: readonly string[],
+  change: (ids: readonly string[]) => readonly string[],
+  options: CallOptions,
+): Promise<void> {
+  const { count } = await openGroup(store, keys, { ids: initial }, options);
+  if (count !== null) throw disagreement(keys, { ids: initial }, count);
+  for (;;) {
+    const pair = await store.kv.get(keys.ids, options);
+    const text = JSON.stringify({ ids: checkedIds(change(pair ? decodeIds(pair) : [])) });
+    if (text === pair?.text) return;
+    const { succeeded } = await store
+      .txn()
+      .if(compare({ key: keys.ids }).modRevision.eq(pair?.modRevision ?? 0))
+      .then(op.put(keys.ids, text))
+      .commit(options);
+    if (succeeded) return;
+  }
+}
+
+/**
+ * Marks a worker as drained, or removes the mark.
+ * @throws ConclaveError FAILED_PRECONDITION if a worker that is to be drained is unknown
+ */
+export async function setDrained(
+  store: Store,
+  keys: ShardKeys,
+  worker: string,
+  isDrained: boolean,
+  options: CallOptions = {},
+): Promise<void> {
+  const name = checkedName(worker, "worker");
+  const key = keys.drain(name);
+  if (!isDrained) return void (await store.kv.delete(key, options));
+  const reads = [{ prefix: `${keys.worker(name)}/` }, { key: keys.assignment(name) }, { key }];
+  const { results } = await store
+    .txn()
+    .then(...reads.map((target) => op.getAll(target)))
+    .commit(options);
+  const group = new GroupState(keys);
+  for (const pair of results.flatMap(({ items }) => items)) group.apply(pair.keyText, pair);
+  if (group.drained.has(name)) return;
+  const running = group.worker(name);
+  if (running === undefined && !group.assignments.get(name)?.rejoinDelayMs) {
+    throw refusal(keys, `has no worker ${JSON.stringify(name)}; status() lists the workers`);
+  }
+  // A generated name is never used again, so its mark expires with the worker.
+  const leaseId = running?.isNamed === false ? running.leaseId : 0n;
+  await store.kv.put(key, "", { ...options, leaseId });
+}
+
+export function refusal(keys: ShardKeys, problem: string): ConclaveError {
+  const message = `the shard group ${JSON.stringify(keys.name)} ${problem}`;
+  return new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
+}

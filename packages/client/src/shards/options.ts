@@ -1,0 +1,145 @@
+import { checkOptions, jsonText, must, mustCount, nameOf, type Rules } from "../arguments.ts";
+import type { Json } from "../discovery/endpoint.ts";
+import { type Duration, durationMs } from "../limits.ts";
+import { checkShardCount, SHARDS_MAX } from "./format.ts";
+
+/** Options of {@link Client.shards}. With neither of them, the client uses the group as it is stored. */
+export interface ShardsOptions {
+  /** The number of shards, 1 to 100,000. Their ids are `"0"`, `"1"` and so on. It must equal the stored count: see {@link Shards.resize}. */
+  readonly count?: number;
+  /** The ids with which the group is created if it does not exist. Change them with {@link Shards.setIds}. */
+  readonly ids?: readonly string[];
+}
+
+/**
+ * Options of {@link Shards.run}.
+ *
+ * @example
+ * ```ts
+ * const stop = new AbortController();
+ * await client.shards("tenants", { ids: ["acme"] }).run(async () => stop.abort(), {
+ *   name: "worker-0",
+ *   rejoinDelay: "30s",
+ *   weight: 2,
+ *   capacity: 500,
+ *   meta: { url: "http://10.0.0.7:8080" },
+ *   grace: "5s",
+ *   retries: 5,
+ *   onError: (error, id) => console.error(`shard ${id} failed`, error),
+ *   signal: stop.signal,
+ * });
+ * ```
+ */
+export interface ShardRunOptions {
+  /** Stops the worker: the signal of every shard aborts, and each shard is released when its body has ended. */
+  readonly signal?: AbortSignal;
+  /** A name that is unique in the group and survives a restart. A second process with the name waits for the first. Default: random. */
+  readonly name?: string;
+  /** How long the shards of this `name` stay reserved, without an owner, after its process has stopped. Default 0. */
+  readonly rejoinDelay?: Duration;
+  /** Its share of the shards, relative to the other workers. 0.001 to 1,000,000; default 1. */
+  readonly weight?: number;
+  /** The most shards that it owns at a time. Default: no limit. */
+  readonly capacity?: number;
+  /** What {@link ShardOwners} shows for its shards, such as its address. At most 16 KiB of JSON. */
+  readonly meta?: Json;
+  /** How long a body may take to end after its signal aborts. Then the shard is lost and moves anyway. Default `"30s"`. */
+  readonly grace?: Duration;
+  /** How often a failing body is restarted here before the shard is tried on another worker. Default 3. */
+  readonly retries?: number;
+  /** Receives the errors of bodies with the shard's id, and those of the worker with null. Default: process warnings. */
+  readonly onError?: (error: unknown, id: string | null) => void;
+}
+
+export interface ResolvedRunOptions {
+  readonly signal: AbortSignal | undefined;
+  readonly name: string | null;
+  readonly rejoinDelayMs: number;
+  readonly weight: number;
+  readonly capacity: number | null;
+  readonly meta: Json;
+  readonly graceMs: number;
+  readonly retries: number;
+  readonly onError: ShardRunOptions["onError"];
+}
+
+/** Of a shard id or a worker name. A transaction with 100 of their keys, percent-encoded, must fit into one request. */
+const NAME_BYTES_MAX = 256;
+/** Of a list of ids, as JSON. A server accepts requests of 1.5 MiB. */
+const IDS_BYTES_MAX = 2 ** 20;
+const META_BYTES_MAX = 16 * 1024;
+const REJOIN_DELAY_MAX_MS = 86_400_000;
+
+const RUN_RULES: Rules<ShardRunOptions> = {
+  signal: "signal",
+  name: 0,
+  rejoinDelay: 0,
+  weight: 0,
+  capacity: "number",
+  meta: 0,
+  grace: 0,
+  retries: "number",
+  onError: "function",
+};
+
+/** @throws TypeError, RangeError */
+export function resolveShards(options: ShardsOptions): ShardsOptions {
+  checkOptions(options, { count: 0, ids: 0 } satisfies Rules<ShardsOptions>);
+  const { count, ids } = options;
+  if (count === undefined) return ids === undefined ? {} : { ids: checkedIds(ids) };
+  if (ids !== undefined) throw new TypeError("pass either count or ids, not both");
+  checkShardCount(count);
+  return { count };
+}
+
+/** @returns the ids without duplicates. @throws TypeError, RangeError */
+export function checkedIds(ids: readonly string[]): readonly string[] {
+  must(Array.isArray(ids), "ids", "an array of strings", ids);
+  const unique = [...new Set(ids.map((id) => checkedName(id, "a shard id")))];
+  mustCount(unique.length <= SHARDS_MAX, "the number of ids", `at most ${SHARDS_MAX}`, ids.length);
+  checkSize(JSON.stringify(unique), "ids", IDS_BYTES_MAX);
+  return unique;
+}
+
+/** @throws TypeError, RangeError */
+export function checkedName(given: unknown, what: string): string {
+  const name = nameOf(given, what);
+  checkSize(name, what, NAME_BYTES_MAX);
+  return name;
+}
+
+/** @throws TypeError, RangeError */
+export function resolveRun(options: ShardRunOptions): ResolvedRunOptions {
+  checkOptions(options, RUN_RULES);
+  const { weight = 1, capacity = null, retries = 3 } = options;
+  const name = options.name === undefined ? null : checkedName(options.name, "name");
+  const rejoinDelayMs = Math.ceil(durationMs(options.rejoinDelay ?? 0, "rejoinDelay"));
+  if (rejoinDelayMs > 0 && name === null) {
+    throw new TypeError("rejoinDelay needs a name that the worker keeps when it restarts");
+  }
+  mustCount(rejoinDelayMs <= REJOIN_DELAY_MAX_MS, "rejoinDelay", "at most a day", rejoinDelayMs);
+  const isWeight = typeof weight === "number" && weight >= 0.001 && weight <= 1e6;
+  mustCount(isWeight, "weight", "a number from 0.001 to 1000000", weight);
+  mustCount((capacity ?? 0) >= 0, "capacity", "0 or more", capacity);
+  mustCount(retries >= 0, "retries", "0 or more", retries);
+  const meta = jsonText(options.meta ?? null, "meta");
+  checkSize(meta, "meta", META_BYTES_MAX);
+  return {
+    signal: options.signal ?? undefined,
+    name,
+    rejoinDelayMs,
+    weight,
+    capacity,
+    meta: JSON.parse(meta),
+    graceMs: durationMs(options.grace ?? "30s", "grace"),
+    retries,
+    onError: options.onError ?? undefined,
+  };
+}
+
+function checkSize(text: string, what: string, bytesMax: number): void {
+  const sizeBytes = Buffer.byteLength(text);
+  if (sizeBytes > bytesMax) {
+    throw new RangeError(`${what} must be at most ${bytesMax} bytes, got ${sizeBytes}`);
+  }
+}

@@ -1,0 +1,76 @@
+import { nameOf } from "../arguments.ts";
+import type { KeyValue } from "../kv/key-value.ts";
+import type { Bytes } from "../kv/keys.ts";
+import type { Mirror } from "../mirror/mirror.ts";
+import { refusal } from "./definition.ts";
+import { type ShardKeys, shardOf } from "./format.ts";
+import type { GroupState, ShardOwner, ShardsStatus } from "./group.ts";
+
+/**
+ * A local copy of the owners of a group, kept up to date by a watch. Made by {@link Shards.owners}. Lookups send no request.
+ * The copy lags by a network delay, so a worker must reject requests for a shard that it no longer owns.
+ *
+ * @example
+ * ```ts
+ * await using owners = await client.shards("feeds", { count: 64 }).owners();
+ * const owner = owners.get(owners.shardOf("acme"));
+ * if (owner === null || !owners.synced) console.log("try again shortly");
+ * else console.log(owner.worker, owner.meta, owner.fence);
+ * console.log(owners.status().workers.length, "workers");
+ * await owners.close();
+ * ```
+ */
+export class ShardOwners implements AsyncDisposable {
+  readonly #keys: ShardKeys;
+  readonly #group: GroupState;
+  readonly #mirror: Mirror<KeyValue>;
+  readonly #declaredCount: number | undefined;
+
+  /** @internal */
+  constructor(
+    keys: ShardKeys,
+    group: GroupState,
+    mirror: Mirror<KeyValue>,
+    declaredCount: number | undefined,
+  ) {
+    this.#keys = keys;
+    this.#group = group;
+    this.#mirror = mirror;
+    this.#declaredCount = declaredCount;
+  }
+
+  /** Whether a server is known to serve the watch. While false, the copy grows old; it catches up by itself. */
+  get synced(): boolean {
+    return this.#mirror.synced;
+  }
+
+  /**
+   * The id of the shard that a key belongs to, under the group's current count. See {@link shardOf}.
+   * @throws ConclaveError FAILED_PRECONDITION if the group has no count
+   */
+  shardOf(key: Bytes): string {
+    const { count = this.#declaredCount } = this.#group;
+    if (typeof count === "number") return shardOf(key, count);
+    const problem = count === null ? "has ids; pass an id to get()" : "does not exist yet";
+    throw refusal(this.#keys, `has no count to hash keys with: it ${problem}`);
+  }
+
+  /** The owner of a shard; null while it has none. */
+  get(id: string): ShardOwner | null {
+    return this.#group.owner(nameOf(id, "id"));
+  }
+
+  /** The workers and their shards, from the copy. */
+  status(): ShardsStatus {
+    return this.#group.status();
+  }
+
+  /** Ends the watch. Never rejects. */
+  close(): Promise<void> {
+    return this.#mirror.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}

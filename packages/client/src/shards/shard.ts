@@ -1,0 +1,150 @@
+import { onAbort } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
+import { beginHold } from "../diagnostics.ts";
+import { ConclaveError, LockLostError, type LossReason } from "../errors.ts";
+import { type Comparison, compare } from "../kv/compare.ts";
+import { Fence } from "../ownership/fence.ts";
+import { GuardedKv } from "../ownership/guarded-kv.ts";
+import { OwnershipSignal } from "../ownership-signal.ts";
+import { printed } from "../printed.ts";
+import type { Session } from "../session/session.ts";
+import type { ShardCount, ShardKeys } from "./format.ts";
+
+interface ShardClaim {
+  readonly keys: ShardKeys;
+  readonly id: string;
+  readonly count: ShardCount;
+  readonly session: Session;
+  /** The create revision of the owner key. */
+  readonly revision: number;
+  /** Called once, after the signals have aborted. */
+  readonly onOver: () => void;
+}
+
+/**
+ * One period of ownership of a shard. It lasts while the client's session is alive and the shard's owner key exists.
+ *
+ * @example
+ * ```ts
+ * import { op } from "conclave/client";
+ *
+ * const stop = new AbortController();
+ * await client.shards("imports", { count: 1 }).run(
+ *   async (shard) => {
+ *     console.log(`shard ${shard.id} of ${shard.count}, fence ${shard.fence}, ${shard.remaining()} ms`);
+ *     await client.txn().if(shard.guard).then(op.put(`started/${shard.id}`, "1")).commit();
+ *     stop.abort();
+ *     await shard.until();
+ *     console.log(shard.signal.aborted, shard.lost.aborted); // true false
+ *     shard.assert();
+ *     await shard.kv.put(`offsets/${shard.id}`, "42"); // the next owner reads this
+ *   },
+ *   { signal: stop.signal },
+ * );
+ * ```
+ */
+export class Shard {
+  /** One of the group's `ids`, or a number from `"0"` to `count - 1`, as text. */
+  readonly id: string;
+  /** The number of shards, for {@link shardOf}; null in a group with `ids`. */
+  readonly count: number | null;
+  /** Increases with every owner of the shard. Pass it to the resource that the shard writes to. */
+  readonly fence: Fence;
+  /** Writes that commit only while the shard is owned. The next owner sees all of them. */
+  readonly kv: GuardedKv;
+  /** A condition for your own transactions that is true while the shard is owned. */
+  readonly guard: Comparison;
+  readonly #claim: ShardClaim;
+  readonly #stopped = new OwnershipSignal(() => this.#claim.session.remaining());
+  readonly #over = new OwnershipSignal(() => this.#claim.session.remaining());
+  readonly #observed: ((end: string) => void) | null;
+  /** Null while it is owned. */
+  #end: { readonly reason: LossReason | "released"; readonly cause: unknown } | null = null;
+
+  /** @internal */
+  constructor(context: ClientContext, claim: ShardClaim) {
+    const key = claim.keys.owner(claim.id);
+    this.#claim = claim;
+    this.id = claim.id;
+    this.count = claim.count;
+    this.fence = new Fence(claim.revision);
+    this.guard = compare({ key }).createRevision.eq(claim.revision);
+    this.kv = new GuardedKv(() => context.txn(), {
+      names: [],
+      guards: () => [this.guard],
+      assert: () => this.assert(),
+      onGuardFailed: () => {
+        this.end("deleted");
+        return this.#error("not-applied");
+      },
+    });
+    const { fence } = this;
+    context.runtime.onHold?.({ names: [key], fence, signal: this.signal, lost: this.lost });
+    this.#observed = beginHold("shard", [this.#name], claim.revision);
+  }
+
+  /**
+   * Tells the body to stop. It aborts when the shard is lost, and also earlier, while the shard is still owned: when it has
+   * to move to another worker, or this worker stops.
+   */
+  get signal(): AbortSignal {
+    return this.#stopped.signal;
+  }
+
+  /** Aborts only when the ownership is over: with a {@link LockLostError} if it was lost, or with CLOSED after the body has ended. */
+  get lost(): AbortSignal {
+    return this.#over.signal;
+  }
+
+  /** How long it is still proven to be owned, ms; 0 if it is not. */
+  remaining(): number {
+    return this.#end === null ? this.#claim.session.remaining() : 0;
+  }
+
+  /** @throws LockLostError if the clock shows that it is lost; ConclaveError CLOSED if it was released */
+  assert(): void {
+    this.#claim.session.remaining();
+    if (this.#end !== null) throw this.#error("not-applied");
+  }
+
+  /** Resolves when {@link signal} aborts. Never rejects. */
+  until(): Promise<void> {
+    return new Promise((resolve) => void onAbort(this.signal, () => resolve()));
+  }
+
+  /** Asks the body to end. @internal */
+  stop(why: string): void {
+    const message = () => `shard ${JSON.stringify(this.#name)} must stop: ${why}`;
+    this.#stopped.abort(() => new ConclaveError("CANCELLED", "not-applied", message()));
+  }
+
+  /** Ends the ownership. Only the first call counts. @internal */
+  end(reason: LossReason | "released", cause?: unknown): void {
+    this.#claim.session.remaining(); // After a pause, the expired session is the true reason.
+    if (this.#end !== null) return;
+    this.#end = { reason, cause };
+    this.#over.abort(() => this.#error("unknown"));
+    this.#stopped.abort(() => this.#error("unknown"));
+    this.#observed?.(reason);
+    this.#claim.onOver();
+  }
+
+  get #name(): string {
+    return `${this.#claim.keys.name}/${this.id}`;
+  }
+
+  #error(outcome: "unknown" | "not-applied"): ConclaveError {
+    const { reason, cause } = this.#end!;
+    if (reason !== "released") {
+      return new LockLostError("LOCK_LOST", outcome, this.#name, reason, { cause });
+    }
+    const message = `shard ${JSON.stringify(this.#name)} was released when its body ended; is every call that uses it awaited?`;
+    return new ConclaveError("CLOSED", "not-applied", message);
+  }
+}
+
+printed(Shard.prototype, (shard) => ({
+  id: shard.id,
+  fence: shard.fence,
+  remaining: Math.round(shard.remaining()),
+}));

@@ -1,0 +1,177 @@
+import { OperationLimit } from "../abort.ts";
+import { checkOptions, must, type Rules } from "../arguments.ts";
+import type { ClientContext } from "../context.ts";
+import { type CallOptions, limitsOf } from "../limits.ts";
+import type { MirrorOptions } from "../mirror/mirror.ts";
+import { ErrorReporter } from "../supervisor.ts";
+import { changeIds, disagreement, resizeGroup, setDrained } from "./definition.ts";
+import { checkShardCount, ShardKeys } from "./format.ts";
+import { GroupState, mirrorGroup, type ShardsStatus } from "./group.ts";
+import {
+  checkedIds,
+  resolveRun,
+  resolveShards,
+  type ShardRunOptions,
+  type ShardsOptions,
+} from "./options.ts";
+import { ShardOwners } from "./owners.ts";
+import type { ShardBody } from "./runner.ts";
+import { ShardWorker } from "./worker.ts";
+
+type OwnersOptions = Pick<MirrorOptions, "signal" | "onError">;
+
+/**
+ * A group of shards that are spread over the running workers, with at most one owner each. Made by {@link Client.shards}.
+ *
+ * @example
+ * ```ts
+ * const stop = new AbortController();
+ * const follow = async (id: string, options: { signal: AbortSignal }) => stop.abort(); // runs until the signal aborts
+ *
+ * const feeds = client.shards("feeds", { count: 64 });
+ * await feeds.run((shard) => follow(shard.id, { signal: shard.signal }), { signal: stop.signal });
+ * console.log(feeds.name); // feeds
+ * ```
+ */
+export class Shards {
+  /** The name of the group, within the client's namespace. */
+  readonly name: string;
+  readonly #context: ClientContext;
+  readonly #keys: ShardKeys;
+  readonly #declared: ShardsOptions;
+
+  /** @internal */
+  constructor(context: ClientContext, name: string, options: ShardsOptions) {
+    this.#context = context;
+    this.#keys = new ShardKeys(name);
+    this.#declared = resolveShards(options);
+    this.name = this.#keys.name;
+  }
+
+  /**
+   * Joins the group as a worker, and runs `body` for every shard that this worker owns. The group is created if necessary.
+   *
+   * The shard is released when its body ends. A body that returns by itself starts again after a second, with a new fence.
+   * One that throws is reported and restarted with backoff, and after `retries` the shard is tried on another worker.
+   * Outages and lost sessions do not end the worker.
+   *
+   * Resolves when `signal` aborts or the client is closed, once every body has ended or exceeded its `grace`.
+   * @throws ConclaveError FAILED_PRECONDITION if the stored group has another count, at the start or after a {@link resize};
+   *   PERMISSION_DENIED or UNAUTHENTICATED at the start; CLOSED if the client was closed before the call
+   */
+  async run(body: ShardBody, options: ShardRunOptions = {}): Promise<void> {
+    this.#context.sessions.assertOpen();
+    must(typeof body === "function", "body", "a function", body);
+    const resolved = resolveRun(options);
+    await new ShardWorker(this.#context, this.#keys, this.#declared, body, resolved).run();
+  }
+
+  /**
+   * Loads the owners of all shards into a cache that stays up to date. It needs only read access.
+   * @throws ConclaveError FAILED_PRECONDITION if the stored group has another count; UNAVAILABLE, TIMEOUT, CANCELLED
+   */
+  async owners(options: OwnersOptions = {}): Promise<ShardOwners> {
+    checkOptions(options, { signal: "signal", onError: "function" } satisfies Rules<OwnersOptions>);
+    const owners = await this.#load(options);
+    const { count } = owners.group;
+    const error = count === undefined ? null : disagreement(this.#keys, this.#declared, count);
+    if (error === null) return owners.cache;
+    await owners.cache.close();
+    throw error;
+  }
+
+  /**
+   * Reads the workers, their shards, and the shards that are unowned or failing.
+   * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
+   * @example
+   * ```ts
+   * const { total, workers, unowned, failing } = await client.shards("feeds").status();
+   * for (const { name, state, shards, host, pid, weight, capacity, meta } of workers) {
+   *   console.log(`${name} (${host}, ${pid}) is ${state}`, shards, { weight, capacity, meta });
+   * }
+   * for (const { id, worker, error } of failing) console.log(`${id} fails on ${worker}: ${error}`);
+   * console.log(`${unowned.length} of ${total} shards have no owner`);
+   * ```
+   */
+  async status(options: CallOptions = {}): Promise<ShardsStatus> {
+    const what = `reading the shards ${JSON.stringify(this.name)}`;
+    using limit = new OperationLimit(this.#context.runtime.clock, what, limitsOf(options));
+    await using cache = (await this.#load({ signal: limit.signal })).cache;
+    return cache.status();
+  }
+
+  /**
+   * Moves the shards of a worker to the others, and assigns it no more until {@link undrain}. A worker with a `name` stays
+   * drained when it restarts. Resolves when the request is stored; {@link status} shows the progress.
+   * @throws ConclaveError FAILED_PRECONDITION if there is no such worker; UNAVAILABLE, TIMEOUT, CANCELLED
+   * @example
+   * ```ts
+   * const feeds = client.shards("feeds");
+   * for (const { name, host } of (await feeds.status()).workers) {
+   *   await (host === "node-3" ? feeds.drain(name) : feeds.undrain(name));
+   * }
+   * ```
+   */
+  drain(worker: string, options: CallOptions = {}): Promise<void> {
+    return setDrained(this.#context, this.#keys, worker, true, options);
+  }
+
+  /** Lets a drained worker own shards again. @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED */
+  undrain(worker: string, options: CallOptions = {}): Promise<void> {
+    return setDrained(this.#context, this.#keys, worker, false, options);
+  }
+
+  /**
+   * Changes the number of shards, or creates the group. Most keys then belong to another shard, so every body is stopped
+   * before any starts under the new count. Workers without a `count` option continue; {@link run} rejects in the others.
+   * @throws RangeError; ConclaveError FAILED_PRECONDITION for a group with ids; UNAVAILABLE, TIMEOUT, CANCELLED
+   * @example
+   * ```ts
+   * await client.shards("orders").resize(128);
+   * ```
+   */
+  async resize(count: number, options: CallOptions = {}): Promise<void> {
+    checkShardCount(count);
+    await resizeGroup(this.#context, this.#keys, count, options);
+  }
+
+  /**
+   * Replaces the ids of the group, or creates the group. Shards that remain are not stopped, unless balance requires it.
+   * @param ids the new list, or a function of the current list. It is called again if another client changes the list first
+   * @throws TypeError, RangeError; ConclaveError FAILED_PRECONDITION for a group with a count; UNAVAILABLE, TIMEOUT, CANCELLED
+   * @example
+   * ```ts
+   * const tenants = client.shards("tenants");
+   * await tenants.setIds(["acme", "globex"]);
+   * await tenants.setIds((ids) => [...ids, "initech"]);
+   * console.log((await tenants.status()).total); // 3
+   * ```
+   */
+  async setIds(
+    ids: readonly string[] | ((current: readonly string[]) => readonly string[]),
+    options: CallOptions = {},
+  ): Promise<void> {
+    const isChange = typeof ids === "function";
+    const initial = isChange ? (this.#declared.ids ?? []) : checkedIds(ids);
+    await changeIds(this.#context, this.#keys, initial, isChange ? ids : () => initial, options);
+  }
+
+  async #load({
+    signal,
+    onError,
+  }: OwnersOptions): Promise<{ cache: ShardOwners; group: GroupState }> {
+    const keys = this.#keys;
+    const group = new GroupState(keys);
+    const subject = `following the shards ${JSON.stringify(this.name)}`;
+    const reporter = new ErrorReporter(subject, "CONCLAVE_SHARDS", onError ?? undefined);
+    const options = { ...(signal && { signal }), onError: reporter.report.bind(reporter) };
+    const mirror = mirrorGroup(this.#context, keys.prefix, group, options);
+    try {
+      await mirror.ready();
+    } catch (error) {
+      await mirror.close();
+      throw error;
+    }
+    return { cache: new ShardOwners(keys, group, mirror, this.#declared.count), group };
+  }
+}

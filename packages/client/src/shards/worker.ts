@@ -1,0 +1,191 @@
+import { hostname } from "node:os";
+import { JointSignal } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
+import { Election } from "../elections/election.ts";
+import type { Term } from "../elections/term.ts";
+import type { KeyValue } from "../kv/key-value.ts";
+import { Mirror } from "../mirror/mirror.ts";
+import type { MirrorBatch } from "../mirror/mirror-state.ts";
+import { isKind } from "../retry.ts";
+import { drawNonce } from "../runtime.ts";
+import { ErrorReporter, type Supervision, supervise } from "../supervisor.ts";
+import { Claims } from "./claims.ts";
+import { disagreement, openGroup, refusal, type StoredConfig } from "./definition.ts";
+import { decodeAssignment, decodeIds, type ShardKeys, type WorkerRecord } from "./format.ts";
+import type { ResolvedRunOptions, ShardsOptions } from "./options.ts";
+import { plan } from "./planner.ts";
+import { type ShardBody, ShardRunner } from "./runner.ts";
+
+const WARNING_CODE = "CONCLAVE_SHARDS";
+
+/**
+ * One call of `Shards.run`. It registers by winning an election for its own name, so a restarted process waits for its
+ * predecessor, and registers again after a lost session or a change of the count.
+ */
+export class ShardWorker {
+  readonly #context: ClientContext;
+  readonly #keys: ShardKeys;
+  readonly #declared: ShardsOptions;
+  readonly #options: ResolvedRunOptions;
+  readonly #name: string;
+  readonly #runner: ShardRunner;
+  readonly #reporter: Supervision["reporter"];
+  #hasStarted = false;
+  /** Set when the stored count contradicts the declared one, which ends the worker. */
+  #disagreement: unknown = null;
+
+  constructor(
+    context: ClientContext,
+    keys: ShardKeys,
+    declared: ShardsOptions,
+    body: ShardBody,
+    options: ResolvedRunOptions,
+  ) {
+    this.#context = context;
+    this.#keys = keys;
+    this.#declared = declared;
+    this.#options = options;
+    this.#name = options.name ?? drawNonce(context.runtime.prng);
+    const { onError } = options;
+    const subject = `work on the shards ${JSON.stringify(keys.name)}`;
+    const warnings = new ErrorReporter(subject, WARNING_CODE);
+    const report = (error: unknown, id: string | null) => {
+      if (onError === undefined) warnings.report(error);
+      else new ErrorReporter(subject, WARNING_CODE, () => onError(error, id)).report(error);
+    };
+    this.#reporter = { report: (error) => report(error, null) };
+    this.#runner = new ShardRunner(context.runtime, body, options, report);
+  }
+
+  async run(): Promise<void> {
+    const { signal } = this.#options;
+    using stop = new JointSignal(this.#context.lifecycle.signal, ...(signal ? [signal] : []));
+    await using _ = this.#runner;
+    const isFatal = (error: unknown) =>
+      error === this.#disagreement || (!this.#hasStarted && isKind(error, "denied", "invalid"));
+    const supervision = { signal: stop.signal, reporter: this.#reporter, isFatal };
+    await supervise(this.#context, supervision, async () => {
+      await this.#join(stop.signal);
+      return "again";
+    });
+  }
+
+  /** Works for one registration. */
+  async #join(stopped: AbortSignal): Promise<void> {
+    const config = await this.#agree(stopped);
+    const resized = new AbortController();
+    using stop = new JointSignal(stopped, resized.signal);
+    await using configKey = this.#follow(this.#keys.config, (pair) => {
+      if (pair?.modRevision !== config.revision) resized.abort();
+    });
+    await configKey.ready();
+    const { weight, capacity, rejoinDelayMs, name, meta } = this.#options;
+    const record: WorkerRecord = {
+      count: config.count,
+      weight,
+      capacity,
+      rejoinDelayMs,
+      isNamed: name !== null,
+      isLeaving: false,
+      host: hostname(),
+      pid: process.pid,
+      meta,
+      failing: [],
+    };
+    try {
+      await using term = await this.#register(record, stop.signal);
+      term.endWith(stop.signal);
+      await this.#serve(term, record, config.revision);
+    } catch (error) {
+      if (!resized.signal.aborted) throw error;
+    }
+  }
+
+  async #agree(signal: AbortSignal): Promise<StoredConfig> {
+    const keys = this.#keys;
+    const { count, ids } = this.#declared;
+    const config = await openGroup(this.#context, keys, this.#declared, { signal }).catch(
+      (error: unknown) => {
+        const isMissing = count === undefined && ids === undefined && isKind(error, "refused");
+        if (isMissing && !this.#hasStarted) this.#disagreement = error;
+        throw error;
+      },
+    );
+    this.#disagreement = disagreement(keys, this.#declared, config.count);
+    if (this.#disagreement !== null) throw this.#disagreement;
+    if (!this.#hasStarted && ids?.length) await this.#warnOfIgnored(ids, signal);
+    return config;
+  }
+
+  async #warnOfIgnored(ids: readonly string[], signal: AbortSignal): Promise<void> {
+    const pair = await this.#context.kv.get(this.#keys.ids, { signal });
+    const stored = new Set(pair === null ? [] : decodeIds(pair));
+    const missing = ids.find((id) => !stored.has(id));
+    if (missing === undefined) return;
+    const problem = `exists without the id ${JSON.stringify(missing)}; the ids option only creates a group, so call setIds() to change it`;
+    process.emitWarning(refusal(this.#keys, problem).message, { code: WARNING_CODE });
+  }
+
+  async #register(record: WorkerRecord, signal: AbortSignal): Promise<Term> {
+    const { runtime, sessions } = this.#context;
+    const election = new Election(this.#context, this.#keys.worker(this.#name), {});
+    // A predecessor that has crashed is gone after one TTL, and one that is stopping after its grace period.
+    const patienceMs = 2 * sessions.shared.ttlMs + this.#options.graceMs;
+    const timer = runtime.clock.setTimer(patienceMs, async () => {
+      const candidates = await election.candidates({ signal }).catch(() => []);
+      if (candidates.length < 2) return;
+      const problem = `already has a running worker ${JSON.stringify(this.#name)}; this one waits until it stops, so give each process its own name`;
+      this.#reporter.report(refusal(this.#keys, problem));
+    });
+    try {
+      return await election.campaign({ value: JSON.stringify(record), signal });
+    } finally {
+      timer.cancel();
+    }
+  }
+
+  /** Follows the assignment, and stands for planner, until the term ends. */
+  async #serve(term: Term, record: WorkerRecord, configRevision: number): Promise<void> {
+    const context = this.#context;
+    const keys = this.#keys;
+    const session = context.sessions.shared;
+    const leaseId = await session.open();
+    term.assert(); // So the shared session is still that of the term.
+    const parts = { name: this.#name, runner: this.#runner, reporter: this.#reporter };
+    const member = { ...parts, keys, term, record, configRevision, session, leaseId };
+    const claims = new Claims(context, member);
+    let isFirst = true;
+    await using assignmentKey = this.#follow(keys.assignment(this.#name), (pair, resync) => {
+      if (resync && !isFirst) claims.onResync();
+      isFirst = false;
+      const assignment = pair && decodeAssignment(pair);
+      claims.assign(assignment?.count === record.count ? assignment.shards : []);
+    });
+    await assignmentKey.ready();
+    this.#hasStarted = true;
+    await Promise.all([claims.run(), this.#standForPlanner(term.signal)]);
+  }
+
+  #standForPlanner(signal: AbortSignal): Promise<void> {
+    const context = this.#context;
+    const reporter = this.#reporter;
+    const election = new Election(context, this.#keys.planner, { value: this.#name });
+    return supervise(context, { signal, reporter }, async () => {
+      await using term = await election.campaign({ signal });
+      term.endWith(signal);
+      await plan(context, this.#keys, term, reporter);
+      return "again";
+    });
+  }
+
+  /** Calls back with the value of a key, and again whenever it changes or was read anew. */
+  #follow(
+    key: string,
+    onValue: (pair: KeyValue | undefined, resync: boolean) => void,
+  ): Mirror<KeyValue> {
+    const options = { onError: (error: unknown) => this.#reporter.report(error) };
+    const listener = ({ resync }: MirrorBatch<KeyValue>) => onValue(mirror.get(key), resync);
+    const mirror = new Mirror<KeyValue>(this.#context, { key }, (pair) => pair, options, listener);
+    return mirror;
+  }
+}

@@ -1,0 +1,457 @@
+import { type Shard, shardOf } from "@conclave/client";
+import { exclusiveShards, type Simulation, simulate } from "@conclave/testing";
+import { describe, expect, test, vi } from "vitest";
+import {
+  checkSettled,
+  idsOf,
+  sizesOf,
+  startWorker,
+  type TestWorker,
+  type TestWorkerOptions,
+} from "./shards-support.ts";
+
+const PREFIX = "conclave.shards/feeds/";
+
+/** A test with one member, in virtual time. */
+function simulated(title: string, body: (sim: Simulation) => Promise<void>): void {
+  test(title, () => simulate({ members: 1 }, body));
+}
+
+/** Starts one worker for each set of options, and lets them settle. The first is the planner. */
+async function fleet<const All extends readonly TestWorkerOptions[]>(
+  sim: Simulation,
+  count: number,
+  ...all: All
+): Promise<{ [At in keyof All]: TestWorker }> {
+  const workers: TestWorker[] = [];
+  for (const options of all) {
+    workers.push(startWorker(sim.client(), { count }, options));
+    if (workers.length === 1) await sim.advance(90);
+  }
+  await sim.advance("2s");
+  return workers as { [At in keyof All]: TestWorker };
+}
+
+const interruptions = (workers: readonly TestWorker[]): number =>
+  workers.flatMap(({ started }) => started).filter(({ signal }) => signal.aborted).length;
+
+describe("balance", () => {
+  simulated("a join and a leave interrupt only the shards that have to move", async (sim) => {
+    const workers = await fleet(sim, 60, {}, {}, {});
+    checkSettled(sim, 60, 3);
+    const before = interruptions(workers);
+    const [joiner] = await fleet(sim, 60, {});
+    checkSettled(sim, 60, 4);
+    expect(interruptions(workers) - before).toBe(15);
+    expect(await joiner.stop()).toBeNull();
+    await sim.advance("1s");
+    checkSettled(sim, 60, 3);
+    expect(interruptions(workers) - before).toBe(15);
+    expect([...workers, joiner].flatMap(({ errors }) => errors)).toEqual([]);
+  });
+
+  simulated(
+    "weights set the shares, and shards beyond all capacities stay unowned",
+    async (sim) => {
+      const workers = await fleet(sim, 20, { capacity: 8 }, { weight: 3 }, { capacity: 0 });
+      expect(sizesOf(workers)).toEqual([5, 15, 0]);
+      await workers[1].stop();
+      await sim.advance("1s");
+      expect(sizesOf(workers)).toEqual([8, 0, 0]);
+      expect((await sim.client().shards("feeds").status()).unowned).toHaveLength(12);
+    },
+  );
+
+  simulated("a worker stays within its capacity while it exchanges shards", async (sim) => {
+    const client = sim.client();
+    const body = (shard: Shard) => shard.until().then(() => sim.sleep("5s"));
+    const worker = startWorker(client, { ids: ["a", "b"] }, { capacity: 2, body });
+    await sim.advance("1s");
+    await client.shards("feeds").setIds(["c", "d"]);
+    await sim.advance("4s");
+    expect(idsOf(worker)).toEqual(["a", "b"]);
+    await sim.advance("2s");
+    expect(idsOf(worker)).toEqual(["c", "d"]);
+  });
+
+  simulated("an idle group writes nothing, and a join writes only what moves", async (sim) => {
+    await fleet(sim, 220, ...Array.from({ length: 10 }, () => ({})));
+    const { changes } = sim.history;
+    const settled = changes.length;
+    await sim.advance("1m");
+    expect(changes.length).toBe(settled);
+    await fleet(sim, 220, {});
+    // A registration, a candidacy, 11 assignments, and a release and a claim for each of 20 shards.
+    expect(changes.length - settled).toBe(2 + 11 + 2 * 20);
+  });
+
+  simulated("more workers and shards than one transaction holds are planned", async (sim) => {
+    const client = sim.client();
+    const workers = Array.from({ length: 130 }, () => startWorker(client, { count: 260 }));
+    await sim.advance("5s");
+    expect(new Set(sizesOf(workers))).toEqual(new Set([2]));
+    expect(workers.flatMap(({ errors }) => errors)).toEqual([]);
+  });
+});
+
+describe("handover", () => {
+  simulated("a move waits for the body, whose checkpoint the next owner reads", async (sim) => {
+    const client = sim.client();
+    const [old] = await fleet(sim, 1, {
+      body: async (shard) => {
+        await shard.until();
+        await sim.sleep("3s");
+        expect(shard.lost.aborted).toBe(false);
+        await shard.kv.put("checkpoint", "42");
+      },
+    });
+    const read: unknown[] = [];
+    const [next] = await fleet(sim, 1, {
+      body: async (shard) => {
+        read.push((await client.kv.get("checkpoint"))?.text);
+        await shard.until();
+      },
+    });
+    await old.stop();
+    await sim.advance("1s");
+    expect([read, old.errors]).toEqual([["42"], []]);
+    expect(next.started[0]!.fence > old.started[0]!.fence).toBe(true);
+    await expect(old.started[0]!.kv.put("checkpoint", "0")).rejects.toMatchObject({
+      code: "CLOSED",
+    });
+    checkSettled(sim, 1, 1);
+  });
+
+  test.each([
+    { who: "the planner", at: 0 },
+    { who: "another worker", at: 1 },
+  ])("a shard is unowned for less than 100 ms when $who stops", ({ at }) =>
+    simulate({ members: 3, networkDelay: 1, diskDelay: 1 }, async (sim) => {
+      const workers = await fleet(sim, 30, {}, {}, {});
+      await workers[at]!.client.close({ grace: "5s" });
+      await sim.advance(80);
+      checkSettled(sim, 30, 2);
+      expect(await workers[at]!.ended).toBeNull();
+    }),
+  );
+
+  simulated("a body that exceeds its grace period is reported and fenced off", async (sim) => {
+    const [stuck] = await fleet(sim, 2, { grace: "5s", body: () => new Promise(() => {}) });
+    const [next] = await fleet(sim, 2, {});
+    expect(next.shards.size).toBe(0);
+    await sim.advance("4s");
+    const [id] = idsOf(next);
+    expect(stuck.errors).toMatchObject([{ id, error: { code: "TIMEOUT" } }]);
+    const shard = stuck.shards.get(id!)!;
+    expect(shard.lost.aborted).toBe(true);
+    await expect(shard.kv.put("late", "1")).rejects.toMatchObject({ code: "LOCK_LOST" });
+    expect(await stuck.stop()).toBeNull();
+    await sim.advance("1s");
+    checkSettled(sim, 2, 1);
+  });
+
+  simulated(
+    "a paused worker cannot write after its shards have moved, and rejoins",
+    async (sim) => {
+      const [paused, other] = await fleet(sim, 4, {}, {});
+      const [shard] = paused.shards.values();
+      await sim.pause(paused.client);
+      await sim.advance("15s");
+      expect(other.shards.size).toBe(4);
+      expect((await other.client.txn().if(shard!.guard).commit()).succeeded).toBe(false);
+      sim.resume(paused.client);
+      expect(shard!.signal.reason).toMatchObject({ code: "LOCK_LOST", reason: "stalled" });
+      expect(shard!.remaining()).toBe(0);
+      await sim.advance("3s");
+      checkSettled(sim, 4, 2);
+    },
+  );
+
+  simulated(
+    "a shard whose owner key is deleted is lost, and claimed with a new fence",
+    async (sim) => {
+      const [worker] = await fleet(sim, 2, {});
+      const [first, second] = [worker.shards.get("0")!, worker.shards.get("1")!];
+      await sim.client().kv.delete(`${PREFIX}owner/0`);
+      await sim.advance("1s");
+      expect(first.lost.reason).toMatchObject({ code: "LOCK_LOST", reason: "deleted" });
+      expect(worker.shards.get("0")!.fence > first.fence).toBe(true);
+      expect(second.signal.aborted).toBe(false);
+    },
+  );
+
+  simulated("an assignment from a second planner never makes a second owner", async (sim) => {
+    const [planner, a, b] = await fleet(sim, 4, { capacity: 0 }, { name: "a" }, { name: "b" });
+    await sim.pause(planner.client);
+    const value = JSON.stringify({ count: 4, rejoinDelayMs: 0, shards: ["0", "1", "2", "3"] });
+    await sim.client().kv.put(`${PREFIX}group/assignment/b`, value);
+    await sim.advance("2s");
+    expect(sizesOf([a, b])).toEqual([2, 2]);
+    sim.resume(planner.client);
+    await sim.advance("2s");
+    checkSettled(sim, 4, 2);
+  });
+
+  simulated("a claim whose response is lost leaves no key behind", async (sim) => {
+    const operator = sim.client();
+    const client = sim.client({ timeout: "1s", session: { ttl: "60s" } });
+    const worker = startWorker(client, { ids: [] });
+    await sim.advance("1s");
+    sim.delay(client, 50);
+    await operator.shards("feeds").setIds(["kept", "removed"]);
+    await operator.watch(`${PREFIX}owner/`).next();
+    sim.dropAcks(client);
+    await operator.shards("feeds").setIds(["kept"]);
+    await sim.advance("3s");
+    expect(worker.started).toEqual([]);
+    sim.heal();
+    await sim.advance("10s");
+    expect(idsOf(worker)).toEqual(["kept"]);
+    expect(await operator.kv.count(`${PREFIX}owner/`)).toBe(1);
+  });
+});
+
+describe("names", () => {
+  const named = (name: string) => ({ name, rejoinDelay: "30s" }) as const;
+
+  simulated("a rolling restart gives every worker its shards back", async (sim) => {
+    const workers = [...(await fleet(sim, 10, named("w0"), named("w1"), named("w2")))];
+    const before = workers.map(idsOf);
+    for (const at of [0, 1, 2]) {
+      const others = workers.filter((_, each) => each !== at);
+      const interrupted = interruptions(others);
+      await workers[at]!.client.close({ grace: "1s" });
+      await sim.advance("20s");
+      const { workers: listed, unowned } = await sim.client().shards("feeds").status();
+      expect([listed[at]!.state, unowned.toSorted()]).toEqual(["away", before[at]]);
+      [workers[at]] = await fleet(sim, 10, named(`w${at}`));
+      expect(interruptions(others)).toBe(interrupted);
+    }
+    await sim.advance("1m");
+    expect(workers.map(idsOf)).toEqual(before);
+    expect(interruptions(workers)).toBe(0);
+  });
+
+  simulated("reserved shards move after the delay, even if the planner changes", async (sim) => {
+    const [planner, gone, last] = await fleet(sim, 6, {}, named("gone"), {});
+    await gone.stop();
+    await sim.advance("20s");
+    await planner.stop();
+    await sim.advance("8s");
+    expect(last.shards.size).toBe(4);
+    await sim.advance("4s");
+    checkSettled(sim, 6, 1);
+  });
+
+  simulated(
+    "a process that replaces a crashed one gets its shards when the lease expires",
+    async (sim) => {
+      const [other, crashed] = await fleet(sim, 6, {}, { name: "w" });
+      const interrupted = interruptions([other]);
+      await sim.pause(crashed.client);
+      const [replacement] = await fleet(sim, 6, { name: "w" });
+      await sim.advance("12s");
+      expect(idsOf(replacement)).toEqual(idsOf(crashed));
+      expect([interruptions([other]), replacement.errors]).toEqual([interrupted, []]);
+    },
+  );
+
+  simulated("a second process with the same name waits, and is told why", async (sim) => {
+    const [first, second] = await fleet(sim, 2, { name: "w" }, { name: "w" });
+    await sim.advance("1m");
+    expect(sizesOf([first, second])).toEqual([2, 0]);
+    expect(String(second.errors[0]?.error)).toContain('already has a running worker "w"');
+  });
+
+  simulated(
+    "a drained worker owns nothing, also after a restart, until it is undrained",
+    async (sim) => {
+      const [other, first] = await fleet(sim, 6, {}, named("w/1"));
+      const feeds = sim.client().shards("feeds");
+      await feeds.drain("w/1");
+      await sim.advance("1s");
+      expect(sizesOf([other, first])).toEqual([6, 0]);
+      await first.client.close();
+      const [second] = await fleet(sim, 6, named("w/1"));
+      expect(second.started).toEqual([]);
+      expect((await feeds.status()).workers.at(-1)).toMatchObject({
+        name: "w/1",
+        state: "drained",
+      });
+      await feeds.undrain("w/1");
+      await sim.advance("1s");
+      checkSettled(sim, 6, 2);
+      await expect(feeds.drain("typo")).rejects.toThrow('has no worker "typo"');
+    },
+  );
+
+  simulated(
+    "draining an absent worker ends its reservation, and a generated name leaves no mark",
+    async (sim) => {
+      const [other, gone] = await fleet(sim, 6, {}, named("w"));
+      const feeds = sim.client().shards("feeds");
+      await gone.stop();
+      await feeds.drain("w");
+      await sim.advance("1s");
+      expect(other.shards.size).toBe(6);
+      await feeds.drain((await feeds.status()).workers[0]!.name);
+      await other.client.close();
+      expect((await feeds.status()).workers.map(({ name }) => name)).toEqual(["w"]);
+    },
+  );
+});
+
+describe("failures", () => {
+  const failOn = (id: string) => (shard: Shard) => {
+    if (shard.id === id) throw new Error("no such feed");
+    return shard.until();
+  };
+
+  simulated("a failing shard is reported, and moves after its retries", async (sim) => {
+    const [bad] = await fleet(sim, 1, { name: "bad", retries: 4, body: failOn("0") });
+    const [good] = await fleet(sim, 1, {});
+    await sim.advance("5s");
+    expect(idsOf(good)).toEqual(["0"]);
+    expect(bad.errors).toMatchObject(
+      Array(5).fill({ id: "0", error: { message: "no such feed" } }),
+    );
+    const { failing } = await good.client.shards("feeds").status();
+    expect(failing).toEqual([{ id: "0", worker: "bad", error: "no such feed" }]);
+    await sim.advance("6m");
+    expect((await good.client.shards("feeds").status()).failing).toEqual([]);
+    expect(good.started).toHaveLength(1);
+  });
+
+  simulated(
+    "a shard that fails everywhere backs off, and runs once it is repaired",
+    async (sim) => {
+      let broken = "0";
+      const body = (shard: Shard) => failOn(broken)(shard);
+      const workers = await fleet(sim, 6, { body }, { body }, { body });
+      await sim.advance("4m");
+      const attempts = workers.map(({ errors }) => errors.length);
+      expect(Math.min(...attempts)).toBe(4);
+      expect(Math.max(...attempts)).toBeLessThan(25);
+      broken = "";
+      await sim.advance("31s");
+      checkSettled(sim, 6, 3);
+    },
+  );
+
+  simulated("a body that returns starts again after a second", async (sim) => {
+    const [worker] = await fleet(sim, 1, { body: () => {} });
+    await sim.advance("8s");
+    expect([worker.started.length, worker.errors]).toEqual([10, []]);
+  });
+
+  simulated("a process does not restart a lost shard while its old body runs", async (sim) => {
+    const body = (shard: Shard) => shard.until().then(() => sim.sleep("20s"));
+    const [worker] = await fleet(sim, 1, { body });
+    await sim.expire(worker.client);
+    await sim.advance("19s");
+    expect(worker.started).toHaveLength(1);
+    await sim.advance("3s");
+    expect(worker.started).toHaveLength(2);
+  });
+
+  simulated("invalid values under the prefix are reported or replaced", async (sim) => {
+    const [worker] = await fleet(sim, 2, { name: "w" });
+    await worker.client.kv.put(`${PREFIX}group/worker/x/1`, "{");
+    await worker.client.kv.put(`${PREFIX}group/assignment/w`, "null");
+    await worker.client.kv.put(`${PREFIX}group/assignment/%`, "");
+    await sim.advance("1s");
+    expect(worker.errors).toMatchObject([{ id: null, error: { code: "INVALID_VALUE" } }]);
+    checkSettled(sim, 2, 1);
+  });
+});
+
+describe("definition", () => {
+  simulated("a worker that disagrees with the stored group is refused", async (sim) => {
+    const client = sim.client();
+    expect(String(await startWorker(client, {}).ended)).toContain("does not exist; pass { count }");
+    await fleet(sim, 4, {});
+    expect(await startWorker(client, { count: 8 }).ended).toMatchObject({
+      code: "FAILED_PRECONDITION",
+      message:
+        'the shard group "feeds" has count 4, but this client has count 8; use count 4, omit count, or change the group with resize(8)',
+    });
+    expect(String(await startWorker(client, { ids: ["a"] }).ended)).toContain("a list of ids");
+    await expect(client.shards("feeds", { count: 8 }).owners()).rejects.toThrow("has count 4");
+    await expect(client.shards("feeds").setIds(["a"])).rejects.toThrow("has count 4");
+    checkSettled(sim, 4, 1);
+  });
+
+  simulated(
+    "after a resize, no shard starts until all of the old count have ended",
+    async (sim) => {
+      const body = (shard: Shard) => shard.until().then(() => sim.sleep("5s"));
+      const [fixed] = await fleet(sim, 4, { body });
+      const following = startWorker(sim.client(), {});
+      await sim.advance("7s");
+      await sim.client().shards("feeds").resize(6);
+      await sim.advance("4s");
+      expect(sizesOf([fixed, following])).toEqual([2, 0]);
+      await sim.advance("2s");
+      expect(await fixed.ended).toMatchObject({ code: "FAILED_PRECONDITION" });
+      expect([...following.shards.values()].map(({ count }) => count)).toEqual(Array(6).fill(6));
+      expect(following.errors).toEqual([]);
+      checkSettled(sim, 6, 1);
+    },
+  );
+
+  simulated("ids change at run time, and concurrent changes are all kept", async (sim) => {
+    const worker = startWorker(sim.client(), { ids: ["acme", "a/b", "old"] });
+    await sim.advance("1s");
+    const changes = [
+      (ids: readonly string[]) => [...ids, "Zoë"],
+      (ids: readonly string[]) => [...ids, "a"],
+      (ids: readonly string[]) => ids.filter((id) => id !== "old"),
+    ];
+    await Promise.all(changes.map((change) => sim.client().shards("feeds").setIds(change)));
+    await sim.advance("1s");
+    expect(idsOf(worker)).toEqual(["Zoë", "a", "a/b", "acme"]);
+    expect(interruptions([worker])).toBe(1);
+
+    using warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    startWorker(sim.client(), { ids: ["acme", "old"] });
+    await sim.advance("1s");
+    expect(warn.mock.calls[0]?.[0]).toContain('exists without the id "old"');
+    sim.history.check(exclusiveShards("feeds"));
+  });
+
+  simulated("any client looks up the owner of a key, and follows moves", async (sim) => {
+    await using owners = await sim.client().shards("feeds", { count: 1 }).owners();
+    expect(owners.get(owners.shardOf("acme"))).toBeNull();
+    const [a, b] = await fleet(sim, 1, { name: "a", meta: { port: 1 } }, { name: "b" });
+    const [first, second] = a.shards.size > 0 ? [a, b] : [b, a];
+    const expected = ({ shards }: TestWorker, isA: boolean) => ({
+      ...(isA ? { worker: "a", meta: { port: 1 } } : { worker: "b", meta: null }),
+      fence: shards.get("0")!.fence,
+    });
+    expect(owners.get("0")).toEqual(expected(first, first === a));
+    await first.stop();
+    await sim.advance("1s");
+    expect(owners.get("0")).toEqual(expected(second, second === a));
+    await second.client.shards("feeds").resize(64);
+    await sim.advance("1s");
+    expect(owners.shardOf("acme")).toBe(shardOf("acme", 64));
+  });
+
+  simulated("invalid arguments are named", async (sim) => {
+    const client = sim.client();
+    expect(() => client.shards("feeds", { count: 0 })).toThrow("count must be a whole number");
+    expect(() => client.shards("feeds", { count: 1, ids: [] })).toThrow("not both");
+    expect(() => client.shards("feeds", { ids: [""] })).toThrow("a shard id must be");
+    expect(() => client.shards("feeds", { ids: ["x".repeat(257)] })).toThrow("at most 256 bytes");
+    const many = Array.from({ length: 5_000 }, (_, at) => `${at}`.padEnd(250));
+    expect(() => client.shards("feeds", { ids: many })).toThrow(
+      "ids must be at most 1048576 bytes",
+    );
+    const run = (options: TestWorkerOptions) =>
+      expect(client.shards("feeds", { count: 1 }).run(() => {}, options)).rejects;
+    await run({ rejoinDelay: "1s" }).toThrow("rejoinDelay needs a name");
+    await run({ weight: 0 }).toThrow("weight must be");
+    await run({ capacity: -1 }).toThrow("capacity must be");
+    await run({ meta: "x".repeat(20_000) }).toThrow("meta must be at most");
+  });
+});
