@@ -61,6 +61,9 @@ importers:
       level:
         specifier: 10.0.0
         version: 10.0.0
+      pg:
+        specifier: 8.23.1
+        version: 8.23.1
       preact:
         specifier: 11.3.0
         version: 11.3.0

@@ -2,6 +2,7 @@ import { costSection } from "./cost/section.ts";
 import { locksSection } from "./locks/section.ts";
 import { consoleSection } from "./pairs/console.ts";
 import { floorSection } from "./pairs/floor.ts";
+import { shardsSection } from "./pairs/shards.ts";
 import { tenfoldSection, tenMillionSection } from "./pairs/tenfold.ts";
 import { zookeeperSection } from "./pairs/zookeeper.ts";
 import { sdkSection } from "./sdk/section.ts";
@@ -27,4 +28,5 @@ export const sections: readonly Section[] = [
   growthSection,
   zookeeperSection,
   sdkSection,
+  shardsSection,
 ];

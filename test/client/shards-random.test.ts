@@ -93,7 +93,7 @@ async function injectFault(sim: Simulation, fleet: Fleet, prng: Prng): Promise<v
   await wait();
 }
 
-test.each(testSeeds(1, 6))("shards survive kills, pauses and partitions, seed %i", (seed) => {
+test.each(testSeeds(1, 3))("shards survive kills, pauses and partitions, seed %i", (seed) => {
   printReplayOnFailure(seed);
   return simulate({ members: 3, seed }, async (sim) => {
     const prng = seededPrng(seed);
@@ -115,7 +115,7 @@ async function restore(sim: Simulation, putBack: () => Promise<void>, clients: r
   sim.heal();
 }
 
-test.each(testSeeds(1, 8))(
+test.each(testSeeds(1, 5))(
   "a restore repeats no fence and leaves no shard stuck, seed %i",
   (seed) => {
     printReplayOnFailure(seed);

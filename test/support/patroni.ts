@@ -14,7 +14,8 @@ export const LEADER_TTL_MS = TIMES.ttl * 1_000;
 const PASSWORD = "secret";
 
 /** PostgreSQL refuses to run as root. */
-const user = process.getuid?.() === 0 ? userNamed("postgres") : null;
+export const postgresqlUser: { readonly uid: number; readonly gid: number } | null =
+  process.getuid?.() === 0 ? userNamed("postgres") : null;
 
 function userNamed(name: string): { readonly uid: number; readonly gid: number } {
   const idOf = (flag: string) => Number(spawnSync("id", [flag, name]).stdout);
@@ -22,7 +23,7 @@ function userNamed(name: string): { readonly uid: number; readonly gid: number }
 }
 
 async function giveTo(path: string): Promise<void> {
-  if (user !== null) await chown(path, user.uid, user.gid);
+  if (postgresqlUser !== null) await chown(path, postgresqlUser.uid, postgresqlUser.gid);
 }
 
 /** One PostgreSQL, and the Patroni that runs it. */
@@ -50,7 +51,7 @@ export class PatroniNode {
     await writeFile(file, JSON.stringify(settings)); // JSON is YAML
     const log = openSync(join(directory, "log"), "w");
     const patroni = spawn("/usr/bin/patroni", [file], {
-      ...user,
+      ...postgresqlUser,
       cwd: directory,
       env: { PATH: process.env.PATH, HOME: directory },
       stdio: ["ignore", log, log],

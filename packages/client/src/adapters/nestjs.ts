@@ -7,6 +7,9 @@ import type { ScheduleOptions } from "../jobs/schedule-options.ts";
 import { type Duration, durationMs } from "../limits.ts";
 import type { LockName, RequestOptions } from "../locks/options.ts";
 import type { ConnectOptions } from "../options.ts";
+import { disagreement, openGroup } from "../shards/definition.ts";
+import { ShardKeys } from "../shards/format.ts";
+import { resolveRun, type ShardRunOptions, type ShardsOptions } from "../shards/options.ts";
 import { ErrorReporter, supervise } from "../supervisor.ts";
 
 /** The token of the connected {@link Client}: `@Inject(CONCLAVE) private readonly conclave: Client`. */
@@ -175,6 +178,52 @@ export function OnLeader(election: string, options: ElectionOptions = {}): MarkM
   });
 }
 
+/**
+ * Runs a method for every shard that this process owns, with the {@link Shard}: see {@link Shards.run}. The application does not
+ * start if the stored group has another count.
+ * @example
+ * ```typescript
+ * class Feeds {
+ *   @OnShard("feeds", { count: 64, grace: "5s" })
+ *   async follow(shard: Shard) {
+ *     await shard.until();
+ *   }
+ * }
+ * ```
+ */
+export function OnShard(
+  name: string,
+  options: ShardsOptions & Omit<ShardRunOptions, "signal"> = {},
+): MarkMethod {
+  const { count, ids, ...runOptions } = options;
+  const declared = { ...(count !== undefined && { count }), ...(ids !== undefined && { ids }) };
+  return startsWithApplication((client, call) => {
+    const stopping = new AbortController();
+    const { signal } = stopping;
+    const shards = client.shards(name, declared);
+    const keys = new ShardKeys(name);
+    resolveRun(runOptions);
+    const ready = openGroup(client, keys, declared, { signal }).then((stored) => {
+      const error = disagreement(keys, declared, stored.count);
+      if (error !== null) throw error;
+    });
+    const reporter = new ErrorReporter(`@OnShard(${JSON.stringify(name)})`, "CONCLAVE_NEST");
+    const work = () =>
+      supervise(client.context, { signal, reporter }, async () => {
+        await shards.run(call, { ...runOptions, signal });
+        return "done";
+      });
+    const working = ready.then(work, () => {});
+    return {
+      ready,
+      stop: () => {
+        stopping.abort();
+        return working;
+      },
+    };
+  });
+}
+
 /** Options of {@link ClusterCron}, in addition to those of {@link Client.schedule}. */
 export interface ClusterCronOptions extends ScheduleOptions {
   /** The same in all processes. Default: the names of class and method, `Reports.make`; `Reports.make#2` for the second decorator. */
@@ -245,7 +294,7 @@ const OPTIONS = "CONCLAVE_OPTIONS";
 const GRACE_DEFAULT: Duration = "10s";
 
 /**
- * Connects a Nest application: it has the client as {@link CONCLAVE}, and `@Lock()`, `@OnLeader()` and `@ClusterCron()` work in its
+ * Connects a Nest application: it has the client as {@link CONCLAVE}, and `@Lock()`, `@OnLeader()`, `@OnShard()` and `@ClusterCron()` work in its
  * providers and controllers. When the application closes, leaders, jobs and holders of locks get the `grace` to end; for that to happen on
  * SIGTERM, Nest wants `app.enableShutdownHooks()`.
  *
@@ -388,7 +437,7 @@ class ClientLife {
       const call = (argument: unknown): unknown =>
         Reflect.get(instance, key).call(instance, argument);
       if (!isStatic) {
-        const message = `${name} is not started: @OnLeader() and @ClusterCron() need a provider that is not request-scoped`;
+        const message = `${name} is not started: @OnLeader(), @OnShard() and @ClusterCron() need a provider that is not request-scoped`;
         process.emitWarning(message, { code: "CONCLAVE_NEST" });
         continue;
       }

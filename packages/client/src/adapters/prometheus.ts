@@ -31,6 +31,8 @@ export interface MeterOptions<Registry> {
   readonly register?: Registry;
   /** Queues whose jobs are counted at each scrape, with one short read each. A queue that cannot be read within 2 s is left out. */
   readonly queues?: readonly Pick<ReturnType<Client["queue"]>, "name" | "counts">[];
+  /** Shard groups that are read at each scrape, within 2 s. The read includes every owner key, so pass a large group in few processes. */
+  readonly shards?: readonly Pick<ReturnType<Client["shards"]>, "name" | "status">[];
 }
 
 /** Well below the time that Prometheus allows for a scrape, 10 s by default. */
@@ -43,10 +45,11 @@ const SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60, 600];
  *
  * | metric | labels |
  * |---|---|
- * | `conclave_client_waiting`, `conclave_client_held`: how many now | `kind`: `lock` or `election` |
+ * | `conclave_client_waiting`, `conclave_client_held`: how many now | `kind`: `lock`, `election` or `shard` |
  * | `conclave_client_wait_seconds` | `kind`; `result`: `granted` or `failed` |
  * | `conclave_client_hold_seconds` | `kind`; `end`: `released`, or why it was lost |
  * | `conclave_client_queue_jobs` | `queue`; `state` |
+ * | `conclave_client_shards` | `group`; `state`: `owned`, `unowned`, or `failing`, which overlaps with both |
  *
  * @returns a function that stops measuring
  * @example
@@ -55,7 +58,11 @@ const SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60, 600];
  * import * as prometheus from "prom-client";
  *
  * const register = new prometheus.Registry();
- * const stop = meterConclave(prometheus, { register, queues: [client.queue("mails")] });
+ * const stop = meterConclave(prometheus, {
+ *   register,
+ *   queues: [client.queue("mails")],
+ *   shards: [client.shards("feeds")],
+ * });
  * await client.locks.request("order/42", async (lock) => lock.assert());
  * console.log(await register.metrics()); // # HELP
  * stop();
@@ -65,7 +72,7 @@ export function meterConclave<Registry>(
   { Gauge, Histogram }: PromClient<Registry>,
   options: MeterOptions<Registry> = {},
 ): () => void {
-  const { register, queues = [] } = options;
+  const { register, queues = [], shards = [] } = options;
   const registers = register === undefined ? {} : { registers: [register] };
   const gauge = (name: string, help: string) =>
     new Gauge({ name: `conclave_client_${name}`, help, labelNames: ["kind"], ...registers });
@@ -75,32 +82,44 @@ export function meterConclave<Registry>(
     return new Histogram({ ...settings, buckets: SECONDS, ...registers });
   };
   const waiting = gauge("waiting", "Requests that are waiting for a lock or an election.");
-  const held = gauge("held", "Locks and leaderships that are held now.");
+  const held = gauge("held", "Locks, leaderships and shards that are held now.");
   const waits = seconds("wait", "Time spent waiting for locks and elections.", "result");
-  const holds = seconds("hold", "How long locks and leaderships were held.", "end");
+  const holds = seconds("hold", "How long locks, leaderships and shards were held.", "end");
   let isStopped = false;
-  if (queues.length > 0) {
-    const jobs = new Gauge({
-      name: "conclave_client_queue_jobs",
-      help: "Jobs of queues, by their state.",
-      labelNames: ["queue", "state"],
+  /** A gauge by source and state. Each source is read at every scrape. */
+  const scraped = <Source extends { readonly name: string }>(
+    { name, help, label }: { name: string; help: string; label: string },
+    sources: readonly Source[],
+    read: (source: Source) => Promise<object>,
+  ) => {
+    if (sources.length === 0) return;
+    const states = new Gauge({
+      name: `conclave_client_${name}`,
+      help,
+      labelNames: [label, "state"],
       ...registers,
       async collect() {
-        // A failure must not fail the application's other metrics. The series of that queue are left out.
-        const reads = isStopped
-          ? []
-          : queues.map((queue) => queue.counts({ timeout: COUNT_TIMEOUT }));
-        const results = await Promise.allSettled(reads);
-        jobs.reset?.();
+        // A failure must not fail the application's other metrics. The series of that source are left out.
+        const results = await Promise.allSettled(isStopped ? [] : sources.map(read));
+        states.reset?.();
         for (const [at, result] of results.entries()) {
           if (result.status === "rejected") continue;
           for (const [state, count] of Object.entries(result.value)) {
-            if (typeof count === "number") jobs.set({ queue: queues[at]!.name, state }, count);
+            if (typeof count === "number") states.set({ [label]: sources[at]!.name, state }, count);
           }
         }
       },
     });
-  }
+  };
+  const timeout = COUNT_TIMEOUT;
+  const jobs = { name: "queue_jobs", help: "Jobs of queues, by their state.", label: "queue" };
+  scraped(jobs, queues, (queue) => queue.counts({ timeout }));
+  const groups = { name: "shards", help: "Shards of groups, by their state.", label: "group" };
+  scraped(groups, shards, async (group) => {
+    const { total, unowned, failing } = await group.status({ timeout });
+    const failed = new Set(failing.map(({ id }) => id));
+    return { owned: total - unowned.length, unowned: unowned.length, failing: failed.size };
+  });
   const stopObserving = observe({
     onWait: (wait) => {
       const { kind } = wait;

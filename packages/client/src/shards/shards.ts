@@ -15,7 +15,7 @@ import {
   type ShardsOptions,
 } from "./options.ts";
 import { ShardOwners } from "./owners.ts";
-import type { ShardBody } from "./runner.ts";
+import type { Shard } from "./shard.ts";
 import { ShardWorker } from "./worker.ts";
 
 type OwnersOptions = Pick<MirrorOptions, "signal" | "onError">;
@@ -59,7 +59,7 @@ export class Shards {
    * @throws ConclaveError FAILED_PRECONDITION if the stored group has another count, at the start or after a {@link resize};
    *   PERMISSION_DENIED or UNAUTHENTICATED at the start; CLOSED if the client was closed before the call
    */
-  async run(body: ShardBody, options: ShardRunOptions = {}): Promise<void> {
+  async run(body: (shard: Shard) => unknown, options: ShardRunOptions = {}): Promise<void> {
     this.#context.sessions.assertOpen();
     must(typeof body === "function", "body", "a function", body);
     const resolved = resolveRun(options);
