@@ -192,6 +192,21 @@ describe("handover", () => {
     checkSettled(sim, 4, 2);
   });
 
+  simulated("an owner key that a restore brings back on a live lease is released", async (sim) => {
+    const [other, worker] = await fleet(sim, 1, {}, { name: "w", capacity: 0 });
+    await other.stop();
+    // A restore that keeps the cluster id: the old key is back, and watches find their revision compacted.
+    const leaseId = await worker.client.session.open();
+    sim.dropAcks(worker.client);
+    await other.client.kv.put(`${PREFIX}owner/0`, "w", { leaseId });
+    await fleet(sim, 1, {});
+    await sim.compact();
+    sim.heal();
+    await sim.advance("3s");
+    expect(await worker.client.session.open()).toBe(leaseId);
+    checkSettled(sim, 1, 1);
+  });
+
   simulated("a claim whose response is lost leaves no key behind", async (sim) => {
     const operator = sim.client();
     const client = sim.client({ timeout: "1s", session: { ttl: "60s" } });
