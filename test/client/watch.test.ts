@@ -170,7 +170,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    // Failure mode 12. The SDK gives a silent connection ten seconds. With six clients on three members, the member that hangs is sure to carry some of the streams.
+    // Failure mode 12. With six clients on three members, the member that hangs is sure to carry some of the streams.
     test("watches move to another member, and miss nothing", async () => {
       const watches = [];
       for (let n = 0; n < 6; n += 1) {

@@ -30,6 +30,17 @@ describe("mayHaveReachedServer", () => {
     expect(first.response).toBe("served");
   });
 
+  test.each([
+    { what: "accepted a call is replaced at once", lastStreamId: 1, connections: 2 },
+    { what: "accepted no call is replaced after the backoff", lastStreamId: 0, connections: 1 },
+  ])("by GOAWAY: a new connection that $what", ({ lastStreamId, connections }) => {
+    const server = new RawServer();
+    server.call();
+    server.say(frame(FrameType.GOAWAY, 0, 0, uint32(lastStreamId, 0)));
+    server.clock.advance(10);
+    expect(server.peers).toHaveLength(connections);
+  });
+
   test("true: the connection is lost after the request was written", () => {
     const server = new RawServer();
     const ended = server.call();

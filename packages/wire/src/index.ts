@@ -29,6 +29,7 @@ export {
   queueOf,
   whichWait,
 } from "./lock-queue.ts";
+export { PROBE_INTERVAL_TRAILER } from "./probe-interval.ts";
 export { quarantined } from "./quarantine-error.ts";
 export { WatchCancelReasons } from "./watch-cancel-reasons.ts";
 export { watchIdOf } from "./watch-id.ts";

@@ -89,6 +89,7 @@ export class KeepAliveLane {
     this.#stream = transport.stream(Lease.LeaseKeepAlive, handler, {
       avoidEndpoint,
       isUrgent: true,
+      failover: {},
     });
   }
 

@@ -193,7 +193,7 @@ function renew(
       },
       onEnd: (error: ConclaveError): void => end(0, error),
     };
-    const stream = transport.stream(Lease.LeaseKeepAlive, handler, { avoidEndpoint });
+    const stream = transport.stream(Lease.LeaseKeepAlive, handler, { avoidEndpoint, failover: {} });
     const stopListening = onAbort(signal, () => {
       stream.cancel();
       reject(signal.reason);

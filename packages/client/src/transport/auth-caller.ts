@@ -143,6 +143,10 @@ export class AuthCaller implements ClosableCaller {
   /** Requires: `request` stays as it is until the callback. */
   unary(path: string, request: Uint8Array, options: CallOptions, callback: UnaryCallback): void {
     const { token } = this.#keeper;
+    if (options.isProbe === true) {
+      this.#inner.unary(path, request, withToken(options, token), callback);
+      return;
+    }
     const { timeoutMs } = options;
     const startedMs = this.#clock.nowMs();
     this.#inner.unary(path, request, withToken(options, token), (status, response) => {

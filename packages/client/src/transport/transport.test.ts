@@ -1,4 +1,5 @@
 import { Status, type StatusCode, seededPrng, VirtualClock } from "@conclave/base";
+import { NOT_RESPONDING, SENT_GOAWAY } from "@conclave/rpc";
 import { KV, Lease } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { ScriptedCaller } from "../testing/scripted-caller.ts";
@@ -99,4 +100,36 @@ test("a timeout says which method, where and how long", async () => {
     code: "TIMEOUT",
     message: "KV/Range: no answer from http://a:1, http://b:1 within 5000 ms",
   });
+});
+
+function transportWithOneRetry() {
+  const caller = new ScriptedCaller();
+  const clock = new VirtualClock();
+  const retry = { retriesMax: 1, delayMinMs: 0, delayMaxMs: 0 };
+  const runtime = { clock, prng: seededPrng(1) };
+  return { caller, clock, transport: new Transport(caller, runtime, { timeoutMs: 5_000, retry }) };
+}
+
+test("a write that GOAWAY turned away is sent again at once, however often that happens", async () => {
+  const { caller, transport } = transportWithOneRetry();
+  const writing = transport.call(KV.Put, {}, "once");
+  for (let turn = 0; turn < 30; turn += 1) {
+    caller.takeUnary().fail(Status.UNAVAILABLE, `${SENT_GOAWAY} NO_ERROR`, false);
+  }
+  caller.takeUnary().reply(KV.Put, { header: { revision: 7 } });
+  expect((await writing).header?.revision).toBe(7);
+});
+
+test("a read leaves an unresponsive member only once, because it may be what blocks members", async () => {
+  const { caller, clock, transport } = transportWithOneRetry();
+  void read(transport);
+  const first = caller.takeUnary();
+  expect(first.options.failover?.kind).toBe("repeatable");
+  first.fail(Status.UNAVAILABLE, `a:1 ${NOT_RESPONDING}`);
+  await expect
+    .poll(() => {
+      clock.advance(0);
+      return caller.unaryCalls[0]?.options.failover?.kind;
+    })
+    .toBe("patient");
 });

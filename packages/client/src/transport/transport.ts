@@ -1,10 +1,14 @@
 import { Status } from "@conclave/base";
-import type {
-  Caller,
-  CallOptions,
-  ClientStream,
-  ClientStreamHandler,
-  TlsClientOptions as TlsOptions,
+import {
+  type Caller,
+  type CallOptions,
+  type CallStatus,
+  type ClientStream,
+  type ClientStreamHandler,
+  type Failover,
+  NOT_RESPONDING,
+  SENT_GOAWAY,
+  type TlsClientOptions as TlsOptions,
 } from "@conclave/rpc";
 import { KV, type MethodDescriptor } from "@conclave/wire";
 import { endedBy } from "../abort.ts";
@@ -12,6 +16,7 @@ import { ConclaveError, type Outcome } from "../errors.ts";
 import { isOutage, type RetryPlan, retryAfter } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import { explained, type FailedCall } from "./explain.ts";
+import { failoverOptions } from "./member-probe.ts";
 import { RestoreDetector } from "./restore-detector.ts";
 import { type Effect, errorOfStatus, methodOf } from "./status-errors.ts";
 
@@ -109,11 +114,15 @@ export interface StreamTerms {
   readonly needsLeader?: boolean;
   /** Whether to reconnect without waiting for the connection backoff. Default false. */
   readonly isUrgent?: boolean;
+  /** Whether the stream ends when its member stops responding, for its owner to reopen it. Default: it stays open. */
+  readonly failover?: Pick<Failover, "isSubscribed">;
 }
 
 /** Where the last attempt of a call went; the next one goes elsewhere if it can. */
 interface Sent {
   endpoint: string | null;
+  /** Whether it has left a member that did not respond. It does so only once: the request itself may be what blocks members. */
+  hasMoved: boolean;
 }
 
 interface Attempt {
@@ -164,6 +173,7 @@ export class Transport {
   readonly #caller: Caller;
   readonly #runtime: Runtime;
   readonly #defaults: TransportDefaults;
+  readonly #failover: ReturnType<typeof failoverOptions>;
   #closed = false;
   /** The member that last reported that it has no leader. */
   #leaderless: { readonly endpoint: string; readonly untilMs: number } | null = null;
@@ -172,6 +182,7 @@ export class Transport {
     this.#caller = caller;
     this.#runtime = runtime;
     this.#defaults = defaults;
+    this.#failover = failoverOptions(caller);
   }
 
   /** How long a call may take unless it says otherwise, ms. */
@@ -206,7 +217,7 @@ export class Transport {
     const timeoutMs = limits.timeoutMs ?? this.#defaults.timeoutMs;
     const deadlineMs = this.#runtime.clock.nowMs() + timeoutMs;
     const bytes = method.request.encode(request);
-    const sent: Sent = { endpoint: null };
+    const sent: Sent = { endpoint: null, hasMoved: false };
     const attempt = () => this.#attempt(method, bytes, { effect, deadlineMs, limits, sent });
     try {
       return await attempt();
@@ -223,7 +234,7 @@ export class Transport {
         if (signal?.aborted && (last !== failed.last || mayRetry(last, effect))) {
           failed.add(endedBy(signal, failed.outcome));
         }
-        const call = { method: methodOf(method.path), timeoutMs, ...sent, request };
+        const call = { method: methodOf(method.path), timeoutMs, endpoint: sent.endpoint, request };
         throw failed.summary(this.#failedCall(call));
       }
     }
@@ -254,8 +265,10 @@ export class Transport {
   #attempt<Request, Response, RequestInit, ResponseInit>(
     method: MethodDescriptor<Request, Response, RequestInit, ResponseInit>,
     bytes: Uint8Array,
-    { effect, deadlineMs, limits: { signal, endpoint }, sent }: Attempt,
+    attempt: Attempt,
   ): Promise<Response> {
+    const { effect, deadlineMs, limits, sent } = attempt;
+    const { signal, endpoint } = limits;
     return new Promise((resolve, reject) => {
       if (this.#closed) {
         reject(closedError());
@@ -283,9 +296,16 @@ export class Transport {
       if (endpoint) options.endpoint = endpoint;
       if (avoidEndpoint) options.avoidEndpoint = avoidEndpoint;
       if (needsLeader) options.metadata = REQUIRE_LEADER;
+      if (!endpoint) options.failover = this.#failover[failoverOf(method.path, attempt, canMove)];
       this.#caller.unary(method.path, bytes, options, (status, response) => {
+        // A proxy can recycle many connections before a call gets its turn, so this is not counted as a retry.
+        if (isTurnedAway(status) && retry.retriesMax > 0 && clock.nowMs() < deadlineMs) {
+          resolve(this.#attempt(method, bytes, attempt));
+          return;
+        }
         sent.endpoint = status.endpoint;
         if (response === null) {
+          sent.hasMoved ||= status.message.endsWith(NOT_RESPONDING);
           const error = errorOfStatus(status, effect, method.path, bytes.length);
           if (error.code === "NO_LEADER" && status.endpoint !== null) {
             this.#leaderless = {
@@ -311,7 +331,7 @@ export class Transport {
   stream<Request, Response, RequestInit, ResponseInit>(
     method: MethodDescriptor<Request, Response, RequestInit, ResponseInit>,
     handler: MessageHandler<Response>,
-    { avoidEndpoint = null, needsLeader = true, isUrgent = false }: StreamTerms = {},
+    { avoidEndpoint = null, needsLeader = true, isUrgent = false, failover }: StreamTerms = {},
   ): MessageStream<RequestInit> {
     let over = false;
     const end = (error: ConclaveError) => {
@@ -365,6 +385,7 @@ export class Transport {
         ...(needsLeader && { metadata: REQUIRE_LEADER }),
         ...(avoidEndpoint !== null && { avoidEndpoint }),
         ...(isUrgent && { isUrgent }),
+        ...(failover && { failover: { ...this.#failover.repeatable, ...failover } }),
       },
       bytesHandler,
     );
@@ -385,6 +406,22 @@ export class Transport {
       resume: () => stream.resume(),
     };
   }
+}
+
+/** What an attempt does when its member stops responding. Administrative changes, and writes with a timeout of their own, wait. */
+function failoverOf(
+  path: string,
+  { effect, limits, sent }: Attempt,
+  canMove: boolean,
+): Failover["kind"] {
+  if (!canMove || sent.hasMoved) return "patient";
+  if (effect !== "once") return "repeatable";
+  return limits.timeoutMs === undefined && NEEDS_LEADER.test(path) ? "write" : "patient";
+}
+
+/** Whether GOAWAY ended the call before the server accepted it (RFC 9113 8.7). */
+function isTurnedAway({ mayHaveReachedServer, message }: CallStatus): boolean {
+  return !mayHaveReachedServer && message.startsWith(SENT_GOAWAY);
 }
 
 export function closedError(): ConclaveError {

@@ -53,7 +53,8 @@ export class WatchStream {
       onEnd: (error: ConclaveError) => this.#end(error),
       onNewToken: () => owner.onNewToken(this),
     };
-    this.#stream = transport.stream(WatchService.Watch, handler, { avoidEndpoint });
+    const failover = { isSubscribed: () => !this.isEmpty };
+    this.#stream = transport.stream(WatchService.Watch, handler, { avoidEndpoint, failover });
   }
 
   get endpoint(): string | null {

@@ -20,6 +20,7 @@ import {
 } from "./client-call.ts";
 import type { ClientConnection } from "./client-connection.ts";
 import { type Dial, parseTarget, socketDial, type TlsClientOptions } from "./dial.ts";
+import { HealthMonitor } from "./health-monitor.ts";
 import {
   type BackoffOptions,
   CONNECT_BACKOFF,
@@ -56,13 +57,14 @@ export interface EndpointState {
 
 /**
  * Makes calls on whichever endpoint is connected, in turn. It connects to all of them on its first call and keeps them
- * connected. A call is sent once and never again: who wants to retry looks at `mayHaveReachedServer`.
+ * connected. A call is sent only once; `mayHaveReachedServer` tells its caller whether a retry is safe.
  */
 export class Channel implements Caller, CallOwner {
   readonly deadlines: DeadlineWheel;
   readonly aborts = new AbortRegistry();
   readonly #context: SubchannelContext;
   readonly #balancer = new Balancer();
+  readonly #monitor: HealthMonitor;
   readonly #pendingCallsMax: number;
   /** Calls that wait for a connection or for room on one, in order. Invariant: at most `#pendingCallsMax`. */
   readonly #pending = new Set<ClientCall>();
@@ -85,6 +87,7 @@ export class Channel implements Caller, CallOwner {
       connectTimeoutMs: options.connectTimeoutMs ?? 5_000,
     };
     this.deadlines = new DeadlineWheel(clock);
+    this.#monitor = new HealthMonitor(clock, () => this.#balancer.subchannels);
     this.#pendingCallsMax = options.pendingCallsMax ?? 10_000;
     this.setEndpoints(options.endpoints);
   }
@@ -172,6 +175,7 @@ export class Channel implements Caller, CallOwner {
     }
     if (signal !== undefined) this.aborts.add(signal, call);
     if (!this.#connected) this.connect();
+    this.#monitor.onRequest(call);
     return true;
   }
 
@@ -201,6 +205,10 @@ export class Channel implements Caller, CallOwner {
     if (this.#pending.delete(call) && isChoosy(call)) this.#pinnedPending -= 1;
   }
 
+  onRequest(call: ClientCall): void {
+    this.#monitor.onRequest(call);
+  }
+
   defer(callback: () => void): void {
     this.#context.atTurnEnd(callback);
   }
@@ -221,6 +229,7 @@ export class Channel implements Caller, CallOwner {
         continue;
       }
       this.forget(call);
+      this.#monitor.onRequest(call);
       if (call instanceof UnaryClientCall) connection.openUnary(call);
       else connection.openStream(call);
     }
@@ -240,6 +249,7 @@ export class Channel implements Caller, CallOwner {
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
+    this.#monitor.stop();
     for (const call of this.#pending) this.#refuse(call, Status.CANCELLED, "channel closed");
     this.defer(() => {
       for (const subchannel of this.#balancer.subchannels) subchannel.close("channel closed");
@@ -267,7 +277,7 @@ export function createChannel(options: ChannelOptions): Channel {
   return new Channel(options);
 }
 
-/** Chooses where a call goes: round-robin over the endpoints that are connected and have room. */
+/** Chooses where a call goes: round-robin over the endpoints that are connected, have room and are not suspect. */
 class Balancer {
   subchannels: readonly Subchannel[] = [];
   #next = 0;
@@ -278,22 +288,21 @@ class Balancer {
       const connection = this.#find(options.endpoint)?.connection ?? null;
       return connection?.hasRoom === true ? connection : null;
     }
-    const { avoidEndpoint } = options;
-    let avoided: ClientConnection | null = null;
-    let othersConnected = false;
+    let best: ClientConnection | null = null;
+    let bestRank = Number.POSITIVE_INFINITY;
     for (let tried = 0; tried < this.subchannels.length; tried += 1) {
       const at = this.#next % this.subchannels.length;
       this.#next = at + 1;
-      const { target, connection } = this.subchannels[at]!;
+      const { target, connection, health } = this.subchannels[at]!;
       if (connection === null) continue;
-      if (target.endpoint === avoidEndpoint) {
-        avoided = connection;
-        continue;
-      }
-      othersConnected = true;
-      if (connection.hasRoom) return connection;
+      // A call waits for room on a preferred endpoint rather than go to a worse one.
+      const rank = health.isSuspect ? 2 : target.endpoint === options.avoidEndpoint ? 1 : 0;
+      if (rank > bestRank || (rank === bestRank && best !== null)) continue;
+      bestRank = rank;
+      best = connection.hasRoom ? connection : null;
+      if (rank === 0 && best !== null) break;
     }
-    return !othersConnected && avoided?.hasRoom === true ? avoided : null;
+    return best;
   }
 
   /** A call waits: connections that take none before they have proved to live are asked to. */

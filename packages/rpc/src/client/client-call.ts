@@ -34,6 +34,8 @@ export interface CallOwner {
   defer(callback: () => void): void;
   /** Takes the call out of the queue of those that wait for a connection. */
   forget(call: ClientCall): void;
+  /** A stream has sent a message. */
+  onRequest(call: ClientCall): void;
 }
 
 /**
@@ -52,6 +54,10 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable {
   /** Where it was sent, kept when the connection is gone. */
   endpoint: string | null = null;
   ended = false;
+  /** Whether a response is outstanding. For a stream: it has received nothing since it last sent a message. */
+  isAwaited = true;
+  /** When the health monitor first found that response outstanding; null until then. Monotonic ms. */
+  seenAtMs: number | null = null;
   protected readonly owner: CallOwner;
   #sent = false;
   #headSeen = false;
@@ -279,10 +285,13 @@ export class StreamClientCall extends ClientCall implements ClientStream {
     super(path, options, owner);
     this.#handler = handler;
     this.#highWaterBytes = highWaterBytes;
+    this.isAwaited = false;
   }
 
   send(message: Uint8Array): boolean {
     if (this.ended || this.endQueued) return false;
+    this.isAwaited = true;
+    this.owner.onRequest(this);
     if (this.connection !== null) return this.connection.sendOn(this, message);
     this.queueMessage(message);
     if (this.queuedBytes <= this.#highWaterBytes) return true;
@@ -316,6 +325,8 @@ export class StreamClientCall extends ClientCall implements ClientStream {
   }
 
   onMessage(message: Buffer): void {
+    this.isAwaited = false;
+    this.seenAtMs = null;
     if (!this.ended) this.#handler.onMessage(message);
   }
 

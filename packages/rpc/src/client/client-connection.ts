@@ -1,3 +1,4 @@
+import { SENT_GOAWAY } from "../grpc/call.ts";
 import { formatTimeout, HeadMemory, type ResponseHead, readResponseHead } from "../grpc/heads.ts";
 import { Connection, type ConnectionContext } from "../http2/connection.ts";
 import {
@@ -47,6 +48,8 @@ interface PathPrefix {
 /** The client's end of a connection: calls out, answers in. */
 export class ClientConnection extends Connection implements CallConnection {
   readonly endpoint: string;
+  /** Whether the peer accepted calls and then asked for a new connection, as proxies do after a number of requests. */
+  wasRecycled = false;
   readonly #authority: string;
   readonly #owner: ClientConnectionOwner;
   readonly #prefixes = new Map<string, PathPrefix>();
@@ -80,6 +83,10 @@ export class ClientConnection extends Connection implements CallConnection {
       ]),
     );
     this.openInflow();
+  }
+
+  get calls(): readonly ClientCall[] {
+    return this.streams.values() as ClientCall[];
   }
 
   /** Whether one more call may be made now. */
@@ -246,7 +253,8 @@ export class ClientConnection extends Connection implements CallConnection {
 
   onGoAway(lastStreamId: number, code: number, debugText: string): void {
     const said = debugText === "" ? errorCodeName(code) : `${errorCodeName(code)} ${debugText}`;
-    this.#goAwayReason = `server sent GOAWAY ${said}`;
+    this.#goAwayReason = `${SENT_GOAWAY} ${said}`;
+    this.wasRecycled = code === ErrorCode.NO_ERROR && lastStreamId > 0 && this.#nextStreamId > 1;
     if (debugText === TOO_MANY_PINGS) this.#owner.onTooManyPings();
     this.#stopOpening(this.#goAwayReason);
     for (const stream of this.streams.values()) {

@@ -2,8 +2,10 @@ import type { Prng, Timer } from "@conclave/base";
 import type { ConnectionContext } from "../http2/connection.ts";
 import type { ConnectionLimits } from "../http2/limits.ts";
 import type { ByteLink } from "../http2/link.ts";
+import type { ClientCall } from "./client-call.ts";
 import { ClientConnection } from "./client-connection.ts";
 import type { Dial, Target } from "./dial.ts";
+import { EndpointHealth } from "./endpoint-health.ts";
 
 export interface BackoffOptions {
   /** Wait after the first failure. ms */
@@ -51,6 +53,7 @@ type State = "idle" | "connecting" | "ready" | "waiting" | "closed";
 /** One endpoint of a channel: keeps one connection to it, from its first use until it is closed. */
 export class Subchannel {
   readonly target: Target;
+  readonly health: EndpointHealth = new EndpointHealth();
   readonly #context: SubchannelContext;
   readonly #owner: SubchannelOwner;
   #state: State = "idle";
@@ -84,6 +87,11 @@ export class Subchannel {
   /** The connection to make calls on, null unless ready. */
   get connection(): ClientConnection | null {
     return this.#state === "ready" ? this.#connection : null;
+  }
+
+  /** The calls in progress, including those on connections that are draining. */
+  get calls(): readonly ClientCall[] {
+    return [...this.#connections].flatMap(({ calls }) => calls);
   }
 
   /** Starts to connect, unless that was started before. */
@@ -155,8 +163,8 @@ export class Subchannel {
     if (this.#connection !== connection || this.#state === "closed") return;
     this.#connection = null;
     const servedMs = this.#context.clock.nowMs() - this.#readyAtMs;
-    const served = this.#state === "ready" && servedMs >= this.#context.backoff.initialMs;
-    if (!served) {
+    const hasServed = connection.wasRecycled || servedMs >= this.#context.backoff.initialMs;
+    if (this.#state !== "ready" || !hasServed) {
       this.#onFailed(reason);
       return;
     }

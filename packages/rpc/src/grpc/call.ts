@@ -132,7 +132,39 @@ export interface CallOptions {
   readonly endpoint?: string;
   /** This endpoint may serve the call only if no other one is connected. */
   readonly avoidEndpoint?: string;
+  /** Lets the channel end the call when its endpoint stops responding while another one responds. Default: it never does. */
+  readonly failover?: Failover;
+  /** The call is made by a {@link Prober}: a refusal is a result, and not a reason to sign in again. Default false. */
+  readonly isProbe?: boolean;
 }
+
+/** How a call takes part in the detection of endpoints that have stopped responding. It ends there with UNAVAILABLE. */
+export interface Failover {
+  /**
+   * - `repeatable`: ends as soon as the endpoint is suspect
+   * - `write`: ends somewhat later, because its outcome is then unknown
+   * - `patient`: does not end, but its delay has the endpoint probed
+   */
+  readonly kind: "repeatable" | "write" | "patient";
+  readonly probe: Prober;
+  /** For a stream: whether the server may send at any time. Silence proves nothing then, so the endpoint is probed regularly. */
+  readonly isSubscribed?: (() => boolean) | undefined;
+}
+
+/** Makes a cheap call that only a working endpoint answers. Calls back exactly once, in a later turn. */
+export type Prober = (endpoint: string, onResult: (result: ProbeResult) => void) => void;
+
+export interface ProbeResult {
+  readonly isHealthy: boolean;
+  /** The time between probes that a healthy server asks for; 0 for no preference. ms */
+  readonly intervalMs: number;
+}
+
+/** End of the status message of a call that was ended by {@link Failover}. */
+export const NOT_RESPONDING = "is not responding, while other endpoints are";
+
+/** Start of the status message of a call that was ended by GOAWAY. */
+export const SENT_GOAWAY = "server sent GOAWAY";
 
 /**
  * `response` is owned by the callee (a copy of its own), null unless the status is OK. Called exactly once, and never

@@ -12,11 +12,18 @@ import {
   MemberRemoveResponse,
   MemberUpdateRequest,
   MemberUpdateResponse,
+  PROBE_INTERVAL_TRAILER,
 } from "@conclave/wire";
 import type { Member } from "../member/member.ts";
 import type { MembershipChanged, MembershipRequest } from "../member/membership-rules.ts";
 import { decoding, failWith, ReadCall } from "./answers.ts";
 import type { CallGuard } from "./call-guard.ts";
+
+/**
+ * SDK clients that watch probe their member with MemberList. From this number of streams on, the member asks them to wait one
+ * millisecond per stream between probes, which keeps the total below 1,000 per second. Count.
+ */
+const MANY_STREAMS = 800;
 
 /** The Cluster service: who is a member, and changes of that. */
 export function registerClusterService(server: RpcServer, member: Member, guard: CallGuard): void {
@@ -65,6 +72,9 @@ export function registerClusterService(server: RpcServer, member: Member, guard:
 function registerList(server: RpcServer, member: Member, guard: CallGuard): void {
   const answer = (call: UnaryCall): void => {
     const members = membersOf(member);
+    if (guard.streamCount >= MANY_STREAMS) {
+      call.addTrailingMetadata(PROBE_INTERVAL_TRAILER, `${guard.streamCount}`);
+    }
     call.reply(MemberListResponse.encode({ header: member.state.header(0), members }));
   };
   const list = decoding(MemberListRequest, (call, request) => {

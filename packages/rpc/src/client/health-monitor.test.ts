@@ -1,0 +1,126 @@
+import { Status, seededPrng, VirtualClock } from "@conclave/base";
+import { expect, test } from "vitest";
+import type { CallStatus, Failover, Prober } from "../grpc/call.ts";
+import { clockTurn } from "../http2/turn.ts";
+import { memoryDial } from "../in-memory.ts";
+import { createRpcServer } from "../server/server.ts";
+import { chat } from "../testing/raw-peer.ts";
+import { Channel } from "./channel.ts";
+
+/** A channel to servers that answer calls and probes after a delay of their own. */
+class Rig {
+  readonly clock = new VirtualClock();
+  readonly channel: Channel;
+  readonly delaysMs: Record<string, number> = {};
+  readonly probed: string[] = [];
+  intervalMs = 0;
+
+  constructor(endpoints = ["a:1", "b:1", "c:1"]) {
+    const { clock } = this;
+    const atTurnEnd = clockTurn(clock);
+    const serverAt = (endpoint: string) =>
+      createRpcServer({ clock, atTurnEnd })
+        .unary("/t.S/Who", (call) => this.#after(endpoint, () => call.reply(Buffer.alloc(0))))
+        .stream("/t.S/Chat", chat);
+    const dial = memoryDial(serverAt, atTurnEnd);
+    this.channel = new Channel({ endpoints, clock, atTurnEnd, prng: seededPrng(3), dial });
+    this.channel.connect();
+    clock.advance(0);
+  }
+
+  readonly #probe: Prober = (endpoint, onResult) => {
+    this.probed.push(endpoint);
+    this.#after(endpoint, () => onResult({ isHealthy: true, intervalMs: this.intervalMs }));
+  };
+
+  #after(endpoint: string, callback: () => void): void {
+    this.clock.setTimer(this.delaysMs[endpoint] ?? 1, callback);
+  }
+
+  /** Calls until the call ends. The first call goes to `a:1`. */
+  call(kind: Failover["kind"], requestBytes = 0): CallStatus & { readonly tookMs: number } {
+    const sinceMs = this.clock.nowMs();
+    const ends: CallStatus[] = [];
+    const options = { failover: { kind, probe: this.#probe } };
+    this.channel.unary("/t.S/Who", Buffer.alloc(requestBytes), options, (end) => ends.push(end));
+    while (ends[0] === undefined) this.clock.advance(1);
+    return { ...ends[0], tookMs: this.clock.nowMs() - sinceMs };
+  }
+
+  subscribe(isSubscribed: () => boolean): void {
+    const failover = { kind: "repeatable", probe: this.#probe, isSubscribed } as const;
+    this.channel.stream("/t.S/Chat", { failover }, { onMessage: () => {}, onEnd: () => {} });
+  }
+
+  endpointsOfCalls(): (string | null)[] {
+    return [...new Set([1, 2, 3].map(() => this.call("patient").endpoint))].sort();
+  }
+}
+
+test.each([
+  { kind: "repeatable", requestBytes: 0, code: Status.UNAVAILABLE, tookMs: 751 },
+  { kind: "write", requestBytes: 0, code: Status.UNAVAILABLE, tookMs: 1_201 },
+  { kind: "write", requestBytes: 160 * 1024, code: Status.UNAVAILABLE, tookMs: 2_701 },
+  { kind: "patient", requestBytes: 0, code: Status.OK, tookMs: 5_000 },
+] as const)(
+  "a $kind call of $requestBytes bytes to a silent endpoint ends after $tookMs ms, and later calls avoid it",
+  ({ kind, requestBytes, code, tookMs }) => {
+    const rig = new Rig();
+    rig.delaysMs["a:1"] = 5_000;
+    expect(rig.call(kind, requestBytes)).toMatchObject({
+      code,
+      tookMs,
+      mayHaveReachedServer: true,
+    });
+    expect(rig.endpointsOfCalls()).toEqual(["b:1", "c:1"]);
+  },
+);
+
+test("a suspect endpoint gets calls again once it answers a probe quickly", () => {
+  const rig = new Rig();
+  rig.delaysMs["a:1"] = 1_000;
+  rig.call("repeatable");
+  rig.subscribe(() => true);
+  rig.clock.advance(10_000);
+  expect(rig.endpointsOfCalls()).toEqual(["b:1", "c:1"]);
+  rig.delaysMs["a:1"] = 1;
+  rig.clock.advance(5_000);
+  expect(rig.endpointsOfCalls()).toEqual(["a:1", "b:1", "c:1"]);
+});
+
+test("no call is ended when all endpoints are slow, even if they differ", () => {
+  const rig = new Rig();
+  Object.assign(rig.delaysMs, { "a:1": 3_000, "b:1": 1_500, "c:1": 2_000 });
+  for (let turn = 0; turn < 9; turn += 1) expect(rig.call("repeatable").code).toBe(Status.OK);
+});
+
+test("a single endpoint is never probed", () => {
+  const rig = new Rig(["a:1"]);
+  rig.subscribe(() => true);
+  rig.delaysMs["a:1"] = 5_000;
+  expect(rig.call("repeatable").code).toBe(Status.OK);
+  expect(rig.probed).toEqual([]);
+});
+
+test("quick calls and a stream without subscriptions cause no probe", () => {
+  const rig = new Rig();
+  rig.subscribe(() => false);
+  for (let turn = 0; turn < 1_000; turn += 1) rig.call("write");
+  rig.clock.advance(60_000);
+  expect(rig.probed).toEqual([]);
+});
+
+test.each([
+  { intervalMs: 0, probes: 75 },
+  { intervalMs: 6_000, probes: 10 },
+  { intervalMs: Number.POSITIVE_INFINITY, probes: 6 },
+])(
+  "a subscription costs $probes probes per minute when the server asks for an interval of $intervalMs ms",
+  ({ intervalMs, probes }) => {
+    const rig = new Rig();
+    rig.intervalMs = intervalMs;
+    rig.subscribe(() => true);
+    rig.clock.advance(60_000);
+    expect(rig.probed).toEqual(Array(probes).fill("a:1"));
+  },
+);

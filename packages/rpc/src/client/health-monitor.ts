@@ -1,0 +1,177 @@
+import { type Clock, Status, type Timer } from "@conclave/base";
+import { NOT_RESPONDING, type ProbeResult, type Prober } from "../grpc/call.ts";
+import { type ClientCall, UnaryClientCall } from "./client-call.ts";
+import type { EndpointHealth } from "./endpoint-health.ts";
+import type { Subchannel } from "./subchannel.ts";
+
+/** Time between two inspections while a response is outstanding. A call that is seen by two of them is late. ms */
+const TICK_MS = 150;
+/** Time between two probes of an endpoint that has a subscription or a long call, unless a server asks for more. ms */
+const INTERVAL_MIN_MS = 800;
+/** Longest such time that a server can request. ms */
+const INTERVAL_MAX_MS = 10_000;
+/** Intervals between two probes of a suspect endpoint. Count. */
+const RECOVERY_INTERVALS = 4;
+/** Rounds that an endpoint loses before it is suspect, and its repeatable calls and streams end. Count. */
+const SUSPECT_ROUNDS = 3;
+/** Rounds before the other calls end too. Their outcome is then unknown, so they wait longer. Count. */
+const ABANDON_ROUNDS = 6;
+/** A probe waits behind a large request. Each this many bytes of it allow one more round. */
+const BYTES_PER_ROUND = 16 * 1024;
+
+/**
+ * Finds endpoints that keep their connection open but do not serve, and moves calls away from them.
+ *
+ * An endpoint is probed when a call to it is late, and regularly while it carries a subscription. While that probe is
+ * unanswered, the other endpoints are probed once per tick, and each success is a round that the endpoint has lost. The verdict
+ * counts rounds, not time. So there is none if the whole cluster is distant, overloaded or electing a leader, if this process
+ * was blocked, or if there is only one endpoint.
+ *
+ * One timer serves all calls, and it runs only while there are calls.
+ */
+export class HealthMonitor {
+  readonly #clock: Clock;
+  readonly #subchannels: () => readonly Subchannel[];
+  #prober: Prober | null = null;
+  #intervalMs = INTERVAL_MIN_MS;
+  #timer: Timer | null = null;
+  /** Whether the timer is due within a tick. */
+  #isTicking = false;
+  #isStopped = false;
+
+  constructor(clock: Clock, subchannels: () => readonly Subchannel[]) {
+    this.#clock = clock;
+    this.#subchannels = subchannels;
+  }
+
+  /** A call has sent a request, or a stream was opened. */
+  onRequest({ options: { failover } }: ClientCall): void {
+    if (this.#isTicking || failover === undefined || this.#subchannels().length < 2) return;
+    this.#prober = failover.probe;
+    this.#wakeAfter(TICK_MS);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+  }
+
+  #wakeAfter(delayMs: number): void {
+    this.#timer?.cancel();
+    this.#isTicking = delayMs <= TICK_MS;
+    if (this.#isStopped || delayMs === Number.POSITIVE_INFINITY) return;
+    this.#timer = this.#clock.setTimer(delayMs, () => this.#tick());
+  }
+
+  #tick(): void {
+    const nowMs = this.#clock.nowMs();
+    const subchannels = this.#subchannels();
+    const canCompare = subchannels.filter(({ connection }) => connection !== null).length > 1;
+    for (const { connection, health } of subchannels) {
+      if (connection === null || !canCompare) health.inquiry = null;
+    }
+    // Before new inquiries begin: most of them end with their first probe, and need no comparison.
+    const needsRound = subchannels.some(({ health }) => health.inquiry !== null);
+    let delayMs = Number.POSITIVE_INFINITY;
+    for (const subchannel of subchannels) {
+      const { health, connection } = subchannel;
+      const calls = monitoredCalls(subchannel);
+      const isSubscribed = calls.some(({ options }) => options.failover?.isSubscribed?.() === true);
+      const sinceProbeMs = nowMs - health.probedAtMs;
+      const isDue = sinceProbeMs >= this.#intervalMs;
+      if (canCompare && connection !== null) {
+        const isLate = (call: ClientCall) => this.#isLate(call, health, nowMs);
+        const opens = health.inquiry === null && ((isSubscribed && isDue) || calls.some(isLate));
+        // A probe that failed is not repeated before the interval has passed.
+        const isWitness = needsRound && (isDue || health.roundTripMs !== null);
+        const mayRecover =
+          health.isSuspect && sinceProbeMs >= RECOVERY_INTERVALS * this.#intervalMs;
+        if (opens) health.inquiry = { lostRounds: 0, roundBeganMs: nowMs };
+        if (opens || isWitness || mayRecover) this.#probe(subchannel);
+      }
+      const awaited = calls.filter(({ isAwaited }) => isAwaited);
+      for (const call of awaited) call.seenAtMs ??= nowMs;
+      if (awaited.length > 0 || health.inquiry !== null) delayMs = TICK_MS;
+      else if (isSubscribed)
+        delayMs = Math.min(delayMs, this.#intervalMs - (isDue ? 0 : sinceProbeMs));
+    }
+    this.#wakeAfter(delayMs);
+  }
+
+  /** Whether a call has waited long enough to justify a probe. */
+  #isLate(call: ClientCall, { probedAtMs, roundTripMs }: EndpointHealth, nowMs: number): boolean {
+    if (call.seenAtMs === null) return false;
+    const waitedMs = nowMs - call.seenAtMs;
+    // A server that asks for a longer interval has many clients, and must not get a probe for every slow renewal.
+    const streamPatienceMs = (this.#intervalMs - INTERVAL_MIN_MS) / 4;
+    if (!(call instanceof UnaryClientCall) && waitedMs < streamPatienceMs) return false;
+    if (nowMs - probedAtMs >= this.#intervalMs) return true;
+    // Within the interval, only a call that is newer than the last probe and much slower says anything new.
+    return roundTripMs !== null && call.seenAtMs >= probedAtMs && waitedMs >= 2 * roundTripMs;
+  }
+
+  #probe(subchannel: Subchannel): void {
+    const { health, target } = subchannel;
+    if (health.isProbing) return;
+    health.isProbing = true;
+    health.probedAtMs = this.#clock.nowMs();
+    this.#prober?.(target.endpoint, (result) => this.#onResult(subchannel, result));
+  }
+
+  #onResult(probed: Subchannel, { isHealthy, intervalMs }: ProbeResult): void {
+    const { health } = probed;
+    health.isProbing = false;
+    if (!isHealthy) {
+      health.roundTripMs = null;
+      if (monitoredCalls(probed).length === 0) health.inquiry = null;
+      return;
+    }
+    const roundTripMs = this.#clock.nowMs() - health.probedAtMs;
+    this.#intervalMs = Math.min(INTERVAL_MAX_MS, Math.max(INTERVAL_MIN_MS, intervalMs));
+    health.inquiry = null;
+    health.roundTripMs = roundTripMs;
+    const others = this.#subchannels().filter((other) => other !== probed);
+    if (roundTripMs <= 2 * (TICK_MS + fastestRoundTripMs(others))) health.isSuspect = false;
+    for (const other of others) this.#onOvertaken(other, health.probedAtMs);
+  }
+
+  /** Another endpoint has answered the probe that it was sent at `probedAtMs`. */
+  #onOvertaken(subchannel: Subchannel, probedAtMs: number): void {
+    const { health, connection } = subchannel;
+    const { inquiry } = health;
+    if (inquiry === null || probedAtMs <= inquiry.roundBeganMs) return;
+    const calls = monitoredCalls(subchannel);
+    // The probe's response may be queued behind a large message that is still arriving.
+    const isReceiving =
+      (connection?.heardAtMs ?? 0) > inquiry.roundBeganMs &&
+      calls.some(({ reader }) => reader.insideMessage);
+    inquiry.roundBeganMs = probedAtMs;
+    if (isReceiving) return;
+    inquiry.lostRounds += 1;
+    if (inquiry.lostRounds < SUSPECT_ROUNDS) return;
+    health.isSuspect = true;
+    const largestBytes = calls.reduce((most, call) => Math.max(most, requestBytesOf(call)), 0);
+    const rounds = inquiry.lostRounds - Math.floor(largestBytes / BYTES_PER_ROUND);
+    const message = `${subchannel.target.endpoint} ${NOT_RESPONDING}`;
+    const movable = calls.filter(({ options }) => options.failover?.kind !== "patient");
+    for (const call of movable) {
+      const limit = call.options.failover?.kind === "write" ? ABANDON_ROUNDS : SUSPECT_ROUNDS;
+      if (rounds >= limit) call.abort(Status.UNAVAILABLE, message);
+    }
+    if (movable.every(({ ended }) => ended)) health.inquiry = null;
+  }
+}
+
+function monitoredCalls(subchannel: Subchannel): ClientCall[] {
+  return subchannel.calls.filter(({ options }) => options.failover !== undefined);
+}
+
+function requestBytesOf(call: ClientCall): number {
+  return call instanceof UnaryClientCall ? call.request.length : 0;
+}
+
+/** Of the endpoints that take calls; infinite if none is known to. ms */
+function fastestRoundTripMs(subchannels: readonly Subchannel[]): number {
+  const serving = subchannels.filter(({ connection, health }) => connection && !health.isSuspect);
+  return Math.min(...serving.map(({ health }) => health.roundTripMs ?? Number.POSITIVE_INFINITY));
+}
