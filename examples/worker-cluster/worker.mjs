@@ -39,7 +39,7 @@ async function work(term) {
   }
 }
 
-const client = await connect(server.clientUrls, { session: { ttl: "3s" } });
+const client = await connect(server.clientUrls, { session: { ttl: "8s" } });
 await client.election("workers", { value: { name: NAME } }).lead(work, { signal: shutdown.signal });
 await client.close();
 await server.close(); // hands the lead of the cluster over, too
