@@ -22,6 +22,8 @@ const TRIAL_TIMEOUT_MS = 30_000;
 /** Far above the goals, which `npm run chaos` measures on a quiet machine: here others may use it. Milliseconds. */
 const FAILOVER_MS_MAX = 10_000;
 const HAND_OVER_MS_MAX = 1_000;
+/** The default timeout of a call, which a client reaches if it does not leave a member. The simulation checks the goal of 1.5 s. Milliseconds. */
+const STALL_MS_MAX = 5_000;
 
 const seeds = testSeeds(1, DEFAULT_RUNS);
 const { faults, holdMsMax, trials, isPrinting, isReporting } = settings;
@@ -138,6 +140,21 @@ describe.skipIf(missing !== null)(`members as processes on a network that fails$
       const report = await launcher.launch("disruption", { trials }, trials * TRIAL_TIMEOUT_MS);
       findings.disruption = report;
       expect(report).toEqual({ trials, disrupted: [] });
+    },
+    trials * TRIAL_TIMEOUT_MS,
+  );
+
+  test(
+    "clients keep their sessions and leave a member that is stopped or cut off from its peers",
+    async () => {
+      const options = { trials: Math.ceil(trials / 2) };
+      const stalls = await launcher.launch("stalls", options, trials * TRIAL_TIMEOUT_MS);
+      expect(stalls).toHaveLength(options.trials);
+      for (const { role, fault, longestMs, lostSessions } of stalls) {
+        printed(`${role} ${fault}: longest stall ${longestMs} ms`);
+        expect(lostSessions).toBe(0);
+        expect(longestMs).toBeLessThan(role === "leader" ? FAILOVER_MS_MAX : STALL_MS_MAX);
+      }
     },
     trials * TRIAL_TIMEOUT_MS,
   );

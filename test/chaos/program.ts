@@ -2,6 +2,7 @@
 import { type DisruptionReport, disruption } from "./figures/disruption.ts";
 import { type FailoverReport, type FigureOptions, failover } from "./figures/failover.ts";
 import { type HandOverReport, handOver } from "./figures/hand-over.ts";
+import { type Stall, stalls } from "./figures/stalls.ts";
 import { canary, run } from "./run.ts";
 import type { RunOptions, RunReport } from "./run-options.ts";
 
@@ -12,9 +13,10 @@ export interface Jobs {
   failover(options: FigureOptions): Promise<FailoverReport>;
   handOver(options: FigureOptions): Promise<HandOverReport>;
   disruption(options: FigureOptions): Promise<DisruptionReport>;
+  stalls(options: FigureOptions): Promise<readonly Stall[]>;
 }
 
-const jobs: Jobs = { run, canary, failover, handOver, disruption };
+const jobs: Jobs = { run, canary, failover, handOver, disruption, stalls };
 
 async function work(): Promise<unknown> {
   const { job, options } = JSON.parse(process.argv[2] ?? "{}");

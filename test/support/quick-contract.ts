@@ -23,6 +23,7 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
   "test/client/limiter-progress.test.ts": "simulates minutes of steady calls, and a month of use",
   "test/client/election-priority.test.ts": "waits five seconds for a blocked transfer",
   "test/client/shards*.test.ts": "simulate hours of faults, and start worker processes",
+  "test/client/{bad-member,outage-limits}.test.ts": "simulate minutes of faults under many clients",
   "test/client/waits.test.ts": "simulates a dozen outages of two minutes",
   "test/client/{fleet,restore}.test.ts": "simulate a large fleet, and restore real servers",
   "test/client/queue-limits.test.ts": "adds twenty thousand jobs",

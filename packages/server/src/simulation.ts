@@ -2,8 +2,10 @@
  * A member in parts, for whoever gives it time, chance, disk and network of their own: `@conclave/testing`. No semver.
  */
 export { registerServices } from "./api/services.ts";
+export { StartupGate } from "./api/startup-gate.ts";
 export type { ServerConfig } from "./config/options.ts";
 export { resolveServerConfig } from "./config/resolve.ts";
+export { CatchUp } from "./member/catch-up.ts";
 /** Declarations of `@conclave/testing` know it by this name. */
 export { Member as MemberNode } from "./member/member.ts";
 export type { MembershipRequest } from "./member/membership-rules.ts";

@@ -480,6 +480,11 @@ export class Simulation implements AsyncDisposable {
     killed.crash();
   }
 
+  /** @internal A member's process, disk and clock, for faults that have no method here. */
+  member(at: number): SimulatedMember {
+    return this.#memberAt(at);
+  }
+
   /**
    * Starts a killed member again, and waits until the cluster has a leader.
    * @throws Error if there is none within the simulation's `limit`; RangeError if there is no such member

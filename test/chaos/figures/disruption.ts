@@ -60,7 +60,7 @@ async function goAway(
   }
 }
 
-function cutsOf(
+export function cutsOf(
   { members }: ChaosCluster,
   { name }: ChaosMember,
   absence: "cut off" | "deaf" | "mute",

@@ -9,6 +9,7 @@ import {
 import type { MemberId, RaftConfig } from "@conclave/raft";
 import { Channel, clockTurn, createRpcServer, type RpcServer } from "@conclave/rpc";
 import {
+  CatchUp,
   DataDirectoryError,
   JoinTimeout,
   type Logger,
@@ -19,6 +20,7 @@ import {
   registerServices,
   resolveServerConfig,
   type ServerConfig,
+  StartupGate,
   silentLogger,
   tellingRefusals,
   WalCorruption,
@@ -83,6 +85,8 @@ export class SimulatedMember {
   readonly disk: MemberDisk;
   /** Of its clock, in one millisecond of the shared one, from its next start on. Milliseconds. */
   clockRate = 1;
+  /** Whether it holds the calls of clients until it has caught up, as the server does, from its next start on. */
+  hasStartupGate = false;
   /** Called when its process has ended, however it did. */
   onDown: () => void = () => {};
   /** It stays down for ever. */
@@ -418,6 +422,7 @@ export class SimulatedMember {
       limits: streamHighWaterBytes === undefined ? {} : { streamHighWaterBytes },
     });
     registerServices(server, node, this.#config);
+    if (this.hasStartupGate) gateStartup(server, node, clock);
     return server;
   }
 
@@ -451,6 +456,17 @@ export class SimulatedMember {
     };
     return logger;
   }
+}
+
+function gateStartup(server: RpcServer, node: MemberNode, clock: IncarnationClock): void {
+  const catchUp = new CatchUp(node.consensus, node.state.machine.appliedIndex > 0);
+  const isRefusing = (): boolean => node.health.refusal !== null;
+  const gate = new StartupGate({ catchUp, isRefusing, clock, holdMsMax: node.peers.timeoutMs });
+  gate.guard(server);
+  node.onTick((nowMs) => {
+    catchUp.check();
+    gate.expire(nowMs);
+  });
 }
 
 function knownMember(id: MemberId) {
