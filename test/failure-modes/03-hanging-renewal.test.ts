@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { LockLostError } from "@conclave/client";
+import { LockLostError, type OpenTransport } from "@conclave/client";
+import { createChannel } from "@conclave/rpc";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { aborted, clientsOf } from "../client/client-support.ts";
 import { CuttingProxy } from "../support/cutting-proxy.ts";
@@ -7,6 +8,17 @@ import { describeEachServer } from "../support/each-server.ts";
 
 const session = { ttl: "3s", margin: "1s" } as const;
 const VALID_MS = 2_000;
+
+/** A transport that does not probe members, like any custom one. The second renewal is then the only defence. */
+const withoutProbes: OpenTransport = (endpoints) => {
+  const channel = createChannel({ endpoints });
+  return {
+    unary: (path, request, { failover: _, ...options }, callback) =>
+      channel.unary(path, request, options, callback),
+    stream: (path, { failover: _, ...options }, handler) => channel.stream(path, options, handler),
+    close: () => channel.close(),
+  };
+};
 
 describeEachServer(
   "failure mode 3, the renewal that hangs",
@@ -21,7 +33,8 @@ describeEachServer(
 
     const acquired = async () => {
       const endpoints = networks.map(({ endpoint }) => endpoint);
-      const client = await clients.connectTo(endpoints, { session, timeout: "1s" });
+      const options = { session, timeout: "1s", transport: withoutProbes } as const;
+      const client = await clients.connectTo(endpoints, options);
       const lock = await client.locks.acquire("job");
       await sleep(200); // its own key is watched by now, and nothing but renewals moves
       return lock;
