@@ -33,6 +33,7 @@ describe.skipIf(!chromium.present)(`who sees the console, and when${missingOf([c
         await users.add(name, `${name}-password`);
         await users.grantRole(name, name);
       }
+      await users.setLimits("shop", { leases: 20 });
       const page = await openPage(browser(), `${url}/ui/locks`);
       await page.getByRole("link", { name: "bank/audit" }).waitFor();
       await users.enableAuth();
@@ -55,6 +56,7 @@ describe.skipIf(!chromium.present)(`who sees the console, and when${missingOf([c
       await signIn("root", "root-password");
       await page.getByRole("link", { name: "Members" }).click();
       await page.getByText("reads and writes shop/…").waitFor();
+      await page.getByText("0 of 20 leases").waitFor();
       await takePictures(page, "members");
       expect(await accessibilityProblems(page)).toEqual([]);
     },

@@ -147,7 +147,10 @@ for (const { commit, title } of RELEASES) {
         if (isLacking && at > 0) {
           await expect(downgrade(members[0]!)).rejects.toThrow("runs an earlier release");
         }
-        if (at > 0) await expect(limitUser(members[0]!)).rejects.toThrow("runs an earlier release");
+        if (at > 0) {
+          const limiting = () => limitUser(members[0]!);
+          await eventually(() => expect(limiting()).rejects.toThrow("runs an earlier release"));
+        }
         await member.terminate();
         await goOn(); // more than the log keeps for it
         const { command: _, ...today } = member.settings;

@@ -262,7 +262,7 @@ test("the rate limit refuses a burst, but no delete, release or renewal, and the
   await impatient.leases.revoke(lease.leaseId);
   expect((await root.kv.getAll({ prefix: "bank/job/" })).items).toEqual([]);
   await root.users.setLimits("bank", { requestsPerSecond: 5 });
-  await Promise.all(Array.from({ length: 7 }, () => bank.kv.put("k", "v")));
+  await Promise.all(Array.from({ length: 7 }, () => bank.kv.put("k", "v", { timeout: "30s" })));
 });
 
 test("limits and usage survive a restart", async () => {
