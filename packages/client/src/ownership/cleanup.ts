@@ -10,6 +10,7 @@ import { type DeleteResult, op } from "../kv/op.ts";
 import { BACKGROUND_DELAY, isUncertain, retry } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
+import { OutageGate } from "../transport/outage-gate.ts";
 import { onFirst, untilEvent } from "../watch/until-event.ts";
 
 /**
@@ -145,7 +146,9 @@ export function discardEntry(
     context.txn().if(compare({ key }).leaseId.eq(leaseId)).then(op.delete(key)).commit({ signal });
   const onLost = (): void => {
     const deadlineMs = runtime.clock.nowMs() + LOST_FOR_MS;
-    retry(runtime, { signal, retryIf: () => true, deadlineMs }, remove).catch(() => {});
+    const gate = new OutageGate(context.transport, runtime);
+    const plan = { signal, retryIf: () => true, deadlineMs };
+    retry(runtime, plan, () => gate.pass(signal, remove)).catch(() => {});
   };
   context.shared(PendingReleases).add(session, key, { ...options, onLost });
 }

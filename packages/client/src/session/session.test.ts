@@ -268,6 +268,34 @@ test("if no lease can be granted the session stays idle, and the next use asks a
   expect(caller.unaryCalls).toHaveLength(1);
 });
 
+test("during an outage a session waits for a connection with one call, which does not shorten its lease", async () => {
+  const { clock, caller, session } = newSession();
+  const down = { code: "UNAVAILABLE", message: expect.stringContaining("down") };
+  const first = session.open();
+  clock.advance(2_000);
+  caller.takeUnary().fail(Status.UNAVAILABLE, "down", false);
+  await expect(first).rejects.toMatchObject(down);
+
+  const second = session.open();
+  const wait = caller.takeUnary();
+  expect(wait.options).toMatchObject({ waitForReady: true, timeoutMs: 5_000 });
+  clock.advance(5_000);
+  wait.fail(Status.DEADLINE_EXCEEDED, "", false);
+  await expect(second).rejects.toMatchObject(down);
+
+  const third = session.open();
+  clock.advance(4_000);
+  caller.takeUnary().reply(Lease.LeaseTimeToLive, { TTL: -1 });
+  await new Promise(setImmediate);
+  while (caller.unaryCalls.length === 0) {
+    clock.advance(100);
+    await new Promise(setImmediate);
+  }
+  caller.takeUnary().reply(Lease.LeaseGrant, { TTL: 9 });
+  await third;
+  expect(session.remaining()).toBe(6_000);
+});
+
 // Failure mode 20: a graceful end must not leave locks behind until their TTL.
 test("closing aborts the signal first and then revokes the lease in one call", async () => {
   const { caller, session, leaseId } = await openSession();

@@ -5,6 +5,7 @@ import { ConclaveError, type LossReason, MainThreadStall, SessionLostError } fro
 import { OwnershipSignal } from "../ownership-signal.ts";
 import { printed } from "../printed.ts";
 import { drawLeaseId, type Runtime } from "../runtime.ts";
+import { OutageGate } from "../transport/outage-gate.ts";
 import type { Transport } from "../transport/transport.ts";
 import { type Binding, type Bindings, type FailoverStatus, failoverStatus } from "./bindings.ts";
 import type { KeepAlive, StartKeepAlive } from "./keep-alive.ts";
@@ -73,6 +74,7 @@ export class Session implements AsyncDisposable {
   readonly #terms: SessionTerms;
   readonly #lost = new OwnershipSignal(() => this.#loseIfOverdue());
   readonly #renewalTimes: RenewalTimes;
+  readonly #gate: OutageGate;
   #phase: Phase = { kind: "idle" };
   #binding: Binding | null = null;
 
@@ -81,6 +83,7 @@ export class Session implements AsyncDisposable {
     this.#parts = parts;
     this.#terms = terms;
     this.#renewalTimes = new RenewalTimes(terms.marginMs);
+    this.#gate = new OutageGate(parts.transport, parts.runtime);
     keepListening(this.#lost.internalSignal);
   }
 
@@ -228,13 +231,16 @@ export class Session implements AsyncDisposable {
     const { transport, runtime } = this.#parts;
     const { clock, prng } = runtime;
     const leaseId = drawLeaseId(prng);
-    const sentAtMs = clock.nowMs();
+    let sentAtMs = 0;
     let granted: [ttlMs: number, start: StartKeepAlive];
     try {
-      granted = await Promise.all([
-        grantLease(transport, leaseId, this.#terms.ttlMs),
-        this.#parts.prepareKeepAlive(this.#terms),
-      ]);
+      granted = await this.#gate.pass(this.#lost.internalSignal, () => {
+        sentAtMs = clock.nowMs();
+        return Promise.all([
+          grantLease(transport, leaseId, this.#terms.ttlMs),
+          this.#parts.prepareKeepAlive(this.#terms),
+        ]);
+      });
     } catch (error) {
       if (this.#phase.kind === "opening") this.#phase = { kind: "idle" };
       throw error;

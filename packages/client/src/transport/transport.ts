@@ -74,6 +74,8 @@ export interface CallLimits {
   readonly signal?: AbortSignal | undefined;
   /** Only this endpoint may serve it. Default: any. */
   readonly endpoint?: string | undefined;
+  /** Whether to wait for a connection instead of failing while no member is reachable. Default false. */
+  readonly waitForReady?: boolean;
 }
 
 /** The client's end of a typed stream. */
@@ -293,6 +295,7 @@ export class Transport {
       const timeoutMs = isOnly ? remainingMs : remainingMs * ATTEMPT_PART;
       const options: { -readonly [Name in keyof CallOptions]: CallOptions[Name] } = { timeoutMs };
       if (signal) options.signal = signal;
+      if (limits.waitForReady) options.waitForReady = true;
       if (endpoint) options.endpoint = endpoint;
       if (avoidEndpoint) options.avoidEndpoint = avoidEndpoint;
       if (needsLeader) options.metadata = REQUIRE_LEADER;
