@@ -25,6 +25,7 @@ const PROGRAMS = {
       worker: "test/bench/sdk/worker.ts",
       "bare-server": "test/bench/pairs/bare-server.ts",
       "floor-server": "test/bench/locks/floor-server.ts",
+      "fleet-clients": "test/bench/fleet/clients.ts",
       probe: "test/bench/cost/probe.ts",
       "hand-over-worker": "test/bench/cost/hand-over-worker.ts",
     },

@@ -1,4 +1,5 @@
 import { costSection } from "./cost/section.ts";
+import { fleetSection } from "./fleet/section.ts";
 import { locksSection } from "./locks/section.ts";
 import { consoleSection } from "./pairs/console.ts";
 import { floorSection } from "./pairs/floor.ts";
@@ -24,6 +25,7 @@ export const sections: readonly Section[] = [
   backupSection,
   consoleSection,
   failOverSection,
+  fleetSection,
   tenfoldSection,
   growthSection,
   zookeeperSection,
