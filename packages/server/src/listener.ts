@@ -7,6 +7,12 @@ import { type EndpointUrl, isUnixSocket } from "./config/values.ts";
 import { errorCode } from "./storage/disk/errors.ts";
 import type { TlsCertificate } from "./tls/tls-certificate.ts";
 
+/**
+ * Connections that may wait to be accepted; the kernel lowers this to its own limit. With Node's default of 511, most of a fleet that
+ * reconnects at once is dropped, and retransmits a second or more later.
+ */
+const BACKLOG_MAX = 65_535;
+
 /** What is done with connections, once it is known what they speak. */
 export interface ConnectionHandlers {
   readonly onHttp2: (socket: Socket, firstBytes: Buffer) => void;
@@ -75,7 +81,7 @@ export class Listener {
         { host: host === "localhost" ? "127.0.0.1" : host, port };
     return new Promise((resolve, reject) => {
       this.#server.once("error", reject);
-      this.#server.listen(address, () => {
+      this.#server.listen({ ...address, backlog: BACKLOG_MAX }, () => {
         this.#server.off("error", reject);
         resolve();
       });
