@@ -235,6 +235,7 @@ export interface UnaryCalls {
 
 /** The streaming calls that the suites make. */
 export interface StreamCalls {
+  "KV.RangeStream": Call<RangeRequest, { range_response: RangeResponse }>;
   "Watch.Watch": Call<WatchRequest, WatchResponse>;
   "Lease.LeaseKeepAlive": Call<{ ID?: bigint }, Headed & { ID: bigint; TTL: number }>;
   "Election.Observe": Call<{ name?: string }, LeaderResponse>;

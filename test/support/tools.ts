@@ -107,10 +107,20 @@ export const systemdAnalyze = foreign("systemd-analyze", "systemd-analyze", ["--
 
 export const kubectl = foreign("kubectl", "kubectl", ["version", "--client"]);
 
+/** From conda-forge's `kubernetes-server`, which puts the controller manager and the scheduler beside it. */
+export const kubeApiserver = foreign(
+  "kube-apiserver",
+  process.env.KUBE_APISERVER_BINARY ?? "kube-apiserver",
+  ["--version"],
+);
+
 /** That of util-linux, which runs a command on a new terminal. */
 export const script = tool("script", "script", () =>
   answers("script", ["-qec", "true", "/dev/null"]),
 );
+
+/** Runs a command under resource limits; part of util-linux. */
+export const prlimit = tool("prlimit", "prlimit", () => answers("prlimit", ["--version"]));
 
 export const strace = tool("strace", "strace", () => answers("strace", ["-V"]));
 

@@ -186,6 +186,7 @@ async function startListening(
         diskAlarmMark: await DiskAlarmMark.open(nodeDisk, join(location.path, MEMBER)),
         ...(disk && { ballast: disk.ballast }),
       }),
+      watchResponseBytesMax: config.maxBufferBytes,
       watchProgressIntervalMs: config.watchProgressNotifyIntervalMs,
       slowRequestMs: config.warningApplyDurationMs,
       onFatal: failure.report,

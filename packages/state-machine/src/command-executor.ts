@@ -24,6 +24,8 @@ import { CommandKind, type CommandReader, decodeLeaseExpire } from "./command.ts
 import type { Downgrade } from "./downgrade.ts";
 import type { Lessor } from "./lessor.ts";
 import type { MemberDirectory, MembershipCommand } from "./member-directory.ts";
+import type { PendingResponse } from "./mvcc/pending-response.ts";
+import type { ResponseReader } from "./mvcc/response-reader.ts";
 import { NO_SLOT } from "./mvcc/revision.ts";
 import type { Change, MvccStore } from "./mvcc/store.ts";
 import { TxnEvaluation } from "./mvcc/txn.ts";
@@ -69,18 +71,30 @@ const STOPPED_BY_CORRUPT: ReadonlySet<number> = new Set([
  */
 export class CommandExecutor {
   readonly #state: ReplicatedState;
+  readonly #reader: ResponseReader;
   /** Told of the changes of every write, at the revision it made. */
   readonly #onChanges: (changes: readonly Change[]) => void;
   readonly #keysOfLease: KeysOfLease = (lease) => this.#state.lessor.attachedTo(lease);
   /** Reused: a put is answered before the next command begins. */
-  readonly #putResult: { kind: "put"; revision: number; prevKv: Uint8Array | null } = {
+  readonly #putResult: {
+    kind: "put";
+    revision: number;
+    prevKv: Uint8Array | null;
+    pending: PendingResponse | null;
+  } = {
     kind: "put",
     revision: 0,
     prevKv: null,
+    pending: null,
   };
 
-  constructor(state: ReplicatedState, onChanges: (changes: readonly Change[]) => void) {
+  constructor(
+    state: ReplicatedState,
+    reader: ResponseReader,
+    onChanges: (changes: readonly Change[]) => void,
+  ) {
     this.#state = state;
+    this.#reader = reader;
     this.#onChanges = onChanges;
   }
 
@@ -122,9 +136,9 @@ export class CommandExecutor {
   #dispatch(command: CommandReader, term: number, wantsAnswer: boolean): CommandResult {
     switch (command.kind) {
       case CommandKind.PUT:
-        return this.#put(command);
+        return this.#put(command, wantsAnswer);
       case CommandKind.DELETE_RANGE:
-        return this.#deleteRange(command);
+        return this.#deleteRange(command, wantsAnswer);
       case CommandKind.TXN:
         return this.#txn(command, wantsAnswer);
       case CommandKind.COMPACT:
@@ -172,7 +186,7 @@ export class CommandExecutor {
     return { kind: "downgrade", revision: this.#state.mvcc.revision };
   }
 
-  #put({ data, bodyStart, bodyEnd, user }: CommandReader): CommandResult {
+  #put({ data, bodyStart, bodyEnd, user }: CommandReader, wantsAnswer: boolean): CommandResult {
     const { mvcc, lessor, users } = this.#state;
     const reader = Reader.between(data, bodyStart, bodyEnd);
     const request = new PutRequestView(data).read(reader);
@@ -184,22 +198,31 @@ export class CommandExecutor {
       checkIgnored(mvcc, request);
     if (refusal !== null) return this.#refuse(refusal);
     const result = this.#putResult;
+    const reads = wantsAnswer && request.prevKv ? this.#reader.begin() : null;
+    result.prevKv = reads?.beforePut(request) ?? null;
+    result.pending = reads?.pendingPut() ?? null;
     mvcc.beginWrite();
-    result.prevKv = putPair(mvcc, request);
+    putPair(mvcc, request);
     this.#endWrite();
     result.revision = mvcc.revision;
     return result;
   }
 
-  #deleteRange({ data, bodyStart, bodyEnd, user }: CommandReader): CommandResult {
+  #deleteRange(
+    { data, bodyStart, bodyEnd, user }: CommandReader,
+    wantsAnswer: boolean,
+  ): CommandResult {
     const { mvcc, users } = this.#state;
     const request = DeleteRangeRequestView.decode(data, bodyStart, bodyEnd);
     const denied = users.refusal(user, (rights) => rights.mayDelete(request));
     if (denied !== null) return this.#refuse(denied);
+    const reads = wantsAnswer && request.prevKv ? this.#reader.begin() : null;
+    const prevKvs = reads?.beforeDelete(request) ?? [];
     mvcc.beginWrite();
-    const { deleted, prevKvs } = deleteRange(mvcc, request);
+    const deleted = deleteRange(mvcc, request);
     this.#endWrite();
-    return { kind: "delete-range", revision: mvcc.revision, deleted, prevKvs };
+    const pending = reads?.pendingDelete(deleted) ?? null;
+    return { kind: "delete-range", revision: mvcc.revision, deleted, prevKvs, pending };
   }
 
   #txn({ data, bodyStart, bodyEnd, user }: CommandReader, wantsAnswer: boolean): CommandResult {
@@ -212,9 +235,17 @@ export class CommandExecutor {
     const refusal = evaluation.check(lessor);
     if (refusal !== null) return this.#refuse(refusal);
     mvcc.beginWrite();
-    const responses = evaluation.run(wantsAnswer);
+    const reads = wantsAnswer ? this.#reader.begin() : null;
+    const responses = evaluation.run(reads);
     this.#endWrite();
-    return { kind: "txn", revision: mvcc.revision, succeeded: evaluation.succeeded, responses };
+    const pending = reads?.pendingTxn(evaluation.succeeded, responses) ?? null;
+    return {
+      kind: "txn",
+      revision: mvcc.revision,
+      succeeded: evaluation.succeeded,
+      responses,
+      pending,
+    };
   }
 
   #compact(body: Uint8Array): CommandResult {

@@ -20,6 +20,7 @@ export { LEASE_TTL_SECONDS_MAX, type LeaseEnd, type LeaseObserver } from "./less
 export type { ClusterMember, Founder, MembershipCommand } from "./member-directory.ts";
 export { KeyValueHash } from "./mvcc/compaction.ts";
 export { encodeTombstone, isSurelyLive, KeyValueView } from "./mvcc/key-value.ts";
+export { PendingResponse } from "./mvcc/pending-response.ts";
 export {
   type KeyRange,
   keyRangeOf,
@@ -27,6 +28,7 @@ export {
   RangeReading,
   rangeContains,
 } from "./mvcc/range.ts";
+export type { RequestCosts } from "./mvcc/request-cost.ts";
 export {
   checkDeleteRangeRequest,
   checkPutRequest,
@@ -46,6 +48,7 @@ export type {
   LeaseExpireResult,
   LeaseGrantResult,
   LeaseRevokeResult,
+  MaybePending,
   MemberAttributesResult,
   PutResult,
   RangeResult,
@@ -75,5 +78,6 @@ export {
 } from "./store/records.ts";
 export { errorOfRefusal, type Refusal } from "./store/refusal.ts";
 export type { StateStore } from "./store/state-store.ts";
+export { TurnBudget } from "./turn-budget.ts";
 export { WatchHub, type WatchHubOptions } from "./watch/watch-hub.ts";
 export { keyRangeOfWatch, type WatchSink, WatchStream } from "./watch/watch-stream.ts";

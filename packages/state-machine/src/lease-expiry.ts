@@ -115,14 +115,16 @@ export class LeaseExpiry implements LeaseObserver {
   /**
    * Takes up to `countMax` leases whose time is over, the most overdue first. They count as expiring from now on: propose
    * their end, and call {@link retry} for those whose proposal failed.
+   * @param weightOf how many leases one counts as
    */
-  takeDue(nowMs: number, countMax: number): bigint[] {
+  takeDue(nowMs: number, countMax: number, weightOf: (id: bigint) => number = () => 1): bigint[] {
     this.advance(nowMs);
     const due: bigint[] = [];
     let moves = 0;
+    let weight = 0;
     for (;;) {
       const first = this.#queue.peek();
-      if (first === undefined || first.queuedMs > nowMs || due.length === countMax) return due;
+      if (first === undefined || first.queuedMs > nowMs || weight >= countMax) return due;
       if (first.isRevoked) {
         this.#queue.pop();
       } else if (first.wakeMs > first.queuedMs) {
@@ -135,6 +137,7 @@ export class LeaseExpiry implements LeaseObserver {
         first.queuedMs = NOT_QUEUED;
         first.isExpiring = true;
         due.push(first.id);
+        weight += weightOf(first.id);
       }
     }
   }

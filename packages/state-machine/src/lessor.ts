@@ -134,6 +134,15 @@ export class Lessor implements LeaseAttachments {
     return this.#leases.get(id)?.keys ?? [];
   }
 
+  /** Keys that are attached to any lease. */
+  get attachedCount(): number {
+    return this.#leaseOfKey.size;
+  }
+
+  keyCountOf(id: bigint): number {
+    return this.#leases.get(id)?.keys?.size ?? 0;
+  }
+
   leaseOf(key: ByteString): bigint {
     if (this.#leaseOfKey.size === 0) return NO_LEASE;
     return this.#leaseOfKey.get(key)?.id ?? NO_LEASE;

@@ -1,4 +1,5 @@
 import type { AlarmMember, ResponseOpInit } from "@conclave/wire";
+import type { PendingResponse } from "./mvcc/pending-response.ts";
 import type { RangeAnswer } from "./mvcc/range.ts";
 import type { Refusal } from "./store/refusal.ts";
 
@@ -7,13 +8,19 @@ interface AtRevision {
   readonly revision: number;
 }
 
-export interface PutResult extends AtRevision {
+/** The result of a request whose response contains stored pairs. */
+export interface MaybePending extends AtRevision {
+  /** Set if the response is too large to build at once. It replaces the other fields, which then lack pairs. */
+  readonly pending: PendingResponse | null;
+}
+
+export interface PutResult extends MaybePending {
   readonly kind: "put";
   /** The pair before, encoded, if asked for and there was one. */
   readonly prevKv: Uint8Array | null;
 }
 
-export interface DeleteRangeResult extends AtRevision {
+export interface DeleteRangeResult extends MaybePending {
   readonly kind: "delete-range";
   readonly deleted: number;
   /** Encoded pairs, in key order, if asked for. */
@@ -24,7 +31,7 @@ export interface RangeResult extends AtRevision, RangeAnswer {
   readonly kind: "range";
 }
 
-export interface TxnResult extends AtRevision {
+export interface TxnResult extends MaybePending {
   readonly kind: "txn";
   readonly succeeded: boolean;
   /** Inner headers are filled in as etcd does: only a revision, and an empty one for a nested transaction. */

@@ -23,14 +23,9 @@ import {
   type MembershipCommand,
 } from "./member-directory.ts";
 import { CompactionSweep, KeyValueHash } from "./mvcc/compaction.ts";
-import {
-  checkReadRevision,
-  evaluateRange,
-  keyRangeOf,
-  type RangeAnswer,
-  RangeReading,
-  readRange,
-} from "./mvcc/range.ts";
+import { checkReadRevision, keyRangeOf, type RangeAnswer, RangeReading } from "./mvcc/range.ts";
+import { RequestCosts } from "./mvcc/request-cost.ts";
+import { REQUEST_WORK_MAX, ResponseReader } from "./mvcc/response-reader.ts";
 import { NO_SLOT } from "./mvcc/revision.ts";
 import { type Change, MvccStore, NEVER_COMPACTED } from "./mvcc/store.ts";
 import { TxnEvaluation } from "./mvcc/txn.ts";
@@ -56,6 +51,7 @@ import {
 } from "./store/records.ts";
 import type { Refusal } from "./store/refusal.ts";
 import type { StateStore } from "./store/state-store.ts";
+import type { TurnBudget } from "./turn-budget.ts";
 import { WatchHub, type WatchHubOptions } from "./watch/watch-hub.ts";
 
 /** What a shorter lease is raised to unless said otherwise: etcd's 1.5 election timeouts, rounded up. Seconds. */
@@ -71,6 +67,8 @@ export interface StateMachineOptions {
   /** Default 32 MiB. */
   readonly valueCacheBytesMax?: number;
   readonly watch?: WatchHubOptions;
+  /** Limits the reads that are done at once; the rest of a response is left pending. Default: no limit. */
+  readonly readBudget?: TurnBudget;
   /** Who formed the cluster; the same on all members. Default: nobody. */
   readonly founders?: readonly Founder[];
 }
@@ -112,7 +110,9 @@ export class StateMachine {
   readonly watchHub: WatchHub;
   /** Who may do what. Only the log changes it. */
   readonly users: UserDirectory;
+  readonly costs: RequestCosts;
   readonly #state: ReplicatedState;
+  readonly #responses: ResponseReader;
   readonly #executor: CommandExecutor;
   readonly #reader = new CommandReader();
   readonly #store: StateStore;
@@ -153,7 +153,11 @@ export class StateMachine {
     };
     this.#sweep = new CompactionSweep(mvcc, NEVER_COMPACTED);
     this.watchHub = new WatchHub(mvcc, options.watch);
-    this.#executor = new CommandExecutor(this.#state, (changes) => this.#publish(changes));
+    this.costs = new RequestCosts(mvcc, lessor);
+    this.#responses = new ResponseReader(mvcc, options.readBudget ?? null);
+    this.#executor = new CommandExecutor(this.#state, this.#responses, (changes) =>
+      this.#publish(changes),
+    );
   }
 
   #publish(changes: readonly Change[]): void {
@@ -385,24 +389,27 @@ export class StateMachine {
 
   /** Answers a Range from the present state. `revision` of the result is the store's, not the one asked for. */
   range(request: RangeRequest): RangeResult | RefusedResult {
-    const { mvcc } = this.#state;
-    const refusal = checkReadRevision(mvcc, request.revision);
-    if (refusal !== null) return this.#refused(refusal);
-    return this.#ranged(evaluateRange(mvcc, request, keyRangeOf(request.key, request.rangeEnd)));
+    const result = this.readRange(request, Number.MAX_SAFE_INTEGER);
+    assert(!(result instanceof RangeReading), "an unlimited read is complete");
+    return result;
   }
 
   /**
    * As {@link range}, but for a range of so many keys that reading it takes more than `work`: that one is begun, and left
    * to the caller to finish in steps. Its pairs stay there to be read if {@link compactStep} waits.
+   * @param work default: what the read budget allows
    */
-  readRange(request: RangeRequest, work: number): RangeResult | RefusedResult | RangeReading {
+  readRange(request: RangeRequest, work?: number): RangeResult | RefusedResult | RangeReading {
     const { mvcc } = this.#state;
     const refusal = checkReadRevision(mvcc, request.revision);
     if (refusal !== null) return this.#refused(refusal);
-    const answer = readRange(mvcc, request, keyRangeOf(request.key, request.rangeEnd));
-    if (!(answer instanceof RangeReading)) return this.#ranged(answer);
-    if (!answer.step(work) || answer.pairWork > work) return answer;
-    return this.#ranged(answer.answer());
+    const reader = this.#responses.begin(work);
+    const answer = reader.range(
+      request,
+      keyRangeOf(request.key, request.rangeEnd),
+      work ?? REQUEST_WORK_MAX,
+    );
+    return reader.takeReading() ?? this.#ranged(answer);
   }
 
   #ranged({ kvs, more, count }: RangeAnswer): RangeResult {
@@ -418,7 +425,10 @@ export class StateMachine {
     const refusal = evaluation.check(lessor);
     if (refusal !== null) return this.#refused(refusal);
     const { succeeded } = evaluation;
-    return { kind: "txn", revision: mvcc.revision, succeeded, responses: evaluation.run(true) };
+    const reader = this.#responses.begin();
+    const responses = evaluation.run(reader);
+    const pending = reader.pendingTxn(succeeded, responses);
+    return { kind: "txn", revision: mvcc.revision, succeeded, responses, pending };
   }
 
   /** What is known here of a lease, or null if it does not exist. The remaining time is the leader's to know. */

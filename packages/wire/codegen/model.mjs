@@ -8,6 +8,7 @@ const ENCODABLE_IN_ADVANCE = new Set([
   ".mvccpb.KeyValue",
   ".mvccpb.Event",
   ".etcdserverpb.ResponseOp",
+  ".etcdserverpb.RangeResponse",
 ]);
 
 /**

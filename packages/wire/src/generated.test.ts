@@ -25,7 +25,7 @@ describe("generated code", () => {
         typeof value === "object" && value !== null && "typeName" in value,
     );
     expect(codecs.map((codec) => codec.typeName).sort()).toEqual(inProtos.sort());
-    expect(inProtos.length).toBe(125);
+    expect(inProtos.length).toBe(126);
   });
 });
 
@@ -68,12 +68,13 @@ describe("method tables", () => {
   });
 
   // The five that stream; etcd's API 3.6 has no other.
-  test("only watch, keep-alive, snapshot, observe and health watch stream", () => {
+  test("only range stream, watch, keep-alive, snapshot, observe and health watch stream", () => {
     const streaming = Object.values(tables)
       .flatMap((table) => Object.values(table))
       .filter((method) => method.requestStream || method.responseStream)
       .map(({ path, requestStream, responseStream }) => ({ path, requestStream, responseStream }));
     expect(streaming).toEqual([
+      { path: "/etcdserverpb.KV/RangeStream", requestStream: false, responseStream: true },
       { path: "/etcdserverpb.Watch/Watch", requestStream: true, responseStream: true },
       { path: "/etcdserverpb.Lease/LeaseKeepAlive", requestStream: true, responseStream: true },
       { path: "/etcdserverpb.Maintenance/Snapshot", requestStream: false, responseStream: true },

@@ -70,7 +70,7 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: HUB,
-        find: "Math.max(watcher.startRevision, revision + 1)",
+        find: "Math.max(watcher.startRevision, cursor)",
         replace: "watcher.startRevision",
       },
     ],
@@ -83,8 +83,8 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: HUB,
-        find: "Math.max(watcher.startRevision, revision + 1)",
-        replace: "revision + 1",
+        find: "Math.max(watcher.startRevision, cursor)",
+        replace: "cursor",
       },
     ],
   },

@@ -73,6 +73,8 @@ export interface ServerStream {
   readonly writable: boolean;
   /** Octets of what was sent last that still wait in their own bytes. All before them may be changed again. */
   readonly queuedBytes: number;
+  /** True if messages are converted, for example to JSON: sending the same bytes on many streams then takes memory for each. */
+  readonly convertsMessages?: boolean | undefined;
   /** Ends the stream with a status. Later calls of `send` and `end` do nothing. */
   end(code: StatusCode, message?: string): void;
   /** Stops granting receive window until `resume`; at most one window of messages still arrives. */

@@ -121,7 +121,7 @@ export const SERVER_LIMITS: ServerLimits = {
   resets: { burst: 10_000, perSecond: 1_000 },
   faults: { burst: 200, perSecond: 50 },
   controlFrames: { burst: 1_000, perSecond: 100 },
-  outputBytesMax: 512 * MIB,
+  outputBytesMax: 256 * MIB,
   outputHighWaterBytes: 256 * KIB,
   outputFullBytes: 1 * MIB,
   outputStallTimeoutMs: 60_000,
@@ -142,6 +142,7 @@ export const SERVER_LIMITS: ServerLimits = {
 export const CLIENT_LIMITS: ConnectionLimits = {
   ...SERVER_LIMITS,
   messageBytesMax: 2 ** 31 - 1,
+  outputBytesMax: 512 * MIB,
   faults: { burst: 2_000, perSecond: 500 },
   controlFrames: { burst: 10_000, perSecond: 1_000 },
   streamWindowBytes: 4 * MIB,

@@ -209,6 +209,7 @@ class DirectUnary extends Direct implements UnaryCall, DirectCall {
 class DirectStream extends Direct implements ServerStream, DirectCall {
   /** The caller has taken in what it was told. */
   readonly queuedBytes = 0;
+  readonly convertsMessages = true;
   readonly #handler: ServerStreamHandler;
 
   constructor(

@@ -43,6 +43,7 @@ const NEEDS: ReadonlyMap<string, Need> = new Map<string, Need>([
   ),
   ...[
     KV.Range,
+    KV.RangeStream,
     KV.Put,
     KV.DeleteRange,
     KV.Txn,

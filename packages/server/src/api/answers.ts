@@ -3,6 +3,7 @@ import type { UnaryCall, UnaryHandler } from "@conclave/rpc";
 import {
   type CommandResult,
   errorOfRefusal,
+  type PendingResponse,
   type Refusal,
   type Rights,
   type UserDirectory,
@@ -26,6 +27,14 @@ export function failWith(call: Failable, error: EtcdError): void {
 /** Results of one kind, for instance `ResultOf<"put">`. */
 export type ResultOf<Kind extends CommandResult["kind"]> = Extract<CommandResult, { kind: Kind }>;
 
+/** A response that is yet to be built, and the revision for its header. */
+export interface Unsent {
+  readonly revision: number;
+  readonly pending: PendingResponse;
+}
+
+type SendPending = (call: UnaryCall, unsent: Unsent) => void;
+
 /**
  * Answers a unary call with what became of its command: one object a call, no closure. `encode` is shared by all calls
  * of a method.
@@ -34,8 +43,16 @@ export class CommandCall<Kind extends CommandResult["kind"]> implements Proposal
   readonly #call: UnaryCall;
   readonly #kind: Kind;
   readonly #encode: (result: ResultOf<Kind>) => Uint8Array;
+  readonly #sendPending: SendPending | undefined;
 
-  constructor(call: UnaryCall, kind: Kind, encode: (result: ResultOf<Kind>) => Uint8Array) {
+  /** @param sendPending required for the kinds whose responses hold stored pairs */
+  constructor(
+    call: UnaryCall,
+    kind: Kind,
+    encode: (result: ResultOf<Kind>) => Uint8Array,
+    sendPending?: SendPending,
+  ) {
+    this.#sendPending = sendPending;
     this.#call = call;
     this.#kind = kind;
     this.#encode = encode;
@@ -47,7 +64,9 @@ export class CommandCall<Kind extends CommandResult["kind"]> implements Proposal
 
   onResult(result: CommandResult): void {
     if (result.kind === "refused") failWith(this.#call, errorOfRefusal(result.refusal));
-    else if (isOfKind(result, this.#kind)) this.#call.reply(this.#encode(result));
+    else if ("pending" in result && result.pending !== null) {
+      this.#sendPending!(this.#call, { revision: result.revision, pending: result.pending });
+    } else if (isOfKind(result, this.#kind)) this.#call.reply(this.#encode(result));
     else failWith(this.#call, EtcdErrors.unknownMethod);
   }
 

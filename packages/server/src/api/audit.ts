@@ -95,6 +95,7 @@ const WRITES: ReadonlyMap<string, Describe> = new Map([
 /** What is told of reads that are refused. */
 const READS: ReadonlyMap<string, Describe> = new Map([
   describing(KV.Range, (request) => [rangeOf(request)]),
+  describing(KV.RangeStream, (request) => [rangeOf(request)]),
   describing(Lease.LeaseKeepAlive, ({ ID }) => [leaseName(ID)]),
   describing(Lease.LeaseTimeToLive, ({ ID }) => [leaseName(ID)]),
   describing(Election.Leader, ({ name }) => [textOf(name)]),
@@ -326,6 +327,9 @@ class AuditedStream extends Audited<ServerStream> implements ServerStream {
   }
   get queuedBytes(): number {
     return this.call.queuedBytes;
+  }
+  get convertsMessages(): boolean | undefined {
+    return this.call.convertsMessages;
   }
   pause(): void {
     this.call.pause();

@@ -164,6 +164,9 @@ class GuardedStream implements ServerStream {
   get queuedBytes(): number {
     return this.#stream.queuedBytes;
   }
+  get convertsMessages(): boolean | undefined {
+    return this.#stream.convertsMessages;
+  }
   addInitialMetadata(name: string, value: string): void {
     this.#stream.addInitialMetadata(name, value);
   }

@@ -5,13 +5,10 @@ import {
   checkPutRequest,
   checkRangeRequest,
   checkTxnRequest,
-  errorOfRefusal,
   HeaderEncoder,
   isTxnReadOnly,
   isTxnSerializable,
-  RangeReading,
-  type RangeResult,
-  type RefusedResult,
+  type RequestCosts,
 } from "@conclave/state-machine";
 import {
   CompactionRequest,
@@ -22,7 +19,6 @@ import {
   PutRequestView,
   PutResponse,
   RangeRequest,
-  RangeResponse,
   TxnRequestView,
   TxnResponse,
 } from "@conclave/wire";
@@ -31,7 +27,6 @@ import type { Consensus } from "../member/consensus.ts";
 import type { Member } from "../member/member.ts";
 import type { MemberState } from "../member/state.ts";
 import {
-  answerIfForbidden,
   answerIfRefused,
   CommandCall,
   checkCommandBytes,
@@ -40,12 +35,14 @@ import {
   ReadCall,
   type RequestLimits,
   type ResultOf,
+  type Unsent,
 } from "./answers.ts";
 import type { CallGuard } from "./call-guard.ts";
-import { LongRange } from "./long-range.ts";
-
-/** A Range over so many keys, or an eighth as many pairs, is answered in one go: about a millisecond. Count. */
-const RANGE_WORK_MAX = 10_000;
+import { KvReads } from "./kv-reads.ts";
+import { LongResponse } from "./long-response.ts";
+import { streamingRange } from "./range-stream.ts";
+import { leaseFull, type SizeLimits } from "./size-limits.ts";
+import { DELETE_RANGE, PUT, TXN, type WriteQueue } from "./write-queue.ts";
 
 /**
  * The KV service: decode, validate, hand to the member, encode. Semantics are the state machine's. Access has identified the caller
@@ -55,12 +52,14 @@ export function registerKvService(
   server: RpcServer,
   member: Member,
   guard: CallGuard,
-  limits: RequestLimits,
+  limits: RequestLimits & SizeLimits,
+  writes: WriteQueue,
 ): void {
-  const service = new KvService(member, limits);
+  const service = new KvService(member, limits, writes);
   const guarded = (handler: UnaryHandler): UnaryHandler => guard.guardUnary(handler);
   const range = decoding(RangeRequest, (call, request, body) => service.range(call, request, body));
   server.unary(KV.Range.path, guard.guardUnary(range, true));
+  server.stream(KV.RangeStream.path, guard.guardStream(streamingRange(range), false, true));
   server.unary(
     KV.Put.path,
     guarded(decoding(PutRequestView, (call, request, body) => service.put(call, request, body))),
@@ -89,15 +88,21 @@ class KvService {
   readonly #member: Member;
   readonly #state: MemberState;
   readonly #consensus: Consensus;
-  readonly #limits: RequestLimits;
+  readonly #limits: RequestLimits & SizeLimits;
+  readonly #costs: RequestCosts;
+  readonly #writes: WriteQueue;
+  readonly #reads: KvReads;
   readonly #headers: HeaderEncoder;
 
-  constructor(member: Member, limits: RequestLimits) {
+  constructor(member: Member, limits: RequestLimits & SizeLimits, writes: WriteQueue) {
     this.#member = member;
     this.#state = member.state;
     this.#consensus = member.consensus;
     this.#limits = limits;
     this.#headers = new HeaderEncoder(() => member.state.header(0));
+    this.#costs = member.state.machine.costs;
+    this.#writes = writes;
+    this.#reads = new KvReads(member.state, limits, this.#headers);
   }
 
   range(call: UnaryCall, request: RangeRequest, body: Uint8Array): void {
@@ -106,42 +111,58 @@ class KvService {
       return;
     }
     if (answerIfRefused(call, checkRangeRequest(request))) return;
-    if (request.serializable && this.#state.machine.isLoaded) this.#answerRange(call, request);
+    const { answerRange } = this.#reads;
+    if (request.serializable && this.#state.machine.isLoaded) answerRange(call, request);
     else {
       const owned = RangeRequest.decode(Buffer.from(body));
-      if (request.serializable) this.#state.whenLoaded(() => this.#answerRange(call, owned));
-      else this.#consensus.readLinearizable(new ReadCall(call, owned, this.#answerRange));
+      if (request.serializable) this.#state.whenLoaded(() => answerRange(call, owned));
+      else this.#consensus.readLinearizable(new ReadCall(call, owned, answerRange));
     }
   }
 
   put(call: UnaryCall, request: PutRequestView, body: Uint8Array): void {
     if (answerIfRefused(call, checkPutRequest(request))) return;
     if (answerIfRefused(call, checkCommandBytes(body, this.#limits))) return;
-    const waiter = new CommandCall(call, "put", this.#encodePut);
+    const { requestKeysMax } = this.#limits;
+    if (this.#costs.overfillsLease(request, requestKeysMax)) {
+      failWith(call, leaseFull(requestKeysMax));
+      return;
+    }
+    const waiter = new CommandCall(call, "put", this.#encodePut, this.#sendPending);
     const admitted = this.#member.limits.admitPut(request, body.length, waiter);
-    if (admitted !== null) this.#consensus.propose(CommandKind.PUT, body, admitted);
+    if (admitted !== null) this.#writes.propose(PUT, call, request, body, admitted);
   }
 
   deleteRange(call: UnaryCall, request: DeleteRangeRequestView, body: Uint8Array): void {
     if (answerIfRefused(call, checkDeleteRangeRequest(request))) return;
     if (answerIfRefused(call, checkCommandBytes(body, this.#limits))) return;
-    const waiter = new CommandCall(call, "delete-range", this.#encodeDeleteRange);
-    this.#consensus.propose(CommandKind.DELETE_RANGE, body, waiter);
+    const waiter = new CommandCall(
+      call,
+      "delete-range",
+      this.#encodeDeleteRange,
+      this.#sendPending,
+    );
+    this.#writes.propose(DELETE_RANGE, call, request, body, waiter);
   }
 
   txn(call: UnaryCall, request: TxnRequestView, body: Uint8Array): void {
     if (answerIfRefused(call, checkTxnRequest(request, this.#limits.txnOpsMax))) return;
     if (isTxnReadOnly(request)) {
-      const owned = TxnRequestView.decode(Buffer.from(body));
-      if (isTxnSerializable(request)) {
-        this.#state.whenLoaded(() => this.#answerTxn(call, owned));
-      } else this.#consensus.readLinearizable(new ReadCall(call, owned, this.#answerTxn));
+      const owned = Buffer.from(body);
+      const { answerTxn } = this.#reads;
+      if (isTxnSerializable(request)) this.#state.whenLoaded(() => answerTxn(call, owned));
+      else this.#consensus.readLinearizable(new ReadCall(call, owned, answerTxn));
       return;
     }
     if (answerIfRefused(call, checkCommandBytes(body, this.#limits))) return;
-    const waiter = new CommandCall(call, "txn", this.#encodeTxn);
+    const { requestKeysMax } = this.#limits;
+    if (this.#costs.txnOverfillsLease(request, requestKeysMax)) {
+      failWith(call, leaseFull(requestKeysMax));
+      return;
+    }
+    const waiter = new CommandCall(call, "txn", this.#encodeTxn, this.#sendPending);
     const admitted = this.#member.limits.admitTxn(request, body.length, waiter);
-    if (admitted !== null) this.#consensus.propose(CommandKind.TXN, body, admitted);
+    if (admitted !== null) this.#writes.propose(TXN, call, request, body, admitted);
   }
 
   compact(call: UnaryCall, request: CompactionRequest, body: Uint8Array): void {
@@ -159,54 +180,9 @@ class KvService {
     }
   }
 
-  readonly #answerRange = (call: UnaryCall, request: RangeRequest): void => {
-    if (answerIfForbidden(call, this.#state.machine.users, (rights) => rights.mayRead(request)))
-      return;
-    if (!call.hasRoom) {
-      this.#answerLater(call, request);
-      return;
-    }
-    const result = this.#state.machine.readRange(request, RANGE_WORK_MAX);
-    if (result instanceof RangeReading) this.#answerLater(call, request, result);
-    else this.#replyRange(call, result);
-  };
-
-  #answerLater(call: UnaryCall, request: RangeRequest, reading?: RangeReading): void {
+  readonly #sendPending = (call: UnaryCall, unsent: Unsent): void => {
     const state = this.#state;
-    // The request may be a view of bytes that are gone after this turn.
-    const owned = RangeRequest.decode(RangeRequest.encode(request));
-    const answer = this.#replyRange;
-    const range = new LongRange({
-      call,
-      request: owned,
-      state,
-      answer,
-      ...(reading && { reading }),
-    });
-    state.longReads.submit(range);
-  }
-
-  readonly #replyRange = (call: UnaryCall, result: RangeResult | RefusedResult): void => {
-    if (result.kind === "refused") failWith(call, errorOfRefusal(result.refusal));
-    else call.reply(RangeResponse.encodeAfter(this.#headers.fieldAt(result.revision), result));
-  };
-
-  readonly #answerTxn = (call: UnaryCall, request: TxnRequestView): void => {
-    if (call.cancelled) {
-      failWith(call, EtcdErrors.requestCanceled);
-      return;
-    }
-    if (!call.hasRoom) {
-      call.whenRoom(() => this.#state.whenLoaded(() => this.#answerTxn(call, request)));
-      return;
-    }
-    const { machine } = this.#state;
-    // It puts nothing, on no lease.
-    if (answerIfForbidden(call, machine.users, (rights) => rights.mayRunTxn(request, () => [])))
-      return;
-    const result = machine.readOnlyTxn(request);
-    if (result.kind === "refused") failWith(call, errorOfRefusal(result.refusal));
-    else call.reply(this.#encodeTxn(result));
+    state.longReads.submit(new LongResponse({ call, state, limits: this.#limits, unsent }));
   };
 
   readonly #encodePut = ({ revision, prevKv }: ResultOf<"put">): Uint8Array => {

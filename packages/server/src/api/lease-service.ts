@@ -1,11 +1,12 @@
 import { Status } from "@conclave/base";
-import type { RpcServer, ServerStream, ServerStreamHandler, UnaryHandler } from "@conclave/rpc";
-import {
-  CommandKind,
-  errorOfRefusal,
-  LEASE_TTL_SECONDS_MAX,
-  type Rights,
-} from "@conclave/state-machine";
+import type {
+  RpcServer,
+  ServerStream,
+  ServerStreamHandler,
+  UnaryCall,
+  UnaryHandler,
+} from "@conclave/rpc";
+import { errorOfRefusal, LEASE_TTL_SECONDS_MAX, type Rights } from "@conclave/state-machine";
 import {
   DecodeError,
   type EtcdError,
@@ -25,6 +26,8 @@ import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Member } from "../member/member.ts";
 import { answerIfForbidden, CommandCall, decoding, failWith } from "./answers.ts";
 import type { CallGuard } from "./call-guard.ts";
+import { answerInTurn } from "./long-response.ts";
+import { CHEAP_COST_MAX, LEASE_REVOKE, type WriteQueue } from "./write-queue.ts";
 
 /** Keep-alives of one stream waiting for their answer before the client has to wait. Count. */
 const KEEP_ALIVES_PENDING_MAX = 1_024;
@@ -33,9 +36,14 @@ const KEEP_ALIVES_PENDING_MAX = 1_024;
 type Register = (method: { readonly path: string }, handler: UnaryHandler) => void;
 
 /** The Lease service. */
-export function registerLeaseService(server: RpcServer, member: Member, guard: CallGuard): void {
+export function registerLeaseService(
+  server: RpcServer,
+  member: Member,
+  guard: CallGuard,
+  writes: WriteQueue,
+): void {
   const register: Register = ({ path }, handler) => server.unary(path, guard.guardUnary(handler));
-  registerGrantAndRevoke(register, member);
+  registerGrantAndRevoke(register, member, writes);
   registerQueries(register, member);
   server.stream(
     Lease.LeaseKeepAlive.path,
@@ -43,7 +51,7 @@ export function registerLeaseService(server: RpcServer, member: Member, guard: C
   );
 }
 
-function registerGrantAndRevoke(register: Register, member: Member): void {
+function registerGrantAndRevoke(register: Register, member: Member, writes: WriteQueue): void {
   register(
     Lease.LeaseGrant,
     decoding(LeaseGrantRequest, (call, request) => {
@@ -61,13 +69,23 @@ function registerGrantAndRevoke(register: Register, member: Member): void {
   );
   register(
     Lease.LeaseRevoke,
-    decoding(LeaseRevokeRequest, (call, _request, body) => {
+    decoding(LeaseRevokeRequest, (call, request, body) => {
       const waiter = new CommandCall(call, "lease-revoke", ({ revision }) =>
         LeaseRevokeResponse.encode({ header: member.state.header(revision) }),
       );
-      member.consensus.propose(CommandKind.LEASE_REVOKE, body, waiter);
+      writes.propose(LEASE_REVOKE, call, request, body, waiter);
     }),
   );
+}
+
+/** Long lists are built one at a time, and only for a client that reads its responses. */
+function answerListing(
+  { state }: Member,
+  call: UnaryCall,
+  count: number,
+  answer: () => void,
+): void {
+  state.whenLoaded(count <= CHEAP_COST_MAX ? answer : () => answerInTurn(call, state, answer));
 }
 
 function registerQueries(register: Register, member: Member): void {
@@ -78,7 +96,8 @@ function registerQueries(register: Register, member: Member): void {
       member.leases.remaining(ID, (time, error) => {
         if (time === null) return failWith(call, error ?? EtcdErrors.timeout);
         const { remaining: TTL, granted: grantedTTL } = time;
-        member.state.whenLoaded(() => {
+        const keyCount = wantsKeys ? member.state.machine.costs.ofRevoke(ID) : 0;
+        answerListing(member, call, keyCount, () => {
           const { machine } = member.state;
           const mayTell = (rights: Rights) => rights.mayReadAll(machine.keysOnLease(ID));
           if (wantsKeys && answerIfForbidden(call, machine.users, mayTell)) return;
@@ -93,7 +112,7 @@ function registerQueries(register: Register, member: Member): void {
   register(
     Lease.LeaseLeases,
     decoding(LeaseLeasesRequest, (call) => {
-      member.state.whenLoaded(() => {
+      answerListing(member, call, member.state.machine.leaseCount, () => {
         const { machine } = member.state;
         const ids = machine.leaseIds();
         // Whoever knows the id of a lease can keep it, or end it.

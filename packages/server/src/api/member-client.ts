@@ -5,6 +5,8 @@ import {
   checkDeleteRangeRequest,
   errorOfRefusal,
   isTxnReadOnly,
+  type RangeAnswer,
+  RangeReading,
 } from "@conclave/state-machine";
 import {
   DeleteRangeRequest,
@@ -130,16 +132,48 @@ export class MemberClient implements LocalClient {
             reject(error);
             return;
           }
-          const result = this.#state.machine.range(request);
-          if (result.kind === "refused") reject(new EtcdFailure(errorOfRefusal(result.refusal)));
-          else {
-            const { kvs, more, count, revision } = result;
+          const result = this.#state.machine.readRange(request);
+          const onRead = ({ kvs, more, count }: RangeAnswer, revision: number): void => {
             const header = this.#state.header(revision);
             resolve(RangeResponse.decode(RangeResponse.encode({ header, kvs, more, count })));
-          }
+          };
+          if (result instanceof RangeReading) this.#finishReading(result, onRead, reject);
+          else if (result.kind === "range") onRead(result, result.revision);
+          else reject(new EtcdFailure(errorOfRefusal(result.refusal)));
         },
         onRefused: (error) => reject(new EtcdFailure(error)),
       });
+    });
+  }
+
+  /** Selects in steps. The services ask for one pair, but their prefix may have millions. */
+  #finishReading(
+    reading: RangeReading,
+    onRead: (answer: RangeAnswer, revision: number) => void,
+    reject: (error: EtcdFailure) => void,
+  ): void {
+    const release = this.#state.sweeper.hold(reading.revision);
+    const refuse = (error: EtcdError): void => {
+      release();
+      reject(new EtcdFailure(error));
+    };
+    this.#state.longReads.submit({
+      isWanted: true,
+      get gatheredBytes() {
+        return reading.gatheredBytes;
+      },
+      step: (work) => {
+        if (reading.isVoid) refuse(EtcdErrors.leaderChanged);
+        else if (!reading.step(work)) return "more";
+        else {
+          onRead(reading.answer(), reading.storeRevision);
+          release();
+        }
+        return "done";
+      },
+      beginAnew: () => reading.rewind(),
+      letGo: () => {},
+      refuse,
     });
   }
 
@@ -154,9 +188,10 @@ export class MemberClient implements LocalClient {
     };
     return this.#outcome(submit, (result) => {
       if (result.kind !== "txn") return null;
-      const { succeeded, responses, revision } = result;
+      const { succeeded, responses, revision, pending } = result;
       const header = this.#state.header(revision);
-      return TxnResponse.decode(TxnResponse.encode({ header, succeeded, responses }));
+      const encoded = pending?.encodeAll() ?? TxnResponse.encode({ succeeded, responses });
+      return { ...TxnResponse.decode(encoded), header };
     });
   }
 

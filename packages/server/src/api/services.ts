@@ -18,6 +18,7 @@ import { registerLockService } from "./lock-service.ts";
 import { registerMaintenanceService } from "./maintenance-service.ts";
 import { MemberClient } from "./member-client.ts";
 import { registerWatchService } from "./watch-service.ts";
+import { WriteQueue } from "./write-queue.ts";
 
 /** Registers everything that clients can call on a member. @returns what can end their streams */
 export function registerServices(
@@ -34,12 +35,25 @@ export function registerServices(
   const guard = new CallGuard({ hasLeader, refusal, isLearner, electionTimeoutMs });
   member.health.onRefusing((error) => guard.refuseStreams(error));
   member.onTick((nowMs) => guard.onTick(nowMs));
-  const limits = { requestBytesMax: config.maxRequestBytes, txnOpsMax: config.maxTxnOps };
+  const limits = {
+    requestBytesMax: config.maxRequestBytes,
+    txnOpsMax: config.maxTxnOps,
+    requestKeysMax: config.maxRequestKeys,
+    responseBytesMax: config.maxResponseBytes,
+    bufferBytesMax: config.maxBufferBytes,
+  };
+  const { machine, defer } = member.state;
+  const writes = new WriteQueue({
+    machine,
+    consensus: member.consensus,
+    costMax: limits.requestKeysMax,
+    defer,
+  });
   const { callers, passwords, signIn } = authenticationOf(config, member, logger);
   const client = new MemberClient(member, limits);
-  registerKvService(server, member, guard, limits);
+  registerKvService(server, member, guard, limits, writes);
   registerWatchService(server, member, guard, callers);
-  registerLeaseService(server, member, guard);
+  registerLeaseService(server, member, guard, writes);
   new FailoverService(member, logger).register(server, guard);
   registerLockService(server, client, guard);
   registerElectionService(server, client, guard);

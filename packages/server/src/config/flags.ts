@@ -345,6 +345,18 @@ export const flags: readonly Flag[] = [
     String(d.maxRequestBytes),
     "Maximum size of a request in bytes.",
   ]),
+  flag("Limits", "max-request-keys", "maxRequestKeys", integer, [
+    String(d.maxRequestKeys),
+    "Maximum number of keys that one request deletes, and of keys on one lease.",
+  ]),
+  flag("Limits", "max-response-bytes", "maxResponseBytes", integer, [
+    String(d.maxResponseBytes),
+    "Maximum size of the response to a range, a transaction or a delete in bytes.",
+  ]),
+  flag("Limits", "max-buffer-bytes", "maxBufferBytes", integer, [
+    String(d.maxBufferBytes),
+    "Maximum size of a range sorted by value, and of one revision's watch events, in bytes.",
+  ]),
   flag("Limits", "max-concurrent-streams", "maxConcurrentStreams", integer, [
     String(d.maxConcurrentStreams),
     "Maximum number of concurrent calls on a client connection.",

@@ -126,6 +126,12 @@ export interface ServerOptions {
   readonly maxTxnOps?: number | undefined;
   /** Bytes of one request as it enters the log. Default 1.5 MiB. */
   readonly maxRequestBytes?: number | undefined;
+  /** Maximum number of keys that one request deletes, and of keys on one lease. Default 200,000. */
+  readonly maxRequestKeys?: number | undefined;
+  /** Maximum size of the response to a range, a transaction or a delete. Bytes. Default 2^31 - 1, as in etcd. */
+  readonly maxResponseBytes?: number | undefined;
+  /** Maximum size of a range that is sorted by value, and of one revision's events for a watcher. Bytes. Default 128 MiB. */
+  readonly maxBufferBytes?: number | undefined;
   /** Maximum number of concurrent calls on a client connection. Default 2^32 - 1, as in etcd. */
   readonly maxConcurrentStreams?: number | undefined;
   /** A client that pings more often than this is sent away. Milliseconds. Default 5000. */
@@ -255,6 +261,9 @@ export interface ServerConfig {
   readonly quotaBackendBytes: number;
   readonly historyRetention: HistoryRetention;
   readonly maxTxnOps: number;
+  readonly maxRequestKeys: number;
+  readonly maxResponseBytes: number;
+  readonly maxBufferBytes: number;
   readonly maxRequestBytes: number;
   readonly maxConcurrentStreams: number;
   readonly grpcKeepaliveMinTimeMs: number;
@@ -324,6 +333,9 @@ export const serverDefaults = {
   snapshotKeep: 7,
   quotaBackendBytes: 2 * 1024 ** 3,
   maxTxnOps: 128,
+  maxRequestKeys: 200_000,
+  maxResponseBytes: 2 ** 31 - 1,
+  maxBufferBytes: 128 * 1024 * 1024,
   maxRequestBytes: 1_572_864,
   maxConcurrentStreams: 2 ** 32 - 1,
   grpcKeepaliveMinTimeMs: 5_000,

@@ -9,6 +9,11 @@ const pageAt = (path: string) =>
 
 /** Of `conclave snapshot restore` and of clients. */
 const FLAGS_OF_OTHERS = [
+  "etcd-servers",
+  "etcd-cafile",
+  "etcd-certfile",
+  "etcd-keyfile",
+  "etcd-compaction-interval",
   "bump-revision",
   "drop-leases",
   "expire-leases",

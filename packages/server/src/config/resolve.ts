@@ -323,6 +323,9 @@ type Limits = Pick<
   | "quotaBackendBytes"
   | "historyRetention"
   | "maxTxnOps"
+  | "maxRequestKeys"
+  | "maxResponseBytes"
+  | "maxBufferBytes"
   | "maxRequestBytes"
   | "maxConcurrentStreams"
   | "grpcKeepaliveMinTimeMs"
@@ -330,6 +333,9 @@ type Limits = Pick<
   | "grpcKeepaliveTimeoutMs"
   | "watchProgressNotifyIntervalMs"
 >;
+
+/** From what gRPC clients receive by default to the largest message that they can receive. */
+const RESPONSE_BYTES = { min: 4 * 1024 * 1024, max: 2 ** 31 - 1 };
 
 function limitsOf(options: ServerOptions): Limits {
   const quota = integerOf(options, "quotaBackendBytes", { min: Number.MIN_SAFE_INTEGER });
@@ -339,6 +345,9 @@ function limitsOf(options: ServerOptions): Limits {
     historyRetention: historyRetentionOf(options),
     maxTxnOps: integerOf(options, "maxTxnOps", { min: 1, max: 2 ** 31 - 1 }),
     maxRequestBytes: integerOf(options, "maxRequestBytes", { min: 1, max: REQUEST_BYTES_MAX }),
+    maxRequestKeys: integerOf(options, "maxRequestKeys", { min: 100 }),
+    maxResponseBytes: integerOf(options, "maxResponseBytes", RESPONSE_BYTES),
+    maxBufferBytes: integerOf(options, "maxBufferBytes", RESPONSE_BYTES),
     maxConcurrentStreams: integerOf(options, "maxConcurrentStreams", { min: 1, max: 2 ** 32 - 1 }),
     grpcKeepaliveMinTimeMs: integerOf(options, "grpcKeepaliveMinTimeMs", { min: 0 }),
     grpcKeepaliveIntervalMs: zeroIsNever(integerOf(options, "grpcKeepaliveIntervalMs", { min: 0 })),

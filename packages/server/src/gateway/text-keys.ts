@@ -1,5 +1,4 @@
 import { Status } from "@conclave/base";
-import type { WebRequest } from "@conclave/rpc";
 import { type CompareInit, CompareResult, CompareTarget, type KeyValue, KV } from "@conclave/wire";
 import { ask, openWatch, refusalOf } from "./direct-client.ts";
 import { CallFailed, clientIsGone, TEXT_HEADERS } from "./errors.ts";
@@ -14,9 +13,6 @@ import {
   say,
   type TextRequest,
 } from "./text-request.ts";
-
-/** Pairs of a list that are read at once. Count. */
-const PAGE_PAIRS = 100;
 
 /**
  * `/v3/text/keys/<key>`: the value is the body, as it is, and its revision the ETag.
@@ -109,23 +105,25 @@ async function list(text: TextRequest, prefix: Buffer): Promise<void> {
   const { request, open, cors, query } = text;
   if (query.has("wait")) throw new CallFailed(Status.INVALID_ARGUMENT, NO_WAIT);
   const { rangeEnd, key } = prefixRange(prefix);
-  const range = { key, rangeEnd, limit: PAGE_PAIRS };
-  let page = await ask(request, open, KV.Range, range);
-  const { revision } = page.header!;
+  // A stream names its revision only at the end.
+  const { header } = await ask(request, open, KV.Range, { key, rangeEnd, countOnly: true });
+  const { revision } = header!;
   request.begin({ status: 200, headers: [...TEXT_HEADERS, ...cors, etag(revision)] });
-  try {
-    for (;;) {
-      const lines = page.kvs.map((kv) => `${inLine(kv.key)}\t${inLine(kv.value)}\n`);
-      if (!request.write(Buffer.from(lines.join("")))) await drained(request);
-      if (!page.more) break;
-      const next = Buffer.concat([page.kvs.at(-1)!.key, Buffer.from([0])]);
-      page = await ask(request, open, KV.Range, { ...range, key: next, revision });
-    }
-    request.end();
-  } catch (error) {
-    if (!(error instanceof CallFailed)) throw error;
-    request.abort();
-  }
+  const call = open(KV.RangeStream.path, {
+    writable: true,
+    onMessage(message) {
+      const { kvs } = KV.RangeStream.response.decode(message).rangeResponse!;
+      const lines = kvs.map((kv) => `${inLine(kv.key)}\t${inLine(kv.value)}\n`);
+      return request.write(Buffer.from(lines.join("")));
+    },
+    onPiece: () => true,
+    onEnd: (code) => (code === Status.OK ? request.end() : request.abort()),
+    pause() {},
+    resume() {},
+  });
+  request.onDrain = () => call.drained();
+  request.onCancel = () => call.cancel();
+  call.request(KV.RangeStream.request.encode({ key, rangeEnd, revision }));
 }
 
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -139,14 +137,6 @@ const ESCAPES: Readonly<Record<string, string>> = {
 function inLine(bytes: Uint8Array): string {
   const text = Buffer.from(bytes).toString("utf8");
   return text.replace(/[\\\t\n\r]/g, (character) => ESCAPES[character]!);
-}
-
-/** Resolves when the client has taken in what waited. */
-function drained(request: WebRequest): Promise<void> {
-  return new Promise((resolve, reject) => {
-    request.onDrain = resolve;
-    request.onCancel = () => reject(clientIsGone());
-  });
 }
 
 async function put(text: TextRequest, key: Buffer, value: Buffer): Promise<void> {

@@ -15,6 +15,7 @@ import {
 } from "./health.ts";
 import { HttpCounts } from "./http-counts.ts";
 import { ArrivingBodies, Http1Request } from "./http1-request.ts";
+import { UnreadOutput } from "./unread-output.ts";
 import { WebSocketRequest } from "./web-socket-request.ts";
 
 /** How much a client of the HTTP/1 side may take. */
@@ -82,6 +83,7 @@ const NOBODY: PeerAddress = { remoteAddress: "", remotePort: 0, certificateName:
  */
 export class HttpService {
   readonly #server: Server;
+  readonly #unread = new UnreadOutput();
   readonly #limits: HttpLimits;
   readonly #hostCheck: HostCheck;
   readonly #isLimitedToHosts: boolean;
@@ -114,7 +116,7 @@ export class HttpService {
     });
     const serve = (request: IncomingMessage, response: ServerResponse): void => {
       const peer = this.#sockets.get(request.socket) ?? NOBODY;
-      this.onWebRequest(new Http1Request(request, response, peer, this.#arriving));
+      this.onWebRequest(new Http1Request(request, response, peer, this.#arriving, this.#unread));
     };
     this.#server.on("request", serve);
     // A client that asks before it sends a body is told to go on by whoever reads that.
@@ -122,7 +124,7 @@ export class HttpService {
     this.#server.on("upgrade", (request: IncomingMessage, socket: Socket, head: Buffer) => {
       const peer = this.#sockets.get(socket) ?? NOBODY;
       if (WebSocketRequest.isMeant(request)) {
-        this.onWebRequest(new WebSocketRequest(request, socket, head, peer));
+        this.onWebRequest(new WebSocketRequest(request, socket, head, peer, this.#unread));
       } else this.#serveWithoutUpgrade(request, socket, head);
     });
     this.#server.timeout = this.#limits.idleTimeoutMs;

@@ -8,6 +8,7 @@ import type {
   WebHead,
   WebRequest,
 } from "@conclave/rpc";
+import type { UnreadOutput } from "./unread-output.ts";
 
 /** A request over HTTP/1, as the same thing that one over HTTP/2 is. */
 export class Http1Request implements WebRequest, Metadata {
@@ -16,6 +17,7 @@ export class Http1Request implements WebRequest, Metadata {
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
   readonly #arriving: ArrivingBodies;
+  readonly #unread: UnreadOutput;
   #isBodyRead = false;
 
   constructor(
@@ -23,7 +25,9 @@ export class Http1Request implements WebRequest, Metadata {
     response: ServerResponse,
     peer: PeerAddress,
     arriving: ArrivingBodies,
+    unread: UnreadOutput,
   ) {
+    this.#unread = unread;
     this.#request = request;
     this.#response = response;
     this.#arriving = arriving;
@@ -88,6 +92,7 @@ export class Http1Request implements WebRequest, Metadata {
     const length = ["content-length", String(Buffer.byteLength(body))] as const;
     this.begin({ status, headers: [...headers, length] });
     this.#response.end(body);
+    this.#unread.afterWrite(this.#response, this.#request.socket);
   }
 
   begin({ status, headers }: WebHead): void {
@@ -104,7 +109,9 @@ export class Http1Request implements WebRequest, Metadata {
   }
 
   write(piece: Buffer): boolean {
-    return this.#response.write(piece);
+    const isWritable = this.#response.write(piece);
+    if (!isWritable) this.#unread.afterWrite(this.#response, this.#request.socket);
+    return isWritable;
   }
 
   end(): void {

@@ -9,6 +9,7 @@ import type {
   WebHead,
   WebRequest,
 } from "@conclave/rpc";
+import type { UnreadOutput } from "./unread-output.ts";
 import {
   FrameError,
   FrameReader,
@@ -33,6 +34,7 @@ export class WebSocketRequest implements WebRequest, Metadata, FrameReceiver {
   onDrain: (() => void) | null = null;
   readonly #request: IncomingMessage;
   readonly #socket: Socket;
+  readonly #unread: UnreadOutput;
   readonly #frames = new FrameReader(this);
   #reader: BodyReader | null = null;
   #isStream = false;
@@ -40,7 +42,14 @@ export class WebSocketRequest implements WebRequest, Metadata, FrameReceiver {
   #isInMessage = false;
 
   /** @param head what came behind the request already */
-  constructor(request: IncomingMessage, socket: Socket, head: Buffer, peer: PeerAddress) {
+  constructor(
+    request: IncomingMessage,
+    socket: Socket,
+    head: Buffer,
+    peer: PeerAddress,
+    unread: UnreadOutput,
+  ) {
+    this.#unread = unread;
     this.#request = request;
     this.#socket = socket;
     this.peer = peer;
@@ -179,7 +188,11 @@ export class WebSocketRequest implements WebRequest, Metadata, FrameReceiver {
     const isLast = piece.at(-1) === LINE_END;
     const opcode = this.#isInMessage ? Opcode.CONTINUATION : Opcode.TEXT;
     this.#isInMessage = !isLast;
-    return this.#socket.write(frameOf(opcode, isLast ? piece.subarray(0, -1) : piece, isLast));
+    const isWritable = this.#socket.write(
+      frameOf(opcode, isLast ? piece.subarray(0, -1) : piece, isLast),
+    );
+    if (!isWritable) this.#unread.afterWrite(this.#socket, this.#socket);
+    return isWritable;
   }
 
   end(): void {

@@ -21,6 +21,8 @@ import type { MemberState, StateListener } from "./state.ts";
 
 /** Leases whose end is proposed at once; the next ones follow with the next tick. Count. */
 const EXPIRE_BATCH_MAX = 1_000;
+/** Keys of a lease that count as one more lease in that batch. */
+const KEYS_PER_EXPIRY = 64;
 /** A leader that could not get a lease's end into the log tries again after this. Milliseconds. */
 const EXPIRE_RETRY_MS = 1_000;
 /** A question without an answer is repeated after this time: there was no leader, or it could not answer. Milliseconds. */
@@ -131,7 +133,9 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
   /** Proposes the end of leases whose time is over. Refused when applied if another leader took over meanwhile. */
   onTick(): void {
     if (!this.#expiry.isLeader || !this.#consensus.isSoundLeader) return;
-    const due = this.#expiry.takeDue(this.#o.clock.nowMs(), EXPIRE_BATCH_MAX);
+    const due = this.#expiry.takeDue(this.#o.clock.nowMs(), EXPIRE_BATCH_MAX, (id) =>
+      Math.ceil((this.#machine.costs.ofRevoke(id) + 1) / KEYS_PER_EXPIRY),
+    );
     if (due.length === 0) return;
     const retry = (): void => {
       const dueMs = this.#o.clock.nowMs() + EXPIRE_RETRY_MS;

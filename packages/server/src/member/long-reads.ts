@@ -108,7 +108,9 @@ export class LongReads {
   }
 
   submit(read: LongRead): void {
-    if (this.pending >= this.#limits.pendingMax) {
+    const { pendingMax, gatheredBytesMax } = this.#limits;
+    // Requests, and the results of writes, hold memory that beginning anew does not free.
+    if (this.pending >= pendingMax || this.#gatheredBytes > 1.5 * gatheredBytesMax) {
       read.refuse(EtcdErrors.tooManyRequests);
       return;
     }

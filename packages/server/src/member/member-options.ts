@@ -53,6 +53,8 @@ export interface MemberOptions {
   /** Room for a full disk. Default: none. */
   readonly ballast?: BallastKeeper;
   readonly watchProgressIntervalMs: number;
+  /** A watcher whose events of one revision are larger is cancelled. Bytes. Default: no limit. */
+  readonly watchResponseBytesMax?: number;
   /** A request that takes longer is logged. Milliseconds. Default 100. */
   readonly slowRequestMs?: number;
   /** The member cannot go on: its log or state cannot be written, or contradicts itself. */

@@ -83,6 +83,8 @@ export const APPLY_QUEUE_BYTES_MAX = 128 * 1024 * 1024;
 
 /** Entries applied in one turn of the event loop; the rest follows in the next turn. Bytes. */
 const APPLY_BYTES_PER_TURN = 128 * 1024;
+/** The same in time, because a small entry can delete many keys. Milliseconds. */
+const APPLY_MS_PER_TURN = 50;
 
 /**
  * The loop: the only place where consensus meets the disk and the network. Whatever happens (a message, a tick, a
@@ -336,12 +338,13 @@ export class RaftDriver {
 
   #applyCommitted(): void {
     if (this.#toApply.length === 0 || this.#installing || this.#isApplyHeld) return;
-    const { machine, store, raft, events } = this.#o;
+    const { machine, store, raft, events, clock } = this.#o;
     events.beforeApply();
     let applied = 0;
     let bytes = 0;
+    const untilMs = clock.nowMs() + APPLY_MS_PER_TURN;
     for (const entry of this.#toApply) {
-      if (bytes >= APPLY_BYTES_PER_TURN) {
+      if (bytes >= APPLY_BYTES_PER_TURN || (applied > 0 && clock.nowMs() >= untilMs)) {
         this.wake();
         break;
       }

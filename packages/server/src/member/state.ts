@@ -1,6 +1,12 @@
 import type { Timer } from "@conclave/base";
 import type { Raft } from "@conclave/raft";
-import { KeyValueHash, type RefusedResult, StateMachine, TABLE } from "@conclave/state-machine";
+import {
+  KeyValueHash,
+  type RefusedResult,
+  StateMachine,
+  TABLE,
+  TurnBudget,
+} from "@conclave/state-machine";
 import type { ResponseHeader } from "@conclave/wire";
 import type { StateInstall } from "../storage/state/state-install.ts";
 import type { DurableStateStore } from "../storage/state/state-store.ts";
@@ -18,6 +24,11 @@ const BOOKKEEPING_BYTES = 64;
 /** Keys and events that lagging watchers are given in one turn. Count. */
 const CATCH_UP_BUDGET = 2_000;
 
+/** Reads that are answered at once in one turn: some tens of milliseconds, or 32 MB. Keys passed over. */
+const READ_BUDGET = 128_000;
+/** Events that are encoded for watchers in one turn, as the changes are applied. Bytes. */
+const WATCH_BUDGET_BYTES = 32 * 1024 * 1024;
+
 export type MemberStateOptions = Pick<
   MemberOptions,
   | "id"
@@ -28,6 +39,7 @@ export type MemberStateOptions = Pick<
   | "defer"
   | "logger"
   | "valueCacheBytesMax"
+  | "watchResponseBytesMax"
   | "watchProgressIntervalMs"
   | "diskSpace"
   | "onFatal"
@@ -48,6 +60,8 @@ export class MemberState {
   readonly store: DurableStateStore;
   readonly sweeper: CompactionSweeper;
   readonly longReads: LongReads;
+  /** Runs a callback at the end of this turn of the event loop. */
+  readonly defer: (callback: () => void) => void;
   readonly #o: MemberStateOptions;
   readonly #raft: Pick<Raft, "term" | "isRecovering">;
   readonly #loading: StateLoading;
@@ -69,13 +83,17 @@ export class MemberState {
     this.#o = options;
     this.#raft = raft;
     this.store = store;
+    this.defer = defer;
     this.machine = new StateMachine({
       store,
       // Raised before a grant is proposed: members need not agree on their election timeouts for that.
       leaseTtlSecondsMin: 1,
       ...(valueCacheBytesMax === undefined ? {} : { valueCacheBytesMax }),
       founders,
+      readBudget: new TurnBudget(READ_BUDGET, defer),
       watch: {
+        budget: new TurnBudget(WATCH_BUDGET_BYTES, defer),
+        responseBytesMax: options.watchResponseBytesMax ?? Number.POSITIVE_INFINITY,
         header: () => this.header(0),
         onCatchUpNeeded: () => this.#catchUp(),
         onCrowdServed: (watchers) => this.#crowdPace.onServed(watchers),

@@ -50,6 +50,7 @@ test("reading the end of a queue of 10,000 takes no more work than that of 10", 
   for (const length of [10, 10_000]) {
     const member = new Member();
     for (let at = 0; at < length; at++) write(member, [`q/${at}`], () => true);
+    member.machine.range(requestOf({})); // The first read orders the queue.
     const reading = member.machine.readRange(requestOf({}), 200);
     expect(reading).not.toBeInstanceOf(RangeReading);
     expect(reading).toMatchObject({ count: length, more: true });

@@ -49,7 +49,7 @@ export class CreationOrders {
   /**
    * The first `query.count` keys of [start, end) within the bounds, and all that share a revision with the last, in key order.
    * @param liveCount how many keys the range has
-   * @param list returns those keys; it is called if the range is not cached yet
+   * @param list returns those keys; it is called if the range is not cached yet, and may decline with null
    * @returns null if the range has to be scanned
    */
   select(
@@ -57,10 +57,11 @@ export class CreationOrders {
     end: string,
     liveCount: number,
     query: CreationQuery,
-    list: () => Created[],
+    list: () => Created[] | null,
   ): readonly ByteString[] | null {
     if (liveCount < ORDERED_KEYS_MIN || liveCount > ORDERED_KEYS_MAX) return null;
-    const { entries } = this.#use(start, end, list);
+    const entries = this.#use(start, end, list)?.entries;
+    if (entries === undefined) return null;
     assert(entries.length === liveCount, "a cached range has the keys of the index");
     const from = firstFrom(entries, query.minCreateRevision);
     const { maxCreateRevision, isDescending } = query;
@@ -108,10 +109,11 @@ export class CreationOrders {
     this.#ranges = [];
   }
 
-  #use(start: string, end: string, list: () => Created[]): OrderedRange {
+  #use(start: string, end: string, list: () => Created[] | null): OrderedRange | null {
     let range = this.#ranges.find((each) => each.start === start && each.end === end);
     if (range === undefined) {
-      const entries = list().sort((a, b) => a.createRevision - b.createRevision);
+      const entries = list()?.sort((a, b) => a.createRevision - b.createRevision);
+      if (entries === undefined) return null;
       const sizeBytes = entries.reduce((sum, { key }) => sum + key.length + ENTRY_BYTES, 0);
       range = { start, end, entries, sizeBytes, deletions: 0 };
     }

@@ -66,9 +66,16 @@ export class KeyIndex {
     if (!existed && create !== 0) this.#creationOrders.onCreated(key, create);
   }
 
-  /** See {@link CreationOrders.select}; of the keys that exist now. */
-  selectByCreation(start: string, end: string, query: CreationQuery): readonly ByteString[] | null {
-    return this.#creationOrders.select(start, end, this.countLive(start, end), query, () => {
+  /** See {@link CreationOrders.select}; of the keys that exist now. @param mayOrder whether so many keys may be sorted now */
+  selectByCreation(
+    start: string,
+    end: string,
+    query: CreationQuery,
+    mayOrder: (keyCount: number) => boolean,
+  ): readonly ByteString[] | null {
+    const keyCount = this.countLive(start, end);
+    return this.#creationOrders.select(start, end, keyCount, query, () => {
+      if (!mayOrder(keyCount)) return null;
       const entries: Created[] = [];
       this.visitLive(start, end, this.#latest, (key, slot) => {
         entries.push({ key, createRevision: this.revisions.create(slot) });

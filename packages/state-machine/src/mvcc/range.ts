@@ -43,19 +43,33 @@ export interface RangeAnswer extends RangeResponseInit {
 
 type Phase = "select" | "values" | "sort" | "measure" | "done";
 
+/** The fields of a RangeRequest that select and order pairs. */
+export type RangeOptions = Omit<RangeRequest, "key" | "rangeEnd" | "serializable">;
+
 /** What reading a pair costs, in keys passed over. */
 const PAIR_WORK = 8;
 /** Bytes that are copied, on their way out, in the time of passing over a key. */
 const BYTES_PER_WORK = 256;
-/** Tag of the pairs in an etcdserverpb.RangeResponse. */
-const TAG_KVS = 0x12;
+/** What adding a key to a cached creation order costs, in keys passed over. */
+const ORDERING_WORK = 4;
+/** A step with this much work left may overdraw it to order a queue, which saves later requests a scan. */
+const ORDERING_STEP_WORK_MIN = 5_000;
 /** Bytes of a number in an array of the runtime. */
 const NUMBER_BYTES = 8;
+/** Bytes of a Uint8Array object, without its contents. */
+const VIEW_BYTES = 96;
+
+/** What reading and sending a pair of this length costs, in keys passed over. */
+export function pairWorkOf(bytes: number): number {
+  return PAIR_WORK + bytes / BYTES_PER_WORK;
+}
 
 /**
  * One Range over many keys, read as the store was when it began, however long that takes: select by the index alone,
  * sort, cut at the limit, and read only the pairs that are left, each when it is wanted. `count` is of all keys in the range: neither limit nor
  * revision bounds touch it (etcd #11990).
+ *
+ * A reading that begins inside a write sees the changes that the write has made so far, and none of its later ones.
  *
  * Between two steps the store may change. It must not remove what a reader at {@link revision} sees; once it was
  * emptied, {@link isVoid} says that the reading has to begin again.
@@ -67,9 +81,14 @@ export class RangeReading {
   readonly revision: number;
   /** Of all pairs of the answer, as its fields. Known once {@link step} returned true. */
   sizeBytes = 0;
+  /** Work that the last {@link step} did. */
+  stepWork = 0;
   readonly #store: MvccStore;
   readonly #epoch: number;
-  readonly #request: RangeRequest;
+  readonly #request: RangeOptions;
+  /** Changes at {@link revision} that are visible; infinite unless the reading began inside that write. */
+  readonly #visibleChanges: number;
+  readonly #start: string;
   readonly #end: string | null;
   readonly #isBounded: boolean;
   /** Keys that are selected before the answer is sorted and cut. */
@@ -80,9 +99,12 @@ export class RangeReading {
   /** Of the step under way. */
   #workLeft = 0;
   #count = 0;
+  /** Keys in the range, if the index counted them while {@link revision} was the latest; otherwise -1. */
+  #total = -1;
   /** Of what was selected, if the answer is made of keys alone. */
-  readonly #keys: ByteString[] = [];
-  readonly #slots: number[] = [];
+  #keys: ByteString[] = [];
+  #keyBytes = 0;
+  #slots: number[] = [];
   /** Of what was selected, while it is sorted by them. */
   #values: Uint8Array[] = [];
   #valueBytes = 0;
@@ -90,10 +112,12 @@ export class RangeReading {
   /** Pairs that were measured. */
   #measured = 0;
 
-  constructor(store: MvccStore, request: RangeRequest, range: KeyRange, revision: number) {
+  constructor(store: MvccStore, request: RangeOptions, range: KeyRange, revision: number) {
     this.#store = store;
     this.#epoch = store.epoch;
-    this.#request = request;
+    this.#request = copyOf(request);
+    this.#visibleChanges = revision > store.revision ? store.changeCount : Number.POSITIVE_INFINITY;
+    this.#start = range.key;
     this.revision = revision;
     this.storeRevision = store.revision;
     this.#nextKey = range.key;
@@ -109,7 +133,29 @@ export class RangeReading {
 
   /** Bytes of memory that it holds, about. */
   get gatheredBytes(): number {
-    return (this.#slots.length + this.#keys.length) * NUMBER_BYTES + this.#valueBytes;
+    const numbers = this.#slots.length * (this.#sort === null ? 1 : 2) + this.#keys.length;
+    const values = this.#values.length * VIEW_BYTES + this.#valueBytes;
+    return numbers * NUMBER_BYTES + this.#keyBytes + values;
+  }
+
+  /** Bytes of the pairs that are loaded to sort them by value. */
+  get sortBytes(): number {
+    return this.#valueBytes;
+  }
+
+  /** Frees the selection. Further steps select the same pairs again. */
+  rewind(): void {
+    this.#phase = "select";
+    this.#nextKey = this.#start;
+    this.#keys = [];
+    this.#slots = [];
+    this.#values = [];
+    this.#sort = null;
+    this.#count = 0;
+    this.#keyBytes = 0;
+    this.#valueBytes = 0;
+    this.#measured = 0;
+    this.sizeBytes = 0;
   }
 
   /** Pairs of the answer. */
@@ -135,6 +181,7 @@ export class RangeReading {
     while (this.#phase !== "done" && this.#workLeft > 0) {
       if (this.#goOn()) this.#phase = this.#nextPhase();
     }
+    this.stepWork = work - this.#workLeft;
     return this.#phase === "done";
   }
 
@@ -202,10 +249,13 @@ export class RangeReading {
   }
 
   /**
-   * Encodes the pairs from the i-th on as fields of a RangeResponse, so many that they reach `bytesMin`. Requires: as
-   * {@link pairAt}, and there is an i-th.
+   * Encodes the pairs from the i-th on as fields with this tag, until they reach `bytesMin`. Requires: as {@link pairAt}.
    */
-  encodeFrom(i: number, bytesMin: number): { readonly fields: Buffer; readonly next: number } {
+  encodeFrom(
+    i: number,
+    bytesMin: number,
+    tag: number,
+  ): { readonly fields: Buffer; readonly next: number } {
     const pairs: Uint8Array[] = [];
     let bytes = 0;
     for (let at = i; at < this.pairCount && bytes < bytesMin; at += 1) {
@@ -216,7 +266,7 @@ export class RangeReading {
     const fields = Buffer.allocUnsafe(bytes);
     let end = 0;
     for (const pair of pairs) {
-      fields[end] = TAG_KVS;
+      fields[end] = tag;
       end = writeVarint(fields, end + 1, pair.length);
       fields.set(pair, end);
       end += pair.length;
@@ -228,14 +278,25 @@ export class RangeReading {
   /** Collects what the answer is made of, and counts the rest: at the latest revision without visiting it. */
   #select(): boolean {
     const { index } = this.#store;
-    const isLatest = index.isLatest(this.revision);
+    const isLatest = this.#isLatest();
     if (isLatest && this.#maybeSelectByCreation()) return true;
-    if (!(isLatest && this.#isSelected())) this.#selectKeys(isLatest);
-    if (isLatest && this.#isSelected()) {
-      this.#count += index.countLive(this.#nextKey, this.#end);
-      return true;
+    const isCounted = isLatest || this.#total >= 0;
+    if (!(isCounted && this.#isSelected())) this.#selectKeys(isLatest, isCounted);
+    const isComplete = isCounted && this.#isSelected();
+    if (!isComplete && this.#workLeft > 0) return true;
+    if (isLatest && this.#total < 0) {
+      this.#total = this.#count + index.countLive(this.#nextKey, this.#end);
     }
-    return this.#workLeft > 0;
+    if (isComplete) this.#count = this.#total;
+    return isComplete;
+  }
+
+  /** Whether nothing was changed since the point that is read. */
+  #isLatest(): boolean {
+    const store = this.#store;
+    if (this.#visibleChanges === Number.POSITIVE_INFINITY)
+      return store.index.isLatest(this.revision);
+    return store.revision < this.revision && store.changeCount === this.#visibleChanges;
   }
 
   /**
@@ -250,7 +311,12 @@ export class RangeReading {
     const { index } = this.#store;
     const isDescending = sortOrder === SortOrder.DESCEND;
     const query = { count: limit + 1, isDescending, minCreateRevision, maxCreateRevision };
-    const keys = index.selectByCreation(this.#nextKey, this.#end, query);
+    const keys = index.selectByCreation(this.#nextKey, this.#end, query, (keyCount) => {
+      const work = keyCount * ORDERING_WORK;
+      if (this.#workLeft < Math.min(work, ORDERING_STEP_WORK_MIN)) return false;
+      this.#workLeft -= work;
+      return true;
+    });
     if (keys === null) return false;
     for (const key of keys) {
       if (request.keysOnly) this.#keys.push(key);
@@ -261,25 +327,43 @@ export class RangeReading {
   }
 
   /** Goes over the keys until the work of the step is done, or only counting is left that needs no visit. */
-  #selectKeys(isLatest: boolean): void {
+  #selectKeys(isLatest: boolean, isCounted: boolean): void {
     const { index } = this.#store;
     const { keysOnly } = this.#request;
     let left = this.#workLeft;
     let lastKey = this.#nextKey;
-    index.visitAt(this.#nextKey, this.#end, this.revision, (key, newest) => {
+    // Only the latest state can be read without visiting deleted keys.
+    const at = isLatest ? this.revision : Number.NEGATIVE_INFINITY;
+    index.visitAt(this.#nextKey, this.#end, at, (key, newest) => {
       left -= 1; // A key that is gone costs as much as one that is there.
       lastKey = key;
-      const slot = index.live(newest, this.revision);
+      const slot = index.live(this.#newestVisible(newest), this.revision);
       if (slot === NO_SLOT) return left > 0;
       this.#count += 1;
       if (!this.#isSelected() && this.#isWithinBounds(slot)) {
-        if (keysOnly) this.#keys.push(key);
+        if (keysOnly) {
+          this.#keys.push(key);
+          this.#keyBytes += key.length;
+          left -= Math.floor(key.length / BYTES_PER_WORK);
+        }
         this.#slots.push(slot);
       }
-      return left > 0 && !(isLatest && this.#isSelected());
+      return left > 0 && !(isCounted && this.#isSelected());
     });
     this.#workLeft = left;
     this.#nextKey = `${lastKey}\0`;
+  }
+
+  /** Skips the changes that the write made after this reading began. */
+  #newestVisible(newest: number): number {
+    if (this.#visibleChanges === Number.POSITIVE_INFINITY) return newest;
+    const { revisions } = this.#store.index;
+    let slot = revisions.atRevision(newest, this.revision);
+    while (slot !== NO_SLOT && revisions.main(slot) === this.revision) {
+      if (revisions.sub(slot) < this.#visibleChanges) break;
+      slot = revisions.older(slot);
+    }
+    return slot;
   }
 
   /** Whether no more keys are wanted, but for their number. */
@@ -306,7 +390,7 @@ export class RangeReading {
       const pair = this.#store.pairAt(this.#slots[this.#values.length]!);
       this.#values.push(view.read(pair).value());
       this.#valueBytes += pair.length;
-      this.#workLeft -= PAIR_WORK + pair.length / BYTES_PER_WORK;
+      this.#workLeft -= pairWorkOf(pair.length);
     }
     return true;
   }
@@ -320,7 +404,7 @@ export class RangeReading {
       const slot = this.#slots[this.#position(this.#measured)]!;
       const length = keysOnly ? this.pairAt(this.#measured).length : this.#store.pairBytesAt(slot);
       this.sizeBytes += fieldBytes(length);
-      this.#workLeft -= keysOnly ? PAIR_WORK : 1;
+      this.#workLeft -= keysOnly ? pairWorkOf(length) : 1;
       this.#measured += 1;
     }
     return true;
@@ -360,19 +444,37 @@ export class RangeReading {
 }
 
 /** What a pair takes in an answer: a tag, its length and its bytes. */
-function fieldBytes(length: number): number {
+export function fieldBytes(length: number): number {
   return 1 + varintSize(length) + length;
 }
 
 /** Whether a request asks for a few of the oldest or newest keys. */
-function isEndOfQueue(request: RangeRequest): boolean {
+function isEndOfQueue(request: RangeOptions): boolean {
   const { sortTarget, sortOrder, limit, countOnly, minModRevision, maxModRevision } = request;
   const isSorted = sortTarget === SortTarget.CREATE && sortOrder !== SortOrder.NONE;
   const isFew = limit > 0 && limit < ORDERED_KEYS_MIN;
   return isSorted && isFew && !countOnly && minModRevision === 0 && maxModRevision === 0;
 }
 
-function hasRevisionBounds(request: RangeRequest): boolean {
+/** A request is a view of a large buffer, which a waiting reading must not keep alive. */
+function copyOf(request: RangeOptions): RangeOptions {
+  const { revision, limit, sortOrder, sortTarget, keysOnly, countOnly } = request;
+  const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request;
+  return {
+    revision,
+    limit,
+    sortOrder,
+    sortTarget,
+    keysOnly,
+    countOnly,
+    minModRevision,
+    maxModRevision,
+    minCreateRevision,
+    maxCreateRevision,
+  };
+}
+
+export function hasRevisionBounds(request: RangeOptions): boolean {
   return (
     request.minModRevision !== 0 ||
     request.maxModRevision !== 0 ||
@@ -385,7 +487,7 @@ function hasRevisionBounds(request: RangeRequest): boolean {
  * How many keys, in their order, a limit lets through to the sorting: one more than it, which tells whether there are more.
  * Like etcd, a sort target without a sort order sorts only these, unless there are revision bounds.
  */
-function selectedMax(request: RangeRequest): number {
+function selectedMax(request: RangeOptions): number {
   const { limit, sortOrder } = request;
   const isUnsorted = sortOrder === SortOrder.NONE && !hasRevisionBounds(request);
   const isCut = limit > 0 && (isKeyOrder(request) || isUnsorted);
@@ -398,7 +500,7 @@ function isByKey(target: SortTarget): boolean {
 }
 
 /** Sorting by another target than the key without saying how means ascending; by key it means as it is. */
-function isKeyOrder(request: RangeRequest): boolean {
+function isKeyOrder(request: RangeOptions): boolean {
   return request.sortTarget === SortTarget.KEY && request.sortOrder !== SortOrder.DESCEND;
 }
 
@@ -411,31 +513,6 @@ export function checkReadRevision(store: MvccStore, revision: number): ReadRefus
   if (revision > store.readRevision) return "futureRevision";
   if (revision < store.compactRevision) return "compacted";
   return null;
-}
-
-/** Answers a Range. Requires: {@link checkReadRevision} does not refuse its revision. */
-export function evaluateRange(
-  store: MvccStore,
-  request: RangeRequest,
-  range: KeyRange,
-): RangeAnswer {
-  const reading = readRange(store, request, range);
-  if (!(reading instanceof RangeReading)) return reading;
-  const isDone = reading.step(Number.POSITIVE_INFINITY);
-  assert(isDone, "nothing ends an unlimited step but the end");
-  return reading.answer();
-}
-
-/** Answers a Range of one key, or begins the reading of one of many. Requires: as {@link evaluateRange}. */
-export function readRange(
-  store: MvccStore,
-  request: RangeRequest,
-  range: KeyRange,
-): RangeAnswer | RangeReading {
-  store.counts.ranges += 1;
-  const at = request.revision > 0 ? request.revision : store.readRevision;
-  if (range.isSingle && !hasRevisionBounds(request)) return readOne(store, request, range.key, at);
-  return new RangeReading(store, request, range, at);
 }
 
 /** Visits the keys of a range that existed at `at`, in order, until `visit` returns false. */
@@ -451,17 +528,4 @@ export function visitRange(
   }
   const slot = store.index.liveAt(range.key, at);
   if (slot !== NO_SLOT) visit(range.key, slot);
-}
-
-function readOne(
-  store: MvccStore,
-  request: RangeRequest,
-  key: ByteString,
-  at: number,
-): RangeAnswer {
-  const slot = store.index.liveAt(key, at);
-  if (slot === NO_SLOT) return { kvs: [], more: false, count: 0 };
-  if (request.countOnly) return { kvs: [], more: false, count: 1 };
-  const pair = request.keysOnly ? store.keyOnlyAt(key, slot) : store.pairAt(slot);
-  return { kvs: [pair], more: false, count: 1 };
 }

@@ -99,6 +99,11 @@ export class MvccStore {
     return this.#changes.length > 0;
   }
 
+  /** Changes that the write under way has made so far. */
+  get changeCount(): number {
+    return this.#changes.length;
+  }
+
   beginWrite(): void {
     assert(!this.#isWriting, "writes do not nest");
     this.#isWriting = true;
@@ -191,20 +196,14 @@ export class MvccStore {
   }
 
   /**
-   * The pair a change replaced, as it was at the revision before: null if the key did not exist then or compaction has
-   * removed it (etcd #10681).
+   * The slot of the pair that a change replaced, as it was at the revision before. {@link NO_SLOT} if the key did not exist
+   * then or compaction has removed it (etcd #10681). `slot` holds the change made at `revision`, which must not be compacted.
    */
-  pairBefore(change: Change): Uint8Array | null {
-    if (change.isCreate) return null;
-    return this.pairBeforeSlot(change.slot, change.revision);
-  }
-
-  /** See {@link pairBefore}. `slot` holds the change made at `revision`, which must not be compacted. */
-  pairBeforeSlot(slot: number, revision: number): Uint8Array | null {
-    if (revision - 1 < this.#compactRevision) return null;
+  slotBefore(slot: number, revision: number): number {
+    if (revision - 1 < this.#compactRevision) return NO_SLOT;
     const { revisions } = this.index;
     const before = revisions.atRevision(slot, revision - 1);
-    return before === NO_SLOT || revisions.isTombstone(before) ? null : this.pairAt(before);
+    return before === NO_SLOT || revisions.isTombstone(before) ? NO_SLOT : before;
   }
 
   /** Takes a compaction into force. The records it makes void go later, in a sweep. */

@@ -103,6 +103,7 @@ function writesTwice(branch: readonly RequestOpView[]): boolean {
 /** What one branch writes, nested transactions included. */
 interface Writes {
   readonly puts: Set<ByteString>;
+  /** Sorted and disjoint: nested transactions can hold tens of thousands of puts and deletes. */
   readonly deletes: DeletedRange[];
 }
 
@@ -119,7 +120,7 @@ interface DeletedRange {
 function writesOf(branch: readonly RequestOpView[]): Writes | null {
   const writes: Writes = { puts: new Set(), deletes: [] };
   for (const { requestDeleteRange } of branch) {
-    if (requestDeleteRange !== null) writes.deletes.push(deletedRangeOf(requestDeleteRange));
+    if (requestDeleteRange !== null) addDeleted(writes, deletedRangeOf(requestDeleteRange));
   }
   for (const { requestTxn } of branch) {
     if (requestTxn !== null && !addNested(writes, requestTxn)) return null;
@@ -147,7 +148,8 @@ function addNested(writes: Writes, request: TxnRequestView): boolean {
     if (isDeleted(writes, key)) return false;
     writes.puts.add(key);
   }
-  writes.deletes.push(...success.deletes, ...failure.deletes);
+  for (const range of success.deletes) addDeleted(writes, range);
+  for (const range of failure.deletes) addDeleted(writes, range);
   return true;
 }
 
@@ -158,6 +160,31 @@ function deletedRangeOf(request: DeleteRangeRequestView): DeletedRange {
   return { start, end };
 }
 
-function isDeleted(writes: Writes, key: ByteString): boolean {
-  return writes.deletes.some(({ start, end }) => start <= key && key < end);
+function addDeleted({ deletes }: Writes, { start, end }: DeletedRange): void {
+  if (end <= start) return;
+  const first = firstEndingAfter(deletes, start);
+  let next = first;
+  while (next < deletes.length && deletes[next]!.start < end) next += 1;
+  const merged = { start, end };
+  if (next > first) {
+    if (deletes[first]!.start < start) merged.start = deletes[first]!.start;
+    if (deletes[next - 1]!.end > end) merged.end = deletes[next - 1]!.end;
+  }
+  deletes.splice(first, next - first, merged);
+}
+
+function isDeleted({ deletes }: Writes, key: ByteString): boolean {
+  const range = deletes[firstEndingAfter(deletes, key)];
+  return range !== undefined && range.start <= key;
+}
+
+function firstEndingAfter(ranges: readonly DeletedRange[], key: string): number {
+  let low = 0;
+  let high = ranges.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (ranges[middle]!.end <= key) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

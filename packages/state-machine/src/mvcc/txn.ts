@@ -1,8 +1,8 @@
 import type { RequestOpView, ResponseOpInit, TxnRequestView } from "@conclave/wire";
 import type { Refusal } from "../store/refusal.ts";
 import { compareHolds } from "./compare.ts";
-import { evaluateRange } from "./range.ts";
 import { rangeOf } from "./request-keys.ts";
+import type { ResponseReader } from "./response-reader.ts";
 import type { MvccStore } from "./store.ts";
 import { checkIgnored, checkLease, deleteRange, type LeaseLookup, putPair } from "./write.ts";
 
@@ -39,13 +39,13 @@ export class TxnEvaluation {
 
   /**
    * Requires: {@link check} refuses nothing; and, unless the branches only read, a write is under way.
-   * @param wantsAnswer false on members where nobody waits: reads are left out then
+   * @param reader null on members where no client waits for the response: nothing is read then
    */
-  run(wantsAnswer: boolean): ResponseOpInit[] {
+  run(reader: ResponseReader | null): ResponseOpInit[] {
     return this.#branch.map((operation, at) => {
-      if (operation.requestTxn === null) return operate(this.#store, operation, wantsAnswer);
+      if (operation.requestTxn === null) return operate(this.#store, operation, reader);
       const nested = this.#nested[at]!;
-      const responses = nested.run(wantsAnswer);
+      const responses = nested.run(reader);
       return { responseTxn: { header: {}, succeeded: nested.succeeded, responses } };
     });
   }
@@ -81,17 +81,30 @@ function checkRange(store: MvccStore, { requestRange }: RequestOpView): Refusal 
   return revision < store.compactRevision ? "compacted" : null;
 }
 
-function operate(store: MvccStore, operation: RequestOpView, wantsAnswer: boolean): ResponseOpInit {
+function operate(
+  store: MvccStore,
+  operation: RequestOpView,
+  reader: ResponseReader | null,
+): ResponseOpInit {
   const { requestRange, requestPut, requestDeleteRange } = operation;
+  if (reader === null) {
+    if (requestPut !== null) putPair(store, requestPut);
+    else if (requestDeleteRange !== null) deleteRange(store, requestDeleteRange);
+    return {};
+  }
   if (requestPut !== null) {
-    const prevKv = putPair(store, requestPut);
-    return { responsePut: { header: { revision: store.readRevision }, prevKv } };
+    const prevKv = reader.beforePut(requestPut);
+    putPair(store, requestPut);
+    return reader.complete({ responsePut: { header: { revision: store.readRevision }, prevKv } });
   }
   if (requestDeleteRange !== null) {
-    const { deleted, prevKvs } = deleteRange(store, requestDeleteRange);
-    return { responseDeleteRange: { header: { revision: store.readRevision }, deleted, prevKvs } };
+    const prevKvs = reader.beforeDelete(requestDeleteRange);
+    const deleted = deleteRange(store, requestDeleteRange);
+    const header = { revision: store.readRevision };
+    return reader.complete({ responseDeleteRange: { header, deleted, prevKvs } });
   }
-  if (requestRange === null || !wantsAnswer) return {};
-  const { kvs, more, count } = evaluateRange(store, requestRange, rangeOf(requestRange));
-  return { responseRange: { header: { revision: store.readRevision }, kvs, more, count } };
+  if (requestRange === null) return {};
+  const { kvs, more, count } = reader.range(requestRange, rangeOf(requestRange));
+  const header = { revision: store.readRevision };
+  return reader.complete({ responseRange: { header, kvs, more, count } });
 }

@@ -12,7 +12,6 @@ export interface LeaseLookup {
   has(id: bigint): boolean;
 }
 
-const NO_PAIRS: readonly Uint8Array[] = [];
 const view = new KeyValueView();
 
 /** Refuses a put with a lease that does not exist. */
@@ -27,43 +26,29 @@ export function checkIgnored(store: MvccStore, request: PutRequestView): Refusal
   return exists ? null : "keyNotFound";
 }
 
-/**
- * Puts within a write. Requires: {@link checkLease} and {@link checkIgnored} refused nothing before the write began.
- * @returns the pair before, if the request asks for it and there was one
- */
-export function putPair(store: MvccStore, request: PutRequestView): Uint8Array | null {
+/** Puts within a write. Requires: {@link checkLease} and {@link checkIgnored} refused nothing before the write began. */
+export function putPair(store: MvccStore, request: PutRequestView): void {
   const key = keyOf(request);
-  const needsPair = request.ignoreValue || request.ignoreLease || request.prevKv;
-  const slot = needsPair ? store.index.liveAt(key, store.readRevision) : NO_SLOT;
-  const before = slot === NO_SLOT ? null : store.pairAt(slot);
+  const needsSlot = request.ignoreValue || request.ignoreLease;
+  const slot = needsSlot ? store.index.liveAt(key, store.readRevision) : NO_SLOT;
   let lease = request.lease;
-  if (request.ignoreLease) lease = before === null ? 0n : store.leases.leaseOf(key);
+  if (request.ignoreLease) lease = slot === NO_SLOT ? 0n : store.leases.leaseOf(key);
   if (request.ignoreValue) {
     // An earlier operation of the same transaction may have deleted the key whose value is to stay: then it is empty.
-    const value = before === null ? EMPTY_BYTES : view.read(before).value();
+    const value = slot === NO_SLOT ? EMPTY_BYTES : view.read(store.pairAt(slot)).value();
     store.put(key, value, 0, value.length, lease);
   } else store.put(key, request.source, request.valueStart, request.valueEnd, lease);
-  return request.prevKv ? before : null;
 }
 
-interface DeleteRangeAnswer {
-  readonly deleted: number;
-  readonly prevKvs: readonly Uint8Array[];
-}
-
-/** Deletes within a write, in key order. */
-export function deleteRange(store: MvccStore, request: DeleteRangeRequestView): DeleteRangeAnswer {
+/** Deletes within a write, in key order. @returns the number of keys deleted */
+export function deleteRange(store: MvccStore, request: DeleteRangeRequestView): number {
   const range = rangeOf(request);
-  if (range.isSingle && !request.prevKv) {
-    return { deleted: store.delete(range.key) ? 1 : 0, prevKvs: NO_PAIRS };
-  }
+  if (range.isSingle) return store.delete(range.key) ? 1 : 0;
   const keys: ByteString[] = [];
-  const prevKvs: Uint8Array[] = [];
-  visitRange(store, range, store.readRevision, (key, slot) => {
+  visitRange(store, range, store.readRevision, (key) => {
     keys.push(key);
-    if (request.prevKv) prevKvs.push(store.pairAt(slot));
     return true;
   });
   for (const key of keys) store.delete(key);
-  return { deleted: keys.length, prevKvs };
+  return keys.length;
 }

@@ -105,7 +105,7 @@ export class HistoryReader {
   }
 
   #readRecent(watcher: Watcher, workMax: number): CatchUpBatch {
-    const events = new EventBatch();
+    const events = new EventBatch(this.#mvcc);
     let throughRevision = this.#mvcc.revision;
     let lastRevision = 0;
     this.#recent.visitFrom(watcher.cursor, (changed, main, slot) => {
@@ -133,8 +133,8 @@ export class HistoryReader {
     if (!watcher.wants(isDelete)) return;
     const main = revisions.main(slot);
     const wantsPrev = watcher.wantsPrevKv && revisions.create(slot) !== main;
-    const prevPair = wantsPrev ? this.#mvcc.pairBeforeSlot(slot, main) : null;
-    events.add(this.#mvcc.pairAt(slot), isDelete, prevPair);
+    const prevSlot = wantsPrev ? this.#mvcc.slotBefore(slot, main) : NO_SLOT;
+    events.add(this.#mvcc.pairAt(slot), isDelete, prevSlot);
   }
 
   #readPlanned(watcher: Watcher, workMax: number): CatchUpBatch | null {
@@ -203,7 +203,7 @@ export class HistoryReader {
     lastRevision: number,
   ): { batch: CatchUpBatch; taken: number } {
     const { revisions } = this.#mvcc.index;
-    const events = new EventBatch();
+    const events = new EventBatch(this.#mvcc);
     let throughRevision = lastRevision;
     let revision = 0;
     let at = start;

@@ -1,6 +1,8 @@
 import { assert } from "@conclave/base";
 import { WatchResponse } from "@conclave/wire";
 import { HeaderEncoder, type HeaderFacts } from "../header-encoder.ts";
+import { NO_SLOT } from "../mvcc/revision.ts";
+import type { MvccStore } from "../mvcc/store.ts";
 import { varintSize, writeVarint, writeVarint64 } from "../protobuf.ts";
 
 /** Tags of mvccpb.Event. */
@@ -33,32 +35,44 @@ export interface WatchNotice {
 /** What a response takes beside its events at most: a header of 44 bytes, an id, a mark. Bytes. */
 const HEAD_BYTES_MAX = 64;
 
-/** Events that go into one response. They are encoded once, however many watchers are sent them: pairs are never changed. */
+/**
+ * The events of one response. They are encoded once, however many watchers receive them. Previous pairs are read only by
+ * {@link bytes}, so the size is known before they are loaded; call it in the turn in which the events were added.
+ */
 export class EventBatch {
+  readonly #mvcc: MvccStore;
   readonly #pairs: Uint8Array[] = [];
   /** Of each event, without its tag and length. Negative: it is a delete. */
   readonly #sizes: number[] = [];
   /** Null while no event of the batch brings the pair before. */
-  #prevPairs: (Uint8Array | null)[] | null = null;
+  #prevSlots: number[] | null = null;
   #encoded: Uint8Array | null = null;
   /** As the fields of a response. */
   sizeBytes = 0;
+
+  constructor(mvcc: MvccStore) {
+    this.#mvcc = mvcc;
+  }
+
+  get isEncoded(): boolean {
+    return this.#encoded !== null;
+  }
 
   get count(): number {
     return this.#pairs.length;
   }
 
   /** Requires: {@link bytes} was not asked for yet. */
-  add(pair: Uint8Array, isDelete: boolean, prevPair: Uint8Array | null): void {
+  add(pair: Uint8Array, isDelete: boolean, prevSlot: number): void {
     let size = fieldSize(pair.length);
     if (isDelete) size += 2;
-    if (prevPair !== null) {
-      size += fieldSize(prevPair.length);
-      this.#prevPairs ??= this.#pairs.map(() => null);
+    if (prevSlot !== NO_SLOT) {
+      size += fieldSize(this.#mvcc.pairBytesAt(prevSlot));
+      this.#prevSlots ??= this.#pairs.map(() => NO_SLOT);
     }
     this.#pairs.push(pair);
     this.#sizes.push(isDelete ? -size : size);
-    this.#prevPairs?.push(prevPair);
+    this.#prevSlots?.push(prevSlot);
     this.sizeBytes += fieldSize(size);
   }
 
@@ -102,8 +116,9 @@ export class EventBatch {
       at += 2;
     }
     at = writeBytes(target, at, TAG_KV, this.#pairs[event]!);
-    const prevPair = this.#prevPairs?.[event] ?? null;
-    return prevPair === null ? at : writeBytes(target, at, TAG_PREV_KV, prevPair);
+    const prevSlot = this.#prevSlots?.[event] ?? NO_SLOT;
+    if (prevSlot === NO_SLOT) return at;
+    return writeBytes(target, at, TAG_PREV_KV, this.#mvcc.pairAt(prevSlot));
   }
 }
 

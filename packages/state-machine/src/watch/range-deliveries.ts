@@ -1,3 +1,4 @@
+import { NO_SLOT } from "../mvcc/revision.ts";
 import type { Change, MvccStore } from "../mvcc/store.ts";
 import { EventBatch } from "./event-codec.ts";
 import { EVENT_FORMS, type Watcher } from "./watch-stream.ts";
@@ -36,11 +37,12 @@ export class RangeDeliveries {
   }
 
   #collect(watcher: Watcher, from: number): EventBatch | null {
-    const batch = new EventBatch();
+    const batch = new EventBatch(this.#mvcc);
     for (const change of this.#changes) {
       if (change.revision < from || !watcher.wants(change.isDelete)) continue;
-      const prevPair = watcher.wantsPrevKv ? this.#mvcc.pairBefore(change) : null;
-      batch.add(change.pair, change.isDelete, prevPair);
+      const wantsPrev = watcher.wantsPrevKv && !change.isCreate;
+      const prevSlot = wantsPrev ? this.#mvcc.slotBefore(change.slot, change.revision) : NO_SLOT;
+      batch.add(change.pair, change.isDelete, prevSlot);
     }
     return batch.count > 0 ? batch : null;
   }

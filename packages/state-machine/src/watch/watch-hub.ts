@@ -1,6 +1,7 @@
 import { assert } from "@conclave/base";
 import type { HeaderFacts } from "../header-encoder.ts";
 import type { Change, MvccStore } from "../mvcc/store.ts";
+import type { TurnBudget } from "../turn-budget.ts";
 import { HistoryReader } from "./catch-up.ts";
 import { type EventBatch, WatchResponseEncoder } from "./event-codec.ts";
 import { eventBytesOf, HeldChanges } from "./held-changes.ts";
@@ -21,6 +22,14 @@ const RESPONSE_BYTES_MAX = 15 * 1024;
 export const CROWD_WATCHERS_MIN = 128;
 /** Lagging watchers whose looked-up history is kept at a time; others look theirs up again. Count. */
 const PLANS_MAX = 64;
+/** A response up to this size is sent even when the budget of the turn is used up. Bytes. */
+const SMALL_RESPONSE_BYTES = 16 * 1024;
+/** Pairs of a change and a watched range that are collected at once. Beyond it, all watchers catch up in steps. Count. */
+const MATCHES_MAX = 1_000_000;
+/** Bytes of events that count as one unit of catch-up work. */
+const BYTES_PER_WORK = 1024;
+/** Converting events to JSON takes about this many times their size in memory. */
+const CONVERSION_FACTOR = 4;
 
 export interface WatchHubOptions {
   /** What the member knows for the headers of responses. Default: zeros. */
@@ -31,6 +40,10 @@ export interface WatchHubOptions {
   readonly onCrowdServed?: (watchers: number) => boolean;
   /** Default {@link FRAGMENT_BYTES_MAX}. */
   readonly fragmentBytesMax?: number;
+  /** Bytes of events that are encoded in one turn. Watchers whose events do not fit catch up later. Default: no limit. */
+  readonly budget?: TurnBudget;
+  /** A watcher whose events of one revision are larger is cancelled. Bytes. Default: no limit. */
+  readonly responseBytesMax?: number;
 }
 
 const NO_HEADER: HeaderFacts = { clusterId: 0n, memberId: 0n, raftTerm: 0 };
@@ -56,10 +69,14 @@ export class WatchHub implements WatchRegistry {
   readonly #onCatchUpNeeded: () => void;
   readonly #onCrowdServed: (watchers: number) => boolean;
   readonly #fragmentBytesMax: number;
+  readonly #responseBytesMax: number;
+  readonly #budget: TurnBudget | null;
   /** Published and not yet sent: the first watcher of each range with changes in it, and those changes. */
   readonly #touched = new Map<Watcher, Change[]>();
   /** About how many bytes those changes are. */
   #pendingBytes = 0;
+  /** Their number, summed over the ranges. */
+  #matches = 0;
   /** Older than what is published. */
   readonly #held: HeldChanges;
   #isHolding = false;
@@ -79,6 +96,8 @@ export class WatchHub implements WatchRegistry {
     this.#onCatchUpNeeded = options.onCatchUpNeeded ?? (() => {});
     this.#onCrowdServed = options.onCrowdServed ?? (() => false);
     this.#fragmentBytesMax = options.fragmentBytesMax ?? FRAGMENT_BYTES_MAX;
+    this.#responseBytesMax = options.responseBytesMax ?? Number.POSITIVE_INFINITY;
+    this.#budget = options.budget ?? null;
   }
 
   get revision(): number {
@@ -129,13 +148,36 @@ export class WatchHub implements WatchRegistry {
     if (isFull) this.sendPublished();
     for (const change of changes) {
       this.#recent.add(change);
+      if (this.#matches > MATCHES_MAX) continue;
       this.#index.visit(change.key, (first) => {
+        this.#matches += 1;
         const touching = this.#touched.get(first);
         if (touching === undefined) this.#touched.set(first, [change]);
         else touching.push(change);
       });
     }
-    if (this.#touched.size > 0) this.#pendingBytes += bytes;
+    if (this.#matches > MATCHES_MAX) this.#postpone(changes[0]!.revision);
+    else if (this.#touched.size > 0) this.#pendingBytes += bytes;
+  }
+
+  /** Sends what precedes `revision`, and lets every watcher catch up from there. */
+  #postpone(revision: number): void {
+    for (const [first, touching] of this.#touched) {
+      while (touching.at(-1)?.revision === revision) touching.pop();
+      if (touching.length === 0) this.#touched.delete(first);
+    }
+    this.flush();
+    this.#matches = 0;
+    this.#pendingBytes = 0;
+    this.#allFallBehind(revision);
+  }
+
+  #allFallBehind(cursor: number): void {
+    for (const stream of this.#streams) {
+      for (const watcher of stream.watchers()) {
+        if (!watcher.isLagging) this.#fallBehind(watcher, Math.max(watcher.startRevision, cursor));
+      }
+    }
   }
 
   /** Who was cut off may come back in a moment; when nobody has watched for long, nothing is kept. */
@@ -156,6 +198,7 @@ export class WatchHub implements WatchRegistry {
       if (!this.#maybeHold(first, touching)) this.#deliver(first, touching);
     }
     this.#touched.clear();
+    this.#matches = 0;
     this.#pendingBytes = 0;
   }
 
@@ -235,14 +278,8 @@ export class WatchHub implements WatchRegistry {
   beforeReset(): void {
     this.flush();
     const { revision } = this;
-    for (const stream of this.#streams) {
-      for (const watcher of stream.watchers()) {
-        watcher.plan = null;
-        if (!watcher.isLagging) {
-          this.#fallBehind(watcher, Math.max(watcher.startRevision, revision + 1));
-        }
-      }
-    }
+    this.#allFallBehind(revision + 1);
+    for (const watcher of this.#planned) watcher.plan = null;
     this.#planned.clear();
     this.#revisionBeforeReset = revision;
   }
@@ -286,12 +323,26 @@ export class WatchHub implements WatchRegistry {
       if (watcher.isLagging || stream.isClosed) continue;
       const events = deliveries.eventsFor(watcher);
       if (events === null) continue;
-      if (stream.isWritable || hadRoom?.has(stream)) {
+      if ((stream.isWritable || hadRoom?.has(stream)) && this.#maybeAfford(stream, events)) {
         hadRoom?.add(stream);
         this.#send(watcher, deliveries.lastRevision, events);
       } else this.#fallBehind(watcher, deliveries.firstRevisionFor(watcher));
     }
     if (watchers >= CROWD_WATCHERS_MIN) this.#isHolding = this.#onCrowdServed(watchers);
+  }
+
+  /** Charges the encoding of events to the budget. @returns false if they have to wait for a later turn */
+  #maybeAfford(stream: WatcherStream, events: EventBatch): boolean {
+    const { sizeBytes } = events;
+    if (sizeBytes <= SMALL_RESPONSE_BYTES || isFree(stream, events)) return true;
+    if (sizeBytes > Math.min(this.#bytesMaxFor(stream), this.#budget?.left ?? sizeBytes))
+      return false;
+    this.#budget?.spend(sizeBytes);
+    return true;
+  }
+
+  #bytesMaxFor({ convertsMessages }: WatcherStream): number {
+    return this.#responseBytesMax / (convertsMessages ? CONVERSION_FACTOR : 1);
   }
 
   /** Everything goes out at once: fragments do not wait for each other, however full the stream gets. */
@@ -349,7 +400,8 @@ export class WatchHub implements WatchRegistry {
 
   /**
    * Sends the next piece of what a watcher missed and moves its cursor. The header's revision is the last one of which
-   * everything was sent: a client may resume after it. @returns false if the lookup is still under way
+   * everything was sent: a client may resume after it. @returns false if the lookup is still under way, or
+   * the watcher was cancelled
    */
   #sendHistory(watcher: Watcher, workMax: number): boolean {
     const batch = this.#history.read(watcher, workMax);
@@ -357,6 +409,15 @@ export class WatchHub implements WatchRegistry {
     if (batch === null) return false;
     const { events, throughRevision } = batch;
     assert(throughRevision >= watcher.cursor, "catching up makes progress");
+    if (!isFree(watcher.stream, events))
+      this.#history.work += Math.floor(events.sizeBytes / BYTES_PER_WORK);
+    const bytesMax = this.#bytesMaxFor(watcher.stream);
+    if (events.sizeBytes > bytesMax) {
+      const reason = tooLargeReason(events.sizeBytes, bytesMax);
+      watcher.stream.cancelWithReason(watcher, reason);
+      watcher.stream.onCaughtUp();
+      return false;
+    }
     watcher.cursor = throughRevision + 1;
     if (events.count === 0) return true;
     this.#send(watcher, throughRevision, events);
@@ -374,6 +435,17 @@ export class WatchHub implements WatchRegistry {
     oldest!.plan = null;
     this.#planned.delete(oldest!);
   }
+}
+
+/** Whether sending the events takes no further memory. */
+function isFree(stream: WatcherStream, events: EventBatch): boolean {
+  return events.isEncoded && !stream.convertsMessages;
+}
+
+function tooLargeReason(bytes: number, bytesMax: number): string {
+  const sizes = `(${bytes} vs. ${bytesMax})`;
+  // The SDK, like etcd, prints the code in the words of grpc-go.
+  return `rpc error: code = InvalidArgument desc = etcdserver: the events of one revision are larger than --max-buffer-bytes allows ${sizes}; watch without prev_kv, or read the keys again`;
 }
 
 function isCrowd(first: Watcher): boolean {

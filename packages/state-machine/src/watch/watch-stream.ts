@@ -14,6 +14,8 @@ export interface WatcherStream {
   /** False while the stream's buffer is full: its watchers fall behind instead of being sent more. */
   readonly isWritable: boolean;
   readonly isClosed: boolean;
+  /** See {@link WatchSink}. */
+  readonly convertsMessages: boolean;
   /** Watchers that have something to catch up with, first come first served. The hub's. */
   readonly lagging: Set<Watcher>;
   /** Whether the hub has the stream in its queue. The hub's. */
@@ -24,6 +26,8 @@ export interface WatcherStream {
   notifyProgress(): void;
   /** A watcher was overtaken by compaction: ends it. */
   cancelCompacted(watcher: Watcher, compactRevision: number): void;
+  /** Ends a watcher and tells the client why. */
+  cancelWithReason(watcher: Watcher, cancelReason: string): void;
   /** A watcher is in step again. */
   onCaughtUp(): void;
 }
@@ -147,6 +151,8 @@ export class Watcher implements KeyRange {
 
 /** Where a stream's responses go. */
 export interface WatchSink {
+  /** True if it makes its own copy of events that other watchers share, for example as JSON. */
+  readonly convertsMessages?: boolean | undefined;
   /**
    * Takes one encoded WatchResponse, always: its events, of which there may be none, are the end of it, and the same bytes for many
    * watchers. Nobody may change them; a head before events is the hub's again when this returns. @returns false if its buffer is
@@ -199,6 +205,10 @@ export class WatchStream implements WatcherStream {
     return this.#isWritable;
   }
 
+  get convertsMessages(): boolean {
+    return this.#sink.convertsMessages === true;
+  }
+
   get isClosed(): boolean {
     return this.#isClosed;
   }
@@ -239,14 +249,17 @@ export class WatchStream implements WatcherStream {
 
   /** Ends the watches for whose keys `reasonOf` has a reason. */
   endForbidden(reasonOf: (range: KeyRange) => string | null): void {
-    const { revision } = this.#hub;
     for (const watcher of [...this.#watchers.values()]) {
       const cancelReason = reasonOf(watcher);
-      if (cancelReason === null) continue;
-      this.#remove(watcher);
-      this.#notify({ watchId: watcher.id, revision, canceled: true, cancelReason });
+      if (cancelReason !== null) this.cancelWithReason(watcher, cancelReason);
     }
     this.#maybeSendProgress();
+  }
+
+  cancelWithReason(watcher: Watcher, cancelReason: string): void {
+    const { revision } = this.#hub;
+    this.#remove(watcher);
+    this.#notify({ watchId: watcher.id, revision, canceled: true, cancelReason });
   }
 
   /** Ends a watch at the client's wish. An unknown id is met with silence, as in etcd. */

@@ -32,6 +32,8 @@ export {
   type RangeRequestInit,
   RangeResponse,
   type RangeResponseInit,
+  RangeStreamResponse,
+  type RangeStreamResponseInit,
   PutRequest,
   type PutRequestInit,
   PutResponse,

@@ -573,6 +573,80 @@ export const RangeResponse: MessageCodec<RangeResponse, RangeResponseInit> = mes
   read: readRangeResponse,
 });
 
+export interface RangeStreamResponse {
+  /** The next pairs. Only the last message has header, more and count. */
+  rangeResponse: RangeResponse | null;
+}
+
+/** What encoding {@link RangeStreamResponse} accepts. */
+export interface RangeStreamResponseInit {
+  readonly rangeResponse?: Encodable<RangeResponseInit> | null | undefined;
+}
+
+export function newRangeStreamResponse(): RangeStreamResponse {
+  return { rangeResponse: null };
+}
+
+export function createRangeStreamResponse(init: RangeStreamResponseInit): RangeStreamResponse {
+  return {
+    rangeResponse: init.rangeResponse == null ? null : isEncoded(init.rangeResponse) ? RangeResponse.decode(init.rangeResponse) : createRangeResponse(init.rangeResponse),
+  };
+}
+
+export function sizeRangeStreamResponse(writer: Writer, message: RangeStreamResponseInit): number {
+  let size = 0;
+  const rangeResponse = message.rangeResponse;
+  if (rangeResponse != null) {
+    if (isEncoded(rangeResponse)) {
+      size += 1 + sizeOfLengthDelimited(rangeResponse.length);
+    } else {
+      const slot = writer.openSize();
+      size += 1 + writer.closeSize(slot, sizeRangeResponse(writer, rangeResponse));
+    }
+  }
+  return size;
+}
+
+export function writeRangeStreamResponse(writer: Writer, message: RangeStreamResponseInit): void {
+  const rangeResponse = message.rangeResponse;
+  if (rangeResponse != null) {
+    writer.byte(10);
+    if (isEncoded(rangeResponse)) {
+      writer.lengthDelimited(rangeResponse);
+    } else {
+      writer.nextSize();
+      writeRangeResponse(writer, rangeResponse);
+    }
+  }
+}
+
+const FIELDS_OF_RANGE_STREAM_RESPONSE: ReadonlySet<number> = new Set([1]);
+
+export function readRangeStreamResponse(reader: Reader, message: RangeStreamResponse = newRangeStreamResponse()): RangeStreamResponse {
+  while (reader.position < reader.end) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 10: {
+        const outerEnd = reader.enter();
+        message.rangeResponse = readRangeResponse(reader, message.rangeResponse ?? newRangeResponse());
+        reader.leave(outerEnd);
+        break;
+      }
+      default:
+        reader.skip(tag, FIELDS_OF_RANGE_STREAM_RESPONSE);
+    }
+  }
+  return message;
+}
+
+export const RangeStreamResponse: MessageCodec<RangeStreamResponse, RangeStreamResponseInit> = messageCodec({
+  typeName: "etcdserverpb.RangeStreamResponse",
+  create: createRangeStreamResponse,
+  size: sizeRangeStreamResponse,
+  write: writeRangeStreamResponse,
+  read: readRangeStreamResponse,
+});
+
 export interface PutRequest {
   key: Uint8Array;
   value: Uint8Array;
@@ -1172,7 +1246,7 @@ export interface ResponseOp {
 
 /** What encoding {@link ResponseOp} accepts. */
 export interface ResponseOpInit {
-  readonly responseRange?: RangeResponseInit | null | undefined;
+  readonly responseRange?: Encodable<RangeResponseInit> | null | undefined;
   readonly responsePut?: PutResponseInit | null | undefined;
   readonly responseDeleteRange?: DeleteRangeResponseInit | null | undefined;
   readonly responseTxn?: TxnResponseInit | null | undefined;
@@ -1184,7 +1258,7 @@ export function newResponseOp(): ResponseOp {
 
 export function createResponseOp(init: ResponseOpInit): ResponseOp {
   return {
-    responseRange: init.responseRange == null ? null : createRangeResponse(init.responseRange),
+    responseRange: init.responseRange == null ? null : isEncoded(init.responseRange) ? RangeResponse.decode(init.responseRange) : createRangeResponse(init.responseRange),
     responsePut: init.responsePut == null ? null : createPutResponse(init.responsePut),
     responseDeleteRange: init.responseDeleteRange == null ? null : createDeleteRangeResponse(init.responseDeleteRange),
     responseTxn: init.responseTxn == null ? null : createTxnResponse(init.responseTxn),
@@ -1196,8 +1270,12 @@ export function sizeResponseOp(writer: Writer, message: ResponseOpInit): number 
   let size = 0;
   const responseRange = message.responseRange;
   if (responseRange != null) {
-    const slot = writer.openSize();
-    size += 1 + writer.closeSize(slot, sizeRangeResponse(writer, responseRange));
+    if (isEncoded(responseRange)) {
+      size += 1 + sizeOfLengthDelimited(responseRange.length);
+    } else {
+      const slot = writer.openSize();
+      size += 1 + writer.closeSize(slot, sizeRangeResponse(writer, responseRange));
+    }
   }
   const responsePut = message.responsePut;
   if (responsePut != null) {
@@ -1221,8 +1299,12 @@ export function writeResponseOp(writer: Writer, message: ResponseOpInit): void {
   const responseRange = message.responseRange;
   if (responseRange != null) {
     writer.byte(10);
-    writer.nextSize();
-    writeRangeResponse(writer, responseRange);
+    if (isEncoded(responseRange)) {
+      writer.lengthDelimited(responseRange);
+    } else {
+      writer.nextSize();
+      writeRangeResponse(writer, responseRange);
+    }
   }
   const responsePut = message.responsePut;
   if (responsePut != null) {
@@ -8584,6 +8666,14 @@ export const KV = {
     response: RangeResponse,
     requestStream: false,
     responseStream: false,
+  },
+  /** The result of Range, in several messages. Since etcd 3.7. */
+  RangeStream: {
+    path: "/etcdserverpb.KV/RangeStream",
+    request: RangeRequest,
+    response: RangeStreamResponse,
+    requestStream: false,
+    responseStream: true,
   },
   Put: {
     path: "/etcdserverpb.KV/Put",

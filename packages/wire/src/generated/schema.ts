@@ -98,6 +98,12 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
       {"name":"count","number":4,"kind":"int64","comment":"Keys in the range, whatever limit and revision filters say."},
     ],
   },
+  RangeStreamResponse: {
+    fullName: "etcdserverpb.RangeStreamResponse",
+    fields: [
+      {"name":"range_response","number":1,"kind":"message","type":"RangeResponse","comment":"The next pairs. Only the last message has header, more and count."},
+    ],
+  },
   PutRequest: {
     fullName: "etcdserverpb.PutRequest",
     fields: [

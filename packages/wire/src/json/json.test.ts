@@ -9,7 +9,7 @@ import {
   randomMessage,
 } from "../../testing/random-message.ts";
 import { messageSchemas } from "../generated/schema.ts";
-import { KeyValue, PutRequest, RangeResponse, TxnRequest } from "../index.ts";
+import { KeyValue, PutRequest, RangeResponse, TxnRequest, TxnResponse } from "../index.ts";
 import {
   bytesOfJson,
   JsonError,
@@ -61,6 +61,29 @@ test("a message that comes in pieces gives the same text, wherever they are cut"
       text += json.push(bytes.subarray(at, at + size));
     expect(text + json.end()).toBe(jsonOfBytes(jsonType("RangeResponse"), bytes));
   }
+});
+
+test("random messages give the same JSON in pieces of any size", () => {
+  const root = reflection();
+  const prng = seededPrng(testSeed());
+  for (let round = 0; round < 300; round += 1) {
+    const name = round % 2 === 0 ? "TxnResponse" : "WatchResponse";
+    const type: Type = root.lookupType(`etcdserverpb.${name}`);
+    const bytes = encodeByReflection(type, randomMessage(type, prng, 5));
+    const json = new PiecewiseJson(jsonType(name));
+    const size = 1 + nextBelow(prng, 40);
+    let text = json.push(new Uint8Array(0));
+    for (let at = 0; at < bytes.length; at += size)
+      text += json.push(bytes.subarray(at, at + size));
+    expect(text + json.end()).toBe(jsonOfBytes(jsonType(name), bytes));
+  }
+});
+
+test("the pairs of a range inside a transaction are converted as they arrive", () => {
+  const kvs = Array.from({ length: 100 }, () => ({ value: Buffer.alloc(1_000) }));
+  const bytes = TxnResponse.encode({ responses: [{ responseRange: { kvs } }] });
+  const json = new PiecewiseJson(jsonType("TxnResponse"));
+  expect(json.push(bytes.subarray(0, 50_000)).length).toBeGreaterThan(50_000);
 });
 
 describe("in", () => {

@@ -10,36 +10,78 @@ export function jsonOfBytes(type: JsonType, bytes: Uint8Array): string {
   return objectText(type, new Reader(bytes));
 }
 
-/** The same for a message that comes in pieces, such as a range over very many keys: no more than a field is held. */
+/** A message whose closing brace is still to come. */
+interface OpenMessage {
+  readonly type: JsonType;
+  bytesLeft: number;
+  /** The repeated field whose list is open. */
+  listed: JsonField | null;
+  isEmpty: boolean;
+}
+
+/** The same for a message that comes in pieces, such as a range over very many keys. At most one incomplete scalar is held. */
 export class PiecewiseJson {
-  readonly #type: JsonType;
+  /** The outermost first. */
+  readonly #open: OpenMessage[];
   #rest: Buffer = Buffer.alloc(0);
-  #listed: JsonField | null = null;
-  /** Up to here. */
-  #text: "nothing" | "brace" | "fields" = "nothing";
+  #opening = "{";
 
   constructor(type: JsonType) {
-    this.#type = type;
+    this.#open = [{ type, bytesLeft: Number.POSITIVE_INFINITY, listed: null, isEmpty: true }];
   }
 
   /** @returns the JSON of the fields that are whole now */
   push(piece: Uint8Array): string {
-    const bytes = Buffer.concat([this.#rest, piece]);
-    const end = endOfWholeFields(bytes);
-    this.#rest = bytes.subarray(end);
-    const reader = new Reader(bytes.subarray(0, end));
-    const [text, listed] = fieldsText(this.#type, reader, this.#listed, this.#text !== "fields");
-    this.#listed = listed;
-    const opening = this.#text === "nothing" ? "{" : "";
-    if (text !== "") this.#text = "fields";
-    else if (this.#text === "nothing") this.#text = "brace";
-    return opening + text;
+    let bytes: Buffer = Buffer.concat([this.#rest, piece]);
+    let text = this.#opening;
+    this.#opening = "";
+    for (;;) {
+      const message = this.#open.at(-1)!;
+      const end = endOfWholeFields(bytes.subarray(0, message.bytesLeft));
+      const reader = new Reader(bytes.subarray(0, end));
+      const [fields, listed] = fieldsText(message.type, reader, message.listed, message.isEmpty);
+      text += fields;
+      message.listed = listed;
+      message.isEmpty &&= fields === "";
+      message.bytesLeft -= end;
+      bytes = bytes.subarray(end);
+      if (message.bytesLeft === 0) {
+        text += closingOf(this.#open.pop()!);
+        continue;
+      }
+      const tagEnd = endOfVarint(bytes, 0);
+      const start = endOfVarint(bytes, tagEnd);
+      if (start > bytes.length) break;
+      const field = message.type.fieldsByNumber[lengthAt(bytes, 0, tagEnd) >>> 3];
+      if (field?.kind !== "message") break;
+      const length = lengthAt(bytes, tagEnd, start);
+      text += `${leadOf(field, message.listed, message.isEmpty)}{`;
+      message.listed = field.repeated ? field : null;
+      message.isEmpty = false;
+      message.bytesLeft -= start + length;
+      bytes = bytes.subarray(start);
+      this.#open.push({ type: field.message!, bytesLeft: length, listed: null, isEmpty: true });
+    }
+    // A copy, so that the piece can be freed.
+    this.#rest = Buffer.from(bytes);
+    return text;
   }
 
   /** @returns what closes it */
   end(): string {
-    return this.#listed === null ? "}" : "]}";
+    return closingOf(this.#open[0]!);
   }
+}
+
+function closingOf({ listed }: OpenMessage): string {
+  return listed === null ? "}" : "]}";
+}
+
+/** What precedes a value of `field`, given the repeated field whose list is open. */
+function leadOf(field: JsonField, listed: JsonField | null, isFirst: boolean): string {
+  if (field === listed) return ",";
+  if (listed !== null) return `],${field.label}`;
+  return isFirst ? field.label : `,${field.label}`;
 }
 
 function objectText(type: JsonType, reader: Reader): string {
@@ -60,7 +102,6 @@ function fieldsText(
 ): readonly [text: string, listed: JsonField | null] {
   let text = "";
   let listed = before;
-  let comma = isFirst ? "" : ",";
   while (reader.position < reader.end) {
     const tag = reader.tag();
     const field = type.fieldsByNumber[tag >>> 3];
@@ -71,13 +112,7 @@ function fieldsText(
     const isPacked = field.repeated && (tag & 7) === 2 && field.wireType === 0;
     if (!isPacked && (tag & 7) !== field.wireType) reader.skip(tag, type.fieldNumbers); // throws
     const value = isPacked ? packedText(field, reader) : valueText(field, reader);
-    if (field === listed) {
-      text += `,${value}`;
-      continue;
-    }
-    if (listed !== null) text += "]";
-    text += comma + field.label + value;
-    comma = ",";
+    text += leadOf(field, listed, isFirst && text === "") + value;
     listed = field.repeated ? field : null;
   }
   return [text, listed];

@@ -4,29 +4,38 @@ import {
   AuthChange,
   CommandBatch,
   CommandKind,
+  type CommandResult,
   encodeAuthChange,
+  HeaderEncoder,
   MemoryStateStore,
-  RangeReading,
   StateMachine,
+  TurnBudget,
 } from "@conclave/state-machine";
 import {
   AuthUserAddRequest,
   AuthUserGrantRoleRequest,
   CompactionRequest,
+  DeleteRangeRequest,
+  DeleteRangeResponse,
+  KV,
   PutRequest,
   RangeRequest,
   type RangeRequestInit,
   RangeResponse,
+  SortTarget,
 } from "@conclave/wire";
+import { tooManyRequests } from "@conclave/wire/etcd-errors";
 import { expect, test } from "vitest";
 import type { MemberState } from "../member/state.ts";
-import { LongRange } from "./long-range.ts";
+import { KvReads } from "./kv-reads.ts";
+import { LongResponse } from "./long-response.ts";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
 /** A client that takes a piece each time that it reads. */
 class SlowCall {
   readonly user = "";
+  readonly path = KV.Range.path;
   hasRoom = true;
   cancelled = false;
   onDrain: (() => void) | null = null;
@@ -56,15 +65,24 @@ class SlowCall {
   }
 }
 
-function fixture(keys: number, valueBytes: number) {
+const LIMITS = { responseBytesMax: 2 ** 31 - 1, bufferBytesMax: 2 ** 27, requestKeysMax: 1_000 };
+
+function fixture(keys: number, valueBytes: number, limits = LIMITS) {
   const store = new MemoryStateStore();
-  const machine = new StateMachine({ store });
+  const machine = new StateMachine({ store, readBudget: new TurnBudget(1_000, () => {}) });
   machine.finishLoad();
-  const apply = (kind: CommandKind, body: Uint8Array): void => {
+  const apply = (
+    kind: CommandKind,
+    body: Uint8Array,
+    onResult = (_result: CommandResult): void => {},
+  ): void => {
     const batch = new CommandBatch(1 << 21, 1);
     batch.append(kind, 1, 1, body);
     const index = machine.appliedIndex + 1;
-    machine.apply({ index, term: 1, data: batch.take() }, { onResult: () => {} });
+    machine.apply(
+      { index, term: 1, data: batch.take() },
+      { onResult: (_origin, _sequence, result) => onResult(result) },
+    );
     store.seal();
   };
   const put = (at: number): void => {
@@ -73,7 +91,8 @@ function fixture(keys: number, valueBytes: number) {
   };
   for (let at = 0; at < keys; at += 1) put(at);
   const held: number[] = [];
-  const went: LongRange[] = [];
+  const went: LongResponse[] = [];
+  const submitted: LongResponse[] = [];
   const state = {
     machine,
     header: (revision: number) => ({ clusterId: 1n, memberId: 2n, revision, raftTerm: 3 }),
@@ -83,20 +102,34 @@ function fixture(keys: number, valueBytes: number) {
         return () => held.splice(held.indexOf(revision), 1);
       },
     },
-    longReads: { goOn: (read: LongRange) => went.push(read) },
+    longReads: {
+      submit: (read: LongResponse) => submitted.push(read),
+      goOn: (read: LongResponse) => went.push(read),
+    },
   } as unknown as MemberState;
   const call = new SlowCall();
   const range = (fields: RangeRequestInit = {}) => {
     const request = RangeRequest.create({ key: bytes("k"), rangeEnd: bytes("l"), ...fields });
-    const answer = (_call: UnaryCall, result: object) => {
-      call.reply(RangeResponse.encode({ header: null, ...result }));
-    };
-    return new LongRange({ call: call as unknown as UnaryCall, request, state, answer });
+    const reads = new KvReads(state, limits, new HeaderEncoder(() => state.header(0)));
+    reads.answerRange(call as unknown as UnaryCall, request);
+    return submitted.at(-1)!;
   };
-  return { machine, apply, put, call, range, held, went };
+  const deleteAll = (): LongResponse => {
+    const request = { key: bytes("k"), rangeEnd: bytes("l"), prevKv: true };
+    apply(CommandKind.DELETE_RANGE, DeleteRangeRequest.encode(request), (result) => {
+      if (result.kind !== "delete-range" || result.pending === null)
+        throw new Error("not deferred");
+      const unsent = { revision: result.revision, pending: result.pending };
+      submitted.push(
+        new LongResponse({ call: call as unknown as UnaryCall, state, limits, unsent }),
+      );
+    });
+    return submitted.at(-1)!;
+  };
+  return { machine, apply, put, call, range, deleteAll, held, went };
 }
 
-function finish(range: LongRange): void {
+function finish(range: LongResponse): void {
   for (let steps = 0; range.step(1_000) !== "done"; steps += 1) expect(steps).toBeLessThan(10_000);
 }
 
@@ -127,7 +160,7 @@ test.each([
     const wanted = [RangeResponse.encode({ header, kvs }), RangeResponse.encode({ more, count })];
     expect(answer.equals(Buffer.concat(wanted))).toBe(true);
     expect(call.pieces.length).toBeGreaterThan(2);
-    expect(read.gatheredBytes).toBeLessThan(keys * 20);
+    expect(read.gatheredBytes).toBeLessThan(2_000 + keys * 20 + valueBytes);
     expect(held).toEqual([]);
   },
 );
@@ -165,7 +198,6 @@ test("a range is refused if its user lost the right before its client had room",
 test("an answer that has not begun begins anew once its state is gone; one that has begun ends", () => {
   const { machine, call, range } = fixture(3_000, 10);
   const [early, late] = [range(), range()];
-  early.step(500);
   while (call.pieces.length === 0) late.step(1_000);
   machine.reset();
   machine.finishLoad();
@@ -189,16 +221,45 @@ test("an answer that may no longer hold up compactions ends when one passes it",
   });
 });
 
-test("an answer that no client could take is refused before it begins", () => {
-  const { machine, call, range } = fixture(3_000, 10);
-  const request = RangeRequest.create({ key: bytes("k"), rangeEnd: bytes("l") });
-  const reading = machine.readRange(request, 100);
-  if (!(reading instanceof RangeReading)) throw new Error("answered at once");
-  while (!reading.step(1_000));
-  reading.sizeBytes = 2 ** 31;
-  const read = range();
-  Object.defineProperty(machine, "readRange", { value: () => reading });
-  finish(read);
-  expect(call.status).toBe(8);
-  expect(call.text).toMatch(/^grpc: trying to send message larger than max \(21474836\d\d vs/);
+test.each([
+  { flag: "--max-response-bytes", limits: { responseBytesMax: 100_000 }, fields: {} },
+  {
+    flag: "--max-buffer-bytes",
+    limits: { bufferBytesMax: 100_000 },
+    fields: { sortTarget: SortTarget.VALUE },
+  },
+])("a range beyond $flag is refused before anything is sent", ({ flag, limits, fields }) => {
+  const { call, range, held } = fixture(300, 1_000, { ...LIMITS, ...limits });
+  finish(range(fields));
+  expect(call).toMatchObject({ status: 8, pieces: [] });
+  expect(call.text).toMatch(new RegExp(`larger than.*${flag}`));
+  expect(held).toEqual([]);
+});
+
+test("a delete sends the previous pairs from history, which compactions keep until then", () => {
+  const { machine, put, call, deleteAll, held } = fixture(300, 1_000);
+  const before = machine.revision;
+  const response = deleteAll();
+  expect(held).toEqual([before]);
+  put(1);
+  response.step(100);
+  response.beginAnew();
+  finish(response);
+  const { header, deleted, prevKvs } = DeleteRangeResponse.decode(Buffer.concat(call.pieces));
+  expect([header?.revision, deleted, prevKvs.length]).toEqual([before + 1, 300, 300]);
+  expect(prevKvs[1]).toMatchObject({ version: 1 });
+  expect(held).toEqual([]);
+});
+
+test("an error in place of a write's response says that the write was applied", () => {
+  const tooLarge = fixture(300, 1_000, { ...LIMITS, responseBytesMax: 100_000 });
+  finish(tooLarge.deleteAll());
+  expect(tooLarge.machine.keyCount).toBe(0);
+  expect(tooLarge.call.status).toBe(8);
+  expect(tooLarge.call.text).toMatch(/was applied.*larger than.*--max-response-bytes/);
+
+  const shed = fixture(300, 1_000);
+  shed.deleteAll().refuse(tooManyRequests);
+  expect(shed.call.status).toBe(14);
+  expect(shed.call.text).toMatch(/was applied.*too many requests/);
 });

@@ -1,0 +1,45 @@
+import { Status } from "@conclave/base";
+import type { EtcdError } from "@conclave/wire";
+
+/** Limits on what a request causes, as opposed to its own size. They may differ between members. */
+export interface SizeLimits {
+  /** `--max-response-bytes` */
+  readonly responseBytesMax: number;
+  /** `--max-buffer-bytes` */
+  readonly bufferBytesMax: number;
+  /** `--max-request-keys` */
+  readonly requestKeysMax: number;
+}
+
+// The SDK, in every release, takes RESOURCE_EXHAUSTED with the words "larger than" as TOO_LARGE, and does not retry it.
+
+/** Starts with the words of grpc-go. */
+export function responseTooLarge(bytes: number, bytesMax: number): EtcdError {
+  return {
+    code: Status.RESOURCE_EXHAUSTED,
+    message: `grpc: trying to send message larger than max (${bytes} vs. ${bytesMax}); the limit is --max-response-bytes: read fewer keys at a time`,
+  };
+}
+
+export function sortTooLarge(bytesMax: number): EtcdError {
+  return {
+    code: Status.RESOURCE_EXHAUSTED,
+    message: `etcdserver: the range to sort by value is larger than --max-buffer-bytes (${bytesMax}): read a smaller range, or sort in the client`,
+  };
+}
+
+// INVALID_ARGUMENT, like etcd's "too many operations in txn request", tells every client that nothing was applied.
+
+export function tooManyKeys(keysMax: number): EtcdError {
+  return {
+    code: Status.INVALID_ARGUMENT,
+    message: `etcdserver: the request deletes, compares or copies more than --max-request-keys (${keysMax}) allows: split it into smaller ranges`,
+  };
+}
+
+export function leaseFull(keysMax: number): EtcdError {
+  return {
+    code: Status.INVALID_ARGUMENT,
+    message: `etcdserver: the lease has as many keys as --max-request-keys (${keysMax}) allows: attach further keys to another lease`,
+  };
+}

@@ -1,0 +1,72 @@
+import type { ByteString } from "@conclave/base";
+import type { CommandResult, StateMachine } from "@conclave/state-machine";
+import { DeleteRangeRequest, DeleteRangeRequestView } from "@conclave/wire";
+import { expect, test } from "vitest";
+import type { ProposalWaiter } from "../member/proposer.ts";
+import { DELETE_RANGE, WriteQueue } from "./write-queue.ts";
+
+/** The cost of a delete is the number that its key spells. */
+function fixture(denial: string | null = null) {
+  const proposed: ProposalWaiter[] = [];
+  const deferred: (() => void)[] = [];
+  const refusals: string[] = [];
+  const machine = {
+    costs: { ofDelete: ({ key }: DeleteRangeRequest) => Number(Buffer.from(key)) },
+    users: { refusal: () => denial },
+  } as unknown as StateMachine;
+  const queue = new WriteQueue({
+    machine,
+    consensus: { propose: (_kind, _body, waiter) => proposed.push(waiter) },
+    costMax: 50_000,
+    defer: (callback) => deferred.push(callback),
+  });
+  const submit = (cost: number, rangeEnd = new Uint8Array(1)) => {
+    const call = { cancelled: false, user: "" as ByteString };
+    const body = DeleteRangeRequest.encode({ key: Buffer.from(`${cost}`), rangeEnd });
+    queue.propose(DELETE_RANGE, call, DeleteRangeRequestView.decode(body), body, {
+      onResult: () => {},
+      onRefused: ({ message }) => refusals.push(message),
+    });
+    return call;
+  };
+  const endTurn = (): void => {
+    for (const callback of deferred.splice(0)) callback();
+  };
+  return { proposed, refusals, submit, endTurn };
+}
+
+test("costly writes wait for each other, cheap ones do not, and cancelled ones are dropped", () => {
+  const { proposed, refusals, submit, endTurn } = fixture();
+  submit(30_000);
+  submit(30_000).cancelled = true;
+  submit(30_000);
+  submit(30_000);
+  submit(1);
+  expect(proposed).toHaveLength(2);
+  proposed[0]!.onResult({} as CommandResult);
+  endTurn();
+  expect(proposed).toHaveLength(3);
+  expect(refusals).toEqual(["etcdserver: request canceled"]);
+  proposed[2]!.onRefused({ code: 14, message: "timeout" });
+  endTurn();
+  expect(proposed).toHaveLength(4);
+});
+
+test("a full queue refuses further costly writes", () => {
+  const { refusals, submit } = fixture();
+  for (let count = 0; count < 66; count += 1) submit(30_000, new Uint8Array(2 ** 20 - 100));
+  expect(refusals).toEqual(["etcdserver: too many requests"]);
+});
+
+test.each([
+  [null, /--max-request-keys \(50000\)/],
+  ["permissionDenied", /permission denied/],
+])(
+  "a write over the limit is not proposed, and only a user with the rights learns why (%s)",
+  (denial, text) => {
+    const { proposed, refusals, submit } = fixture(denial);
+    submit(50_001);
+    expect(proposed).toEqual([]);
+    expect(refusals).toEqual([expect.stringMatching(text)]);
+  },
+);

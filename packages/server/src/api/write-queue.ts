@@ -1,0 +1,159 @@
+import type { UnaryCall } from "@conclave/rpc";
+import {
+  CommandKind,
+  errorOfRefusal,
+  type RequestCosts,
+  type Rights,
+  type StateMachine,
+} from "@conclave/state-machine";
+import {
+  DeleteRangeRequestView,
+  LeaseRevokeRequest,
+  PutRequestView,
+  TxnRequestView,
+} from "@conclave/wire";
+import * as EtcdErrors from "@conclave/wire/etcd-errors";
+import type { Consensus } from "../member/consensus.ts";
+import type { ProposalWaiter } from "../member/proposer.ts";
+import { tooManyKeys } from "./size-limits.ts";
+
+/** A request up to this cost never waits: a log entry full of them is applied in a fraction of a second. See RequestCosts. */
+export const CHEAP_COST_MAX = 32;
+/** Further costly writes wait while those in progress cost this much together. */
+const IN_PROGRESS_COST_MAX = 20_000;
+/** Writes that may wait. Beyond either limit: "too many requests". */
+const WAITING_MAX = 30_000;
+const WAITING_BYTES_MAX = 64 * 1024 * 1024;
+
+interface WriteType<Request> {
+  readonly kind: CommandKind;
+  readonly codec: { decode(bytes: Uint8Array): Request };
+  /** It may stop counting beyond `limit`. */
+  costOf(costs: RequestCosts, request: Request, limit: number): number;
+  /** Whether the user has the rights to the keys that the cost depends on. */
+  isAllowed(rights: Rights, request: Request): boolean;
+}
+
+export const PUT: WriteType<PutRequestView> = {
+  kind: CommandKind.PUT,
+  codec: PutRequestView,
+  costOf: (costs, request) => costs.ofPut(request),
+  isAllowed: (rights, request) => rights.mayPut(request, () => []),
+};
+
+export const DELETE_RANGE: WriteType<DeleteRangeRequestView> = {
+  kind: CommandKind.DELETE_RANGE,
+  codec: DeleteRangeRequestView,
+  costOf: (costs, request) => costs.ofDelete(request),
+  isAllowed: (rights, request) => rights.mayDelete(request),
+};
+
+export const TXN: WriteType<TxnRequestView> = {
+  kind: CommandKind.TXN,
+  codec: TxnRequestView,
+  costOf: (costs, request, limit) => costs.ofTxn(request, limit),
+  isAllowed: (rights, request) => rights.mayRunTxn(request, () => []),
+};
+
+/** Never refused for its cost, because the lease's expiry would cost the same. */
+export const LEASE_REVOKE: WriteType<LeaseRevokeRequest> = {
+  kind: CommandKind.LEASE_REVOKE,
+  codec: LeaseRevokeRequest,
+  costOf: (costs, { ID }, limit) => Math.min(costs.ofRevoke(ID), limit),
+  isAllowed: () => true,
+};
+
+interface WaitingWrite {
+  readonly type: WriteType<unknown>;
+  readonly call: Pick<UnaryCall, "cancelled" | "user">;
+  readonly body: Uint8Array;
+  readonly waiter: ProposalWaiter;
+}
+
+export interface WriteQueueOptions {
+  readonly machine: Pick<StateMachine, "costs" | "users">;
+  readonly consensus: Pick<Consensus, "propose">;
+  /** `--max-request-keys` */
+  readonly costMax: number;
+  readonly defer: (callback: () => void) => void;
+}
+
+/**
+ * Proposes cheap writes at once, and those that touch many keys a few at a time. Every member applies a command in one go and
+ * cannot refuse it for its cost. So the member that receives the request refuses one that is too large, and keeps many large ones
+ * from filling a single log entry.
+ */
+export class WriteQueue {
+  readonly #o: WriteQueueOptions;
+  readonly #waiting: WaitingWrite[] = [];
+  #waitingBytes = 0;
+  #costInProgress = 0;
+
+  constructor(options: WriteQueueOptions) {
+    this.#o = options;
+  }
+
+  /** The body is copied before this returns. */
+  propose<Request>(
+    type: WriteType<Request>,
+    call: WaitingWrite["call"],
+    request: Request,
+    body: Uint8Array,
+    waiter: ProposalWaiter,
+  ): void {
+    const { machine, consensus } = this.#o;
+    if (type.costOf(machine.costs, request, CHEAP_COST_MAX + 1) <= CHEAP_COST_MAX) {
+      consensus.propose(type.kind, body, waiter);
+      return;
+    }
+    const bytes = this.#waitingBytes + body.length;
+    if (this.#waiting.length >= WAITING_MAX || bytes > WAITING_BYTES_MAX) {
+      waiter.onRefused(EtcdErrors.tooManyRequests);
+      return;
+    }
+    this.#waitingBytes = bytes;
+    this.#waiting.push({ type, call, body: new Uint8Array(body), waiter });
+    this.#proposeWaiting();
+  }
+
+  #proposeWaiting(): void {
+    while (this.#costInProgress < IN_PROGRESS_COST_MAX) {
+      const write = this.#waiting.shift();
+      if (write === undefined) return;
+      this.#waitingBytes -= write.body.length;
+      if (write.call.cancelled) write.waiter.onRefused(EtcdErrors.requestCanceled);
+      else this.#proposeCostly(write);
+    }
+  }
+
+  #proposeCostly({ type, call, body, waiter }: WaitingWrite): void {
+    const { machine, consensus, costMax, defer } = this.#o;
+    const request = type.codec.decode(body);
+    const cost = Math.ceil(type.costOf(machine.costs, request, costMax));
+    this.#costInProgress += cost;
+    // A refused write also counts until the end of the turn, because its estimate took time.
+    const release = (): void =>
+      defer(() => {
+        this.#costInProgress -= cost;
+        this.#proposeWaiting();
+      });
+    const releasing: ProposalWaiter = {
+      user: call.user,
+      onResult: (result) => {
+        release();
+        waiter.onResult(result);
+      },
+      onRefused: (error) => {
+        release();
+        waiter.onRefused(error);
+      },
+    };
+    if (cost <= costMax) {
+      consensus.propose(type.kind, body, releasing);
+      return;
+    }
+    // The refusal would reveal how many keys another user's range has.
+    const denied = machine.users.refusal(call.user, (rights) => type.isAllowed(rights, request));
+    releasing.onRefused(denied === null ? tooManyKeys(costMax) : errorOfRefusal(denied));
+  }
+}

@@ -1,0 +1,277 @@
+import { assert } from "@conclave/base";
+import {
+  DeleteRangeResponse,
+  PutResponse,
+  RangeResponse,
+  type RangeResponseInit,
+  type ResponseOpInit,
+  TxnResponse,
+  type TxnResponseInit,
+} from "@conclave/wire";
+import { varintSize, writeVarint } from "../protobuf.ts";
+import { fieldBytes, type RangeReading } from "./range.ts";
+
+/** Tags of the fields that hold pairs or lead to them. */
+const TAG = {
+  kvs: 0x12,
+  prevKv: 0x12,
+  prevKvs: 0x1a,
+  responses: 0x1a,
+  responseRange: 0x0a,
+  responsePut: 0x12,
+  responseDeleteRange: 0x1a,
+  responseTxn: 0x22,
+} as const;
+
+/** Selections that are kept between measuring and sending. Further ones are selected twice. Bytes. */
+const KEPT_BYTES_MAX = 8 * 1024 * 1024;
+/** Memory of a deferred read before it has selected anything, approximately. Bytes. */
+const READ_BYTES = 1024;
+/** The cost of starting a read, in keys passed over. */
+const READ_WORK = 8;
+
+/** Pairs that are read later. Those of a range are followed by `more` and `count`. */
+interface Pairs {
+  readonly reading: RangeReading;
+  readonly tag: number;
+  readonly isRange: boolean;
+  sizeBytes: number;
+}
+
+/** A field that holds a message. `sizeBytes` excludes its tag and length. */
+interface Message {
+  readonly tag: number;
+  readonly parts: readonly Part[];
+  sizeBytes: number;
+}
+
+type Part = Uint8Array | Pairs | Message;
+type Deferred = ReadonlyMap<ResponseOpInit, RangeReading>;
+
+/**
+ * A response, without its header, whose pairs are still in the store. It is first measured, which takes only the index, and then
+ * encoded piece by piece. The store may change in between, but must keep {@link oldestRevision}.
+ */
+export class PendingResponse {
+  readonly oldestRevision: number;
+  /** Exact once {@link measure} has returned true, and a lower bound before. */
+  sizeBytes = 0;
+  readonly #parts: readonly Part[];
+  readonly #reads: Pairs[] = [];
+  /** Memory that {@link rewind} cannot free. */
+  #fixedBytes = 0;
+  #keptBytes = 0;
+  #measuredCount = 0;
+  /** The reading that is being measured or sent. */
+  #current: RangeReading | null = null;
+  /** Yields null when it needs another step. */
+  #fields: Generator<Uint8Array | null, void> | null = null;
+  #encodedBytes = 0;
+
+  static ofRange(reading: RangeReading): PendingResponse {
+    return new PendingResponse([pairs(reading, TAG.kvs, true)]);
+  }
+
+  static ofPut(reading: RangeReading): PendingResponse {
+    return new PendingResponse([pairs(reading, TAG.prevKv)]);
+  }
+
+  static ofDelete(deleted: number, reading: RangeReading): PendingResponse {
+    return new PendingResponse([
+      DeleteRangeResponse.encode({ deleted }),
+      pairs(reading, TAG.prevKvs),
+    ]);
+  }
+
+  static ofTxn(response: TxnResponseInit, deferred: Deferred): PendingResponse {
+    return new PendingResponse(txnParts(response, deferred));
+  }
+
+  private constructor(parts: readonly Part[]) {
+    this.#parts = parts;
+    this.#collect(parts);
+    this.oldestRevision = this.#reads.reduce(
+      (oldest, { reading }) => Math.min(oldest, reading.revision, reading.storeRevision),
+      Number.POSITIVE_INFINITY,
+    );
+  }
+
+  #collect(parts: readonly Part[]): void {
+    for (const part of parts) {
+      if (part instanceof Uint8Array) this.#fixedBytes += part.length;
+      else if ("parts" in part) this.#collect(part.parts);
+      else {
+        this.#reads.push(part);
+        this.#fixedBytes += READ_BYTES + (this.#reads.length > 1 ? part.reading.gatheredBytes : 0);
+      }
+    }
+  }
+
+  /** Whether the store was replaced, so that nothing can be read any more. */
+  get isVoid(): boolean {
+    return this.#reads[0]!.reading.isVoid;
+  }
+
+  /** Memory that it holds, approximately. */
+  get gatheredBytes(): number {
+    const current = this.#current ?? this.#reads[0]!.reading;
+    return this.#fixedBytes + this.#keptBytes + current.gatheredBytes;
+  }
+
+  /** Bytes that are loaded to sort a range by value. */
+  get sortBytes(): number {
+    return this.#current?.sortBytes ?? 0;
+  }
+
+  get isEncoded(): boolean {
+    return this.#fields !== null && this.#encodedBytes === this.sizeBytes;
+  }
+
+  /** Frees the selections; they are made again when needed. Requires: encoding has not begun. */
+  rewind(): void {
+    for (const { reading } of this.#reads) reading.rewind();
+    this.#keptBytes = 0;
+  }
+
+  /** Measures for about as long as passing over `work` keys takes. @returns whether the size is known */
+  measure(work: number): boolean {
+    let left = work;
+    while (this.#measuredCount < this.#reads.length) {
+      if (left <= 0) return false;
+      const read = this.#reads[this.#measuredCount]!;
+      const { reading } = read;
+      if (this.#measuredCount > 0) this.#keep(reading);
+      this.#current = reading;
+      if (!reading.step(left)) return false;
+      left -= reading.stepWork + READ_WORK;
+      read.sizeBytes = reading.sizeBytes + tailOf(read).length;
+      this.sizeBytes += read.sizeBytes;
+      this.#measuredCount += 1;
+      if (this.#measuredCount === this.#reads.length) this.sizeBytes = sizeOf(this.#parts);
+    }
+    return true;
+  }
+
+  /** Before moving on to `next`, keeps the current selection if there is room. */
+  #keep(next: RangeReading): void {
+    const current = this.#current!;
+    if (current === next) return;
+    if (this.#keptBytes + current.gatheredBytes > KEPT_BYTES_MAX) current.rewind();
+    else this.#keptBytes += current.gatheredBytes;
+  }
+
+  /**
+   * Encodes the next piece. It holds whole pairs, and reaches `bytesMin` unless it is the last or more work is needed first: then it
+   * may be empty. Requires: {@link measure} has returned true, and not {@link isEncoded}.
+   */
+  encodeNext(bytesMin: number, work: number): Uint8Array {
+    this.#fields ??= this.#encode(this.#parts, bytesMin, work);
+    const fields: Uint8Array[] = [];
+    let bytes = 0;
+    while (bytes < bytesMin && this.#encodedBytes + bytes < this.sizeBytes) {
+      const { done, value } = this.#fields.next();
+      assert(done !== true, "a response is as long as it was measured");
+      if (!value) break;
+      fields.push(value);
+      bytes += value.length;
+    }
+    this.#encodedBytes += bytes;
+    return fields.length === 1 ? fields[0]! : Buffer.concat(fields, bytes);
+  }
+
+  /** Encodes everything at once, for a response that is known to be small. */
+  encodeAll(): Uint8Array {
+    this.measure(Number.MAX_SAFE_INTEGER);
+    const pieces: Uint8Array[] = [];
+    do pieces.push(this.encodeNext(this.sizeBytes, Number.MAX_SAFE_INTEGER));
+    while (!this.isEncoded);
+    return Buffer.concat(pieces);
+  }
+
+  *#encode(
+    parts: readonly Part[],
+    bytesMin: number,
+    work: number,
+  ): Generator<Uint8Array | null, void> {
+    for (const part of parts) {
+      if (part instanceof Uint8Array) yield part;
+      else if ("parts" in part) {
+        yield prefixOf(part);
+        yield* this.#encode(part.parts, bytesMin, work);
+      } else yield* this.#encodePairs(part, bytesMin, work);
+    }
+  }
+
+  *#encodePairs(read: Pairs, bytesMin: number, work: number): Generator<Uint8Array | null, void> {
+    const { reading, tag } = read;
+    this.#current = reading;
+    while (!reading.step(work)) yield null;
+    if (reading.stepWork > 0) yield null;
+    for (let at = 0; at < reading.pairCount; ) {
+      const { fields, next } = reading.encodeFrom(at, bytesMin, tag);
+      at = next;
+      yield fields;
+    }
+    const tail = tailOf(read);
+    reading.rewind();
+    yield tail;
+  }
+}
+
+function pairs(reading: RangeReading, tag: number, isRange = false): Pairs {
+  return { reading, tag, isRange, sizeBytes: 0 };
+}
+
+function message(tag: number, parts: readonly Part[]): Message {
+  return { tag, parts, sizeBytes: 0 };
+}
+
+function txnParts({ responses = [], ...head }: TxnResponseInit, deferred: Deferred): Part[] {
+  const operations = (responses as readonly ResponseOpInit[]).map((operation): Part => {
+    const field = operationField(operation, deferred);
+    if (field === null) return TxnResponse.encode({ responses: [operation] });
+    return message(TAG.responses, [field]);
+  });
+  return [TxnResponse.encode(head), ...operations];
+}
+
+/** @returns null if the operation is complete as it is */
+function operationField(operation: ResponseOpInit, deferred: Deferred): Message | null {
+  const { responseRange, responsePut, responseDeleteRange, responseTxn } = operation;
+  if (responseTxn) return message(TAG.responseTxn, txnParts(responseTxn, deferred));
+  const reading = deferred.get(operation);
+  if (reading === undefined) return null;
+  if (responsePut) {
+    return message(TAG.responsePut, [PutResponse.encode(responsePut), pairs(reading, TAG.prevKv)]);
+  }
+  if (responseDeleteRange) {
+    const head = DeleteRangeResponse.encode(responseDeleteRange);
+    return message(TAG.responseDeleteRange, [head, pairs(reading, TAG.prevKvs)]);
+  }
+  const head = RangeResponse.encode(responseRange as RangeResponseInit);
+  return message(TAG.responseRange, [head, pairs(reading, TAG.kvs, true)]);
+}
+
+/** Also records the size of each message. */
+function sizeOf(parts: readonly Part[]): number {
+  let bytes = 0;
+  for (const part of parts) {
+    if (part instanceof Uint8Array) bytes += part.length;
+    else if ("parts" in part) {
+      part.sizeBytes = sizeOf(part.parts);
+      bytes += fieldBytes(part.sizeBytes);
+    } else bytes += part.sizeBytes;
+  }
+  return bytes;
+}
+
+function prefixOf({ tag, sizeBytes }: Message): Uint8Array {
+  const prefix = Buffer.allocUnsafe(1 + varintSize(sizeBytes));
+  prefix[0] = tag;
+  writeVarint(prefix, 1, sizeBytes);
+  return prefix;
+}
+
+function tailOf({ isRange, reading: { more, count } }: Pairs): Uint8Array {
+  return RangeResponse.encode(isRange ? { more, count } : {});
+}

@@ -1,0 +1,103 @@
+import {
+  CompareTarget,
+  type CompareView,
+  type DeleteRangeRequestView,
+  type PutRequestView,
+  type RequestOpView,
+  type TxnRequestView,
+} from "@conclave/wire";
+import type { Lessor } from "../lessor.ts";
+import { visitRange } from "./range.ts";
+import { keyOf, rangeOf } from "./request-keys.ts";
+import { NO_SLOT } from "./revision.ts";
+import type { MvccStore } from "./store.ts";
+
+/** Keys whose revisions or leases are compared in the time of one deletion. */
+const COMPARES_PER_KEY = 8;
+/** Bytes of stored values that are compared or copied in the time of one deletion. */
+const BYTES_PER_KEY = 512;
+
+/**
+ * Estimates from the current state what a request costs beyond its own size. The unit is the deletion of one key. Only work that
+ * cannot be split is counted, which excludes building the response. The estimate is local to a member: it may decide whether a
+ * request is proposed, never how a command is applied.
+ */
+export class RequestCosts {
+  readonly #store: MvccStore;
+  readonly #lessor: Lessor;
+
+  constructor(store: MvccStore, lessor: Lessor) {
+    this.#store = store;
+    this.#lessor = lessor;
+  }
+
+  /** Counts the more expensive branch. Once the cost exceeds `limit`, the result is only a lower bound. */
+  ofTxn(request: TxnRequestView, limit: number): number {
+    let cost = 0;
+    for (const compare of request.compare) {
+      cost += this.#ofCompare(compare, limit - cost);
+      if (cost > limit) return cost;
+    }
+    const success = this.#ofBranch(request.success, limit - cost);
+    return cost + Math.max(success, this.#ofBranch(request.failure, limit - cost));
+  }
+
+  ofPut(request: PutRequestView): number {
+    if (!request.ignoreValue) return 0;
+    const slot = this.#store.index.liveAt(keyOf(request), this.#store.revision);
+    return slot === NO_SLOT ? 0 : this.#store.pairBytesAt(slot) / BYTES_PER_KEY;
+  }
+
+  ofDelete(request: DeleteRangeRequestView): number {
+    if (request.rangeEndStart === request.rangeEndEnd) return 0;
+    const { key, end } = rangeOf(request);
+    return end !== null && end <= key ? 0 : this.#store.index.countLive(key, end);
+  }
+
+  ofRevoke(lease: bigint): number {
+    return this.#lessor.keyCountOf(lease);
+  }
+
+  /** Whether a put would attach another key to a lease that has `keysMax` of them. */
+  overfillsLease(request: PutRequestView, keysMax: number): boolean {
+    const { lease } = request;
+    if (lease === 0n || this.#lessor.keyCountOf(lease) < keysMax) return false;
+    return this.#lessor.leaseOf(keyOf(request)) !== lease;
+  }
+
+  /** As {@link overfillsLease}, for any put in either branch. */
+  txnOverfillsLease({ success, failure }: TxnRequestView, keysMax: number): boolean {
+    if (this.#lessor.attachedCount < keysMax) return false;
+    return [...success, ...failure].some(({ requestPut, requestTxn }) =>
+      requestPut === null
+        ? requestTxn !== null && this.txnOverfillsLease(requestTxn, keysMax)
+        : this.overfillsLease(requestPut, keysMax),
+    );
+  }
+
+  #ofBranch(branch: readonly RequestOpView[], limit: number): number {
+    let cost = 0;
+    for (const { requestPut, requestDeleteRange, requestTxn } of branch) {
+      if (requestPut !== null) cost += this.ofPut(requestPut);
+      else if (requestDeleteRange !== null) cost += this.ofDelete(requestDeleteRange);
+      else if (requestTxn !== null) cost += this.ofTxn(requestTxn, limit - cost);
+      if (cost > limit) break;
+    }
+    return cost;
+  }
+
+  #ofCompare(compare: CompareView, limit: number): number {
+    const store = this.#store;
+    if (compare.target !== CompareTarget.VALUE) {
+      if (compare.rangeEndStart === compare.rangeEndEnd) return 0;
+      const { key, end } = rangeOf(compare);
+      return end !== null && end <= key ? 0 : store.index.countLive(key, end) / COMPARES_PER_KEY;
+    }
+    let cost = 0;
+    visitRange(store, rangeOf(compare), store.revision, (_key, slot) => {
+      cost += 1 + store.pairBytesAt(slot) / BYTES_PER_KEY;
+      return cost <= limit;
+    });
+    return cost;
+  }
+}

@@ -1,0 +1,170 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { generateKeyPairSync, randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import type { IncomingMessage } from "node:http";
+import { request } from "node:https";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { CertificateAuthority, type KeyPair } from "./certificates.ts";
+import { freePorts } from "./free-ports.ts";
+import { kubeApiserver } from "./tools.ts";
+
+const PROGRAMS = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"] as const;
+type Program = (typeof PROGRAMS)[number];
+
+/** A component exits when it cannot renew its lease in time, which a busy machine must not cause. */
+const LEADER_ELECTION = [
+  "--leader-elect-lease-duration=300s",
+  "--leader-elect-renew-deadline=290s",
+];
+
+/** A Kubernetes control plane without kubelets. Only the API server listens, on loopback. */
+export class ControlPlane implements AsyncDisposable {
+  readonly #authority: CertificateAuthority;
+  readonly #serving: KeyPair;
+  readonly #port: number;
+  readonly #storage: readonly string[];
+  readonly #token = randomUUID();
+  readonly #children = new Map<Program, ChildProcess>();
+  readonly #killAll = (): void => {
+    for (const child of this.#children.values()) child.kill("SIGKILL");
+  };
+
+  /** @param storage `host:port` of each member */
+  static async create(storage: readonly string[]): Promise<ControlPlane> {
+    const authority = await CertificateAuthority.create();
+    const serving = await authority.issue("localhost", "127.0.0.1");
+    const [port] = await freePorts(1);
+    return new ControlPlane(authority, serving, port!, storage);
+  }
+
+  private constructor(
+    authority: CertificateAuthority,
+    serving: KeyPair,
+    port: number,
+    storage: readonly string[],
+  ) {
+    this.#authority = authority;
+    this.#serving = serving;
+    this.#port = port;
+    this.#storage = storage;
+    const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+    writeFileSync(this.#file("accounts.key"), privateKey.export({ type: "sec1", format: "pem" }));
+    writeFileSync(this.#file("tokens.csv"), `${this.#token},admin,admin,system:masters\n`);
+    const cluster = {
+      server: `https://127.0.0.1:${port}`,
+      "certificate-authority": authority.ca.certFile,
+    };
+    const kubeconfig = {
+      apiVersion: "v1",
+      kind: "Config",
+      clusters: [{ name: "test", cluster }],
+      users: [{ name: "admin", user: { token: this.#token } }],
+      contexts: [{ name: "test", context: { cluster: "test", user: "admin" } }],
+      "current-context": "test",
+    };
+    writeFileSync(this.#file("kubeconfig"), JSON.stringify(kubeconfig));
+    process.on("exit", this.#killAll);
+  }
+
+  startApiServer(): void {
+    this.#start("kube-apiserver", [
+      `--etcd-servers=${this.#storage.map((endpoint) => `http://${endpoint}`).join()}`,
+      "--bind-address=127.0.0.1",
+      "--advertise-address=127.0.0.1",
+      // The reconciler refuses a loopback address.
+      "--endpoint-reconciler-type=none",
+      `--secure-port=${this.#port}`,
+      `--tls-cert-file=${this.#serving.certFile}`,
+      `--tls-private-key-file=${this.#serving.keyFile}`,
+      `--token-auth-file=${this.#file("tokens.csv")}`,
+      "--authorization-mode=RBAC",
+      "--service-account-issuer=https://localhost",
+      `--service-account-key-file=${this.#file("accounts.key")}`,
+      `--service-account-signing-key-file=${this.#file("accounts.key")}`,
+      "--service-cluster-ip-range=10.0.0.0/24",
+      // No kubelet reports the node as ready.
+      "--disable-admission-plugins=TaintNodesByCondition",
+      "--etcd-compaction-interval=5s",
+    ]);
+  }
+
+  startControllers(): void {
+    const shared = [
+      `--kubeconfig=${this.#file("kubeconfig")}`,
+      "--secure-port=0",
+      ...LEADER_ELECTION,
+    ];
+    this.#start("kube-controller-manager", [
+      ...shared,
+      "--controllers=deployment,replicaset,serviceaccount,garbagecollector",
+      `--flex-volume-plugin-dir=${this.#file("volume-plugins")}`,
+    ]);
+    this.#start("kube-scheduler", shared);
+  }
+
+  /** The components that are running. */
+  get running(): Program[] {
+    return PROGRAMS.filter((program) => isRunning(this.#children.get(program)));
+  }
+
+  /** @throws Error unless the status is 2xx */
+  async open(method: string, path: string, body?: object): Promise<IncomingMessage> {
+    const type = method === "PATCH" ? "application/merge-patch+json" : "application/json";
+    const call = request(`https://127.0.0.1:${this.#port}${path}`, {
+      method,
+      agent: false,
+      ca: readFileSync(this.#authority.ca.certFile),
+      headers: { authorization: `Bearer ${this.#token}`, "content-type": type },
+    });
+    call.on("error", () => {}).end(body && JSON.stringify(body));
+    const [response] = (await once(call, "response")) as [IncomingMessage];
+    if (response.statusCode! < 300) return response;
+    throw new Error(`${method} ${path}: ${response.statusCode} ${await text(response)}`);
+  }
+
+  async call<Response>(method: string, path: string, body?: object): Promise<Response> {
+    return JSON.parse(await text(await this.open(method, path, body)));
+  }
+
+  async kill(): Promise<void> {
+    const exits = [...this.#children.values()]
+      .filter(isRunning)
+      .map((child) => once(child, "exit"));
+    this.#killAll();
+    await Promise.all(exits);
+  }
+
+  logTail(): string {
+    const tails = PROGRAMS.filter((program) => existsSync(this.#file(program))).map((program) => {
+      const lines = readFileSync(this.#file(program), "utf8").split("\n").slice(-15);
+      return `--- ${program} ---\n${lines.map((line) => line.slice(0, 400)).join("\n")}`;
+    });
+    return tails.join("\n");
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.kill();
+    process.off("exit", this.#killAll);
+    await this.#authority[Symbol.asyncDispose]();
+  }
+
+  #file(name: string): string {
+    return join(this.#authority.directory, name);
+  }
+
+  #start(program: Program, flags: readonly string[]): void {
+    if (isRunning(this.#children.get(program))) return;
+    const log = openSync(this.#file(program), "a");
+    const path = kubeApiserver.path.replace(/kube-apiserver$/, program);
+    // Without the caller's environment, no proxy or cluster of the machine is used.
+    const env = { PATH: process.env.PATH };
+    this.#children.set(program, spawn(path, flags, { stdio: ["ignore", log, log], env }));
+    closeSync(log);
+  }
+}
+
+function isRunning(child: ChildProcess | undefined): boolean {
+  return child !== undefined && child.exitCode === null && child.signalCode === null;
+}
