@@ -3,6 +3,7 @@ import { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
+import { isKind } from "../retry.ts";
 import { expireIds } from "./finished-ids.ts";
 import { countsOf, decodeJob, encodeHead, encodeJob, parentOf, type QueueKeys } from "./format.ts";
 import { Ledger, type LedgerTxn, readAll } from "./ledger.ts";
@@ -87,8 +88,14 @@ export class Removals {
         .txn()
         .if(...ranges.map((each) => compare(each).modRevision.lt(revision + 1)))
         .then(op.deleteAll(range("")))
-        .commit({ signal });
-      if (!result.succeeded) continue;
+        .commit({ signal })
+        .catch(async (error: unknown) => {
+          // The ids of finished jobs can be more keys than a server deletes at once. They also go with their leases.
+          if (isKind(error, "invalid") && (await expireIds(this.#context, expiries.items, signal)))
+            return null;
+          throw error;
+        });
+      if (!result?.succeeded) continue;
       await expireIds(this.#context, expiries.items, signal);
       return result.results[0].deleted > 0;
     }

@@ -125,7 +125,7 @@ class KvService {
     if (answerIfRefused(call, checkCommandBytes(body, this.#limits))) return;
     const { requestKeysMax } = this.#limits;
     if (this.#costs.overfillsLease(request, requestKeysMax)) {
-      failWith(call, leaseFull(requestKeysMax));
+      failWith(call, leaseFull(request, requestKeysMax));
       return;
     }
     const waiter = new CommandCall(call, "put", this.#encodePut, this.#sendPending);
@@ -156,8 +156,9 @@ class KvService {
     }
     if (answerIfRefused(call, checkCommandBytes(body, this.#limits))) return;
     const { requestKeysMax } = this.#limits;
-    if (this.#costs.txnOverfillsLease(request, requestKeysMax)) {
-      failWith(call, leaseFull(requestKeysMax));
+    const overfilling = this.#costs.putThatOverfillsLease(request, requestKeysMax);
+    if (overfilling !== null) {
+      failWith(call, leaseFull(overfilling, requestKeysMax));
       return;
     }
     const waiter = new CommandCall(call, "txn", this.#encodeTxn, this.#sendPending);

@@ -1,5 +1,6 @@
-import { Status } from "@conclave/base";
-import type { EtcdError } from "@conclave/wire";
+import { byteStringOf, Status } from "@conclave/base";
+import type { EtcdError, PutRequest } from "@conclave/wire";
+import { leaseNotFound } from "@conclave/wire/etcd-errors";
 
 /** Limits on what a request causes, as opposed to its own size. They may differ between members. */
 export interface SizeLimits {
@@ -37,7 +38,12 @@ export function tooManyKeys(keysMax: number): EtcdError {
   };
 }
 
-export function leaseFull(keysMax: number): EtcdError {
+/** The key with which the SDK's queue remembers the id of a finished job. */
+const FINISHED_JOB_ID = /conclave\.queue\/[^/]+\/id\//;
+
+export function leaseFull({ key, value }: PutRequest, keysMax: number): EtcdError {
+  // A busy queue fills its lease in normal use. On this error, every release of the SDK continues with a new lease.
+  if (value.length === 0 && FINISHED_JOB_ID.test(byteStringOf(key))) return leaseNotFound;
   return {
     code: Status.INVALID_ARGUMENT,
     message: `etcdserver: the lease has as many keys as --max-request-keys (${keysMax}) allows: attach further keys to another lease`,

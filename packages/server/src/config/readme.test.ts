@@ -14,6 +14,7 @@ const FLAGS_OF_OTHERS = [
   "etcd-certfile",
   "etcd-keyfile",
   "etcd-compaction-interval",
+  "no-password",
   "bump-revision",
   "drop-leases",
   "expire-leases",

@@ -65,14 +65,18 @@ export class RequestCosts {
     return this.#lessor.leaseOf(keyOf(request)) !== lease;
   }
 
-  /** As {@link overfillsLease}, for any put in either branch. */
-  txnOverfillsLease({ success, failure }: TxnRequestView, keysMax: number): boolean {
-    if (this.#lessor.attachedCount < keysMax) return false;
-    return [...success, ...failure].some(({ requestPut, requestTxn }) =>
-      requestPut === null
-        ? requestTxn !== null && this.txnOverfillsLease(requestTxn, keysMax)
-        : this.overfillsLease(requestPut, keysMax),
-    );
+  /** The first put in either branch for which {@link overfillsLease} holds, or null. */
+  putThatOverfillsLease(
+    { success, failure }: TxnRequestView,
+    keysMax: number,
+  ): PutRequestView | null {
+    if (this.#lessor.attachedCount < keysMax) return null;
+    for (const { requestPut, requestTxn } of [...success, ...failure]) {
+      if (requestPut !== null && this.overfillsLease(requestPut, keysMax)) return requestPut;
+      const nested = requestTxn && this.putThatOverfillsLease(requestTxn, keysMax);
+      if (nested !== null) return nested;
+    }
+    return null;
   }
 
   #ofBranch(branch: readonly RequestOpView[], limit: number): number {

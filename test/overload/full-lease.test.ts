@@ -1,0 +1,41 @@
+import * as current from "@conclave/client";
+import { expect, test } from "vitest";
+import { recordedSdks } from "../golden/releases.ts";
+import { Deployment } from "../support/server-process.ts";
+
+const JOBS = 400;
+const released = recordedSdks().find(({ commit }) => commit === "7c6e8af")!;
+
+test("queues of the current and the released SDK remember more ids than one lease may hold", {
+  timeout: 180_000,
+}, async () => {
+  await using deployment = await Deployment.start({
+    kind: "conclave",
+    flags: ["--max-request-keys=100"],
+  });
+  const options = { timeout: "120s" } as const;
+  await using observer = await current.connect(deployment.endpoints, options);
+  for (const [name, sdk] of [
+    ["current", current],
+    ["released", released.sdk],
+  ] as const) {
+    await using client = await sdk.connect(deployment.endpoints, options);
+    const queue = client.queue<number>(name, { remember: "1h" });
+    await Promise.all(Array.from({ length: JOBS }, (_, job) => queue.add(job, { id: `${job}` })));
+    {
+      await using _ = queue.work(() => {}, { concurrency: 16 });
+      await expect
+        .poll(
+          async () => {
+            const { items } = await observer.kv.getAll(`conclave.queue/${name}/id/`);
+            return items.filter(({ leaseId }) => leaseId !== 0n).length;
+          },
+          { timeout: 120_000 },
+        )
+        .toBe(JOBS);
+    }
+    expect(await queue.add(0, { id: "0" })).toBe(false);
+  }
+  expect(await observer.queue("current").delete()).toBe(true);
+  expect((await observer.kv.getAll("conclave.queue/current/")).count).toBe(0);
+});
