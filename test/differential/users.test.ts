@@ -285,8 +285,10 @@ describe.skipIf(missing !== "")(
 
 test("every method is asked", () => {
   const asked = new Set(Object.values(QUESTIONS).map(([{ path }]) => path));
-  // etcd 3.4 lacks the first two; the third would end the test.
-  const others = [Auth.AuthStatus, Maintenance.Downgrade, Auth.AuthDisable].map(({ path }) => path);
+  // etcd 3.4 lacks the first three; the last would end the test.
+  const others = [Auth.AuthStatus, Maintenance.Downgrade, KV.RangeStream, Auth.AuthDisable].map(
+    ({ path }) => path,
+  );
   for (const service of [KV, Watch, Lease, Cluster, Maintenance, Auth, Lock, Election, Health]) {
     for (const { path } of Object.values(service)) expect([...asked, ...others]).toContain(path);
   }
