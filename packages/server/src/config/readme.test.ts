@@ -7,7 +7,7 @@ import { serverDefaults } from "./options.ts";
 const pageAt = (path: string) =>
   readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8");
 
-/** Of `conclave snapshot restore` and of clients. */
+/** Of kube-apiserver, `conclave user`, `conclave snapshot restore` and clients. */
 const FLAGS_OF_OTHERS = [
   "etcd-servers",
   "etcd-cafile",
@@ -15,6 +15,10 @@ const FLAGS_OF_OTHERS = [
   "etcd-keyfile",
   "etcd-compaction-interval",
   "no-password",
+  "max-bytes",
+  "max-leases",
+  "max-rate",
+  "max-watches",
   "bump-revision",
   "drop-leases",
   "expire-leases",
