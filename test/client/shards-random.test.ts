@@ -65,7 +65,10 @@ async function injectFault(sim: Simulation, fleet: Fleet, prng: Prng): Promise<v
   const wait = () =>
     sim.advance(nextBelow(prng, 2) ? nextBelow(prng, 150) : nextBelow(prng, 7_000));
   const faults: (() => unknown)[] = [
-    () => sim.pause(client).then(() => fleet.start(at)), // A kill: the process never continues.
+    () => {
+      sim.crash(client);
+      fleet.start(at);
+    },
     () => sim.pause(client, nextBelow(prng, 8_000)),
     () => sim.partition(client, "all"),
     () => sim.dropAcks(client),

@@ -126,14 +126,48 @@ describe("handover", () => {
     { who: "the planner", at: 0 },
     { who: "another worker", at: 1 },
   ])("a shard is unowned for less than 100 ms when $who stops", ({ at }) =>
-    simulate({ members: 3, networkDelay: 1, diskDelay: 1 }, async (sim) => {
+    simulate({ members: 3 }, async (sim) => {
       const workers = await fleet(sim, 30, {}, {}, {});
+      const { holds } = sim.history;
+      const settled = holds.length;
       await workers[at]!.client.close({ grace: "5s" });
-      await sim.advance(80);
+      await sim.advance("1s");
       checkSettled(sim, 30, 2);
+      const gapsMs = holds
+        .slice(settled)
+        .filter(({ names }) => names[0]!.includes("/owner/"))
+        .map(({ names, fromMs }) => {
+          const previous = holds.slice(0, settled).findLast((hold) => hold.names[0] === names[0]);
+          return fromMs - previous!.toMs;
+        });
+      expect(gapsMs).toHaveLength(10);
+      expect(Math.max(...gapsMs)).toBeLessThan(100);
+      expect(workers.flatMap(({ errors }) => errors)).toEqual([]);
       expect(await workers[at]!.ended).toBeNull();
     }),
   );
+
+  simulated(
+    "with fastFailover, the shards of a crashed planner move within a second",
+    async (sim) => {
+      const client = sim.client({ session: { fastFailover: true } });
+      startWorker(client, { count: 6 });
+      await sim.advance("1s");
+      await fleet(sim, 6, {}, {});
+      sim.crash(client);
+      await sim.advance("1s");
+      checkSettled(sim, 6, 2);
+    },
+  );
+
+  simulated("a worker stops although the planner does not respond", async (sim) => {
+    const [planner, worker] = await fleet(sim, 4, {}, {});
+    await sim.pause(planner.client);
+    const startMs = sim.nowMs;
+    await worker.stop();
+    expect(sim.nowMs - startMs).toBeLessThan(500);
+    expect(await worker.client.kv.count(`${PREFIX}owner/`)).toBe(2);
+  });
 
   simulated("a body that exceeds its grace period is reported and fenced off", async (sim) => {
     const [stuck] = await fleet(sim, 2, { grace: "5s", body: () => new Promise(() => {}) });

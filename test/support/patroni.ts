@@ -14,8 +14,7 @@ export const LEADER_TTL_MS = TIMES.ttl * 1_000;
 const PASSWORD = "secret";
 
 /** PostgreSQL refuses to run as root. */
-export const postgresqlUser: { readonly uid: number; readonly gid: number } | null =
-  process.getuid?.() === 0 ? userNamed("postgres") : null;
+const user = process.getuid?.() === 0 ? userNamed("postgres") : null;
 
 function userNamed(name: string): { readonly uid: number; readonly gid: number } {
   const idOf = (flag: string) => Number(spawnSync("id", [flag, name]).stdout);
@@ -23,7 +22,7 @@ function userNamed(name: string): { readonly uid: number; readonly gid: number }
 }
 
 async function giveTo(path: string): Promise<void> {
-  if (postgresqlUser !== null) await chown(path, postgresqlUser.uid, postgresqlUser.gid);
+  if (user !== null) await chown(path, user.uid, user.gid);
 }
 
 /** One PostgreSQL, and the Patroni that runs it. */
@@ -51,7 +50,7 @@ export class PatroniNode {
     await writeFile(file, JSON.stringify(settings)); // JSON is YAML
     const log = openSync(join(directory, "log"), "w");
     const patroni = spawn("/usr/bin/patroni", [file], {
-      ...postgresqlUser,
+      ...user,
       cwd: directory,
       env: { PATH: process.env.PATH, HOME: directory },
       stdio: ["ignore", log, log],

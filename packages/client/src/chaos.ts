@@ -1,6 +1,6 @@
 import type { Timer } from "@conclave/base";
 import { must } from "./arguments.ts";
-import type { Hold } from "./ownership/hold.ts";
+import { Hold } from "./ownership/hold.ts";
 import { isDevelopment } from "./ownership/warnings.ts";
 import type { BegunHold, Runtime } from "./runtime.ts";
 
@@ -28,8 +28,8 @@ export function withChaos(runtime: Runtime, asked: string): Runtime {
   if (!isOn) return runtime;
   const chance = () => runtime.prng.nextUint32() / 2 ** 32;
   const onHold = (hold: BegunHold) => {
-    if (chance() * 100 < Number(percent))
-      takeAway(hold as Hold, runtime, chance() * TAKEN_WITHIN_MS);
+    if (hold instanceof Hold && chance() * 100 < Number(percent))
+      takeAway(hold, runtime, chance() * TAKEN_WITHIN_MS);
   };
   return { ...runtime, onHold };
 }

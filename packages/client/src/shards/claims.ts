@@ -1,3 +1,4 @@
+import type { Timer } from "@conclave/base";
 import { FilterType, type Event as WireEvent } from "@conclave/wire";
 import { onAbort, pause } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
@@ -7,7 +8,7 @@ import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { textOf } from "../kv/keys.ts";
 import { op } from "../kv/op.ts";
-import { FOREGROUND_DELAY, isKind } from "../retry.ts";
+import { FOREGROUND_DELAY, isKind, isUncertain } from "../retry.ts";
 import type { Session } from "../session/session.ts";
 import { type NextStep, type Supervision, supervise } from "../supervisor.ts";
 import type { Subscription } from "../watch/subscription.ts";
@@ -20,6 +21,8 @@ import { Shard } from "./shard.ts";
 const BATCH_MAX = 100;
 /** The pause after a claim that was based on outdated keys, in which the watches can catch up. */
 const STALE_DELAY_MS = 100;
+/** The longest that a leaving worker keeps its bodies running while the planner finds new owners for them. */
+const REASSIGN_WAIT_MS = 250;
 
 /** A registered worker. */
 export interface Membership {
@@ -59,6 +62,7 @@ export class Claims {
   /** Shards of a claim whose outcome is unknown. */
   readonly #inDoubt = new Set<string>();
   #isLeaving = false;
+  #reassignWait: Timer | null = null;
   #mustPublish: boolean;
   #mustSweep = false;
   /** The mod revision of the registration. */
@@ -77,8 +81,10 @@ export class Claims {
   }
 
   /** Follows a new assignment. Shards that stay are not interrupted. */
-  assign(ids: readonly string[], why = "it is no longer assigned to this worker"): void {
-    this.#assigned = new Set(this.#isLeaving ? [] : ids);
+  assign(ids: readonly string[]): void {
+    const isKept = (id: string) => this.#assigned.has(id) && this.#owned.has(id);
+    this.#assigned = new Set(this.#isLeaving ? ids.filter(isKept) : ids);
+    const why = this.#isLeaving ? "the worker is leaving" : "it is no longer assigned here";
     for (const id of [...this.#watches.keys()]) {
       if (this.#assigned.has(id)) continue;
       this.#owned.get(id)?.stop(why);
@@ -105,18 +111,23 @@ export class Claims {
     const supervision = { signal, reporter, delay: FOREGROUND_DELAY };
     await supervise(this.#context, supervision, () => this.#step());
     this.#leave();
+    this.#reassignWait?.cancel();
     for (const stop of stops) stop();
   }
 
   #leave(): void {
-    const { closed } = this.#context;
-    const { signal } = this.#member.session;
+    const { closed, runtime } = this.#context;
+    const { session, record } = this.#member;
+    const isLost = session.signal.aborted || closed.aborted;
     this.#isLeaving = true;
-    if (signal.aborted || closed.aborted) {
-      const reason = signal.reason instanceof SessionLostError ? signal.reason.reason : "shutdown";
-      for (const shard of [...this.#owned.values()]) shard.end(reason, signal.reason);
+    if (isLost) {
+      const cause: unknown = session.signal.reason;
+      const reason = cause instanceof SessionLostError ? cause.reason : "shutdown";
+      for (const shard of [...this.#owned.values()]) shard.end(reason, cause);
     }
-    this.assign([], "the worker is leaving");
+    // Reserved shards get no new owner. The others stop when theirs is already waiting, which shortens the gap.
+    this.assign(isLost || record.rejoinDelayMs > 0 ? [] : [...this.#assigned]);
+    this.#reassignWait ??= runtime.clock.setTimer(REASSIGN_WAIT_MS, () => this.assign([]));
     this.#publishSoon();
   }
 
@@ -195,7 +206,7 @@ export class Claims {
     const ids: string[] = [];
     for (const id of this.#toCheck) {
       if (ids.length === BATCH_MAX) break;
-      const isClaim = this.#assigned.has(id) && runner.isReady(id);
+      const isClaim = !this.#isLeaving && this.#assigned.has(id) && runner.isReady(id);
       if (isClaim && room <= 0) continue;
       if (isClaim) room -= 1;
       if (isClaim || this.#owned.has(id)) ids.push(id);
@@ -224,10 +235,9 @@ export class Claims {
       .then(...ops)
       .commit({ signal: session.signal });
     const { results, revision } = await sending.catch((error: unknown) => {
-      for (const [at, id] of ids.entries()) {
-        if (owned[at] === undefined) this.#inDoubt.add(id);
-        this.#toCheck.add(id);
-      }
+      for (const id of ids) this.#toCheck.add(id);
+      if (!isUncertain(error)) throw error;
+      for (const [at, id] of ids.entries()) if (owned[at] === undefined) this.#inDoubt.add(id);
       this.#mustPublish = true;
       throw error;
     });

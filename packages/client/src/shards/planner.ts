@@ -3,6 +3,7 @@
  * second planner can cost balance but not safety.
  */
 import type { Timer } from "@conclave/base";
+import { JointSignal } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import type { Term } from "../elections/term.ts";
 import type { KeyValue } from "../kv/key-value.ts";
@@ -31,15 +32,21 @@ interface Write {
   readonly lease: bigint | "new";
 }
 
-/** Plans after every change of the group, until the term ends. @throws ConclaveError if the group cannot be read */
+/**
+ * Plans after every change of the group, until the term is lost or `done` aborts. It continues while the client shuts down,
+ * so that the planner can hand over its own shards.
+ * @throws ConclaveError if the group cannot be read
+ */
 export async function plan(
   context: ClientContext,
   keys: ShardKeys,
   term: Term,
+  done: AbortSignal,
   reporter: Supervision["reporter"],
 ): Promise<void> {
   const { clock } = context.runtime;
-  const { signal } = term;
+  using stop = new JointSignal(term.lost, done);
+  const { signal } = stop;
   const group = new GroupState(keys);
   const changed = new ChangeFlag();
   let joining: { readonly sinceMs: number; readonly timer: Timer } | null = null;
@@ -62,15 +69,20 @@ export async function plan(
   });
   await mirror.ready();
   await supervise(context, { signal, reporter, delay: FOREGROUND_DELAY }, async () => {
+    await changed.take(signal);
     const writes = writesFor(group, joining === null);
-    if (writes.length === 0) await changed.take(signal);
-    else await mirror.atLeast(await commit(context, keys, term, writes), { signal });
+    if (writes.length === 0) return 0;
+    try {
+      await mirror.atLeast(await commit(context, keys, term, writes, signal), { signal });
+    } finally {
+      changed.raise();
+    }
     return 0;
   });
   (joining as { readonly timer: Timer } | null)?.timer.cancel();
 }
 
-/** The assignments that differ from the stored ones. */
+/** The assignments that differ from the stored ones. Those that grow come first, so new owners wait before old ones stop. */
 function writesFor(group: GroupState, admitsNew: boolean): Write[] {
   const { count, assignments } = group;
   if (count === undefined) return [];
@@ -105,6 +117,9 @@ function writesFor(group: GroupState, admitsNew: boolean): Write[] {
     const { rejoinDelayMs } = group.worker(name)!;
     writes.push({ worker: name, assignment: { count, rejoinDelayMs, shards }, lease: 0n });
   }
+  const growthOf = ({ worker, assignment }: Write) =>
+    (assignment?.shards.length ?? 0) - (assignments.get(worker)?.shards.length ?? 0);
+  writes.sort((a, b) => growthOf(b) - growthOf(a));
   return writes.filter(({ worker, assignment, lease }) => {
     const stored = assignments.get(worker);
     if (stored === undefined || assignment === null) return (stored ?? null) !== assignment;
@@ -124,8 +139,8 @@ async function commit(
   keys: ShardKeys,
   term: Term,
   writes: readonly Write[],
+  signal: AbortSignal,
 ): Promise<number> {
-  const { signal } = term;
   const batches = [{ ops: [] as Op<{ readonly revision: number }>[], sizeBytes: 0 }];
   for (const { worker, assignment, lease } of writes) {
     const key = keys.assignment(worker);

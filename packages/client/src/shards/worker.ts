@@ -163,17 +163,21 @@ export class ShardWorker {
     });
     await assignmentKey.ready();
     this.#hasStarted = true;
-    await Promise.all([claims.run(), this.#standForPlanner(term.signal)]);
+    const released = new AbortController();
+    const planning = this.#standForPlanner(term.signal, released.signal);
+    await claims.run();
+    released.abort();
+    await planning;
   }
 
-  #standForPlanner(signal: AbortSignal): Promise<void> {
+  /** The candidacy ends with `signal`, and a term that has begun with `released`. */
+  #standForPlanner(signal: AbortSignal, released: AbortSignal): Promise<void> {
     const context = this.#context;
     const reporter = this.#reporter;
     const election = new Election(context, this.#keys.planner, { value: this.#name });
     return supervise(context, { signal, reporter }, async () => {
       await using term = await election.campaign({ signal });
-      term.endWith(signal);
-      await plan(context, this.#keys, term, reporter);
+      await plan(context, this.#keys, term, released, reporter);
       return "again";
     });
   }
