@@ -65,7 +65,7 @@ async function writeDeclarations() {
       paths: Object.fromEntries(sources.map(([name, file]) => [name, [`../packages/${file}`]])),
     },
     include: ["../packages/*/src"],
-    exclude: ["../**/*.test.ts", "../packages/console"],
+    exclude: ["../**/*.test.ts", "../packages/server/src/testing", "../packages/console"],
   };
   writeFileSync(project, JSON.stringify(settings));
   const compiler = "node_modules/typescript-native/bin/tsc";

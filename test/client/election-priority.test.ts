@@ -4,6 +4,9 @@ import { describeEachServer } from "../support/each-server.ts";
 import { eventually } from "../support/eventually.ts";
 import { clientsOf } from "./client-support.ts";
 
+const warnings: string[] = [];
+process.on("warning", ({ message }) => warnings.push(message));
+
 describeEachServer(
   "priorities in an election",
   (server) => {
@@ -40,6 +43,7 @@ describeEachServer(
       const { items } = await client.kv.getAll("e/", { sort: { by: "create" }, limit: 1 });
       expect(items[0]?.text).toBe("preferred");
       expect((await client.election("e").leader())?.priority).toBe(5);
+      expect(warnings).toEqual([]);
       await Promise.all(stops.map((stop) => stop()));
       await stopPreferred();
     });

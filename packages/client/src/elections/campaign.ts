@@ -34,7 +34,8 @@ export async function campaign(
   onQueued?: () => void,
 ): Promise<Term> {
   const what = () => `campaigning for ${JSON.stringify(name)}`;
-  using acquisition = new Acquisition(context, limitsOf(options, CAMPAIGN_RULES), what);
+  const { priority: _, ...given } = options;
+  using acquisition = new Acquisition(context, limitsOf(given, CAMPAIGN_RULES), what);
   const wait = { kind: "election", names: [name], session: options.session } as const;
   return await waitToAcquire(context, acquisition, wait, () =>
     campaignOnce(context, name, options, acquisition, onQueued),
