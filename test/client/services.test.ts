@@ -317,6 +317,19 @@ describeEachServer(
       silent.closeAllConnections();
     });
 
+    test("a call that times out aborts its work, and the instance is avoided", async () => {
+      const { client, clock } = await clients.connectTimeless();
+      await client.kv.put("catalog/a:1", '{"Addr":"a:1"}');
+      await client.kv.put("catalog/b:1", '{"Addr":"b:1","Metadata":{"weight":0}}');
+      await using catalog = await client.services.use("catalog");
+      const signals: AbortSignal[] = [];
+      const hang = (_: Endpoint, signal: AbortSignal) => new Promise(() => signals.push(signal));
+      const late = catalog.call(hang, { timeout: 100 }).catch((error: unknown) => error);
+      await clock.advance(100);
+      expect(await late).toMatchObject({ code: "TIMEOUT", outcome: "unknown" });
+      expect([signals[0]?.aborted, catalog.pick().addr]).toEqual([true, "b:1"]);
+    });
+
     test("wrong arguments are refused at once", async () => {
       const { services } = await clients.connect();
       await expect(services.register("catalog/", { addr: ADDR })).rejects.toThrow(TypeError);

@@ -1,7 +1,7 @@
 import { assert, Status, VirtualClock } from "@conclave/base";
 import type { CallStatus } from "@conclave/rpc";
 import { claimOf } from "@conclave/wire";
-import { decodeEndpoint, instanceIdOf } from "../../packages/client/src/discovery/endpoint.ts";
+import { decodeEndpoint, holderOf } from "../../packages/client/src/discovery/endpoint.ts";
 import { ConclaveError } from "../../packages/client/src/errors.ts";
 import { KeyValue } from "../../packages/client/src/kv/key-value.ts";
 import { Namespace } from "../../packages/client/src/kv/keys.ts";
@@ -92,7 +92,7 @@ export const sdkDoors: readonly Door[] = [
     ),
     knock: (input) => {
       const pair = pairOf("s/1", input);
-      instanceIdOf(pair);
+      holderOf(pair);
       const { addr, weight } = decodeEndpoint(pair);
       assert(typeof addr === "string", "an endpoint has an address");
       assert(weight >= 0 && Number.isFinite(weight), "a weight can be counted with");

@@ -1,11 +1,25 @@
-/** The formats that the SDK stores, and the parts of a client, for the server's console. No semver. */
+/** The formats that the SDK stores, and the parts of a client, for the server's console, command line and discovery route. No semver. */
 export { Client } from "./client.ts";
-export { decodeEndpoint, type Endpoint } from "./discovery/endpoint.ts";
+export { parseAddress } from "./discovery/address.ts";
+export {
+  decodeEndpoint,
+  type Endpoint,
+  instanceIn,
+  serviceOf,
+  servicePrefix,
+} from "./discovery/endpoint.ts";
 export { definitionOf, onceKeys, type RunReport, reportOf, scheduleKeys } from "./jobs/format.ts";
 export { requestRun } from "./jobs/stored-run.ts";
 export { KeyValue } from "./kv/key-value.ts";
 export { Namespace } from "./kv/keys.ts";
-export { entryFacts, isDelay, ownerOf, type StandingEntry, standingIn } from "./locks/query.ts";
+export {
+  entryFacts,
+  isDelay,
+  lockQueryOf,
+  ownerOf,
+  type StandingEntry,
+  standingIn,
+} from "./locks/query.ts";
 export { clientTerms } from "./options.ts";
 export {
   claimedKeys,

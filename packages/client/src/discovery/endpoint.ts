@@ -1,4 +1,5 @@
 import { jsonText, must, mustCount } from "../arguments.ts";
+import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 
 /**
@@ -65,6 +66,8 @@ interface OwnMetadata {
   readonly weight: number;
   readonly zone?: string;
   readonly meta?: Json;
+  /** Set while an operator has drained the instance. Without it, `draining` means that the registration is closing. */
+  readonly drained?: true;
 }
 
 /**
@@ -108,11 +111,23 @@ export function isInstanceOf(service: string, { key, addr }: Endpoint): boolean 
   return named === service || named.endsWith("/"); // The latter is no service name: `orders/http://host`.
 }
 
+/** The service that a registration belongs to. */
+export function serviceOf({ key, addr }: Endpoint): string {
+  const end = key.endsWith(`/${addr}`) ? key.length - addr.length - 1 : key.lastIndexOf("/");
+  return key.slice(0, Math.max(0, end));
+}
+
+export function noEndpointError(service: string, cause?: unknown): ConclaveError {
+  const message = `no instance of ${JSON.stringify(service)} is registered`;
+  return new ConclaveError("NO_ENDPOINT", "not-applied", message, { cause });
+}
+
 /** The value to register. `instanceId` names this life of the registration. */
 export function encodeEndpoint(
   instance: Instance,
   status: EndpointStatus,
   instanceId: string,
+  isDrained = false,
 ): string {
   const { addr, weight = 1, zone, meta } = instance;
   const metadata = {
@@ -121,6 +136,7 @@ export function encodeEndpoint(
     weight,
     ...(zone !== undefined && { zone }),
     ...(meta !== undefined && { meta }),
+    ...(isDrained && { drained: true }),
   };
   const update: GoUpdate = { Op: 0, Addr: addr, Metadata: metadata };
   return JSON.stringify(update);
@@ -145,11 +161,36 @@ export function decodeEndpoint(pair: KeyValue): Endpoint {
   });
 }
 
-/** Which life of which registration wrote a pair; null if it was not written by this SDK. */
-export function instanceIdOf(pair: KeyValue): string | null {
+/** The instance that a key registers, of `service` or of any service. Null for every other key. */
+export function instanceIn(pair: KeyValue, service?: string): Endpoint | null {
   try {
+    const endpoint = decodeEndpoint(pair);
+    const isListed =
+      service === undefined ? serviceOf(endpoint) !== "" : isInstanceOf(service, endpoint);
+    return isListed ? endpoint : null;
+  } catch {
+    return null;
+  }
+}
+
+/** The registration that has a key. */
+export interface Holder {
+  /** Which life of which registration wrote the key; null if it was not written by this SDK. */
+  readonly instanceId: string | null;
+  readonly addr: string;
+  readonly status: EndpointStatus;
+  /** Whether an operator has drained it. */
+  readonly isDrained: boolean;
+}
+
+/** @returns null if the value is not a registration */
+export function holderOf(pair: KeyValue): Holder | null {
+  try {
+    const { addr, status } = decodeEndpoint(pair);
     const { Metadata: metadata } = updateOf(pair);
-    return isRecord(metadata) && typeof metadata.instance === "string" ? metadata.instance : null;
+    const { instance, drained }: Partial<OwnMetadata> = isRecord(metadata) ? metadata : {};
+    const instanceId = typeof instance === "string" ? instance : null;
+    return { instanceId, addr, status, isDrained: drained === true && status !== "up" };
   } catch {
     return null;
   }

@@ -3,6 +3,7 @@ import { OperationLimit, orAborted, pause } from "../abort.ts";
 import { checkOptions, must, mustCount, type Rules } from "../arguments.ts";
 import { type Duration, durationMs, leaseTtlMs, timeoutMsOf } from "../limits.ts";
 import type { Session } from "../session/session.ts";
+import { type PublishOptions, publishedDrainMs } from "./publish.ts";
 
 /** Whether the instance can take calls. `signal` aborts when the answer is no longer waited for. */
 export type HealthCheck = (signal: AbortSignal) => boolean | Promise<boolean>;
@@ -38,7 +39,7 @@ async function ask(clock: Clock, terms: HealthTerms, signal: AbortSignal): Promi
   const answering = Promise.resolve().then(() => check(limit.signal));
   try {
     const isHealthy = await orAborted(answering, limit.signal);
-    return isHealthy ? null : new Error("the health check said no");
+    return isHealthy ? null : new Error("the health check returned false");
   } catch (error) {
     return error ?? new Error("the health check failed");
   }
@@ -59,7 +60,7 @@ async function ask(clock: Clock, terms: HealthTerms, signal: AbortSignal): Promi
  *     healthTimeout: "1s",
  *     whenUnhealthy: "mark", // callers prefer the others, and still see this one
  *     ttl: "15s", // gone so long after a crash
- *     replace: true, // we listen on this address: whoever else has it is our crashed predecessor
+ *     replace: true, // we listen on this address: another holder has crashed or shares the port
  *     timeout: "1m",
  *     drain: 0,
  *     signal: stop.signal,
@@ -87,15 +88,21 @@ export interface RegisterOptions {
   readonly healthTimeout?: Duration;
   /** What becomes of an unhealthy instance: removed, or shown with status `unhealthy`. Default `"remove"`. */
   readonly whenUnhealthy?: "remove" | "mark";
-  /** How long it is shown as `draining` before it is deleted, when it is closed or the client shuts down. Default `"1s"`; 0: deleted at once. */
+  /**
+   * How long the instance is shown as `draining` before it is deleted, when it is closed or the client shuts down. 0 deletes
+   * it at once. Default `"1s"`; with `publish`, `"5s"` for Traefik and a second more than the TTL for CoreDNS.
+   */
   readonly drain?: Duration;
+  /** Also publishes the instance for Traefik or CoreDNS. */
+  readonly publish?: PublishOptions;
   /** Gives the registration a session of its own: how long it outlives a crash. Not with `session`. */
   readonly ttl?: Duration;
   /** What it rests on; after its loss, a fork of it. Default: the shared session, after its loss the next one. */
   readonly session?: Session;
   /**
-   * Take the key from whoever has it, such as one's own predecessor that crashed and whose lease still runs. Only for an
-   * address that is proven to be ours, say by listening on it. Default false: wait until the other is gone.
+   * Takes over an address that is already registered, by a predecessor that crashed or by another worker on the same port.
+   * Use it only if this process listens on the address. Workers that share a port all set it: the address is then listed
+   * for as long as one of them is registered. Default false: wait until the other registration has ended.
    */
   readonly replace?: boolean;
   /** For the first registration, waiting for the other one included. Default `"30s"`. */
@@ -115,6 +122,7 @@ export interface RegisterTerms {
   readonly health: HealthTerms | null;
   readonly whenUnhealthy: "remove" | "mark";
   readonly drainMs: number;
+  readonly publish: PublishOptions;
   /** Null: no session of its own. */
   readonly ttl: Duration | null;
   readonly session: Session | null;
@@ -128,6 +136,7 @@ const REGISTER_RULES: Rules<RegisterOptions> = {
   healthTimeout: 0,
   whenUnhealthy: ["remove", "mark"],
   drain: 0,
+  publish: { name: 0, traefik: 0, coredns: { zone: 0, path: 0, ttl: 0 } },
   ttl: 0,
   session: 0,
   replace: 0,
@@ -139,8 +148,11 @@ const REGISTER_RULES: Rules<RegisterOptions> = {
 /** @throws TypeError, RangeError */
 export function registerTerms(options: RegisterOptions): RegisterTerms {
   checkOptions(options, REGISTER_RULES);
-  const { health, whenUnhealthy = "remove", ttl = null, session = null } = options;
+  const { health, whenUnhealthy = "remove", ttl = null, session = null, publish = {} } = options;
   if (ttl !== null && session !== null) throw new TypeError("either ttl or session, not both");
+  if (typeof publish.traefik !== "boolean" && publish.traefik !== undefined) {
+    checkOptions(publish.traefik, { root: 0 }, "publish.traefik");
+  }
   const intervalMs = durationMs(options.healthInterval ?? "5s", "healthInterval");
   mustCount(intervalMs >= 1, "healthInterval", "1 ms or more", intervalMs);
   const timeoutMs = durationMs(options.healthTimeout ?? "2s", "healthTimeout");
@@ -148,7 +160,8 @@ export function registerTerms(options: RegisterOptions): RegisterTerms {
   return {
     health: health === undefined ? null : { check: health, intervalMs, timeoutMs },
     whenUnhealthy,
-    drainMs: durationMs(options.drain ?? "1s", "drain"),
+    drainMs: durationMs(options.drain ?? Math.max(1_000, publishedDrainMs(publish)), "drain"),
+    publish,
     ttl,
     session,
     replace: options.replace ?? false,

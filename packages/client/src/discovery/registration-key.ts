@@ -4,119 +4,169 @@ import type { ClientContext } from "../context.ts";
 import type { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { KeyValue } from "../kv/key-value.ts";
+import { Namespace } from "../kv/keys.ts";
 import { type DeleteResult, op } from "../kv/op.ts";
+import { Txn } from "../kv/txn.ts";
 import { isUncertain } from "../retry.ts";
 import type { Session } from "../session/session.ts";
 import type { Sessions } from "../session/sessions.ts";
 import type { Subscription } from "../watch/subscription.ts";
-import { instanceIdOf } from "./endpoint.ts";
+import { onFirst } from "../watch/until-event.ts";
+import { type Holder, holderOf } from "./endpoint.ts";
 import type { RegisterTerms } from "./options.ts";
+import type { Publication } from "./publish.ts";
 
-/** How a write went; `revision` is that of the answer, to watch from the next one on. */
-interface PutOutcome {
-  /** `foreign`: another registration has the key, and keeps it. */
-  readonly holder: "ours" | "foreign";
-  readonly revision: number;
+/** What a registration writes, and how it treats what it finds in its key. */
+export interface Claim {
+  /** Asked before every attempt. A `publishedWeight` of 0 deletes the published keys. */
+  desired(): { readonly value: string; readonly publishedWeight: number };
+  /** Receives a value that this registration has not written or seen yet. @returns whether to overwrite it */
+  onFound(holder: Holder | null): boolean;
 }
+
+/** The result of a write. Changes are watched from the revision after `revision`. */
+type PutOutcome = { readonly revision: number } & (
+  | { readonly isOurs: true; readonly isPublished: boolean }
+  | { readonly isOurs: false; readonly holder: Holder | null }
+);
 
 type Removed = Pick<DeleteResult, "revision" | "deleted">;
 
+/** Published keys may be outside the client's namespace, so transactions here use whole keys. */
+const NO_NAMESPACE = new Namespace("");
+
 /**
- * The key of one registration. Every write is guarded by what was last seen there, so that it never replaces another's
- * registration unasked, and one whose answer was lost is settled by reading who has the key now.
+ * The key of one registration, and the keys that are published with it in the same transaction. Every write is conditional on
+ * the last revision seen, so it never replaces another registration by accident, and a write whose response was lost is
+ * settled by reading the key.
  */
 export class RegistrationKey {
   readonly key: string;
   readonly #context: ClientContext;
   readonly #instanceId: string;
-  readonly #replaces: boolean;
-  /** Mod revision under which the key was last seen to be ours; 0: it is not there. */
+  readonly #publications: readonly Publication[];
+  /** Mod revision at which the key may be overwritten; 0: it does not exist. */
   #knownModRevision = 0;
+  /** The lease of the last write that was attempted. */
+  #leaseId = 0n;
   #mayExist = false;
   #wasUncertain = false;
 
-  /** `replaces`: whoever else has the key has to give way. */
-  constructor(context: ClientContext, key: string, instanceId: string, replaces: boolean) {
+  constructor(
+    context: ClientContext,
+    key: string,
+    instanceId: string,
+    publications: readonly Publication[],
+  ) {
     this.#context = context;
     this.key = key;
     this.#instanceId = instanceId;
-    this.#replaces = replaces;
+    this.#publications = publications;
   }
 
-  /** Whether the key may be there, as far as we wrote it. */
+  /** Whether a key that this registration wrote may exist. */
   get mayExist(): boolean {
     return this.#mayExist;
   }
 
-  /** Whether a write was answered by silence, and may still be under way. */
+  /** Whether a write got no response, and may still be in flight. */
   get wasUncertain(): boolean {
     return this.#wasUncertain;
   }
 
   /** @throws ConclaveError; after an unknown outcome calling it again is safe */
-  async put(value: string, leaseId: bigint, signal: AbortSignal): Promise<PutOutcome> {
+  async put(claim: Claim, leaseId: bigint, signal: AbortSignal): Promise<PutOutcome> {
     this.#mayExist = true;
+    this.#leaseId = leaseId;
     for (;;) {
-      const { succeeded, revision, results } = await this.#putOver(value, leaseId, signal);
+      const desired = claim.desired();
+      const { succeeded, revision, results } = await this.#putOver(desired, signal);
       if (succeeded) {
         this.#knownModRevision = revision;
-        return { holder: "ours", revision };
+        return { revision, isOurs: true, isPublished: desired.publishedWeight > 0 };
       }
       const [found] = results as [KeyValue | null];
-      if (found !== null && !this.#isOurs(found) && !this.#replaces) {
-        return { holder: "foreign", revision };
+      const holder = found && holderOf(found);
+      if (found !== null && !claim.onFound(holder)) {
+        await this.#deleteLeftovers(found, signal);
+        return { revision, isOurs: false, holder };
       }
       this.#knownModRevision = found?.modRevision ?? 0;
     }
   }
 
-  /** Deletes the key if it is ours. @throws ConclaveError; calling it again is safe */
+  /** Deletes the keys that are ours. @throws ConclaveError; calling it again is safe */
   async remove(signal: AbortSignal): Promise<Removed> {
     let removed: Removed | null = null;
     while (removed === null) {
       const { items, revision } = await this.#context.kv.getAll({ key: this.key }, { signal });
-      const own = items.find((pair) => this.#isOurs(pair));
-      removed = own === undefined ? { revision, deleted: 0 } : await this.#delete(own, signal);
+      const [found = null] = items;
+      if (found !== null && holderOf(found)?.instanceId === this.#instanceId) {
+        removed = await this.#delete(found, signal);
+      } else {
+        await this.#deleteLeftovers(found, signal);
+        removed = { revision, deleted: 0 };
+      }
     }
     this.#knownModRevision = 0;
     this.#mayExist = this.#wasUncertain;
     return removed;
   }
 
-  /** Calls back once when the key is deleted, or overwritten by another registration, after `revision`. */
-  onTaken(
+  /** Calls back for each change of the key after `revision`; with null if it was deleted or is not a registration. */
+  onChange(
     revision: number,
-    callback: () => void,
+    callback: (holder: Holder | null) => void,
     onFailed: (error: ConclaveError) => void,
   ): Subscription {
     const { hub, namespace } = this.#context;
-    const subscription = hub.open(
+    return hub.open(
       { ...namespace.rangeOf({ key: this.key }), startRevision: revision + 1 },
       {
         onEvents: (events) => {
-          const isTaken = events.some(
-            ({ type, kv }) =>
-              type === EventType.DELETE ||
-              kv === null ||
-              !this.#isOurs(new KeyValue(namespace, kv)),
-          );
-          if (!isTaken) return;
-          subscription.close();
-          callback();
+          for (const { type, kv } of events) {
+            const isGone = type === EventType.DELETE || kv === null;
+            callback(isGone ? null : holderOf(new KeyValue(namespace, kv)));
+          }
         },
         onFailed,
       },
     );
-    return subscription;
   }
 
-  async #putOver(value: string, leaseId: bigint, signal: AbortSignal) {
+  /** Calls back when a published key is deleted after `revision`. */
+  onUnpublished(
+    revision: number,
+    callback: () => void,
+    onFailed: (error: ConclaveError) => void,
+  ): Subscription[] {
+    const store = { hub: this.#context.hub, namespace: NO_NAMESPACE };
+    return this.#publications
+      .flat()
+      .map(({ key }) => onFirst(store, "delete", key, revision + 1, callback, onFailed));
+  }
+
+  get #wholeKey(): Uint8Array {
+    return this.#context.namespace.keyOf(this.key);
+  }
+
+  /** A transaction that applies only if the key still has this mod revision. */
+  #ifAt(modRevision: number) {
+    const txn = new Txn(this.#context.transport, NO_NAMESPACE);
+    return txn.if(compare({ key: this.#wholeKey }).modRevision.eq(modRevision));
+  }
+
+  async #putOver({ value, publishedWeight }: ReturnType<Claim["desired"]>, signal: AbortSignal) {
+    const lease = { leaseId: this.#leaseId };
+    const published = this.#publications
+      .flat()
+      .map(({ key, value }) =>
+        publishedWeight > 0 ? op.put(key, value(publishedWeight), lease) : op.delete(key),
+      );
     try {
-      return await this.#context
-        .txn()
-        .if(compare({ key: this.key }).modRevision.eq(this.#knownModRevision))
-        .then(op.put(this.key, value, { leaseId }))
-        .else(op.get(this.key))
+      return await this.#ifAt(this.#knownModRevision)
+        .then(op.put(this.#wholeKey, value, lease), ...published)
+        .else(op.get(this.#wholeKey))
         .commit({ signal });
     } catch (error) {
       if (isUncertain(error)) this.#wasUncertain = true;
@@ -124,18 +174,29 @@ export class RegistrationKey {
     }
   }
 
-  /** @returns null if it has changed since it was found */
+  /** @returns null if the key has changed since it was read */
   async #delete(found: KeyValue, signal: AbortSignal): Promise<Removed | null> {
-    const { succeeded, revision } = await this.#context
-      .txn()
-      .if(compare({ key: this.key }).modRevision.eq(found.modRevision))
-      .then(op.delete(this.key))
+    const published = this.#publications.flat().map(({ key }) => op.delete(key));
+    const { succeeded, revision } = await this.#ifAt(found.modRevision)
+      .then(op.delete(this.#wholeKey), ...published)
       .commit({ signal });
     return succeeded ? { revision, deleted: 1 } : null;
   }
 
-  #isOurs(pair: KeyValue): boolean {
-    return instanceIdOf(pair) === this.#instanceId;
+  /**
+   * Deletes published keys that outlived our registration, because it was deleted or was replaced by one that publishes
+   * elsewhere. Keys that the new holder has written stay.
+   * @param found what the key has instead of our registration
+   */
+  async #deleteLeftovers(found: KeyValue | null, signal: AbortSignal): Promise<void> {
+    const leaseId = this.#leaseId;
+    if (found?.leaseId === leaseId) return; // The holder shares our session, so its keys look like ours.
+    for (const publication of this.#publications) {
+      await new Txn(this.#context.transport, NO_NAMESPACE)
+        .if(...publication.map(({ key }) => compare({ key }).leaseId.eq(leaseId)))
+        .then(...publication.map(({ key }) => op.delete(key)))
+        .commit({ signal });
+    }
   }
 }
 

@@ -12,13 +12,21 @@ import { drawNonce } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
 import { ErrorReporter, supervise } from "../supervisor.ts";
 import { onFirst, untilEvent } from "../watch/until-event.ts";
-import { checkedInstance, encodeEndpoint, type Instance, servicePrefix } from "./endpoint.ts";
+import {
+  checkedInstance,
+  type EndpointStatus,
+  encodeEndpoint,
+  type Holder,
+  type Instance,
+  servicePrefix,
+} from "./endpoint.ts";
 import { type RegisterOptions, type RegisterTerms, registerTerms, watchHealth } from "./options.ts";
-import { RegistrationKey, SessionSource } from "./registration-key.ts";
+import { checkPublishedWeight, publicationsOf } from "./publish.ts";
+import { type Claim, RegistrationKey, SessionSource } from "./registration-key.ts";
 
 /**
  * - `starting`: not registered yet
- * - `registered`: visible to callers, also while it drains
+ * - `registered`: the address is visible to callers, also while it drains or is listed by another worker on the same port
  * - `unhealthy`: removed or marked because of the health check
  * - `blocked`: waiting for another registration to give up the key
  * - `healing`: the key was lost or could not be written, and is being retried; `error` has the cause
@@ -57,6 +65,7 @@ export class Registration implements AsyncDisposable {
   readonly #sessions: SessionSource;
   readonly #instanceId: string;
   readonly #key: RegistrationKey;
+  readonly #isPublished: boolean;
   readonly #state = new Latest<RegistrationState>("starting");
   /** Callers of `register` and `update`, with the version that each waits for. */
   readonly #waiters = new Map<Deferred<void>, number>();
@@ -68,6 +77,10 @@ export class Registration implements AsyncDisposable {
   #boundSession: Session | null = null;
   /** Null until the first health check has answered. */
   #isHealthy: boolean | null;
+  /** Whether an operator has drained the instance. Kept here, because the key does not survive a lost lease. */
+  #isDrained = false;
+  /** Whether the next write replaces any other registration. Only the first does, and that of an update. */
+  #mayReplace: boolean;
   #error: unknown = null;
   /** Increases whenever the desired value changes. */
   #version = 1;
@@ -88,7 +101,11 @@ export class Registration implements AsyncDisposable {
     this.#sessions = new SessionSource(context.sessions, terms);
     this.#instanceId = drawNonce(context.runtime.prng);
     const key = servicePrefix(service) + instance.addr;
-    this.#key = new RegistrationKey(context, key, this.#instanceId, terms.replace);
+    const publications = publicationsOf(context.namespace, service, instance.addr, terms.publish);
+    this.#isPublished = publications.length > 0;
+    if (this.#isPublished) checkPublishedWeight(instance.weight);
+    this.#key = new RegistrationKey(context, key, this.#instanceId, publications);
+    this.#mayReplace = terms.replace;
     this.#isHealthy = terms.health === null ? true : null;
   }
 
@@ -119,7 +136,10 @@ export class Registration implements AsyncDisposable {
    */
   async update(change: Partial<Omit<Instance, "addr">>, options: CallOptions = {}): Promise<void> {
     if (this.#closing !== null) throw endedError(this.#error);
-    this.#instance = checkedInstance({ ...this.#instance, ...change, addr: this.#instance.addr });
+    const instance = checkedInstance({ ...this.#instance, ...change, addr: this.#instance.addr });
+    if (this.#isPublished) checkPublishedWeight(instance.weight);
+    this.#instance = instance;
+    this.#mayReplace = this.#terms.replace;
     this.#changed();
     const { signal, timeoutMs = this.#context.transport.timeoutMs } = limitsOf(options);
     const what = `updating ${this.#instance.addr} for ${JSON.stringify(this.service)}`;
@@ -199,12 +219,48 @@ export class Registration implements AsyncDisposable {
     this.#superseded.abort();
   }
 
-  /** The value that the key should have; null if the key should not exist. */
-  #desiredValue(): string | null {
-    if (!this.#isHealthy && this.#terms.whenUnhealthy === "remove") return null;
-    const health = this.#isHealthy ? "up" : "unhealthy";
-    const status = this.#draining === null ? health : "draining";
-    return encodeEndpoint(this.#instance, status, this.#instanceId);
+  #status(): EndpointStatus {
+    if (!this.#isHealthy) return "unhealthy";
+    return this.#draining !== null || this.#isDrained ? "draining" : "up";
+  }
+
+  readonly #claim: Claim = {
+    desired: () => {
+      const status = this.#status();
+      return {
+        value: encodeEndpoint(this.#instance, status, this.#instanceId, this.#isDrained),
+        publishedWeight: status === "up" ? (this.#instance.weight ?? 1) : 0,
+      };
+    },
+    onFound: (holder) => {
+      this.#followDrain(holder);
+      return (
+        holder?.instanceId === this.#instanceId || this.#mayReplace || this.#shouldRelieve(holder)
+      );
+    },
+  };
+
+  /** Whether `holder` is another worker that listens on the same address. */
+  #isSibling(holder: Holder | null): boolean {
+    const isOther = holder?.instanceId !== this.#instanceId;
+    return this.#terms.replace && isOther && holder?.addr === this.#instance.addr;
+  }
+
+  /** Whether to take the key from a worker that is closing or unhealthy, so that the address stays `up`. */
+  #shouldRelieve(holder: Holder | null): boolean {
+    return this.#isSibling(holder) && holder?.status !== "up" && this.#status() === "up";
+  }
+
+  /** Adopts the status that an operator has written to the key. */
+  #followDrain(holder: Holder | null): void {
+    let isDrained = this.#isDrained;
+    if (this.#isSibling(holder)) isDrained = holder?.isDrained === true;
+    else if (holder?.instanceId === this.#instanceId && holder.status !== "unhealthy") {
+      isDrained = holder.status === "draining";
+    }
+    if (isDrained === this.#isDrained || this.#draining !== null) return;
+    this.#isDrained = isDrained;
+    this.#changed();
   }
 
   /** Supervises one version after the other, so that writes never overlap and a new version does not wait for a backoff. */
@@ -213,38 +269,62 @@ export class Registration implements AsyncDisposable {
     const { clock, prng } = runtime;
     const subject = `the registration ${JSON.stringify(this.key)}`;
     const reporter = new ErrorReporter(subject, "CONCLAVE_REGISTRATION", this.#terms.onError);
-    // Slows down two registrations that keep replacing each other.
+    // Slows down a registration whose keys are deleted or overwritten again and again.
     const rewrites = new Backoff(prng, BACKGROUND_DELAY.minMs, BACKGROUND_DELAY.maxMs);
     while (!this.#leave.signal.aborted && !closed.aborted) {
       this.#superseded = new AbortController();
       const { signal } = this.#superseded;
       await supervise(this.#context, { signal, reporter }, async () => {
         const startedMs = clock.nowMs();
-        await this.#maintain(signal).catch((error) => {
+        const wasTaken = await this.#maintain(signal).catch((error) => {
           if (!signal.aborted) this.#onFailure(error);
           throw error;
         });
+        if (!wasTaken) return "again";
         if (clock.nowMs() - startedMs > 2 * BACKGROUND_DELAY.maxMs) rewrites.reset();
         return rewrites.nextDelayMs();
       });
     }
   }
 
-  /** Writes the desired value, and resolves when it has to be written again. @throws also when `superseded` aborts */
-  async #maintain(superseded: AbortSignal): Promise<void> {
-    if (this.#isHealthy === null) return untilEvent(superseded, () => []);
+  /**
+   * Writes the desired value, and resolves when it has to be written again.
+   * @returns whether that is because somebody took the key away
+   * @throws also when `superseded` aborts
+   */
+  async #maintain(superseded: AbortSignal): Promise<boolean> {
     const version = this.#version;
-    const value = this.#desiredValue();
-    if (value === null) return this.#withdraw(version, superseded);
+    if (this.#isHealthy === null) await untilEvent(superseded, () => []);
+    if (!this.#isHealthy && this.#terms.whenUnhealthy === "remove") {
+      await this.#withdraw(version, superseded);
+      return true;
+    }
     const session = this.#sessions.usable();
-    const { holder, revision } = await this.#put(value, session);
-    if (holder === "ours") this.#settle(version, this.#isHealthy ? "registered" : "unhealthy");
-    else this.#block();
+    const written = await this.#put(session);
+    const { revision, isOurs } = written;
+    if (isOurs && version === this.#version) this.#mayReplace = false;
+    if (isOurs || this.#isSibling(written.holder)) {
+      this.#settle(version, this.#isHealthy ? "registered" : "unhealthy");
+    } else this.#block();
+    let isShared = false;
     using ended = new JointSignal(superseded, session.signal);
-    await untilEvent(ended.signal, (...callbacks) => [this.#key.onTaken(revision, ...callbacks)]);
-    if (holder !== "ours") return;
+    await untilEvent(ended.signal, (resolve, onFailed) => {
+      const onChange = (holder: Holder | null): void => {
+        this.#followDrain(holder);
+        isShared = this.#isSibling(holder);
+        if (!isOurs || holder?.instanceId !== this.#instanceId) resolve();
+      };
+      return [
+        this.#key.onChange(revision, onChange, onFailed),
+        ...(isOurs && written.isPublished
+          ? this.#key.onUnpublished(revision, resolve, onFailed)
+          : []),
+      ];
+    });
+    if (!isOurs || isShared) return false;
     const message = `${JSON.stringify(this.key)} was deleted, or overwritten by another`;
     this.#onFailure(new ConclaveError("FAILED_PRECONDITION", "not-applied", message));
+    return true;
   }
 
   /** Deletes the key. Resolves if a put with an unknown outcome brings it back. */
@@ -258,14 +338,14 @@ export class Registration implements AsyncDisposable {
     );
   }
 
-  async #put(value: string, session: Session) {
+  async #put(session: Session) {
     const { signal } = this.#leave;
     const leaseId = await session.open({ signal });
     const key = this.#context.namespace.keyOf(this.key);
     const bound = this.#boundSession === session ? null : session.bindKey(key, leaseId, signal);
     this.#boundSession = session;
     try {
-      const [outcome] = await Promise.all([this.#key.put(value, leaseId, signal), bound]);
+      const [outcome] = await Promise.all([this.#key.put(this.#claim, leaseId, signal), bound]);
       return outcome;
     } catch (error) {
       const isLeaseGone = error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND";

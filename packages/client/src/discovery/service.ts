@@ -1,150 +1,23 @@
-import type { Clock } from "@conclave/base";
-import { OperationLimit, orAborted } from "../abort.ts";
-import { must } from "../arguments.ts";
+import { inDoubt, OperationLimit, orAborted } from "../abort.ts";
 import { Latest } from "../async-reader.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { decoderOf } from "../kv/value-codec.ts";
-import { type CallOptions, type Duration, limitsOf, timeoutMsOf } from "../limits.ts";
+import { type CallOptions, limitsOf } from "../limits.ts";
 import { Mirror } from "../mirror/mirror.ts";
 import type { MirrorBatch } from "../mirror/mirror-state.ts";
 import { printed } from "../printed.ts";
 import { Balancer } from "./balancer.ts";
-import { decodeEndpoint, type Endpoint, isInstanceOf, servicePrefix } from "./endpoint.ts";
+import {
+  decodeEndpoint,
+  type Endpoint,
+  isInstanceOf,
+  noEndpointError,
+  servicePrefix,
+} from "./endpoint.ts";
 import { EndpointList } from "./endpoint-list.ts";
-import { balanceTerms, type UseOptions, waitMsOf } from "./options.ts";
-
-export function noEndpointError(service: string, cause?: unknown): ConclaveError {
-  const message = `no instance of ${JSON.stringify(service)} is registered`;
-  return new ConclaveError("NO_ENDPOINT", "not-applied", message, { cause });
-}
-
-/** Those of the global `fetch`, and: */
-export interface FetchOptions extends RequestInit {
-  /** Until the head of the answer is here, all attempts together. Default: none. */
-  readonly timeout?: Duration;
-}
-
-/** Endpoints that one request is tried on. */
-const ATTEMPTS_MAX = 3;
-/** RFC 9110, 9.2.1: they ask for no change, so that asking twice is asking once. */
-const SAFE_METHODS: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS", "TRACE"]);
-/** Answers of what stands before the service, for the service cannot be reached or does not take calls. */
-const UNREACHED_STATUSES: ReadonlySet<number> = new Set([502, 503, 504]);
-/** Failures to connect, of Node's sockets and of undici: nothing was sent. */
-const NEVER_SENT: ReadonlySet<unknown> = new Set([
-  "ECONNREFUSED",
-  "EHOSTUNREACH",
-  "ENETUNREACH",
-  "ENOTFOUND",
-  "EAI_AGAIN",
-  "UND_ERR_CONNECT_TIMEOUT",
-]);
-
-/** One request, wherever it goes. */
-interface Request {
-  readonly path: string;
-  readonly init: RequestInit;
-  /** Asking twice is asking once. */
-  readonly isSafe: boolean;
-  /** Its body can be sent a second time. */
-  readonly isRepeatable: boolean;
-}
-
-/** Fetches `path` from an endpoint, and from another where the first fails and that is safe. */
-export async function fetchFrom(
-  service: string,
-  balancer: Balancer,
-  clock: Clock,
-  path: string,
-  options: FetchOptions,
-): Promise<Response> {
-  const { timeout, ...init } = options;
-  const isWithin = typeof path === "string" && /^\/(?!\/)/.test(path);
-  must(isWithin, "path", "a path within the service, which begins with a slash", path);
-  const signal = init.signal ?? undefined;
-  const timeoutMs = timeout === undefined ? undefined : timeoutMsOf(timeout);
-  using limit = new OperationLimit(clock, `fetching ${path} from "${service}"`, {
-    signal,
-    timeoutMs,
-  });
-  // The caller's own signal goes on to end the answer's body; the time limit is for its head.
-  const signals = signal === undefined ? [limit.signal] : [limit.signal, signal];
-  const request: Request = {
-    path,
-    init: { ...init, signal: AbortSignal.any(signals) },
-    isSafe: SAFE_METHODS.has((init.method ?? "GET").toUpperCase()),
-    isRepeatable: !(init.body instanceof ReadableStream),
-  };
-  return await fetchSomewhere(service, balancer, request, limit.signal);
-}
-
-async function fetchSomewhere(
-  service: string,
-  balancer: Balancer,
-  request: Request,
-  limit: AbortSignal,
-): Promise<Response> {
-  const { isSafe, isRepeatable } = request;
-  const tried = new Set<string>();
-  for (;;) {
-    const endpoint = balancer.pick(tried);
-    if (endpoint === null) throw noEndpointError(service);
-    tried.add(endpoint.key);
-    const isLast = !isRepeatable || tried.size === ATTEMPTS_MAX || !balancer.hasOther(tried);
-    try {
-      const response = await attempt(balancer, endpoint, request);
-      if (!isUnreached(response) || !isSafe || isLast) return response;
-      await response.body?.cancel();
-    } catch (error) {
-      if (limit.aborted) throw endedError(limit.reason, isSafe, endpoint);
-      balancer.onFailure(endpoint);
-      if (!isLast && (isSafe || !wasSent(error))) continue;
-      const outcome = isSafe || !wasSent(error) ? "not-applied" : "unknown";
-      const { cause = error } = error as Error;
-      const message = `${service}: ${endpoint.addr} did not answer (${(cause as Error).message})`;
-      throw new ConclaveError("UNAVAILABLE", outcome, message, { cause: error });
-    }
-  }
-}
-
-async function attempt(
-  balancer: Balancer,
-  endpoint: Endpoint,
-  { path, init }: Request,
-): Promise<Response> {
-  const end = balancer.begin(endpoint);
-  try {
-    const response = await fetch(urlOf(endpoint, path), init);
-    if (isUnreached(response)) balancer.onFailure(endpoint);
-    else balancer.onSuccess(endpoint);
-    return response;
-  } finally {
-    end();
-  }
-}
-
-function isUnreached({ status }: Response): boolean {
-  return UNREACHED_STATUSES.has(status);
-}
-
-function urlOf({ addr }: Endpoint, path: string): string {
-  const base = addr.includes("://") ? addr.replace(/\/+$/, "") : `http://${addr}`;
-  return base + path;
-}
-
-function wasSent(error: unknown): boolean {
-  const { cause } = error as { readonly cause?: { readonly code?: unknown } };
-  return !NEVER_SENT.has(cause?.code);
-}
-
-/** The time limit or the caller ended it while a request was under way. */
-function endedError(reason: unknown, isSafe: boolean, { addr }: Endpoint): unknown {
-  if (!(reason instanceof ConclaveError)) return reason;
-  const { code, cause } = reason;
-  const message = `${reason.message}; ${addr} had not answered`;
-  return new ConclaveError(code, isSafe ? reason.outcome : "unknown", message, { cause });
-}
+import { type FetchOptions, fetchFrom, isTimeout } from "./fetch.ts";
+import { type BalanceTerms, balanceTerms, type UseOptions, waitMsOf } from "./options.ts";
 
 /**
  * The instances of a service, kept up to date, and a choice among them. Made by {@link Services.use}.
@@ -164,7 +37,9 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   readonly name: string;
   readonly #context: ClientContext;
   readonly #mirror: Mirror<Endpoint>;
-  readonly #balancer: Balancer;
+  readonly #terms: BalanceTerms;
+  /** Created on first use: many views are only read. */
+  #createdBalancer: Balancer | null = null;
   readonly #list = new EndpointList();
   readonly #endpoints = new Latest<readonly Endpoint[]>(Object.freeze([]));
 
@@ -172,7 +47,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   constructor(context: ClientContext, name: string, options: UseOptions) {
     this.name = name;
     this.#context = context;
-    this.#balancer = new Balancer(context.runtime, balanceTerms(options));
+    this.#terms = balanceTerms(options);
     const { signal, onError } = options;
     const prefix = servicePrefix(name);
     this.#mirror = new Mirror<Endpoint>(
@@ -241,27 +116,36 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   }
 
   /**
-   * Does one call: picks an endpoint, counts the call as under way, and reports how it went. What `work` throws is passed on.
-   * @throws ConclaveError NO_ENDPOINT
+   * Picks an endpoint, calls `work` with it, and reports the result. An error of `work` is passed on. When `timeout` (default:
+   * none) or `signal` ends the call, `work`'s signal aborts. A timeout counts as a failure of the endpoint.
+   * @throws ConclaveError NO_ENDPOINT; TIMEOUT or CANCELLED, with outcome `"unknown"` if `work` had started
    */
-  async call<T>(work: (endpoint: Endpoint) => T | Promise<T>): Promise<T> {
+  async call<T>(
+    work: (endpoint: Endpoint, signal: AbortSignal) => T | Promise<T>,
+    options: CallOptions = {},
+  ): Promise<T> {
     const endpoint = this.pick();
+    const what = `calling ${endpoint.addr} of ${JSON.stringify(this.name)}`;
+    using limit = new OperationLimit(this.#context.runtime.clock, what, limitsOf(options));
+    const { signal } = limit;
+    signal.throwIfAborted();
     const end = this.#balancer.begin(endpoint);
     try {
-      const result = await work(endpoint);
+      const result = await orAborted(Promise.resolve(work(endpoint, signal)), signal);
       this.#balancer.onSuccess(endpoint);
       return result;
     } catch (error) {
-      this.#balancer.onFailure(endpoint);
-      throw error;
+      if (!signal.aborted || isTimeout(signal)) this.#balancer.onFailure(endpoint);
+      throw signal.aborted ? inDoubt(signal.reason) : error;
     } finally {
       end();
     }
   }
 
   /**
-   * The global `fetch`, against an endpoint of the service. What fails goes to another endpoint, up to three in all, if that is
-   * safe: a request that was never sent, or a GET, HEAD or OPTIONS that was answered by silence or 502, 503, 504.
+   * Calls the global `fetch` on an endpoint of the service. A request that fails is sent to another endpoint, up to three in
+   * all, if that is safe: it was never sent, or it is a GET, HEAD or OPTIONS request that got no response or 502, 503 or 504.
+   * An endpoint that fails, times out or is overtaken by another is reported.
    *
    * @param path begins with a slash
    * @throws TypeError for a path that does not; ConclaveError NO_ENDPOINT, CANCELLED, TIMEOUT, or UNAVAILABLE with the last
@@ -330,6 +214,15 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
     await this.#mirror.ready();
   }
 
+  get #balancer(): Balancer {
+    if (this.#createdBalancer === null) {
+      this.#createdBalancer = new Balancer(this.#context.runtime, this.#terms);
+      const puts = new Map(this.endpoints.map((endpoint) => [endpoint.key, endpoint]));
+      this.#createdBalancer.apply({ puts, deletes: new Set() });
+    }
+    return this.#createdBalancer;
+  }
+
   #refresh(all: MirrorBatch<Endpoint>): void {
     const batch = { puts: new Map(all.puts), deletes: new Set(all.deletes) };
     for (const [key, endpoint] of all.puts) {
@@ -337,7 +230,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
       batch.puts.delete(key);
       batch.deletes.add(key);
     }
-    this.#balancer.apply(batch);
+    this.#createdBalancer?.apply(batch);
     this.#list.apply(batch);
     this.#endpoints.setLazily(() => this.#list.inOrder());
   }

@@ -1,11 +1,13 @@
-import { experimental, status } from "@grpc/grpc-js";
+import { type ChannelOptions, experimental, type ServiceConfig, status } from "@grpc/grpc-js";
 import type { Client } from "../client.ts";
-import type { Endpoint } from "../discovery/endpoint.ts";
+import { type Endpoint, noEndpointError } from "../discovery/endpoint.ts";
+import { type BalanceTerms, balanceTerms, type UseOptions } from "../discovery/options.ts";
 import type { Service } from "../discovery/service.ts";
 import { copiesOfGrpc } from "./grpc-copies.ts";
+import { POLICY_NAME, Policy, PolicyConfig, type ResolvedInstance } from "./policy.ts";
 
 /**
- * How names are followed. All of it is optional.
+ * Options of {@link registerGrpcResolver}.
  *
  * @example
  * ```ts
@@ -13,63 +15,98 @@ import { copiesOfGrpc } from "./grpc-copies.ts";
  * import { Client as GrpcClient, credentials } from "@grpc/grpc-js";
  *
  * registerGrpcResolver(client, { scheme: "shop", balance: "pick_first" });
+ * registerGrpcResolver(client, { scheme: "near", prefer: { zone: "a" } });
  * const channel = new GrpcClient("shop:///catalog", credentials.createInsecure());
  * channel.close();
  * ```
  */
 export interface GrpcResolverOptions {
-  /** Of the targets: `<scheme>:///<service>`. Default `"etcd"`, as Go has it. */
+  /** The scheme of targets, `<scheme>:///<service>`. Default `"etcd"`, as in Go. */
   readonly scheme?: string;
   /**
-   * How a channel spreads its calls. Default `"round_robin"`. `"pick_first"` stays with one instance while it lasts; null leaves
-   * it to the channel's `grpc.service_config`.
+   * How a channel spreads its calls. `"round_robin"` follows the rules of {@link Service.pick}: it respects weights and
+   * `prefer`, and avoids an instance after a call ends with UNAVAILABLE or DEADLINE_EXCEEDED. `"pick_first"` stays with one
+   * instance. Null leaves the choice to the channel's `grpc.service_config`. Default: the policy in that configuration, or
+   * else `"round_robin"`. The channel's retry policies and timeouts always apply.
    */
   readonly balance?: "round_robin" | "pick_first" | null;
+  /** The zone to prefer with `"round_robin"`; see {@link UseOptions.prefer}. */
+  readonly prefer?: NonNullable<UseOptions["prefer"]>;
 }
 
 type Listener = experimental.ResolverListener;
-type GrpcEndpoint = experimental.Endpoint;
 
-/** What may come up: those that are about to go, or say that they are not well, only if there is no other. */
-function callable(endpoints: readonly Endpoint[]): readonly Endpoint[] {
-  for (const status of ["up", "draining"]) {
-    const alike = endpoints.filter((endpoint) => endpoint.status === status);
-    if (alike.length > 0) return alike;
+/** In order of preference, as in `Service.pick`. */
+const TIERS: readonly ((endpoint: Endpoint) => boolean)[] = [
+  ({ status, weight }) => status === "up" && weight > 0,
+  ({ status }) => status === "up",
+  ({ status }) => status === "draining",
+];
+
+/** The instances of the best tier that has any. */
+function callable(found: ResolvedInstance[]): ResolvedInstance[] {
+  for (const isInTier of TIERS) {
+    const tier = found.filter(({ instance }) => isInTier(instance));
+    if (tier.length > 0) return tier;
   }
-  return endpoints;
+  return found;
+}
+
+/** A resolver's configuration replaces the channel's, so it has to repeat it. grpc-js has validated the JSON. */
+function channelConfigOf({ "grpc.service_config": json }: ChannelOptions): ServiceConfig {
+  const config: Partial<ServiceConfig> = JSON.parse(json || "{}");
+  const methodConfig = (config.methodConfig ?? []).map(({ timeout, ...method }) => {
+    const parsed = typeof timeout === "string" ? experimental.parseDuration(timeout) : timeout;
+    return { ...method, ...(parsed && { timeout: parsed }) };
+  });
+  return { loadBalancingConfig: [], ...config, methodConfig };
 }
 
 /** Null for an address that gRPC cannot dial. */
-function grpcEndpointOf({ addr }: Endpoint): GrpcEndpoint | null {
+function resolved(instance: Endpoint): ResolvedInstance | null {
+  const { addr } = instance;
   const path = addr.includes("://") ? addr.slice(addr.indexOf("://") + 3) : addr;
   const { host, port } = experimental.splitHostPort(path) ?? {};
   if (host === undefined || port === undefined) return null;
-  return { addresses: [{ host, port }] };
+  return { addresses: [{ host, port }], instance };
 }
 
-/** One channel's view of a service. grpc-js makes it, and tells it when to begin and when to stop. */
+interface ResolverTerms {
+  readonly client: Client;
+  readonly balance: GrpcResolverOptions["balance"];
+  readonly rules: BalanceTerms;
+}
+
+/** One channel's view of a service. grpc-js creates, starts and destroys it. */
 class ServiceResolver implements experimental.Resolver {
   readonly #client: Client;
   readonly #service: string;
   readonly #listener: Listener;
-  readonly #balance: GrpcResolverOptions["balance"];
+  readonly #config: ServiceConfig;
+  /** Used while there are no instances: the policies of grpc-js would keep calling the last one. */
+  readonly #emptyConfig: ServiceConfig;
   #following: AbortController | null = null;
 
   constructor(
-    client: Client,
+    { client, balance, rules }: ResolverTerms,
     service: string,
     listener: Listener,
-    balance: GrpcResolverOptions["balance"],
+    options: ChannelOptions,
   ) {
     // Until 1.13 it was an object with other methods.
     if (typeof listener !== "function") throw new TypeError("needs @grpc/grpc-js 1.14 or later");
     this.#client = client;
     this.#service = service;
     this.#listener = listener;
-    this.#balance = balance;
+    const own = channelConfigOf(options);
+    this.#emptyConfig = { ...own, loadBalancingConfig: [{ [POLICY_NAME]: rules }] };
+    const hasOwnPolicy = own.loadBalancingConfig.length > 0;
+    if (balance === null || (balance === undefined && hasOwnPolicy)) this.#config = own;
+    else if (balance === undefined || balance === "round_robin") this.#config = this.#emptyConfig;
+    else this.#config = { ...own, loadBalancingConfig: [{ [balance]: {} }] };
   }
 
-  /** A no-op while it follows: changes are told as they happen. */
+  /** Does nothing while the service is being watched. */
   updateResolution(): void {
     if (this.#following !== null) return;
     const following = new AbortController();
@@ -78,7 +115,11 @@ class ServiceResolver implements experimental.Resolver {
       .catch((error: unknown) => {
         if (following.signal.aborted) return;
         const details = `${this.#service}: ${error instanceof Error ? error.message : error}`;
-        this.#tell(experimental.statusOrFromError({ code: status.UNAVAILABLE, details }));
+        const failure = experimental.statusOrFromError<never>({
+          code: status.UNAVAILABLE,
+          details,
+        });
+        this.#listener(failure, {}, experimental.statusOrFromValue(this.#config), "");
       })
       .finally(() => {
         // grpc-js asks again, after a pause.
@@ -95,29 +136,16 @@ class ServiceResolver implements experimental.Resolver {
     const service: Service = await this.#client.services.use(this.#service, { signal });
     for await (const endpoints of service) {
       if (signal.aborted) return;
-      this.#tellEndpoints(endpoints);
+      this.#update(endpoints);
     }
   }
 
-  #tellEndpoints(endpoints: readonly Endpoint[]): void {
-    const found = callable(endpoints)
-      .map(grpcEndpointOf)
-      .filter((endpoint) => endpoint !== null);
-    if (found.length > 0) {
-      this.#tell(experimental.statusOrFromValue(found));
-      return;
-    }
-    const details = `no instance of ${JSON.stringify(this.#service)} is registered`;
-    this.#tell(experimental.statusOrFromError({ code: status.UNAVAILABLE, details }));
-  }
-
-  #tell(found: experimental.StatusOr<GrpcEndpoint[]>): void {
-    const balance = this.#balance;
-    const config =
-      balance === null || balance === undefined
-        ? null
-        : { loadBalancingConfig: [{ [balance]: {} }], methodConfig: [] };
-    this.#listener(found, {}, config && experimental.statusOrFromValue(config), "");
+  #update(endpoints: readonly Endpoint[]): void {
+    const { statusOrFromValue } = experimental;
+    const found = callable(endpoints.flatMap((endpoint) => resolved(endpoint) ?? []));
+    const config = found.length > 0 ? this.#config : this.#emptyConfig;
+    const note = found.length > 0 ? "" : noEndpointError(this.#service).message;
+    this.#listener(statusOrFromValue(found), {}, statusOrFromValue(config), note);
   }
 }
 
@@ -137,15 +165,20 @@ class ServiceResolver implements experimental.Resolver {
  * ```
  */
 export function registerGrpcResolver(client: Client, options: GrpcResolverOptions = {}): void {
-  const { scheme = "etcd", balance = "round_robin" } = options;
+  const { scheme = "etcd", balance, prefer } = options;
+  const rules = balanceTerms({ balance: "round-robin", ...(prefer && { prefer }) });
   class ClientResolver extends ServiceResolver {
-    constructor(target: experimental.GrpcUri, listener: Listener) {
-      super(client, target.path, listener, balance);
+    constructor(target: experimental.GrpcUri, listener: Listener, channelOptions: ChannelOptions) {
+      super({ client, balance, rules }, target.path, listener, channelOptions);
     }
 
+    /** HTTP/2 needs a host name here, which a service name such as `orders/v2` is not. */
     static getDefaultAuthority({ path }: experimental.GrpcUri): string {
-      return path;
+      return /^[\w.-]+(:\d+)?$/.test(path) ? path : path.replace(/[^\w-]/g, "-");
     }
   }
-  for (const grpc of copiesOfGrpc()) grpc.experimental.registerResolver(scheme, ClientResolver);
+  for (const grpc of copiesOfGrpc()) {
+    grpc.experimental.registerLoadBalancerType(POLICY_NAME, Policy, PolicyConfig);
+    grpc.experimental.registerResolver(scheme, ClientResolver);
+  }
 }

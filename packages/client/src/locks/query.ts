@@ -176,15 +176,15 @@ export async function queryLocks(
   const { limit = LIMIT_DEFAULT } = options;
   mustCount(Number.isSafeInteger(limit) && limit >= 1, "limit", "a whole number from 1 up", limit);
   const { revision, items, more } = await context.kv.getAll({ prefix }, { ...options, limit });
-  const entries = standingEntries(items);
-  return { revision, ...separated(entries), isTruncated: more };
+  return { revision, ...lockQueryOf(items), isTruncated: more };
 }
 
-function separated(entries: readonly StandingEntry[]): Pick<LockQuery, "held" | "pending"> {
+/** The holders and waiters among some keys. */
+export function lockQueryOf(pairs: readonly KeyValue[]): Pick<LockQuery, "held" | "pending"> {
   const held: QueuedLock[] = [];
   const pending: PendingLock[] = [];
   const waiting = new Map<string, number>();
-  for (const entry of entries) {
+  for (const entry of standingEntries(pairs)) {
     const queued = describe(entry);
     if (!entry.isWaiting) {
       held.push(queued);

@@ -92,13 +92,13 @@ function isAt(
 }
 
 /**
- * A registration with another status. Its program goes on with it: it only minds if another takes its place.
+ * A registration with another status. The SDK that registered it adopts the status, and writes it again after a lost lease.
  * @throws CallFailed
  */
 function withStatus(value: Uint8Array, status: string): Uint8Array {
   try {
     const update = JSON.parse(Buffer.from(value).toString());
-    const metadata = { ...update.Metadata, status };
+    const metadata = { ...update.Metadata, status, drained: status === "draining" || undefined };
     return Buffer.from(JSON.stringify({ ...update, Metadata: metadata }));
   } catch {
     throw wrong("the key holds no registration");

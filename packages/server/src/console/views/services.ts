@@ -1,5 +1,5 @@
 import type { ByteString } from "@conclave/base";
-import { decodeEndpoint, type Endpoint, type KeyValue } from "@conclave/client/internal";
+import { decodeEndpoint, type Endpoint, type KeyValue, serviceOf } from "@conclave/client/internal";
 import type { Instance, Rows } from "@conclave/console";
 import type { ViewContext } from "../feed/view-context.ts";
 import { nameOfKey } from "./key-name.ts";
@@ -39,12 +39,7 @@ const one = (key: ByteString) => ({ key, isSingle: true, end: null });
 function registeredIn(kv: KeyValue): Registered | null {
   try {
     const endpoint = decodeEndpoint(kv);
-    const { keyText } = kv;
-    // An address may be a URL, with slashes of its own.
-    const end = keyText.endsWith(`/${endpoint.addr}`)
-      ? keyText.length - endpoint.addr.length - 1
-      : keyText.lastIndexOf("/");
-    return { service: keyText.slice(0, Math.max(0, end)), endpoint, kv };
+    return { service: serviceOf(endpoint), endpoint, kv };
   } catch {
     return null;
   }

@@ -1,0 +1,83 @@
+import { once } from "node:events";
+import { createServer, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { seededPrng, VirtualClock } from "@conclave/base";
+import { expect, onTestFinished, test } from "vitest";
+import { Balancer } from "./balancer.ts";
+import type { Endpoint } from "./endpoint.ts";
+import { type FetchOptions, fetchFrom } from "./fetch.ts";
+
+/** An instance that responds only when the test tells it to. */
+async function instance(weight: number) {
+  const server = createServer();
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => server.close().closeAllConnections());
+  const addr = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const endpoint: Endpoint = { key: addr, addr, weight, zone: null, status: "up", meta: null };
+  const requested = once(server, "request").then(([, response]) => response as ServerResponse);
+  return { endpoint, requested };
+}
+
+/** Sends a request, and waits until the first of two instances has it. */
+async function pendingFetch(options: FetchOptions) {
+  const clock = new VirtualClock();
+  const [first, second] = await Promise.all([instance(1), instance(0)]);
+  const balancer = new Balancer(
+    { clock, prng: seededPrng(1) },
+    { balance: "p2c", zone: null, zoneMin: 1 },
+  );
+  const endpoints = [first.endpoint, second.endpoint];
+  balancer.apply({ puts: new Map(endpoints.map((each) => [each.key, each])), deletes: new Set() });
+  const result = fetchFrom("web", balancer, clock, "/", options).then(
+    (response) => response.text(),
+    (error: unknown) => error,
+  );
+  const ejected = () => endpoints.map((endpoint) => balancer.isEjected(endpoint));
+  return { clock, result, ejected, first: await first.requested, second: second.requested };
+}
+
+test("a GET to an instance that hangs goes to another after half the timeout, and ejects the first", async () => {
+  const { clock, result, ejected, first, second } = await pendingFetch({ timeout: 1_000 });
+  const cancelled = once(first, "close");
+  await clock.advance(500);
+  (await second).end("second");
+  expect([await result, ejected()]).toEqual(["second", [true, false]]);
+  await cancelled;
+});
+
+test.each([200, 503])(
+  "a slow instance may still win against a second one that responds with %i",
+  async (status) => {
+    const { clock, result, ejected, first, second } = await pendingFetch({ timeout: 1_000 });
+    await clock.advance(500);
+    const other = await second;
+    if (status === 503) {
+      other.writeHead(503).end();
+      await expect.poll(ejected, { timeout: 15_000, interval: 5 }).toEqual([false, true]);
+    }
+    await clock.advance(499);
+    first.end("first");
+    expect([await result, ejected()]).toEqual(["first", [false, status === 503]]);
+  },
+);
+
+test("a POST that times out is not repeated, and ejects the instance", async () => {
+  const { clock, result, ejected } = await pendingFetch({ method: "POST", timeout: 1_000 });
+  await clock.advance(1_000);
+  expect(await result).toMatchObject({ code: "TIMEOUT", outcome: "unknown" });
+  expect(ejected()).toEqual([true, false]);
+});
+
+test.each([
+  { reason: "TimeoutError", isEjected: true },
+  { reason: "AbortError", isEjected: false },
+])(
+  "a signal that aborts with $reason ejects the instance: $isEjected",
+  async ({ reason, isEjected }) => {
+    const controller = new AbortController();
+    const { result, ejected } = await pendingFetch({ signal: controller.signal });
+    controller.abort(new DOMException("ended", reason));
+    expect(await result).toMatchObject({ code: "CANCELLED" });
+    expect(ejected()).toEqual([isEjected, false]);
+  },
+);

@@ -1,0 +1,178 @@
+/** HTTP requests to a service: which instances get a request, and which of them count as failed. */
+import { type Clock, deferred, type Timer } from "@conclave/base";
+import { OperationLimit, orAborted } from "../abort.ts";
+import { must } from "../arguments.ts";
+import { ConclaveError } from "../errors.ts";
+import { type Duration, timeoutMsOf } from "../limits.ts";
+import type { Balancer } from "./balancer.ts";
+import { type Endpoint, noEndpointError } from "./endpoint.ts";
+
+/** The options of the global `fetch`, and a timeout. */
+export interface FetchOptions extends RequestInit {
+  /**
+   * Limit for all attempts together, until the response headers arrive. A GET, HEAD or OPTIONS request that has no response
+   * after half of it is also sent to another instance, and the first response is used. Default: none.
+   */
+  readonly timeout?: Duration;
+}
+
+/** Instances that one request is sent to. */
+const ATTEMPTS_MAX = 3;
+/** RFC 9110, 9.2.1: these methods change nothing, so they can be repeated. */
+const SAFE_METHODS: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS", "TRACE"]);
+/** Statuses which say that the instance cannot be reached or does not accept requests. */
+const UNAVAILABLE_STATUSES: ReadonlySet<number> = new Set([502, 503, 504]);
+/** Connection errors of Node's sockets and of undici: nothing was sent. */
+const NEVER_SENT: ReadonlySet<unknown> = new Set([
+  "ECONNREFUSED",
+  "EHOSTUNREACH",
+  "ENETUNREACH",
+  "ENOTFOUND",
+  "EAI_AGAIN",
+  "UND_ERR_CONNECT_TIMEOUT",
+]);
+
+interface Attempt {
+  readonly endpoint: Endpoint;
+  readonly cancel: AbortController;
+  /** Never rejects. */
+  readonly result: Promise<{ readonly response: Response } | { readonly error: unknown }>;
+}
+
+/** Fetches `path` from an instance, and from others if that one fails or is slow and repeating the request is safe. */
+export async function fetchFrom(
+  service: string,
+  balancer: Balancer,
+  clock: Clock,
+  path: string,
+  options: FetchOptions,
+): Promise<Response> {
+  const { timeout, ...init } = options;
+  const isWithin = typeof path === "string" && /^\/(?!\/)/.test(path);
+  must(isWithin, "path", "a path within the service, which begins with a slash", path);
+  const timeoutMs = timeout === undefined ? undefined : timeoutMsOf(timeout);
+  const signal = init.signal ?? undefined;
+  using limit = new OperationLimit(clock, `fetching ${path} from "${service}"`, {
+    signal,
+    timeoutMs,
+  });
+  using attempts = new Attempts(service, balancer, path, init);
+  // A slow attempt is not cancelled for the next one: it may still be the first to succeed.
+  const hedge = (delayMs: number): Timer =>
+    clock.setTimer(delayMs, () => {
+      if (attempts.isSafe && attempts.maybeStart()) timer = hedge(delayMs / 2);
+    });
+  limit.signal.throwIfAborted();
+  if (!attempts.maybeStart()) throw noEndpointError(service);
+  let timer = Number.isFinite(timeoutMs) ? hedge(timeoutMs! / 2) : null;
+  try {
+    return await attempts.firstResponse(limit.signal);
+  } finally {
+    timer?.cancel();
+  }
+}
+
+/** Whether an operation ended because time ran out: by its `timeout`, or by a signal from `AbortSignal.timeout`. */
+export function isTimeout({ reason }: AbortSignal): boolean {
+  const { code, cause } = reason as ConclaveError;
+  return code === "TIMEOUT" || (cause instanceof Error && cause.name === "TimeoutError");
+}
+
+/** The attempts of one request. Disposing of it cancels those that are still pending. */
+class Attempts implements Disposable {
+  readonly isSafe: boolean;
+  readonly #service: string;
+  readonly #balancer: Balancer;
+  readonly #path: string;
+  readonly #init: RequestInit;
+  readonly #tried = new Set<string>();
+  /** Oldest first. */
+  readonly #pending: Attempt[] = [];
+  #started = deferred<null>();
+
+  constructor(service: string, balancer: Balancer, path: string, init: RequestInit) {
+    this.#service = service;
+    this.#balancer = balancer;
+    this.#path = path;
+    this.#init = init;
+    this.isSafe = SAFE_METHODS.has((init.method ?? "GET").toUpperCase());
+  }
+
+  /** Sends the request to another instance. @returns false if there is none, or the request cannot be sent again */
+  maybeStart(): boolean {
+    const { body, signal } = this.#init;
+    const isStream = Symbol.asyncIterator in Object(body);
+    if (this.#tried.size >= (isStream ? 1 : ATTEMPTS_MAX)) return false;
+    const endpoint = this.#balancer.pick(this.#tried);
+    if (endpoint === null) return false;
+    this.#tried.add(endpoint.key);
+    const cancel = new AbortController();
+    // The caller's signal also ends the body of the response; the timeout does not.
+    const signals = signal ? [cancel.signal, signal] : [cancel.signal];
+    const init = { ...this.#init, signal: AbortSignal.any(signals) };
+    const result = fetch(urlOf(endpoint, this.#path), init)
+      .then(
+        (response) => ({ response }),
+        (error: unknown) => ({ error }),
+      )
+      .finally(this.#balancer.begin(endpoint));
+    this.#pending.push({ endpoint, cancel, result });
+    this.#started.resolve(null);
+    return true;
+  }
+
+  /** Requires: an attempt is pending. */
+  async firstResponse(limit: AbortSignal): Promise<Response> {
+    for (;;) {
+      this.#started = deferred();
+      const ends = this.#pending.map(async (attempt) => ({ attempt, ...(await attempt.result) }));
+      const ended = await orAborted(Promise.race([...ends, this.#started.promise]), limit).catch(
+        () => null,
+      );
+      if (limit.aborted) throw this.#giveUp(limit);
+      if (ended === null) continue;
+      const { endpoint } = ended.attempt;
+      const at = this.#pending.indexOf(ended.attempt);
+      this.#pending.splice(at, 1);
+      if ("response" in ended && !UNAVAILABLE_STATUSES.has(ended.response.status)) {
+        this.#balancer.onSuccess(endpoint);
+        for (const overtaken of this.#pending.slice(0, at))
+          this.#balancer.onFailure(overtaken.endpoint);
+        return ended.response;
+      }
+      this.#balancer.onFailure(endpoint);
+      const isHarmless = this.isSafe || ("error" in ended && !wasSent(ended.error));
+      if (isHarmless && (this.maybeStart() || this.#pending.length > 0)) {
+        ended.attempt.cancel.abort();
+        continue;
+      }
+      if ("response" in ended) return ended.response;
+      const { cause = ended.error } = ended.error as Error;
+      const message = `${this.#service}: ${endpoint.addr} did not answer (${(cause as Error).message})`;
+      const outcome = isHarmless ? "not-applied" : "unknown";
+      throw new ConclaveError("UNAVAILABLE", outcome, message, { cause: ended.error });
+    }
+  }
+
+  #giveUp(limit: AbortSignal): ConclaveError {
+    const endpoints = this.#pending.map(({ endpoint }) => endpoint);
+    if (isTimeout(limit)) for (const endpoint of endpoints) this.#balancer.onFailure(endpoint);
+    const { code, outcome, message, cause } = limit.reason as ConclaveError;
+    const text = `${message}; ${endpoints.map(({ addr }) => addr).join(", ")} had not answered`;
+    return new ConclaveError(code, this.isSafe ? outcome : "unknown", text, { cause });
+  }
+
+  [Symbol.dispose](): void {
+    for (const { cancel } of this.#pending) cancel.abort();
+  }
+}
+
+function urlOf({ addr }: Endpoint, path: string): string {
+  const base = addr.includes("://") ? addr.replace(/\/+$/, "") : `http://${addr}`;
+  return base + path;
+}
+
+function wasSent(error: unknown): boolean {
+  const { cause } = error as { readonly cause?: { readonly code?: unknown } };
+  return !NEVER_SENT.has(cause?.code);
+}
