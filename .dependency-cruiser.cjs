@@ -12,7 +12,7 @@ const floors = {
 };
 
 /** `conclave get` and its like, and what shows people the SDK's locks: they stand above both the server and the SDK. */
-const ABOVE_THE_SDK = "^packages/server/src/(cli/client-|console/)";
+const ABOVE_THE_SDK = "^packages/server/src/(cli/client-|console/|discovery/)";
 
 const onlyDown = Object.entries(floors).map(([name, below]) => ({
   name: `floor-${name}`,
@@ -53,7 +53,7 @@ const rooms = {
     ["api"],
     ["http"],
     ["gateway"],
-    ["console/feed"],
+    ["discovery", "console/feed"],
     ["console/views"],
     ["console"],
     ["cli"],

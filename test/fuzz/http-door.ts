@@ -5,6 +5,7 @@ import { assert, Status, systemClock } from "@conclave/base";
 import { createRpcServer } from "@conclave/rpc";
 import { KV, Lease } from "@conclave/wire";
 import { parseEtcdVersion } from "../../packages/server/src/config/values.ts";
+import { answerPrometheus } from "../../packages/server/src/discovery/prometheus.ts";
 import { Gateway } from "../../packages/server/src/gateway/gateway.ts";
 import { HttpService } from "../../packages/server/src/http/http-service.ts";
 import { FrameError, FrameReader } from "../../packages/server/src/http/web-socket-frames.ts";
@@ -56,6 +57,7 @@ const service = new HttpService({
     hostNames: [],
     isLimitedToHosts: false,
     origins: [],
+    loadDiscovery: async () => answerPrometheus,
   }),
   health: {
     hasLeader: () => true,
@@ -77,6 +79,7 @@ export const httpDoors: readonly Door[] = [
     name: "HTTP/1 request",
     corpus: textInputs(
       "GET /health?serializable=true HTTP/1.1\r\nHost: localhost\r\n\r\n",
+      "GET /discovery/prometheus?service=a%2Fb&namespace=c/ HTTP/1.1\r\nHost: localhost\r\n\r\n",
       "GET /version HTTP/1.1\r\nHost: [::1]:2379\r\nConnection: close\r\n\r\n",
       "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}",
       'POST /v3/lease/keepalive HTTP/1.1\r\nHost: localhost\r\nContent-Length: 16\r\n\r\n{"ID":5}{"ID":6}',

@@ -112,6 +112,8 @@ export class ClientDoors {
       hostNames,
       isLimitedToHosts,
       origins,
+      // A member loads the SDK only if it is needed.
+      loadDiscovery: async () => (await import("./discovery/prometheus.ts")).answerPrometheus,
     });
     const page = new ConsoleDoor({
       server: this.#api,

@@ -34,10 +34,14 @@ export interface GatewayOptions {
   readonly isLimitedToHosts: boolean;
   /** Of web pages that may use it. */
   readonly origins: readonly string[];
+  /** Loads the handler of `/discovery/prometheus`, which needs the formats of the SDK. */
+  readonly loadDiscovery: () => Promise<(text: TextRequest) => void>;
 }
 
 const TEXT_KEYS = "/v3/text/keys/";
 const TEXT_WATCH = "/v3/text/watch";
+const DISCOVERY = "/discovery/prometheus";
+const NOT_LOADED = "The files of this member were replaced while it was running; restart it.\n";
 const OPEN_API = "/openapi.json";
 
 /**
@@ -58,7 +62,8 @@ export class Gateway {
 
   /** @returns false if the path is none of the gateway's; then the request is untouched */
   answer(request: WebRequest): boolean {
-    if (!request.path.startsWith("/v3") && request.path !== OPEN_API) return false;
+    const isOurs = request.path.startsWith("/v3") || request.path.startsWith(DISCOVERY);
+    if (!isOurs && request.path !== OPEN_API) return false;
     const refusal = this.#sites.refusalOf(request);
     if (refusal !== null) {
       request.answer({ status: refusal.status, headers: TEXT_HEADERS, body: refusal.text });
@@ -85,7 +90,7 @@ export class Gateway {
       request.answer({ status: 200, headers: [...JSON_HEADERS, ...cors], body: this.#description });
       return;
     }
-    if (path.startsWith(TEXT_KEYS) || path === TEXT_WATCH) {
+    if (path.startsWith(TEXT_KEYS) || path === TEXT_WATCH || path === DISCOVERY) {
       this.#serveText(request, path, end === -1 ? "" : url.slice(end + 1), cors);
     } else refuseText(request, 404, "Not Found\n", cors);
   }
@@ -96,7 +101,10 @@ export class Gateway {
       const query = queryOf(parameters);
       const text: TextRequest = { request, open: this.#openerOf(request), query, cors };
       if (path === TEXT_WATCH) answerEvents(text, clock);
-      else
+      else if (path === DISCOVERY) {
+        const refuse = () => refuseText(request, 503, NOT_LOADED, cors);
+        void this.#o.loadDiscovery().then((answer) => answer(text), refuse);
+      } else
         answerKey(text, bytesOfPath(path.slice(TEXT_KEYS.length)), server.limits.messageBytesMax);
     } catch (error) {
       if (!(error instanceof CallFailed)) throw error;
