@@ -2,6 +2,14 @@ import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import type { ConnectOptions, UserLimits } from "@conclave/client";
 import { LIMIT_OPTIONS, parseLimits } from "./client-limits.ts";
+import {
+  type GivenRegisterOptions,
+  REGISTER_OPTIONS,
+  REGISTER_ROWS,
+  type RegisterArguments,
+  type RegisterTime,
+  registerArgumentsOf,
+} from "./client-register-options.ts";
 import { type Options, parseOptions, type Usage, UsageError } from "./usage.ts";
 
 /** A command that connects to a cluster. Arguments and output follow etcdctl. */
@@ -41,12 +49,15 @@ const OPTIONS = {
   learner: { type: "boolean" },
   cluster: { type: "boolean" },
   "write-out": { type: "string", short: "w" },
+  json: { type: "boolean" },
+  ...REGISTER_OPTIONS,
 } as const;
 
-type Given = {
-  readonly [Name in keyof typeof OPTIONS]?: (typeof OPTIONS)[Name]["type"] extends "string"
-    ? string
-    : boolean;
+type Given = GivenRegisterOptions & {
+  readonly [Name in Exclude<
+    keyof typeof OPTIONS,
+    keyof GivenRegisterOptions
+  >]?: (typeof OPTIONS)[Name]["type"] extends "string" ? string : boolean;
 };
 
 const CONNECTION = [
@@ -129,6 +140,34 @@ export const clientCommands = {
     summary: "Print the holder and the waiters of a lock or an election",
     options: [],
     words: [1, 1],
+  },
+  locks: {
+    usage: "locks [--json] [PREFIX]",
+    summary: "List the locks and elections with their holders",
+    rows: [
+      ["PREFIX", "only names that start with PREFIX"],
+      ["--json", "print JSON, which includes the waiters"],
+    ],
+    options: ["json", "write-out"],
+    words: [0, 1],
+  },
+  register: {
+    usage: "register [OPTIONS] NAME ADDRESS [-- COMMAND ...]",
+    summary: "Register an instance of a service while a command runs, or until Ctrl-C",
+    rows: REGISTER_ROWS,
+    options: [
+      ...(Object.keys(REGISTER_OPTIONS) as (keyof GivenRegisterOptions)[]),
+      "ttl",
+      "timeout",
+    ],
+    words: [2, 2],
+  },
+  services: {
+    usage: "services [--json] [NAME]",
+    summary: "List the instances of all services, or of one",
+    rows: [["--json", "print JSON"]],
+    options: ["json", "write-out"],
+    words: [0, 1],
   },
   status: {
     usage: "status [--cluster] [-w json]",
@@ -222,6 +261,7 @@ export interface ClientArguments {
   readonly isLearner: boolean;
   readonly isWholeCluster: boolean;
   readonly isJson: boolean;
+  readonly register: RegisterArguments;
 }
 
 /** @throws UsageError */
@@ -249,6 +289,7 @@ export function parseClientArguments(
   }
   const [least, most] = command.words;
   const isEverything = words[0] === "" && given.prefix === true;
+  if (name === "register" && words.length === 1) refuse("an address is missing");
   if (words.length < least || (words[0] === "" && !isEverything)) refuse("a name is missing");
   if (words.length > most) refuse(`unexpected argument ${JSON.stringify(words[most])}`);
   const memberProblem = name === "member" ? problemOfMember(words, given) : null;
@@ -261,7 +302,7 @@ export function parseClientArguments(
       `--ttl must be a whole number of seconds, such as 10, 10s or 5m, got ${JSON.stringify(given.ttl)}`,
     );
   }
-  const timeOf = (option: "timeout" | "grace"): number | null => {
+  const timeOf = (option: "timeout" | "grace" | RegisterTime): number | null => {
     const text = given[option];
     if (text === undefined) return null;
     const ms = parseTimeMs(text);
@@ -275,7 +316,7 @@ export function parseClientArguments(
   const session = sessionFor(ttlMs, graceMs);
   if (session === null) refuse("--grace must be less than two thirds of --ttl");
   // As from `-- $COMMAND` with a variable that is empty: the lock would be held for ever.
-  const isHolder = name === "lock" || name === "elect";
+  const isHolder = name === "lock" || name === "elect" || name === "register";
   if (isHolder && toRun.length === 0 && args.at(-1) === "--")
     refuse("a command is missing after --");
   if (name === "run-once") {
@@ -324,7 +365,8 @@ export function parseClientArguments(
     peerUrls: listOf(given["peer-urls"] ?? ""),
     isLearner: given.learner === true,
     isWholeCluster: given.cluster === true,
-    isJson: format === "json",
+    isJson: format === "json" || given.json === true,
+    register: registerArgumentsOf(given, timeOf, refuse),
   };
 }
 
@@ -398,7 +440,7 @@ function separated(
   options: Options,
 ): { readonly ownArgs: readonly string[]; readonly command: readonly string[] } {
   const isRunner = name === "lock" || name === "run-once";
-  if (!isRunner && name !== "elect") return { ownArgs: args, command: [] };
+  if (!isRunner && name !== "elect" && name !== "register") return { ownArgs: args, command: [] };
   const { tokens } = parseArgs({ args: [...args], options, strict: false, tokens: true as const });
   const end = tokens.find(({ kind }) => kind === "option-terminator");
   const before = tokens.filter(

@@ -23,6 +23,8 @@ import {
   runOnce,
 } from "./client-hold.ts";
 import { limitUser } from "./client-limits.ts";
+import { listLocks, listServices } from "./client-lists.ts";
+import { runRegistered } from "./client-register.ts";
 import { runExitCodes } from "./client-run.ts";
 import { addUser, deleteUser, renewPassword } from "./client-user.ts";
 import { explainName } from "./client-why.ts";
@@ -52,6 +54,7 @@ const HANDLING_SIGNALS: readonly ClientCommandName[] = [
   "lock",
   "elect",
   "run-once",
+  "register",
   "snapshot",
   "user",
 ];
@@ -91,7 +94,7 @@ export async function runClientCommand(
       host.printError(`conclave: ${error.message}\n`);
       return runExitCodes.notInTime;
     }
-    const isRefused = error instanceof UsageError || error instanceof TypeError;
+    const isRefused = [UsageError, TypeError, RangeError].some((type) => error instanceof type);
     const isExpected = error instanceof ConclaveError || errorCode(error) !== undefined;
     if (!isRefused && !isExpected) throw error;
     host.printError(`conclave: ${inCommands((error as Error).message)}\n`);
@@ -222,6 +225,18 @@ const COMMANDS: Readonly<
 
   async member({ client, args, print }) {
     await print(...(await runMemberAction(client, args)));
+    return exitCodes.stopped;
+  },
+
+  register: ({ client, args, host, print }) => runRegistered(client, args, host, print),
+
+  async services({ client, args, print }) {
+    await print((await listServices(client, args)).join("\n"));
+    return exitCodes.stopped;
+  },
+
+  async locks({ client, args, print }) {
+    await print((await listLocks(client, args)).join("\n"));
     return exitCodes.stopped;
   },
 

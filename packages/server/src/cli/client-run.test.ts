@@ -8,7 +8,13 @@ import { Watchdog } from "./watchdog.ts";
 test("the watchdog keeps its deadline when the loss of the lock is reported late", async () => {
   const child = spawn("sleep", ["600"], { detached: true, stdio: "ignore" });
   onTestFinished(() => void child.kill("SIGKILL"));
-  const command = { pid: child.pid!, isDetached: true, lockKey: "k", session: null, known: [] };
+  const command = {
+    pid: child.pid!,
+    isDetached: true,
+    marker: "ETCD_LOCK_KEY=k",
+    session: null,
+    known: [],
+  };
   using watchdog = new Watchdog(null, (error) => expect.fail(error.message));
   watchdog.watch(command, () => 100, 100);
   watchdog.watch(command, () => 0, 3_600_000);

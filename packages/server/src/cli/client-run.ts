@@ -36,7 +36,7 @@ export interface CommandEnd {
 }
 
 /** Signals that ask a command to end. Programs use the other forwarded ones to reload or report. */
-const TERMINATING: readonly NodeJS.Signals[] = ["SIGTERM", "SIGINT", "SIGQUIT"];
+export const TERMINATING: readonly NodeJS.Signals[] = ["SIGTERM", "SIGINT", "SIGQUIT"];
 
 /** Interval between two checks whether the processes of a command have exited. */
 const POLL_MS = 50;
@@ -94,8 +94,22 @@ export interface RunOptions {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** A lock or a term of leadership. */
-type Hold = Pick<Lock, "key" | "fence" | "lost" | "remaining">;
+/** What limits the life of a command. */
+type Hold = Pick<Lock, "lost" | "remaining">;
+
+/** Runs a command under a lock or a term of leadership. See {@link runSupervised}. */
+export function runCommand(
+  command: readonly string[],
+  hold: Hold & Pick<Lock, "key" | "fence">,
+  options: RunOptions,
+): Promise<CommandEnd> {
+  const environment = {
+    ETCD_LOCK_REV: String(hold.fence.revision),
+    CONCLAVE_FENCE: String(hold.fence),
+    ...options.environment,
+  };
+  return runSupervised(command, hold, ["ETCD_LOCK_KEY", hold.key], { ...options, environment });
+}
 
 /**
  * Runs a command with the input, output, terminal and signals of this process, for no longer than
@@ -103,25 +117,22 @@ type Hold = Pick<Lock, "key" | "fence" | "lost" | "remaining">;
  *
  * The command gets a session of its own, which identifies the processes that it starts. On a
  * terminal it stays in our process group instead, or it could not read from the terminal.
+ * @param marker a variable for the command, with a value that no other command has
  */
-export async function runCommand(
+export async function runSupervised(
   [file = "", ...args]: readonly string[],
   hold: Hold,
+  [variable, value]: readonly [name: string, value: string],
   options: RunOptions,
 ): Promise<CommandEnd> {
   const { host, graceMs, environment, release = null } = options;
   hold.remaining(); // Checks the clock: this process may have been stopped since it got the lock.
   if (hold.lost.aborted) return { code: runExitCodes.lost, loss: hold.lost.reason as Error };
-  const env = {
-    ...process.env,
-    ETCD_LOCK_KEY: hold.key,
-    ETCD_LOCK_REV: String(hold.fence.revision),
-    CONCLAVE_FENCE: String(hold.fence),
-    ...environment,
-  };
+  const env = { ...process.env, ...environment, [variable]: value };
   // A child of Node cannot inherit an ignored SIGHUP, so under nohup it leaves the terminal.
   const isDetached = isHangupIgnored(host.environment) || !hasTerminal();
-  const starting = { pid: null, isDetached, lockKey: hold.key, session: ownSession(), known: [] };
+  const marker = `${variable}=${value}`;
+  const starting = { pid: null, isDetached, marker, session: ownSession(), known: [] };
   using watchdog = new Watchdog(release, ({ message }) =>
     host.printError(`conclave: warning: cannot start the watchdog of the command: ${message}\n`),
   );

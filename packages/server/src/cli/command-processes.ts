@@ -2,12 +2,12 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 
 /** Identifies a command that runs under a lock, and the processes that it starts. */
 export interface CommandProcesses {
-  /** Null while it is being started. Only `lockKey` identifies it then. */
+  /** Null while it is being started. Only `marker` identifies it then. */
   readonly pid: number | null;
   /** Whether the command leads a session and a process group. Otherwise it shares our terminal. */
   readonly isDetached: boolean;
-  /** Value of ETCD_LOCK_KEY, which its descendants inherit. */
-  readonly lockKey: string;
+  /** `NAME=value` of a variable that only the command and its descendants have. */
+  readonly marker: string;
   /** The session of a command that is not detached; null where there is no /proc. */
   readonly session: number | null;
   /** The processes found by the latest scan, which may have lost their parent since. */
@@ -59,13 +59,12 @@ function scan(command: CommandProcesses): readonly ProcessStatus[] {
 }
 
 function belongsTo(command: CommandProcesses, { pid, identity, session }: ProcessStatus): boolean {
-  const hasLockKey = (): boolean =>
-    procFile(pid, "environ").split("\0").includes(`ETCD_LOCK_KEY=${command.lockKey}`);
-  if (command.pid === null) return hasLockKey();
+  const hasMarker = (): boolean => procFile(pid, "environ").split("\0").includes(command.marker);
+  if (command.pid === null) return hasMarker();
   if (command.isDetached) return session === command.pid;
   if (pid === command.pid) return true;
   // The parent's id alone would not do: it is lost when a shell exits before its children.
-  return session === command.session && (command.known.includes(identity) || hasLockKey());
+  return session === command.session && (command.known.includes(identity) || hasMarker());
 }
 
 /** Counted from the field after the name. */

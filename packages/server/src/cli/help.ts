@@ -34,7 +34,8 @@ const { put, get, del, watch, lock, elect, why, status, member, user, auth } = c
 
 const GROUPS: Readonly<Record<string, Readonly<Record<string, Usage>>>> = {
   Keys: { put, get, del, watch },
-  Locks: { lock, elect, "run-once": clientCommands["run-once"], why },
+  Locks: { lock, elect, "run-once": clientCommands["run-once"], locks: clientCommands.locks, why },
+  Services: { register: clientCommands.register, services: clientCommands.services },
   Cluster: { serve: serveCommand, status, member, snapshot: snapshotCommand, user, auth },
   Tools: {
     certs: certsCommand,
@@ -69,6 +70,12 @@ const NOTES: Readonly<Record<string, readonly string[]>> = {
   lock: RUN_NOTES,
   elect: RUN_NOTES,
   "run-once": RUN_NOTES,
+  register: [
+    "TIME is a number of seconds, or a duration such as 500ms, 10s or 5m. All checks must pass.",
+    "On SIGTERM the instance drains and is removed; then COMMAND receives the signal.",
+    "Exit code: that of COMMAND, or 126 if it cannot be executed, 127 if it is not found,",
+    "1 if the cluster is unreachable or refuses the request, 2 for an invalid argument.",
+  ],
 };
 
 /** The output of `conclave help`. */

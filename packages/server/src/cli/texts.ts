@@ -68,6 +68,7 @@ const IN_COMMANDS: readonly (readonly [program: string, commandLine: string])[] 
   ["{ auth: { username, password } }", "--user NAME:PASSWORD"],
   ['{ namespace: "shop/" }', "--namespace shop/"],
   ["a longer session.ttl", "a longer --ttl"],
+  ["register with { replace: true }", "use --replace"],
   ["tls.ca ", "--cacert "],
   ["tls.cert", "--cert"],
   ["tls.key", "--key"],

@@ -1,0 +1,132 @@
+/** `conclave services` and `conclave locks`. */
+import { type Client, ConclaveError, type KeyValue, type QueuedLock } from "@conclave/client";
+import {
+  instanceIn,
+  lockQueryOf,
+  Namespace,
+  serviceOf,
+  servicePrefix,
+} from "@conclave/client/internal";
+import { queueOf } from "@conclave/wire";
+import type { ClientArguments } from "./client-arguments.ts";
+import { tableLines } from "./usage.ts";
+
+/** Keys that are read at once. Count. */
+const PAGE_KEYS = 1_000;
+
+/** Lists the instances of one service, or of all services in the namespace. */
+export async function listServices(
+  client: Client,
+  { words: [name], isJson }: ClientArguments,
+): Promise<readonly string[]> {
+  const prefix = name === undefined ? "" : servicePrefix(name);
+  const instances = await collect(client, prefix, (pair) => {
+    const endpoint = instanceIn(pair, name);
+    if (endpoint === null) return null;
+    const { addr, status, weight, zone, meta, key } = endpoint;
+    const service = name ?? serviceOf(endpoint);
+    return { service, addr, status, weight, zone, meta, key, lease: leaseText(pair.leaseId) };
+  });
+  if (isJson) return [JSON.stringify(instances)];
+  return table(
+    ["SERVICE", "ADDRESS", "STATUS", "WEIGHT", "ZONE", "METADATA"],
+    instances.map(({ service, addr, status, weight, zone, meta }) => [
+      service,
+      addr,
+      status,
+      String(weight),
+      zone,
+      meta === null ? null : JSON.stringify(meta),
+    ]),
+  );
+}
+
+/** Lists the holders and waiters of the locks and elections whose names start with a prefix. */
+export async function listLocks(
+  client: Client,
+  { words: [prefix = ""], isJson }: ClientArguments,
+): Promise<readonly string[]> {
+  const entries = await collect(client, prefix, (pair) =>
+    queueOf(pair.keyText, pair.leaseId) === null ? null : pair,
+  );
+  const { held, pending } = lockQueryOf(entries);
+  const locks = new Map<string, { name: string; holders: Entry[]; waiters: Entry[] }>();
+  const lockOf = ({ name }: QueuedLock) =>
+    locks.get(name) ?? locks.set(name, { name, holders: [], waiters: [] }).get(name)!;
+  for (const entry of held) lockOf(entry).holders.push(entryOf(entry));
+  for (const entry of pending) lockOf(entry).waiters.push(entryOf(entry));
+  if (isJson) return [JSON.stringify([...locks.values()])];
+  return table(
+    ["NAME", "MODE", "HOLDER", "REQUESTED", "FENCE", "WAITERS"],
+    [...locks.values()].flatMap(({ name, holders, waiters }) =>
+      holders.map((holder) => [
+        name,
+        holder.permits === null ? holder.mode : `${holder.permits} of ${holder.of}`,
+        holderText(holder),
+        holder.since,
+        String(holder.fence),
+        String(waiters.length),
+      ]),
+    ),
+  );
+}
+
+type Entry = ReturnType<typeof entryOf>;
+
+function entryOf({ mode, permits, of, owner, since, fence, key, leaseId }: QueuedLock) {
+  const lease = leaseText(leaseId);
+  return {
+    mode,
+    permits,
+    of,
+    owner,
+    since: since?.toISOString() ?? null,
+    fence: fence.revision,
+    key,
+    lease,
+  };
+}
+
+function holderText({ owner, lease }: Entry): string {
+  if (owner?.host == null) return `lease ${lease}`;
+  return `${owner.label === null ? "" : `${owner.label}@`}${owner.host} (pid ${owner.pid})`;
+}
+
+/** Hexadecimal, as etcdctl prints it. */
+const leaseText = (leaseId: bigint): string | null =>
+  leaseId === 0n ? null : leaseId.toString(16);
+
+/** Reads the keys with a prefix page by page, and keeps only what `select` returns. */
+async function collect<T>(
+  client: Client,
+  prefix: string,
+  select: (pair: KeyValue) => T | null,
+): Promise<T[]> {
+  const found: T[] = [];
+  const end = prefix === "" ? {} : { to: new Namespace("").rangeOf({ prefix }).rangeEnd };
+  try {
+    let page = await client.kv.getAll({ prefix }, { limit: PAGE_KEYS });
+    const { revision } = page;
+    for (;;) {
+      found.push(...page.items.map(select).filter((selected) => selected !== null));
+      if (!page.more) return found;
+      const from = Buffer.concat([page.items.at(-1)!.key, Buffer.of(0)]);
+      page = await client.kv.getAll({ from, ...end }, { limit: PAGE_KEYS, revision });
+    }
+  } catch (error) {
+    if (prefix !== "" || !(error instanceof ConclaveError) || error.code !== "PERMISSION_DENIED")
+      throw error;
+    const message = `${error.message}; a complete list requires read access to all keys: give a name or --namespace`;
+    throw new ConclaveError(error.code, error.outcome, message, { cause: error });
+  }
+}
+
+/** Other clients wrote these texts, so control characters are escaped before they reach a terminal. */
+function table(head: readonly string[], rows: readonly (readonly (string | null)[])[]): string[] {
+  const escaped = (text: string | null): string =>
+    (text || "-").replace(
+      /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu,
+      (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
+    );
+  return tableLines([head, ...rows.map((row) => row.map(escaped))]);
+}
