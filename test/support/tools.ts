@@ -100,6 +100,14 @@ export const h2load = tool("h2load", "h2load", () => answers("h2load", ["--versi
 
 export const nginx = foreign("nginx", "/usr/sbin/nginx", ["-v"]);
 
+export const python = foreign("python3", "python3", ["--version"]);
+
+export const prometheus = foreign("prometheus", "prometheus", ["--version"]);
+
+export const traefik = foreign("traefik", process.env.TRAEFIK_BINARY ?? "traefik", ["version"]);
+
+export const coredns = foreign("coredns", process.env.COREDNS_BINARY ?? "coredns", ["-version"]);
+
 /** Comes with Prometheus. */
 export const promtool = foreign("promtool", "promtool", ["--version"]);
 
