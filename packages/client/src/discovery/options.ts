@@ -93,7 +93,7 @@ export interface RegisterOptions {
    * it at once. Default `"1s"`; with `publish`, `"5s"` for Traefik and a second more than the TTL for CoreDNS.
    */
   readonly drain?: Duration;
-  /** Also publishes the instance for Traefik or CoreDNS. */
+  /** Also publishes the instance for Traefik or CoreDNS. Without `session`, the registration then gets a session of its own. */
   readonly publish?: PublishOptions;
   /** Gives the registration a session of its own: how long it outlives a crash. Not with `session`. */
   readonly ttl?: Duration;

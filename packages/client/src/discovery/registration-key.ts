@@ -233,9 +233,15 @@ export class SessionSource {
       this.#own = this.#given.fork();
       return this.#own;
     }
-    const { ttl } = this.#terms;
-    if (ttl === null) return this.#sessions.usable();
-    this.#own = this.#sessions.usable().fork({ ttl });
+    const { ttl, publish } = this.#terms;
+    const shared = this.#sessions.usable();
+    // When the process dies, published keys must disappear together with the registration, which takes the end of a lease.
+    const endsAtExit = Boolean(publish.traefik || publish.coredns) && shared.releasesRegistrations;
+    if (ttl === null && !endsAtExit) return shared;
+    this.#own = shared.fork({
+      ...(ttl !== null && { ttl }),
+      ...(endsAtExit && { fastFailover: true }),
+    });
     return this.#own;
   }
 

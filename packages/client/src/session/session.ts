@@ -106,6 +106,11 @@ export class Session implements AsyncDisposable {
     return failoverStatus((this.state !== "lost" && this.#binding?.reason) || "no-lease");
   }
 
+  /** Whether registrations are released when the process exits. @internal */
+  get releasesRegistrations(): boolean {
+    return this.#terms.fastFailover !== false;
+  }
+
   /** Has a key on this session's lease deleted when the process exits, unless `signal` has aborted. Never rejects. @internal */
   async bindKey(key: Uint8Array, lease: bigint, signal: AbortSignal): Promise<void> {
     if (this.#terms.fastFailover !== undefined) return;

@@ -40,7 +40,7 @@ export const REGISTER_ROWS: NonNullable<Usage["rows"]> = [
   ["--coredns-ttl TIME", "TTL of the DNS records (default 5s)"],
   ["--publish-as NAME", "another name for Traefik and CoreDNS"],
   ["--drain TIME", "time to drain (default 1s; 5s for Traefik, TTL + 1s for CoreDNS)"],
-  ["--ttl TIME", "time after a crash until it is removed (default 10s)"],
+  ["--ttl TIME", "maximum time after a crash until it is removed (default 10s)"],
   ["--replace", "take over ADDRESS if it is already registered"],
   ["--timeout TIME", "maximum wait for the server and for ADDRESS (default 30s for ADDRESS)"],
 ];
