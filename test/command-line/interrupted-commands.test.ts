@@ -70,7 +70,7 @@ const COMMANDS: readonly Command[] = [
   { name: "locks", args: () => ["led"], prints: /^NAME.*\s+led / },
   {
     name: "register",
-    args: () => [unique(), "127.0.0.1:80"],
+    args: () => [unique(), "127.0.0.1:80", "--drain", "0"],
     prints: /n\d+\/127\S+:80\s/,
     isEndless: true,
   },

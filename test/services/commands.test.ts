@@ -92,16 +92,6 @@ describe.skipIf(missing !== "")(`conclave register${missing}`, { timeout: TEST_M
     await until(() => expect(isAlive(Number(pid))).toBe(false));
   });
 
-  test("leaves with its published keys in one revision when it is killed, long before its lease would expire", async () => {
-    const { client, register } = await setUp();
-    await using instance = register(ADDR, "--traefik", "--coredns", "svc.internal");
-    await instance.printed(/web/);
-    const { revision, count } = await client.kv.getAll({ prefix: "" });
-    instance.signalGroup("SIGKILL");
-    await until(async () => expect(await client.kv.count({ prefix: "" })).toBe(0));
-    expect([count, (await client.kv.getAll(KEY)).revision]).toEqual([4, revision + 1]);
-  });
-
   test("does not start the command if the address is taken", async () => {
     const { client, register } = await setUp();
     await client.services.register("web", { addr: ADDR });

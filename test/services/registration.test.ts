@@ -1,4 +1,5 @@
 import { type Client, connect, type Instance, type PublishOptions } from "@conclave/client";
+import { simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
 import { until } from "../command-line/processes.ts";
 import { Deployment } from "../support/server-process.ts";
@@ -91,6 +92,24 @@ describe("published keys", { timeout: 120_000 }, () => {
     await client.leases.revoke((await client.kv.get(KEY))!.leaseId);
     await untilCount(client, 4);
   });
+
+  test.each([
+    { session: {}, left: 0 },
+    { session: { fastFailover: false }, left: 4 },
+  ])(
+    "of a process that dies go in one revision, unless $session turns that off",
+    ({ session, left }) =>
+      simulate({}, async (sim) => {
+        const [dying, other] = [sim.client({ session }), sim.client()];
+        await dying.services.register("web", { addr }, options);
+        await sim.advance("1s");
+        const { revision } = await other.kv.getAll(KEY);
+        sim.crash(dying);
+        await sim.advance("1s");
+        const after = await other.kv.getAll({ prefix: "" });
+        expect([after.count, after.revision]).toEqual([left, left === 0 ? revision + 1 : revision]);
+      }),
+  );
 
   test("are deleted when a registration that does not publish takes over", async () => {
     const { client, newClient } = await startRegistry();

@@ -146,7 +146,7 @@ export const clientCommands = {
     summary: "List the locks and elections with their holders",
     rows: [
       ["PREFIX", "only names that start with PREFIX"],
-      ["--json", "print JSON, which includes the waiters"],
+      ["--json, --write-out json", "print JSON, which includes the waiters"],
     ],
     options: ["json", "write-out"],
     words: [0, 1],
@@ -165,7 +165,7 @@ export const clientCommands = {
   services: {
     usage: "services [--json] [NAME]",
     summary: "List the instances of all services, or of one",
-    rows: [["--json", "print JSON"]],
+    rows: [["--json, --write-out json", "print JSON"]],
     options: ["json", "write-out"],
     words: [0, 1],
   },

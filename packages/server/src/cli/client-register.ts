@@ -76,13 +76,13 @@ export async function runRegistered(
   const signalled = once(signals.signal, "abort");
   const registration = await Promise.race([registering, signalled.then(() => null)]);
   if (registration === null || signals.first !== null) return signals.exitCode;
+  if (command.length === 0) await print(registration.key);
   void logStates(registration, log);
   signals.drain = () => {
     if (registration.state === "registered") log("is draining");
     return registration.close();
   };
   if (command.length === 0) {
-    await print(registration.key);
     await signalled;
     const again = new Promise((resolve) => host.onStopSignal(resolve));
     await Promise.race([signals.drain(), again]);

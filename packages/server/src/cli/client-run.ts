@@ -98,11 +98,13 @@ export interface RunOptions {
 type Hold = Pick<Lock, "lost" | "remaining">;
 
 /** Runs a command under a lock or a term of leadership. See {@link runSupervised}. */
-export function runCommand(
+export async function runCommand(
   command: readonly string[],
   hold: Hold & Pick<Lock, "key" | "fence">,
   options: RunOptions,
 ): Promise<CommandEnd> {
+  hold.remaining(); // Checks the clock: this process may have been stopped since it got the lock.
+  if (hold.lost.aborted) return { code: runExitCodes.lost, loss: hold.lost.reason as Error };
   const environment = {
     ETCD_LOCK_REV: String(hold.fence.revision),
     CONCLAVE_FENCE: String(hold.fence),
@@ -126,8 +128,6 @@ export async function runSupervised(
   options: RunOptions,
 ): Promise<CommandEnd> {
   const { host, graceMs, environment, release = null } = options;
-  hold.remaining(); // Checks the clock: this process may have been stopped since it got the lock.
-  if (hold.lost.aborted) return { code: runExitCodes.lost, loss: hold.lost.reason as Error };
   const env = { ...process.env, ...environment, [variable]: value };
   // A child of Node cannot inherit an ignored SIGHUP, so under nohup it leaves the terminal.
   const isDetached = isHangupIgnored(host.environment) || !hasTerminal();

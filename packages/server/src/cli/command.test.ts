@@ -504,7 +504,7 @@ describe("other commands", () => {
     ["delete", "did you mean conclave del?"],
     ["snap", "did you mean conclave snapshot?"],
     ["stauts", "did you mean conclave status?"],
-    ["deregister", "see conclave help"],
+    ["rebalance", "see conclave help"],
     ["lease", "see conclave help"],
     ["txn", "see conclave help"],
     ["--banana", "see conclave help"],

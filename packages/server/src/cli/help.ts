@@ -71,10 +71,8 @@ const NOTES: Readonly<Record<string, readonly string[]>> = {
   elect: RUN_NOTES,
   "run-once": RUN_NOTES,
   register: [
-    "TIME is a number of seconds, or a duration such as 500ms, 10s or 5m. All checks must pass.",
+    "TIME is a number of seconds, or a duration such as 500ms. The exit code is that of COMMAND.",
     "On SIGTERM the instance drains and is removed; then COMMAND receives the signal.",
-    "Exit code: that of COMMAND, or 126 if it cannot be executed, 127 if it is not found,",
-    "1 if the cluster is unreachable or refuses the request, 2 for an invalid argument.",
   ],
 };
 
@@ -82,8 +80,10 @@ const NOTES: Readonly<Record<string, readonly string[]>> = {
 export function overviewText(): string {
   const width = Math.max(...commandNames.map(({ length }) => length));
   return paragraphs(
-    ["Conclave is a coordination server with the etcd v3 API."],
-    ["Usage: conclave COMMAND [OPTIONS]"],
+    [
+      "Conclave is a coordination server with the etcd v3 API.",
+      "Usage: conclave COMMAND [OPTIONS]",
+    ],
     ...Object.entries(GROUPS).map(([title, group]) => [
       `${title}:`,
       ...Object.entries(group).map(([name, { summary }]) => `  ${name.padEnd(width)}  ${summary}`),
