@@ -13,6 +13,7 @@ import { failOverSection } from "./servers/fail-over.ts";
 import { growthSection } from "./servers/growth.ts";
 import { millionSection } from "./servers/million.ts";
 import { requestsSection } from "./servers/requests.ts";
+import { takeoverSection } from "./takeover/section.ts";
 
 /** Everything that `npm run bench` knows, in the order of docs/benchmarks.md. */
 export const sections: readonly Section[] = [
@@ -30,5 +31,6 @@ export const sections: readonly Section[] = [
   growthSection,
   zookeeperSection,
   sdkSection,
+  takeoverSection,
   shardsSection,
 ];

@@ -1,4 +1,7 @@
-import { describe, expect, test } from "vitest";
+import { createChannel } from "@conclave/rpc";
+import { encodeRevokeAfterExit, Lease } from "@conclave/wire";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { eventually } from "../support/eventually.ts";
 import { chromium, missingOf } from "../support/tools.ts";
 import { accessibilityProblems, browserOfSuite, openPage, takePictures } from "./browser.ts";
 import { fillShop, startMember } from "./shop.ts";
@@ -27,6 +30,28 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
       await dialog.getByRole("button", { name: "Revoke" }).click();
       await row.waitFor({ state: "detached" });
       expect(await client.kv.get("seat/12")).toBeNull();
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
+    "the lease page tells a process that exited from a lease that expired",
+    async () => {
+      const { url, client } = await startMember();
+      const channel = createChannel({ endpoints: [url] });
+      onTestFinished(() => channel.close());
+      const { leaseId } = await client.leases.grant("5m");
+      await client.kv.put("seat/1", "taken", { leaseId });
+      channel.unary(Lease.LeaseRevoke.path, encodeRevokeAfterExit(leaseId), {}, () => {});
+      await eventually(async () => {
+        const { leaseId } = await client.leases.grant("2s");
+        await client.kv.put("seat/2", "taken", { leaseId });
+      });
+      const page = await openPage(browser(), `${url}/ui/leases`);
+      const ended = page.getByRole("region", { name: "Ended without a release" });
+      await ended.getByRole("row", { name: /Process exited.*seat\/1/ }).waitFor();
+      await ended.getByRole("row", { name: /Lease expired.*seat\/2/ }).waitFor();
+      expect(await accessibilityProblems(page)).toEqual([]);
     },
     TIMEOUT_MS,
   );

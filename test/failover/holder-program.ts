@@ -11,20 +11,20 @@ import { type Client, connect } from "@conclave/client";
 
 const [endpoints = "", options = "", place] = process.argv.slice(2);
 
-/** The sockets of fast failover, which have a `destroy` of their own. */
-function boundSockets(): Socket[] {
+/** The socket of fast failover, which has a `destroy` of its own. */
+function boundSocket(): Socket | undefined {
   const handles = (process as unknown as { _getActiveHandles(): object[] })._getActiveHandles();
-  const found = handles.filter((each) => each instanceof Socket && Object.hasOwn(each, "destroy"));
-  if (found.length !== 1) throw new Error(`expected one socket, found ${found.length}`);
-  return found as Socket[];
+  return handles.find(
+    (each): each is Socket => each instanceof Socket && Object.hasOwn(each, "destroy"),
+  );
 }
 
 let worker: Worker | undefined;
 let client: Client;
 const ACTIONS: Readonly<Record<string, () => unknown>> = {
-  destroy: () => boundSockets()[0]!.destroy(new Error("a bug")),
-  end: () => boundSockets()[0]!.end(),
-  reset: () => boundSockets()[0]!.resetAndDestroy(),
+  destroy: () => boundSocket()!.destroy(new Error("a bug")),
+  end: () => boundSocket()!.end(),
+  reset: () => boundSocket()!.resetAndDestroy(),
   collect: () => globalThis.gc!(),
   terminate: () => worker!.terminate(),
   spawn: () => console.log(`child ${spawn("sleep", ["120"], { stdio: "ignore" }).pid}`),
@@ -43,10 +43,14 @@ async function hold(): Promise<void> {
   client = await connect(JSON.parse(endpoints), JSON.parse(options));
   await client.locks.acquire("job");
   let printed = "";
+  let lastSocket: Socket | undefined;
   setInterval(() => {
     const { reason } = client.session.failover;
-    if (reason !== printed) console.log(reason);
+    // A new binding may be made between two checks, so a new socket is reported too.
+    const socket = boundSocket() ?? lastSocket;
+    if (reason !== printed || socket !== lastSocket) console.log(reason);
     printed = reason;
+    lastSocket = socket;
   }, 5);
 }
 

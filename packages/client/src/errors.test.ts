@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { ERROR_CODES, LockLostError } from "./errors.ts";
+import { ERROR_CODES, LockLostError, MainThreadStall, SessionLostError } from "./errors.ts";
 
 const catalogue = readFileSync(
   new URL("../../../docs/reference/errors.md", import.meta.url),
@@ -35,4 +35,11 @@ test.each([
   const { message } = new LockLostError("LOCK_LOST", "unknown", "k", reason);
   expect(message).toContain(`lock "k" was lost: ${reason}; `);
   expect(message).toContain(remedy);
+});
+
+test("a stall under a keep-alive worker recommends stallLimit, not the worker", () => {
+  const cause = new SessionLostError("stalled", { cause: new MainThreadStall(3_000) });
+  const { message } = new LockLostError("LOCK_LOST", "unknown", "job", "stalled", { cause });
+  expect(message).toContain("session.stallLimit (3000 ms)");
+  expect(message).not.toContain("keepalive");
 });

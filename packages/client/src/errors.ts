@@ -196,7 +196,7 @@ function refusalText(cause: unknown): string {
 const REMEDY: Readonly<Partial<Record<LossReason, string>>> = {
   expired: "; the lease was not renewed in time: a longer session.ttl survives longer outages",
   stalled:
-    '; this process was paused or busy for too long: raise session.ttl, or set session.keepalive to "worker"',
+    '; this process did not run for too long: divide long computations, raise session.ttl, or set session.keepalive to "worker"',
   stolen: "; another client took it with { steal: true }, or wrote to its key: stop the work",
   "max-hold": "; it was held for longer than its maxHold: give it more time, or divide the work",
 };

@@ -1,0 +1,87 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { dayAndMachine } from "../../support/page-section.ts";
+import type { Effort, Section } from "../section.ts";
+import { ascending, figureText, median } from "../statistics.ts";
+import {
+  advisoryLock,
+  type Contestant,
+  cluster,
+  type LockService,
+  redlock,
+} from "./contestants.ts";
+
+const TITLE = "After a lock holder is killed";
+/** Kills in each round, for contestants that do not wait for a TTL. */
+const FAST_TRIALS = 40;
+/** Time for the successor to enter the queue. Milliseconds. */
+const QUEUE_MS = 100;
+
+const ROWS = [
+  {
+    name: "takeover",
+    title: "Takeover, one server",
+    contestants: [
+      cluster("conclave", 1, "fast"),
+      advisoryLock,
+      cluster("conclave", 1, "lease"),
+      cluster("etcd", 1, "lease"),
+      redlock,
+    ],
+  },
+  {
+    name: "takeover-3",
+    title: "Takeover, three members",
+    contestants: [cluster("conclave", 3, "fast"), cluster("etcd", 3, "lease")],
+  },
+];
+
+async function takeoverMs(service: LockService, lock: number, ttlMs: number): Promise<number> {
+  await using holder = service.startHolder(lock, ttlMs);
+  await holder.waitForOutput(/held/, 60_000);
+  const acquired = service.acquire(lock).then(() => performance.now());
+  await sleep(QUEUE_MS);
+  const killedMs = performance.now();
+  holder.kill("SIGKILL");
+  return (await acquired) - killedMs;
+}
+
+async function lineOf({ title, tool, isSlow, start }: Contestant, effort: Effort): Promise<string> {
+  if (!tool.present) return `| ${title} | not installed | | |`;
+  await using service = await start();
+  const trials = effort.rounds * (isSlow || effort.isQuick ? 1 : FAST_TRIALS);
+  const times: number[] = [];
+  for (let lock = 1; lock <= trials; lock += 1) {
+    times.push(await takeoverMs(service, lock, effort.isQuick ? 2_000 : 10_000));
+  }
+  const sorted = ascending(times);
+  const range = `${figureText(sorted[0]!)} to ${figureText(sorted.at(-1)!)}`;
+  const p99 = trials < 100 ? "" : figureText(sorted[Math.ceil(trials * 0.99) - 1]!);
+  return `| ${title} | **${figureText(median(times))}** (${range}) | ${p99} | ${trials} |`;
+}
+
+export const takeoverSection: Section = {
+  name: "takeover",
+  title: TITLE,
+  rows: ROWS,
+  async run({ rows, effort, remark, progress }) {
+    const lines = [
+      `## ${TITLE}`,
+      "",
+      "Time from SIGKILL of the holder's process until a waiting successor has the lock. The TTL is 10 s, and the holder is killed just after it",
+      "has acquired the lock. redlock polls every 10 ms. The goal for fast failover is a median of at most 50 ms and a p99 of at most 250 ms.",
+      "",
+      `${dayAndMachine()}${remark && `, ${remark}`}.`,
+    ];
+    for (const { title, contestants } of ROWS.filter(({ name }) => rows.includes(name))) {
+      progress(title);
+      lines.push("", `### ${title}`, "", "| | median (range), ms | p99, ms | kills |");
+      lines.push("| --- | --: | --: | --: |");
+      const measure = (contestant: Contestant) => lineOf(contestant, effort);
+      // A quick run measures nothing, so its contestants can wait for their TTLs together.
+      if (effort.isQuick) lines.push(...(await Promise.all(contestants.map(measure))));
+      else for (const contestant of contestants) lines.push(await measure(contestant));
+    }
+    const page = `${lines.join("\n")}\n`;
+    return { page, details: page, drawings: new Map() };
+  },
+};
