@@ -8,7 +8,7 @@ import { ROOMS, type Room } from "./rooms.ts";
 const TRANSPORT: readonly Room[] = [
   ROOMS[0],
   "Node's sockets",
-  "libuv and the kernel, beside JavaScript",
+  "libuv and the kernel, outside JavaScript",
 ];
 const MICROS = 1_000_000;
 const CORES = 2;

@@ -19,10 +19,7 @@ export function roomsTable(costs: readonly PathCost[]): string {
   ]);
   const all = ["all of it", ...costs.map(({ main }) => `**${figureText(sum(main))}**`)];
   const kernel = ["of that, in the kernel", ...costs.map(({ main }) => figureText(main.kernel))];
-  const others = [
-    "other threads, beside it",
-    ...costs.map(({ others }) => figureText(sum(others))),
-  ];
+  const others = ["other threads", ...costs.map(({ others }) => figureText(sum(others)))];
   const rule = ["---", ...costs.map(() => "--:")];
   return table([heading, rule, ...rooms, all, kernel, others]);
 }

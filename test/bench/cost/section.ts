@@ -16,9 +16,9 @@ const title = "What a request costs";
 const heading = [
   `## ${title}\n`,
   [
-    "CPU of one member of Conclave under the Go client's load, by what it is spent on. The kernel counts the time of the main thread; a profile",
-    "of samples every 0.5 ms divides it. Functions that are built into V8 and Node count for their caller. `npm run bench -- cost` also prints",
-    "functions, allocations, system calls, bytes on the wire, and what a second thread would bring.\n",
+    "CPU time of one Conclave member under the Go client's load, by component. The kernel measures the time of the main thread, and a profile",
+    "sampled every 0.5 ms apportions it. Built-in functions of V8 and Node are attributed to their callers. `npm run bench -- cost` also prints",
+    "functions, allocations, system calls, bytes on the wire, and the estimated gain from a second thread.\n",
   ].join("\n"),
 ];
 
@@ -64,6 +64,6 @@ async function measured({ rows, effort, progress }: Order): Promise<PathCost[]> 
 function conditions({ effort, remark }: Order): string {
   return [
     `${dayAndMachine()}${remark === "" ? "" : ` (${remark})`}; Node ${process.versions.node}. Load and server share the machine;`,
-    `measured once, after ${effort.warmUpMs / 1_000} s of the same work.`,
+    `measured once, after ${effort.warmUpMs / 1_000} s of warm-up.`,
   ].join(" ");
 }

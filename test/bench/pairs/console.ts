@@ -91,8 +91,8 @@ export const consoleSection = pairSection({
   name: "console",
   title: "Puts beside open pages of the console",
   notes: [
-    "One member holds a million keys and 10,000 locks, of which ten a second change hands. A hundred connections follow the overview, the list of",
-    "locks at different places, single locks, leases and keys, twenty each. They read what a page reads; no browser shares the machine.",
+    "One member holds a million keys and 10,000 locks, of which ten per second change their holder. A hundred connections follow the overview, the list of",
+    "locks at different offsets, single locks, leases and keys, twenty each. They read what a page reads; no browser shares the machine.",
   ],
   contestants: ["100 pages", "none"],
   rows: [

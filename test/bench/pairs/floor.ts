@@ -35,9 +35,9 @@ export const floorSection = pairSection({
   name: "floor",
   title: "The floor of each row",
   notes: [
-    "A write needs two messages, one write and one `fdatasync`. A bare server does just that, on Conclave's transport: it syncs the requests of a",
-    "turn to a file, and sends a fixed answer. It has no consensus and no keys. For three members it syncs three files, and sends nothing between them.",
-    "It sends watchers the same bytes every 20 ms, and queues what they do not take. The load is that of the first table.",
+    "A write needs two messages, one write and one `fdatasync`. A bare server does only that, on Conclave's transport: it syncs the requests of each",
+    "event loop turn to a file, and sends a fixed response. It has no consensus and no keys. For three members it syncs three files, and sends nothing between them.",
+    "It sends watchers the same bytes every 20 ms, and buffers what they have not read. The load is that of the first table.",
   ],
   contestants: ["Conclave", "bare server"],
   rows: [

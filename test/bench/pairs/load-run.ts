@@ -19,7 +19,7 @@ export async function loadRun(
     const measured = await measureLoad(servers, workload, settings);
     const { operations, seconds, serverCpuMicros, cpuMicros } = measured;
     return {
-      "a second": operations / seconds,
+      "per second": operations / seconds,
       "p99, ms": quantileMs(measured, 0.99),
       "CPU of the servers, µs each": serverCpuMicros / operations,
       "CPU of the load, µs each": cpuMicros / operations,

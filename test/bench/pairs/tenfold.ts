@@ -35,10 +35,10 @@ function row(
 
 export const tenfoldSection = pairSection({
   name: "tenfold",
-  title: "Ten times of everything",
+  title: "Ten times the size",
   notes: [
     "One cluster holds 10,000 keys, 1,000 leases, 1,000 idle watchers and 100 idle connections. Another holds ten times as many of each. Both get",
-    "the load of the first table, over all their keys. The goal is 0.8 times the throughput.",
+    "the load of the first table, over all their keys.",
   ],
   contestants: ["ten times", "once"],
   rows: [
@@ -62,7 +62,7 @@ async function largeStore(millions: number, effort: Effort, keep: Keep): Promise
     const crowd = await puts();
     const steady = await measureLoad(member, "steady-put", { ...CROWD, keys, rate, seconds });
     return {
-      "puts/s": crowd["a second"]!,
+      "puts/s": crowd["per second"]!,
       "steady puts, p99, ms": quantileMs(steady, 0.99),
       "the longest, ms": quantileMs(steady, 1),
       "RSS, MiB": residentMiB(member),
@@ -74,8 +74,8 @@ export const tenMillionSection = pairSection({
   name: "ten-million-keys",
   title: "Ten million keys",
   notes: [
-    "256 callers put as fast as they can. Then 10,000 puts are due each second, for five times as long, and a put is late from the moment it was due.",
-    "The goals are 8 GB of memory and no put later than 50 ms. Ten million such keys need a `--quota-backend-bytes` above the default.",
+    "256 callers put as fast as they can. Then 10,000 puts are scheduled per second, for five times as long. Latency is measured from the scheduled time.",
+    "Ten million keys of this size need a `--quota-backend-bytes` above the default.",
   ],
   contestants: ["ten million", "one million"],
   rows: [

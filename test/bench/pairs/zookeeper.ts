@@ -37,9 +37,9 @@ export const zookeeperSection = pairSection({
   name: "zookeeper",
   title: "Beside ZooKeeper",
   notes: [
-    "One member, and one server of Debian's ZooKeeper. Both sync their logs before they answer. The same Go program drives Conclave by `clientv3`",
-    "and ZooKeeper by `go-zookeeper`, each with its own lock recipe. The clients differ in cost, and share the cores with the server.",
-    "A session connects, registers one key that ends with it, and closes.",
+    "One member, and one server of Debian's ZooKeeper. Both sync their logs before they respond. The same Go program drives Conclave with `clientv3`",
+    "and ZooKeeper with `go-zookeeper`, each with its own lock recipe. The clients differ in cost, and share the cores with the server.",
+    "A session connects, registers one ephemeral key, and closes.",
   ],
   contestants: ["Conclave", "ZooKeeper"],
   needs: zookeeper,

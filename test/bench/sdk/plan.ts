@@ -17,10 +17,10 @@ export const plan: Plan = {
   notes: [
     [
       "One client process with one connection, one member. In brackets: CPU of the client for each operation. Conclave and etcd sync every write",
-      "to the disk before they answer. Redis does so with `appendfsync always`; with `everysec` a crash loses up to a second.",
+      "to disk before they respond. Redis does so with `appendfsync always`; with `everysec` a crash loses up to a second.",
     ].join("\n"),
     [
-      "A lock of npm etcd3 is a key with a lease and no queue: a waiter asks again, here every 10 ms. redlock asks again every 10 ms too; its",
+      "An npm etcd3 lock is a leased key without a queue, so waiters poll, here every 10 ms. redlock also polls every 10 ms; its",
       "default is 200 ms. Neither is fair, and neither has a fence.",
     ].join("\n"),
   ],

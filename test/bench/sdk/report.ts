@@ -38,7 +38,7 @@ export function pageTable({ rows, contestants }: Plan, results: readonly Result[
       return `**${rate}** (${microsText(median(sorted(result.rounds, "clientCpuMicros")))} µs)`;
     }),
   ]);
-  const heading = ["a second", ...contestants.map(({ title }) => title)];
+  const heading = ["per second", ...contestants.map(({ title }) => title)];
   return table([heading, ["---", ...contestants.map(() => "--:")], ...lines]);
 }
 
@@ -46,7 +46,7 @@ function conditions(plan: Plan, effort: Effort, remark: string): string {
   const versions = Object.entries(plan.versions()).map(([name, version]) => `${name} ${version}`);
   return [
     `${dayAndMachine()}${remark === "" ? "" : ` (${remark})`}; ${versions.join(", ")}.`,
-    `Client and server share the machine. ${effort.rounds} rounds of ${effort.durationMs / 1000} s each after ${effort.warmUpMs / 1000} s of the same work, contestants in turn;`,
+    `Client and server share the machine. ${effort.rounds} rounds of ${effort.durationMs / 1000} s each after ${effort.warmUpMs / 1000} s of warm-up, alternating;`,
     `medians.`,
   ].join("\n");
 }

@@ -6,10 +6,10 @@ export const backupSection = serverSection({
   title: "A backup under load, beside etcd",
   notes: [
     [
-      "Sixteen callers put without a pause into a store of a million keys, first alone, then while `etcdctl snapshot save` writes all of it to the",
-      "disk that the server uses, too. `etcdctl` runs twice: with the priority of the callers, with whom it shares the cores, and with `nice -n 19`.",
-      "The first run also measures how long the callers wait for `etcdctl`. The second is nearer to a backup that another machine takes.",
-      "The puts stay in the history, so the faster server has more pairs to save. The goal for the p99 counts as missed if one round misses it.",
+      "Sixteen callers write continuously to a store of a million keys, first alone, then while `etcdctl snapshot save` writes all of it to the",
+      "server's own disk. `etcdctl` shares the cores with the callers, and runs twice: at their priority, and with `nice -n 19`.",
+      "The first run also measures how long the callers wait for `etcdctl`. The second is closer to a backup taken from another machine.",
+      "The puts stay in the history, so the faster server has more pairs to save.",
     ].join("\n"),
   ],
   rows: [backup],

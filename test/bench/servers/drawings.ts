@@ -20,8 +20,7 @@ export function ratiosDrawing(title: string, results: readonly RowResult[]): str
     if (figure?.isBetter !== "more" || ratio === null || ratio <= 0) return [];
     const ours = median(valuesOf(samples, "conclave", figure));
     const text = `${figureText(ratio)} × (${figureText(ours)} ${figure.title})`;
-    const goal = figure.ratioGoal === undefined ? {} : { goal: figure.ratioGoal };
-    return [{ title: row.title.replaceAll("`", ""), ratio, text, ...goal }];
+    return [{ title: row.title.replaceAll("`", ""), ratio, text }];
   });
   return ratios.length < 2 ? null : ratioChart(title, ratios);
 }

@@ -6,8 +6,8 @@ export const failOverSection = serverSection({
   title: "Without a leader, beside etcd",
   notes: [
     [
-      "Eight writers know all members, and begin a put every 20 ms. The leader's process gets SIGKILL: how long until a put that began after",
-      "that is answered? Or it gets SIGTERM: what is the longest time without an answer? Conclave has to reach the goals in every round.",
+      "Eight writers are connected to all members, and start a put every 20 ms. After a SIGKILL to the leader, the table shows the time until a new put",
+      "succeeds. After a SIGTERM, it shows the longest time without a response.",
     ].join("\n"),
   ],
   rows: [failOver],

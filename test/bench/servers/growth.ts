@@ -9,8 +9,8 @@ const title = "How cost grows";
 const heading = [
   `## ${title}\n`,
   [
-    "One member of each kind holds more and more, and is measured by 256 callers at each step. Memory is RSS, read after two seconds of rest.",
-    "Each line links to a drawing of its first figure.\n",
+    "One member of each server is loaded in steps, and measured with 256 callers at each step. Memory is RSS after two idle seconds.",
+    "Each row links to a chart of its first figure.\n",
   ].join("\n"),
 ];
 

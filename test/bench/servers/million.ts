@@ -6,8 +6,8 @@ export const millionSection = serverSection({
   title: "A million keys, beside etcd",
   notes: [
     [
-      "256 callers fill an empty store with a million keys of 16 bytes and values of 256. Then 10,000 puts are due each second, and a put is late",
-      "from the moment it was due, so a stall counts for all puts behind it. Then the server is stopped and started again.",
+      "256 callers fill an empty store with a million 16-byte keys and 256-byte values. Then 10,000 puts are scheduled per second. Latency is measured",
+      "from the scheduled time, so a stall affects every put queued behind it. Finally the server is restarted.",
     ].join("\n"),
   ],
   rows: [million],

@@ -13,7 +13,7 @@ const row = {
   ],
 } as const satisfies Omit<ServerRow, "measure">;
 
-test("the page has one line a workload, with the medians of both servers and a word where a goal was missed", () => {
+test("the page has one line a workload, with the medians of both servers", () => {
   const round = (rate: number, p99: number) => ({ figures: { rate, p99, serverCpu: 20 } });
   const samples = new Map([
     ["conclave", [round(300, 9), round(100, 3), round(200, 5)]],
@@ -22,6 +22,6 @@ test("the page has one line a workload, with the medians of both servers and a w
   const measure = () => Promise.reject(new Error("not measured here"));
   const line = compared({ row: { ...row, measure }, samples }, "requests-put.svg");
   expect(workloadsTable([line]).split("\n")[2]).toBe(
-    "| [Put](benchmarks/requests-put.svg) | **200** | 100 | 2.00 × | ≥ 2.5 ×, missed | 5.00 : 10.0 (0.50 ×; goal ≤ 0.6 ×) | 20.0 : 20.0 | – | – |",
+    "| [Put](benchmarks/requests-put.svg) | **200** | 100 | 2.00 × | 5.00 : 10.0 | 20.0 : 20.0 | – | – |",
   );
 });

@@ -11,7 +11,7 @@ import type { RowResult } from "./runner.ts";
 export const table = (lines: readonly (readonly string[])[]) =>
   `${lines.map((cells) => `| ${cells.join(" | ")} |`).join("\n")}\n`;
 
-/** All figures of a row, of both servers. */
+/** All figures of a row, of both servers, with our goals. For the terminal; the page has no goals. */
 export function rowTable({ row, samples }: RowResult): string {
   const heading = ["", "Conclave", "etcd", "Conclave ÷ etcd", "goal"];
   const lines = row.figures.map((figure) => [
@@ -19,7 +19,8 @@ export function rowTable({ row, samples }: RowResult): string {
     rounds(samples, "conclave", figure),
     rounds(samples, "etcd", figure),
     ratioText(samples, figure),
-    goalText(figure),
+    goalText(figure) +
+      (goalText(figure) !== "" && isReached(samples, figure) === false ? ", missed" : ""),
   ]);
   return table([heading, ["---", "--:", "--:", "--:", "--:"], ...lines]);
 }
@@ -30,8 +31,6 @@ export interface Compared {
   readonly etcd: string;
   /** Conclave ÷ etcd. */
   readonly ratio: string;
-  /** With a word if it was missed; empty: there is none. */
-  readonly goal: string;
 }
 
 /** A row as the page shows it. */
@@ -45,24 +44,21 @@ export interface ComparedRow {
 
 export function compared({ row, samples }: RowResult, drawing: string): ComparedRow {
   const figures = row.figures.map((figure) => {
-    const goal = goalText(figure);
-    const verdict = goal === "" || isReached(samples, figure) !== false ? "" : ", missed";
     const conclave = medianText(samples, "conclave", figure);
     const etcd = medianText(samples, "etcd", figure);
     const ratio = ratioText(samples, figure);
-    return [figure.name, { conclave, etcd, ratio, goal: `${goal}${verdict}` }] as const;
+    return [figure.name, { conclave, etcd, ratio }] as const;
   });
   return { title: row.title, drawing, figures: Object.fromEntries(figures) };
 }
 
 /** One line a workload: what the servers do in a second, and at which cost. */
 export function workloadsTable(rows: readonly ComparedRow[]): string {
-  const costs = ["p99, ms", "CPU of the servers, µs each", "of the load", "RSS, MiB"];
-  const heading = ["workload", "Conclave, a second", "etcd", "ratio", "goal", ...costs];
+  const costs = ["p99, ms", "CPU of the servers, µs each", "CPU of the load, µs", "RSS, MiB"];
+  const heading = ["workload", "Conclave, per second", "etcd", "ratio", ...costs];
   const both = (figure: Compared | undefined, name = "") => {
     if (figure === undefined) return "–";
-    const goal = figure.goal === "" ? "" : ` (${figure.ratio}; goal ${figure.goal})`;
-    return `${name}${figure.conclave} : ${figure.etcd}${goal}`;
+    return `${name}${figure.conclave} : ${figure.etcd}`;
   };
   const lines = rows.map(({ title, drawing, figures }) => {
     const { rate, p99, mean, serverCpu, loadCpu, resident } = figures;
@@ -71,28 +67,23 @@ export function workloadsTable(rows: readonly ComparedRow[]): string {
       `**${rate?.conclave}**`,
       rate?.etcd ?? "–",
       rate?.ratio ?? "–",
-      rate?.goal ?? "",
       mean === undefined ? both(p99) : both(mean, "mean "),
       both(serverCpu),
       both(loadCpu),
       both(resident),
     ];
   });
-  return table([
-    heading,
-    ["---", ...Array(3).fill("--:"), "---", ...costs.map(() => "--:")],
-    ...lines,
-  ]);
+  return table([heading, ["---", ...Array(3).fill("--:"), ...costs.map(() => "--:")], ...lines]);
 }
 
 /** One line a figure, for a section with one row. */
 export function figuresTable(titles: readonly Figure[], { figures }: ComparedRow): string {
-  const heading = ["", "Conclave", "etcd", "ratio", "goal"];
+  const heading = ["", "Conclave", "etcd", "ratio"];
   const lines = titles.map(({ name, title }) => {
-    const { conclave, etcd, ratio, goal } = figures[name]!;
-    return [title, `**${conclave}**`, etcd, ratio, goal];
+    const { conclave, etcd, ratio } = figures[name]!;
+    return [title, `**${conclave}**`, etcd, ratio];
   });
-  return table([heading, ["---", "--:", "--:", "--:", "---"], ...lines]);
+  return table([heading, ["---", "--:", "--:", "--:"], ...lines]);
 }
 
 /** When, on what and how long it was measured. */
@@ -100,8 +91,8 @@ export function conditions({ effort, remark }: Order): string {
   const go = spawnSync("go", ["version"], { encoding: "utf8" }).stdout?.split(" ")[2];
   return [
     `${dayAndMachine()}${remark === "" ? "" : ` (${remark})`}; Node ${process.versions.node}, etcd ${etcdVersion()}, ${go}.`,
-    `Load and servers share the machine and its disk. ${effort.rounds} rounds of ${effort.durationMs / 1000} s each after ${effort.warmUpMs / 1000} s of the same work, the`,
-    "servers in turn; loads of requests also run once before, as long for each member. Figures are medians; a ratio is the median of the rounds' ratios.",
+    `The load generator and the servers share the machine and its disk. ${effort.rounds} rounds of ${effort.durationMs / 1000} s each after ${effort.warmUpMs / 1000} s of warm-up, with the`,
+    "servers alternating; request workloads also warm up each member first. Figures are medians; a ratio is the median of the rounds' ratios.",
   ].join("\n");
 }
 

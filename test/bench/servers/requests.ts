@@ -8,13 +8,13 @@ export const requestsSection = serverSection({
   title: "Requests, beside etcd",
   notes: [
     [
-      "etcd's own Go client puts the same load on both servers: keys of 16 bytes, values of 256, connections dealt to the members in turn.",
-      "Both servers sync every write to the disk before they answer. A pair of figures is Conclave : etcd. A workload with a link has a drawing",
+      "etcd's own Go client puts the same load on both servers: 16-byte keys, 256-byte values, and connections spread evenly over the members.",
+      "Both servers sync every write to disk before they respond. A pair of figures is Conclave : etcd. A linked workload has a chart",
       "of its latencies.",
     ].join("\n"),
     [
-      "The Go client shares the machine's cores, and bounds the ratios: see [the floor](#the-floor-of-each-row).",
-      "`h2load` repeats one request and costs next to nothing, so its rows show the servers alone.",
+      "The Go client shares the machine's cores, which limits the ratios: see [the floor](#the-floor-of-each-row).",
+      "`h2load` repeats one request and uses almost no CPU, so its rows show the servers alone.",
     ].join("\n"),
   ],
   rows: [...requestRows, ...h2loadRows, ...httpRows],

@@ -45,7 +45,7 @@ describe("drawings", () => {
   test("a ratio below 1 lies to the left of it, one above to the right", () => {
     const svg = ratioChart("Speed", [
       { title: "slower", ratio: 0.5, text: "0.5 ×" },
-      { title: "faster", ratio: 2, goal: 1, text: "2 ×" },
+      { title: "faster", ratio: 2, text: "2 ×" },
     ]);
     const bars = [...svg.matchAll(/<rect x="([\d.]+)" y="\d+" width="([\d.]+)"/g)];
     expect(bars.map(([, x, width]) => [Number(x), Number(width)])).toEqual([

@@ -68,7 +68,7 @@ export const takeoverSection: Section = {
       `## ${TITLE}`,
       "",
       "Time from SIGKILL of the holder's process until a waiting successor has the lock. The TTL is 10 s, and the holder is killed just after it",
-      "has acquired the lock. redlock polls every 10 ms. The goal for fast failover is a median of at most 50 ms and a p99 of at most 250 ms.",
+      "has acquired the lock. redlock polls every 10 ms.",
       "",
       `${dayAndMachine()}${remark && `, ${remark}`}.`,
     ];

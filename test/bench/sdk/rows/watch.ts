@@ -21,7 +21,7 @@ async function makeHistory(client: Client): Promise<number> {
 
 export const watch: Row = {
   name: "watch",
-  title: "Watch, events delivered from 10,000 that have happened, 100 a revision",
+  title: "Watch, catching up on 10,000 past events, 100 per revision",
   tasks: 1,
   libraries: {
     conclave: conclave(async (client) => {

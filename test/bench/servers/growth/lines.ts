@@ -142,7 +142,7 @@ const queue: GrowthLine = {
   points: [0, 10_000, 100_000],
   quickPoints: [0, 200],
   figures: [
-    { name: "oldest", title: "answers/s, 8 callers", isBetter: "more" },
+    { name: "oldest", title: "responses/s, 8 callers", isBetter: "more" },
     { name: "oldestCpu", title: "CPU of the server, µs an answer", isBetter: "less" },
   ],
   isHeld: true,

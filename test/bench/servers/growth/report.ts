@@ -18,7 +18,7 @@ export interface MeasuredLine {
 /** What each line comes to from its first point to its last, and what one more of what grows costs in memory. */
 export function growthTable(measured: readonly MeasuredLine[]): string {
   const servers = ["Conclave", "etcd"];
-  const heading = ["more and more", "figure", ...servers, "bytes for one more, Conclave", "etcd"];
+  const heading = ["what grows", "figure", ...servers, "bytes per item, Conclave", "etcd"];
   const lines = measured.flatMap(({ line, results }) => {
     const ends = (["conclave", "etcd"] as const).map((kind) => {
       const own = results.filter((result) => result.kind === kind);

@@ -45,28 +45,28 @@ const SPREAD_CROWD = { connections: 15, streams: 17 } as const;
 export const h2loadRows: readonly ServerRow[] = [
   h2loadRow({
     name: "put-h2load",
-    title: "Put of one key, 1 member, 256 requests of h2load under way",
+    title: "Put of one key, 1 member, 256 concurrent h2load requests",
     ...PUTS,
     load: CROWD,
     rateGoal: 2.5,
   }),
   h2loadRow({
     name: "put-1000-h2load",
-    title: "Put of one key, 1 member, 1,008 requests of h2load under way",
+    title: "Put of one key, 1 member, 1,008 concurrent h2load requests",
     ...PUTS,
     load: { connections: 16, streams: 63 },
     rateGoal: 2.2,
   }),
   h2loadRow({
     name: "put-lone-h2load",
-    title: "Put of one key, 1 member, one request of h2load under way",
+    title: "Put of one key, 1 member, one h2load request at a time",
     ...PUTS,
     load: { connections: 1, streams: 1 },
     rateGoal: 1.3,
   }),
   h2loadRow({
     name: "put-3-h2load",
-    title: "Put of one key, 3 members, 255 requests of h2load under way over all members",
+    title: "Put of one key, 3 members, 255 concurrent h2load requests over all members",
     members: 3,
     ...PUTS,
     load: SPREAD_CROWD,
@@ -74,7 +74,7 @@ export const h2loadRows: readonly ServerRow[] = [
   }),
   h2loadRow({
     name: "txn-h2load",
-    title: "Transaction (1 compare, put and get) on one key, 256 requests of h2load under way",
+    title: "Transaction (1 compare, put and get) on one key, 256 concurrent h2load requests",
     request: TXN,
     writes: true,
     reads: true,
@@ -83,7 +83,7 @@ export const h2loadRows: readonly ServerRow[] = [
   }),
   h2loadRow({
     name: "get-h2load",
-    title: "Linearizable get of one key, 1 member, 256 requests of h2load under way",
+    title: "Linearizable get of one key, 1 member, 256 concurrent h2load requests",
     ...GETS,
     load: CROWD,
     rateGoal: 5,
@@ -91,7 +91,7 @@ export const h2loadRows: readonly ServerRow[] = [
   h2loadRow({
     name: "get-3-h2load",
     title:
-      "Linearizable get of one key, 3 members, 255 requests of h2load under way over all members",
+      "Linearizable get of one key, 3 members, 255 concurrent h2load requests over all members",
     members: 3,
     ...GETS,
     load: SPREAD_CROWD,
@@ -99,7 +99,7 @@ export const h2loadRows: readonly ServerRow[] = [
   }),
   h2loadRow({
     name: "get-serializable-h2load",
-    title: "Serializable get of one key, 1 member, 256 requests of h2load under way",
+    title: "Serializable get of one key, 1 member, 256 concurrent h2load requests",
     ...GETS,
     request: SERIALIZABLE_GET,
     load: CROWD,
