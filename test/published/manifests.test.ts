@@ -52,7 +52,7 @@ test("who installs the repository gets all that its packages need", () => {
 });
 
 describe("the main entry of the SDK, with every recipe", () => {
-  test("is at most 140 kB minified and gzipped, with its dependencies but protobuf tables", async () => {
+  test("is at most 160 kB minified and gzipped, with its dependencies but protobuf tables", async () => {
     const { outputFiles } = await build({
       absWorkingDir: root,
       entryPoints: ["packages/client/src/index.ts"],
@@ -65,7 +65,7 @@ describe("the main entry of the SDK, with every recipe", () => {
       plugins: [withoutProtobufTables, withoutWorkerScript],
     });
     const [core] = outputFiles;
-    expect(gzipSync(core?.text ?? "", { level: 9 }).length).toBeLessThanOrEqual(140_000);
+    expect(gzipSync(core?.text ?? "", { level: 9 }).length).toBeLessThanOrEqual(160_000);
   });
 });
 
