@@ -1,7 +1,10 @@
+import { deferred } from "@conclave/base";
 import type { Client, Term } from "@conclave/client";
 import { expect, test } from "vitest";
 import { describeEachServer } from "../support/each-server.ts";
+import { Etcdctl } from "../support/etcdctl.ts";
 import { eventually } from "../support/eventually.ts";
+import { etcdctl } from "../support/tools.ts";
 import { clientsOf } from "./client-support.ts";
 
 const warnings: string[] = [];
@@ -84,4 +87,50 @@ describeEachServer(
     });
   },
   { sizes: [1] },
+);
+
+describeEachServer(
+  "priorities beside etcdctl",
+  (server) => {
+    const clients = clientsOf(server);
+
+    test("etcdctl observes a takeover, waits for the preferred leader, and leads after it", async () => {
+      const client = await clients.connect({ namespace: "" });
+      const name = `${clients.namespace}elect`;
+      const election = client.election(name);
+      const queueIs = (...values: string[]) =>
+        eventually(async () =>
+          expect((await election.candidates()).map(({ text }) => text)).toEqual(values),
+        );
+      const stop = new AbortController();
+      const [hasStarted, mayEnd] = [deferred<void>(), deferred<void>()];
+      const body = async (term: Term) => {
+        hasStarted.resolve();
+        await term.until();
+        await mayEnd.promise;
+      };
+      const first = client.election(name, { value: "first" });
+      const leading = first.lead(body, { signal: stop.signal });
+      await hasStarted.promise;
+      await using observer = new Etcdctl(server).start("elect", "--listen", name);
+      await observer.waitForOutput(/^first$/m);
+
+      const preferred = client.election(name, { value: "preferred", priority: 5 }).campaign();
+      await queueIs("first", "preferred");
+      await using foreign = new Etcdctl(server).start("elect", name, "theirs");
+      await queueIs("first", "preferred", "theirs");
+      mayEnd.resolve();
+      const term = await preferred;
+      await observer.waitForOutput((output) => output.includes(`${term.key}\npreferred\n`));
+      await queueIs("preferred", "theirs", "first");
+      expect(foreign.stdout).toBe("");
+
+      await term.resign();
+      await foreign.waitForOutput(/^theirs$/m);
+      expect(await election.leader()).toMatchObject({ text: "theirs", priority: 0 });
+      stop.abort();
+      await leading;
+    });
+  },
+  { sizes: [1], needs: [etcdctl] },
 );

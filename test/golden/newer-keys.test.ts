@@ -71,3 +71,16 @@ test.each(["hold", "release"] as const)("%s consumes the ticket of a barrier", (
     expect(await keysBelow(client, "")).toEqual(method === "hold" ? ["maintenance"] : []);
   }),
 );
+
+test("a candidate's key holds its priority, and the candidate is listed with its queue", () =>
+  withClient(async (client) => {
+    const { leaseId } = await client.leases.grant("1h");
+    const key = `billing/0042${leaseId.toString(16)}-0123456789abcdefc`;
+    await client.kv.put(key, "ada", { leaseId });
+    expect(await client.election("billing").leader()).toMatchObject({ key, priority: 42 });
+    expect((await client.locks.query("billing")).held).toMatchObject([{ key }]);
+
+    const term = await client.election("mail", { priority: 7 }).campaign();
+    const lease = (await client.session.open()).toString(16);
+    expect(term.key).toMatch(new RegExp(`^mail/0007${lease}-[0-9a-f]{16}c$`));
+  }));

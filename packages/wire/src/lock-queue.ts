@@ -22,11 +22,14 @@ export const OWN_PREFIX = "conclave.transact/";
 /** Commits leave keys below it that look like entries of a queue: they end with the lease that they are on. */
 export const MARKER_PREFIX: string = `${OWN_PREFIX}commit/`;
 
-/** The name of the queue that a key stands in; null: it is no entry of one. */
+/** The priority that precedes the lease id in the key of a candidate. Lease ids have no leading zero. */
+const PRIORITY_MARK = /^0\d{3}(?=[0-9a-f]+-[0-9a-f]{16}c$)/;
+
+/** The name of the queue that a key belongs to, or null if the key is not an entry. */
 export function queueOf(key: string, leaseId: bigint): string | null {
   const slash = key.lastIndexOf("/");
   if (slash <= 0 || leaseId === 0n) return null;
-  const entry = key.slice(slash + 1);
+  const entry = key.slice(slash + 1).replace(PRIORITY_MARK, "");
   // Go prints a negative id with its sign.
   const isOn = (id: string): boolean => entry === id || entry.startsWith(`${id}-`);
   const isEntry =

@@ -13,11 +13,12 @@ import { priorityOfKey } from "./priority.ts";
  *
  * @example
  * ```ts
- * const election = client.election("billing", { value: { host: "host-a", port: 8080 } });
+ * const election = client.election("billing", { value: { host: "host-a", port: 8080 }, priority: 10 });
  * await using term = await election.campaign();
  * for await (const leader of election.observe()) {
  *   if (leader === null) continue; // nobody leads
  *   console.log(leader.text, leader.json(), `${leader.value.length} bytes`);
+ *   console.log(leader.priority); // 10
  *   console.log(`with fence ${leader.fence} by ${leader.key}`, leader.key === term.key);
  *   break;
  * }

@@ -49,3 +49,13 @@ test("the feed follows no more changes when no page has asked for a while", () =
   member.put("other/a", "", { lease: 10n });
   expect(counts()).toEqual({ queues: 0, shared: 0 });
 });
+
+test("a candidate with a priority is in the queue of its election", () => {
+  const { member, feed } = usedFeed();
+  member.put("billing/0042a-0123456789abcdefc", "ada", { lease: 10n });
+  member.put("billing/0042b-0123456789abcdefc", "on another lease", { lease: 10n });
+  member.put("billing/b-0123456789abcdefc", "bob", { lease: 11n });
+  const queue = [...feed.shared].find(({ name }) => name === "billing");
+  expect(queue?.isElection).toBe(true);
+  expect(queue?.standing.map(({ kv }) => kv.text)).toEqual(["ada", "bob"]);
+});

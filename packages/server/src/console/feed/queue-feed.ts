@@ -16,6 +16,8 @@ const VERSION_MS = 400;
 
 /** As the SDK ends them: a lease, a nonce, and `c`. */
 const CANDIDATE = /^[0-9a-f]+-[0-9a-f]{16}c$/;
+/** A candidate's priority precedes its lease id and, unlike a lease id, begins with a zero. */
+const PRIORITY_DIGITS = 4;
 
 const NO_NAMESPACE = new Namespace("");
 
@@ -230,7 +232,8 @@ export class QueueFeed {
 
   #queueOf(key: ByteString, pair: WireKeyValue): Queue | null {
     const prefix = prefixOf(key);
-    if (!key.startsWith(leaseText(pair.lease), prefix.length)) return null;
+    const leaseAt = prefix.length + (key[prefix.length] === "0" ? PRIORITY_DIGITS : 0);
+    if (!key.startsWith(leaseText(pair.lease), leaseAt)) return null;
     const known = this.queues.get(prefix);
     if (known?.pairs.has(key)) return known;
     const name = queueOf(bytesOf(key).toString(), pair.lease);
