@@ -42,7 +42,7 @@ export interface ConnectOptions {
   readonly auth?: AuthOptions;
   /** How calls are made. Default: the SDK's own gRPC; `conclave/client/grpc-js` has another. */
   readonly transport?: OpenTransport;
-  /** Closes the client when it aborts, as {@link Client.close} does. */
+  /** Closes the client when it aborts, as `client.close()` does. */
   readonly signal?: AbortSignal;
   /** Terms of the session that locks and elections share. */
   readonly session?: SessionOptions;

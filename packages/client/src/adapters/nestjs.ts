@@ -118,7 +118,7 @@ function startsWithApplication(start: Start): MarkMethod {
 }
 
 /**
- * Runs a method under a lock: one call at a time across all processes. A call rejects as {@link Locks.request} does.
+ * Runs a method under a lock: one call at a time across all processes. A call rejects as `Locks.request` does.
  * @param name the name of the lock, or a function that computes it from the method's arguments
  * @example
  * ```typescript
@@ -179,7 +179,7 @@ export function OnLeader(election: string, options: ElectionOptions = {}): MarkM
 }
 
 /**
- * Runs a method for every shard that this process owns, with the {@link Shard}: see {@link Shards.run}. The application does not
+ * Runs a method for every shard that this process owns, with the `Shard`: see `Shards.run`. The application does not
  * start if the stored group has another count.
  * @example
  * ```typescript

@@ -144,7 +144,7 @@ export function traceConclave(options: TraceOptions = {}): () => void {
 }
 
 /**
- * A handler for {@link Queue.work} with a span for each job, which is active while the handler runs: for programs that want spans of one
+ * A handler for `Queue.work` with a span for each job, which is active while the handler runs: for programs that want spans of one
  * queue alone. With {@link traceConclave}, all jobs have theirs.
  *
  * @example

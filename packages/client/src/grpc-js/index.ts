@@ -11,7 +11,7 @@ export type { GrpcTransportOptions } from "./grpc-caller.ts";
 export { type GrpcResolverOptions, registerGrpcResolver } from "./resolver.ts";
 
 /**
- * A transport for {@link connect} that makes its calls with `@grpc/grpc-js`. Endpoints, failover, deadlines and outcomes are
+ * A transport for `connect` that makes its calls with `@grpc/grpc-js`. Endpoints, failover, deadlines and outcomes are
  * as with the transport of the SDK itself.
  *
  * @example

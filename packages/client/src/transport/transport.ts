@@ -42,7 +42,7 @@ export function mayRetry(error: unknown, effect: Effect): boolean {
 }
 
 /**
- * A {@link Caller} that can be closed: what is under way on it ends with UNAVAILABLE.
+ * A `Caller` that can be closed. Its calls in progress then fail with UNAVAILABLE.
  *
  * @example
  * ```ts
