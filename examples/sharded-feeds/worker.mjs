@@ -15,7 +15,7 @@ async function follow(shard) {
 
   // Store the fence before reading the position. From here on, no earlier owner can change the position.
   const claim = fenced.update({ set: { owner: name }, where: { id: shard.id } });
-  const claimed = await pool.query(`${claim.text} RETURNING position`, [...claim.values]);
+  const claimed = await pool.query(`${claim.text} RETURNING position`, claim.values);
   fenced.assertApplied(claimed.rowCount);
 
   for (let position = claimed.rows[0].position + 1; !shard.signal.aborted; position += 1) {

@@ -46,7 +46,8 @@ function numberOf(token: number | string): number {
 }
 
 /**
- * A resource has seen a greater fence: whoever sent this one is a former holder. Nothing was written.
+ * A resource has seen a higher fence, so the sender is a previous holder. Nothing was written. `sqlFence` also throws this
+ * error if the row does not exist.
  *
  * @example
  * ```ts
@@ -72,9 +73,10 @@ export class StaleFenceError extends Error {
   /** The greatest fence the resource has seen; null if the resource does not say. */
   readonly highest: number | null;
 
-  constructor(resource: string, fence: number, highest: number | null) {
-    const seen = highest === null ? "" : `: it has seen ${highest}`;
-    super(`${JSON.stringify(resource)} refuses the fence ${fence}${seen}`);
+  /** @param reason replaces the default explanation in the message */
+  constructor(resource: string, fence: number, highest: number | null, reason?: string) {
+    const why = reason ?? `it has already seen ${highest === null ? "a higher one" : highest}`;
+    super(`${JSON.stringify(resource)} rejected fence ${fence}: ${why}`);
     this.resource = resource;
     this.fence = fence;
     this.highest = highest;

@@ -21,5 +21,6 @@ export {
   type SqlFence,
   type SqlFenceColumn,
   type SqlFragment,
+  type SqlQuery,
   sqlFence,
 } from "./sql-fence.ts";

@@ -6,11 +6,11 @@ export type SqlDialect = "postgres" | "mysql" | "sqlite";
 
 const DIALECTS: readonly SqlDialect[] = ["postgres", "mysql", "sqlite"];
 
-/** Which column of which table remembers the greatest fence of a row. */
+/** The table, and the column that stores the highest fence of each row. */
 export interface SqlFenceColumn {
-  /** How the database writes names and placeholders. */
+  /** Determines how identifiers are quoted and placeholders are written. */
   readonly dialect: SqlDialect;
-  /** Its name, as it is; it will be quoted. */
+  /** The unquoted table name, without a schema. */
   readonly table: string;
   /** A nullable BIGINT (INTEGER in sqlite); null before the first fenced write. Default `"fence"`. */
   readonly column?: string;
@@ -18,14 +18,20 @@ export interface SqlFenceColumn {
 
 /** A piece of SQL with the values of its placeholders, in order. */
 export interface SqlFragment {
-  /** With placeholders. */
+  /** The SQL text, with placeholders. */
   readonly text: string;
   /** One for each placeholder. */
   readonly values: readonly unknown[];
 }
 
+/** A {@link SqlFragment} that can be passed to a database driver as it is. */
+export interface SqlQuery extends SqlFragment {
+  /** One for each placeholder. The array belongs to the caller. */
+  readonly values: unknown[];
+}
+
 /**
- * The parts of a statement that refuses former holders. Made by {@link sqlFence}.
+ * Builds statements that reject the writes of previous holders. Created by {@link sqlFence}.
  *
  * @example
  * ```ts
@@ -45,42 +51,43 @@ export interface SqlFragment {
  */
 export interface SqlFence {
   /**
-   * `column = ?`, for the SET of a statement of one's own.
+   * `column = ?`, for the SET clause of your own statement.
    * @param firstPlaceholder number of the placeholder, for postgres. Default 1
    */
-  assignment(firstPlaceholder?: number): SqlFragment;
-  /** `(column IS NULL OR column <= ?)`, for its WHERE. Both belong in one statement: that is what makes it atomic. */
-  condition(firstPlaceholder?: number): SqlFragment;
-  /** A whole UPDATE of the rows whose columns equal `where`. */
+  assignment(firstPlaceholder?: number): SqlQuery;
+  /** `(column IS NULL OR column <= ?)`, for the WHERE clause. Use it in the same statement as the assignment, so that both are atomic. */
+  condition(firstPlaceholder?: number): SqlQuery;
+  /** A complete UPDATE of the rows whose columns equal `where`. */
   update(change: {
     readonly set: Readonly<Record<string, unknown>>;
     readonly where: Readonly<Record<string, unknown>>;
-  }): SqlFragment;
+  }): SqlQuery;
   /**
-   * To be called with the number of rows that the statement matched.
-   * @throws StaleFenceError for 0: a greater fence was there, or there is no such row
+   * Checks the number of rows that the statement matched, such as `rowCount` of `pg`.
+   * @throws StaleFenceError for 0: the row has a higher fence, or does not exist
+   * @throws TypeError for null, which `pg` reports for statements that do not count rows
    */
-  assertApplied(rowCount: number): void;
+  assertApplied(rowCount: number | bigint | null): void;
 }
 
 /**
- * Lets a database row refuse former holders: the write carries the fence, and takes effect only if no greater one has written
- * before.
+ * Protects a database row from previous lock holders: an update stores its fence, and takes effect only if the row has no
+ * higher one.
  *
- * With mysql, count matched rows (mysql2 does so by itself): counted by changed rows, a write repeated with the same values
- * would look refused.
+ * With MySQL, count matched rows, as mysql2 does by default. If changed rows are counted, a repeated write with the same values
+ * looks rejected.
  *
- * @throws RangeError for what is no fence
+ * @throws RangeError if `token` is not a valid fence
  * @example
  * ```ts
  * import { sqlFence } from "conclave/client/fencing";
  *
- * // Stands for a pool of pg, whose queries answer with the number of rows.
+ * // Stands in for a pg.Pool.
  * const pool = { query: async (text: string, values: unknown[]) => ({ rowCount: 1 }) };
  * await client.locks.request("order/42", async (lock) => {
  *   const fenced = sqlFence({ dialect: "postgres", table: "orders" }, lock.fence);
  *   const { text, values } = fenced.update({ set: { state: "paid" }, where: { id: 42 } });
- *   fenced.assertApplied((await pool.query(text, [...values])).rowCount); // throws StaleFenceError
+ *   fenced.assertApplied((await pool.query(text, values)).rowCount); // throws StaleFenceError
  * });
  * ```
  */
@@ -123,15 +130,25 @@ export function sqlFence(target: SqlFenceColumn, token: FenceToken): SqlFence {
       return { text, values: [...values, ...guard.values] };
     },
     assertApplied(rowCount) {
-      // Some drivers count in bigints. Without a number nobody would know of a stale fence.
+      // Some drivers count in bigints. Accepting a missing count would hide a stale fence.
       const isCount = typeof rowCount === "number" || typeof rowCount === "bigint";
       must(isCount, "rowCount", "how many rows the statement matched", rowCount);
-      if (Number(rowCount) === 0) throw new StaleFenceError(table, fence, null);
+      if (Number(rowCount) === 0)
+        throw new StaleFenceError(table, fence, null, noRowMatched(column));
     },
   };
 }
 
-/** @throws RangeError for an identifier that no database takes */
+/** A row count cannot distinguish these causes, so the error lists them all. */
+function noRowMatched(column: string): string {
+  return (
+    `the statement matched no row. Either a later holder has stored a higher fence in ${JSON.stringify(column)}, ` +
+    "or the row does not exist and must be inserted first. If every holder is rejected, the cluster may have been " +
+    "replaced by a new one, whose fences start again: stop the old holders, then set the column to NULL"
+  );
+}
+
+/** @throws RangeError for an identifier that no database accepts */
 function quoted(dialect: SqlDialect, identifier: string): string {
   if (identifier === "" || identifier.includes("\0")) throw new RangeError("not an SQL name");
   const mark = dialect === "mysql" ? "`" : '"';

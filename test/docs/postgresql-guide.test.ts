@@ -1,0 +1,139 @@
+import { readFileSync } from "node:fs";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { type Client, connect, type Fence } from "@conclave/client";
+import { sqlFence } from "@conclave/client/fencing";
+import { startTestServer } from "@conclave/testing";
+import pg from "pg";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { type PostgresProcess, startPostgres } from "../support/postgres-process.ts";
+import { missingOf, postgresql } from "../support/tools.ts";
+import { compiled, javaScriptOf, typeErrors } from "./examples.ts";
+
+const PAGE = "docs/guides/fence-postgresql.md";
+const page = readFileSync(new URL(`../../${PAGE}`, import.meta.url), "utf8");
+const blocks = (language: string) =>
+  [...page.matchAll(new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, "gs"))].map(([, text]) => text!);
+const program = { title: PAGE, subject: PAGE, source: blocks("typescript").join("\n") };
+const [ordersTable, otherTables, resetFences] = blocks("sql");
+
+interface Guide {
+  readonly pool: pg.Pool;
+  changePrice(id: number, newPrice: (cents: number) => Promise<number>): Promise<void>;
+  fencedTransaction(
+    name: string,
+    fence: Fence,
+    work: (db: pg.PoolClient) => Promise<unknown>,
+  ): Promise<void>;
+}
+
+test("the guide's program compiles with the types of pg", () => {
+  expect(typeErrors(compiled([program]))).toEqual([]);
+}, 120_000);
+
+test("the guide shows the statement that sqlFence builds", () => {
+  const fenced = sqlFence({ dialect: "postgres", table: "orders" }, 7);
+  const { text } = fenced.update({ set: { cents: 1 }, where: { id: 42 } });
+  expect(blocks("text")).toEqual([`${text}\n`]);
+});
+
+const missing = missingOf([postgresql]);
+describe.skipIf(missing !== "")(`the guide to fencing in PostgreSQL${missing}`, () => {
+  let postgres: PostgresProcess;
+  let server: Awaited<ReturnType<typeof startTestServer>>;
+  let client: Client;
+  let guide: Guide;
+  let directory: string;
+
+  beforeAll(async () => {
+    directory = await mkdtemp(join(import.meta.dirname, "run-"));
+    postgres = await startPostgres();
+    server = await startTestServer();
+    client = await connectTo(server.endpoint);
+    const setup = new pg.Client(postgres.url);
+    await setup.connect();
+    await setup.query(`${ordersTable}${otherTables}`);
+    await setup.end();
+    vi.stubEnv("DATABASE_URL", postgres.url);
+    vi.stubGlobal("client", client);
+    await writeFile(join(directory, "guide.mjs"), javaScriptOf(program, ""));
+    guide = await import(join(directory, "guide.mjs"));
+  }, 120_000);
+
+  afterAll(async () => {
+    // end() does not wait for the sockets to close, so they may still see PostgreSQL stop.
+    await guide?.pool.on("error", () => {}).end();
+    await client?.close();
+    await server?.[Symbol.asyncDispose]();
+    await postgres?.[Symbol.asyncDispose]();
+    await rm(directory, { recursive: true, force: true });
+    vi.unstubAllGlobals();
+    vi.unstubAllEnvs();
+  });
+
+  const connectTo = (endpoint: string) =>
+    connect(endpoint, { timeout: "30s", session: { ttl: "2m" } });
+  const rows = async (query: string) => (await guide.pool.query(query)).rows;
+  const fenceOf = (name: string) => client.locks.request(name, async ({ fence }) => fence);
+  const invoice = (month: string) => (db: pg.PoolClient) =>
+    db.query("INSERT INTO invoices VALUES ($1, 1)", [month]);
+
+  test("a previous holder's write is rejected as soon as its successor has read the row", async () => {
+    const previous = sqlFence({ dialect: "postgres", table: "orders" }, await fenceOf("order/42"));
+    await guide.changePrice(42, async (cents) => {
+      const late = await guide.pool.query(
+        previous.update({ set: { cents: 0 }, where: { id: 42 } }),
+      );
+      expect(() => previous.assertApplied(late.rowCount)).toThrow(/a later holder/);
+      return cents + 1;
+    });
+    expect(await rows("SELECT cents FROM orders WHERE id = 42")).toEqual([{ cents: 1_001 }]);
+  });
+
+  test("a holder that loses its lock in the middle does not overwrite its successor", async () => {
+    await rows("INSERT INTO orders VALUES (43, 1000)");
+    await using other = await connectTo(server.endpoint);
+    const paused = guide.changePrice(43, async () => {
+      await other.locks.request("order/43", { steal: true }, async ({ fence }) => {
+        const fenced = sqlFence({ dialect: "postgres", table: "orders" }, fence);
+        await guide.pool.query(fenced.update({ set: { cents: 7 }, where: { id: 43 } }));
+      });
+      return 0;
+    });
+    await expect(paused).rejects.toThrow(/rejected fence|lost/);
+    expect(await rows("SELECT cents FROM orders WHERE id = 43")).toEqual([{ cents: 7 }]);
+  });
+
+  test("the error explains a missing row", async () => {
+    await expect(guide.changePrice(404, async () => 0)).rejects.toMatchObject({
+      code: "STALE_FENCE",
+      message: expect.stringContaining("the row does not exist"),
+    });
+  });
+
+  test("the error explains fences that started again, and the guide's reset corrects it", async () => {
+    const restored = sqlFence({ dialect: "postgres", table: "orders" }, 22_000_000_000_000);
+    await rows("INSERT INTO orders VALUES (44, 1000)");
+    await guide.pool.query(restored.update({ set: {}, where: { id: 44 } }));
+    await expect(guide.changePrice(44, async () => 5)).rejects.toThrow("whose fences start again");
+    await rows(resetFences!);
+    await guide.changePrice(44, async () => 5);
+    expect(await rows("SELECT cents FROM orders WHERE id = 44")).toEqual([{ cents: 5 }]);
+  });
+
+  test("a successor waits for an open transaction, and later ones of the previous holder are rejected", async () => {
+    const [previous, next] = [await fenceOf("billing"), await fenceOf("billing")];
+    let successor: Promise<void> | undefined;
+    await guide.fencedTransaction("billing", previous, async (db) => {
+      successor = guide.fencedTransaction("billing", next, invoice("2027-01"));
+      const waiters = () => rows("SELECT pid FROM pg_locks WHERE NOT granted");
+      await expect.poll(waiters, { timeout: 30_000 }).toHaveLength(1);
+      await invoice("2026-12")(db);
+    });
+    await successor;
+    const late = guide.fencedTransaction("billing", previous, invoice("2027-02"));
+    await expect(late).rejects.toMatchObject({ code: "STALE_FENCE" });
+    const invoices = await rows("SELECT month FROM invoices ORDER BY month");
+    expect(invoices.map(({ month }) => month)).toEqual(["2026-11", "2026-12", "2027-01"]);
+  });
+});
