@@ -1,9 +1,9 @@
-/** One of several workers that are a cluster by themselves: no other service runs. */
+/** One of several workers that form their own cluster, without any other service. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "conclave/client";
 import { startServer } from "conclave/server";
 
-// CLUSTER names every worker: worker-0=http://worker-0.workers:2380,worker-1=http://worker-1.workers:2380,…
+// CLUSTER lists every worker: worker-0=http://worker-0.workers:2380,worker-1=http://worker-1.workers:2380,…
 const { NAME = "", CLUSTER = "", DATA, HEALTH } = process.env;
 const peerUrl = new Map(CLUSTER.split(",").map((worker) => worker.split("="))).get(NAME);
 if (peerUrl === undefined) throw new Error(`CLUSTER has no worker "${NAME}": ${CLUSTER}`);
@@ -18,19 +18,19 @@ const server = await startServer({
   dataDirectory: DATA ?? { inMemory: true },
   rejoinWithoutData: true,
   logOutputs: ["stderr"],
-  logLevel: "warn", // which workers it does not reach, and why
+  logLevel: "warn", // logs unreachable workers
 });
 server.failed.then((error) => {
   console.error(error.message);
-  process.exit(1); // whoever supervises the worker starts it again
+  process.exit(1); // the supervisor restarts the worker
 });
-await server.ready; // a majority of the workers runs, and this one has a vote
+await server.ready; // a majority is running, and this member is a voter
 console.log(`${NAME} takes part`);
 
 const shutdown = new AbortController();
 process.once("SIGTERM", () => shutdown.abort());
 
-/** What only the leader does. It stops when the term's signal aborts. */
+/** The leader's work. It stops when the term's signal aborts. */
 async function work(term) {
   console.log(`${NAME} leads, fence ${term.fence}`);
   while (!term.signal.aborted) {
@@ -42,4 +42,4 @@ async function work(term) {
 const client = await connect(server.clientUrls, { session: { ttl: "8s" } });
 await client.election("workers", { value: { name: NAME } }).lead(work, { signal: shutdown.signal });
 await client.close();
-await server.close(); // hands the lead of the cluster over, too
+await server.close(); // also transfers the Raft leadership

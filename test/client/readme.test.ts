@@ -39,7 +39,7 @@ describeEachServer(
         expect(printed).toEqual([
           expect.stringMatching(/^7 \d+$/),
           "6",
-          expect.stringMatching(/^fence \d{16}, proven for \d/),
+          expect.stringMatching(/^fence \d{16}, valid for \d/),
           expect.stringMatching(/^leading with fence \d{16}$/),
           "put stock/42 6",
         ]);
