@@ -35,7 +35,7 @@ export interface SqlQuery extends SqlFragment {
  *
  * @example
  * ```ts
- * import { sqlFence } from "conclave/client/fencing";
+ * import { type SqlFragment, sqlFence } from "conclave/client/fencing";
  *
  * await client.locks.request("order/42", async (lock) => {
  *   const fenced = sqlFence(
@@ -43,7 +43,7 @@ export interface SqlQuery extends SqlFragment {
  *     lock.fence,
  *   );
  *   const set = fenced.assignment(1);
- *   const where = fenced.condition(2);
+ *   const where: SqlFragment = fenced.condition(2);
  *   const text = `UPDATE orders SET price = price * 2, ${set.text} WHERE id = 42 AND ${where.text}`;
  *   console.log(text, [...set.values, ...where.values]);
  * });
