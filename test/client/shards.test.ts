@@ -387,6 +387,18 @@ describe("failures", () => {
     },
   );
 
+  simulated("a body that keeps timing out in a healthy cluster is reported", async (sim) => {
+    const client = sim.client();
+    await sim.client().locks.acquire("taken");
+    const body = () => client.locks.acquire("taken", { timeout: "1s" });
+    const worker = startWorker(client, { count: 1 }, { body });
+    await sim.advance("3s");
+    expect(worker.errors).toEqual([]);
+    await sim.advance("30s");
+    expect(worker.errors[0]).toMatchObject({ id: "0", error: { code: "TIMEOUT" } });
+    expect((await client.shards("feeds").status()).failing).toMatchObject([{ id: "0" }]);
+  });
+
   simulated("a body that returns starts again after a second", async (sim) => {
     const [worker] = await fleet(sim, 1, { body: () => {} });
     await sim.advance("8s");
@@ -465,6 +477,12 @@ describe("definition", () => {
     startWorker(sim.client(), { ids: ["acme", "old"] });
     await sim.advance("1s");
     expect(warn.mock.calls[0]?.[0]).toContain('exists without the id "old"');
+    startWorker(sim.client(), { ids: ["Zoë", "a/b", "acme"] });
+    await sim.advance("1s");
+    expect(warn.mock.calls[1]?.[0]).toContain('exists with the id "a"');
+    startWorker(sim.client(), { ids: ["Zoë", "a", "a/b", "acme"] });
+    await sim.advance("1s");
+    expect(warn).toHaveBeenCalledTimes(2);
     sim.history.check(exclusiveShards("feeds"));
   });
 
@@ -490,6 +508,7 @@ describe("definition", () => {
     const client = sim.client();
     expect(() => client.shards("feeds", { count: 0 })).toThrow("count must be a whole number");
     expect(() => client.shards("feeds", { count: 1, ids: [] })).toThrow("not both");
+    expect(() => client.shards("feeds", { ids: (() => []) as never })).toThrow("call setIds()");
     expect(() => client.shards("feeds", { ids: [""] })).toThrow("a shard id must be");
     expect(() => client.shards("feeds", { ids: ["x".repeat(257)] })).toThrow("at most 256 bytes");
     const many = Array.from({ length: 5_000 }, (_, at) => `${at}`.padEnd(250));

@@ -125,7 +125,7 @@ export async function setDrained(
   if (running === undefined && !group.assignments.get(name)?.rejoinDelayMs) {
     throw refusal(keys, `has no worker ${JSON.stringify(name)}; status() lists the workers`);
   }
-  // A generated name is never used again, so its mark expires with the worker.
+  // No later process has the same generated name, so the mark expires with the worker's session.
   const leaseId = running?.isNamed === false ? running.leaseId : 0n;
   await store.kv.put(key, "", { ...options, leaseId });
 }

@@ -86,6 +86,8 @@ const RUN_RULES: Rules<ShardRunOptions> = {
 export function resolveShards(options: ShardsOptions): ShardsOptions {
   checkOptions(options, { count: 0, ids: 0 } satisfies Rules<ShardsOptions>);
   const { count, ids } = options;
+  const expected = "an array of strings (call setIds() to change them at run time)";
+  must(ids === undefined || Array.isArray(ids), "ids", expected, ids);
   if (count === undefined) return ids === undefined ? {} : { ids: checkedIds(ids) };
   if (ids !== undefined) throw new TypeError("pass either count or ids, not both");
   checkShardCount(count);

@@ -19,12 +19,15 @@ const BACKOFF_MAX_MS = 30_000;
 const RECOVERED_AFTER_MS = 60_000;
 /** Failures are forgotten after this long, so that a shard that fails everywhere is tried here again. */
 const FORGET_AFTER_MS = 300_000;
+/** Outage errors of a shard that are ignored until it recovers. Count. */
+const OUTAGES_IGNORED = 3;
 /** Failing shards in a registration. Count. Further ones stay on this worker and keep backing off. */
 const FAILING_MAX = 256;
 const ERROR_LENGTH_MAX = 200;
 
 interface Failures {
   count: number;
+  outages: number;
   readonly backoff: Backoff;
 }
 
@@ -120,11 +123,13 @@ export class ShardRunner implements AsyncDisposable {
   /** @returns the delay before the next attempt */
   #onFailed(id: string, error: unknown): number {
     const backoff = new Backoff(this.#runtime.prng, BACKOFF_MIN_MS, BACKOFF_MAX_MS);
-    const failures = this.#failures.get(id) ?? { count: 0, backoff };
+    const failures = this.#failures.get(id) ?? { count: 0, outages: 0, backoff };
     this.#failures.set(id, failures);
     this.#forgetAfter(id, FORGET_AFTER_MS);
-    // An outage of the cluster says nothing about the shard or the worker.
-    if (!isOutage(error)) {
+    // An outage says nothing about the shard or the worker. But every start follows a successful claim, so errors that keep
+    // coming have another cause, such as a lock that is never granted.
+    if (isOutage(error) && failures.outages < OUTAGES_IGNORED) failures.outages += 1;
+    else {
       failures.count += 1;
       if (failures.count > this.#options.retries) this.#markFailing(id, error);
       this.#report(error, id);

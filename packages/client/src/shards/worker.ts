@@ -120,9 +120,10 @@ export class ShardWorker {
   async #warnOfIgnored(ids: readonly string[], signal: AbortSignal): Promise<void> {
     const pair = await this.#context.kv.get(this.#keys.ids, { signal });
     const stored = new Set(pair === null ? [] : decodeIds(pair));
-    const missing = ids.find((id) => !stored.has(id));
-    if (missing === undefined) return;
-    const problem = `exists without the id ${JSON.stringify(missing)}; the ids option only creates a group, so call setIds() to change it`;
+    const missing = ids.find((id) => !stored.delete(id));
+    const [differing] = missing === undefined ? stored : [missing];
+    if (differing === undefined) return;
+    const problem = `exists ${missing === undefined ? "with" : "without"} the id ${JSON.stringify(differing)}; the ids option only creates a group, so call setIds() to change it`;
     process.emitWarning(refusal(this.#keys, problem).message, { code: WARNING_CODE });
   }
 
