@@ -44,8 +44,10 @@ class Fleet {
     await change();
     const share = this.#count / this.#sizes.size;
     const isEven = () => [...this.#sizes.values()].every((size) => Math.abs(size - share) < 1);
-    while (this.#running.size < this.#count || !isEven()) {
-      if (performance.now() - startMs > SETTLE_LIMIT_MS) throw new Error("shards did not settle");
+    while (this.#error === null && (this.#running.size < this.#count || !isEven())) {
+      if (performance.now() - startMs > SETTLE_LIMIT_MS) {
+        throw new Error(`shards did not settle; the workers own ${[...this.#sizes.values()]}`);
+      }
       await sleep(10);
     }
     if (this.#error !== null) throw this.#error;
