@@ -60,6 +60,10 @@ function addProxy(sim: Simulation, isTransparent = false) {
     };
   };
   return {
+    /** A proxy that preserves the addresses can pick the client's port by chance. */
+    matchPorts: () => {
+      isTransparent = true;
+    },
     halfClose: () => {
       for (const back of backends) back.end();
     },
@@ -206,6 +210,19 @@ describe("a living holder", () => {
       expect(await handoverMs(sim, client)).toBeGreaterThan(LEASE_MS_MIN);
     }),
   );
+
+  test("keeps its lock when a known proxy would later pass for a direct connection", () =>
+    simulate({}, async (sim) => {
+      const proxy = addProxy(sim);
+      const { client, lock } = await holderOf(sim);
+      proxy.matchPorts();
+      await sim.advance("70s");
+      const { failover } = client.session;
+      proxy.restart();
+      await sim.advance("5s");
+      await lock.verify();
+      expect(failover).toMatchObject({ mode: "lease", reason: "proxy" });
+    }));
 
   test("keeps its lock when a transparent proxy closes one direction", () =>
     simulate({}, async (sim) => {

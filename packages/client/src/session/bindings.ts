@@ -90,6 +90,8 @@ export class Bindings {
   #connection: BindingConnection | null = null;
   /** Selects the endpoint of the next connection. Starts at random, so that clients spread over the members. */
   #turn: number | null = null;
+  /** Never tried again: through a proxy that preserves addresses, each connection is a chance that the ports match too. */
+  readonly #proxies = new Set<string>();
   #count = 0;
   #boundCount = 0;
 
@@ -137,9 +139,14 @@ export class Bindings {
   async #attempt(network: BindingNetwork, attempts: Attempts): Promise<NextStep> {
     const { target, signal, failed, report } = attempts;
     const { endpoints } = network;
+    if (endpoints.every((each) => this.#proxies.has(each))) {
+      report("proxy");
+      return REFUSED_RETRY_MS;
+    }
     const tokens = this.#connectionOptions?.tokens;
     const token = tokens?.token ?? "";
     this.#turn ??= this.#runtime.prng.nextUint32();
+    while (this.#proxies.has(endpoints[this.#turn % endpoints.length]!)) this.#turn += 1;
     const endpoint = endpoints[this.#turn % endpoints.length]!;
     this.#connection ??= new BindingConnection(network, endpoint, this.#runtime);
     const connection = this.#connection;
@@ -154,6 +161,7 @@ export class Bindings {
     if (signal.aborted) return "done";
     if (wasBound) report("connecting");
     const reason = reasonOf(status);
+    if (reason === "proxy") this.#proxies.add(connection.endpoint);
     // The connection may be serving other bindings well.
     if (reason === "denied" || (reason === "limit" && this.#boundCount > 0)) {
       report(reason);
@@ -168,7 +176,8 @@ export class Bindings {
     const isRepeated = failed.has(connection.endpoint);
     failed.set(connection.endpoint, reason);
     if (wasBound) return "again";
-    if (!isRepeated && failed.size < endpoints.length) return 0;
+    const isUntried = (each: string): boolean => !failed.has(each) && !this.#proxies.has(each);
+    if (!isRepeated && endpoints.some(isUntried)) return 0;
     const isOutage = [...failed.values()].includes("connecting");
     failed.clear();
     report(isOutage ? "connecting" : reason);
