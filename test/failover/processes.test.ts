@@ -18,7 +18,14 @@ import { freePorts } from "../support/free-ports.ts";
 import { RunningCommand } from "../support/run-command.ts";
 import { Deployment, MemberProcess } from "../support/server-process.ts";
 import { sourceProgram } from "../support/source-program.ts";
-import { conclaveServer, etcdServer, missingOf, nginx, openssl } from "../support/tools.ts";
+import {
+  conclaveServer,
+  etcdServer,
+  missingOf,
+  nginx,
+  nginxStream,
+  openssl,
+} from "../support/tools.ts";
 
 /** No lease expires during a test, so a release can only come from fast failover. */
 const FAST = { ttl: "10m", fastFailover: true } as const;
@@ -46,6 +53,29 @@ async function clientOf(endpoints: readonly string[], options: ConnectOptions): 
   const client = await connect(endpoints, { timeout: WAIT_MS, ...options });
   onTestFinished(() => client.close());
   return client;
+}
+
+async function tlsMember(authority: CertificateAuthority, ...flags: string[]) {
+  const { certFile, keyFile } = await authority.issue("member", "127.0.0.1");
+  const [clientPort = 0, peerPort = 0, tlsPort = 0] = await freePorts(3);
+  const endpoints = [`https://127.0.0.1:${tlsPort}`];
+  const member = new MemberProcess({
+    kind: "conclave",
+    name: "m1",
+    dataDir: authority.directory,
+    logFile: join(authority.directory, "m1.log"),
+    clientPort,
+    peerPort,
+    initialCluster: `m1=http://127.0.0.1:${peerPort}`,
+    flags: [
+      ...["--listen-client-urls", `http://127.0.0.1:${clientPort},${endpoints}`],
+      ...["--cert-file", certFile, "--key-file", keyFile, ...flags],
+    ],
+  });
+  member.start();
+  onTestFinished(() => member.kill());
+  await member.waitHealthy();
+  return { endpoints, [Symbol.asyncDispose]: () => member.kill() };
 }
 
 interface Setup {
@@ -155,35 +185,18 @@ describe("a process that has exited", { timeout: 60_000 }, () => {
     `loses its lock over %s, and not before${missingOf([openssl])}`,
     async (version) => {
       await using authority = await CertificateAuthority.create();
-      const { certFile, keyFile } = await authority.issue("member", "127.0.0.1");
-      const [clientPort = 0, peerPort = 0, tlsPort = 0] = await freePorts(3);
-      const endpoints = [`https://127.0.0.1:${tlsPort}`];
-      const member = new MemberProcess({
-        kind: "conclave",
-        name: "m1",
-        dataDir: authority.directory,
-        logFile: join(authority.directory, "m1.log"),
-        clientPort,
-        peerPort,
-        initialCluster: `m1=http://127.0.0.1:${peerPort}`,
-        flags: [
-          ...["--listen-client-urls", `http://127.0.0.1:${clientPort},${endpoints}`],
-          ...["--cert-file", certFile, "--key-file", keyFile],
-          ...["--tls-max-version", version.replace("v", "")],
-        ],
-      });
-      member.start();
-      try {
-        await member.waitHealthy();
-        const tls = { ca: await readFile(authority.ca.certFile, "utf8") };
-        const holder = await startHolder(endpoints, { options: { tls }, direct: endpoints });
-        await holder.rebindsAfter(() => holder.act("destroy"));
-        await holder.expectHeld();
-        holder.child.kill("SIGKILL");
-        await holder.expectReleased();
-      } finally {
-        await member.kill();
-      }
+      await using member = await tlsMember(
+        authority,
+        "--tls-max-version",
+        version.replace("v", ""),
+      );
+      const { endpoints } = member;
+      const tls = { ca: await readFile(authority.ca.certFile, "utf8") };
+      const holder = await startHolder(endpoints, { options: { tls }, direct: endpoints });
+      await holder.rebindsAfter(() => holder.act("destroy"));
+      await holder.expectHeld();
+      holder.child.kill("SIGKILL");
+      await holder.expectReleased();
     },
   );
 });
@@ -247,41 +260,48 @@ describe("a living holder keeps its lock", { timeout: 120_000 }, () => {
     await holder.expectHeld();
   });
 
-  test.skipIf(!nginx.present)(
-    `when nginx restarts, and binds to a member that is listed beside it${missingOf([nginx])}`,
-    async () => {
-      const directory = await mkdtemp(join(tmpdir(), "nginx-"));
-      onTestFinished(() => rm(directory, { recursive: true, force: true }));
-      const [port] = await freePorts(1);
-      const [endpoint, member] = [`127.0.0.1:${port}`, cluster.endpoints[0]!];
-      const file = join(directory, "nginx.conf");
-      const places = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
-        .map((name) => `${name}_temp_path ${join(directory, name)};`)
-        .join(" ");
-      await writeFile(
-        file,
-        `daemon off; master_process off; pid ${join(directory, "pid")}; events {}
-        http { access_log off; ${places}
+  for (const [block, tool] of [
+    ["http", nginx],
+    ["stream", nginxStream],
+  ] as const) {
+    test.skipIf(!tool.present)(
+      `when nginx (${block}) restarts, and binds to a member that is listed beside it${missingOf([tool])}`,
+      async () => {
+        const directory = await mkdtemp(join(tmpdir(), "nginx-"));
+        onTestFinished(() => rm(directory, { recursive: true, force: true }));
+        const [port] = await freePorts(1);
+        const [endpoint, member] = [`127.0.0.1:${port}`, cluster.endpoints[0]!];
+        const file = join(directory, "nginx.conf");
+        const places = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
+          .map((name) => `${name}_temp_path ${join(directory, name)};`)
+          .join(" ");
+        const main = `daemon off; master_process off; pid ${join(directory, "pid")}; events {}`;
+        const configurations = {
+          http: `${main} http { access_log off; ${places}
           server { listen ${endpoint} http2; location / { grpc_pass grpc://${member}; } } }`,
-      );
-      const startNginx = async () => {
-        const running = started(nginx.path, ["-e", join(directory, "log"), "-c", file]);
-        await (await eventually(() => connect(endpoint), WAIT_MS)).close();
-        return running;
-      };
-      let proxy = await startNginx();
-      const proxied = await startHolder([endpoint], { reason: "proxy" });
-      const both = await startHolder([endpoint, member]);
-      for (const signal of ["SIGTERM", "SIGKILL"] as const) {
-        proxy.kill(signal);
-        await proxy.result();
-        await Promise.all([proxied.expectHeld(), both.expectHeld()]);
-        proxy = await startNginx();
-      }
-      both.child.kill("SIGKILL");
-      await both.expectReleased();
-    },
-  );
+          stream: `load_module ${nginxStream.path}; ${main}
+          stream { server { listen ${endpoint}; proxy_pass ${member}; } }`,
+        };
+        await writeFile(file, configurations[block]);
+        const startNginx = async () => {
+          const running = started(nginx.path, ["-e", join(directory, "log"), "-c", file]);
+          await (await eventually(() => connect(endpoint), WAIT_MS)).close();
+          return running;
+        };
+        let proxy = await startNginx();
+        const proxied = await startHolder([endpoint], { reason: "proxy" });
+        const both = await startHolder([endpoint, member]);
+        for (const signal of ["SIGTERM", "SIGKILL"] as const) {
+          proxy.kill(signal);
+          await proxy.result();
+          await Promise.all([proxied.expectHeld(), both.expectHeld()]);
+          proxy = await startNginx();
+        }
+        both.child.kill("SIGKILL");
+        await both.expectReleased();
+      },
+    );
+  }
 });
 
 describe("a session falls back to its lease", { timeout: 60_000 }, () => {
@@ -298,14 +318,14 @@ describe("a session falls back to its lease", { timeout: 60_000 }, () => {
   });
 });
 
-describe.each(["lock", "elect", "run-once"])("conclave %s --fast-failover", (name) => {
-  test("releases after it was killed, once its command has ended", {
-    timeout: 60_000,
-  }, async () => {
+describe("--fast-failover releases after conclave was killed, once its command has ended", {
+  timeout: 60_000,
+}, () => {
+  async function expectHandover(name: string, endpoints: readonly string[], ...flags: string[]) {
     const cli = (...command: string[]) =>
       started(process.execPath, [
-        ...[conclaveServer.path, name, "--endpoints", cluster.endpoints.join(), "--ttl", "10m"],
-        ...["--fast-failover", `cli-${name}`, "--", ...command],
+        ...[conclaveServer.path, name, "--endpoints", endpoints.join(), "--ttl", "10m", ...flags],
+        ...["--fast-failover", `${ALLOWED_PREFIX}cli-${name}`, "--", ...command],
       ]);
     // The watchdog learns the command's id before `conclave` handles a signal.
     const script = "trap 'echo forwarded' USR2; echo $$; while :; do sleep 0.05; done";
@@ -319,5 +339,29 @@ describe.each(["lock", "elect", "run-once"])("conclave %s --fast-failover", (nam
       code: 0,
       stdout: expect.stringMatching(/^state: ?Z?\n$/),
     });
+  }
+
+  test.each(["lock", "elect", "run-once"])("%s", (name) => expectHandover(name, cluster.endpoints));
+
+  test("with users", async () => {
+    await using server = await AuthServer.start("conclave", { tokens: "simple" });
+    await expectHandover("lock", server.endpoints, "--user", `${USER}:${PASSWORD}`);
   });
+
+  test.skipIf(!openssl.present)(
+    `with a client certificate, trusting only an intermediate CA${missingOf([openssl])}`,
+    async () => {
+      await using root = await CertificateAuthority.create();
+      await using authority = await root.intermediate();
+      const { certFile, keyFile } = await root.issue("client");
+      await using member = await tlsMember(
+        authority,
+        "--client-cert-auth",
+        "--trusted-ca-file",
+        root.ca.certFile,
+      );
+      const flags = ["--cacert", authority.ca.certFile, "--cert", certFile, "--key", keyFile];
+      await expectHandover("lock", member.endpoints, ...flags);
+    },
+  );
 });

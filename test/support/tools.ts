@@ -100,6 +100,16 @@ export const h2load = tool("h2load", "h2load", () => answers("h2load", ["--versi
 
 export const nginx = foreign("nginx", "/usr/sbin/nginx", ["-v"]);
 
+const nginxStreamPath =
+  process.env.NGINX_STREAM_MODULE ?? "/usr/lib/nginx/modules/ngx_stream_module.so";
+
+/** The TCP proxy of nginx, which Debian packages separately. */
+export const nginxStream = tool(
+  "libnginx-mod-stream",
+  nginxStreamPath,
+  () => nginx.present && existsSync(nginxStreamPath),
+);
+
 export const python = foreign("python3", "python3", ["--version"]);
 
 export const prometheus = foreign("prometheus", "prometheus", ["--version"]);

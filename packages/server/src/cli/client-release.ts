@@ -25,5 +25,7 @@ export function releaseOf(args: ClientArguments, lockKey: string): Release | nul
     te: "trailers",
     ...(basic && { authorization: `Basic ${basic.toString("base64")}` }),
   };
-  return { urls, tls: tls ?? {}, headers, request: [...encodeRevokeAfterExit(leaseId)] };
+  // As in the SDK, an intermediate CA is trusted without its root.
+  const trust = { allowPartialTrustChain: tls?.ca !== undefined, ...tls };
+  return { urls, tls: trust, headers, request: [...encodeRevokeAfterExit(leaseId)] };
 }
