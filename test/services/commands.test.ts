@@ -99,6 +99,27 @@ describe.skipIf(missing !== "")(`conclave register${missing}`, { timeout: TEST_M
     expect([await instance.status, instance.output]).toEqual([1, ""]);
   });
 
+  test("does not start a command that has a check if a key may not be written", async () => {
+    const { client, run } = await setUp();
+    for (const name of ["root", "web"]) {
+      await client.users.add(name, "secret");
+      await client.users.addRole(name);
+      await client.users.grantRole(name, name);
+    }
+    await client.users.grantPermission("web", "readwrite", "web/");
+    await client.users.enableAuth();
+    const args = ["--user", "web:secret", "register", "web", ADDR, "--check-command", "false"];
+    expect(await run(...args, "--traefik", "--", "echo", "started")).toEqual({
+      status: 1,
+      output: "",
+      errors: expect.stringContaining("permission denied"),
+    });
+    expect(await run(...args, "--", "echo", "started")).toMatchObject({
+      status: 0,
+      output: "started\n",
+    });
+  });
+
   test("lists the instance only while its HTTP and command checks pass, and logs why not", async () => {
     const { register, untilStatus } = await setUp();
     let status = 503;
@@ -147,6 +168,7 @@ describe.skipIf(missing !== "")(`conclave register${missing}`, { timeout: TEST_M
     for (const [args, message] of [
       [[], "an address is missing"],
       [["a b"], "ADDRESS must be HOST:PORT"],
+      [["8080"], "ADDRESS must be HOST:PORT"],
       [[ADDR, "--meta", "version"], "--meta must be NAME=VALUE"],
       [[ADDR, "--weight", "heavy"], "--weight must be a number"],
       [[ADDR, "--weight", "0.5", "--traefik"], "must be an integer"],

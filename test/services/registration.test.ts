@@ -111,6 +111,16 @@ describe("published keys", { timeout: 120_000 }, () => {
       }),
   );
 
+  test("of a process that dies go at once from a session that the program passed", () =>
+    simulate({}, async (sim) => {
+      const [dying, other] = [sim.client(), sim.client()];
+      await dying.services.register("web", { addr }, { ...options, session: dying.session });
+      await sim.advance("1s");
+      sim.crash(dying);
+      await sim.advance("1s");
+      expect(await count(other)).toBe(0);
+    }));
+
   test("are deleted when a registration that does not publish takes over", async () => {
     const { client, newClient } = await startRegistry();
     await client.services.register("web", { addr }, options);
@@ -131,6 +141,7 @@ describe("published keys", { timeout: 120_000 }, () => {
           "a host and a port",
         ],
       ),
+      [{ addr: "10.0.0.5" }, { traefik: true }, "a host and a port"],
       [{ addr: "redis://a:1" }, { traefik: true }, "http, https or h2c"],
       ...["a/b", "a@file", "42", "", "..", "a\n"].map(
         (name): [Partial<Instance>, PublishOptions, string] => [
@@ -160,6 +171,41 @@ describe("published keys", { timeout: 120_000 }, () => {
     }
     expect(await count(client)).toBe(0);
   });
+});
+
+describe("a registration with replace", () => {
+  const zoneOf = async (client: Client) =>
+    JSON.parse((await client.kv.get(KEY))!.text).Metadata.zone;
+
+  test.each(["null", JSON.stringify({ Op: 0, Addr: addr })])("overwrites the value %s", (value) =>
+    simulate({}, async (sim) => {
+      const client = sim.client();
+      await client.services.register("web", { addr, zone: "new" }, { replace: true });
+      await client.kv.put(KEY, value);
+      await sim.advance("10s");
+      expect(await zoneOf(client)).toBe("new");
+    }),
+  );
+
+  test.each(["deleted key", "lost lease", "failed check"])(
+    "takes the key back from a waiting predecessor after a %s",
+    (fault) =>
+      simulate({}, async (sim) => {
+        const [old, client] = [sim.client(), sim.client()];
+        let isHealthy = true;
+        await old.services.register("web", { addr, zone: "old" });
+        const terms = { replace: true, health: () => isHealthy, healthInterval: "1s" } as const;
+        await client.services.register("web", { addr, zone: "new" }, terms);
+        await sim.advance("10s");
+        if (fault === "deleted key") await old.kv.delete(KEY);
+        else if (fault === "lost lease") await old.leases.revoke((await old.kv.get(KEY))!.leaseId);
+        else isHealthy = false;
+        await sim.advance("10s");
+        isHealthy = true;
+        await sim.advance("10s");
+        expect(await zoneOf(old)).toBe("new");
+      }),
+  );
 });
 
 describe("workers that share a port", { timeout: 120_000 }, () => {

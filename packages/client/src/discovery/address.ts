@@ -15,6 +15,8 @@ const DEFAULT_PORTS: Readonly<Record<string, number>> = { "http:": 80, "https:":
 
 /** Parses `host:port` or a URL. @returns null if the address names no host and port */
 export function parseAddress(addr: string): Address | null {
+  // As URLs, `web` would get port 80, and `8080` would be the host 0.0.31.144.
+  if (!addr.includes("://") && !/^[^/]*:\d+(\/|$)/.test(addr)) return null;
   const text = addr.includes("://") ? addr : `http://${addr}`;
   if (/\s/.test(text) || !URL.canParse(text)) return null;
   const url = new URL(text);

@@ -74,6 +74,19 @@ export class RegistrationKey {
     return this.#wasUncertain;
   }
 
+  /** The registration's key and the published ones, with their namespaces. */
+  get wholeKeys(): readonly Uint8Array[] {
+    return [this.#wholeKey, ...this.#publications.flat().map(({ key }) => key)];
+  }
+
+  /** Changes nothing: a server checks permissions for the branch that it does not take too. @throws ConclaveError PERMISSION_DENIED */
+  async checkAccess(): Promise<void> {
+    await new Txn(this.#context.transport, NO_NAMESPACE)
+      .then(...this.wholeKeys.map((key) => op.get(key)))
+      .else(...this.wholeKeys.map((key) => op.delete(key)))
+      .commit();
+  }
+
   /** @throws ConclaveError; after an unknown outcome calling it again is safe */
   async put(claim: Claim, leaseId: bigint, signal: AbortSignal): Promise<PutOutcome> {
     this.#mayExist = true;
@@ -235,7 +248,7 @@ export class SessionSource {
     }
     const { ttl, publish } = this.#terms;
     const shared = this.#sessions.usable();
-    // When the process dies, published keys must disappear together with the registration, which takes the end of a lease.
+    // When the process dies, published keys disappear in one revision with the registration only if a lease ends.
     const endsAtExit = Boolean(publish.traefik || publish.coredns) && shared.releasesRegistrations;
     if (ttl === null && !endsAtExit) return shared;
     this.#own = shared.fork({

@@ -79,7 +79,7 @@ export class Registration implements AsyncDisposable {
   #isHealthy: boolean | null;
   /** Whether an operator has drained the instance. Kept here, because the key does not survive a lost lease. */
   #isDrained = false;
-  /** Whether the next write replaces any other registration. Only the first does, and that of an update. */
+  /** Whether the next write replaces another worker's: at first, and after an update, a failure or a recovery. */
   #mayReplace: boolean;
   #error: unknown = null;
   /** Increases whenever the desired value changes. */
@@ -183,6 +183,11 @@ export class Registration implements AsyncDisposable {
     );
   }
 
+  /** @internal Rejects if the user may not write the keys, which an unhealthy instance has not tried yet. */
+  checkAccess(): Promise<void> {
+    return this.#key.checkAccess();
+  }
+
   /** @internal Resolves when the current version is written. */
   async settled(limit: AbortSignal): Promise<void> {
     if (this.#settledVersion >= this.#version) return;
@@ -211,6 +216,7 @@ export class Registration implements AsyncDisposable {
     if (!isHealthy) this.#error = problem;
     if (isHealthy === this.#isHealthy) return;
     this.#isHealthy = isHealthy;
+    if (isHealthy) this.#mayReplace = this.#terms.replace;
     this.#changed();
   }
 
@@ -234,21 +240,20 @@ export class Registration implements AsyncDisposable {
     },
     onFound: (holder) => {
       this.#followDrain(holder);
-      return (
-        holder?.instanceId === this.#instanceId || this.#mayReplace || this.#shouldRelieve(holder)
-      );
+      if (this.#isSibling(holder)) return this.#mayReplace || this.#shouldRelieve(holder);
+      return this.#terms.replace || holder?.instanceId === this.#instanceId;
     },
   };
 
   /** Whether `holder` is another worker that listens on the same address. */
   #isSibling(holder: Holder | null): boolean {
-    const isOther = holder?.instanceId !== this.#instanceId;
-    return this.#terms.replace && isOther && holder?.addr === this.#instance.addr;
+    if (!this.#terms.replace || holder === null || holder.instanceId === null) return false;
+    return holder.instanceId !== this.#instanceId && holder.addr === this.#instance.addr;
   }
 
   /** Whether to take the key from a worker that is closing or unhealthy, so that the address stays `up`. */
   #shouldRelieve(holder: Holder | null): boolean {
-    return this.#isSibling(holder) && holder?.status !== "up" && this.#status() === "up";
+    return holder?.status !== "up" && this.#status() === "up";
   }
 
   /** Adopts the status that an operator has written to the key. */
@@ -306,13 +311,14 @@ export class Registration implements AsyncDisposable {
     if (isOurs || this.#isSibling(written.holder)) {
       this.#settle(version, this.#isHealthy ? "registered" : "unhealthy");
     } else this.#block();
-    let isShared = false;
+    let isShared: boolean | undefined;
     using ended = new JointSignal(superseded, session.signal);
     await untilEvent(ended.signal, (resolve, onFailed) => {
       const onChange = (holder: Holder | null): void => {
         this.#followDrain(holder);
-        isShared = this.#isSibling(holder);
-        if (!isOurs || holder?.instanceId !== this.#instanceId) resolve();
+        if (isOurs && holder?.instanceId === this.#instanceId) return;
+        isShared ??= this.#isSibling(holder);
+        resolve();
       };
       return [
         this.#key.onChange(revision, onChange, onFailed),
@@ -341,11 +347,11 @@ export class Registration implements AsyncDisposable {
   async #put(session: Session) {
     const { signal } = this.#leave;
     const leaseId = await session.open({ signal });
-    const key = this.#context.namespace.keyOf(this.key);
-    const bound = this.#boundSession === session ? null : session.bindKey(key, leaseId, signal);
+    const unbound = this.#boundSession === session ? [] : this.#key.wholeKeys;
+    const bound = unbound.map((key) => session.bindKey(key, leaseId, signal));
     this.#boundSession = session;
     try {
-      const [outcome] = await Promise.all([this.#key.put(this.#claim, leaseId, signal), bound]);
+      const [outcome] = await Promise.all([this.#key.put(this.#claim, leaseId, signal), ...bound]);
       return outcome;
     } catch (error) {
       const isLeaseGone = error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND";
@@ -372,6 +378,7 @@ export class Registration implements AsyncDisposable {
   #onFailure(error: unknown): void {
     this.#error = error;
     this.#state.set("healing");
+    if (this.#isHealthy) this.#mayReplace = this.#terms.replace;
     if (!isKind(error, "denied", "invalid")) return;
     // Waiting would not help the callers. Only `register` gives up the registration too.
     for (const waiter of this.#waiters.keys()) waiter.reject(error);

@@ -74,7 +74,11 @@ export async function runRegistered(
     },
   );
   const signalled = once(signals.signal, "abort");
-  const registration = await Promise.race([registering, signalled.then(() => null)]);
+  const permitted = registering.then(async (registration) => {
+    if (registration.state === "unhealthy") await registration.checkAccess();
+    return registration;
+  });
+  const registration = await Promise.race([permitted, signalled.then(() => null)]);
   if (registration === null || signals.first !== null) return signals.exitCode;
   if (command.length === 0) await print(registration.key);
   void logStates(registration, log);
