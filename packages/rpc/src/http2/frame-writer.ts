@@ -14,16 +14,28 @@ import type { ByteLink } from "./link.ts";
 const OUTPUT_CHUNK_BYTES = 2 * (FRAME_HEADER_BYTES + FRAME_BYTES_DEFAULT);
 /** Chunks kept for reuse by all connections of the process: 8 MiB, what sixteen busy ones hold together. */
 const POOLED_CHUNKS_MAX = 256;
+/** Output up to this size does not get a new chunk. Twice as much still comes from Node's own pool of small buffers. Bytes. */
+const SMALL_OUTPUT_BYTES = 2_000;
 
 const pool: Buffer[] = [];
 const EMPTY = Buffer.alloc(0);
 
-function borrowChunk(): Buffer {
-  return pool.pop() ?? Buffer.allocUnsafeSlow(OUTPUT_CHUNK_BYTES);
+/**
+ * An event for thousands of watchers empties the pool. New chunks for all of them would cost more time in garbage collection
+ * than the writes take, so they get small buffers.
+ */
+function borrowChunk(bytesMin: number): Buffer {
+  if (pool.length > 0) return pool.pop()!;
+  return bytesMin <= SMALL_OUTPUT_BYTES
+    ? Buffer.allocUnsafe(2 * bytesMin)
+    : Buffer.allocUnsafeSlow(OUTPUT_CHUNK_BYTES);
 }
 
-function returnChunk(chunk: Buffer): void {
-  if (pool.length < POOLED_CHUNKS_MAX) pool.push(chunk);
+/** @param view a chunk or a small buffer, or the beginning of one */
+function returnChunk(view: Buffer): void {
+  if (pool.length >= POOLED_CHUNKS_MAX) return;
+  if (view.length === OUTPUT_CHUNK_BYTES) pool.push(view);
+  else if (view.buffer.byteLength === OUTPUT_CHUNK_BYTES) pool.push(Buffer.from(view.buffer));
 }
 
 /**
@@ -55,9 +67,13 @@ export class Output {
     assert(length <= OUTPUT_CHUNK_BYTES, "no frame is larger than an output chunk");
     let at = this.end;
     if (at + length > this.bytes.length) {
-      if (at > 0) this.#full.push(this.bytes.subarray(0, at));
-      this.bytes = borrowChunk();
-      at = 0;
+      const filled = this.bytes;
+      if (at + length > OUTPUT_CHUNK_BYTES) {
+        this.#full.push(filled.subarray(0, at));
+        at = 0;
+      }
+      this.bytes = borrowChunk(at + length);
+      if (at > 0) filled.copy(this.bytes, 0, 0, at); // It was a small buffer.
     }
     this.end = at + length;
     this.bufferedBytes += length;
@@ -84,7 +100,7 @@ export class Output {
 
   /** The link is done with the write under way. */
   onWritten(): void {
-    for (const chunk of this.#inFlight) returnChunk(wholeChunk(chunk));
+    for (const chunk of this.#inFlight) returnChunk(chunk);
     this.#inFlight = [];
     this.bufferedBytes -= this.#inFlightBytes;
     this.#inFlightBytes = 0;
@@ -93,8 +109,8 @@ export class Output {
   /** Drops what was not written. The chunks of a write under way are left to the garbage collector. */
   close(): void {
     this.#closed = true;
-    for (const chunk of this.#full) returnChunk(wholeChunk(chunk));
-    if (this.bytes !== EMPTY) returnChunk(this.bytes);
+    for (const chunk of this.#full) returnChunk(chunk);
+    returnChunk(this.bytes);
     this.#full = [];
     this.#inFlight = [];
     this.bytes = EMPTY;
@@ -102,11 +118,6 @@ export class Output {
     this.bufferedBytes = 0;
     this.#inFlightBytes = 0;
   }
-}
-
-function wholeChunk(view: Buffer): Buffer {
-  if (view.length === OUTPUT_CHUNK_BYTES) return view;
-  return Buffer.from(view.buffer, view.byteOffset, OUTPUT_CHUNK_BYTES);
 }
 
 /** Text after the code of a GOAWAY, at most. Octets. */
