@@ -68,6 +68,10 @@ const IN_COMMANDS: readonly (readonly [program: string, commandLine: string])[] 
   ["{ auth: { username, password } }", "--user NAME:PASSWORD"],
   ['{ namespace: "shop/" }', "--namespace shop/"],
   ["a longer session.ttl", "a longer --ttl"],
+  [
+    'divide long computations, raise session.ttl, or set session.keepalive to "worker"',
+    "raise --ttl",
+  ],
   ["register with { replace: true }", "use --replace"],
   ["tls.ca ", "--cacert "],
   ["tls.cert", "--cert"],
