@@ -44,7 +44,7 @@ describe.skipIf(missing !== "")(`conclave register${missing}`, { timeout: TEST_M
     const { client, register } = await setUp();
     const events = client.watch(KEY, { from: 1 });
     const report = `trap '${conclaveServer.path} services web --json; exit 7' TERM; echo ready; while :; do sleep 0.1; done`;
-    await using instance = register(ADDR, "--drain", "1s", "--", "sh", "-c", report);
+    await using instance = register(ADDR, "--drain", "4s", "--", "sh", "-c", report);
     await instance.printed(/ready/);
     instance.child.kill("SIGTERM");
     expect([await instance.status, instance.output]).toEqual([7, "ready\n[]\n"]);
