@@ -150,3 +150,22 @@ test("the audit log names who is refused to administer, and what every line is a
     ["not shop", "KV.Range", ["a"], true],
   ]);
 });
+
+test("a write is logged once even if its response is sent in pieces or dropped", async () => {
+  const directory = await mkdtemp(join(tmpdir(), "conclave-audit-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const auditLog = join(directory, "audit.log");
+  const { call, server } = await runningMember({ auditLog, maxResponseBytes: 4_500_000 });
+  const value = new Uint8Array(1_000_000);
+  for (const key of ["a1", "a2", "a3", "a4", "a5"]) await call(KV.Put, { key: bytes(key), value });
+  const get = { requestRange: { key: bytes("a"), rangeEnd: bytes("a4") } };
+  await call(KV.Txn, { success: [get, { requestPut: { key: bytes("b") } }] });
+  const deletion = { key: bytes("a"), rangeEnd: bytes("b"), prevKv: true };
+  await expect(call(KV.DeleteRange, deletion)).rejects.toThrow("response was dropped");
+  await server.close();
+  const lines = (await readFile(auditLog, "utf8")).trimEnd().split("\n");
+  expect(lines.slice(5).map((line) => JSON.parse(line))).toMatchObject([
+    { method: "KV.Txn", about: ["b"], revision: 7 },
+    { method: "KV.DeleteRange", about: [["a", "b"]], revision: 8 },
+  ]);
+});

@@ -133,6 +133,11 @@ export function auditMethods(server: RpcServer, log: AuditLog): void {
   }
 }
 
+/** Logs a write whose response is built later, and may never be sent. */
+export function auditApplied(call: UnaryCall, revision: number): void {
+  if (call instanceof AuditedCall) call.onApplied(revision);
+}
+
 function auditUnary(
   handler: UnaryHandler,
   log: AuditLog,
@@ -205,7 +210,11 @@ class Audited<Call extends Pick<UnaryCall, "path" | "metadata" | "peer" | "user"
     if (this.path === Lease.LeaseGrant.path) {
       this.about = [leaseName(LeaseGrantResponse.decode(message).ID)];
     }
-    this.#write({ revision: revisionOf(message) });
+    this.onApplied(revisionOf(message));
+  }
+
+  onApplied(revision: number): void {
+    this.#write({ revision });
   }
 
   protected onFailure(message: string): void {

@@ -37,6 +37,7 @@ import {
   type ResultOf,
   type Unsent,
 } from "./answers.ts";
+import { auditApplied } from "./audit.ts";
 import type { CallGuard } from "./call-guard.ts";
 import { KvReads } from "./kv-reads.ts";
 import { LongResponse } from "./long-response.ts";
@@ -183,6 +184,7 @@ class KvService {
 
   readonly #sendPending = (call: UnaryCall, unsent: Unsent): void => {
     const state = this.#state;
+    auditApplied(call, unsent.revision);
     state.longReads.submit(new LongResponse({ call, state, limits: this.#limits, unsent }));
   };
 
