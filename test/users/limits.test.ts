@@ -1,6 +1,6 @@
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { type ConnectOptions, connect, type UserLimits } from "@conclave/client";
+import { type ConnectOptions, connect, type Op, op, type UserLimits } from "@conclave/client";
 import { type ServerOptions, startServer } from "@conclave/server";
 import { expect, onTestFinished, test } from "vitest";
 import { dataPlace } from "../support/data-place.ts";
@@ -141,6 +141,22 @@ test("concurrent writes to one member do not exceed the storage limit", async ()
   const writes = Array.from({ length: 50 }, (_, count) => bank.kv.put(`k${count}`, VALUE));
   const results = await Promise.allSettled(writes);
   expect(results.filter(({ status }) => status === "fulfilled")).toHaveLength(9);
+});
+
+test("a deleted value makes room only once, however many operations delete it", async () => {
+  const { bank } = await tenants({ storedBytes: 1e6 });
+  await fill((count) => bank.kv.put(`k${count}`, VALUE));
+  const keys = Array.from({ length: 10 }, (_, count) => `new${count}`);
+  const move = (key: string) => [op.delete("k0"), op.put(key, VALUE)];
+  const commit = (ops: readonly Op<unknown>[]) =>
+    bank
+      .txn()
+      .then(...ops)
+      .commit();
+  await expect(commit(keys.flatMap(move))).rejects.toThrow(STORAGE);
+  await Promise.allSettled(keys.map((key) => commit(move(key))));
+  // The limit and its reserve, which starts again from the first usage above the limit.
+  expect((await bank.users.usageOf("bank"))?.storedBytes).toBeLessThanOrEqual(1.2e6);
 });
 
 test.each([

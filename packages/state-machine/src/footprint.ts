@@ -1,6 +1,7 @@
 import { type ByteString, byteStringOf } from "@conclave/base";
 import type { PutRequest, RequestOp, TxnRequest } from "@conclave/wire";
 import type { Rights } from "./auth/rights.ts";
+import { keyRangeOf, rangeContains } from "./mvcc/range.ts";
 import { NO_SLOT } from "./mvcc/revision.ts";
 import type { MvccStore } from "./mvcc/store.ts";
 import { REVISION_KEY_BYTES } from "./store/records.ts";
@@ -11,6 +12,8 @@ export interface Footprint {
   readonly putBytes: number;
   /** `putBytes`, less the current values that it replaces or deletes by key. */
   readonly growthBytes: number;
+  /** The keys that it is credited for, because it deletes them or shortens their values. */
+  readonly creditedKeys: readonly ByteString[];
   readonly hasDelete: boolean;
   /** It puts a key on a lease, or compares a key that is on one, as locks and queue workers do. */
   readonly usesLease: boolean;
@@ -19,11 +22,15 @@ export interface Footprint {
 /** A record's key, and the usual size of its revisions, version, lease and field tags. Bytes. */
 const RECORD_OVERHEAD_BYTES = REVISION_KEY_BYTES + 32;
 
-/** The footprint of a put or a transaction. It looks only at keys that `rights` cover, so a refusal reveals nothing about other keys. */
+/**
+ * The footprint of a put or a transaction. It looks only at keys that `rights` cover, so a refusal reveals nothing about other keys.
+ * @param creditedElsewhere keys that writes in flight are credited for: a value can be freed only once
+ */
 export function footprintOf(
   mvcc: MvccStore,
   rights: Rights,
   request: PutRequest | TxnRequest,
+  creditedElsewhere?: ReadonlySet<ByteString>,
 ): Footprint {
   let hasDelete = false;
   let usesLease = false;
@@ -33,6 +40,15 @@ export function footprintOf(
     key !== null && mvcc.leases.leaseOf(key) !== 0n;
   const slotOf = (key: ByteString | null): number =>
     key === null ? NO_SLOT : mvcc.index.liveAt(key, mvcc.readRevision);
+  const credited = new Set<ByteString>();
+  /** The same keys in order, so that a branch can find its own. */
+  const creditedKeys: ByteString[] = [];
+  const maybeCredit = (key: ByteString): boolean => {
+    if (credited.has(key) || creditedElsewhere?.has(key)) return false;
+    credited.add(key);
+    creditedKeys.push(key);
+    return true;
+  };
   const ofPut = (put: PutRequest): Sizes => {
     const key = ownKey(put.key);
     const slot = slotOf(key);
@@ -42,26 +58,38 @@ export function footprintOf(
       slot === NO_SLOT ? 0 : mvcc.pairBytesAt(slot) - mvcc.keyOnlyAt(key!, slot).length;
     const newBytes = put.ignoreValue ? oldBytes : fieldBytes(put.value.length);
     const putBytes = keyBytes + newBytes;
-    return { putBytes, growthBytes: slot === NO_SLOT ? putBytes : newBytes - oldBytes };
+    const growthBytes = slot === NO_SLOT ? putBytes : newBytes - oldBytes;
+    return { putBytes, growthBytes: growthBytes >= 0 || maybeCredit(key!) ? growthBytes : 0 };
   };
   const ofOperation = ({ requestPut, requestDeleteRange, requestTxn }: RequestOp): Sizes => {
     if (requestPut !== null) return ofPut(requestPut);
     if (requestTxn !== null) return ofTxn(requestTxn);
     if (requestDeleteRange === null) return NOTHING;
     hasDelete = true;
+    const range = keyRangeOf(requestDeleteRange.key, requestDeleteRange.rangeEnd);
     const slot = slotOf(ownKey(requestDeleteRange.key));
-    return { putBytes: 0, growthBytes: slot === NO_SLOT ? 0 : -mvcc.index.revisions.bytes(slot) };
+    if (slot === NO_SLOT || !rangeContains(range, range.key) || !maybeCredit(range.key))
+      return NOTHING;
+    return { putBytes: 0, growthBytes: -mvcc.index.revisions.bytes(slot) };
   };
+  const ofBranch = (branch: readonly RequestOp[]): Sizes =>
+    branch.map(ofOperation).reduce(sum, NOTHING);
   const ofTxn = ({ compare, success, failure }: TxnRequest): Sizes => {
     usesLease ||= compare.some(({ key }) => isLeased(ownKey(key)));
-    const [a, b] = [success, failure].map((branch) => branch.map(ofOperation).reduce(sum, NOTHING));
+    const first = creditedKeys.length;
+    const a = ofBranch(success);
+    // Only one branch runs, so both may be credited for the same key.
+    const ofSuccess = creditedKeys.splice(first);
+    for (const key of ofSuccess) credited.delete(key);
+    const b = ofBranch(failure);
+    for (const key of ofSuccess) maybeCredit(key);
     return {
-      putBytes: Math.max(a!.putBytes, b!.putBytes),
-      growthBytes: Math.max(a!.growthBytes, b!.growthBytes),
+      putBytes: Math.max(a.putBytes, b.putBytes),
+      growthBytes: Math.max(a.growthBytes, b.growthBytes),
     };
   };
   const sizes = "compare" in request ? ofTxn(request) : ofPut(request);
-  return { ...sizes, hasDelete, usesLease };
+  return { ...sizes, creditedKeys, hasDelete, usesLease };
 }
 
 type Sizes = Pick<Footprint, "putBytes" | "growthBytes">;

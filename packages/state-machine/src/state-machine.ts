@@ -153,7 +153,7 @@ export class StateMachine {
     };
     this.#sweep = new CompactionSweep(mvcc, NEVER_COMPACTED);
     this.watchHub = new WatchHub(mvcc, options.watch);
-    this.costs = new RequestCosts(mvcc, lessor);
+    this.costs = new RequestCosts(mvcc, lessor, () => this.#isLoaded);
     this.#responses = new ResponseReader(mvcc, options.readBudget ?? null);
     this.#executor = new CommandExecutor(this.#state, this.#responses, (changes) =>
       this.#publish(changes),
@@ -238,8 +238,12 @@ export class StateMachine {
   }
 
   /** What a write by a user with these rights would add to the current state. */
-  footprintOf(rights: Rights, request: PutRequest | TxnRequest): Footprint {
-    return footprintOf(this.#state.mvcc, rights, request);
+  footprintOf(
+    rights: Rights,
+    request: PutRequest | TxnRequest,
+    creditedElsewhere?: ReadonlySet<ByteString>,
+  ): Footprint {
+    return footprintOf(this.#state.mvcc, rights, request, creditedElsewhere);
   }
 
   /** Leases that a user was granted while it had limits. Count. */

@@ -46,6 +46,7 @@ export function registerServices(
   const writes = new WriteQueue({
     machine,
     consensus: member.consensus,
+    whenLoaded: (callback) => member.state.whenLoaded(callback),
     costMax: limits.requestKeysMax,
     defer,
   });

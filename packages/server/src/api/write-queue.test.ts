@@ -1,6 +1,12 @@
 import type { ByteString } from "@conclave/base";
-import type { CommandResult, StateMachine } from "@conclave/state-machine";
-import { DeleteRangeRequest, DeleteRangeRequestView } from "@conclave/wire";
+import {
+  CommandBatch,
+  CommandKind,
+  type CommandResult,
+  MemoryStateStore,
+  StateMachine,
+} from "@conclave/state-machine";
+import { DeleteRangeRequest, DeleteRangeRequestView, PutRequest } from "@conclave/wire";
 import { expect, test } from "vitest";
 import type { ProposalWaiter } from "../member/proposer.ts";
 import { DELETE_RANGE, WriteQueue } from "./write-queue.ts";
@@ -12,11 +18,13 @@ function fixture(denial: string | null = null) {
   const refusals: string[] = [];
   const machine = {
     costs: { ofDelete: ({ key }: DeleteRangeRequest) => Number(Buffer.from(key)) },
+    isLoaded: true,
     users: { refusal: () => denial },
   } as unknown as StateMachine;
   const queue = new WriteQueue({
     machine,
     consensus: { propose: (_kind, _body, waiter) => proposed.push(waiter) },
+    whenLoaded: (callback) => callback(),
     costMax: 50_000,
     defer: (callback) => deferred.push(callback),
   });
@@ -50,6 +58,43 @@ test("costly writes wait for each other, cheap ones do not, and cancelled ones a
   proposed[2]!.onRefused({ code: 14, message: "timeout" });
   endTurn();
   expect(proposed).toHaveLength(4);
+});
+
+test("a member that is loading a snapshot counts the keys of a range once it has them", () => {
+  const store = new MemoryStateStore();
+  const machine = new StateMachine({ store });
+  machine.finishLoad();
+  const batch = new CommandBatch(1 << 20, 1 << 10);
+  for (const key of ["k1", "k2", "k3"])
+    batch.append(CommandKind.PUT, 1, 1, PutRequest.encode({ key: Buffer.from(key) }));
+  machine.apply({ index: 1, term: 1, data: batch.take() }, { onResult: () => {} });
+  store.seal();
+  const loaded: (() => void)[] = [];
+  const outcomes: string[] = [];
+  const queue = new WriteQueue({
+    machine,
+    consensus: { propose: () => outcomes.push("proposed") },
+    whenLoaded: (callback) => loaded.push(callback),
+    costMax: 2,
+    defer: () => {},
+  });
+  machine.reset();
+  for (const rangeEnd of ["l", "k3", ""]) {
+    const body = DeleteRangeRequest.encode({
+      key: Buffer.from("k1"),
+      rangeEnd: Buffer.from(rangeEnd),
+    });
+    const call = { cancelled: false, user: "" as ByteString };
+    queue.propose(DELETE_RANGE, call, DeleteRangeRequestView.decode(body), body, {
+      onResult: () => {},
+      onRefused: ({ message }) => outcomes.push(message),
+    });
+  }
+  expect(outcomes.splice(0)).toEqual(["proposed"]);
+  for (const [key, value] of store.entries()) machine.load(key, value);
+  machine.finishLoad();
+  for (const callback of loaded) callback();
+  expect(outcomes).toEqual([expect.stringContaining("--max-request-keys"), "proposed"]);
 });
 
 test("a full queue refuses further costly writes", () => {

@@ -71,7 +71,8 @@ interface WaitingWrite {
 }
 
 export interface WriteQueueOptions {
-  readonly machine: Pick<StateMachine, "costs" | "users">;
+  readonly machine: Pick<StateMachine, "costs" | "users" | "isLoaded">;
+  readonly whenLoaded: (callback: () => void) => void;
   readonly consensus: Pick<Consensus, "propose">;
   /** `--max-request-keys` */
   readonly costMax: number;
@@ -88,6 +89,7 @@ export class WriteQueue {
   readonly #waiting: WaitingWrite[] = [];
   #waitingBytes = 0;
   #costInProgress = 0;
+  #isAwaitingLoad = false;
 
   constructor(options: WriteQueueOptions) {
     this.#o = options;
@@ -117,6 +119,10 @@ export class WriteQueue {
   }
 
   #proposeWaiting(): void {
+    if (!this.#o.machine.isLoaded) {
+      this.#awaitLoad();
+      return;
+    }
     while (this.#costInProgress < IN_PROGRESS_COST_MAX) {
       const write = this.#waiting.shift();
       if (write === undefined) return;
@@ -124,6 +130,16 @@ export class WriteQueue {
       if (write.call.cancelled) write.waiter.onRefused(EtcdErrors.requestCanceled);
       else this.#proposeCostly(write);
     }
+  }
+
+  /** A member that is loading a snapshot cannot count the keys of a range. */
+  #awaitLoad(): void {
+    if (this.#isAwaitingLoad) return;
+    this.#isAwaitingLoad = true;
+    this.#o.whenLoaded(() => {
+      this.#isAwaitingLoad = false;
+      this.#proposeWaiting();
+    });
   }
 
   #proposeCostly({ type, call, body, waiter }: WaitingWrite): void {

@@ -2,6 +2,7 @@ import { utf8ByteString } from "@conclave/base";
 import {
   Auth,
   PermissionType,
+  type RequestOpInit,
   SetLimitsRequest,
   TxnRequest,
   type TxnRequestInit,
@@ -81,4 +82,16 @@ test("a transaction is credited with the values that it removes, within its user
   });
   expect(footprintOf({ success: [overwrite(1_000)] }).growthBytes).toBe(0);
   expect(footprintOf({ success: [overwrite(1_001)] }).growthBytes).toBe(1);
+
+  const remove = { requestDeleteRange: { key: bytes("a1") } };
+  const puts = [put, put, put, put];
+  const growthOf = (...success: RequestOpInit[]) => footprintOf({ success }).growthBytes;
+  const once = growthOf(remove, ...puts);
+  expect(once).toBeGreaterThan(1_000);
+  expect(growthOf(remove, remove, ...puts)).toBe(once);
+  const either = { requestTxn: { success: [remove], failure: [remove] } };
+  expect(growthOf(either, ...puts)).toBe(once);
+  expect(growthOf(either, either, remove, ...puts)).toBe(once);
+  const emptyRange = { requestDeleteRange: { key: bytes("a1"), rangeEnd: bytes("a0") } };
+  expect(growthOf(emptyRange, put)).toBe(550);
 });

@@ -20,13 +20,15 @@ const BYTES_PER_KEY = 512;
 /**
  * Estimates from the current state what a request costs beyond its own size. The unit is the deletion of one key. Only work that
  * cannot be split is counted, which excludes building the response. The estimate is local to a member: it may decide whether a
- * request is proposed, never how a command is applied.
+ * request is proposed, never how a command is applied. While the state is being loaded, every range costs infinitely much.
  */
 export class RequestCosts {
   readonly #store: MvccStore;
   readonly #lessor: Lessor;
+  readonly #isLoaded: () => boolean;
 
-  constructor(store: MvccStore, lessor: Lessor) {
+  constructor(store: MvccStore, lessor: Lessor, isLoaded: () => boolean) {
+    this.#isLoaded = isLoaded;
     this.#store = store;
     this.#lessor = lessor;
   }
@@ -49,7 +51,13 @@ export class RequestCosts {
   }
 
   ofDelete(request: DeleteRangeRequestView): number {
+    return this.#keysIn(request);
+  }
+
+  /** 0 for a single key. */
+  #keysIn(request: DeleteRangeRequestView | CompareView): number {
     if (request.rangeEndStart === request.rangeEndEnd) return 0;
+    if (!this.#isLoaded()) return Number.POSITIVE_INFINITY;
     const { key, end } = rangeOf(request);
     return end !== null && end <= key ? 0 : this.#store.index.countLive(key, end);
   }
@@ -92,11 +100,8 @@ export class RequestCosts {
 
   #ofCompare(compare: CompareView, limit: number): number {
     const store = this.#store;
-    if (compare.target !== CompareTarget.VALUE) {
-      if (compare.rangeEndStart === compare.rangeEndEnd) return 0;
-      const { key, end } = rangeOf(compare);
-      return end !== null && end <= key ? 0 : store.index.countLive(key, end) / COMPARES_PER_KEY;
-    }
+    if (compare.target !== CompareTarget.VALUE || !this.#isLoaded())
+      return this.#keysIn(compare) / COMPARES_PER_KEY;
     let cost = 0;
     visitRange(store, rangeOf(compare), store.revision, (_key, slot) => {
       cost += 1 + store.pairBytesAt(slot) / BYTES_PER_KEY;

@@ -161,12 +161,13 @@ export class Limits {
     waiter: ProposalWaiter,
   ): ProposalWaiter | null {
     if (account.limits.storedBytes === 0) return waiter;
-    const write = this.#machine.footprintOf(account.rights, request);
+    const write = this.#machine.footprintOf(account.rights, request, account.creditedKeys);
     if (write.putBytes === 0) return waiter;
     if (unlessRefused(waiter, this.#storageRefusal(account, write)) === null) return null;
     return pending(waiter, (sign) => {
       account.live.pendingBytes += sign * Math.max(0, write.growthBytes);
       account.total.pendingBytes += sign * write.putBytes;
+      for (const key of write.creditedKeys) account.creditedKeys[sign > 0 ? "add" : "delete"](key);
     });
   }
 

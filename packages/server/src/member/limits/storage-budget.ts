@@ -7,7 +7,7 @@ const RESERVE_BYTES_MIN = 64 * 1024;
 /**
  * Decides whether a write fits a storage limit. Making room takes writes too: a queue worker registers, claims a job and updates a counter
  * before the job is deleted. Writes that delete a key or use a lease may therefore use a reserve above the limit. Writes that add nothing
- * may use a second one, which matters only if concurrent requests were credited with the same deleted key.
+ * may use a second one, which matters only if their credit was wrong, for example because another member got there first.
  */
 export class StorageBudget {
   /** Bytes of admitted writes that are not applied yet. */
