@@ -183,6 +183,14 @@ describe.skipIf(noOpenssl !== "")(`files made by openssl${noOpenssl}`, { timeout
     expect(warnings()).toEqual([]);
   });
 
+  test.each(["-128", "-129"])("the serial number %s is revoked", async (serial) => {
+    const authority = await disposed(CertificateAuthority.create());
+    const own = await authority.issue("m1");
+    const revoked = await authority.issue("m2", undefined, ["-set_serial", serial]);
+    const { isRevoked } = await open(own, authority.ca.certFile, await authority.revoke(revoked));
+    expect([await isRevoked(revoked), await isRevoked(own)]).toEqual([true, false]);
+  });
+
   test("a long, an expired and a wrongly signed list are enforced, and a truncated one is refused", async () => {
     const authority = await disposed(CertificateAuthority.create());
     const [own, revoked] = [await authority.issue("m1"), await authority.issue("m2")];

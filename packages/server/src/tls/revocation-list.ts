@@ -56,5 +56,12 @@ export class RevocationList {
 }
 
 function normalized(serialNumber: string): string {
+  if (serialNumber.startsWith("-")) {
+    // Some CAs issue negative numbers. Node writes them with a sign, and a list has their two's complement.
+    const value = -BigInt(`0x${serialNumber.slice(1)}`);
+    let bits = 8;
+    while (BigInt.asIntN(bits, value) !== value) bits += 8;
+    return normalized(BigInt.asUintN(bits, value).toString(16));
+  }
   return serialNumber.toUpperCase().replace(/^0+/, "");
 }
