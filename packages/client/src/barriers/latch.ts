@@ -20,6 +20,9 @@ import {
 } from "./latch-format.ts";
 import { limiterFor, positiveCount, waitForKey } from "./waits.ts";
 
+/** Keys of names that one request deletes, because a server limits their number. Count. */
+const REMOVED_MAX = 1_000;
+
 /** Options of {@link Client.latch}. */
 export interface LatchOptions {
   /** The initial count: 1 or more. A caller that only waits can omit it. */
@@ -133,7 +136,14 @@ export class KeyLatch implements Latch {
     const { kv } = this.#context;
     const { previous } = await kv.delete(this.#key, { ...options, previous: true });
     const prefix = overflowOf(parseLatch(previous[0]?.text ?? "")?.by ?? []);
-    if (prefix !== null) await kv.deleteAll({ prefix }, options);
+    if (prefix === null) return;
+    for (;;) {
+      const page = { ...options, limit: REMOVED_MAX, keysOnly: true };
+      const { items, more } = await kv.getAll({ prefix }, page);
+      const keys = more ? { from: prefix, to: `${items.at(-1)!.keyText}\0` } : { prefix };
+      await kv.deleteAll(keys, options);
+      if (!more) return;
+    }
   }
 
   async #apply(counts: readonly Count[]): Promise<readonly number[]> {
