@@ -31,7 +31,7 @@ function encoded(result: CommandResult): Uint8Array {
   throw new Error(`unexpected ${result.kind}`);
 }
 
-test("a response that is built after later writes equals the one that is built at once", () => {
+test("a response that is built after later writes and compactions equals the one that is built at once", () => {
   const prng = seededPrng(testSeed());
   const [eager, lazy] = [new Member(), new Member()];
   const script = new Script(prng, eager.machine);
@@ -59,10 +59,20 @@ test("a response that is built after later writes equals the one that is built a
     const expected = run(eager);
     work = script.one([0, 1, 3, 10, 20]);
     const result = run(lazy);
-    equal(lazy.machine.digest, eager.machine.digest);
+    // There is no digest during a sweep.
+    if (!lazy.machine.needsCompaction) equal(lazy.machine.digest, eager.machine.digest);
     if ("pending" in result && result.pending !== null) {
       waiting.push({ pending: result.pending, expected: encoded(expected) });
     } else deepStrictEqual(result, expected);
+    if (script.chance(0.1)) {
+      const revision = eager.machine.revision - script.one([0, 0, 1, 5]);
+      for (const member of [eager, lazy]) member.compact(revision);
+      while (eager.machine.compactStep(1_000));
+    }
+    // As the server does, sweep unless a waiting response needs what was compacted.
+    const { compactRevision } = lazy.machine;
+    if (waiting.every(({ pending }) => pending.oldestRevision >= compactRevision))
+      lazy.machine.compactStep(script.one([1, 1_000]));
     while (waiting.length > 0 && script.chance(0.3)) {
       const { pending, expected: want } = waiting.shift()!;
       pending.measure(2);
