@@ -46,7 +46,8 @@ test("a latch with more names than one request may delete is removed", {
   const flags = ["--max-request-keys=1000"];
   await using deployment = await Deployment.start({ kind: "conclave", flags });
   await using client = await current.connect(deployment.endpoints, { timeout: "120s" });
-  const keyCount = async () => (await client.kv.getAll({ prefix: "" }, { countOnly: true })).count;
+  const keyCount = async () =>
+    (await client.kv.getAll("conclave.transact/latch/", { countOnly: true })).count;
   const latch = client.latch("import", { count: 2_000 });
   for (let round = 0; round < 30; round += 1) {
     const names = Array.from({ length: 40 }, (_, at) => `${round}-${at}`);
