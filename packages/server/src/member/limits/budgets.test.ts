@@ -10,7 +10,7 @@ test("a token bucket admits its rate, and no more than one second's worth after 
 });
 
 const LIMIT = 1_000_000;
-const PLAIN = { putBytes: 1, growthBytes: 1, hasDelete: false, usesLease: false };
+const PLAIN = { putBytes: 1, growthBytes: 1, creditedKeys: [], hasDelete: false, usesLease: false };
 const LEASED = { ...PLAIN, usesLease: true };
 
 test("writes in flight count against a storage limit", () => {
