@@ -28,6 +28,7 @@ const LONG_UNITS = [
   "packages/server/src/storage/log/wal-corruption.test.ts",
   "packages/server/src/{rejoining-server,cli/client-command,cli/snapshot-command}.test.ts",
   "packages/server/src/backup/restored-cluster.test.ts",
+  "packages/server/src/console/views.test.ts",
   "packages/state-machine/src/mvcc/value-cache.test.ts",
 ];
 /** What the quick tests take whole of the rest, so that the slow ones need not. */

@@ -51,11 +51,11 @@ describe.skipIf(!chromium.present)(`who sees the console, and when${missingOf([c
       expect(await page.getByRole("link", { name: "bank/audit" }).count()).toBe(0);
       expect(await page.evaluate("document.cookie")).toBe("");
       await page.getByRole("link", { name: "Keys" }).click();
-      await page.getByText("You may read: shop/…").waitFor();
+      await page.getByText("You can read: shop/…").waitFor();
       await page.getByRole("button", { name: "Sign out" }).click();
       await signIn("root", "root-password");
       await page.getByRole("link", { name: "Members" }).click();
-      await page.getByText("reads and writes shop/…").waitFor();
+      await page.getByText("read and write shop/…").waitFor();
       await page.getByText("0 of 20 leases").waitFor();
       await takePictures(page, "members");
       expect(await accessibilityProblems(page)).toEqual([]);
@@ -82,7 +82,7 @@ describe.skipIf(!chromium.present)(`who sees the console, and when${missingOf([c
         await client.kv.put(key, "1");
       };
       await write("a/1");
-      const page = await openPage(browser(), `${url}/ui/keys`);
+      const page = await openPage(browser(), `${url}/ui/keys?flat=true`);
       await page.getByRole("link", { name: "a/1" }).waitFor();
       const events = await openPage(browser(), `${url}/ui/events`);
       await events.getByText("Live from m1").waitFor();

@@ -15,9 +15,9 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
     "a scheduled job that failed stands first, says why, and runs again when a person asks for it",
     async () => {
       const { url, client } = await startMember();
-      let isMended = false;
+      let isFixed = false;
       const close = client.schedule("accounts/close", "0 3 * * *", async () => {
-        if (!isMended) throw new Error("the ledger is locked");
+        if (!isFixed) throw new Error("the ledger is locked");
         return { closed: 1_204 };
       });
       const others = ["mail/digest", "search/reindex", MARKUP].map((name) =>
@@ -28,13 +28,17 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
         await schedule.runNow();
       }
       const page = await openPage(browser(), `${url}/ui/`);
-      await page.getByRole("link", { name: "scheduled jobs failed: 1" }).click();
+      const failures = page.getByRole("region", { name: "Failures" });
+      await failures.waitFor();
+      await takePictures(page, "failures");
+      expect(await accessibilityProblems(page)).toEqual([]);
+      await failures.getByRole("link", { name: "1 scheduled job failed" }).click();
       const first = page.getByRole("row").nth(1);
       await first.getByText("the ledger is locked").waitFor();
       await page.getByRole("link", { name: MARKUP }).waitFor();
       await takePictures(page, "jobs");
       expect(await accessibilityProblems(page)).toEqual([]);
-      isMended = true;
+      isFixed = true;
       await first.getByRole("link", { name: "accounts/close" }).press("Enter");
       await page.getByRole("button", { name: "Run now" }).press("Enter");
       expect(await accessibilityProblems(page)).toEqual([]);
@@ -73,7 +77,7 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
       };
       await page.getByRole("link", { name: "import/2027-01" }).click();
       await forget();
-      await page.getByRole("alert").getByText("it is under way").waitFor();
+      await page.getByRole("alert").getByText("the job is still running").waitFor();
       await page.keyboard.press("Escape");
       await page.getByRole("main").getByRole("link", { name: "Jobs", exact: true }).click();
       await page.getByRole("link", { name: "import/2026-12" }).click();
@@ -81,7 +85,7 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
       await takePictures(page, "once-run");
       expect(await accessibilityProblems(page)).toEqual([]);
       await forget();
-      await page.getByText("There is no such job").waitFor();
+      await page.getByText("Job not found").waitFor();
       expect(await importOrders()).toEqual({ run: 2 });
       await page.getByText('"run": 2').waitFor();
     },
@@ -93,7 +97,7 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
     async () => {
       const { url, client } = await startMember();
       const mails = client.queue<{ to: string }>("mails");
-      let isMended = false;
+      let isFixed = false;
       const sent: string[] = [];
       let release = () => {};
       const released = new Promise<void>((resolve) => {
@@ -104,7 +108,7 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
           if (job.value.to === "slow") {
             await job.report({ part: 0.4 });
             await released;
-          } else if (!isMended) throw new Error(`no such mailbox: ${job.value.to}`);
+          } else if (!isFixed) throw new Error(`no such mailbox: ${job.value.to}`);
           sent.push(job.value.to);
         },
         { attempts: 1, concurrency: 8 },
@@ -126,7 +130,7 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
       await row.getByRole("link", { name: "mails" }).press("Enter");
       await page.getByRole("link", { name: "welcome/eve" }).waitFor();
       await page.getByText('{"part":0.4}').waitFor();
-      isMended = true;
+      isFixed = true;
       const dead = page.getByRole("region", { name: "Dead letters" });
       const act = async (label: string, letter: string) => {
         const item = dead.getByRole("listitem").filter({ hasText: `welcome/${letter}` });

@@ -31,14 +31,14 @@ describe.skipIf(!chromium.present)(`locks and elections${missingOf([chromium])}`
       const card = page.getByRole("region", { name: "Holder" });
       await card.getByText(String(holder.pid), { exact: true }).waitFor();
       await card.getByText("nightly", { exact: true }).first().waitFor();
-      const line = page.getByRole("region", { name: "Waiting line" });
+      const line = page.getByRole("region", { name: "Waiters" });
       await line.getByText("month end").waitFor();
-      await card.getByRole("button", { name: "Free the lock" }).click();
-      const dialog = page.getByRole("dialog", { name: "Free reports/close?" });
-      await dialog.getByRole("button", { name: "Free the lock" }).click();
+      await card.getByRole("button", { name: "Force release" }).click();
+      const dialog = page.getByRole("dialog", { name: "Force the release of reports/close?" });
+      await dialog.getByRole("button", { name: "Force release" }).click();
       await using lock = await waiting;
       await card.getByText(String(process.pid), { exact: true }).waitFor();
-      await line.getByText("Nobody waits").waitFor();
+      await line.getByText("No waiters").waitFor();
       expect(lock.signal.aborted).toBe(false);
     },
     TIMEOUT_MS,
@@ -55,7 +55,7 @@ describe.skipIf(!chromium.present)(`locks and elections${missingOf([chromium])}`
         (error: Error) => error.name,
       );
       const page = await openPage(browser(), `${url}/ui/locks?name=seat`);
-      const line = page.getByRole("region", { name: "Waiting line" });
+      const line = page.getByRole("region", { name: "Waiters" });
       const second = line.getByRole("row", { name: "second" });
       await second.waitFor();
       await standInLine(client, "seat", at("worker-9", 9, "third", 1));
@@ -80,11 +80,38 @@ describe.skipIf(!chromium.present)(`locks and elections${missingOf([chromium])}`
       const page = await openPage(browser(), `${url}/ui/elections`);
       await page.getByRole("link", { name: "scheduler" }).click();
       await page.getByRole("region", { name: "Leader" }).getByText("first").waitFor();
-      await page.getByRole("button", { name: "Have it resign" }).click();
-      await page.getByRole("dialog").getByRole("button", { name: "Have it resign" }).click();
+      await page.getByRole("button", { name: "Force resignation" }).click();
+      await page.getByRole("dialog").getByRole("button", { name: "Force resignation" }).click();
       await using _second = await next;
       await expect.poll(() => term.signal.aborted).toBe(true);
       await page.getByRole("region", { name: "Leader" }).getByText("second").waitFor();
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
+    "candidates are shown with their value, process and priority",
+    async () => {
+      const { url, client } = await startMember();
+      const other = await connect(url);
+      onTestFinished(() => other.close());
+      const value = { host: "billing-1", pid: 4_242 };
+      await using _term = await client.election("billing", { value, priority: 20 }).campaign();
+      await using _lock = await other.locks.acquire("export");
+      other
+        .election("billing", { value: "standby", priority: 5 })
+        .campaign()
+        .catch(() => {});
+      const page = await openPage(browser(), `${url}/ui/elections`);
+      await page.getByRole("row", { name: "billing billing-1 pid 4242" }).waitFor();
+      await takePictures(page, "elections");
+      await page.getByRole("link", { name: "billing" }).click();
+      await page.getByRole("region", { name: "Leader" }).getByText("20", { exact: true }).waitFor();
+      await page
+        .getByRole("row", { name: new RegExp(`^1 standby .* pid ${process.pid} 5 `) })
+        .waitFor();
+      await takePictures(page, "election");
+      expect(await accessibilityProblems(page)).toEqual([]);
     },
     TIMEOUT_MS,
   );
@@ -106,7 +133,7 @@ describe.skipIf(!chromium.present)(`locks and elections${missingOf([chromium])}`
       await page.getByText("of 10 min").first().waitFor();
       await takePictures(page, "lock");
       expect(await accessibilityProblems(page)).toEqual([]);
-      await page.getByRole("button", { name: "Free the lock" }).press("Enter");
+      await page.getByRole("button", { name: "Force release" }).press("Enter");
       expect(await accessibilityProblems(page)).toEqual([]);
       await page.keyboard.press("Escape");
       await page.getByRole("dialog").waitFor({ state: "detached" });
@@ -128,7 +155,7 @@ describe.skipIf(!chromium.present)(`locks and elections${missingOf([chromium])}`
         await Promise.all(puts);
       }
       const page = await openPage(browser(), `${url}/ui/locks`);
-      await page.getByText("10,000", { exact: true }).waitFor();
+      await page.getByText("10,000 locks", { exact: true }).waitFor();
       for (const place of [0.3, 0.9, 0.5]) {
         await page.evaluate(`scrollTo(0, document.body.scrollHeight * ${place})`);
         const about = Math.round(10_000 * place);

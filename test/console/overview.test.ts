@@ -28,7 +28,7 @@ describe.skipIf(!chromium.present)(`the overview${missingOf([chromium])}`, () =>
       const { url, client } = await startMember();
       const page = await openPage(browser(), `${url}/ui/`);
       await page.getByRole("heading", { name: "Requests" }).waitFor();
-      const waiting = page.getByText("The first point comes");
+      const waiting = page.getByText("The first sample appears");
       await waiting.waitFor({ state: "detached", timeout: 20_000 });
       const { body } = await fetch(`${url}/ui/api/live?view=overview`);
       const points: number[] = [];
@@ -64,7 +64,7 @@ describe.skipIf(!chromium.present)(`the overview${missingOf([chromium])}`, () =>
       await expect(client.kv.put("a", "1")).rejects.toThrow();
       const page = await openPage(browser(), `${url}/ui/`);
       const notice = page.getByRole("alert");
-      await notice.getByText("m1 has no space left").waitFor();
+      await notice.getByText("m1 is out of space").waitFor();
       await takePictures(page, "alarm");
       expect(await accessibilityProblems(page)).toEqual([]);
       await notice.getByRole("button", { name: "Disarm" }).click();

@@ -57,25 +57,43 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
   );
 
   test(
-    "an instance that a person drains gets no more calls, and comes back when it is put back",
+    "instances are grouped by service, and one is drained and undrained from its pages",
     async () => {
       const { url, client } = await startMember();
       const addresses = ["10.0.3.11:8080", "10.0.3.12:8080"];
       for (const addr of addresses) {
-        await client.services.register("catalog", { addr, zone: "eu-a" }, { drain: 0 });
+        await client.services.register(
+          "catalog",
+          { addr, zone: "eu-a", meta: { version: "<b>7</b>" } },
+          { drain: 0 },
+        );
       }
+      await client.services.register("search", { addr: "10.0.4.2:9200" }, { drain: 0 });
       await using catalog = await client.services.use("catalog", { wait: "5s" });
       const statuses = () => catalog.endpoints.map(({ status }) => status).sort();
       const page = await openPage(browser(), `${url}/ui/services`);
+      await page.getByRole("row", { name: "catalog eu-a 2 0 0" }).waitFor();
+      await takePictures(page, "services");
+      expect(await accessibilityProblems(page)).toEqual([]);
+      await page.getByRole("link", { name: "catalog" }).click();
       const row = page.getByRole("row", { name: addresses[0]! });
       await row.getByRole("button", { name: "Drain" }).click();
       await page.getByRole("dialog").getByRole("button", { name: "Drain" }).click();
       await row.getByText("draining").waitFor();
       await expect.poll(statuses).toEqual(["draining", "up"]);
-      await takePictures(page, "services");
+      await takePictures(page, "service");
       expect(await accessibilityProblems(page)).toEqual([]);
-      await row.getByRole("button", { name: "Put back" }).click();
-      await page.getByRole("dialog").getByRole("button", { name: "Put back" }).click();
+      await row.getByRole("link").click();
+      await page
+        .getByRole("region", { name: "Metadata" })
+        .getByText('"version": "<b>7</b>"')
+        .waitFor();
+      const health = page.getByRole("region", { name: "Health" });
+      await health.getByText("draining").waitFor();
+      await takePictures(page, "instance");
+      expect(await accessibilityProblems(page)).toEqual([]);
+      await health.getByRole("button", { name: "Undrain" }).click();
+      await page.getByRole("dialog").getByRole("button", { name: "Undrain" }).click();
       await expect.poll(statuses).toEqual(["up", "up"]);
     },
     TIMEOUT_MS,
@@ -87,12 +105,24 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
       const { url, client } = await startMember();
       await client.kv.put("config/checkout", '{"currency":"EUR","retries":3}');
       await client.kv.put("config/mail", "orders@shop.example");
+      await client.kv.put("config/regions/eu", "on");
+      await client.once("import", async () => 1);
       const page = await openPage(browser(), `${url}/ui/keys`);
-      await page.getByRole("searchbox", { name: "Beginning of the key" }).fill("config/c");
-      await page.getByRole("link", { name: "config/mail" }).waitFor({ state: "detached" });
+      await page.getByRole("row", { name: "config/ 3 keys" }).waitFor();
+      const internal = page.getByRole("link", { name: "conclave.jobs/" });
+      expect(await internal.count()).toBe(0);
+      await page.getByRole("checkbox", { name: "Show internal" }).click();
+      await internal.waitFor();
+      await page.getByRole("link", { name: "config/" }).click();
+      const mail = page.getByRole("link", { name: "mail", exact: true });
+      await mail.waitFor();
       await takePictures(page, "keys");
       expect(await accessibilityProblems(page)).toEqual([]);
-      await page.getByRole("link", { name: "config/checkout" }).click();
+      const search = page.getByRole("searchbox", { name: "Key prefix" });
+      expect(await search.inputValue()).toBe("config/");
+      await search.fill("config/c");
+      await mail.waitFor({ state: "detached" });
+      await page.getByRole("link", { name: "checkout" }).click();
       await page.getByRole("button", { name: "Edit" }).click();
       await page.getByRole("textbox", { name: "Value" }).fill('{"currency":"EUR","retries":5}');
       await page.getByRole("button", { name: "Save" }).click();
@@ -108,7 +138,7 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
       expect((await client.kv.get("config/checkout"))?.json()).toMatchObject({ retries: 3 });
       await page.getByRole("button", { name: "Delete" }).click();
       await page.getByRole("dialog").getByRole("button", { name: "Delete" }).click();
-      await page.getByText("There is no such key").waitFor();
+      await page.getByText("Key not found").waitFor();
       expect(await client.kv.get("config/checkout")).toBeNull();
     },
     TIMEOUT_MS,
@@ -140,7 +170,7 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
       await client.kv.put(Buffer.from([0xff, 0x00, 0x3c]), Buffer.from([0xff, 0xad]));
       await using _lock = await client.locks.acquire(markup, { label: markup });
       const page = await openPage(browser(), `${url}/ui/keys`);
-      await page.getByRole("link", { name: markup }).first().click();
+      await page.getByRole("link", { name: markup, exact: true }).click();
       await page.getByRole("heading", { name: markup }).waitFor();
       await page.goto(`${url}/ui/keys?key=${Buffer.from([0xff, 0x00, 0x3c]).toString("base64")}`);
       await page.getByText("ff ad").first().waitFor();
@@ -161,6 +191,7 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
       await page.getByText("Live from m1").waitFor();
       await client.kv.put("port/web", "8080");
       await client.kv.put("other", "1");
+      await client.kv.put("port/conclave.jobs/internal", "1");
       await client.kv.delete("port/web");
       await page.getByRole("row", { name: "delete port/web" }).waitFor();
       expect(await page.getByRole("row").count()).toBe(3);
@@ -168,7 +199,7 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
       expect(await accessibilityProblems(page)).toEqual([]);
       await page.getByRole("button", { name: "Pause" }).click();
       await client.kv.put("port/mail", "25");
-      await page.getByRole("button", { name: "Go on (1)" }).click();
+      await page.getByRole("button", { name: "Resume (1)" }).click();
       await page.getByRole("row", { name: "port/mail" }).waitFor();
       await page.getByRole("searchbox", { name: "Filter" }).fill("8080");
       await page.getByRole("row", { name: "port/mail" }).waitFor({ state: "detached" });

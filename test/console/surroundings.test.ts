@@ -54,9 +54,9 @@ describe.skipIf(!chromium.present)(
         }
         const lock = await client.locks.acquire("held");
         await page.goto(`${proxied}/ui/locks?name=held`);
-        await page.getByRole("button", { name: "Free the lock" }).click();
-        await page.getByRole("dialog").getByRole("button", { name: "Free the lock" }).click();
-        await page.getByText("Nobody holds it").waitFor();
+        await page.getByRole("button", { name: "Force release" }).click();
+        await page.getByRole("dialog").getByRole("button", { name: "Force release" }).click();
+        await page.getByText("This lock is free").waitFor();
         await expect.poll(() => lock.signal.aborted).toBe(true);
       },
       TIMEOUT_MS,
@@ -68,8 +68,8 @@ describe.skipIf(!chromium.present)(
         const { url, client } = await startMember();
         await using _lock = await client.locks.acquire("held");
         const page = await openPage(browser(), `${await startNginx(url, "")}/ui/locks?name=held`);
-        await page.getByRole("button", { name: "Free the lock" }).click();
-        await page.getByRole("dialog").getByRole("button", { name: "Free the lock" }).click();
+        await page.getByRole("button", { name: "Force release" }).click();
+        await page.getByRole("dialog").getByRole("button", { name: "Force release" }).click();
         await page.getByRole("alert").getByText("proxy_set_header Host $http_host").waitFor();
       },
       TIMEOUT_MS,
@@ -149,7 +149,7 @@ describe.skipIf(!chromium.present)(
           const keys = await ask("get", "", "--prefix", "--keys-only");
           const [, ...leases] = await ask("lease", "list");
           expect(shown).toEqual([String(keys.length), String(leases.length)]);
-          expect(await total("Held").textContent()).toBe(String(round));
+          expect(await total("Locks held").textContent()).toBe(String(round));
         }
         const foreign = new RunningCommand(etcdctl.path, ["--endpoints", url, "lock", "foreign"]);
         onTestFinished(() => foreign[Symbol.asyncDispose]());

@@ -8,6 +8,7 @@ export {
   serviceOf,
   servicePrefix,
 } from "./discovery/endpoint.ts";
+export { priorityOfKey } from "./elections/priority.ts";
 export { definitionOf, onceKeys, type RunReport, reportOf, scheduleKeys } from "./jobs/format.ts";
 export { requestRun } from "./jobs/stored-run.ts";
 export { KeyValue } from "./kv/key-value.ts";
@@ -37,5 +38,5 @@ export {
 } from "./queue/format.ts";
 export { systemRuntime } from "./runtime.ts";
 export { setDrained } from "./shards/definition.ts";
-export { SHARDS_PREFIX, ShardKeys } from "./shards/format.ts";
+export { SHARDS_MAX, SHARDS_PREFIX, ShardKeys } from "./shards/format.ts";
 export { GroupState, type ShardsStatus } from "./shards/group.ts";

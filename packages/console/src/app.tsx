@@ -22,7 +22,7 @@ export function App() {
   return (
     <div class="frame">
       <a class="skip" href="#main">
-        Skip to the page
+        Skip to content
       </a>
       <aside>
         <div class="brand">
@@ -48,8 +48,8 @@ export function App() {
 
 function NotFound() {
   return (
-    <Page title="No such page">
-      <Empty title="There is nothing at this address">
+    <Page title="Page not found">
+      <Empty title="This page does not exist">
         <Link to={addressOf("")}>Go to the overview</Link>
       </Empty>
     </Page>
@@ -71,7 +71,7 @@ function Status() {
       </p>
       {viewer?.readOnly && (
         <p class="muted" title={viewer.readOnly}>
-          Read only
+          Read-only
         </p>
       )}
       {viewer?.user && (
@@ -101,8 +101,8 @@ function Warning() {
     const isLong = Date.now() - at.sinceMs > 2_000;
     return isLong ? (
       <div class="notice warning" role="alert">
-        The member has not answered for {span(Date.now() - at.sinceMs)}. What you see is from{" "}
-        {update ? exact(update.nowMs, now) : "before"}; the page goes on by itself.
+        The member has not responded for {span(Date.now() - at.sinceMs)}.
+        {update && ` Last update: ${exact(update.nowMs, now)}.`} Reconnecting…
       </div>
     ) : null;
   }
@@ -110,8 +110,9 @@ function Warning() {
   return (
     <div class="notice bad" role="alert">
       <div>
-        <strong>The cluster has no leader.</strong> Nothing can be written, and what {update.member}{" "}
-        shows may be old. A majority of the members has to run and reach each other.
+        <strong>The cluster has no leader.</strong> Writes are unavailable, and the data from{" "}
+        {update.member} may be stale. A majority of the members must be running and connected to
+        each other.
       </div>
     </div>
   );

@@ -33,7 +33,7 @@ export function Chart({ name, points, shown, spanMs }: ChartProps) {
     run.map((point) => `${x(point).toFixed(1)},${y(point).toFixed(1)}`).join("L");
   const picked = at === null ? undefined : nearest(points, endMs - (1 - at) * spanMs);
   const highest = Math.max(0, ...points.map(({ value }) => value));
-  const text = `${name}: now ${shown(points.at(-1)?.value ?? 0)}, at most ${shown(highest)}`;
+  const text = `${name}: now ${shown(points.at(-1)?.value ?? 0)}, maximum ${shown(highest)}`;
   return (
     <figure
       class="chart"
@@ -73,7 +73,7 @@ export function Chart({ name, points, shown, spanMs }: ChartProps) {
         ) : (
           <>
             <span>1 h ago</span>
-            <span>30 min</span>
+            <span>30 min ago</span>
             <span>now</span>
           </>
         )}

@@ -41,3 +41,8 @@ export function exact(ms: number, nowMs: number): string {
   const isToday = date.toDateString() === new Date(nowMs).toDateString();
   return isToday ? clock.format(date) : `${day.format(date)} ${clock.format(date)}`;
 }
+
+/** `1 key`, `2 keys`. */
+export function plural(value: number, noun: string): string {
+  return `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
+}

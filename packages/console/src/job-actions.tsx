@@ -10,7 +10,7 @@ export function NextRun({ row: { nextMs }, isShort = false }: NextRunProps) {
   const now = useNow();
   if (nextMs === null) return <span class="muted">none</span>;
   return now - nextMs > LATE_MS ? (
-    <Badge tone="warning">no process is there</Badge>
+    <Badge tone="warning">overdue</Badge>
   ) : (
     <Until ms={nextMs} isShort={isShort} />
   );
@@ -29,8 +29,8 @@ export function RunNow({ row: { name, createRevision } }: { readonly row: Schedu
       title={`Run ${name} now?`}
       action={{ kind: "run-job", in: namespace, name, createRevision }}
     >
-      A process that schedules it begins within two seconds, or after the run that is under way. Its
-      timetable stays as it is.
+      A process with this schedule starts the job within two seconds, or after the current run. The
+      schedule does not change.
     </Act>
   );
 }
@@ -44,7 +44,7 @@ export function Forget({ row: { name, modRevision } }: { readonly row: OnceRow }
       action={{ kind: "forget-once", in: namespace, name, modRevision }}
       isDangerous
     >
-      Its result is deleted. The next program that asks for it runs it again.
+      The stored result is deleted, and the next call runs the job again.
     </Act>
   );
 }
@@ -55,12 +55,12 @@ export function Pause({ row: { name, pausedAt } }: { readonly row: JobQueueRow }
   return (
     <Act
       label={isPaused ? "Resume" : "Pause"}
-      title={isPaused ? `Have the workers of ${name} go on?` : `Pause ${name}?`}
+      title={isPaused ? `Resume ${name}?` : `Pause ${name}?`}
       action={{ kind: "pause-queue", in: namespace, name, pausedAt }}
     >
       {isPaused
-        ? "They take jobs again."
-        : "Workers take no more jobs until somebody resumes it. Jobs that run go on, and new ones can be added."}
+        ? "Workers start taking jobs again."
+        : "Workers stop taking jobs until the queue is resumed. Running jobs continue, and new jobs can still be added."}
     </Act>
   );
 }

@@ -55,10 +55,10 @@ export function RunState({ run }: { readonly run: JobRun }) {
   const ms = endedMs ?? startedMs ?? (momentMs || null);
   return (
     <span class="who">
-      <Badge tone={isRetried ? "bad" : TONES[state]}>{isRetried ? "to be retried" : state}</Badge>
+      <Badge tone={isRetried ? "bad" : TONES[state]}>{isRetried ? "retry pending" : state}</Badge>
       {ms !== null && (
         <span>
-          {endedMs === null && (state === "abandoned" ? "begun " : "for ")}
+          {endedMs === null && (state === "abandoned" ? "started " : "for ")}
           <Since ms={ms} isShort />
           {(endedMs !== null || state === "abandoned") && " ago"}
         </span>
@@ -90,18 +90,18 @@ export function ListNotes({ list, title, children }: ListNotesProps) {
   if (list.state === "cut") {
     return (
       <div class="notice warning">
-        The member keeps 50,000 names in mind. There are more: some are missing here.
+        This list is incomplete: the console tracks at most 50,000 names.
       </div>
     );
   }
   if (list.total > 0) return null;
   return isSearched ? (
-    <Empty title="Nothing found">
-      Names are searched. <Link to={addressWith({ kind })}>Show all</Link>
+    <Empty title="No matches">
+      The search covers names. <Link to={addressWith({ kind })}>Show all</Link>
     </Empty>
   ) : (
     <Empty title={namespace === "" ? title : `${title} in ${namespace}`}>
-      {children} Programs that connect with a namespace keep their own: type it above.
+      {children} If your clients use a namespace, enter it above.
     </Empty>
   );
 }

@@ -1,5 +1,6 @@
 import { span } from "./format.ts";
 import type { LeaseTime } from "./protocol.ts";
+import { addressOf, Link } from "./route.tsx";
 
 /** Sessions renew their lease when a third of its time has passed. With less than half of it left, something keeps them from it. */
 export function isSilent({ left, granted }: LeaseTime): boolean {
@@ -18,5 +19,14 @@ export function LeaseLeft({ lease }: { readonly lease: LeaseTime }) {
       </span>
       {span(left * 1_000)} <span class="muted">of {span(granted * 1_000)}</span>
     </span>
+  );
+}
+
+/** Leads to the lease and its other keys. */
+export function LeaseLink({ id }: { readonly id: string }) {
+  return (
+    <Link class="mono" to={addressOf("leases", { q: id })}>
+      {id}
+    </Link>
   );
 }

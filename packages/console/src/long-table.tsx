@@ -2,8 +2,11 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Rows } from "./protocol.ts";
 
-/** As in the style sheet: a row has two lines on a narrow screen. Pixels. */
-const rowHeight = (): number => (matchMedia("(max-width: 900px)").matches ? 58 : 34);
+/** As in the style sheet: on a narrow screen a row has two lines, or three in a tall table. Pixels. */
+function rowHeight(isTall: boolean): number {
+  if (!matchMedia("(max-width: 900px)").matches) return 34;
+  return isTall ? 82 : 58;
+}
 /** Rows above and below the visible ones that are there already. Count. */
 const MARGIN = 20;
 /** Rows are asked for in steps of so many, so that a page that scrolls seldom asks. */
@@ -15,22 +18,23 @@ interface LongTableProps<Row> {
   readonly onFrom: (from: number) => void;
   readonly head: ComponentChildren;
   readonly columns: number;
+  readonly isTall?: boolean;
   readonly keyOf: (row: Row) => string;
   readonly children: (row: Row) => ComponentChildren;
 }
 
 /** A table of any length: the browser has only the rows that are seen, and the member sends little more. */
 export function LongTable<Row>(props: LongTableProps<Row>) {
-  const { list, onFrom, head, columns, keyOf, children } = props;
+  const { list, onFrom, head, columns, isTall = false, keyOf, children } = props;
   const { total, from, rows } = list;
   const body = useRef<HTMLTableSectionElement>(null);
   const [first, setFirst] = useState(0);
   const [count, setCount] = useState(60);
-  const [height, setHeight] = useState(rowHeight);
+  const [height, setHeight] = useState(() => rowHeight(isTall));
   useEffect(() => {
     const onScroll = () => {
       const top = -(body.current?.getBoundingClientRect().top ?? 0);
-      const now = rowHeight();
+      const now = rowHeight(isTall);
       setHeight(now);
       setFirst(Math.max(0, Math.floor(top / now) - MARGIN));
       setCount(Math.ceil(innerHeight / now) + 2 * MARGIN);
@@ -65,7 +69,7 @@ export function LongTable<Row>(props: LongTableProps<Row>) {
     );
   }
   return (
-    <div class="table long">
+    <div class={`table long ${isTall ? "tall" : ""}`}>
       <table aria-rowcount={total + 1}>
         <thead>{head}</thead>
         <tbody ref={body}>

@@ -1,5 +1,5 @@
 import { count } from "./format.ts";
-import { Act, Badge } from "./parts.tsx";
+import { Act, ActionsHead, Badge } from "./parts.tsx";
 import type { MemberStatus } from "./protocol.ts";
 
 interface MembersTableProps {
@@ -17,19 +17,17 @@ export function MembersTable({ members, isDetailed = false }: MembersTableProps)
             <th>Name</th>
             <th>Role</th>
             <th>State</th>
-            <th>Clients connect to</th>
-            {isDetailed && <th>Members connect to</th>}
-            {isDetailed && <th>Id</th>}
-            <th>
-              <span class="hidden">Actions</span>
-            </th>
+            <th>Client URLs</th>
+            {isDetailed && <th>Peer URLs</th>}
+            {isDetailed && <th>ID</th>}
+            <ActionsHead />
           </tr>
         </thead>
         <tbody>
           {members.map((member) => (
             <tr key={member.id}>
               <td class="name">
-                {member.name} {member.isHere && <span class="muted">serves this page</span>}
+                {member.name} {member.isHere && <span class="muted">(this member)</span>}
               </td>
               <td>
                 <Badge tone={member.role === "leader" ? "good" : "plain"}>{member.role}</Badge>
@@ -43,12 +41,12 @@ export function MembersTable({ members, isDetailed = false }: MembersTableProps)
                 ))}
               </td>
               {isDetailed && (
-                <td class="mono" data-name="members">
+                <td class="mono" data-name="peer URLs">
                   {member.peerUrls.join(", ")}
                 </td>
               )}
               {isDetailed && (
-                <td class="mono muted" data-name="id">
+                <td class="mono muted" data-name="ID">
                   {member.id}
                 </td>
               )}
@@ -59,7 +57,7 @@ export function MembersTable({ members, isDetailed = false }: MembersTableProps)
                     title={`Make ${member.name} the leader?`}
                     action={{ kind: "move-leader", to: member.id }}
                   >
-                    Requests wait for a moment. Locks and leases stay as they are.
+                    Requests pause briefly during the transfer. Locks and leases are not affected.
                   </Act>
                 )}
               </td>
@@ -82,7 +80,7 @@ function ClientUrl({ url, isHere }: { readonly url: string; readonly isHere: boo
 
 function MemberState({ member }: { readonly member: MemberStatus }) {
   const { isConnected, entriesBehind, name } = member;
-  if (!isConnected) return <Badge tone="bad">not connected</Badge>;
+  if (!isConnected) return <Badge tone="bad">disconnected</Badge>;
   if (name === member.id) return <Badge tone="warning">not started</Badge>;
   if ((entriesBehind ?? 0) > 1_000) {
     return <Badge tone="warning">{`${count(entriesBehind ?? 0)} entries behind`}</Badge>;

@@ -8,6 +8,7 @@ import { MembersPage } from "./pages/members.tsx";
 import { OverviewPage } from "./pages/overview.tsx";
 import { ElectionsPage, LocksPage } from "./pages/queues.tsx";
 import { ServicesPage } from "./pages/services.tsx";
+import { ShardsPage } from "./pages/shards.tsx";
 
 interface PageEntry {
   /** Below `/ui/`. */
@@ -22,6 +23,7 @@ export const pages: readonly PageEntry[] = [
   { path: "", title: "Overview", Page: OverviewPage },
   { path: "locks", title: "Locks", Page: LocksPage },
   { path: "elections", title: "Elections", Page: ElectionsPage },
+  { path: "shards", title: "Shards", Page: ShardsPage },
   { path: "leases", title: "Leases", Page: LeasesPage },
   { path: "services", title: "Services", Page: ServicesPage },
   { path: "jobs", title: "Jobs", Page: JobsPage },

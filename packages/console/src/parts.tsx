@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useId, useState } from "preact/hooks";
 import { Confirm } from "./confirm.tsx";
-import { exact, span } from "./format.ts";
+import { count, exact, span } from "./format.ts";
 import { latest } from "./live.ts";
 import { useNow } from "./now.ts";
 import type { Action, Owner } from "./protocol.ts";
@@ -70,7 +70,7 @@ export function Empty({ title, children }: Omit<SectionProps, "about">) {
 
 /** Before the first update has come. */
 export function Waiting() {
-  return <p class="waiting muted">Reading…</p>;
+  return <p class="waiting muted">Loading…</p>;
 }
 
 interface SinceProps {
@@ -94,25 +94,62 @@ export function Since({ ms, isShort = false, isPast = false }: SinceProps) {
   );
 }
 
-/** The process behind a lock, or what it says of itself. */
+/** The process behind a lock or a candidate, and its label or value. */
 export function Who({ owner }: { readonly owner: Owner | null }) {
-  if (owner === null) return <span class="muted">nobody</span>;
+  if (owner === null) return <span class="muted">none</span>;
   const { host, pid, label, text } = owner;
-  if (host === null) {
-    return text === null ? (
-      <span class="muted">an etcd client without a name</span>
-    ) : (
-      <span class="mono">{text}</span>
-    );
-  }
+  if (host === null && text === null) return <span class="muted">unknown process</span>;
   return (
     <span class="who">
-      {label !== null && <span class="who-label">{label}</span>}
-      <span class={label === null ? "" : "muted"}>
-        {host}
-        {pid !== null && <span class="pid"> pid {pid}</span>}
-      </span>
+      {label !== null && <span>{label}</span>}
+      {label === null && text !== null && <span class="who-value mono">{text}</span>}
+      {host !== null && (
+        <span class={(label ?? text) === null ? "" : "muted"}>
+          {host}
+          {pid !== null && <span class="pid"> pid {pid}</span>}
+        </span>
+      )}
     </span>
+  );
+}
+
+interface CountProps {
+  /** Shown before the number on narrow screens, where the table has no header. */
+  readonly name: string;
+  readonly value: number;
+  /** Highlights a value above 0. */
+  readonly tone?: Tone;
+}
+
+/** A table cell with a number. */
+export function CountCell({ name, value, tone }: CountProps) {
+  return (
+    <td class="number" data-name={name}>
+      {tone !== undefined && value > 0 ? (
+        <Badge tone={tone}>{count(value)}</Badge>
+      ) : (
+        <span class={value === 0 ? "muted" : ""}>{count(value)}</span>
+      )}
+    </td>
+  );
+}
+
+/** A number in a row of totals. */
+export function CountTotal({ name, value, tone }: CountProps) {
+  return (
+    <div class={`total ${value > 0 ? (tone ?? "") : ""}`}>
+      <dt>{name}</dt>
+      <dd>{count(value)}</dd>
+    </div>
+  );
+}
+
+/** The header of the column of buttons. */
+export function ActionsHead() {
+  return (
+    <th>
+      <span class="hidden">Actions</span>
+    </th>
   );
 }
 

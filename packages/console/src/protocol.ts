@@ -1,7 +1,10 @@
 /**
- * What the console's page and the member that serves it say to each other. A view is sent whole whenever it changed, with the store's
- * revision as its id: a page that was away needs no more than the next one.
+ * The protocol between the console's page and the member that serves it. A view is sent in full whenever it changes, so a page that
+ * reconnects needs only the next update.
  */
+
+/** Matches the prefix of a key or lock name that the SDK keeps for its own use, in any namespace. */
+export const INTERNAL_PREFIX: RegExp = /conclave\.(?:jobs|limits|queue|shards|transact|transfer)\//;
 
 /** The views that a page can follow, by their names in `/ui/api/live?view=…`. */
 export interface Views {
@@ -12,7 +15,13 @@ export interface Views {
   /** Null: the member still reads its locks. */
   readonly queue: QueueDetail | null;
   readonly leases: LeaseList;
-  readonly services: Rows<Instance>;
+  readonly services: Rows<ServiceRow>;
+  readonly instances: Rows<Instance>;
+  /** Null: the member is still loading registrations. */
+  readonly instance: InstanceDetail | null;
+  readonly "shard-groups": Rows<ShardGroupRow>;
+  readonly "shard-workers": ShardGroupRows<ShardWorkerRow>;
+  readonly shards: ShardGroupRows<ShardRow>;
   readonly schedules: Rows<ScheduleRow>;
   readonly schedule: ScheduleDetail;
   readonly onces: Rows<OnceRow>;
@@ -64,17 +73,21 @@ export interface Overview {
   readonly newest: Sample | null;
   /** Null: the member still reads them. */
   readonly locks: LockTotals | null;
-  readonly jobs: JobTroubles;
+  readonly failures: Failures;
 }
 
-/** Of programs without a namespace, as far as the person may read them. */
-export interface JobTroubles {
+/** Counts of the failures that the user may read. Jobs, queues and shards in a namespace are not included. */
+export interface Failures {
   /** Schedules whose last run failed. */
   readonly schedules: number;
   /** Functions run once that failed. */
   readonly onces: number;
   /** Queues with dead letters. */
   readonly queues: number;
+  /** Shard groups with failing shards. */
+  readonly shardGroups: number;
+  /** Service instances whose health check fails. */
+  readonly instances: number;
 }
 
 export interface MemberStatus {
@@ -131,17 +144,19 @@ export interface Owner {
   readonly host: string | null;
   readonly pid: number | null;
   readonly label: string | null;
-  /** What an entry holds that does not name its process. */
+  /** The value of the entry, unless it describes the process. */
   readonly text: string | null;
 }
 
 /** A lock's queue, or an election's: whoever came first holds, or leads. */
 export type QueueKind = "lock" | "election";
 
-/** Those that the parameters `kind`, `q` (a part of a name or an owner) and `waiting` leave, from `from` on. */
+/** Filtered by the parameters `kind`, `q` (part of a name or an owner), `waiting` and `internal`, starting at row `from`. */
 export interface QueueList extends Rows<QueueRow> {
-  /** Of this kind, whatever is searched for. */
+  /** The number of this kind, without the filters `q` and `waiting`. */
   readonly all: number;
+  /** The number of internal ones that are hidden. */
+  readonly hidden: number;
 }
 
 /** A part of a long list, as much as is visible. */
@@ -181,6 +196,8 @@ export interface QueueEntry {
   readonly mode: "exclusive" | "shared" | "permits" | "delay";
   /** `3 of 10`, with mode "permits". */
   readonly permits: string | null;
+  /** The priority of a candidate; otherwise 0. */
+  readonly priority: number;
   readonly sinceMs: number | null;
   /** The revision that created it: the fence of its hold. */
   readonly createRevision: number;
@@ -220,7 +237,58 @@ export interface LeaseRow {
   readonly owner: Owner | null;
 }
 
-/** One registration. */
+/** A service, with the number of its instances in each state. Filtered by the parameter `q`. */
+export interface ServiceRow extends Readonly<Record<Instance["status"], number>> {
+  readonly name: string;
+  /** The first few, sorted. */
+  readonly zones: readonly string[];
+}
+
+/** The instance of the parameter `key` (base64). */
+export interface InstanceDetail {
+  /** Null: it is not registered, or the user may not read it. */
+  readonly instance: Instance | null;
+  /** As JSON; null if there is none. */
+  readonly meta: string | null;
+}
+
+/** A shard group in the namespace of the parameter `in`. */
+export interface ShardGroupRow {
+  readonly name: string;
+  readonly total: number;
+  readonly owned: number;
+  /** Shards that have used up their retries on a worker. */
+  readonly failing: number;
+  /** Workers that are running. */
+  readonly workers: number;
+}
+
+/** Workers or shards of the group of the parameter `name`, filtered by `q`. Shards are also filtered by `worker`. */
+export interface ShardGroupRows<Row> extends Rows<Row> {
+  /** Null: it does not exist, the user may not read it, or it is still loading. */
+  readonly group: ShardGroupRow | null;
+}
+
+export interface ShardWorkerRow {
+  readonly name: string;
+  readonly state: "active" | "drained" | "leaving" | "away";
+  /** Null unless it is running. */
+  readonly process: Owner | null;
+  readonly shards: number;
+  readonly weight: number | null;
+  readonly capacity: number | null;
+}
+
+/** Failing shards are listed first, then unowned ones. */
+export interface ShardRow {
+  readonly id: string;
+  readonly worker: string | null;
+  readonly process: Owner | null;
+  readonly fence: number | null;
+  readonly failure: { readonly worker: string; readonly error: string } | null;
+}
+
+/** One registration. The view `instances` lists those of the service `name`, filtered by `q`. */
 export interface Instance {
   readonly service: string;
   readonly key: KeyName;
@@ -380,18 +448,33 @@ export interface ResourceUsage {
 
 export interface RoleRights {
   readonly name: string;
-  /** Such as `reads and writes shop/…`. */
+  /** Such as `read and write shop/…`. */
   readonly rights: readonly string[];
 }
 
-/** A hundred keys that begin with the parameter `prefix`, from `from` on (base64). */
+/**
+ * Up to a hundred keys and folders with the parameter `prefix`, starting at the key `from` (base64). Keys are grouped into folders at the
+ * next slash, unless `flat` is `true`. Internal keys are hidden, unless `internal` is `true` or the prefix is internal.
+ */
 export interface KeyList {
   /** What the person may read, if that is not all that was asked for. */
   readonly readable: readonly string[] | null;
   readonly total: number;
+  /** The number of internal keys that this page skipped. */
+  readonly hidden: number;
+  /** The part of the prefix up to its last slash. */
+  readonly parent: string;
+  readonly folders: readonly KeyFolder[];
   readonly rows: readonly KeyRow[];
-  /** Where the next hundred begin. */
+  /** The start of the next page. */
   readonly next: string | null;
+}
+
+export interface KeyFolder {
+  /** Ends with a slash. */
+  readonly prefix: string;
+  /** The number of keys below it, including internal ones. */
+  readonly keys: number;
 }
 
 export interface KeyRow {
@@ -470,6 +553,12 @@ export type Action =
   | (JobAction & {
       readonly kind: "retry-dead" | "delete-dead";
       readonly letters: readonly string[];
+    })
+  /** Moves the shards of a worker to the other workers, or lets it own shards again. */
+  | (JobAction & {
+      readonly kind: "drain-worker";
+      readonly worker: string;
+      readonly isDrained: boolean;
     })
   | { readonly kind: "move-leader"; readonly to: string }
   | { readonly kind: "disarm"; readonly memberId: string; readonly alarm: AlarmStatus["alarm"] };

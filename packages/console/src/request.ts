@@ -9,13 +9,13 @@ async function send(method: string, path: string, body: unknown): Promise<void> 
     answer = await fetch(`/ui/api/${path}`, { ...init, body: JSON.stringify(body) });
   } catch {
     throw new Error(
-      "The member does not answer. Whether it acted is not known: look before you try again.",
+      "The member did not respond. The action may have taken effect, so check before you retry.",
     );
   }
   if (answer.ok) return;
   if (answer.status === 401 && path !== "session") isSignInNeeded.set(true);
   const refusal: Partial<Refusal> = await answer.json().catch(() => ({}));
-  throw new Error(refusal.error ?? `The member answered with status ${answer.status}.`);
+  throw new Error(refusal.error ?? `The member responded with status ${answer.status}.`);
 }
 
 export const act = (action: Action): Promise<void> => send("POST", "act", action);

@@ -1,4 +1,5 @@
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { count } from "./format.ts";
 import { addressOf, go, usePlace } from "./route.tsx";
 
 /** After the last letter, before the member is asked. Milliseconds. */
@@ -11,7 +12,9 @@ export function useParameter(
 ): readonly [string, (value: string, isReplacing?: boolean) => void] {
   const { path, query } = usePlace();
   const set = (value: string, isReplacing = true) => {
-    const others = Object.fromEntries([...query].filter(([other]) => other !== resets));
+    // A search calls this after a delay, when other parameters may have changed.
+    const current = [...new URLSearchParams(location.search)];
+    const others = Object.fromEntries(current.filter(([other]) => other !== resets));
     go(addressOf(path, { ...others, [name]: value }), isReplacing);
   };
   return [query.get(name) ?? "", set];
@@ -28,9 +31,18 @@ interface SearchProps {
 export function Search({ label, name = "q", resets = "" }: SearchProps) {
   const [asked, ask] = useParameter(name, resets);
   const [text, setText] = useState(asked);
+  const typed = useRef(asked);
+  useEffect(() => {
+    // A link or the browser's history changed the parameter.
+    if (asked !== typed.current) setText(asked);
+    typed.current = asked;
+  }, [asked]);
   useEffect(() => {
     if (text === asked) return;
-    const timer = setTimeout(() => ask(text), TYPING_MS);
+    const timer = setTimeout(() => {
+      typed.current = text;
+      ask(text);
+    }, TYPING_MS);
     return () => clearTimeout(timer);
   }, [text]);
   useEffect(() => {
@@ -66,7 +78,7 @@ interface ChoiceProps {
 
 /** A few views of one list. */
 export function Choice({ name, label, options }: ChoiceProps) {
-  const [chosen, choose] = useParameter(name);
+  const [chosen, choose] = useParameter(name, "from");
   return (
     <fieldset class="choice">
       <legend class="hidden">{label}</legend>
@@ -81,5 +93,20 @@ export function Choice({ name, label, options }: ChoiceProps) {
         </button>
       ))}
     </fieldset>
+  );
+}
+
+/** Shows the keys and locks that the SDK keeps for its own use. */
+export function InternalToggle({ hidden = 0 }: { readonly hidden?: number | undefined }) {
+  const [internal, setInternal] = useParameter("internal", "from");
+  return (
+    <label class="toggle">
+      <input
+        type="checkbox"
+        checked={internal === "true"}
+        onChange={(event) => setInternal(event.currentTarget.checked ? "true" : "")}
+      />
+      Show internal{hidden > 0 && ` (${count(hidden)})`}
+    </label>
   );
 }

@@ -22,7 +22,9 @@ export function SignIn() {
       <form onSubmit={(event) => void onSubmit(event as SubmitEvent)}>
         <img src="/ui/icon.svg" alt="" width="36" height="36" />
         <h1>Sign in to Conclave</h1>
-        <p class="muted">With a user of this cluster. You see and change what its roles permit.</p>
+        <p class="muted">
+          Use a cluster account. Its roles determine what you can view and change.
+        </p>
         <label>
           User
           <input name="name" autocomplete="username" required autofocus />

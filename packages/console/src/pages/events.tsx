@@ -3,8 +3,9 @@ import { count, exact } from "../format.ts";
 import { connection, latest, useLive } from "../live.ts";
 import { memberNow, useNow } from "../now.ts";
 import { Badge, Empty, Page } from "../parts.tsx";
+import { INTERNAL_PREFIX } from "../protocol.ts";
 import { addressOf, Link, usePlace } from "../route.tsx";
-import { Search } from "../search.tsx";
+import { InternalToggle, Search } from "../search.tsx";
 
 /** The oldest go first. Count. */
 const EVENTS_MAX = 500;
@@ -97,6 +98,7 @@ export function EventsPage() {
   const { query } = usePlace();
   const prefix = query.get("prefix") ?? "";
   const q = (query.get("q") ?? "").toLowerCase();
+  const isInternalShown = query.get("internal") === "true" || INTERNAL_PREFIX.test(prefix);
   const [isPaused, setIsPaused] = useState(false);
   const [events, setEvents] = useState<readonly Change[]>([]);
   const arrived = useRef<Change[]>([]);
@@ -105,11 +107,12 @@ export function EventsPage() {
     arrived.current = [];
     setEvents([]);
     const changes = new Changes(prefix, (change) => {
+      if (!isInternalShown && INTERNAL_PREFIX.test(change.key)) return;
       arrived.current.push(change);
       if (arrived.current.length > EVENTS_MAX) arrived.current.shift();
     });
     return () => changes.close();
-  }, [prefix]);
+  }, [prefix, isInternalShown]);
   useEffect(() => {
     const timer = setInterval(() => {
       setHeld(isPaused ? arrived.current.length : 0);
@@ -126,22 +129,23 @@ export function EventsPage() {
   return (
     <Page
       title="Events"
-      about={prefix === "" ? "changes of all keys" : `changes of keys that begin with ${prefix}`}
+      about={prefix === "" ? "Changes to all keys" : `Changes to keys with the prefix ${prefix}`}
       tools={
         <>
-          <Search name="prefix" label="Beginning of the key" />
+          <Search name="prefix" label="Key prefix" />
           <Search label="Filter" />
+          <InternalToggle />
           <button type="button" aria-pressed={isPaused} onClick={() => setIsPaused(!isPaused)}>
-            {isPaused ? `Go on${held > 0 ? ` (${count(held)})` : ""}` : "Pause"}
+            {isPaused ? `Resume${held > 0 ? ` (${count(held)})` : ""}` : "Pause"}
           </button>
         </>
       }
     >
       {shown.length === 0 ? (
-        <Empty title={events.length === 0 ? "Nothing has changed since you came" : "Nothing found"}>
+        <Empty title={events.length === 0 ? "No changes yet" : "No matches"}>
           {events.length === 0
-            ? "Each change shows up here as it happens."
-            : `None of the last ${count(events.length)} changes has that in its key or value.`}
+            ? "Changes appear here as they happen."
+            : `None of the last ${count(events.length)} changes matches the filter.`}
         </Empty>
       ) : (
         <List events={shown} />
@@ -173,7 +177,7 @@ function List({ events }: { readonly events: readonly Change[] }) {
               </td>
               <td class="name mono">
                 {kind === "gap" ? (
-                  "older changes are compacted"
+                  "Older changes have been compacted"
                 ) : (
                   <Link to={addressOf("keys", { key: base64Of(key) })}>{key}</Link>
                 )}

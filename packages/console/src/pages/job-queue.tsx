@@ -2,7 +2,7 @@ import { count } from "../format.ts";
 import { Pause } from "../job-actions.tsx";
 import { Until, useNamespace } from "../job-parts.tsx";
 import { useLive } from "../live.ts";
-import { Act, Badge, Empty, Page, Section, Since, Waiting, Who } from "../parts.tsx";
+import { Act, Badge, CountTotal, Empty, Page, Section, Since, Waiting, Who } from "../parts.tsx";
 import type { DeadJob, JobQueueDetail, RunningJobRow, WaitingJob } from "../protocol.ts";
 import { addressOf, Link } from "../route.tsx";
 import { useParameter } from "../search.tsx";
@@ -30,23 +30,22 @@ export function JobQueuePage({ name }: { readonly name: string }) {
     >
       {view === undefined && <Waiting />}
       {queue === null && (
-        <Empty title="There is no such queue">
-          Nobody has added a job, or your roles do not permit to read it. This page tells when that
-          changes.
+        <Empty title="Queue not found">
+          The queue does not exist, or you do not have permission to read it.
         </Empty>
       )}
       {view && queue && (
         <>
           <dl class="totals">
-            <Total name="Waiting" value={queue.counts.waiting} />
-            <Total name="Delayed" value={queue.counts.delayed} />
-            <Total name="Running" value={queue.counts.running} />
-            <Total name="Dead letters" value={queue.counts.dead} />
-            <Total name="Workers" value={queue.workers} />
+            <CountTotal name="Waiting" value={queue.counts.waiting} />
+            <CountTotal name="Delayed" value={queue.counts.delayed} />
+            <CountTotal name="Running" value={queue.counts.running} />
+            <CountTotal name="Dead letters" value={queue.counts.dead} tone="bad" />
+            <CountTotal name="Workers" value={queue.workers} />
           </dl>
           <DeadLetters view={view} name={name} />
           <Running jobs={view.running} total={queue.counts.running} />
-          <Line title="Next in line" jobs={view.waiting} total={queue.counts.waiting} />
+          <Line title="Waiting" jobs={view.waiting} total={queue.counts.waiting} />
           {view.delayed.length > 0 && (
             <Line title="Delayed" jobs={view.delayed} total={queue.counts.delayed} />
           )}
@@ -56,24 +55,15 @@ export function JobQueuePage({ name }: { readonly name: string }) {
   );
 }
 
-function Total({ name, value }: { readonly name: string; readonly value: number }) {
-  return (
-    <div class="total">
-      <dt>{name}</dt>
-      <dd>{count(value)}</dd>
-    </div>
-  );
-}
-
 function DeadLetters({ view, name }: { readonly view: JobQueueDetail; readonly name: string }) {
   const { dead, isMoreDead } = view;
   const [after, setAfter] = useParameter("after");
   if (dead.length === 0 && after === "") return null;
   const last = dead.at(-1);
   return (
-    <Section title="Dead letters" about="failed for good, the oldest first">
+    <Section title="Dead letters" about="jobs that failed permanently, oldest first">
       {dead.length === 0 ? (
-        <Empty title="There are no more">Those before them may still be there.</Empty>
+        <Empty title="No more dead letters">Go to the first page to see earlier ones.</Empty>
       ) : (
         <ol class="history">
           {dead.map((job) => (
@@ -132,7 +122,7 @@ function Letter({ job, name }: { readonly job: DeadJob; readonly name: string })
       <div class="history-foot tools">
         <Both name={name} jobs={[job]} what={id} />
         <Link to={addressOf("keys", { key: key.base64 })}>
-          {value.isCut ? "The whole value" : "Its key"}
+          {value.isCut ? "View the full value" : "View the key"}
         </Link>
       </div>
     </details>
@@ -154,19 +144,19 @@ function Both({ name, jobs, what, isAll = false }: BothProps) {
     <>
       <Act
         label={isAll ? "Retry all" : "Retry"}
-        title={`Retry ${what} of ${name}?`}
+        title={`Retry ${what} in ${name}?`}
         action={{ kind: "retry-dead", ...about }}
       >
-        All attempts begin anew, behind the jobs that wait.
+        The attempt count is reset, and {jobs.length === 1 ? "the job goes" : "the jobs go"} to the
+        back of the queue.
       </Act>
       <Act
         label={isAll ? "Delete all" : "Delete"}
-        title={`Delete ${what} of ${name}?`}
+        title={`Delete ${what} from ${name}?`}
         action={{ kind: "delete-dead", ...about }}
         isDangerous
       >
-        Nobody runs {jobs.length === 1 ? "it" : "them"} any more. Jobs with the same id can be added
-        again.
+        This cannot be undone. A job with the same ID can be added again afterwards.
       </Act>
     </>
   );
@@ -181,7 +171,7 @@ function Running({ jobs, total }: RunningProps) {
   return (
     <Section title="Running">
       {jobs.length === 0 ? (
-        <Empty title="No job is running">Workers and what they have show up here.</Empty>
+        <Empty title="No running jobs">Running jobs appear here with their workers.</Empty>
       ) : (
         <div class="table">
           <table>
@@ -198,9 +188,15 @@ function Running({ jobs, total }: RunningProps) {
                 <tr key={id}>
                   <td class="name">{id}</td>
                   <td>
-                    {worker === null ? <Badge tone="bad">gone</Badge> : <Who owner={worker} />}
+                    {worker === null ? (
+                      <Badge tone="bad">worker lost</Badge>
+                    ) : (
+                      <Who owner={worker} />
+                    )}
                   </td>
-                  <td class="number">{attempt}</td>
+                  <td class="number" data-name="attempt">
+                    {attempt}
+                  </td>
                   <td class="value mono">{progress}</td>
                 </tr>
               ))}
@@ -223,7 +219,7 @@ function Line({ title, jobs, total }: LineProps) {
   return (
     <Section title={title}>
       {jobs.length === 0 ? (
-        <Empty title="No job waits">What is added shows up here until a worker takes it.</Empty>
+        <Empty title="No waiting jobs">Jobs appear here until a worker takes them.</Empty>
       ) : (
         <div class="table">
           <table>
@@ -242,8 +238,12 @@ function Line({ title, jobs, total }: LineProps) {
                     <Link to={addressOf("keys", { key: key.base64 })}>{id}</Link>
                   </td>
                   <td class="value mono">{preview}</td>
-                  <td class="number">{priority}</td>
-                  <td>{dueMs === null ? <Since ms={addedMs} /> : <Until ms={dueMs} />}</td>
+                  <td class="number" data-name="priority">
+                    {priority}
+                  </td>
+                  <td data-name={dueMs === null ? "added" : "due"}>
+                    {dueMs === null ? <Since ms={addedMs} isPast /> : <Until ms={dueMs} />}
+                  </td>
                 </tr>
               ))}
             </tbody>
@@ -256,7 +256,5 @@ function Line({ title, jobs, total }: LineProps) {
 }
 
 function More({ total, shown }: { readonly total: number; readonly shown: number }) {
-  return total > shown ? (
-    <p class="table-foot muted">and {count(total - shown)} more behind them</p>
-  ) : null;
+  return total > shown ? <p class="table-foot muted">and {count(total - shown)} more</p> : null;
 }

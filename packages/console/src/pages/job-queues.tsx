@@ -1,10 +1,10 @@
 import { useState } from "preact/hooks";
-import { count } from "../format.ts";
+import { plural } from "../format.ts";
 import { Pause } from "../job-actions.tsx";
 import { ListNotes, NamespaceField, useNamespace } from "../job-parts.tsx";
 import { useLive } from "../live.ts";
 import { LongTable } from "../long-table.tsx";
-import { Badge, Page } from "../parts.tsx";
+import { ActionsHead, Badge, CountCell, Page } from "../parts.tsx";
 import type { JobQueueRow } from "../protocol.ts";
 import { Link, usePlace } from "../route.tsx";
 import { Search } from "../search.tsx";
@@ -23,7 +23,7 @@ function List() {
   return (
     <Page
       title="Queues"
-      about={list && count(list.total)}
+      about={list && plural(list.total, "queue")}
       tools={
         <>
           <NamespaceField />
@@ -31,7 +31,7 @@ function List() {
         </>
       }
     >
-      <ListNotes list={list} title="There is no queue">
+      <ListNotes list={list} title="No queues">
         Try <code>client.queue("mails").add(&#123; to: "ada@example.org" &#125;)</code>.
       </ListNotes>
       {list !== undefined && list.total > 0 && (
@@ -39,18 +39,17 @@ function List() {
           list={list}
           onFrom={setFrom}
           columns={7}
+          isTall
           keyOf={({ name }) => name}
           head={
             <tr>
               <th class="wide">Name</th>
-              <th class="number">Dead</th>
+              <th class="number">Dead letters</th>
               <th class="number">Waiting</th>
               <th class="number">Delayed</th>
               <th class="number">Running</th>
               <th class="number">Workers</th>
-              <th>
-                <span class="hidden">Actions</span>
-              </th>
+              <ActionsHead />
             </tr>
           }
         >
@@ -70,28 +69,14 @@ function Row({ row }: { readonly row: JobQueueRow }) {
         <Link to={addressWith({ name })}>{name}</Link>{" "}
         {pausedAt > 0 && <Badge tone="warning">paused</Badge>}
       </td>
-      <td class="number">
-        {counts.dead > 0 ? <Badge tone="bad">{count(counts.dead)}</Badge> : <Few of={0} />}
-      </td>
-      <td class="number">
-        <Few of={counts.waiting} />
-      </td>
-      <td class="number">
-        <Few of={counts.delayed} />
-      </td>
-      <td class="number">
-        <Few of={counts.running} />
-      </td>
-      <td class="number">
-        <Few of={workers} />
-      </td>
+      <CountCell name="dead" value={counts.dead} tone="bad" />
+      <CountCell name="waiting" value={counts.waiting} />
+      <CountCell name="delayed" value={counts.delayed} />
+      <CountCell name="running" value={counts.running} />
+      <CountCell name="workers" value={workers} />
       <td class="actions">
         <Pause row={row} />
       </td>
     </>
   );
-}
-
-function Few({ of }: { readonly of: number }) {
-  return <span class={of === 0 ? "muted" : ""}>{count(of)}</span>;
 }

@@ -10,9 +10,8 @@ import { addressOf, Link } from "../route.tsx";
 import { formsOf, shownAs } from "../value.ts";
 
 const GONE = (
-  <Empty title="There is no such job">
-    No program has begun it, or it was forgotten, or your roles do not permit to read it. This page
-    tells when that changes.
+  <Empty title="Job not found">
+    The job does not exist, or you do not have permission to read it.
   </Empty>
 );
 
@@ -34,9 +33,9 @@ export function SchedulePage({ name }: Named) {
 }
 
 const MISSED: Readonly<Record<string, string>> = {
-  none: "are left out",
-  latest: "the latest is made up for",
-  all: "are all made up for",
+  none: "skip",
+  latest: "run the latest",
+  all: "run all",
 };
 
 function Schedule({ view }: { readonly view: ScheduleDetail }) {
@@ -48,7 +47,7 @@ function Schedule({ view }: { readonly view: ScheduleDetail }) {
       <section class="card" aria-label="Schedule">
         <div class="card-head">
           <div class="card-title">
-            {shown === null ? <span class="muted">has not run yet</span> : <RunState run={shown} />}
+            {shown === null ? <span class="muted">No runs yet</span> : <RunState run={shown} />}
           </div>
           <RunNow row={schedule} />
         </div>
@@ -56,7 +55,7 @@ function Schedule({ view }: { readonly view: ScheduleDetail }) {
           <Fact name="Next run">
             <NextRun row={schedule} />
           </Fact>
-          <Fact name="Timetable">
+          <Fact name="Schedule">
             <span class="mono">{schedule.cron}</span>
           </Fact>
           <Fact name="Time zone">{schedule.timezone}</Fact>
@@ -69,7 +68,7 @@ function Schedule({ view }: { readonly view: ScheduleDetail }) {
         about={runsTotal > runs.length && `the last ${runs.length} of ${count(runsTotal)}`}
       >
         {runs.length === 0 ? (
-          <Empty title="It has not run yet">Each run shows up here with its result.</Empty>
+          <Empty title="No runs yet">Each run appears here with its result.</Empty>
         ) : (
           <ol class="history">
             {runs.map((run, at) => (
@@ -92,7 +91,7 @@ function Run({ run, isOpen }: { readonly run: JobRun; readonly isOpen: boolean }
       <summary>
         <RunState run={run} />
         <span class="muted fill">
-          {isManual ? "by hand, " : ""}for {exact(momentMs, now)}
+          {isManual ? "requested at" : "scheduled for"} {exact(momentMs, now)}
           {attempt > 1 && `, attempt ${attempt}`}
         </span>
         <span class="muted">{processOf(run)}</span>
@@ -113,15 +112,14 @@ const lasted = (ms: number): string => (ms < 1_000 ? `${Math.max(0, ms)} ms` : s
 /** Why it failed, or what it returned. */
 function Text({ run: { error, result, isCut } }: { readonly run: JobRun }) {
   const value = { encoding: "text", data: result ?? "", isCut } as const;
-  const text =
-    error ?? (result === null ? "It returned nothing." : shownAs(value, formsOf(value)[0]!));
+  const text = error ?? (result === null ? "No result." : shownAs(value, formsOf(value)[0]!));
   return (
     <>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls has to be reached by keyboard */}
       <pre tabIndex={0} class={error === null ? "" : "error"}>
         {text}
       </pre>
-      {isCut && <p class="table-foot muted">Only the beginning is shown.</p>}
+      {isCut && <p class="table-foot muted">The text is truncated.</p>}
     </>
   );
 }
@@ -146,9 +144,9 @@ export function OncePage({ name }: Named) {
           <Text run={run} />
           <dl class="facts">
             <Fact name="Attempts">{count(run.attempt)}</Fact>
-            <Fact name="Run by">{processOf(run) || "nobody yet"}</Fact>
-            <Fact name="Remembered">
-              {view.lease === null ? "until it is forgotten" : <LeaseLeft lease={view.lease} />}
+            <Fact name="Process">{processOf(run) || "not started"}</Fact>
+            <Fact name="Retention">
+              {view.lease === null ? "until forgotten" : <LeaseLeft lease={view.lease} />}
             </Fact>
             <Fact name="Key">
               <Link to={addressOf("keys", { key: view.key.base64 })}>{view.key.text}</Link>

@@ -1,10 +1,10 @@
 import { useState } from "preact/hooks";
-import { count } from "../format.ts";
+import { plural } from "../format.ts";
 import { Forget, NextRun, RunNow } from "../job-actions.tsx";
 import { ListNotes, NamespaceField, Outcome, RunState, useNamespace } from "../job-parts.tsx";
 import { useLive } from "../live.ts";
 import { LongTable } from "../long-table.tsx";
-import { Page } from "../parts.tsx";
+import { ActionsHead, CountCell, Page } from "../parts.tsx";
 import type { OnceRow, ScheduleRow } from "../protocol.ts";
 import { Link, usePlace } from "../route.tsx";
 import { Choice, Search } from "../search.tsx";
@@ -22,7 +22,7 @@ const TOOLS = (
   <>
     <NamespaceField />
     <Search label="Name" />
-    <Choice name="kind" label="Which" options={{ "": "Scheduled", once: "Run once" }} />
+    <Choice name="kind" label="Job type" options={{ "": "Scheduled", once: "Run once" }} />
   </>
 );
 
@@ -32,8 +32,8 @@ function Schedules() {
   const [from, setFrom] = useState(0);
   const list = useLive("schedules", { in: namespace, q, from: String(from) })?.view;
   return (
-    <Page title="Jobs" about={list && `${count(list.total)} scheduled`} tools={TOOLS}>
-      <ListNotes list={list} title="Nothing is scheduled">
+    <Page title="Jobs" about={list && plural(list.total, "scheduled job")} tools={TOOLS}>
+      <ListNotes list={list} title="No scheduled jobs">
         Try <code>client.schedule("report", "0 3 * * *", sendReport)</code>.
       </ListNotes>
       {list !== undefined && list.total > 0 && (
@@ -41,6 +41,7 @@ function Schedules() {
           list={list}
           onFrom={setFrom}
           columns={6}
+          isTall
           keyOf={({ name }) => name}
           head={
             <tr>
@@ -48,10 +49,8 @@ function Schedules() {
               <th>Last run</th>
               <th>Result</th>
               <th>Next run</th>
-              <th>Timetable</th>
-              <th>
-                <span class="hidden">Actions</span>
-              </th>
+              <th>Schedule</th>
+              <ActionsHead />
             </tr>
           }
         >
@@ -73,10 +72,10 @@ function Schedule({ row }: { readonly row: ScheduleRow }) {
       </td>
       <td>{shown === null ? <span class="muted">never</span> : <RunState run={shown} />}</td>
       <Outcome run={current?.error == null ? last : current} />
-      <td>
+      <td class="break" data-name="next run">
         <NextRun row={row} isShort />
       </td>
-      <td>
+      <td class="fit">
         <span class="mono">{cron}</span> <span class="muted">{timezone}</span>
       </td>
       <td class="actions">
@@ -92,8 +91,8 @@ function Onces() {
   const [from, setFrom] = useState(0);
   const list = useLive("onces", { in: namespace, q, from: String(from) })?.view;
   return (
-    <Page title="Jobs" about={list && `${count(list.total)} run once`} tools={TOOLS}>
-      <ListNotes list={list} title="Nothing was run once">
+    <Page title="Jobs" about={list && plural(list.total, "run-once job")} tools={TOOLS}>
+      <ListNotes list={list} title="No run-once jobs">
         Try <code>client.once("import/2026-12", importOrders)</code>.
       </ListNotes>
       {list !== undefined && list.total > 0 && (
@@ -108,9 +107,7 @@ function Onces() {
               <th>State</th>
               <th>Result</th>
               <th class="number">Attempts</th>
-              <th>
-                <span class="hidden">Actions</span>
-              </th>
+              <ActionsHead />
             </tr>
           }
         >
@@ -133,7 +130,7 @@ function Once({ row }: { readonly row: OnceRow }) {
         <RunState run={run} />
       </td>
       <Outcome run={run} />
-      <td class="number">{count(run.attempt)}</td>
+      <CountCell name="attempts" value={run.attempt} />
       <td class="actions">
         <Forget row={row} />
       </td>

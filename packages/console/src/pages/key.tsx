@@ -22,9 +22,8 @@ export function KeyPage({ base64 }: { readonly base64: string }) {
     >
       {view === undefined && <Waiting />}
       {view?.exists === false && (
-        <Empty title="There is no such key">
-          It was deleted, or its lease ended, or your roles do not permit to read it. This page
-          tells when that changes.
+        <Empty title="Key not found">
+          The key does not exist, or you do not have permission to read it.
         </Empty>
       )}
       {view?.exists === true && <Detail view={view} base64={base64} text={text} />}
@@ -37,7 +36,7 @@ function textOfKey(base64: string): string {
     const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
     return new TextDecoder().decode(bytes);
   } catch {
-    return "No key";
+    return "Invalid key";
   }
 }
 
@@ -62,7 +61,7 @@ function Detail({ view, base64, text }: DetailProps) {
       <section class="card" aria-label="Value">
         <div class="card-head">
           <fieldset class="choice">
-            <legend class="hidden">Shown as</legend>
+            <legend class="hidden">Format</legend>
             {forms.map((each) => (
               <button
                 key={each}
@@ -92,22 +91,19 @@ function Detail({ view, base64, text }: DetailProps) {
               action={{ kind: "delete-key", key: base64, createRevision }}
               isDangerous
             >
-              Programs that watch it are told. Its earlier values stay in the store's history until
-              that is compacted.
+              Watchers are notified. Earlier values remain in the history until it is compacted.
             </Act>
           </div>
         </div>
         {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls has to be reached by keyboard */}
         <pre tabIndex={0}>{shownAs(newest.value, shown)}</pre>
-        {newest.value.isCut && <p class="table-foot muted">Only the beginning is shown.</p>}
+        {newest.value.isCut && <p class="table-foot muted">The value is truncated.</p>}
         <dl class="facts">
           <Fact name="Size">{bytes(newest.sizeBytes)}</Fact>
           <Fact name="Version">{count(newest.version)}</Fact>
-          <Fact name="Changed at revision">{newest.modRevision}</Fact>
+          <Fact name="Modified at revision">{newest.modRevision}</Fact>
           <Fact name="Created at revision">{createRevision}</Fact>
-          <Fact name="Lease">
-            {lease === null ? "none: it stays" : <LeaseLeft lease={lease} />}
-          </Fact>
+          <Fact name="Lease">{lease === null ? "none" : <LeaseLeft lease={lease} />}</Fact>
         </dl>
       </section>
       <History versions={versions} base64={base64} text={text} />
@@ -161,7 +157,7 @@ interface HistoryProps {
 function History({ versions, base64, text }: HistoryProps) {
   const [newest] = versions;
   const isWhole = versions.at(-1)?.version === 1;
-  const about = isWhole ? "since it was created" : "as far as the store's history goes";
+  const about = isWhole ? "all versions" : "most recent versions";
   return (
     <Section title="History" about={about}>
       <ol class="history">
@@ -187,7 +183,7 @@ function History({ versions, base64, text }: HistoryProps) {
                       value: version.value,
                     }}
                   >
-                    Its value becomes the newest one. No version is lost.
+                    This value is written as a new version. Existing versions are kept.
                   </Act>
                 </p>
               )}

@@ -1,9 +1,9 @@
-import { bytes, count } from "../format.ts";
+import { bytes, count, plural } from "../format.ts";
 import { useLive } from "../live.ts";
 import { Empty, Page, Waiting } from "../parts.tsx";
 import type { KeyList } from "../protocol.ts";
 import { addressOf, Link, usePlace } from "../route.tsx";
-import { Search, useParameter } from "../search.tsx";
+import { Choice, InternalToggle, Search, useParameter } from "../search.tsx";
 import { KeyPage } from "./key.tsx";
 
 export function KeysPage() {
@@ -16,23 +16,36 @@ function List() {
   const { query } = usePlace();
   const prefix = query.get("prefix") ?? "";
   const [from, setFrom] = useParameter("from");
-  const list = useLive("keys", { prefix, from })?.view;
+  const options = { flat: query.get("flat") ?? "", internal: query.get("internal") ?? "" };
+  const list = useLive("keys", { prefix, from, ...options })?.view;
+  const addressOfFolder = (folder: string) => addressOf("keys", { prefix: folder, ...options });
   return (
     <Page
       title="Keys"
-      about={
-        list && (prefix === "" ? count(list.total) : `${count(list.total)} with this beginning`)
+      about={list && `${plural(list.total, "key")}${prefix === "" ? "" : " with this prefix"}`}
+      tools={
+        <>
+          <Search name="prefix" label="Key prefix" resets="from" />
+          <Choice name="flat" label="Layout" options={{ "": "Tree", true: "List" }} />
+          <InternalToggle hidden={list?.hidden} />
+        </>
       }
-      tools={<Search name="prefix" label="Beginning of the key" resets="from" />}
     >
-      {list === undefined ? <Waiting /> : <Rows list={list} prefix={prefix} />}
+      {list !== undefined && list.parent !== "" && (
+        <Path parent={list.parent} addressOfFolder={addressOfFolder} />
+      )}
+      {list === undefined ? (
+        <Waiting />
+      ) : (
+        <Rows list={list} prefix={prefix} addressOfFolder={addressOfFolder} />
+      )}
       {list !== undefined && (from !== "" || list.next !== null) && (
         <div class="paging">
           <button type="button" disabled={from === ""} onClick={() => setFrom("")}>
             First
           </button>
           <button type="button" disabled={from === ""} onClick={() => history.back()}>
-            Back
+            Previous
           </button>
           <button
             type="button"
@@ -47,25 +60,52 @@ function List() {
   );
 }
 
-function Rows({ list, prefix }: { readonly list: KeyList; readonly prefix: string }) {
-  const { readable, rows } = list;
+interface FolderLinks {
+  readonly addressOfFolder: (prefix: string) => string;
+}
+
+/** Links to the folders above the listed keys. */
+function Path({ parent, addressOfFolder }: FolderLinks & { readonly parent: string }) {
+  const parts = parent.split(/(?<=\/)/);
+  return (
+    <nav class="path" aria-label="Key path">
+      <Link to={addressOfFolder("")}>All keys</Link>
+      {parts.map((part, at) => (
+        <Link key={at} class="mono" to={addressOfFolder(parts.slice(0, at + 1).join(""))}>
+          {part}
+        </Link>
+      ))}
+    </nav>
+  );
+}
+
+interface RowsProps extends FolderLinks {
+  readonly list: KeyList;
+  readonly prefix: string;
+}
+
+function Rows({ list, prefix, addressOfFolder }: RowsProps) {
+  const { readable, parent, folders, rows, hidden } = list;
   if (readable !== null) {
     return (
-      <Empty title="Your roles do not permit to read all of that">
+      <Empty title="You do not have permission to read all of these keys">
         {readable.length === 0
-          ? "They permit to read no key."
-          : `You may read: ${readable.join(", ")}`}
+          ? "Your roles grant no read access."
+          : `You can read: ${readable.join(", ")}. Enter one of these prefixes above.`}
       </Empty>
     );
   }
-  if (rows.length === 0) {
+  if (folders.length + rows.length === 0) {
+    if (hidden > 0) {
+      return <Empty title="Only internal keys">Select “Show internal” to list them.</Empty>;
+    }
     return prefix === "" ? (
       <Empty title="The store is empty">
         Write the first key: <code>conclave put greeting hello</code>
       </Empty>
     ) : (
-      <Empty title="No key begins so">
-        Keys are found by how they begin. <Link to={addressOf("keys")}>Show all</Link>
+      <Empty title="No keys have this prefix">
+        <Link to={addressOfFolder("")}>Show all</Link>
       </Empty>
     );
   }
@@ -82,16 +122,30 @@ function Rows({ list, prefix }: { readonly list: KeyList; readonly prefix: strin
           </tr>
         </thead>
         <tbody>
+          {folders.map(({ prefix: folder, keys }) => (
+            <tr key={folder}>
+              <td class="name mono folder">
+                <Link to={addressOfFolder(folder)}>{folder.slice(parent.length)}</Link>
+              </td>
+              <td class="muted corner" colSpan={4}>
+                {plural(keys, "key")}
+              </td>
+            </tr>
+          ))}
           {rows.map(({ key, preview, sizeBytes, version, modRevision, lease }) => (
             <tr key={key.base64}>
               <td class="name mono">
-                <Link to={addressOf("keys", { key: key.base64 })}>{key.text}</Link>
+                <Link to={addressOf("keys", { key: key.base64 })}>
+                  {key.text.slice(parent.length) || key.text}
+                </Link>
               </td>
               <td class="value mono">
                 {preview}
                 {lease !== null && preview === "" && <span class="muted">on lease {lease}</span>}
               </td>
-              <td class="number">{bytes(sizeBytes)}</td>
+              <td class="number" data-name="size">
+                {bytes(sizeBytes)}
+              </td>
               <td class="number extra">{count(version)}</td>
               <td class="number muted extra">{modRevision}</td>
             </tr>

@@ -1,9 +1,9 @@
 import { useState } from "preact/hooks";
-import { count } from "../format.ts";
+import { count, plural } from "../format.ts";
 import { LeaseLeft } from "../lease-left.tsx";
 import { useLive } from "../live.ts";
 import { LongTable } from "../long-table.tsx";
-import { Act, Empty, Page, Section, Since, Waiting, Who } from "../parts.tsx";
+import { Act, ActionsHead, Empty, Page, Section, Since, Waiting, Who } from "../parts.tsx";
 import type { EndedLease, LeaseRow } from "../protocol.ts";
 import { addressOf, Link, usePlace } from "../route.tsx";
 import { Search } from "../search.tsx";
@@ -15,19 +15,23 @@ export function LeasesPage() {
   return (
     <Page
       title="Leases"
-      about={list && (q === "" ? count(list.all) : `${count(list.total)} of ${count(list.all)}`)}
-      tools={<Search label="Id, key, host or label" />}
+      about={
+        list &&
+        (q === "" ? plural(list.all, "lease") : `${count(list.total)} of ${count(list.all)}`)
+      }
+      tools={<Search label="ID, key, host or label" />}
     >
       {list === undefined && <Waiting />}
       {list?.total === 0 &&
         (q === "" ? (
-          <Empty title="There are no leases">
-            A lease ends the keys on it unless a program renews it. Every lock has one. Try:{" "}
+          <Empty title="No leases">
+            Keys on a lease are deleted unless a client keeps renewing it. Try:{" "}
             <code>etcdctl lease grant 60</code>
           </Empty>
         ) : (
-          <Empty title="Nothing found">
-            Ids, keys, hosts and labels are searched. <Link to={addressOf("leases")}>Show all</Link>
+          <Empty title="No matches">
+            The search covers IDs, keys, hosts and labels.{" "}
+            <Link to={addressOf("leases")}>Show all</Link>
           </Empty>
         ))}
       {list !== undefined && list.total > 0 && (
@@ -35,16 +39,15 @@ export function LeasesPage() {
           list={list}
           onFrom={setFrom}
           columns={5}
+          isTall
           keyOf={({ lease }) => lease.id}
           head={
             <tr>
               <th>Lease</th>
-              <th>Time left</th>
               <th>Owner</th>
+              <th>Time left</th>
               <th>Keys</th>
-              <th>
-                <span class="hidden">Actions</span>
-              </th>
+              <ActionsHead />
             </tr>
           }
         >
@@ -97,10 +100,12 @@ function Row({ row: { lease, keys, examples, owner } }: { readonly row: LeaseRow
   return (
     <>
       <td class="name mono">{lease.id}</td>
+      <td class="line" data-name="owner">
+        {owner === null ? <span class="muted">unknown</span> : <Who owner={owner} />}
+      </td>
       <td>
         <LeaseLeft lease={lease} />
       </td>
-      <td>{owner === null ? <span class="muted">not said</span> : <Who owner={owner} />}</td>
       <td class="some mono" title={examples.join("\n")}>
         {keys === 0 ? <span class="muted">none</span> : examples[0]}
         {keys > 1 && <span class="muted"> and {count(keys - 1)} more</span>}
@@ -108,16 +113,16 @@ function Row({ row: { lease, keys, examples, owner } }: { readonly row: LeaseRow
       <td class="actions">
         <Act
           label="Revoke"
-          title={`Revoke the lease ${lease.id}?`}
+          title={`Revoke lease ${lease.id}?`}
           action={{ kind: "revoke-lease", id: lease.id, keys }}
           isDangerous
         >
           {keys === 0 ? (
-            "No key is on it. A program that renews it is told that it is gone."
+            "The lease has no keys. A client that renews it is notified that it has ended."
           ) : (
             <>
-              {keys === 1 ? "This key is deleted" : `These ${count(keys)} keys are deleted`}, and
-              locks among them are free:
+              {keys === 1 ? "This key is deleted" : `These ${count(keys)} keys are deleted`}, which
+              releases any locks among them:
               <ul class="keys">
                 {examples.map((key) => (
                   <li key={key}>{key}</li>

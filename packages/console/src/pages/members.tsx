@@ -36,17 +36,19 @@ function Users({ view: { users, isSignInNeeded } }: { readonly view: MembersView
   return (
     <Section title="Users" about={users !== null && users.length > 0 && count(users.length)}>
       {users === null ? (
-        <Empty title="Only root sees the users">Sign in as a user with the role root.</Empty>
+        <Empty title="Users are visible only to root">Sign in as a user with the root role.</Empty>
       ) : users.length === 0 ? (
-        <Empty title="There are no users">
-          Whoever reaches this port can read and write everything. Give each service its own keys:{" "}
-          <code>conclave user add shop --prefix shop/</code>
+        <Empty title="No users">
+          Any client that can reach this port can read and write all keys. Give each service its own
+          prefix: <code>conclave user add shop --prefix shop/</code>
         </Empty>
       ) : (
         <>
           {!isSignInNeeded && (
             <p class="notice warning">
-              Nobody has to sign in yet. Switch users on with conclave auth enable.
+              <span>
+                Authentication is disabled. Enable it with <code>conclave auth enable</code>.
+              </span>
             </p>
           )}
           <div class="table">
@@ -55,23 +57,23 @@ function Users({ view: { users, isSignInNeeded } }: { readonly view: MembersView
                 <tr>
                   <th>User</th>
                   <th>Roles</th>
-                  <th class="wide">May do</th>
+                  <th class="wide">Permissions</th>
                   <th>Usage and limits</th>
                 </tr>
               </thead>
               <tbody>
                 {users.map(({ name, roles, usage }) => (
                   <tr key={name}>
-                    <td>{name}</td>
-                    <td>
+                    <td class="name">{name}</td>
+                    <td data-name="roles">
                       {roles.map((role) => role.name).join(", ") || <span class="muted">none</span>}
                     </td>
-                    <td>
+                    <td class="wrap" data-name="permissions">
                       {roles.flatMap(({ rights }) => rights).join("; ") || (
-                        <span class="muted">nothing</span>
+                        <span class="muted">none</span>
                       )}
                     </td>
-                    <td>
+                    <td class="line">
                       {usage.length === 0 && <span class="muted">no limits</span>}
                       {usage.map((each) => (
                         <div key={each.resource}>{usageText(each)}</div>

@@ -1,5 +1,5 @@
 import { Chart } from "../chart.tsx";
-import { bytes, count, rate } from "../format.ts";
+import { bytes, count, plural, rate } from "../format.ts";
 import { useLive } from "../live.ts";
 import { MembersTable } from "../members-table.tsx";
 import { Act, Empty, Page, Section, Since, Waiting, Who } from "../parts.tsx";
@@ -31,14 +31,14 @@ export function OverviewPage() {
       {alarms.map((alarm) => (
         <Alarm key={`${alarm.memberId} ${alarm.alarm}`} alarm={alarm} />
       ))}
+      <Failures view={view} />
       <Totals view={view} />
-      <JobTroubles jobs={view.jobs} />
-      <Section title="Requests" about="a second at this member, over the last hour">
+      <Section title="Requests" about="per second on this member, over the last hour">
         {samples.length === 0 ? (
-          <p class="waiting muted">The first point comes ten seconds after the start.</p>
+          <p class="waiting muted">The first sample appears ten seconds after startup.</p>
         ) : (
           <Chart
-            name="Requests a second over the last hour"
+            name="Requests per second over the last hour"
             points={samples.map(({ atMs, requests }) => ({ atMs, value: requests }))}
             shown={rate}
             spanMs={HOUR_MS}
@@ -55,14 +55,14 @@ export function OverviewPage() {
 
 const ALARMS = {
   NOSPACE: {
-    what: "has no space left",
+    what: "is out of space",
     remedy:
-      "The cluster takes no writes until the alarm is disarmed. Make room first: delete keys, compact and defragment, or raise the quota.",
+      "The cluster rejects writes until the alarm is disarmed. First free some space: delete keys, compact and defragment, or raise the quota.",
   },
   CORRUPT: {
-    what: "holds data that differs from the others'",
+    what: "has data that differs from the other members",
     remedy:
-      "The cluster takes no writes until the alarm is disarmed. Replace the member's data first.",
+      "The cluster rejects writes until the alarm is disarmed. First replace the member's data.",
   },
 } as const;
 
@@ -78,10 +78,10 @@ function Alarm({ alarm: { member, memberId, alarm } }: { readonly alarm: AlarmSt
       </div>
       <Act
         label="Disarm"
-        title={`Disarm the ${alarm} alarm of ${member}?`}
+        title={`Disarm the ${alarm} alarm on ${member}?`}
         action={{ kind: "disarm", memberId, alarm }}
       >
-        The cluster takes writes again. If the cause is still there, the alarm comes back.
+        The cluster accepts writes again. If the cause remains, the alarm is raised again.
       </Act>
     </div>
   );
@@ -95,12 +95,12 @@ function Totals({ view }: { readonly view: Overview }) {
       <Total name="Requests" value={rate(newest?.requests ?? 0)} unit="/s" />
       <Total name="Writes" value={rate(newest?.writes ?? 0)} unit="/s" />
       <Total name="Log sync, p99" value={rate(newest?.logWriteMs ?? 0)} unit=" ms" />
-      <Total name="Held" value={locks === null ? "…" : count(locks.held)} />
-      <Total name="Waiting" value={locks === null ? "…" : count(locks.waiting)} />
+      <Total name="Locks held" value={locks === null ? "…" : count(locks.held)} />
+      <Total name="Waiters" value={locks === null ? "…" : count(locks.waiting)} />
       <Total name="Keys" value={count(keys)} />
       <Total name="Leases" value={count(leases)} />
       <Total
-        name="Store"
+        name="Store size"
         value={bytes(storeBytes)}
         unit={part === null || part < 0.01 ? "" : ` ${Math.round(part * 100)} %`}
         tone={part !== null && part > 0.8 ? "warning" : "plain"}
@@ -109,25 +109,31 @@ function Totals({ view }: { readonly view: Overview }) {
   );
 }
 
-/** One quiet line, if there is anything to say. */
-function JobTroubles({ jobs: { schedules, onces, queues } }: Pick<Overview, "jobs">) {
-  const troubles = [
-    { path: "jobs", query: {}, some: schedules, text: "scheduled jobs failed" },
-    { path: "jobs", query: { kind: "once" }, some: onces, text: "jobs run once failed" },
-    { path: "queues", query: {}, some: queues, text: "queues with dead letters" },
-  ].filter(({ some }) => some > 0);
-  if (troubles.length === 0) return null;
+function Failures({ view: { failures, members } }: { readonly view: Overview }) {
+  const disconnected = members.filter(({ isConnected }) => !isConnected).length;
+  const kinds = [
+    [disconnected, "member", "disconnected", addressOf("members")],
+    [failures.schedules, "scheduled job", "failed", addressOf("jobs")],
+    [failures.onces, "run-once job", "failed", addressOf("jobs", { kind: "once" })],
+    [failures.queues, "queue", "with dead letters", addressOf("queues")],
+    [failures.shardGroups, "shard group", "with failing shards", addressOf("shards")],
+    [failures.instances, "service instance", "unhealthy", addressOf("services")],
+  ] as const;
+  const found = kinds.filter(([total]) => total > 0);
+  if (found.length === 0) return null;
   return (
-    <p class="muted">
-      {troubles.map(({ path, query, some, text }, at) => (
-        <span key={text}>
-          {at > 0 && ", "}
-          <Link to={addressOf(path, query)}>
-            {text}: {count(some)}
-          </Link>
-        </span>
-      ))}
-    </p>
+    <section class="notice bad failures" aria-label="Failures">
+      <strong>Failures</strong>
+      <ul>
+        {found.map(([total, noun, problem, address]) => (
+          <li key={noun}>
+            <Link to={address}>
+              {plural(total, noun)} {problem}
+            </Link>
+          </li>
+        ))}
+      </ul>
+    </section>
   );
 }
 
@@ -153,7 +159,7 @@ function Total({ name, value, unit = "", tone = "plain" }: TotalProps) {
 function LongestWaits({ locks }: Pick<Overview, "locks">) {
   if (locks === null) {
     return (
-      <Section title="Waiting longest">
+      <Section title="Longest waits">
         <Waiting />
       </Section>
     );
@@ -161,23 +167,21 @@ function LongestWaits({ locks }: Pick<Overview, "locks">) {
   const { longest, waiting } = locks;
   return (
     <Section
-      title="Waiting longest"
-      about={waiting > 0 && `${count(waiting)} at all locks and elections`}
+      title="Longest waits"
+      about={waiting > 0 && `${plural(waiting, "waiter")} across all locks and elections`}
     >
       {longest.length === 0 ? (
-        <Empty title="Nobody waits">
-          A lock or an election shows up here as soon as somebody stands in line for it.
-        </Empty>
+        <Empty title="No waiters">Contended locks and elections appear here.</Empty>
       ) : (
         <div class="table">
           <table>
             <thead>
               <tr>
                 <th>Name</th>
-                <th>Held by</th>
-                <th>First in line</th>
-                <th>Waits for</th>
-                <th class="number">In line</th>
+                <th>Holder</th>
+                <th>Next waiter</th>
+                <th>Waiting time</th>
+                <th class="number">Waiters</th>
               </tr>
             </thead>
             <tbody>
@@ -186,20 +190,16 @@ function LongestWaits({ locks }: Pick<Overview, "locks">) {
                   <td class="name">
                     <Link to={addressOf(`${kind}s`, { name })}>{name}</Link>
                   </td>
-                  <td data-name="held by">
+                  <td data-name="holder">
                     <Who owner={holder} />
                   </td>
                   <td class="extra">
                     <Who owner={waiter} />
                   </td>
-                  <td data-name="waits for" class={sinceMs === null ? "extra" : ""}>
-                    {sinceMs === null ? (
-                      <span class="muted">not said</span>
-                    ) : (
-                      <Since ms={sinceMs} />
-                    )}
+                  <td data-name="waiting" class={sinceMs === null ? "extra" : ""}>
+                    {sinceMs === null ? <span class="muted">unknown</span> : <Since ms={sinceMs} />}
                   </td>
-                  <td class="number corner" data-name="in line">
+                  <td class="number corner" data-name="waiters">
                     {count(inLine)}
                   </td>
                 </tr>

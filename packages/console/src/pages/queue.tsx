@@ -1,7 +1,18 @@
 import { count, span } from "../format.ts";
-import { isSilent, LeaseLeft } from "../lease-left.tsx";
+import { isSilent, LeaseLeft, LeaseLink } from "../lease-left.tsx";
 import { useLive } from "../live.ts";
-import { Act, Badge, Empty, Fact, Page, Section, Since, Waiting, Who } from "../parts.tsx";
+import {
+  Act,
+  ActionsHead,
+  Badge,
+  Empty,
+  Fact,
+  Page,
+  Section,
+  Since,
+  Waiting,
+  Who,
+} from "../parts.tsx";
 import type { Owner, QueueEntry, QueueKind } from "../protocol.ts";
 import { addressOf, Link } from "../route.tsx";
 
@@ -23,15 +34,15 @@ export function QueuePage({ name, kind: expected }: QueuePageProps) {
       {view === undefined ? (
         <Waiting />
       ) : isFree ? (
-        <Empty title={kind === "lock" ? "Nobody holds it" : "Nobody leads"}>
-          It is free, and nobody waits. This page tells when that changes.
+        <Empty title={kind === "lock" ? "This lock is free" : "This election has no leader"}>
+          This page updates when that changes.
         </Empty>
       ) : (
         <>
           {view.held.map((entry) => (
             <Holder key={entry.key.base64} entry={entry} name={name} kind={kind} />
           ))}
-          <Line entries={view.waiting} total={view.waitingTotal} name={name} />
+          <Line entries={view.waiting} total={view.waitingTotal} name={name} kind={kind} />
         </>
       )}
     </Page>
@@ -52,10 +63,10 @@ function Holder({ entry, name, kind }: HolderProps) {
       <div class="card-head">
         <div class="card-title">
           {mode === "delay" ? (
-            <span>Kept closed by its lock delay: the last holder was lost</span>
+            <span>Blocked by the lock delay after the previous holder was lost</span>
           ) : (
             <>
-              <span class="muted">{isLock ? "Held by" : "Led by"}</span> <Who owner={owner} />
+              <span class="muted">{isLock ? "Held by" : "Leader"}</span> <Who owner={owner} />
             </>
           )}
           {mode === "shared" && <Badge tone="plain">shared</Badge>}
@@ -63,8 +74,10 @@ function Holder({ entry, name, kind }: HolderProps) {
           {isSilent(lease) && mode !== "delay" && <Badge tone="bad">not renewed</Badge>}
         </div>
         <Act
-          label={isLock ? "Free the lock" : "Have it resign"}
-          title={isLock ? `Free ${name}?` : `Have the leader of ${name} resign?`}
+          label={isLock ? "Force release" : "Force resignation"}
+          title={
+            isLock ? `Force the release of ${name}?` : `Force the leader of ${name} to resign?`
+          }
           action={{ kind: "delete-key", key: key.base64, createRevision }}
           isDangerous
         >
@@ -72,18 +85,23 @@ function Holder({ entry, name, kind }: HolderProps) {
         </Act>
       </div>
       <dl class="facts">
-        {owner.host !== null && (
+        <Fact name="Host">{owner.host ?? "unknown"}</Fact>
+        <Fact name="Process ID">{owner.pid ?? "unknown"}</Fact>
+        {isLock ? (
           <>
-            <Fact name="Host">{owner.host}</Fact>
-            <Fact name="Process">{owner.pid ?? "not said"}</Fact>
             <Fact name="Label">{owner.label ?? "none"}</Fact>
+            <Fact name="Requested">
+              {sinceMs === null ? "unknown" : <Since ms={sinceMs} isPast />}
+            </Fact>
           </>
+        ) : (
+          <Fact name="Priority">{entry.priority}</Fact>
         )}
-        <Fact name={isLock ? "Asked for the lock" : "Asked for the lead"}>
-          {sinceMs === null ? "not said" : <Since ms={sinceMs} isPast />}
-        </Fact>
         <Fact name="Lease">
           <LeaseLeft lease={lease} />
+        </Fact>
+        <Fact name="Lease ID">
+          <LeaseLink id={lease.id} />
         </Fact>
         <Fact name="Fence">{createRevision}</Fact>
         <Fact name="Key">
@@ -96,26 +114,28 @@ function Holder({ entry, name, kind }: HolderProps) {
 
 function ConsequenceOf({ entry: { owner, lease, mode }, kind }: Omit<HolderProps, "name">) {
   const next =
-    kind === "lock" ? "The next in line gets it at once." : "The next candidate leads at once.";
+    kind === "lock"
+      ? "The next waiter acquires the lock immediately."
+      : "The next candidate becomes the leader immediately.";
   if (mode === "delay") {
-    return <>{next} What the last holder had sent may still arrive at what the lock protects.</>;
+    return <>{next} Requests from the previous holder may still reach the protected resource.</>;
   }
   const who = processOf(owner);
   return isSilent(lease) ? (
     <>
       {who} has not renewed its lease for {span((lease.granted - (lease.left ?? 0)) * 1_000)}, so it
-      is probably gone. {next}
+      has probably stopped. {next}
     </>
   ) : (
     <>
-      <strong>{who} is alive:</strong> it renews its lease. It is told that it has lost{" "}
-      {kind === "lock" ? "the lock" : "the lead"}, and may still be at work for a moment. {next}
+      <strong>{who} is still renewing its lease.</strong> It is notified that it has lost{" "}
+      {kind === "lock" ? "the lock" : "leadership"}, but may keep working briefly. {next}
     </>
   );
 }
 
 function processOf({ host, pid, label, text }: Owner): string {
-  if (host === null) return text ?? "The holder";
+  if (host === null) return text ?? "The process";
   return `${label ?? "A process"} on ${host}${pid === null ? "" : ` (pid ${pid})`}`;
 }
 
@@ -123,62 +143,75 @@ interface LineProps {
   readonly entries: readonly QueueEntry[];
   readonly total: number;
   readonly name: string;
+  readonly kind: QueueKind;
 }
 
-function Line({ entries, total, name }: LineProps) {
+function Line({ entries, total, name, kind }: LineProps) {
+  const isLock = kind === "lock";
   return (
-    <Section title="Waiting line" about={total > 0 && count(total)}>
+    <Section title={isLock ? "Waiters" : "Other candidates"} about={total > 0 && count(total)}>
       {total === 0 ? (
-        <Empty title="Nobody waits">Whoever asks next stands here.</Empty>
+        <Empty title={isLock ? "No waiters" : "No other candidates"}>
+          New requests appear here in order.
+        </Empty>
       ) : (
         <div class="table">
           <table>
             <thead>
               <tr>
-                <th class="number narrow">Place</th>
-                <th>Who</th>
-                <th>Waits for</th>
+                <th class="number narrow">Position</th>
+                <th>Process</th>
+                <th>{isLock ? "Waiting time" : "Priority"}</th>
                 <th>Lease</th>
-                <th>
-                  <span class="hidden">Actions</span>
-                </th>
+                <th>Lease ID</th>
+                <ActionsHead />
               </tr>
             </thead>
             <tbody>
-              {entries.map(({ key, owner, sinceMs, lease, createRevision, permits, mode }, at) => (
-                <tr key={key.base64}>
-                  <td class="number muted narrow">{at + 1}</td>
-                  <td class="beside">
-                    <Who owner={owner} /> {mode === "shared" && <Badge tone="plain">shared</Badge>}
-                    {permits !== null && <Badge tone="plain">{`${permits} permits`}</Badge>}
-                  </td>
-                  <td data-name="waits for" class={sinceMs === null ? "extra" : ""}>
-                    {sinceMs === null ? (
-                      <span class="muted">not said</span>
+              {entries.map(
+                ({ key, owner, sinceMs, lease, createRevision, permits, mode, priority }, at) => (
+                  <tr key={key.base64}>
+                    <td class="number muted position">{at + 1}</td>
+                    <td class="beside">
+                      <Who owner={owner} />{" "}
+                      {mode === "shared" && <Badge tone="plain">shared</Badge>}
+                      {permits !== null && <Badge tone="plain">{`${permits} permits`}</Badge>}
+                    </td>
+                    {isLock ? (
+                      <td data-name="waiting">
+                        {sinceMs === null ? (
+                          <span class="muted">unknown</span>
+                        ) : (
+                          <Since ms={sinceMs} />
+                        )}
+                      </td>
                     ) : (
-                      <Since ms={sinceMs} />
+                      <td data-name="priority">{priority}</td>
                     )}
-                  </td>
-                  <td>
-                    <LeaseLeft lease={lease} />
-                  </td>
-                  <td class="actions">
-                    <Act
-                      label="Remove"
-                      title={`Remove ${processOf(owner)} from the line of ${name}?`}
-                      action={{ kind: "delete-key", key: key.base64, createRevision }}
-                      isDangerous
-                    >
-                      Those behind it move up. Its program learns of it when its turn would have
-                      come.
-                    </Act>
-                  </td>
-                </tr>
-              ))}
+                    <td data-name="lease">
+                      <LeaseLeft lease={lease} />
+                    </td>
+                    <td class="extra">
+                      <LeaseLink id={lease.id} />
+                    </td>
+                    <td class="actions">
+                      <Act
+                        label="Remove"
+                        title={`Remove position ${at + 1} from the queue of ${name}?`}
+                        action={{ kind: "delete-key", key: key.base64, createRevision }}
+                        isDangerous
+                      >
+                        {processOf(owner)} loses its place, and later requests move up. Its request
+                        fails when its turn would have come.
+                      </Act>
+                    </td>
+                  </tr>
+                ),
+              )}
             </tbody>
           </table>
           {total > entries.length && (
-            <p class="table-foot muted">and {count(total - entries.length)} more behind them</p>
+            <p class="table-foot muted">and {count(total - entries.length)} more</p>
           )}
         </div>
       )}

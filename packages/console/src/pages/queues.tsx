@@ -1,11 +1,11 @@
 import { useState } from "preact/hooks";
-import { count } from "../format.ts";
+import { count, plural } from "../format.ts";
 import { useLive } from "../live.ts";
 import { LongTable } from "../long-table.tsx";
 import { Badge, Empty, Page, Since, Waiting, Who } from "../parts.tsx";
 import type { QueueKind, QueueRow } from "../protocol.ts";
 import { addressOf, Link, usePlace } from "../route.tsx";
-import { Choice, Search } from "../search.tsx";
+import { Choice, InternalToggle, Search } from "../search.tsx";
 import { QueuePage } from "./queue.tsx";
 
 interface Words {
@@ -18,15 +18,15 @@ interface Words {
 const WORDS: Readonly<Record<QueueKind, Words>> = {
   lock: {
     title: "Locks",
-    holder: "Held by",
-    empty: "Nobody holds a lock",
-    remedy: "A lock shows up here while a program holds it or waits for it. Try one:",
+    holder: "Holder",
+    empty: "No locks are held",
+    remedy: "A lock appears here while a process holds it or waits for it. Try:",
   },
   election: {
     title: "Elections",
     holder: "Leader",
-    empty: "Nobody stands for an election",
-    remedy: "An election shows up here as soon as it has a candidate. Try one:",
+    empty: "No elections",
+    remedy: "An election appears here while it has a candidate. Try:",
   },
 };
 
@@ -49,33 +49,37 @@ function List({ kind }: { readonly kind: QueueKind }) {
   const [from, setFrom] = useState(0);
   const q = query.get("q") ?? "";
   const waiting = query.get("waiting") ?? "";
-  const update = useLive("queues", { kind, q, waiting, from: String(from) });
+  const internal = query.get("internal") ?? "";
+  const update = useLive("queues", { kind, q, waiting, internal, from: String(from) });
   const { title, holder, empty, remedy } = WORDS[kind];
   const list = update?.view;
   const isSearched = q !== "" || waiting !== "";
   return (
     <Page
       title={title}
-      about={list && (isSearched ? `${count(list.total)} of ${count(list.all)}` : count(list.all))}
+      about={
+        list && (isSearched ? `${count(list.total)} of ${count(list.all)}` : plural(list.all, kind))
+      }
       tools={
         <>
           <Search label="Name, host or label" />
-          <Choice name="waiting" label="Which" options={{ "": "All", true: "With a line" }} />
+          <Choice name="waiting" label="Filter" options={{ "": "All", true: "Contended" }} />
+          <InternalToggle hidden={list?.hidden} />
         </>
       }
     >
       {list === undefined && <Waiting />}
       {list?.state === "cut" && (
         <div class="notice warning">
-          The member keeps 200,000 keys on leases in mind. There are more: some are missing here.
+          This list is incomplete: the console tracks at most 200,000 leased keys.
         </div>
       )}
       {list?.total === 0 &&
         (list.state === "reading" ? (
           <Waiting />
         ) : isSearched ? (
-          <Empty title="Nothing found">
-            Names, hosts, process ids and labels are searched.{" "}
+          <Empty title="No matches">
+            The search covers names, hosts, process IDs and labels.{" "}
             <Link to={addressOf(`${kind}s`)}>Show all</Link>
           </Empty>
         ) : (
@@ -87,14 +91,19 @@ function List({ kind }: { readonly kind: QueueKind }) {
         <LongTable
           list={list}
           onFrom={setFrom}
-          columns={5}
+          columns={kind === "lock" ? 5 : 4}
+          isTall={kind === "lock"}
           keyOf={(row) => row.name}
           head={
             <tr>
               <th class="wide">Name</th>
               <th>{holder}</th>
-              <th title="When the holder asked. It got it when those before it had left.">Asked</th>
-              <th class="number">In line</th>
+              {kind === "lock" && (
+                <th title="When the holder requested the lock. It may have acquired it later.">
+                  Requested
+                </th>
+              )}
+              <th class="number">Waiters</th>
               <th class="number">Fence</th>
             </tr>
           }
@@ -117,10 +126,12 @@ function Row({ row, kind }: { readonly row: QueueRow; readonly kind: QueueKind }
         {holder === null ? <Badge tone="warning">lock delay</Badge> : <Who owner={holder} />}
         {holders > 1 && <span class="muted"> and {count(holders - 1)} more</span>}
       </td>
-      <td data-name="asked" class={sinceMs === null ? "extra" : ""}>
-        {sinceMs === null ? <span class="muted">not said</span> : <Since ms={sinceMs} isPast />}
-      </td>
-      <td class="number corner" data-name="in line">
+      {kind === "lock" && (
+        <td data-name="requested" class={sinceMs === null ? "extra" : ""}>
+          {sinceMs === null ? <span class="muted">unknown</span> : <Since ms={sinceMs} isPast />}
+        </td>
+      )}
+      <td class="number corner" data-name="waiters">
         {waiting === 0 ? <span class="muted">0</span> : count(waiting)}
       </td>
       <td class="number muted extra">{fence}</td>

@@ -1,16 +1,23 @@
 import { useState } from "preact/hooks";
-import { count } from "../format.ts";
+import { plural } from "../format.ts";
 import { LeaseLeft } from "../lease-left.tsx";
 import { useLive } from "../live.ts";
 import { LongTable } from "../long-table.tsx";
-import { Act, Badge, Empty, Page, Waiting } from "../parts.tsx";
-import type { Instance } from "../protocol.ts";
+import { ActionsHead, CountCell, Empty, Page, Waiting } from "../parts.tsx";
+import type { Instance, ServiceRow } from "../protocol.ts";
 import { addressOf, Link, usePlace } from "../route.tsx";
 import { Search } from "../search.tsx";
-
-const TONES = { up: "good", draining: "warning", unhealthy: "bad" } as const;
+import { DrainInstance, InstancePage, InstanceState } from "./instance.tsx";
 
 export function ServicesPage() {
+  const { query } = usePlace();
+  const key = query.get("key");
+  const name = query.get("name");
+  if (key !== null) return <InstancePage key={key} base64={key} />;
+  return name === null ? <Services /> : <Instances key={name} name={name} />;
+}
+
+function Services() {
   const q = usePlace().query.get("q") ?? "";
   const [from, setFrom] = useState(0);
   const view = useLive("services", { q, from: String(from) })?.view;
@@ -18,19 +25,19 @@ export function ServicesPage() {
   return (
     <Page
       title="Services"
-      about={list && `${count(list.total)} ${list.total === 1 ? "instance" : "instances"}`}
+      about={list && plural(list.total, "service")}
       tools={<Search label="Service, address or zone" />}
     >
       {list === undefined && <Waiting />}
       {list?.total === 0 &&
         (q === "" ? (
-          <Empty title="No service has registered">
-            Programs register with <code>client.services.register(name, &#123; addr &#125;)</code>,
-            or with Go's <code>naming/endpoints</code>. Each instance shows up here while it runs.
+          <Empty title="No services">
+            Instances appear here while they are registered with{" "}
+            <code>client.services.register()</code> or Go's <code>naming/endpoints</code>.
           </Empty>
         ) : (
-          <Empty title="Nothing found">
-            Services, addresses, zones and metadata are searched.{" "}
+          <Empty title="No matches">
+            The search covers service names, addresses, zones and metadata.{" "}
             <Link to={addressOf("services")}>Show all</Link>
           </Empty>
         ))}
@@ -38,19 +45,71 @@ export function ServicesPage() {
         <LongTable
           list={list}
           onFrom={setFrom}
-          columns={7}
+          columns={5}
+          keyOf={({ name }) => name}
+          head={
+            <tr>
+              <th class="wide">Service</th>
+              <th>Zones</th>
+              <th class="number">Up</th>
+              <th class="number">Draining</th>
+              <th class="number">Unhealthy</th>
+            </tr>
+          }
+        >
+          {(row) => <Service row={row} />}
+        </LongTable>
+      )}
+    </Page>
+  );
+}
+
+function Service({ row: { name, up, draining, unhealthy, zones } }: { readonly row: ServiceRow }) {
+  return (
+    <>
+      <td class="name">
+        <Link to={addressOf("services", { name })}>{name}</Link>
+      </td>
+      <td class="some extra">{zones.join(", ")}</td>
+      <CountCell name="up" value={up} tone="good" />
+      <CountCell name="draining" value={draining} tone="warning" />
+      <CountCell name="unhealthy" value={unhealthy} tone="bad" />
+    </>
+  );
+}
+
+function Instances({ name }: { readonly name: string }) {
+  const q = usePlace().query.get("q") ?? "";
+  const [from, setFrom] = useState(0);
+  const view = useLive("instances", { name, q, from: String(from) })?.view;
+  const list = view?.state === "reading" ? undefined : view;
+  return (
+    <Page
+      title={name}
+      above={<Link to={addressOf("services")}>Services</Link>}
+      about={list && plural(list.total, "instance")}
+      tools={<Search label="Address, zone or metadata" />}
+    >
+      {list === undefined && <Waiting />}
+      {list?.total === 0 && (
+        <Empty title={q === "" ? "No instances" : "No matches"}>
+          Instances appear here while they are registered.
+        </Empty>
+      )}
+      {list !== undefined && list.total > 0 && (
+        <LongTable
+          list={list}
+          onFrom={setFrom}
+          columns={6}
           keyOf={({ key }) => key.base64}
           head={
             <tr>
-              <th>Service</th>
-              <th>Address</th>
+              <th class="wide">Address</th>
               <th>State</th>
               <th>Zone</th>
               <th class="number">Weight</th>
               <th>Lease</th>
-              <th>
-                <span class="hidden">Actions</span>
-              </th>
+              <ActionsHead />
             </tr>
           }
         >
@@ -62,37 +121,24 @@ export function ServicesPage() {
 }
 
 function Row({ instance }: { readonly instance: Instance }) {
-  const { service, address, status, zone, weight, lease, key, createRevision } = instance;
-  const isDraining = status === "draining";
+  const { address, zone, weight, lease, key } = instance;
   return (
     <>
-      <td class="name">{service}</td>
-      <td class="mono">{address}</td>
-      <td>
-        <Badge tone={TONES[status]}>{status}</Badge>
+      <td class="name mono">
+        <Link to={addressOf("services", { key: key.base64 })}>{address}</Link>
       </td>
-      <td>{zone ?? <span class="muted">not said</span>}</td>
-      <td class="number extra">{weight}</td>
+      <td>
+        <InstanceState instance={instance} />
+      </td>
+      <td data-name="zone">{zone ?? <span class="muted">none</span>}</td>
+      <td class="number" data-name="weight">
+        {weight}
+      </td>
       <td class="extra">
         <LeaseLeft lease={lease} />
       </td>
       <td class="actions">
-        <Act
-          label={isDraining ? "Put back" : "Drain"}
-          title={
-            isDraining ? `Put ${address} back into ${service}?` : `Drain ${address} of ${service}?`
-          }
-          action={{
-            kind: "set-status",
-            key: key.base64,
-            createRevision,
-            status: isDraining ? "up" : "draining",
-          }}
-        >
-          {isDraining
-            ? "Callers send it requests again."
-            : "Callers that have another instance send it no new requests. It stays registered until its program ends."}
-        </Act>
+        <DrainInstance instance={instance} />
       </td>
     </>
   );

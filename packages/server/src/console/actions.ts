@@ -71,7 +71,7 @@ const ACTIONS: Actions = {
 export async function carryOut(action: Action, ask: Ask): Promise<void> {
   if (isJobAction(action)) await carryOutJob(action, ask);
   else if (Object.hasOwn(ACTIONS, action?.kind)) await ACTIONS[action.kind](action as never, ask);
-  else throw wrong("no such action");
+  else throw wrong("unknown action");
 }
 
 /** That the key is still the one that the person saw. */
@@ -86,7 +86,7 @@ function isAt(
   revision: unknown,
 ): CompareInit {
   if (!Number.isSafeInteger(revision) || Number(revision) < 1) {
-    throw wrong("a revision must be a whole number from 1 up");
+    throw wrong("the revision must be a positive integer");
   }
   return { key, target, result: CompareResult.EQUAL, [field]: Number(revision) };
 }
@@ -101,26 +101,26 @@ function withStatus(value: Uint8Array, status: string): Uint8Array {
     const metadata = { ...update.Metadata, status, drained: status === "draining" || undefined };
     return Buffer.from(JSON.stringify({ ...update, Metadata: metadata }));
   } catch {
-    throw wrong("the key holds no registration");
+    throw wrong("the key is not a service registration");
   }
 }
 
 /** @throws CallFailed */
 function bytesOfValue(value: Partial<Value> | undefined): Uint8Array {
-  if (typeof value?.data !== "string") throw wrong("a value must be text or base64");
+  if (typeof value?.data !== "string") throw wrong("the value must be text or base64");
   return Buffer.from(value.data, value.encoding === "base64" ? "base64" : "utf8");
 }
 
 /** @throws CallFailed */
 function keyOf(base64: unknown): Uint8Array {
-  if (typeof base64 !== "string" || base64 === "") throw wrong("a key must be base64");
+  if (typeof base64 !== "string" || base64 === "") throw wrong("the key must be base64");
   return Buffer.from(base64, "base64");
 }
 
 /** @throws CallFailed */
 function idOf(text: unknown): bigint {
   if (typeof text !== "string" || !/^[0-9a-f]{1,16}$/.test(text)) {
-    throw wrong("an id must be hexadecimal");
+    throw wrong("the ID must be hexadecimal");
   }
   return BigInt(`0x${text}`);
 }

@@ -10,12 +10,12 @@ export type Ask = <Request, Response, RequestInit>(
 
 export const GONE: CallFailed = new CallFailed(
   Status.ABORTED,
-  "nothing was changed: since you looked, it was deleted or made anew",
+  "nothing was changed: the item was deleted or recreated after it was displayed",
 );
 
 export const CHANGED: CallFailed = new CallFailed(
   Status.ABORTED,
-  "nothing was changed: since you looked, somebody else changed it",
+  "nothing was changed: the item was modified after it was displayed",
 );
 
 export function wrong(problem: string): CallFailed {

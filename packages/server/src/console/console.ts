@@ -54,7 +54,7 @@ const JSON_HEADERS: Headers = [
 ];
 
 const READ_ONLY =
-  "This cluster has no users, so anyone who reaches this address could act. Add users to act from here, or open the console on the member's own machine.";
+  "This cluster has no users and listens on a network address, so the console is read-only. Add users and enable authentication to make changes here.";
 
 /** Who looks at a page. */
 interface Person extends Viewer {
@@ -101,11 +101,11 @@ export class Console {
   /** A fault of the console's own is told, and costs nobody a member. */
   #answerFailed(request: WebRequest, error: unknown): void {
     this.#logFault(error);
-    answerError(request, 500, "The console has a fault. The member's log says more.");
+    answerError(request, 500, "Internal error. See the member's log for details.");
   }
 
   #logFault(error: unknown): void {
-    this.#o.logger.error("a request of the console failed with an internal error", {
+    this.#o.logger.error("a console request failed with an internal error", {
       error: error as Error,
     });
   }
@@ -129,7 +129,7 @@ export class Console {
       void this.#answerBy(request, () => this.#signIn(request, body));
     else if (route === "DELETE session") this.#signOut(request);
     else if (route === "POST act") void this.#answerBy(request, () => this.#act(request, body));
-    else answerError(request, 404, "The console has no such path.");
+    else answerError(request, 404, "Unknown path.");
   }
 
   /** @throws SignInNeeded */
@@ -158,11 +158,11 @@ export class Console {
   #follow(request: WebRequest, query: URLSearchParams): void {
     const name = query.get("view") ?? "";
     if (!Object.hasOwn(readersOfViews, name)) {
-      answerError(request, 404, `There is no view ${JSON.stringify(name)}.`);
+      answerError(request, 404, `Unknown view ${JSON.stringify(name)}.`);
       return;
     }
     if (this.#streams.size >= STREAMS_MAX) {
-      answerError(request, 503, `${STREAMS_MAX} pages are open already.`);
+      answerError(request, 503, `Too many console pages are open; the limit is ${STREAMS_MAX}.`);
       return;
     }
     let told = "";

@@ -10,8 +10,7 @@ const BODY_BYTES_MAX = 2 * 1024 * 1024;
 const ROOT = "/ui/";
 
 /** An upgrade replaces the files under a member that runs. */
-const NOT_LOADED =
-  "The console's files are not those of the release that runs. Restart this member.\n";
+const NOT_LOADED = "The console's files do not match the running release. Restart this member.\n";
 
 /** What is loaded with the first request. */
 type Load = () => Promise<{ readonly Console: typeof Console }>;

@@ -1,19 +1,21 @@
 import { Status } from "@conclave/base";
-import { compare, op } from "@conclave/client";
+import { ConclaveError, compare, op } from "@conclave/client";
 import {
   type Client,
   onceKeys,
   pausedText,
   QueueKeys,
   requestRun,
+  ShardKeys,
   scheduleKeys,
+  setDrained,
 } from "@conclave/client/internal";
 import type { Action } from "@conclave/console";
 import { CallFailed } from "../gateway/errors.ts";
 import { type Ask, CHANGED, GONE, wrong } from "./asking.ts";
 import { withClient } from "./person-client.ts";
 
-/** Those of jobs and queues. */
+/** The actions on jobs, queues and shards, which the SDK carries out. */
 export type JobAction = Extract<Action, { readonly in: string }>;
 
 /** Dead letters of one action: as many as a page shows. Count. */
@@ -56,6 +58,15 @@ const JOB_ACTIONS: JobActions = {
       .commit();
     if (!succeeded) throw CHANGED;
   },
+  "drain-worker": async ({ name, worker, isDrained }, client) => {
+    if (typeof isDrained !== "boolean") throw wrong("isDrained must be true or false");
+    try {
+      await setDrained(client, new ShardKeys(name), worker, isDrained);
+    } catch (error) {
+      if (error instanceof TypeError || error instanceof RangeError) throw wrong(error.message);
+      throw error instanceof ConclaveError && error.code === "FAILED_PRECONDITION" ? GONE : error;
+    }
+  },
   "retry-dead": async ({ name, letters }, client) => {
     if ((await client.queue(name).dead.retry(lettersOf(letters))) === 0) throw GONE;
   },
@@ -69,7 +80,7 @@ const RECORD_MS = 10_000;
 
 const BUSY = new CallFailed(
   Status.ABORTED,
-  "nothing was changed: it is under way; wait for its end before it is forgotten",
+  "nothing was changed: the job is still running; wait for it to finish",
 );
 
 export function isJobAction(action: Action): action is JobAction {
@@ -80,16 +91,16 @@ export function isJobAction(action: Action): action is JobAction {
 export async function carryOutJob(action: JobAction, ask: Ask): Promise<void> {
   const { kind, name, in: namespace } = action;
   if (typeof name !== "string" || name === "" || /\p{Surrogate}/u.test(name)) {
-    throw wrong("a name must be text");
+    throw wrong("the name must be a non-empty string");
   }
-  if (typeof namespace !== "string") throw wrong("a namespace must be text");
+  if (typeof namespace !== "string") throw wrong("the namespace must be a string");
   await withClient(ask, namespace, (client) => JOB_ACTIONS[kind](action as never, client));
 }
 
 /** @throws CallFailed */
 function revision(value: unknown): number {
   if (Number.isSafeInteger(value) && Number(value) >= 1) return Number(value);
-  throw wrong("a revision must be a whole number from 1 up");
+  throw wrong("the revision must be a positive integer");
 }
 
 /** @throws CallFailed */
@@ -97,6 +108,6 @@ function lettersOf(keys: unknown): readonly { readonly key: string }[] {
   const isList = Array.isArray(keys) && keys.length >= 1 && keys.length <= LETTERS_MAX;
   // Others of the queue's keys are none that an action may move.
   const areLetters = isList && keys.every((key) => /^dead\/\d{15}\/[^/]+$/.test(String(key)));
-  if (!areLetters) throw wrong(`name 1 to ${LETTERS_MAX} dead letters`);
+  if (!areLetters) throw wrong(`expected 1 to ${LETTERS_MAX} dead letters`);
   return keys.map((key) => ({ key: String(key) }));
 }

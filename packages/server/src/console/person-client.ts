@@ -56,7 +56,7 @@ export async function withClient<Result>(
         );
       },
       stream() {
-        throw new Error("an action of the console opens no stream");
+        throw new Error("console actions cannot open streams");
       },
       close() {},
     },

@@ -8,7 +8,8 @@ import { readOnce, readOnces } from "./views/onces.ts";
 import { readOverview } from "./views/overview.ts";
 import { readQueue, readQueues } from "./views/queues.ts";
 import { readSchedule, readSchedules } from "./views/schedules.ts";
-import { readServices } from "./views/services.ts";
+import { readInstance, readInstances, readServices } from "./views/services.ts";
+import { readShardGroups, readShards, readShardWorkers } from "./views/shards.ts";
 
 /** Views that change by their locks alone. All others tell the time of leases, how busy it is, or values: those are read twice a second. */
 export const timelessViews: ReadonlySet<string> = new Set<ViewName>(["frame", "queues"]);
@@ -23,6 +24,11 @@ export const readersOfViews: {
   queue: readQueue,
   leases: readLeases,
   services: readServices,
+  instances: readInstances,
+  instance: readInstance,
+  "shard-groups": readShardGroups,
+  "shard-workers": readShardWorkers,
+  shards: readShards,
   schedules: readSchedules,
   schedule: readSchedule,
   onces: readOnces,

@@ -6,10 +6,10 @@ import { type Keys, StoreReader } from "./store-reader.ts";
 /** Names that are kept in mind. Count. Of more, some are not listed, and the page says so. */
 export const NAMES_MAX = 50_000;
 /** How long reading may keep the event loop at a time, and how long it leaves it alone. Milliseconds. */
-const SLICE_MS = 1;
-const PAUSE_MS = 4;
+export const SLICE_MS = 1;
+export const PAUSE_MS = 4;
 /** Between two versions. Milliseconds. */
-const VERSION_MS = 400;
+export const VERSION_MS = 400;
 
 /** Something that has names, each told by one key or by many. */
 export interface Listing<Row> {
@@ -19,6 +19,8 @@ export interface Listing<Row> {
   readonly keys: Keys;
   /** Which part of such a key is the name, between slashes, from 0. */
   readonly nameAt: number;
+  /** Keys whose changes do not affect a row. */
+  readonly ignored?: RegExp;
   /** Null: it is gone. What is in trouble stands first. It reads a few keys, however many there are. */
   readonly read: (
     store: StoreReader,
@@ -170,8 +172,10 @@ export class NameFeed<Row> {
   }
 
   #onKey(key: ByteString): void {
-    const part = this.store.keyText(key).split("/", this.#listing.nameAt + 1)[this.#listing.nameAt];
-    if (part === undefined) return;
+    const { nameAt, ignored } = this.#listing;
+    const text = this.store.keyText(key);
+    const part = text.split("/", nameAt + 1)[nameAt];
+    if (part === undefined || ignored?.test(text)) return;
     this.#changed.add(part);
     if (this.#changed.size > NAMES_MAX) this.#onOver();
     else if (this.#timer === null) this.#readOn();

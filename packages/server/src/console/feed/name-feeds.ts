@@ -1,21 +1,22 @@
 import type { Timer } from "@conclave/base";
+import type { ShardKeys } from "@conclave/client/internal";
 import type { Member } from "../../member/member.ts";
 import { IDLE_CHECK_MS, IDLE_MS } from "./idle.ts";
 import { type Listing, NameFeed } from "./name-feed.ts";
+import { ShardFeed } from "./shard-feed.ts";
 
-/** Lists that are kept up to date at once: three for each namespace that somebody looks at. Count. */
-const FEEDS_MAX = 12;
+/** Feeds that are open at once: up to four lists for each namespace being viewed, and one for each shard group. Count. */
+const FEEDS_MAX = 32;
 
-interface Used {
-  readonly feed: NameFeed<never>;
-  usedMs: number;
+interface Feed {
+  close(): void;
 }
 
-/** The lists that pages look at, each read once for all of them. */
+/** The feeds that open pages use. Each is shared by all pages, and closed when it is idle. */
 export class NameFeeds {
   readonly #member: Pick<Member, "state" | "clock">;
-  /** The one used last is the last. */
-  readonly #feeds = new Map<string, Used>();
+  /** The least recently used is first. */
+  readonly #feeds = new Map<string, { readonly feed: Feed; readonly usedMs: number }>();
   #idling: Timer | null = null;
 
   constructor(member: Pick<Member, "state" | "clock">) {
@@ -23,20 +24,26 @@ export class NameFeeds {
   }
 
   of<Row>(listing: Listing<Row>, namespace: string): NameFeed<Row> {
-    const key = `${listing.names}\n${namespace}`;
-    const usedMs = this.#member.clock.nowMs();
-    let used = this.#feeds.get(key);
+    const open = (onOver: () => void) => new NameFeed(this.#member, listing, namespace, onOver);
+    return this.#use(`${listing.names}\n${namespace}`, open);
+  }
+
+  shardGroup(keys: ShardKeys, namespace: string): ShardFeed {
+    const open = (onOver: () => void) => new ShardFeed(this.#member, keys, namespace, onOver);
+    return this.#use(`${keys.prefix}\n${namespace}`, open);
+  }
+
+  #use<Kind extends Feed>(key: string, open: (onOver: () => void) => Kind): Kind {
+    let feed = this.#feeds.get(key)?.feed;
     this.#feeds.delete(key);
-    if (used === undefined) {
+    if (feed === undefined) {
       const [eldest] = this.#feeds.keys();
       if (this.#feeds.size >= FEEDS_MAX && eldest !== undefined) this.#close(eldest);
-      const feed = new NameFeed(this.#member, listing, namespace, () => this.#close(key));
-      used = { feed: feed as unknown as NameFeed<never>, usedMs };
+      feed = open(() => this.#close(key));
     }
-    used.usedMs = usedMs;
-    this.#feeds.set(key, used);
+    this.#feeds.set(key, { feed, usedMs: this.#member.clock.nowMs() });
     if (this.#idling === null) this.#idle();
-    return used.feed as unknown as NameFeed<Row>;
+    return feed as Kind;
   }
 
   #close(key: string): void {

@@ -1,5 +1,6 @@
 import { type ByteString, bytesOf, type Timer } from "@conclave/base";
 import { KeyValue, Namespace, type StandingEntry, standingIn } from "@conclave/client/internal";
+import { INTERNAL_PREFIX } from "@conclave/console";
 import { OrderedMap } from "@conclave/state-machine";
 import { queueOf, KeyValue as WireKeyValue } from "@conclave/wire";
 import type { Member } from "../../member/member.ts";
@@ -14,7 +15,7 @@ const SLICE_MS = 1;
 /** Between two versions. Milliseconds. */
 const VERSION_MS = 400;
 
-/** As the SDK ends them: a lease, a nonce, and `c`. */
+/** The last part of an SDK candidate's key: its priority and lease, a nonce, and `c`. */
 const CANDIDATE = /^[0-9a-f]+-[0-9a-f]{16}c$/;
 /** A candidate's priority precedes its lease id and, unlike a lease id, begins with a zero. */
 const PRIORITY_DIGITS = 4;
@@ -26,6 +27,8 @@ export class Queue {
   readonly name: string;
   /** What all keys of the queue begin with. */
   readonly prefix: ByteString;
+  /** Whether the SDK uses it for jobs, queues, shards or transactions. */
+  readonly isInternal: boolean;
   readonly pairs = new Map<ByteString, KeyValue>();
   #standing: readonly StandingEntry[] | null = null;
   #searched: string | null = null;
@@ -34,6 +37,7 @@ export class Queue {
   constructor(name: string, prefix: ByteString) {
     this.name = name;
     this.prefix = prefix;
+    this.isInternal = INTERNAL_PREFIX.test(prefix);
   }
 
   /** Who holds and who waits, in the order of asking. */

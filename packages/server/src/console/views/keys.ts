@@ -1,5 +1,12 @@
+import { isUtf8 } from "node:buffer";
 import { type ByteString, byteStringOf, utf8ByteString } from "@conclave/base";
-import type { KeyDetail, KeyList, KeyRow } from "@conclave/console";
+import {
+  INTERNAL_PREFIX,
+  type KeyDetail,
+  type KeyFolder,
+  type KeyList,
+  type KeyRow,
+} from "@conclave/console";
 import {
   type KeyValue,
   PermissionType,
@@ -14,6 +21,8 @@ import { rangeText } from "./members.ts";
 import { previewOf, shownValue } from "./shown-value.ts";
 
 const ROWS_MAX = 100;
+/** Rows and skipped internal prefixes of one page. Count. */
+const STEPS_MAX = 300;
 const VERSIONS_MAX = 20;
 
 /** From this member's state: what a page shows is told again as soon as that changes. */
@@ -25,26 +34,75 @@ function range({ member }: ViewContext, request: RangeRequestInit) {
 }
 
 export function readKeys(context: ViewContext, query: URLSearchParams): KeyList {
-  const prefix = utf8ByteString(query.get("prefix") ?? "");
+  const text = query.get("prefix") ?? "";
+  const parent = text.slice(0, text.lastIndexOf("/") + 1);
+  const prefix = utf8ByteString(text);
   const first = (prefix === "" ? "\0" : prefix) as ByteString;
   const end = prefixEnd(prefix) as ByteString;
   if (!context.mayRead({ key: first, isSingle: false, end: end === "\0" ? null : end })) {
-    return { readable: readableBy(context), total: 0, rows: [], next: null };
+    const readable = readableBy(context);
+    return { readable, total: 0, parent, hidden: 0, folders: [], rows: [], next: null };
   }
   const asked = byteStringOf(Buffer.from(query.get("from") ?? "", "base64"));
-  const from = asked > first && (end === "\0" || asked < end) ? asked : first;
-  const rangeEnd = toBytes(end);
-  // Counting goes by the index, and visits no key.
-  const total = range(context, { key: toBytes(first), rangeEnd, countOnly: true })?.count ?? 0;
-  const page = range(context, { key: toBytes(from), rangeEnd, limit: ROWS_MAX });
-  const last = page?.kvs.at(-1);
-  const isMore = page?.more === true && last !== undefined;
-  return {
-    readable: null,
-    total,
-    rows: page?.kvs.map(rowOf) ?? [],
-    next: isMore ? Buffer.concat([last.key, Uint8Array.of(0)]).toString("base64") : null,
-  };
+  const page = readPage(context, {
+    prefix,
+    from: asked > first && (end === "\0" || asked < end) ? asked : first,
+    isFlat: query.get("flat") === "true",
+    isInternalShown: query.get("internal") === "true" || INTERNAL_PREFIX.test(prefix),
+  });
+  return { readable: null, total: countOf(context, prefix), parent, ...page };
+}
+
+interface PageRequest {
+  readonly prefix: string;
+  readonly from: string;
+  readonly isFlat: boolean;
+  readonly isInternalShown: boolean;
+}
+
+/** Skips over each folder and each internal prefix in one step, so the cost does not depend on the number of keys below them. */
+function readPage(
+  context: ViewContext,
+  { prefix, from, isFlat, isInternalShown }: PageRequest,
+): Pick<KeyList, "hidden" | "folders" | "rows" | "next"> {
+  const rangeEnd = toBytes(prefixEnd(prefix));
+  const folders: KeyFolder[] = [];
+  const rows: KeyRow[] = [];
+  let hidden = 0;
+  let cursor = from;
+  for (let step = 0; ; step += 1) {
+    const pair = range(context, { key: toBytes(cursor), rangeEnd, limit: 1 })?.kvs[0];
+    if (pair === undefined) return { hidden, folders, rows, next: null };
+    if (step === STEPS_MAX || folders.length + rows.length === ROWS_MAX) {
+      return { hidden, folders, rows, next: Buffer.from(pair.key).toString("base64") };
+    }
+    const key = byteStringOf(pair.key);
+    const folder = isFlat ? null : folderOf(key, prefix.length);
+    const internal = isInternalShown ? null : INTERNAL_PREFIX.exec(folder ?? key);
+    if (internal !== null) {
+      const skipped = key.slice(0, internal.index + internal[0].length);
+      hidden += countOf(context, skipped);
+      cursor = prefixEnd(skipped);
+    } else if (folder !== null) {
+      folders.push({ prefix: nameOfKey(toBytes(folder)).text, keys: countOf(context, folder) });
+      cursor = prefixEnd(folder);
+    } else {
+      rows.push(rowOf(pair));
+      cursor = `${key}\0`;
+    }
+  }
+}
+
+/** The key up to its next slash. Null if there is none, or if that part is not text and so cannot be used as a prefix in a URL. */
+function folderOf(key: string, from: number): string | null {
+  const folder = key.slice(0, key.indexOf("/", from) + 1);
+  return folder !== "" && isUtf8(toBytes(folder)) ? folder : null;
+}
+
+/** Counting uses the index and reads no key. */
+function countOf(context: ViewContext, prefix: string): number {
+  const keys = { key: toBytes(prefix || "\0"), rangeEnd: toBytes(prefixEnd(prefix)) };
+  return range(context, { ...keys, countOnly: true })?.count ?? 0;
 }
 
 function rowOf({ key, value, version, modRevision, lease }: KeyValue): KeyRow {

@@ -3,7 +3,7 @@ import type { EndedLease, LeaseList, LeaseRow } from "@conclave/console";
 import type { ViewContext } from "../feed/view-context.ts";
 import { ownerOfEntry } from "./owner.ts";
 import { EVERYTHING } from "./readable-queues.ts";
-import { rowsOf } from "./rows.ts";
+import { rowsOf, searchedIn } from "./rows.ts";
 
 const EXAMPLES_MAX = 3;
 /** Keys of one lease that are looked at for a search. Count. */
@@ -11,7 +11,7 @@ const SEARCHED_MAX = 50;
 
 export function readLeases(context: ViewContext, query: URLSearchParams): LeaseList {
   const { machine } = context.member.state;
-  const searched = (query.get("q") ?? "").trim().toLowerCase();
+  const searched = searchedIn(query);
   const ids = machine.leaseIds();
   const all = context.mayRead(EVERYTHING)
     ? ids

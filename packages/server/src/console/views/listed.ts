@@ -2,7 +2,7 @@ import type { Rows } from "@conclave/console";
 import { isPart, type Listing } from "../feed/name-feed.ts";
 import type { Keys } from "../feed/store-reader.ts";
 import type { ViewContext } from "../feed/view-context.ts";
-import { rowsOf } from "./rows.ts";
+import { rowsOf, searchedIn } from "./rows.ts";
 
 /** A list that pages look at, and what one has to be allowed to read for a name in it. */
 export interface Shown<Row> extends Listing<Row> {
@@ -16,7 +16,7 @@ export function readListed<Row>(
   shown: Shown<Row>,
 ): Rows<Row> {
   const feed = context.lists.of(shown, query.get("in") ?? "");
-  const searched = (query.get("q") ?? "").trim().toLowerCase();
+  const searched = searchedIn(query);
   const isAll = context.mayRead(feed.store.rangeOf(shown.keys));
   const { all } = feed;
   const found =

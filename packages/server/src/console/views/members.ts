@@ -42,18 +42,18 @@ function usageOf(account: Account | undefined): ResourceUsage[] {
 }
 
 function rightsOfRole(users: UserDirectory, name: string): RoleRights {
-  if (name === "root") return { name, rights: ["everything"] };
+  if (name === "root") return { name, rights: ["full access"] };
   return { name, rights: users.role(utf8ByteString(name))?.keyPermission.map(spoken) ?? [] };
 }
 
 const VERBS = {
-  [PermissionType.READ]: "reads",
-  [PermissionType.WRITE]: "writes",
-  [PermissionType.READWRITE]: "reads and writes",
+  [PermissionType.READ]: "read",
+  [PermissionType.WRITE]: "write",
+  [PermissionType.READWRITE]: "read and write",
 } as const;
 
 function spoken({ permType, key, rangeEnd }: Permission): string {
-  return `${VERBS[permType as keyof typeof VERBS] ?? "uses"} ${rangeText(key, rangeEnd)}`;
+  return `${VERBS[permType as keyof typeof VERBS] ?? "access"} ${rangeText(key, rangeEnd)}`;
 }
 
 /** `shop/…` for a prefix, `a` for one key, `from a to b` for the rest. */
@@ -61,7 +61,7 @@ export function rangeText(key: Uint8Array, rangeEnd: Uint8Array): string {
   const from = textOf(key);
   if (rangeEnd.length === 0) return from;
   if (textOf(rangeEnd) === "\0")
-    return from === "" || from === "\0" ? "all keys" : `from ${from} on`;
+    return from === "" || from === "\0" ? "all keys" : `all keys from ${from}`;
   const prefix = Buffer.from(key).toString("latin1");
   if (prefixEnd(prefix) === Buffer.from(rangeEnd).toString("latin1")) return `${from}…`;
   return `from ${from} to ${textOf(rangeEnd)}`;

@@ -1,3 +1,4 @@
+import type { KeyValue } from "@conclave/client/internal";
 import type { LockTotals, LongWait, MemberStatus, Overview } from "@conclave/console";
 import { AlarmType } from "@conclave/wire";
 import type { Member } from "../../member/member.ts";
@@ -5,9 +6,11 @@ import type { ViewContext } from "../feed/view-context.ts";
 import { JOB_QUEUES } from "./job-queues.ts";
 import { troublesIn } from "./listed.ts";
 import { ONCES } from "./onces.ts";
-import { ownerOfEntry, sinceMsOf } from "./owner.ts";
-import { EVERYTHING, isReadable, readableQueues } from "./readable-queues.ts";
+import { ownerOfCandidate, ownerOfEntry, sinceMsOf } from "./owner.ts";
+import { isReadable, readableQueues } from "./readable-queues.ts";
 import { SCHEDULES } from "./schedules.ts";
+import { unhealthyInstances } from "./services.ts";
+import { SHARD_GROUPS } from "./shards.ts";
 
 /** Of those who wait longest. Count. */
 const LONGEST_MAX = 6;
@@ -32,10 +35,12 @@ export function readOverview(context: ViewContext): Overview {
     storeBytes: machine.sizeBytes,
     quotaBytes: Number.isFinite(quotaBytes) ? quotaBytes : null,
     newest: samples.newest,
-    jobs: {
+    failures: {
       schedules: troublesIn(context, SCHEDULES),
       onces: troublesIn(context, ONCES),
       queues: troublesIn(context, JOB_QUEUES),
+      shardGroups: troublesIn(context, SHARD_GROUPS),
+      instances: unhealthyInstances(context),
     },
     locks: feed.isComplete ? feed.remembered(`totals ${rights}`, () => totalsOf(context)) : null,
   };
@@ -70,11 +75,11 @@ function roleOf(isLeader: boolean, isLearner: boolean): MemberStatus["role"] {
 function totalsOf(context: ViewContext): LockTotals {
   const { feed } = context;
   // Most queues have one entry, which holds the lock.
-  let held = context.mayRead(EVERYTHING) ? feed.queues.size : readableQueues(context).length;
+  let held = readableQueues(context).filter(({ isInternal }) => !isInternal).length;
   let waiting = 0;
   const waits: LongWait[] = [];
   for (const queue of feed.shared) {
-    if (!isReadable(context, queue)) continue;
+    if (queue.isInternal || !isReadable(context, queue)) continue;
     const { name, standing } = queue;
     const waiters = standing.filter(({ isWaiting }) => isWaiting);
     if (waiters.length === standing.length) held -= 1;
@@ -82,16 +87,18 @@ function totalsOf(context: ViewContext): LockTotals {
     if (first === undefined) continue;
     waiting += waiters.length;
     const holder = standing.find(({ isWaiting }) => !isWaiting);
+    const ownerOf = (kv: KeyValue) =>
+      queue.isElection ? ownerOfCandidate(context, kv) : ownerOfEntry(kv);
     waits.push({
       kind: queue.isElection ? "election" : "lock",
       name,
       sinceMs: sinceMsOf(first.kv),
-      waiter: ownerOfEntry(first.kv),
-      holder: holder === undefined ? null : ownerOfEntry(holder.kv),
+      waiter: ownerOf(first.kv),
+      holder: holder === undefined ? null : ownerOf(holder.kv),
       waiting: waiters.length,
     });
   }
-  // Who does not say when it asked comes behind those who do.
+  // Waiters without a request time come last.
   const longest = waits.sort((a, b) => (a.sinceMs ?? Infinity) - (b.sinceMs ?? Infinity));
   return { held, waiting, longest: longest.slice(0, LONGEST_MAX) };
 }

@@ -1,15 +1,39 @@
 import { entryFacts, isDelay, type KeyValue, ownerOf } from "@conclave/client/internal";
 import type { Owner } from "@conclave/console";
+import type { ViewContext } from "../feed/view-context.ts";
 
-/** Of a text that names no process. Characters. */
+/** Characters of an entry's value that are shown. */
 const TEXT_MAX = 200;
+/** Keys of a lease that are searched for its process. Count. */
+const SEARCHED_MAX = 32;
 
-/** Who made an entry: the SDK's locks name their process, candidates say what they like, other clients often nothing. */
+/** The owner as the entry describes it. The SDK's locks name their process, a candidate's value is arbitrary, and other locks are empty. */
 export function ownerOfEntry(kv: KeyValue): Owner {
   const facts = isDelay(kv) ? null : entryFacts(kv);
   const owner = facts === null ? { host: null, pid: null, label: null } : ownerOf(facts);
   const isNamed = owner.host !== null && owner.pid !== null;
   return { ...owner, text: isNamed || kv.text === "" ? null : kv.text.slice(0, TEXT_MAX) };
+}
+
+/** The process that a stored record names, or null. */
+export function processIn(facts: Readonly<Record<string, unknown>> | null): Owner | null {
+  const { host, pid } = ownerOf(facts ?? {});
+  return host === null || pid === null ? null : { host, pid, label: null, text: null };
+}
+
+/** A candidate's key holds only its value, so its process is taken from another entry of the same session that the user may read. */
+export function ownerOfCandidate({ member, feed, mayRead }: ViewContext, kv: KeyValue): Owner {
+  const owner = ownerOfEntry(kv);
+  if (owner.host !== null && owner.pid !== null) return owner;
+  let left = SEARCHED_MAX;
+  for (const key of member.state.machine.keysOnLease(kv.leaseId)) {
+    if (left-- === 0) break;
+    const other = feed.entryOf(key);
+    if (!other?.text.startsWith("{") || !mayRead({ key, isSingle: true, end: null })) continue;
+    const process = processIn(entryFacts(other));
+    if (process !== null) return { ...process, text: owner.text };
+  }
+  return owner;
 }
 
 /** When an entry was made, by the clock of who made it. Milliseconds since 1970; null: it does not say. */

@@ -1,32 +1,44 @@
-import { isDelay, type StandingEntry } from "@conclave/client/internal";
+import { isDelay, priorityOfKey, type StandingEntry } from "@conclave/client/internal";
 import type { QueueDetail, QueueEntry, QueueList, QueueRow } from "@conclave/console";
 import type { Queue } from "../feed/queue-feed.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { nameOfKey } from "./key-name.ts";
-import { ownerOfEntry, sinceMsOf } from "./owner.ts";
+import { ownerOfCandidate, ownerOfEntry, sinceMsOf } from "./owner.ts";
 import { readableQueue, readableQueues } from "./readable-queues.ts";
-import { rowsOf } from "./rows.ts";
+import { rowsOf, searchedIn } from "./rows.ts";
 
 const WAITING_MAX = 100;
 
 export function readQueues(context: ViewContext, query: URLSearchParams): QueueList {
   const { feed, rights } = context;
   const kind = query.get("kind") ?? "lock";
-  const searched = (query.get("q") ?? "").trim().toLowerCase();
+  const searched = searchedIn(query);
   const isContended = query.get("waiting") === "true";
-  const all = feed.remembered(JSON.stringify([rights, kind]), () =>
+  const isInternalShown = query.get("internal") === "true";
+  const ofKind = feed.remembered(JSON.stringify([rights, kind]), () =>
     readableQueues(context).filter(({ isElection }) => isElection === (kind === "election")),
   );
-  if (searched === "" && !isContended)
-    return { all: all.length, ...rowsOf(context, all, query, rowOf) };
-  const found = feed.remembered(JSON.stringify([rights, kind, searched, isContended]), () =>
+  const all = feed.remembered(JSON.stringify([rights, kind, isInternalShown]), () =>
+    ofKind.filter(({ isInternal }) => isInternalShown || !isInternal),
+  );
+  const filters = JSON.stringify([rights, kind, isInternalShown, searched, isContended]);
+  const found = feed.remembered(filters, () =>
     all.filter(
       (queue) =>
         (searched === "" || queue.searched.includes(searched)) &&
         (!isContended || hasWaiters(queue)),
     ),
   );
-  return { all: all.length, ...rowsOf(context, found, query, rowOf) };
+  const rows = rowsOf(context, found, query, (queue) =>
+    queue.isElection ? electionRowOf(context, queue) : rowOf(queue),
+  );
+  return { all: all.length, hidden: ofKind.length - all.length, ...rows };
+}
+
+/** Not cached, because the leader's process depends on the user's rights. */
+function electionRowOf(context: ViewContext, queue: Queue): QueueRow {
+  const [leader] = queue.standing;
+  return { ...rowOf(queue), holder: leader ? ownerOfCandidate(context, leader.kv) : null };
 }
 
 function hasWaiters({ pairs, standing }: Queue): boolean {
@@ -59,7 +71,7 @@ export function readQueue(context: ViewContext, query: URLSearchParams): QueueDe
   const queue = readableQueue(context, name);
   const standing = queue?.standing ?? [];
   const waiting = standing.filter(({ isWaiting }) => isWaiting);
-  const entryOf = (entry: StandingEntry) => describe(context, entry);
+  const entryOf = (entry: StandingEntry) => describe(context, entry, queue?.isElection === true);
   return {
     kind: queue?.isElection ? "election" : "lock",
     held: standing.filter(({ isWaiting }) => !isWaiting).map(entryOf),
@@ -68,14 +80,19 @@ export function readQueue(context: ViewContext, query: URLSearchParams): QueueDe
   };
 }
 
-function describe({ leaseTimes }: ViewContext, { kv, claim }: StandingEntry): QueueEntry {
+function describe(
+  context: ViewContext,
+  { kv, claim }: StandingEntry,
+  isCandidate: boolean,
+): QueueEntry {
   return {
     key: nameOfKey(kv.key),
-    owner: ownerOfEntry(kv),
+    owner: isCandidate ? ownerOfCandidate(context, kv) : ownerOfEntry(kv),
+    priority: priorityOfKey(kv.keyText),
     mode: isDelay(kv) ? "delay" : claim.kind,
     permits: claim.kind === "permits" ? `${claim.permits} of ${claim.of}` : null,
     sinceMs: sinceMsOf(kv),
     createRevision: kv.createRevision,
-    lease: leaseTimes.of(kv.leaseId),
+    lease: context.leaseTimes.of(kv.leaseId),
   };
 }

@@ -17,3 +17,8 @@ export function rowsOf<Item, Row>(
   const state = feed.isTruncated ? "cut" : "complete";
   return { total: items.length, from, rows, state: feed.isComplete ? state : "reading" };
 }
+
+/** The search text of a page, in lower case. */
+export function searchedIn(query: URLSearchParams): string {
+  return (query.get("q") ?? "").trim().toLowerCase();
+}

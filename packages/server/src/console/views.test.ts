@@ -1,0 +1,221 @@
+import { type Client, connect, op } from "@conclave/client";
+import { ShardKeys } from "@conclave/client/internal";
+import type { Action, Update, ViewName, Views } from "@conclave/console";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { startServer } from "../server.ts";
+import { IN_MEMORY } from "../testing/running-member.ts";
+
+const TIMEOUT_MS = 60_000;
+
+async function startConsole() {
+  const server = await startServer({ ...IN_MEMORY, bcryptCost: 4 });
+  onTestFinished(() => server.close());
+  const url = server.clientUrls[0]!;
+  const client = await connect(url);
+  onTestFinished(() => client.close());
+  let cookie = "";
+  const post = (path: string, body: unknown) =>
+    fetch(`${url}/ui/api/${path}`, {
+      method: "POST",
+      body: JSON.stringify(body),
+      headers: { cookie },
+    });
+
+  /** The first update that is loaded and `isReady`. */
+  async function read<Name extends ViewName>(
+    view: Name,
+    parameters: Readonly<Record<string, string>> = {},
+    isReady: (view: NonNullable<Views[Name]>) => boolean = () => true,
+  ): Promise<NonNullable<Views[Name]>> {
+    const query = new URLSearchParams({ view, ...parameters });
+    const response = await fetch(`${url}/ui/api/live?${query}`, { headers: { cookie } });
+    let text = "";
+    for await (const chunk of response.body!.pipeThrough(new TextDecoderStream())) {
+      const events = (text + chunk).split("\n\n");
+      text = events.pop()!;
+      for (const event of events) {
+        const data = /^event: view\ndata: (.*)$/m.exec(event)?.[1];
+        const shown = data ? (JSON.parse(data) as Update<Views[Name]>).view : null;
+        if (shown && Object(shown).state !== "reading" && isReady(shown)) return shown;
+      }
+    }
+    throw new Error("the stream ended");
+  }
+
+  /** Enables authentication, and signs in as a user who can read one prefix. */
+  async function signInToRead(prefix: string): Promise<void> {
+    for (const name of ["root", "viewer"]) {
+      await client.users.addRole(name);
+      await client.users.add(name, "password");
+      await client.users.grantRole(name, name);
+    }
+    await client.users.grantPermission("viewer", "read", { prefix });
+    await client.users.enableAuth();
+    const response = await post("session", { name: "viewer", password: "password" });
+    cookie = response.headers.get("set-cookie")!.split(";")[0]!;
+  }
+
+  return { client, read, signInToRead, act: (action: Action) => post("act", action) };
+}
+
+/** Writes the keys of a group in which each worker owns 100 shards. */
+async function writeGroup(client: Client, name: string, workers: number): Promise<ShardKeys> {
+  const keys = new ShardKeys(name);
+  const count = workers * 100;
+  await client.kv.put(keys.config, JSON.stringify({ count }));
+  const writing = Array.from({ length: workers }, async (_, at) => {
+    const { leaseId } = await client.leases.grant("10m");
+    const worker = `w${at}`;
+    const options = { count, weight: 1, capacity: null, rejoinDelayMs: 0, isNamed: true };
+    const record = JSON.stringify({ ...options, host: `host-${at}`, pid: at, failing: [] });
+    const entry = `${keys.worker(worker)}/${leaseId.toString(16)}-${"0".repeat(16)}c`;
+    const owners = Array.from({ length: 100 }, (_, id) =>
+      op.put(keys.owner(String(at * 100 + id)), worker, { leaseId }),
+    );
+    await client
+      .txn()
+      .then(op.put(entry, record, { leaseId }), ...owners)
+      .commit();
+  });
+  await Promise.all(writing);
+  return keys;
+}
+
+describe("shards", { timeout: TIMEOUT_MS }, () => {
+  test("10,000 shards on 100 workers are sent a screen at a time, with unowned shards first", async () => {
+    const { client, read } = await startConsole();
+    const keys = await writeGroup(client, "feeds", 100);
+    const name = "feeds";
+    const workers = await read("shard-workers", { name });
+    expect(workers.rows.map(({ shards }) => shards)).toEqual(Array(100).fill(100));
+    await client.kv.delete(keys.owner("7777"));
+    const shards = await read("shards", { name }, ({ group }) => group?.owned === 9_999);
+    expect([shards.total, shards.rows.length]).toEqual([10_000, 150]);
+    expect(shards.rows.slice(0, 2)).toMatchObject([
+      { id: "7777", worker: null },
+      { id: "0", worker: "w0", process: { host: "host-0", pid: 0 } },
+    ]);
+    const found = await read("shards", { name, worker: "w42", q: "299" });
+    expect(found.rows.map(({ id }) => id)).toEqual(["4299"]);
+    expect((await read("shard-groups")).rows).toEqual([
+      { name, total: 10_000, owned: 9_999, failing: 0, workers: 100 },
+    ]);
+  });
+
+  test("malformed keys are ignored, and invalid drain requests are refused", async () => {
+    const { client, read, act } = await startConsole();
+    const keys = await writeGroup(client, "feeds", 1);
+    await client.kv.put(`${keys.worker("broken")}/1`, "{");
+    await client.kv.put(new ShardKeys("broken").config, "[]");
+    expect((await read("shard-groups")).rows).toMatchObject([{ name: "feeds", workers: 1 }]);
+    expect((await read("shard-workers", { name: "feeds" })).rows).toMatchObject([{ name: "w0" }]);
+    expect((await read("shards", { name: "broken" })).group).toBeNull();
+    const drain = { kind: "drain-worker", in: "", name: "feeds", isDrained: true } as const;
+    expect((await act({ ...drain, worker: "unknown" })).status).toBe(409);
+    expect((await act({ ...drain, worker: "" })).status).toBe(400);
+  });
+
+  test("a user sees only the groups that it may read, and needs write access to drain", async () => {
+    const { client, read, act, signInToRead } = await startConsole();
+    await writeGroup(client, "secret", 1);
+    await signInToRead((await writeGroup(client, "feeds", 1)).prefix);
+    expect((await read("shard-groups")).rows).toMatchObject([{ name: "feeds" }]);
+    expect((await read("shards", { name: "feeds" })).total).toBe(100);
+    for (const view of ["shards", "shard-workers"] as const) {
+      expect(await read(view, { name: "secret" })).toMatchObject({ group: null, rows: [] });
+    }
+    const drain = { in: "", name: "feeds", worker: "w0", isDrained: true };
+    expect((await act({ kind: "drain-worker", ...drain })).status).toBe(403);
+  });
+});
+
+describe("keys and locks", { timeout: TIMEOUT_MS }, () => {
+  test("internal keys and locks are hidden unless they are requested, in any namespace", async () => {
+    const { client, read } = await startConsole();
+    const { leaseId } = await client.leases.grant("10m");
+    const lease = leaseId.toString(16);
+    for (const name of ["conclave.jobs/lock/once/a", "shop/conclave.queue/q/turn", "shop/till"]) {
+      await client.kv.put(`${name}/${lease}`, "", { leaseId });
+    }
+    expect(await read("queues")).toMatchObject({ hidden: 2, rows: [{ name: "shop/till" }] });
+    expect(await read("queues", { internal: "true" })).toMatchObject({ hidden: 0, total: 3 });
+    expect((await read("overview", {}, ({ locks }) => locks !== null)).locks?.held).toBe(1);
+    expect(await read("keys")).toMatchObject({ hidden: 1, folders: [{ prefix: "shop/" }] });
+    const flat = await read("keys", { flat: "true" });
+    expect(flat).toMatchObject({ hidden: 2, rows: [{ key: { text: `shop/till/${lease}` } }] });
+    expect((await read("keys", { internal: "true" })).folders).toHaveLength(2);
+    expect((await read("keys", { prefix: "conclave.jobs/" })).folders).toHaveLength(1);
+  });
+
+  test("the pages of a tree list every key and folder once", async () => {
+    const { client, read } = await startConsole();
+    const names = Array.from({ length: 60 }, (_, at) => `日本/${at}`);
+    const keys = names.flatMap((name) => [name, `${name}/a`, `${name}/b/c`]);
+    await Promise.all(keys.map((key) => client.kv.put(key, "")));
+    const first = await read("keys", { prefix: "日本/" });
+    const second = await read("keys", { prefix: "日本/", from: first.next! });
+    expect(second.next).toBeNull();
+    expect([...first.rows, ...second.rows].map(({ key }) => key.text)).toEqual(names.toSorted());
+    expect([...first.folders, ...second.folders]).toEqual(
+      names
+        .map((name) => `${name}/`)
+        .sort()
+        .map((prefix) => ({ prefix, keys: 2 })),
+    );
+  });
+
+  test("a candidate's process is not taken from a lock that the user may not read", async () => {
+    const { client, read, signInToRead } = await startConsole();
+    const { leaseId } = await client.leases.grant("10m");
+    const entry = `${leaseId.toString(16)}-${"0".repeat(16)}`;
+    await client.kv.put(`shop/leader/0007${entry}c`, "a", { leaseId });
+    await client.kv.put(`bank/vault/${entry}`, '{"host":"bank-1","pid":7}', { leaseId });
+    const leader = async () => (await read("queue", { name: "shop/leader" })).held;
+    expect(await leader()).toMatchObject([{ priority: 7, owner: { host: "bank-1", text: "a" } }]);
+    await signInToRead("shop/");
+    expect(await leader()).toMatchObject([{ owner: { host: null, text: "a" } }]);
+  });
+});
+
+describe("services", { timeout: TIMEOUT_MS }, () => {
+  test("keys published for Traefik and CoreDNS are neither instances nor locks", async () => {
+    const { client, read } = await startConsole();
+    const publish = { traefik: true, coredns: { zone: "svc.internal" } };
+    await client.services.register("orders", { addr: "10.0.0.5:8080" }, { publish, drain: 0 });
+    expect((await read("keys")).folders.map(({ prefix }) => prefix)).toEqual([
+      "/",
+      "orders/",
+      "traefik/",
+    ]);
+    expect((await read("services")).rows).toMatchObject([{ name: "orders", up: 1 }]);
+    for (const kind of ["lock", "election"]) {
+      expect((await read("queues", { kind, internal: "true" })).total).toBe(0);
+    }
+  });
+
+  test("services with unhealthy instances come first, and a user sees only what it may read", async () => {
+    const { client, read, signInToRead } = await startConsole();
+    const { leaseId } = await client.leases.grant("10m");
+    for (const [service, Addr, status] of [
+      ["catalog", "a:1", "up"],
+      ["search", "b:1", "up"],
+      ["search", "c:1", "unhealthy"],
+    ]) {
+      const value = JSON.stringify({ Op: 0, Addr, Metadata: { status } });
+      await client.kv.put(`${service}/${Addr}`, value, { leaseId });
+    }
+    expect((await read("services")).rows).toMatchObject([
+      { name: "search", up: 1, unhealthy: 1 },
+      { name: "catalog", up: 1, unhealthy: 0 },
+    ]);
+    expect((await read("overview")).failures.instances).toBe(1);
+    await signInToRead("catalog/");
+    expect((await read("services")).rows).toMatchObject([{ name: "catalog" }]);
+    expect((await read("instances", { name: "search" })).total).toBe(0);
+    expect(await read("instance", { key: btoa("search/b:1") })).toEqual({
+      instance: null,
+      meta: null,
+    });
+    expect((await read("overview")).failures.instances).toBe(0);
+  });
+});

@@ -1,0 +1,138 @@
+import { GroupState, SHARDS_PREFIX, ShardKeys, type ShardsStatus } from "@conclave/client/internal";
+import type {
+  Owner,
+  Rows,
+  ShardGroupRow,
+  ShardGroupRows,
+  ShardRow,
+  ShardWorkerRow,
+} from "@conclave/console";
+import { nameOfPart } from "../feed/name-feed.ts";
+import { applyKey } from "../feed/shard-feed.ts";
+import { StoreReader } from "../feed/store-reader.ts";
+import type { ViewContext } from "../feed/view-context.ts";
+import { readListed, type Shown } from "./listed.ts";
+import { processIn } from "./owner.ts";
+import { rowsOf, searchedIn } from "./rows.ts";
+
+/** Characters of an error message in a row. */
+const ERROR_MAX = 500;
+
+/** Owner keys change too often to read the row again each time, so they are counted when it is shown. */
+export const SHARD_GROUPS: Shown<Omit<ShardGroupRow, "owned">> = {
+  names: SHARDS_PREFIX,
+  keys: { prefix: SHARDS_PREFIX },
+  nameAt: 1,
+  ignored: /^[^/]+\/[^/]+\/(owner|planner|group\/assignment)\//,
+  keysOf: (part) => [{ prefix: new ShardKeys(nameOfPart(part)).prefix }],
+  read(store, part) {
+    const keys = new ShardKeys(nameOfPart(part));
+    const group = new GroupState(keys);
+    for (const key of [keys.config, keys.ids]) applyKey(group, key, store.get(key));
+    if (group.count === undefined) return null;
+    for (const pair of store.list({ prefix: keys.worker("") }).items) {
+      applyKey(group, pair.keyText, pair);
+    }
+    const names = [...group.registrations.keys()];
+    const reports = names.flatMap((name) => group.worker(name)?.failing ?? []);
+    const failing = new Set(reports.map(([id]) => id)).size;
+    const total = group.count ?? group.ids().length;
+    const row = { name: keys.name, total, failing, workers: names.length };
+    return { row, isTrouble: failing > 0 };
+  },
+};
+
+export function readShardGroups(context: ViewContext, query: URLSearchParams): Rows<ShardGroupRow> {
+  const list = readListed(context, query, SHARD_GROUPS);
+  const { store } = context.lists.of(SHARD_GROUPS, query.get("in") ?? "");
+  const ownedIn = (name: string): number =>
+    store.list({ prefix: new ShardKeys(name).owners }, { countOnly: true }).count;
+  return { ...list, rows: list.rows.map((row) => ({ ...row, owned: ownedIn(row.name) })) };
+}
+
+export function readShardWorkers(
+  context: ViewContext,
+  query: URLSearchParams,
+): ShardGroupRows<ShardWorkerRow> {
+  const searched = searchedIn(query);
+  return readGroup(context, query, (group, { workers }) => {
+    const rows = workers.map(({ name, state, shards, weight, capacity }) => {
+      const process = processOfWorker(group, name);
+      return { name, state, process, shards: shards.length, weight, capacity };
+    });
+    const found = rows.filter(({ name, process }) =>
+      `${name}\n${process?.host ?? ""}`.toLowerCase().includes(searched),
+    );
+    return rowsOf(COMPLETE, found, query, (row) => row);
+  });
+}
+
+export function readShards(context: ViewContext, query: URLSearchParams): ShardGroupRows<ShardRow> {
+  const searched = searchedIn(query);
+  const worker = query.get("worker") ?? "";
+  return readGroup(context, query, (group, status) => {
+    const failures = new Map(
+      status.failing.map(({ id, worker, error = "" }) => [
+        id,
+        { worker, error: error.slice(0, ERROR_MAX) },
+      ]),
+    );
+    const ids =
+      worker === ""
+        ? orderedIds(group, status)
+        : (status.workers.find(({ name }) => name === worker)?.shards ?? []);
+    const found = searched === "" ? ids : ids.filter((id) => id.toLowerCase().includes(searched));
+    return rowsOf(COMPLETE, found, query, (id) => {
+      const owner = group.owner(id);
+      return {
+        id,
+        worker: owner?.worker ?? null,
+        process: owner && processOfWorker(group, owner.worker),
+        fence: owner?.fence.revision ?? null,
+        failure: failures.get(id) ?? null,
+      };
+    });
+  });
+}
+
+const COMPLETE = { feed: { isComplete: true, isTruncated: false } };
+const NO_GROUP = { group: null, total: 0, from: 0, rows: [], state: "complete" } as const;
+
+/** A group is shown only to a user who may read all of its keys, as for `Shards.status()`. */
+function readGroup<Row>(
+  context: ViewContext,
+  query: URLSearchParams,
+  rowsIn: (group: GroupState, status: ShardsStatus) => Rows<Row>,
+): ShardGroupRows<Row> {
+  const name = query.get("name") ?? "";
+  const namespace = query.get("in") ?? "";
+  if (name === "") return NO_GROUP;
+  const keys = new ShardKeys(name);
+  const range = new StoreReader(context.member, namespace).rangeOf({ prefix: keys.prefix });
+  if (!context.mayRead(range)) return NO_GROUP;
+  const { group, status } = context.lists.shardGroup(keys, namespace);
+  if (status === null) return { ...NO_GROUP, state: "reading" };
+  if (group.count === undefined) return NO_GROUP;
+  const { total, unowned } = status;
+  const failing = new Set(status.failing.map(({ id }) => id)).size;
+  const workers = group.registrations.size;
+  const summary = { name, total, owned: total - unowned.length, failing, workers };
+  return { ...rowsIn(group, status), group: summary };
+}
+
+const orders = new WeakMap<ShardsStatus, readonly string[]>();
+
+/** Failing shards, then unowned ones, then the rest. */
+function orderedIds(group: GroupState, status: ShardsStatus): readonly string[] {
+  let ids = orders.get(status);
+  if (ids === undefined) {
+    ids = [...new Set([...status.failing.map(({ id }) => id), ...status.unowned, ...group.ids()])];
+    orders.set(status, ids);
+  }
+  return ids;
+}
+
+function processOfWorker(group: GroupState, name: string): Owner | null {
+  const { host, pid } = group.worker(name) ?? {};
+  return processIn({ host, pid });
+}
