@@ -13,7 +13,7 @@ export function App() {
   const isSignedOut = useSignal(isSignInNeeded);
   const { path } = usePlace();
   useEffect(() => {
-    // On a narrow screen the list of pages is wider than that.
+    // On a narrow screen the list of pages scrolls.
     const current = document.querySelector("nav [aria-current]");
     current?.scrollIntoView({ block: "nearest", inline: "nearest" });
   }, [path]);
@@ -56,7 +56,7 @@ function NotFound() {
   );
 }
 
-/** Where the page hears from, and as whom. */
+/** The connection state and the user. */
 function Status() {
   const { state } = useSignal(connection);
   const update = useSignal(latest);
@@ -92,7 +92,7 @@ function Status() {
   );
 }
 
-/** What everything on the page has to be read with. */
+/** Warns that the whole page may be stale. */
 function Warning() {
   const at = useSignal(connection);
   const update = useSignal(latest);

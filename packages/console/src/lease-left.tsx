@@ -2,7 +2,7 @@ import { span } from "./format.ts";
 import type { LeaseTime } from "./protocol.ts";
 import { addressOf, Link } from "./route.tsx";
 
-/** Sessions renew their lease when a third of its time has passed. With less than half of it left, something keeps them from it. */
+/** Sessions renew their lease when a third of its time has passed. With less than half left, a renewal is overdue. */
 export function isSilent({ left, granted }: LeaseTime): boolean {
   return left !== null && left < granted / 2;
 }

@@ -12,14 +12,14 @@ interface PageProps {
   readonly title: string;
   /** The list that it belongs to. */
   readonly above?: ComponentChildren;
-  /** A fact or two about all of it. */
+  /** A short summary. */
   readonly about?: ComponentChildren;
-  /** Search and the like. */
+  /** Search fields and filters. */
   readonly tools?: ComponentChildren;
   readonly children: ComponentChildren;
 }
 
-/** What every page stands on. */
+/** The layout of every page. */
 export function Page({ title, above, about, tools, children }: PageProps) {
   useEffect(() => {
     document.title = `${title} – Conclave`;
@@ -58,7 +58,7 @@ export function Section({ title, about, children }: SectionProps) {
   );
 }
 
-/** Says what there would be, and what to do about it. */
+/** Explains why a list is empty. */
 export function Empty({ title, children }: Omit<SectionProps, "about">) {
   return (
     <div class="empty">
@@ -68,7 +68,7 @@ export function Empty({ title, children }: Omit<SectionProps, "about">) {
   );
 }
 
-/** Before the first update has come. */
+/** Shown until the first update arrives. */
 export function Waiting() {
   return <p class="waiting muted">Loading…</p>;
 }
@@ -76,7 +76,7 @@ export function Waiting() {
 interface SinceProps {
   readonly ms: number;
   readonly isShort?: boolean;
-  /** For a moment, rather than for what has lasted since. */
+  /** Appends "ago". */
   readonly isPast?: boolean;
 }
 
@@ -168,7 +168,7 @@ interface FactProps {
   readonly children: ComponentChildren;
 }
 
-/** Why the page only reads; null: it may act. */
+/** The reason why the console is read-only, or null. */
 export const useReadOnly = (): string | null => useSignal(latest)?.viewer.readOnly ?? null;
 
 type Tone = "good" | "warning" | "bad" | "plain";
@@ -178,17 +178,17 @@ export function Badge({ tone, children }: { readonly tone: Tone; readonly childr
 }
 
 interface ActProps {
-  /** On the button. A verb; its dialog names what it is about. */
+  /** The verb on the button. */
   readonly label: string;
   /** A question that names what is changed. */
   readonly title: string;
-  /** What follows from it. */
+  /** The consequences. */
   readonly children: ComponentChildren;
   readonly action: Action;
   readonly isDangerous?: boolean;
 }
 
-/** A button that asks before it acts, and says why if it could not. */
+/** A button that asks for confirmation, and shows the error if the action fails. */
 export function Act({ label, title, children, action, isDangerous = false }: ActProps) {
   const readOnly = useReadOnly();
   const [isOpen, setIsOpen] = useState(false);

@@ -8,11 +8,11 @@ export const INTERNAL_PREFIX: RegExp = /conclave\.(?:jobs|limits|queue|shards|tr
 
 /** The views that a page can follow, by their names in `/ui/api/live?view=…`. */
 export interface Views {
-  /** Nothing of its own: for pages that are made of something else, and want to know where and as whom they are. */
+  /** Empty, for pages that need only the connection state and the user. */
   readonly frame: null;
   readonly overview: Overview;
   readonly queues: QueueList;
-  /** Null: the member still reads its locks. */
+  /** Null: the member is still loading locks. */
   readonly queue: QueueDetail | null;
   readonly leases: LeaseList;
   readonly services: Rows<ServiceRow>;
@@ -41,20 +41,20 @@ export interface Update<View> {
   readonly nowMs: number;
   readonly revision: number;
   readonly member: string;
-  /** Who leads, as far as this member knows; null: nobody, and what it shows may be old. */
+  /** The leader known to this member. Null: there is none, and the view may be stale. */
   readonly leader: string | null;
   readonly viewer: Viewer;
-  /** Of the overview: those of the last hour that this stream has not brought yet, the oldest first. */
+  /** For the overview: the samples of the last hour that this stream has not sent yet, oldest first. */
   readonly samples: readonly Sample[];
   readonly view: View;
 }
 
 export interface Viewer {
-  /** Null: nobody has to sign in, or the page has not. */
+  /** Null: authentication is disabled. */
   readonly user: string | null;
-  /** Whether the user can be signed out: not one who is known by a certificate. */
+  /** Whether the user can sign out. False for a user identified by a certificate. */
   readonly hasSession: boolean;
-  /** Null: may change what its rights permit. Otherwise why the page only reads. */
+  /** The reason why the console is read-only, or null. */
   readonly readOnly: string | null;
 }
 
@@ -71,7 +71,7 @@ export interface Overview {
   readonly quotaBytes: number | null;
   /** Null: the member has just started. */
   readonly newest: Sample | null;
-  /** Null: the member still reads them. */
+  /** Null: the member is still loading locks. */
   readonly locks: LockTotals | null;
   readonly failures: Failures;
 }
@@ -80,7 +80,7 @@ export interface Overview {
 export interface Failures {
   /** Schedules whose last run failed. */
   readonly schedules: number;
-  /** Functions run once that failed. */
+  /** Run-once jobs that failed. */
   readonly onces: number;
   /** Queues with dead letters. */
   readonly queues: number;
@@ -98,7 +98,7 @@ export interface MemberStatus {
   readonly isHere: boolean;
   /** Whether this member is connected to it. */
   readonly isConnected: boolean;
-  /** Entries of the log that it does not have yet; null: only the leader knows. */
+  /** Log entries that it has not received yet. Null unless this member is the leader. */
   readonly entriesBehind: number | null;
   readonly clientUrls: readonly string[];
   readonly peerUrls: readonly string[];
@@ -110,36 +110,36 @@ export interface AlarmStatus {
   readonly alarm: "NOSPACE" | "CORRUPT";
 }
 
-/** One stretch of time. */
+/** One sampling interval. */
 export interface Sample {
   /** Its end, by the member's wall clock. Milliseconds since 1970. */
   readonly atMs: number;
-  /** In a second. */
+  /** Per second. */
   readonly requests: number;
-  /** Revisions made in a second. */
+  /** New revisions per second. */
   readonly writes: number;
-  /** 99 of 100 writes to the log, with their sync, took no longer. Null: there was none. */
+  /** The 99th percentile of log writes, including the sync. Null: there was no write. */
   readonly logWriteMs: number | null;
 }
 
 export interface LockTotals {
   readonly held: number;
   readonly waiting: number;
-  /** Who waits longest, that one first. */
+  /** Longest first. */
   readonly longest: readonly LongWait[];
 }
 
 export interface LongWait {
   readonly kind: QueueKind;
   readonly name: string;
-  /** Milliseconds since 1970, by the clock of who waits; null: it did not say. */
+  /** Milliseconds since 1970, by the waiter's clock; null if unknown. */
   readonly sinceMs: number | null;
   readonly waiter: Owner;
   readonly holder: Owner | null;
   readonly waiting: number;
 }
 
-/** The process behind an entry, as far as the entry says. */
+/** The process that created an entry, where it is known. */
 export interface Owner {
   readonly host: string | null;
   readonly pid: number | null;
@@ -148,7 +148,7 @@ export interface Owner {
   readonly text: string | null;
 }
 
-/** A lock's queue, or an election's: whoever came first holds, or leads. */
+/** The oldest entry of a queue is the holder of the lock, or the leader of the election. */
 export type QueueKind = "lock" | "election";
 
 /** Filtered by the parameters `kind`, `q` (part of a name or an owner), `waiting` and `internal`, starting at row `from`. */
@@ -159,19 +159,19 @@ export interface QueueList extends Rows<QueueRow> {
   readonly hidden: number;
 }
 
-/** A part of a long list, as much as is visible. */
+/** The visible part of a long list. */
 export interface Rows<Row> {
   readonly total: number;
-  /** The place of the first row. */
+  /** The index of the first row. */
   readonly from: number;
   readonly rows: readonly Row[];
-  /** "reading": the member has just begun to read them. "cut": there are more than it keeps in mind. */
+  /** "reading": the member is still loading the list. "cut": the list exceeds the member's limit. */
   readonly state: "complete" | "reading" | "cut";
 }
 
 export interface QueueRow {
   readonly name: string;
-  /** The oldest of those who hold it; null: a lock-delay keeps everybody out. */
+  /** The oldest holder; null during a lock delay. */
   readonly holder: Owner | null;
   /** More than one, if it is shared or has permits. */
   readonly holders: number;
@@ -192,28 +192,28 @@ export interface QueueDetail {
 export interface QueueEntry {
   readonly key: KeyName;
   readonly owner: Owner;
-  /** "delay": nobody's. It keeps everybody out for a while after a holder was lost. */
+  /** "delay": a lock delay, which blocks the lock for a while after its holder was lost. */
   readonly mode: "exclusive" | "shared" | "permits" | "delay";
   /** `3 of 10`, with mode "permits". */
   readonly permits: string | null;
   /** The priority of a candidate; otherwise 0. */
   readonly priority: number;
   readonly sinceMs: number | null;
-  /** The revision that created it: the fence of its hold. */
+  /** Also the fence. */
   readonly createRevision: number;
   readonly lease: LeaseTime;
 }
 
 export interface LeaseTime {
   readonly id: string;
-  /** Null: the leader has not said yet. Seconds. */
+  /** Seconds. Null until the leader has responded. */
   readonly left: number | null;
   readonly granted: number;
 }
 
-/** Those that the parameter `q` leaves: a part of an id, of a key or of an owner. */
+/** Filtered by the parameter `q`: part of an ID, a key or an owner. */
 export interface LeaseList extends Rows<LeaseRow> {
-  /** Leases with keys that the person may not read are left out. */
+  /** Leases with keys that the user may not read are left out. */
   readonly all: number;
   /** The latest leases with keys that their owners did not release, the newest first. */
   readonly ended: readonly EndedLease[];
@@ -231,9 +231,9 @@ export interface EndedLease {
 export interface LeaseRow {
   readonly lease: LeaseTime;
   readonly keys: number;
-  /** The first of them. */
+  /** The first few keys. */
   readonly examples: readonly string[];
-  /** Who made one of its locks, if it has any. */
+  /** The owner of one of its locks, if it has any. */
   readonly owner: Owner | null;
 }
 
@@ -301,26 +301,26 @@ export interface Instance {
 }
 
 /**
- * The views of jobs and queues show what programs keep in the namespace of the parameter `in`. Their lists take `q`, a part of a name; all
- * other views take `name`. What is in trouble stands first.
+ * The views of jobs and queues show the namespace of the parameter `in`. Their lists take `q`, a part of a name; all
+ * other views take `name`. Failures are listed first.
  */
 export interface ScheduleRow {
   readonly name: string;
   readonly cron: string;
   readonly timezone: string;
-  /** After the moment that was recorded last. It has passed while no process schedules the job. Null: there is none. */
+  /** The scheduled run after the last recorded one, or null. It is in the past if no process runs the schedule. */
   readonly nextMs: number | null;
   /** The last run that has ended. */
   readonly last: JobRun | null;
-  /** A later one, that has not. */
+  /** A later run that has not ended. */
   readonly current: JobRun | null;
   /** Of the schedule's key. */
   readonly createRevision: number;
 }
 
-/** A run of a schedule, or of a function that is run once. Times are those of its machine, but for `momentMs`. */
+/** A run of a schedule, or of a function that is run once. All times except `momentMs` are by its machine's clock. */
 export interface JobRun {
-  /** For which it was due, or asked for. 0: it is run once. */
+  /** When it was scheduled or requested; 0 for a run-once job. */
   readonly momentMs: number;
   /** `abandoned`: its process is gone, and no other has taken over. */
   readonly state: "due" | "running" | "abandoned" | "done" | "failed" | "skipped";
@@ -330,21 +330,21 @@ export interface JobRun {
   readonly pid: number | null;
   readonly startedMs: number | null;
   readonly endedMs: number | null;
-  /** What it returned, or its beginning. */
+  /** The return value, possibly truncated. */
   readonly result: string | null;
-  /** Why it failed or was skipped, or the beginning of that. */
+  /** Why it failed or was skipped, possibly truncated. */
   readonly error: string | null;
   readonly isCut: boolean;
 }
 
 export interface ScheduleDetail {
-  /** Null: there is none of that name, or the person may not read it. */
+  /** Null: it does not exist, or the user may not read it. */
   readonly schedule: ScheduleRow | null;
   readonly missed: string;
   readonly isOverlapping: boolean;
   /** The last twenty, the newest first. */
   readonly runs: readonly JobRun[];
-  /** As many as are recorded. */
+  /** The number of recorded runs. */
   readonly runsTotal: number;
 }
 
@@ -358,7 +358,7 @@ export interface OnceDetail {
   /** Null: as for {@link ScheduleDetail}. */
   readonly once: OnceRow | null;
   readonly key: KeyName;
-  /** Null: it is remembered until it is forgotten. */
+  /** Null: the result is kept until it is forgotten. */
   readonly lease: LeaseTime | null;
 }
 
@@ -383,32 +383,32 @@ export interface JobQueueDetail {
   readonly pausedMs: number | null;
   /** Fifty from the parameter `after` on, the oldest first. */
   readonly dead: readonly DeadJob[];
-  /** Whether there are more behind them. */
+  /** Whether there is another page. */
   readonly isMoreDead: boolean;
   /** The first fifty. */
   readonly running: readonly RunningJobRow[];
-  /** Who goes next: the first twenty. */
+  /** The next twenty to run. */
   readonly waiting: readonly WaitingJob[];
-  /** Whose time comes next: the first twenty. */
+  /** The next twenty that are due. */
   readonly delayed: readonly WaitingJob[];
 }
 
-/** A job that nobody has. */
+/** A job that no worker has claimed. */
 export interface WaitingJob {
-  /** As given, else a unique text. */
+  /** The given ID, or a generated one. */
   readonly id: string;
   readonly key: KeyName;
   readonly priority: number;
   readonly addedMs: number;
   readonly dueMs: number | null;
-  /** How often it was tried. */
+  /** The number of attempts so far. */
   readonly attempts: number;
-  /** Of its value. */
+  /** The start of its value. */
   readonly preview: string;
 }
 
 export interface DeadJob extends WaitingJob {
-  /** Names it in its queue. */
+  /** Identifies it within its queue. */
   readonly letter: string;
   readonly error: string;
   readonly diedMs: number;
@@ -418,15 +418,15 @@ export interface DeadJob extends WaitingJob {
 export interface RunningJobRow {
   readonly id: string;
   readonly attempt: number;
-  /** Null: it died a moment ago. */
+  /** Null: the worker has just been lost. */
   readonly worker: Owner | null;
-  /** What its handler told last, as JSON. */
+  /** The last progress that its handler reported, as JSON. */
   readonly progress: string | null;
 }
 
 export interface MembersView {
   readonly members: readonly MemberStatus[];
-  /** Null: only root is told. */
+  /** Null unless the user has the root role. */
   readonly users: readonly UserRights[] | null;
   readonly isSignInNeeded: boolean;
 }
@@ -457,7 +457,7 @@ export interface RoleRights {
  * next slash, unless `flat` is `true`. Internal keys are hidden, unless `internal` is `true` or the prefix is internal.
  */
 export interface KeyList {
-  /** What the person may read, if that is not all that was asked for. */
+  /** The ranges that the user may read, if they do not cover the prefix. */
   readonly readable: readonly string[] | null;
   readonly total: number;
   /** The number of internal keys that this page skipped. */
@@ -489,11 +489,11 @@ export interface KeyRow {
 
 /** The key of the parameter `key` (base64). */
 export interface KeyDetail {
-  /** False: there is no such key, or the person may not read it. */
+  /** False: there is no such key, or the user may not read it. */
   readonly exists: boolean;
   readonly createRevision: number;
   readonly lease: LeaseTime | null;
-  /** The newest first: since the key was created, at most twenty, as far as history was kept. */
+  /** Up to twenty versions that have not been compacted, newest first. */
   readonly versions: readonly KeyVersion[];
 }
 
@@ -504,52 +504,52 @@ export interface KeyVersion {
   readonly value: Value;
 }
 
-/** Text where it is some; what is too large to show is cut. */
+/** Text if it is valid UTF-8. Large values are truncated. */
 export interface Value {
   readonly encoding: "text" | "base64";
   readonly data: string;
   readonly isCut: boolean;
 }
 
-/** A key as people read it, and as it is: keys are any bytes. */
+/** A key for display, and its exact bytes. */
 export interface KeyName {
   readonly text: string;
   readonly base64: string;
 }
 
 interface JobAction {
-  /** The namespace of the programs. */
+  /** The namespace. */
   readonly in: string;
   readonly name: string;
 }
 
 /** `POST /ui/api/act`. */
 export type Action =
-  /** Deletes a key unless it was deleted, or made anew, since the person saw it. */
+  /** Deletes a key unless it was deleted or recreated after it was displayed. */
   | { readonly kind: "delete-key"; readonly key: string; readonly createRevision: number }
-  /** Replaces a value unless another one was written since the person saw it. */
+  /** Replaces a value unless it was modified after it was displayed. */
   | {
       readonly kind: "put-key";
       readonly key: string;
       readonly modRevision: number;
       readonly value: Pick<Value, "encoding" | "data">;
     }
-  /** Ends a lease unless it got more keys since. */
+  /** Revokes a lease unless it has more keys than were displayed. */
   | { readonly kind: "revoke-lease"; readonly id: string; readonly keys: number }
-  /** Has callers of a service avoid an instance, or come back. */
+  /** Drains or undrains an instance. */
   | {
       readonly kind: "set-status";
       readonly key: string;
       readonly createRevision: number;
       readonly status: "up" | "draining";
     }
-  /** Runs a scheduled job now, if it is the schedule that the person saw. */
+  /** Runs a scheduled job now, unless the schedule was recreated. */
   | (JobAction & { readonly kind: "run-job"; readonly createRevision: number })
-  /** Forgets a run of a function that runs once, unless it is under way, or is another one by now. */
+  /** Deletes the result of a run-once job, unless it is running or has changed. */
   | (JobAction & { readonly kind: "forget-once"; readonly modRevision: number })
-  /** Has the workers of a queue take no more jobs, or go on: whichever it is not, as the person saw it. */
+  /** Pauses a queue that was displayed as running, or resumes one that was displayed as paused. */
   | (JobAction & { readonly kind: "pause-queue"; readonly pausedAt: number })
-  /** Gives dead letters all their attempts again, or deletes them. */
+  /** Retries or deletes dead letters. */
   | (JobAction & {
       readonly kind: "retry-dead" | "delete-dead";
       readonly letters: readonly string[];
@@ -563,7 +563,7 @@ export type Action =
   | { readonly kind: "move-leader"; readonly to: string }
   | { readonly kind: "disarm"; readonly memberId: string; readonly alarm: AlarmStatus["alarm"] };
 
-/** What a refused action or sign-in answers with. */
+/** The response to a refused action or sign-in. */
 export interface Refusal {
   readonly error: string;
 }

@@ -2,10 +2,10 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { count } from "./format.ts";
 import { addressOf, go, usePlace } from "./route.tsx";
 
-/** After the last letter, before the member is asked. Milliseconds. */
+/** The delay between the last keystroke and the request. Milliseconds. */
 const TYPING_MS = 150;
 
-/** Changes one parameter of the address, which says all that a page shows. */
+/** Reads and changes one parameter of the URL, which holds all state of a page. */
 export function useParameter(
   name: string,
   resets = "",
@@ -23,11 +23,11 @@ export function useParameter(
 interface SearchProps {
   readonly label: string;
   readonly name?: string;
-  /** A parameter that means nothing once this one changed. */
+  /** A parameter that is cleared when this one changes. */
   readonly resets?: string;
 }
 
-/** The key `/` leads here from anywhere on the page. */
+/** The `/` key focuses it. */
 export function Search({ label, name = "q", resets = "" }: SearchProps) {
   const [asked, ask] = useParameter(name, resets);
   const [text, setText] = useState(asked);

@@ -18,11 +18,11 @@ import { addressOf, Link } from "../route.tsx";
 
 interface QueuePageProps {
   readonly name: string;
-  /** By the address; what the queue says counts. */
+  /** From the URL. The kind of the stored queue takes precedence. */
   readonly kind: QueueKind;
 }
 
-/** One lock, or one election: who has it, whether that process still lives, and who waits. */
+/** One lock or election: its holders, their leases, and the waiters. */
 export function QueuePage({ name, kind: expected }: QueuePageProps) {
   const update = useLive("queue", { name });
   const view = update?.view ?? undefined;
