@@ -144,7 +144,7 @@ export function OncePage({ name }: Named) {
           <Text run={run} />
           <dl class="facts">
             <Fact name="Attempts">{count(run.attempt)}</Fact>
-            <Fact name="Process">{processOf(run) || "not started"}</Fact>
+            <Fact name="Last attempt">{processOf(run) || "not started"}</Fact>
             <Fact name="Retention">
               {view.lease === null ? "until forgotten" : <LeaseLeft lease={view.lease} />}
             </Fact>
