@@ -47,7 +47,7 @@ export async function identityFor(
   }
   const settings = "initialCluster, initialClusterToken, initialAdvertisePeerUrls";
   logger.warn(
-    "settings were ignored: the data directory belongs to another cluster than they describe",
+    "settings were ignored: they describe a different cluster from the one in the data directory",
     {
       settings,
     },

@@ -51,7 +51,7 @@ export async function joinCluster(config: ServerConfig, services: JoinServices):
   const deadlineMs = clock.nowMs() + JOIN_TIMEOUT_MS;
   for (;;) {
     let problem =
-      "names no other member that answers; check that the members run and that the peer URLs are theirs";
+      "names no other member that answers; check that the members are running and that their peer URLs are correct";
     for (const { peerUrls } of others) {
       signal?.throwIfAborted();
       const endpoints = peerUrls.map(({ text }) => text);
@@ -115,7 +115,7 @@ async function replacedIn(
   const isOwn = (member: KnownMember): boolean => isSame(own, member);
   const place = members.find(isOwn);
   if (place === undefined && !founders.some(isOwn)) {
-    return `lists ${own.name} at ${urlsOf(own)}, but the cluster has and had no such member; add it first`;
+    return `lists ${own.name} at ${urlsOf(own)}, but the cluster has never had such a member; add it first`;
   }
   if (place !== undefined && place.id !== services.refused && !hasRun(place, founders)) {
     return place;

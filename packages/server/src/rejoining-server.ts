@@ -94,7 +94,7 @@ export class RejoiningServer implements RunningServer {
   }
 
   async close(): Promise<void> {
-    this.#closing.abort(new Error("the member stops"));
+    this.#closing.abort(new Error("the member is stopping"));
     await this.#restarted;
     await this.#server.close();
   }
@@ -118,7 +118,7 @@ export class RejoiningServer implements RunningServer {
 
   async #rejoin(refused: MemberId): Promise<void> {
     const { signal } = this.#closing;
-    this.#logger.warn("this member lost its data; asking the others to replace it by a new member");
+    this.#logger.warn("this member lost its data; asking the other members to replace it with a new member");
     try {
       await this.#server.close();
       if (this.#storage.kind === "directory") await removeBlank(this.#storage);
@@ -147,7 +147,7 @@ export class RejoiningServer implements RunningServer {
 }
 
 /** The last line of a member that cannot go on. */
-export const STOPS = "fatal error; this member stops";
+export const STOPS = "fatal error; stopping this member";
 
 /** Whether the others refuse a member because they know another directory of it. */
 export function isForLostDirectory(error: Error): boolean {

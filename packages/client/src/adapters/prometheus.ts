@@ -112,9 +112,9 @@ export function meterConclave<Registry>(
     });
   };
   const timeout = COUNT_TIMEOUT;
-  const jobs = { name: "queue_jobs", help: "Jobs of queues, by their state.", label: "queue" };
+  const jobs = { name: "queue_jobs", help: "Number of queue jobs, by state.", label: "queue" };
   scraped(jobs, queues, (queue) => queue.counts({ timeout }));
-  const groups = { name: "shards", help: "Shards of groups, by their state.", label: "group" };
+  const groups = { name: "shards", help: "Number of shards, by state.", label: "group" };
   scraped(groups, shards, async (group) => {
     const { total, unowned, failing } = await group.status({ timeout });
     const failed = new Set(failing.map(({ id }) => id));

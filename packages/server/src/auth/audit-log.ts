@@ -96,12 +96,12 @@ export class AuditLog {
       const isLast = this.#isClosed;
       try {
         await this.#append();
-        if (this.#isFailing) this.#logger.info("the audit log is written again");
+        if (this.#isFailing) this.#logger.info("the audit log is writable again");
         this.#isFailing = false;
       } catch (error) {
         if (!this.#isFailing) {
           const path = this.#path;
-          this.#logger.error("the audit log cannot be written; its lines wait", {
+          this.#logger.error("the audit log cannot be written; its lines are buffered", {
             path,
             error: error as Error,
           });

@@ -102,7 +102,7 @@ export class ScheduledBackups {
 
   /** Resolves when the member's state is not read any more. */
   async close(): Promise<void> {
-    this.#stop.abort(new Error("the member stops"));
+    this.#stop.abort(new Error("the member is stopping"));
     this.#timer?.cancel();
     await this.#running;
   }

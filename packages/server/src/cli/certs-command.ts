@@ -85,7 +85,7 @@ async function authorityIn(directory: string, host: ProcessHost): Promise<Issued
   const authority = await createAuthority({ commonName: "Conclave", days: AUTHORITY_DAYS });
   await save(directory, AUTHORITY, authority);
   host.printLine(
-    `${path}.crt: the CA certificate, for all who are to trust what it signs; ${path}.key: its private key, which signs further certificates: keep it secret\n`,
+    `${path}.crt: the CA certificate, for all members and clients; ${path}.key: its private key, which signs further certificates: keep it secret\n`,
   );
   return authority;
 }

@@ -277,7 +277,7 @@ function endOfFile(path: string, nextPath: string): BackupEnd {
   // Any earlier snapshot may be a part of the same chain.
   if (existsSync(nextPath) && statSync(nextPath).size > 0) {
     throw new UsageError(
-      `${nextPath} exists, and ${path} may go on from it; save to another file, or delete it first`,
+      `${nextPath} exists, and ${path} may depend on it; save to another file, or delete it first`,
     );
   }
   try {

@@ -230,7 +230,7 @@ describe("serve", () => {
     expect(host.output).toBe("");
     expect(logOf(host).map(({ msg }) => msg)).toEqual([
       expect.stringContaining("starts"),
-      "--max-wals is ignored: files that are no longer needed are deleted by themselves",
+      "--max-wals is ignored: files that are no longer needed are deleted automatically",
       "ready to serve clients",
       "this process printed something",
       "stopping",

@@ -54,7 +54,7 @@ async function dispatch(
 ): Promise<number> {
   if (command === "serve") {
     host.printError(
-      `conclave: there is no ${rest[0]}; etcd's own works with members of Conclave, and so does any TCP proxy\n`,
+      `conclave: there is no ${rest[0]}; etcd's own works with Conclave members, and so does any TCP proxy\n`,
     );
     return exitCodes.refused;
   }

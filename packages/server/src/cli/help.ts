@@ -113,7 +113,7 @@ export function flagsText(): string {
   return paragraphs(
     [
       "Flags of conclave serve have etcd's names: --flag value or --flag=value.",
-      "Each flag has an environment variable, such as ETCD_DATA_DIR for --data-dir; the flag wins.",
+      "Each flag has an environment variable, such as ETCD_DATA_DIR for --data-dir; the flag takes precedence.",
       "--config-file FILE reads an etcd configuration file, and ignores flags and variables.",
     ],
     ...groups.map((group) => [

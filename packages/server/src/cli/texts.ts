@@ -82,7 +82,7 @@ const IN_COMMANDS: readonly (readonly [program: string, commandLine: string])[] 
   ],
   [
     "changePassword sets a password",
-    "conclave user passwd NAME sets a new password, conclave user delete NAME makes room",
+    "conclave user passwd NAME sets a new password, conclave user delete NAME removes the user",
   ],
   ["; list() tells who there is", ""],
   ["members() tells which, removeMember makes room", "see conclave member list"],

@@ -184,8 +184,8 @@ describe("etcd's flags that are not there", () => {
       options: { name: "a" },
       warnings: [
         "--enable-v2 is ignored: the v2 API is not served",
-        "--max-wals is ignored: files that are no longer needed are deleted by themselves",
-        "--logger is ignored: the log is structured, whatever it is written with",
+        "--max-wals is ignored: files that are no longer needed are deleted automatically",
+        "--logger is ignored: the log is always structured",
       ],
     });
   });

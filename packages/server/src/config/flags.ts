@@ -135,7 +135,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Member", "listen-client-http-urls", "listenClientHttpUrls", list, [
     "the client URLs",
-    "URLs for HTTP alone, comma-separated; the client URLs then serve gRPC alone.",
+    "URLs that serve only HTTP, comma-separated; the client URLs then serve only gRPC.",
   ]),
   flag("Member", "listen-peer-urls", "listenPeerUrls", list, [
     peerUrl,
@@ -179,7 +179,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Member", "peer-cert-file", "peerCertFile", emptyIsNone(text), [
     "none",
-    "Certificate shown to the other members, PEM.",
+    "Certificate presented to the other members, PEM.",
   ]),
   flag("Member", "peer-key-file", "peerKeyFile", emptyIsNone(text), [
     "none",
@@ -187,7 +187,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Member", "peer-client-cert-file", "peerClientCertFile", emptyIsNone(text), [
     "the certificate for members",
-    "Certificate shown to members that this member connects to, PEM.",
+    "Client certificate for connections to other members, PEM.",
   ]),
   flag("Member", "peer-client-key-file", "peerClientKeyFile", emptyIsNone(text), [
     "the key for members",
@@ -219,15 +219,15 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Member", "peer-auto-tls", "peerAutoTls", boolean, [
     "false",
-    "The same between members: traffic is encrypted, but members are not authenticated.",
+    "Use a generated self-signed certificate between members: traffic is encrypted, but members are not authenticated.",
   ]),
   flag("Member", "tls-min-version", "tlsMinVersion", emptyIsNone(tlsVersion), [
     "TLS1.2",
-    "Oldest version of TLS, TLS1.2 or TLS1.3.",
+    "Minimum TLS version, TLS1.2 or TLS1.3.",
   ]),
   flag("Member", "tls-max-version", "tlsMaxVersion", emptyIsNone(tlsVersion), [
     "the newest",
-    "Newest version of TLS, TLS1.2 or TLS1.3.",
+    "Maximum TLS version, TLS1.2 or TLS1.3.",
   ]),
   flag("Member", "cipher-suites", "cipherSuites", list, [
     "Node's",
@@ -235,7 +235,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Member", "auth-token", "authToken", emptyIsNone(text), [
     d.authToken,
-    "Kind of the users' tokens: simple, or jwt,sign-method=RS256,priv-key=FILE,pub-key=FILE,ttl=10m.",
+    "Type of authentication tokens: simple, or jwt,sign-method=RS256,priv-key=FILE,pub-key=FILE,ttl=10m.",
   ]),
   flag("Member", "auth-token-ttl", "authTokenTtlSeconds", emptyIsNone(integer), [
     String(d.authTokenTtlSeconds),
@@ -263,7 +263,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Member", "snapshot-count", "snapshotCount", integer, [
     String(d.snapshotCount),
-    "Applied entries between two snapshots.",
+    "Number of applied entries between snapshots.",
   ]),
   flag("Cluster", "advertise-client-urls", "advertiseClientUrls", list, [
     clientUrl,
@@ -303,7 +303,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Cluster", "force-new-cluster", "forceNewCluster", boolean, [
     "false",
-    "Remove all other members, which are lost for good, and continue alone; takes effect once.",
+    "Remove all other members after they are permanently lost, and continue alone; takes effect once.",
   ]),
   flag("Cluster", "max-learners", "maxLearners", emptyIsNone(integer), [
     String(d.maxLearners),
@@ -319,11 +319,11 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Member", "snapshot-dir", "snapshotDirectory", text, [
     "none",
-    "Directory of scheduled backups; use another disk than the data's.",
+    "Directory for scheduled backups; use a different disk from the data directory.",
   ]),
   flag("Member", "snapshot-keep", "snapshotKeep", integer, [
     String(d.snapshotKeep),
-    "Number of scheduled backups that are kept.",
+    "Number of scheduled backups to keep.",
   ]),
   flag("Limits", "quota-backend-bytes", "quotaBackendBytes", integer, [
     "0",
@@ -335,7 +335,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Limits", "auto-compaction-retention", "autoCompactionRetention", text, [
     "as long as space permits",
-    "History to keep: 30m, 8h or 8 (hours); in mode revision a count such as 1000; 0 keeps all.",
+    "History to keep: 30m, 8h or 8 (hours); in revision mode, a count such as 1000; 0 keeps all.",
   ]),
   flag("Limits", "max-txn-ops", "maxTxnOps", integer, [
     String(d.maxTxnOps),
@@ -363,7 +363,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Limits", "grpc-keepalive-min-time", "grpcKeepaliveMinTimeMs", duration, [
     "5s",
-    "Minimum time between two pings of a client; a client that pings more often is disconnected.",
+    "Minimum interval between client pings; a client that pings more often is disconnected.",
   ]),
   flag("Limits", "grpc-keepalive-interval", "grpcKeepaliveIntervalMs", duration, [
     "2h",
@@ -391,11 +391,11 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Observation", "enable-log-rotation", "logRotation", boolean, [
     "false",
-    "Begin a new log file when one is full; requires a file in --log-outputs.",
+    "Rotate the log file when it is full; requires a file in --log-outputs.",
   ]),
   flag("Observation", "log-rotation-config-json", "logRotationConfig", emptyIsNone(text), [
     d.logRotationConfig,
-    "When a log file is full (MB), and which old ones are deleted: by age (days), by count; 0 is no limit.",
+    "Maximum size of a log file (MB), and maximum age (days) and number of old files; 0 is no limit.",
   ]),
   flag("Observation", "warning-apply-duration", "warningApplyDurationMs", durationOnceIgnored, [
     "100ms",
@@ -411,7 +411,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Observation", "enable-grpc-gateway", "enableGrpcGateway", unlessFalse, [
     "true",
-    "Serve the HTTP API, in JSON and text, besides gRPC.",
+    "Serve the HTTP API (JSON and text) in addition to gRPC.",
   ]),
   flag("Observation", "cors", "corsOrigins", list, [
     "same origin only",

@@ -14,10 +14,10 @@ export interface ForeignFlag {
 
 const STORAGE = "LevelDB stores the data, not bbolt";
 const V2 = "the v2 API is not served";
-const PROXY = "a member is no proxy";
+const PROXY = "a member cannot run as a proxy";
 const COMPARED = "members compare their states every 5 s";
 const TRACING = "Conclave sends no traces";
-const DISCOVERY = "no discovery service is asked";
+const DISCOVERY = "discovery services are not used";
 const GONE = "etcd ignores it, too";
 const LIST_MEMBERS = ": name the members with --initial-cluster, or use --discovery-srv";
 
@@ -37,11 +37,11 @@ const ignored: readonly {
     ],
   },
   {
-    reason: "compactions remove old revisions in small steps by themselves",
+    reason: "compaction always removes old revisions in small steps",
     values: ["compaction-batch-limit", "compaction-sleep-interval"],
   },
   {
-    reason: "files that are no longer needed are deleted by themselves",
+    reason: "files that are no longer needed are deleted automatically",
     values: ["max-snapshots", "max-wals"],
   },
   {
@@ -49,7 +49,7 @@ const ignored: readonly {
     values: ["snapshot-catchup-entries"],
   },
   {
-    reason: "every write is made durable before it is answered",
+    reason: "every write is synced to disk before it is acknowledged",
     switches: ["unsafe-no-fsync"],
   },
   {
@@ -62,7 +62,7 @@ const ignored: readonly {
     values: ["compact-hash-check-time", "corrupt-check-time"],
   },
   {
-    reason: "after a change of the leader, a lease gets its whole time again",
+    reason: "a leader change resets every lease to its full TTL",
     switches: [
       "experimental-enable-lease-checkpoint",
       "experimental-enable-lease-checkpoint-persist",
@@ -73,27 +73,27 @@ const ignored: readonly {
     switches: ["experimental-txn-mode-write-with-shared-buffer"],
   },
   {
-    reason: "a member serves while it is defragmented",
+    reason: "a member keeps serving requests during defragmentation",
     switches: ["experimental-stop-grpc-service-on-defrag"],
   },
   {
-    reason: "of etcd's feature gates, none changes what Conclave does",
+    reason: "etcd's feature gates have no effect on Conclave",
     values: ["feature-gates"],
   },
   {
-    reason: "a member alone leads at once; among others, it first waits for a leader",
+    reason: "a single member becomes leader immediately; in a larger cluster, it first waits for a leader",
     switches: ["initial-election-tick-advance"],
   },
   {
-    reason: "members give up a connection on which nothing is answered for 40 s",
+    reason: "members close a connection after 40 s without a response",
     values: ["raft-read-timeout", "raft-write-timeout"],
   },
   {
-    reason: "a downgrade is over at once",
+    reason: "a downgrade completes immediately",
     values: ["downgrade-check-time"],
   },
   {
-    reason: "members of Conclave and of etcd form no cluster",
+    reason: "Conclave and etcd members cannot be mixed in one cluster",
     switches: ["next-cluster-version-compatible"],
   },
   { reason: V2, switches: ["enable-v2"], values: ["experimental-enable-v2v3", "v2-deprecation"] },
@@ -109,7 +109,7 @@ const ignored: readonly {
   },
   { reason: "SO_REUSEADDR is always set", switches: ["socket-reuse-address"] },
   {
-    reason: "a port belongs to one process; the other one has to stop first",
+    reason: "a port cannot be shared; stop the other process first",
     switches: ["socket-reuse-port"],
   },
   {
@@ -117,7 +117,7 @@ const ignored: readonly {
     switches: ["peer-skip-client-san-verification"],
   },
   {
-    reason: "a generated certificate is made anew at each start, for ten years",
+    reason: "a new certificate, valid for ten years, is generated at each start",
     values: ["self-signed-cert-validity"],
   },
   {
@@ -125,19 +125,19 @@ const ignored: readonly {
     values: ["client-cert-file", "client-key-file"],
   },
   {
-    reason: "the log is structured, whatever it is written with",
+    reason: "the log is always structured",
     values: ["logger"],
   },
   {
-    reason: "the log has one level for all its parts, --log-level",
+    reason: "--log-level applies to all components",
     values: ["log-package-levels"],
   },
   {
     reason: "--warning-apply-duration counts the whole request",
     values: ["warning-unary-request-duration"],
   },
-  { reason: "Node has a profiler of its own: node --cpu-prof", switches: ["enable-pprof"] },
-  { reason: "all metrics are always told", values: ["metrics"] },
+  { reason: "use Node's profiler: node --cpu-prof", switches: ["enable-pprof"] },
+  { reason: "all metrics are always exported", values: ["metrics"] },
   {
     reason: TRACING,
     switches: ["enable-distributed-tracing"],

@@ -43,7 +43,7 @@ function outputsOf({ logOutputs = [] }: ServerOptions): readonly string[] {
   checkSetting(
     outputs.size === 1 || !outputs.has(JOURNAL_OUTPUT),
     "logOutputs",
-    `must not contain others beside ${JOURNAL_OUTPUT}`,
+    `must not contain other outputs together with ${JOURNAL_OUTPUT}`,
   );
   return [...outputs];
 }

@@ -103,13 +103,13 @@ export interface ServerOptions {
   readonly forceNewCluster?: boolean | undefined;
   /** Maximum number of learners in the cluster. Default 1. */
   readonly maxLearners?: number | undefined;
-  /** Applied entries between two snapshots. Default 10 000. */
+  /** Number of applied entries between snapshots. Default 10 000. */
   readonly snapshotCount?: number | undefined;
   /** A backup is written to `snapshotDirectory` so often. Milliseconds. Default: 0, which is never, and a day with `snapshotIncrementsMs`. */
   readonly snapshotScheduleMs?: number | undefined;
   /** Between these backups, what came since the last one is written so often. Milliseconds. 0, the default: never. */
   readonly snapshotIncrementsMs?: number | undefined;
-  /** Directory of scheduled backups; use another disk than the data's. */
+  /** Directory for scheduled backups; use a different disk from the data directory. */
   readonly snapshotDirectory?: string | undefined;
   /** Scheduled backups that are kept, with the increments that go on from them. Default 7. */
   readonly snapshotKeep?: number | undefined;

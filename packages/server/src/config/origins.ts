@@ -17,10 +17,10 @@ function parseOrigin(text: string): string {
   checkSetting(
     !hasStar,
     "corsOrigins",
-    `takes no patterns: list each origin, or * alone: ${given}`,
+    `does not accept patterns: list each origin, or * alone: ${given}`,
   );
   const isOrigin = URL.canParse(text) && /^[^/]+\/\/[^/?#@]+\/?$/.test(text);
-  checkSetting(isOrigin, "corsOrigins", `must be a scheme, a host and a port, no more: ${given}`);
+  checkSetting(isOrigin, "corsOrigins", `must contain only a scheme, a host and a port: ${given}`);
   const { protocol, host } = new URL(text);
   return `${protocol}//${host}`;
 }

@@ -203,7 +203,7 @@ describe("refused:", () => {
     },
     {
       options: { certFile: "a.crt", keyFile: "a.key" },
-      message: "listenClientUrls must contain an https URL, because files for TLS are set",
+      message: "listenClientUrls must contain an https URL, because TLS files are set",
     },
     {
       options: { listenClientUrls: ["https://127.0.0.1:2379"], certFile: "a.crt" },

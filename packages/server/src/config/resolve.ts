@@ -266,12 +266,12 @@ function discoveryOf({
   discoverySrvName: name = "",
   initialCluster = "",
 }: ServerOptions): SrvDiscovery | null {
-  checkSetting(name === "" || domain !== "", "discoverySrvName", "requires a domain to look in");
+  checkSetting(name === "" || domain !== "", "discoverySrvName", "requires a domain to search");
   if (domain === "") return null;
   checkSetting(
     initialCluster === "",
     "discoverySrv",
-    "cannot be combined with a list of members; leave one of the two out",
+    "cannot be combined with a list of members; use only one of them",
   );
   for (const [setting, value] of Object.entries({ discoverySrv: domain, discoverySrvName: name })) {
     checkSetting(

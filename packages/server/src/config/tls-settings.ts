@@ -54,7 +54,7 @@ export function clientTlsOf(
   checkSetting(
     unused === undefined,
     "listenClientUrls",
-    "must contain an https URL, because files for TLS are set",
+    "must contain an https URL, because TLS files are set",
   );
   return encrypted === undefined ? null : settingsFor("clients", options, encrypted);
 }
@@ -102,7 +102,7 @@ function settingsFor(
   const isAutomatic = options[auto] === true && (certFile ?? keyFile) === undefined;
   const reason =
     encrypted === undefined
-      ? "is required, because other files for TLS are set"
+      ? "is required, because other TLS files are set"
       : `is required to serve ${encrypted.text}`;
   checkSetting(isAutomatic || certFile !== undefined, cert, reason);
   checkSetting(isAutomatic || keyFile !== undefined, key, reason);

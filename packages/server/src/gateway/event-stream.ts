@@ -168,7 +168,7 @@ function rangeOf(query: URLSearchParams): { key: Uint8Array; rangeEnd?: Uint8Arr
   const key = query.get("key");
   if (key === null) return prefixRange(Buffer.from(query.get("prefix") ?? ""));
   if (key !== "" && !query.has("prefix")) return { key: Buffer.from(key) };
-  const problem = key === "" ? "key is empty" : "key and prefix exclude each other";
+  const problem = key === "" ? "key is empty" : "key and prefix are mutually exclusive";
   throw new CallFailed(Status.INVALID_ARGUMENT, problem);
 }
 

@@ -366,8 +366,8 @@ describe("streams", () => {
   describe.each(["/v3/lease/keepalive", "/v3/watch", "/v3/election/observe"])("%s", (path) => {
     test.each([
       ['{"ID":"5"', /ends within a JSON object/],
-      ["garbage", /must hold JSON objects/],
-      ["5", /must hold JSON objects/],
+      ["garbage", /must contain only JSON objects/],
+      ["5", /must contain only JSON objects/],
       ["[]", /must be an object/],
     ])("refuses the body %s at once, with the reason", async (body, reason) => {
       const { status, text } = await post(path, body);

@@ -13,5 +13,5 @@ export async function newestRevision(open: OpenCall, key: Uint8Array): Promise<n
 }
 
 export function aheadText(newest: number): string {
-  return `the store is at revision ${newest}, before the one asked for: it was wiped or restored; read again`;
+  return `the store is at revision ${newest}, earlier than the requested revision: it was wiped or restored; read again`;
 }

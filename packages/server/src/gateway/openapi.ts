@@ -34,7 +34,7 @@ const DESCRIPTION =
 
 const SECURITY_SCHEMES: JsonObject = {
   password: { type: "http", scheme: "basic" },
-  token: { type: "http", scheme: "bearer", description: "A token of /v3/auth/authenticate." },
+  token: { type: "http", scheme: "bearer", description: "A token from /v3/auth/authenticate." },
 };
 
 const ERROR: JsonObject = {
@@ -61,7 +61,7 @@ function operationOf(path: string, { request, response, requests, answers }: Rou
     },
     responses: {
       "200": {
-        description: isOne ? "The answer." : "One line for each answer, as it arrives.",
+        description: isOne ? "The answer." : "One line for each response, as it arrives.",
         content: { "application/json": { schema } },
       },
       default: {
@@ -153,7 +153,7 @@ const TEXT_PATHS: JsonObject = {
       tags: ["text"],
       parameters: [
         PREFIX,
-        query("wait", "Answers at the next change, or at the first one after this revision."),
+        query("wait", "Responds at the next change, or at the first one after this revision."),
       ],
       responses: text("The value; with `prefix` a line for each pair: key, tab, value."),
     },
@@ -186,7 +186,7 @@ const TEXT_PATHS: JsonObject = {
         query("prefix", "All keys with this prefix."),
         query("key", "One key."),
         query("after", "Starts after this revision."),
-        header("Last-Event-ID", "Starts after this revision, whatever `after` says."),
+        header("Last-Event-ID", "Starts after this revision; overrides `after`."),
       ],
       responses: text(
         "Server-Sent Events `put`, `delete`, `compacted` and `ended`.",

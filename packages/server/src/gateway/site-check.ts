@@ -97,8 +97,8 @@ function hostOf(origin: string): string {
 /** A page that calls itself ours, or does not say: the usual cause is a proxy that asks in its own words. */
 function elsewhereText(origin: string, host: string | undefined): string {
   return [
-    `A page of ${JSON.stringify(origin)} may not use this server, which was asked as ${JSON.stringify(host ?? "")}.`,
-    "If a proxy stands between, let it pass on the Host header (nginx: proxy_set_header Host $http_host).",
+    `A page of ${JSON.stringify(origin)} may not use this server, which was addressed as ${JSON.stringify(host ?? "")}.`,
+    "If there is a proxy, configure it to forward the Host header (nginx: proxy_set_header Host $http_host).",
     "To let pages of another site use the API, list their origin (--cors).",
     "",
   ].join("\n");

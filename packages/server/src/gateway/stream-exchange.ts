@@ -6,7 +6,7 @@ import { type ExchangeOptions, joined, messageOf, tooLarge } from "./exchange.ts
 
 const NO_OBJECT = new CallFailed(
   Status.INVALID_ARGUMENT,
-  "the body must hold JSON objects, and has something else",
+  "the body must contain only JSON objects",
 );
 const CUT_OFF = new CallFailed(Status.INVALID_ARGUMENT, "the body ends within a JSON object");
 

@@ -86,7 +86,7 @@ describe("a key", () => {
     });
     expect((await ask("PUT", "l?lease=5", "1")).status).toBe(404);
     expect((await ask("PUT", "l?lease=694d77aa", "1")).text).toBe(
-      'lease must be a decimal number, got "694d77aa" (etcdctl prints hexadecimal ones)\n',
+      'lease must be a decimal number, got "694d77aa" (etcdctl prints lease IDs in hexadecimal)\n',
     );
     expect((await ask("PUT", "l", Buffer.alloc(3_000_000))).status).toBe(413);
     expect((await ask("PUT", "l", Buffer.alloc(1_600_000))).status).toBe(413);

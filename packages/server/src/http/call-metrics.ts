@@ -34,22 +34,22 @@ export function registerCallMetrics(registry: MetricsRegistry, server: RpcServer
       methods.map(({ labels, counts }): LabelledReading => [labels, read(counts)]),
     );
   };
-  counter("grpc_server_started_total", "Calls that began.", ({ started }) => started);
+  counter("grpc_server_started_total", "Total number of RPCs started.", ({ started }) => started);
   counter(
     "grpc_server_msg_received_total",
-    "Messages received in calls.",
+    "Total number of gRPC messages received.",
     ({ messagesReceived }) => messagesReceived,
   );
   counter(
     "grpc_server_msg_sent_total",
-    "Messages sent in calls.",
+    "Total number of gRPC messages sent.",
     ({ messagesSent }) => messagesSent,
   );
   registry.addFamily(
     {
       name: "grpc_server_handled_total",
       type: "counter",
-      help: "Calls that ended, by their status.",
+      help: "Total number of RPCs completed, by status code.",
       labels: [...LABELS, "grpc_code"],
     },
     () =>
@@ -61,7 +61,7 @@ export function registerCallMetrics(registry: MetricsRegistry, server: RpcServer
     {
       name: "grpc_server_handling_seconds",
       type: "histogram",
-      help: "Time from the start of a call to its end. Methods that were never called are left out.",
+      help: "Duration of RPCs. Methods that were never called are omitted.",
       labels: LABELS,
     },
     () =>
@@ -100,7 +100,7 @@ function registerLongCalls(registry: MetricsRegistry, { methods }: RpcServer): v
   duration("etcd_mvcc_hash_duration_seconds", Hash, "Time to hash the store.");
   duration("etcd_mvcc_hash_rev_duration_seconds", HashKV, "Time to hash the keys.");
   const name = "etcd_disk_defrag_inflight";
-  registry.add({ name, type: "gauge", help: "Defragmentations that run now." }, () => {
+  registry.add({ name, type: "gauge", help: "Number of defragmentations in progress." }, () => {
     const { started = 0, durations } = methods.get(Defragment.path)?.counts ?? {};
     return started - (durations?.count ?? 0);
   });

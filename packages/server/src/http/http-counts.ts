@@ -53,12 +53,12 @@ export class HttpCounts {
     };
     counter(
       "etcd_server_health_success",
-      "Answers of /health that were good.",
+      "Total number of successful /health checks.",
       () => this.health.passed,
     );
     counter(
       "etcd_server_health_failures",
-      "Answers of /health that were not.",
+      "Total number of failed /health checks.",
       () => this.health.failed,
     );
     const labels = ["type", "name"];
@@ -66,7 +66,7 @@ export class HttpCounts {
       {
         name: "etcd_server_healthcheck",
         type: "gauge",
-        help: "Whether a check of /livez or /readyz passed the last time: 1 or 0.",
+        help: "Whether the latest /livez or /readyz check passed: 1 or 0.",
         labels,
       },
       () => [...this.checks].map(([key, check]) => [key.split("/"), Number(check.hasPassedLast)]),
@@ -75,7 +75,7 @@ export class HttpCounts {
       {
         name: "etcd_server_healthchecks_total",
         type: "counter",
-        help: "Checks of /livez and /readyz, by their result.",
+        help: "Total number of /livez and /readyz checks, by result.",
         labels: [...labels, "status"],
       },
       () =>
@@ -101,7 +101,7 @@ export class HttpCounts {
       {
         name: "etcd_http_failed_total",
         type: "counter",
-        help: "Those of them that were answered with an error.",
+        help: "Failed requests for health, version, metrics and unknown paths.",
         labels: ["method", "code"],
       },
       () => [...this.#failed].map(([key, count]) => [key.split(" "), count]),
@@ -110,7 +110,7 @@ export class HttpCounts {
       {
         name: "etcd_http_successful_duration_seconds",
         type: "histogram",
-        help: "Time that the others took.",
+        help: "Duration of successful requests for health, version and metrics.",
         labels: ["method"],
       },
       () => [...this.#durations].map(([method, durations]) => [[method], durations]),

@@ -17,25 +17,25 @@ const METRICS: readonly MemberMetric[] = [
   {
     name: "etcd_server_has_leader",
     type: "gauge",
-    help: "Whether this member knows a leader: 1 or 0.",
+    help: "Whether this member has a leader: 1 or 0.",
     read: ({ consensus: { raft } }) => Number(raft.leader !== 0n),
   },
   {
     name: "etcd_server_is_leader",
     type: "gauge",
-    help: "Whether this member leads: 1 or 0.",
+    help: "Whether this member is the leader: 1 or 0.",
     read: ({ consensus: { raft } }) => Number(raft.role === "leader"),
   },
   {
     name: "etcd_server_is_learner",
     type: "gauge",
-    help: "Whether this member has no vote: 1 or 0.",
+    help: "Whether this member is a learner: 1 or 0.",
     read: ({ consensus: { raft } }) => Number(raft.role === "learner"),
   },
   {
     name: "etcd_server_leader_changes_seen_total",
     type: "counter",
-    help: "Leaders that this member has heard of, one for each term with a leader.",
+    help: "Leader changes seen by this member, one for each term with a leader.",
     read: ({ consensus }) => consensus.leaderChanges,
   },
   {
@@ -71,13 +71,13 @@ const METRICS: readonly MemberMetric[] = [
   {
     name: "etcd_server_slow_apply_total",
     type: "counter",
-    help: "Batches of commands that took so long that the log tells of them.",
+    help: "Batches of commands that were logged as slow.",
     read: ({ consensus }) => consensus.slowBatches,
   },
   {
     name: "etcd_server_slow_read_indexes_total",
     type: "counter",
-    help: "Rounds of linearizable reads that waited so long that the log tells of them.",
+    help: "Rounds of linearizable reads that were logged as slow.",
     read: ({ consensus }) => consensus.slowReads,
   },
   {
@@ -129,7 +129,7 @@ const METRICS: readonly MemberMetric[] = [
   {
     name: "etcd_debugging_mvcc_keys_total",
     type: "gauge",
-    help: "Keys that exist.",
+    help: "Number of keys.",
     read: ({ state: { machine } }) => machine.keyCount,
   },
   {
@@ -167,7 +167,7 @@ const METRICS: readonly MemberMetric[] = [
   {
     name: "etcd_debugging_mvcc_watch_stream_total",
     type: "gauge",
-    help: "Open streams that carry watchers.",
+    help: "Number of open watch streams.",
     read: ({ state: { machine } }) => machine.watchHub.streamCount,
   },
   {
@@ -187,7 +187,7 @@ const METRICS: readonly MemberMetric[] = [
   {
     name: "conclave_leases",
     type: "gauge",
-    help: "Leases that exist.",
+    help: "Number of leases.",
     read: ({ state: { machine } }) => machine.leaseCount,
   },
   {
@@ -205,7 +205,7 @@ const METRICS: readonly MemberMetric[] = [
   {
     name: "etcd_debugging_lease_renewed_total",
     type: "counter",
-    help: "Renewals of leases by this member as leader.",
+    help: "Lease renewals handled by this member as leader.",
     read: ({ leases }) => leases.renewals,
   },
   {
@@ -217,7 +217,7 @@ const METRICS: readonly MemberMetric[] = [
   {
     name: "etcd_debugging_lease_ttl_total",
     type: "histogram",
-    help: "Seconds for which leases were granted.",
+    help: "TTLs of granted leases, in seconds.",
     read: ({ state: { machine } }) => machine.grantedSeconds,
   },
 
@@ -231,13 +231,13 @@ const METRICS: readonly MemberMetric[] = [
   {
     name: "conclave_state_comparisons_total",
     type: "gauge",
-    help: "Comparisons of the members' states by this member as leader.",
+    help: "State comparisons run by this member as leader.",
     read: ({ health }) => health.stateCheck.comparison.rounds,
   },
   {
     name: "conclave_state_differences_total",
     type: "gauge",
-    help: "Differences that those comparisons found.",
+    help: "Mismatches found by state comparisons.",
     read: ({ health }) => health.stateCheck.comparison.differences,
   },
   {
@@ -324,7 +324,7 @@ function registerSizes(
     registry.add({ name, type: "gauge", help }, read);
   };
   // etcd's alerts compare the first two with the quota. Space of deleted data on the disk is freed by itself, and no reason for them.
-  const limited = "Bytes of all revisions in the store. The quota limits these.";
+  const limited = "Size of all revisions in the store, in bytes. The quota applies to this size.";
   for (const name of [
     "etcd_mvcc_db_total_size_in_bytes",
     "etcd_debugging_mvcc_db_total_size_in_bytes",
@@ -332,8 +332,8 @@ function registerSizes(
   ]) {
     gauge(name, limited, () => sizes.inUse);
   }
-  gauge("conclave_store_disk_bytes", "Bytes of the state store on the disk.", () => sizes.total);
-  const quota = "Bytes of revisions from which on writes are refused; +Inf: any number.";
+  gauge("conclave_store_disk_bytes", "Size of the state store on disk, in bytes.", () => sizes.total);
+  const quota = "Size of all revisions, in bytes, at which writes are refused; +Inf if there is no quota.";
   gauge("etcd_server_quota_backend_bytes", quota, () => quotaBytes);
 }
 
@@ -354,7 +354,7 @@ function registerFacts(
     {
       name: "etcd_debugging_server_alarms",
       type: "gauge",
-      help: "Alarms that are raised, by the member that each names.",
+      help: "Active alarms, by member.",
       labels: ["server_id", "alarm_type"],
     },
     () =>

@@ -148,7 +148,7 @@ export function registerOwnershipMetrics(registry: MetricsRegistry, member: Memb
   );
   gauge(
     "conclave_leases_near_end",
-    "Leases that have missed a renewal: less than a third of their time is left. Told by the leader.",
+    "Leases that have missed a renewal: less than a third of their TTL is left. Reported by the leader.",
     ({ leasesNearEnd }) => leasesNearEnd,
   );
 }

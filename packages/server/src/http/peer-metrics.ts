@@ -29,14 +29,14 @@ const METRICS: readonly (readonly [
     "etcd_network_peer_sent_failures_total",
     "counter",
     "To",
-    "Messages that could not be sent to a peer at once: it is away, or does not keep up.",
+    "Messages that could not be sent immediately because the peer was unreachable or too slow.",
     ({ sendFailures }) => sendFailures,
   ],
   [
     "etcd_network_peer_round_trip_time_seconds",
     "histogram",
     "To",
-    "Time until a peer answered a call that asks nothing, every 5 s.",
+    "Round-trip time to a peer, measured every 5 s.",
     ({ roundTrips }) => roundTrips,
   ],
   [
@@ -50,14 +50,14 @@ const METRICS: readonly (readonly [
     "etcd_network_snapshot_send_success",
     "counter",
     "To",
-    "Snapshots that a peer has stored.",
+    "Snapshots sent to a peer successfully.",
     ({ snapshots }) => snapshots.sent,
   ],
   [
     "etcd_network_snapshot_send_failures",
     "counter",
     "To",
-    "Snapshots that did not reach a peer whole.",
+    "Snapshots that could not be sent to a peer completely.",
     ({ snapshots }) => snapshots.failed,
   ],
 ];

@@ -24,16 +24,16 @@ export function registerProcessMetrics(registry: MetricsRegistry): void {
   gauge("process_virtual_memory_bytes", "Virtual memory of the process.", () => facts.virtualBytes);
   gauge(
     "process_start_time_seconds",
-    "When the process started, since 1970-01-01 UTC.",
+    "Start time of the process, in seconds since the Unix epoch.",
     () => startSeconds,
   );
-  const openFiles = "Open files and connections of the process.";
-  const openFilesMax = "Files and connections that the process may open.";
+  const openFiles = "Number of open file descriptors.";
+  const openFilesMax = "Maximum number of open file descriptors.";
   gauge("process_open_fds", openFiles, () => facts.openFiles);
   gauge("process_max_fds", openFilesMax, () => facts.openFilesMax);
   gauge("os_fd_used", openFiles, () => facts.openFiles);
   gauge("os_fd_limit", openFilesMax, () => facts.openFilesMax);
-  const cpu = "CPU time that the process has used, its own and the kernel's for it.";
+  const cpu = "Total user and system CPU time of the process.";
   registry.add({ name: "process_cpu_seconds_total", type: "counter", help: cpu }, () => {
     const { user, system } = process.cpuUsage();
     return (user + system) / 1e6;

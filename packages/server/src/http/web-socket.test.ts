@@ -64,7 +64,7 @@ describe("a WebSocket", () => {
       watch.onmessage = ({ data }) => console.log(data);
       watch.onclose = ({ code }) => console.log(code);
     `);
-    const message = "the body must hold JSON objects, and has something else";
+    const message = "the body must contain only JSON objects";
     expect(printed).toMatchObject([{ error: { code: 3, message } }, 1000]);
   });
 

@@ -62,5 +62,5 @@ test("three lines a second, and then how many were left out", () => {
   expect(lines).toHaveLength(3);
   slow.onTick(2_000);
   slow.onTick(3_000);
-  expect(lines.slice(3)).toEqual([{ msg: `${msg}: more of them`, count: 7 }]);
+  expect(lines.slice(3)).toEqual([{ msg: `${msg}: similar messages suppressed`, count: 7 }]);
 });

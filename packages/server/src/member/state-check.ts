@@ -115,10 +115,10 @@ export class StateCheck {
       replaceState: (install) => this.#state.replaceBy(install),
       onRepaired: ({ index }) => {
         this.repairs += 1;
-        logger.info("replaced this member's state by the leader's state", { index });
+        logger.info("replaced this member's state with the leader's state", { index });
       },
       onFailed: (reason) =>
-        logger.warn("could not replace this member's state by the leader's state; trying again", {
+        logger.warn("could not replace this member's state with the leader's state; trying again", {
           reason,
         }),
     });

@@ -29,7 +29,7 @@ const REFRESH_MS_MAX = 1_000;
 const LEFT_OUT: MetricDescription = {
   name: "conclave_metric_series_left_out",
   type: "gauge",
-  help: `Time series missing from this answer, because their metric has more than ${SERIES_MAX} label values.`,
+  help: `Time series omitted from this response, because their metric has more than ${SERIES_MAX} label values.`,
 };
 
 interface Family extends FamilyDescription {

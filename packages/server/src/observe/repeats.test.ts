@@ -15,7 +15,7 @@ test("a message is said five times a second, then counted, whatever its fields a
   logger.fatal("refused");
   expect(lines).toHaveLength(7);
   clock.advance(1_000);
-  expect(lines.slice(7)).toEqual(["warn  refused: more of them  count=95"]);
+  expect(lines.slice(7)).toEqual(["warn  refused: similar messages suppressed  count=95"]);
   logger.warn("refused");
   clock.advance(5_000);
   expect(lines.slice(8)).toEqual(["warn  refused"]);

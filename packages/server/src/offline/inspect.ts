@@ -41,7 +41,7 @@ export async function inspectDirectory(
   options: Pick<OfflineOptions, "onProgress"> = {},
 ): Promise<DirectoryReport> {
   if ((await identityOf(nodeDisk, path)) === null) {
-    throw new DataDirectoryError("FOREIGN", `${path} contains no data of Conclave`);
+    throw new DataDirectoryError("FOREIGN", `${path} contains no Conclave data`);
   }
   const copy = await mkdtemp(join(tmpdir(), "conclave-inspect-"));
   try {

@@ -45,7 +45,7 @@ export class OfflineMember {
   ): Promise<OfflineMember> {
     const identity = await identityOf(nodeDisk, path);
     if (identity === null) {
-      throw new DataDirectoryError("FOREIGN", `${path} contains no data of Conclave`);
+      throw new DataDirectoryError("FOREIGN", `${path} contains no Conclave data`);
     }
     const clock = systemClock({ keepsProcessAlive: true });
     let fail: (error: Error) => void = () => {};

@@ -169,7 +169,7 @@ async function checkOurs(disk: Disk, path: string): Promise<void> {
   const inMember = names.includes(MEMBER) ? await disk.list(`${path}/${MEMBER}`) : [];
   if (inMember.includes(IDENTITY_NAME)) return;
   if (inMember.includes("snap")) {
-    const message = `${path} contains data of etcd, which Conclave cannot read; use another data directory, and restore an etcd snapshot into it with conclave snapshot restore`;
+    const message = `${path} contains etcd data, which Conclave cannot read; use another data directory, and restore an etcd snapshot into it with conclave snapshot restore`;
     throw new DataDirectoryError("ETCD_DATA", message);
   }
   const isHalfMade = names.length === 1 && inMember.every((name) => BEFORE_IDENTITY.includes(name));
@@ -178,7 +178,7 @@ async function checkOurs(disk: Disk, path: string): Promise<void> {
     const message = `${path} is not empty: a restore into it was not finished; repeat the restore`;
     throw new DataDirectoryError("FOREIGN", message);
   }
-  const message = `${path} is not empty and contains no data of Conclave; use an empty directory`;
+  const message = `${path} is not empty and contains no Conclave data; use an empty directory`;
   throw new DataDirectoryError("FOREIGN", message);
 }
 

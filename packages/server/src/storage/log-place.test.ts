@@ -54,6 +54,6 @@ test("a directory with other files in it is refused", async () => {
   await mkdir(fast, { recursive: true });
   await writeFile(join(fast, "0000000000000000-0000000000000000.wal.etcd"), "");
   await expect(placeLog(path, fast)).rejects.toThrow(
-    "is not empty and contains no log of Conclave",
+    "is not empty and contains no Conclave log",
   );
 });

@@ -25,7 +25,7 @@ export async function placeLog(path: string, directory: string): Promise<void> {
   if (names.length > 0 && !hasLog) {
     throw new DataDirectoryError(
       "FOREIGN",
-      `${wanted} is not empty and contains no log of Conclave; use an empty directory`,
+      `${wanted} is not empty and contains no Conclave log; use an empty directory`,
     );
   }
   if (held !== null) await unlink(path);

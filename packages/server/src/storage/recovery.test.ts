@@ -152,7 +152,7 @@ describe("a directory that is not ours to use is refused in one line, and left a
   test("somebody else's files", async () => {
     const path = await temporaryDirectory();
     await writeFile(join(path, "thesis.tex"), "years of work");
-    await expectRefusal(path, "FOREIGN", /is not empty and contains no data of Conclave/);
+    await expectRefusal(path, "FOREIGN", /is not empty and contains no Conclave data/);
     expect(await allFiles(path)).toEqual(["thesis.tex"]);
   });
 
@@ -169,7 +169,7 @@ describe("a directory that is not ours to use is refused in one line, and left a
     await mkdir(join(path, "member", "wal"));
     await writeFile(join(path, "member", "snap", "db"), "bolt");
     const before = await allFiles(path);
-    await expectRefusal(path, "ETCD_DATA", /contains data of etcd/);
+    await expectRefusal(path, "ETCD_DATA", /contains etcd data/);
     expect(await allFiles(path)).toEqual(before);
   });
 
@@ -319,7 +319,7 @@ describe("installing a snapshot", () => {
     expect(Buffer.from(storage.store.get("new 1")!).toString()).toBe("1");
     (await begun).accept();
     const waiting = storage.beginInstall(mark(300, 6));
-    const refused = expect(waiting).rejects.toThrow("the member stops");
+    const refused = expect(waiting).rejects.toThrow("the member is stopping");
     await storage.close();
     await refused;
   });

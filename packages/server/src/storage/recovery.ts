@@ -74,7 +74,7 @@ export class MemberStorage {
 
   async #beginInstall(mark: SnapshotMark, isRepair: boolean): Promise<StateInstall> {
     if (this.#install?.isDue === true) await this.#install.ended;
-    if (this.#isClosing) throw new Error("the member stops");
+    if (this.#isClosing) throw new Error("the member is stopping");
     const { appliedIndex } = this.store;
     const isOld = isRepair ? mark.index < appliedIndex : mark.index <= appliedIndex;
     if (isOld) throw new Error("the snapshot is older than this member's state");

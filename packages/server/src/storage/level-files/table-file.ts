@@ -171,7 +171,7 @@ async function dataBlocks(file: FileHandle, sizeBytes: number): Promise<readonly
   const footerAt = sizeBytes - FOOTER_BYTES;
   const footer = await readExactly(file, Buffer.alloc(FOOTER_BYTES), footerAt, FOOTER_BYTES);
   const index = readFooter(footer, 0)?.index;
-  if (index === undefined) throw new TableUnreadable("its footer is none");
+  if (index === undefined) throw new TableUnreadable("its footer is invalid");
   const { offset, size } = index;
   if (offset + size > footerAt) throw new TableUnreadable("its index is beyond its end");
   const bytes = await readExactly(file, Buffer.allocUnsafeSlow(size), offset, size);
