@@ -65,7 +65,7 @@ describeEachServer(
         await expect(call()).rejects.toMatchObject({
           code: "FAILED_PRECONDITION",
           outcome: "not-applied",
-          message: expect.stringContaining("255n, in hex ff; members() tells the ids"),
+          message: expect.stringContaining("255n, in hex ff; members() lists the ids"),
         });
       }
     });
@@ -120,7 +120,7 @@ describeEachServer(
           code: "UNIMPLEMENTED",
           outcome: "not-applied",
           message: expect.stringMatching(
-            /^Maintenance\/Downgrade: .*; a newer server may have it$/,
+            /^Maintenance\/Downgrade: .*; a newer server may support it$/,
           ),
         });
       },

@@ -67,12 +67,12 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
   ],
   [
     "a promise in a candidate's value",
-    "value must be what JSON can hold: zone is a promise",
+    "value must be serializable as JSON: zone is a promise",
     (client) => client.election("e").campaign({ value: { zone: promised } }),
   ],
   [
     "a promise in what an instance tells",
-    "meta must be what JSON can hold: shard is a promise",
+    "meta must be serializable as JSON: shard is a promise",
     ({ services }) => services.register("s", { addr: "a:1", meta: { shard: promised } }),
   ],
   [
@@ -114,12 +114,12 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
   ],
   [
     "a value of a candidate",
-    "value must be what JSON can hold",
+    "value must be serializable as JSON",
     (client) => client.election("e").campaign({ value: wrong(() => 1) }),
   ],
   [
     "a value of a leader",
-    "value must be what JSON can hold",
+    "value must be serializable as JSON",
     async (client) => {
       await using term = await client.election("e").campaign();
       await term.proclaim(nothing);
@@ -269,7 +269,7 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
   ],
   [
     "a member's id as etcdctl shows it",
-    'id must be a bigint, as members() tells it; that of etcdctl is BigInt("0x8e9e"), got "8e9e"',
+    'id must be a bigint, as returned by members(); for an id printed by etcdctl, use BigInt("0x8e9e"), got "8e9e"',
     ({ admin }) => admin.removeMember(wrong("8e9e")),
   ],
   ["no leader to be", "targetId must be a bigint", ({ admin }) => admin.moveLeader(wrong("m2"))],

@@ -88,7 +88,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     await expect(client.kv.put("k", "v")).rejects.toMatchObject({
       code: "PERMISSION_DENIED",
       outcome: "not-applied",
-      message: expect.stringContaining("the client's namespace included"),
+      message: expect.stringContaining("including the client's namespace"),
     });
     const outside = await server.connect({ auth, namespace: "" });
     const message = expect.stringContaining('connects with { namespace: "shop/" }');
@@ -99,10 +99,10 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     await expect(outside.kv.put("k", "v")).rejects.toThrow(denied);
     await expect(outside.watch("k").next()).rejects.toThrow(denied);
     await expect(client.watch("k").next()).rejects.toThrow(
-      `denied to user "${USER}" for "elsewhere/k"; the user needs the right to these keys`,
+      `denied to user "${USER}" for "elsewhere/k"; the user needs permission for these keys`,
     );
     await expect(outside.txn().then(op.put("k", "v")).commit()).rejects.toThrow(denied);
-    const rootOnly = expect.stringContaining('it takes a user with the role "root"');
+    const rootOnly = expect.stringContaining('this requires a user with the role "root"');
     await expect(outside.users.list()).rejects.toMatchObject({ message: rootOnly });
   });
 

@@ -48,7 +48,7 @@ describeEachServer(
       expect(await rigs[0]!.client.counter("sum").get()).toBe(40);
     }, 40_000);
 
-    test("what is no safe integer is refused, and changes nothing", async () => {
+    test("what is not a safe integer is refused, and changes nothing", async () => {
       const client = await clients.connect();
       await client.counter("n").add(Number.MAX_SAFE_INTEGER);
       await expect(client.counter("n").add(1)).rejects.toThrow(RangeError);

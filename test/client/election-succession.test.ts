@@ -396,7 +396,7 @@ describeEachServer(
       next.catch(() => {});
       await eventually(async () => expect(await candidates(client)).toHaveLength(3));
       const [, foreign, last] = await client.election("e").candidates();
-      await expect(term.transfer(last!)).rejects.toThrow("cannot step back");
+      await expect(term.transfer(last!)).rejects.toThrow("cannot yield its position");
       expect(await candidates(client)).toEqual(["leader", "foreign", "a"]);
       await term.transfer(foreign!);
       expect(await candidates(client)).toEqual(["foreign", "a"]);

@@ -27,7 +27,7 @@ describeEachServer(
       );
       const message = await messageOf(late.locks.acquire("order/42", { timeout: "300ms" }));
       expect(message).toMatch(
-        /^locking "order\/42" took longer than 300 ms: held by billing@\S+ \(this process, fence \d+\), who asked for it \d+ m?s ago; 1 other is waiting before you$/,
+        /^locking "order\/42" took longer than 300 ms: held by billing@\S+ \(this process, fence \d+\), which requested it \d+ m?s ago; 1 other is waiting before you$/,
       );
       expect(message).toContain(`fence ${lock.fence.revision})`);
       const above = await messageOf(late.locks.acquire("order", { timeout: "300ms" }));
@@ -53,9 +53,9 @@ describeEachServer(
       const [client, other] = [await clients.connect(), await clients.connect()];
       await using _held = await client.locks.acquire("twice");
       const again = await messageOf(client.locks.acquire("twice", { timeout: "100ms" }));
-      expect(again).toContain("this very client holds it");
+      expect(again).toContain("this client already holds it");
       const foreign = await messageOf(other.locks.acquire("twice", { timeout: "100ms" }));
-      expect(foreign).not.toContain("this very client");
+      expect(foreign).not.toContain("this client already");
     });
 
     test("a timeout at a barrier or a latch tells who is there, and who is missing", async () => {
@@ -87,7 +87,7 @@ describeEachServer(
         client.locks.request("y", { mode: "shared" }, () => client.locks.request("y", () => {})),
         client.locks.request(["v", "w"], async () => await client.locks.request("w", () => {})),
       ];
-      const told = /would never end: the task that asks for it holds it already/;
+      const told = /would never end: the requesting task already holds it/;
       await Promise.all(outer.map((request) => expect(request).rejects.toThrow(told)));
       await client.locks.request(["v", "w", "x", "y"], () => {});
     });

@@ -90,7 +90,7 @@ describe("a keep-alive worker", () => {
   test("is refused at once with TLS options that a thread cannot be given", async () => {
     const tls = { checkServerIdentity: () => undefined };
     await expect(connect("https://127.0.0.1:1", { tls, session: WORKER })).rejects.toThrow(
-      /cannot be given to a thread/,
+      /cannot be passed to a worker thread/,
     );
   });
 });

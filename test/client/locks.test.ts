@@ -530,7 +530,7 @@ describeEachServer(
       await using _first = await a.locks.acquire("first");
       await using _second = await b.locks.acquire("second");
       const waiting = a.locks.acquire("second", { timeout: 100 });
-      await expect(waiting).rejects.toThrow("passes it as { within: lock }");
+      await expect(waiting).rejects.toThrow("pass that lock as { within: lock }");
     });
 
     test("lock.kv writes while held, and is refused at the server once the lock is gone", async () => {

@@ -79,7 +79,7 @@ function suite(kind: ServerKind): void {
     });
 
     test.each([
-      ["https for a port without TLS", "https", false, "no TLS is spoken there"],
+      ["https for a port without TLS", "https", false, "the endpoint does not use TLS"],
       ["http for a port with TLS", "http", true, "the server closed the connection at once; if it"],
     ] as const)("%s is told as such", async (_title, scheme, isTls, problem) => {
       const address = `${scheme}://${(isTls ? endpoint : member.endpoint).replace(/^.*:\/\//, "")}`;
@@ -96,9 +96,7 @@ function suite(kind: ServerKind): void {
       await expect(connectWith({ ...tls, ca })).rejects.toMatchObject({
         code: "UNAVAILABLE",
         outcome: "not-applied",
-        message: expect.stringMatching(
-          /certificate is of an authority that is not trusted; tls\.ca/,
-        ),
+        message: expect.stringMatching(/certificate was issued by an untrusted CA; tls\.ca/),
       });
     });
 
@@ -113,11 +111,11 @@ function suite(kind: ServerKind): void {
     });
 
     test.each([
-      ["without a certificate of ours", async () => ({}), "want a certificate of this client"],
+      ["without a certificate of ours", async () => ({}), "require a client certificate"],
       [
         "with a certificate of a strange authority",
         async () => pemOf(await stranger.issue("mallory")),
-        "not trust the authority of tls.cert",
+        "not trust the issuer of tls.cert",
       ],
       [
         "with a certificate that has ended",
@@ -126,7 +124,7 @@ function suite(kind: ServerKind): void {
           const terms = { commonName: "late", hosts: [], days: -1 };
           return issueCertificate({ cert: String(cert), key: String(key) }, terms);
         },
-        "tls.cert has ended, on ",
+        "tls.cert expired on ",
       ],
     ] as const)("%s the server turns us away", async (_title, own, problem) => {
       const { ca, servername } = tls;

@@ -20,7 +20,7 @@ export function jsonText(
   name: string,
   written = (part: unknown): unknown => part,
 ): string {
-  const expected = "what JSON can hold";
+  const expected = "serializable as JSON";
   must(!isPromise(given), name, expected, given);
   let text: string | undefined;
   try {
@@ -54,7 +54,7 @@ export function toBeAwaited<T>(promise: Promise<T>): Promise<T> {
 const refusal: PropertyDescriptor = {
   value(this: Promise<unknown>) {
     this.catch(() => {}); // Nobody else will hear of it.
-    throw new TypeError("this is a promise, and no value yet: an `await` is missing");
+    throw new TypeError("this is a promise, not a value: an `await` is missing");
   },
 };
 const REFUSALS: PropertyDescriptorMap = { [Symbol.toPrimitive]: refusal, toJSON: refusal };

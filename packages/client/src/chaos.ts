@@ -21,8 +21,8 @@ export function withChaos(runtime: Runtime, asked: string): Runtime {
   if (!hasWarned) {
     hasWarned = true;
     const message = isOn
-      ? `${percent}% of all locks and leaderships are taken away at random`
-      : "nothing is taken away, for NODE_ENV is production";
+      ? `${percent}% of all locks and leaderships are revoked at random`
+      : "disabled because NODE_ENV is production";
     process.emitWarning(`CONCLAVE_CHAOS: ${message}`, { code: "CONCLAVE_CHAOS" });
   }
   if (!isOn) return runtime;

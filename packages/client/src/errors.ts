@@ -188,7 +188,9 @@ function refusalText(cause: unknown): string {
   if (code === "REVISION_REGRESSED") return `; ${message}`;
   if (code !== "PERMISSION_DENIED" && code !== "UNAUTHENTICATED") return "";
   const remedy =
-    code === "PERMISSION_DENIED" ? "; its user needs the right to write every key on it" : "";
+    code === "PERMISSION_DENIED"
+      ? "; its user needs write permission for every key attached to it"
+      : "";
   return `; the server refused to renew the lease: ${message}${remedy}`;
 }
 
@@ -196,9 +198,9 @@ function refusalText(cause: unknown): string {
 const REMEDY: Readonly<Partial<Record<LossReason, string>>> = {
   expired: "; the lease was not renewed in time: a longer session.ttl survives longer outages",
   stalled:
-    '; this process did not run for too long: divide long computations, raise session.ttl, or set session.keepalive to "worker"',
+    '; this process was blocked or paused for too long: split long computations, raise session.ttl, or set session.keepalive to "worker"',
   stolen: "; another client took it with { steal: true }, or wrote to its key: stop the work",
-  "max-hold": "; it was held for longer than its maxHold: give it more time, or divide the work",
+  "max-hold": "; it was held for longer than its maxHold: raise maxHold, or split the work",
 };
 
 /**
@@ -285,7 +287,7 @@ function whoWaits({ label, host, pid }: WaitingLock): string {
 function selfDeadlockText({ name, waitingOn }: WaitingLock): string {
   const held = waitingOn.map((key) => key.slice(0, key.lastIndexOf("/")));
   if (held.length === 0 || held.includes(name)) {
-    return "the task that asks for it holds it already. Free it first, or make both requests { reentrant: true }";
+    return "the requesting task already holds it. Release it first, or make both requests { reentrant: true }";
   }
   return `the task holds ${JSON.stringify(held[0])}, and a lock waits for every lock below its own name. Use names that are not nested`;
 }

@@ -135,7 +135,8 @@ function checkWorkerConnection(worker: WorkerConnection | null): void {
   try {
     structuredClone(worker.tls);
   } catch (cause) {
-    const message = 'tls: functions and contexts cannot be given to a thread (keepalive: "worker")';
+    const message =
+      'tls: functions and contexts cannot be passed to a worker thread (keepalive: "worker")';
     throw new TypeError(message, { cause });
   }
 }

@@ -132,7 +132,7 @@ function checkedRequest(
   if (steal && ifAvailable) throw notSupported("steal and ifAvailable are mutually exclusive");
   if (steal && mode !== "exclusive") throw notSupported("steal is for exclusive locks");
   if (signal && (steal || ifAvailable)) {
-    throw notSupported("a signal goes neither with steal nor with ifAvailable");
+    throw notSupported("signal cannot be combined with steal or ifAvailable");
   }
   signal?.throwIfAborted();
   return {

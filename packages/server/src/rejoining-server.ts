@@ -118,7 +118,9 @@ export class RejoiningServer implements RunningServer {
 
   async #rejoin(refused: MemberId): Promise<void> {
     const { signal } = this.#closing;
-    this.#logger.warn("this member lost its data; asking the other members to replace it with a new member");
+    this.#logger.warn(
+      "this member lost its data; asking the other members to replace it with a new member",
+    );
     try {
       await this.#server.close();
       if (this.#storage.kind === "directory") await removeBlank(this.#storage);

@@ -155,7 +155,7 @@ export function expressRateLimitStore(
   const terms = (): readonly [rate: number, per: number] => {
     const { limit, windowMs = 60_000 } = settings;
     if (typeof limit === "number") return [limit, windowMs];
-    const remedy = "make a rateLimit() for each limit, or ask client.limiter() yourself";
+    const remedy = "make a rateLimit() for each limit, or call client.limiter() directly";
     throw new TypeError(`limit must be a number for this store, got ${typeof limit}: ${remedy}`);
   };
   const told = ({ hits, resetMs }: Usage) => ({
@@ -221,7 +221,9 @@ export function fastifyRateLimitStore(
       const refused = Object.entries({ ban: ban > 0, continueExceeding, exponentialBackoff });
       const [wrong] = refused.find(([, isSet]) => isSet) ?? [];
       if (wrong !== undefined) {
-        throw new TypeError(`${wrong} has no effect with this store, which counts no refusals`);
+        throw new TypeError(
+          `${wrong} has no effect with this store, which does not count rejected requests`,
+        );
       }
       this.#name = name;
       this.#counter = new LimitCounter(client, name, options);

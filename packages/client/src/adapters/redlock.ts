@@ -180,7 +180,7 @@ export class Redlock extends EventEmitter {
       throw new TypeError("Redlock must be instantiated with a client, made by connect()");
     }
     if (others.length > 0) {
-      throw new TypeError("Redlock takes one client: its cluster has a quorum of its own");
+      throw new TypeError("Redlock takes one client: its cluster already provides the quorum");
     }
     this.on("error", () => {}); // Without a listener, an "error" event would end the process.
     this.#client = client;

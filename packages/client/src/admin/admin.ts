@@ -241,7 +241,7 @@ export class Admin {
   async disarm(alarm: Alarm, options: CallOptions = {}): Promise<void> {
     const { memberId, kind } = Object(alarm) as Alarm;
     const isAlarm = typeof memberId === "bigint" && (kind === "NOSPACE" || kind === "CORRUPT");
-    must(isAlarm, "alarm", "one of those that alarms() tells", alarm);
+    must(isAlarm, "alarm", "an alarm returned by alarms()", alarm);
     const request = {
       action: AlarmAction.DEACTIVATE,
       memberID: memberId,

@@ -11,25 +11,25 @@ interface Named {
 
 const ROOT = 'users.add("root", …), addRole("root") and grantRole("root", "root") come first';
 const noMember = ({ member }: Named) =>
-  `${member}n, in hex ${member?.toString(16)}; members() tells the ids`;
+  `${member}n, in hex ${member?.toString(16)}; members() lists the ids`;
 
 /** What to do about a refusal, for which the server has a few words and no names. */
 const REMEDIES = new Map<string, string | ((named: Named) => string)>([
-  [EtcdErrors.userNotFound.message, ({ user }) => `"${user}"; list() tells who there is`],
+  [EtcdErrors.userNotFound.message, ({ user }) => `"${user}"; list() returns the existing users`],
   [EtcdErrors.userAlreadyExists.message, ({ user }) => `"${user}"; changePassword sets a password`],
   [
     EtcdErrors.roleNotFound.message,
-    ({ role }) => `"${role}"; listRoles() tells those there are, addRole adds one`,
+    ({ role }) => `"${role}"; listRoles() lists the roles, and addRole() adds one`,
   ],
   [EtcdErrors.roleAlreadyExists.message, ({ role }) => `"${role}"`],
   [
     EtcdErrors.roleNotGranted.message,
-    ({ user, role }) => `"${user}" does not have "${role}"; rolesOf() tells the roles of a user`,
+    ({ user, role }) => `"${user}" does not have "${role}"; rolesOf() lists the roles of a user`,
   ],
   [
     EtcdErrors.permissionNotGranted.message,
     ({ role }) =>
-      `permissionsOf("${role}") tells what was, and it is taken back by the same target`,
+      `permissionsOf("${role}") lists the granted permissions; revoke one with the same target`,
   ],
   [EtcdErrors.rootUserNotExist.message, ROOT],
   [EtcdErrors.rootRoleNotExist.message, ROOT],
@@ -38,17 +38,20 @@ const REMEDIES = new Map<string, string | ((named: Named) => string)>([
   [EtcdErrors.wrongDowngradeVersionFormat.message, 'write it as "3.5.0"'],
   [
     EtcdErrors.invalidDowngradeTargetVersion.message,
-    "it has to be the minor version before the cluster's",
+    "it must be one minor version below the cluster's",
   ],
-  [EtcdErrors.downgradeInProcess.message, 'downgrade("cancel") takes it back'],
-  [EtcdErrors.notLeader.message, "only the leader takes this: connect to it alone"],
+  [EtcdErrors.downgradeInProcess.message, 'downgrade("cancel") cancels it'],
+  [
+    EtcdErrors.notLeader.message,
+    "only the leader accepts this request: connect to the leader only",
+  ],
   [
     EtcdErrors.memberBadUrls.message,
-    'each has to have a scheme, a host and a port, and no path: "http://10.0.0.5:2380"',
+    'each URL must have a scheme, a host and a port, and no path: "http://10.0.0.5:2380"',
   ],
   [
     EtcdErrors.peerUrlExists.message,
-    "another member has one of these; members() tells which, removeMember makes room",
+    "another member uses one of these URLs; find it with members(), and remove it with removeMember()",
   ],
 ]);
 
@@ -73,8 +76,8 @@ export async function withRemedy<Result>(
 /** @throws TypeError for what is no id; `etcdctl` shows ids in hex */
 export function checkMemberId(id: unknown, name = "id"): void {
   const isHex = typeof id === "string" && /^[0-9a-f]{1,16}$/.test(id);
-  const remedy = isHex ? `; that of etcdctl is BigInt("0x${id}")` : "";
-  must(typeof id === "bigint", name, `a bigint, as members() tells it${remedy}`, id);
+  const remedy = isHex ? `; for an id printed by etcdctl, use BigInt("0x${id}")` : "";
+  must(typeof id === "bigint", name, `a bigint, as returned by members()${remedy}`, id);
 }
 
 /** @throws TypeError */

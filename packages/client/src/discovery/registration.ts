@@ -328,7 +328,7 @@ export class Registration implements AsyncDisposable {
       ];
     });
     if (!isOurs || isShared) return false;
-    const message = `${JSON.stringify(this.key)} was deleted, or overwritten by another`;
+    const message = `${JSON.stringify(this.key)} was deleted, or overwritten by another client`;
     this.#onFailure(new ConclaveError("FAILED_PRECONDITION", "not-applied", message));
     return true;
   }

@@ -91,7 +91,7 @@ function placeIn(name: string, token: string): Place {
   }
   const prefix = queuePrefix(name);
   if (!key.startsWith(prefix) || key.indexOf("/", prefix.length) !== -1) {
-    throw new TypeError(`token: of another election than ${JSON.stringify(name)}`);
+    throw new TypeError(`token: belongs to an election other than ${JSON.stringify(name)}`);
   }
   return { key, createRevision };
 }
@@ -132,7 +132,7 @@ async function takeOver(
     const { modRevision, value } = own;
     if (own.leaseId === leaseId) {
       if (attempt.wasUncertain) return { entry, revision: modRevision, value };
-      const message = "the term goes on: a session holds it that it would be resumed on";
+      const message = "the term is still held by the session on which it would be resumed";
       throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
     }
     if (isFull(refusal)) attempt.wasUncertain = wasSilent; // The key has not moved.

@@ -134,13 +134,16 @@ function planOf(
   to: string,
 ) {
   const named = queue.find(({ keyText }) => keyText === to);
-  if (named === undefined) throw refusal(name, `${to} is no candidate`);
+  if (named === undefined) throw refusal(name, `${to} is not a candidate`);
   const at = (text: string) => queue.findIndex(({ keyText }) => keyText === text);
   const inBetween = queue.slice(at(key) + 1, at(to));
   const { length } = queuePrefix(name);
   const foreign = inBetween.find(({ keyText }) => !CANDIDATE.test(keyText.slice(length)));
   if (foreign !== undefined) {
-    throw refusal(name, `${foreign.keyText} stands before it, and its client cannot step back`);
+    throw refusal(
+      name,
+      `${foreign.keyText} is ahead of it, and its client cannot yield its position`,
+    );
   }
   return { inBetween, named };
 }
@@ -233,7 +236,7 @@ export class Term extends Hold {
   async transfer(to: Leader | string, options: CallOptions = {}): Promise<void> {
     const key = typeof to === "string" ? to : to?.key;
     must(typeof key === "string", "to", "a candidate or its key", to);
-    if (key === this.key) throw new TypeError("to: it leads already");
+    if (key === this.key) throw new TypeError("to: that candidate is already the leader");
     await this.giveUpBy(() => transferLead(this.context, this, key, options));
   }
 

@@ -19,7 +19,7 @@ const TEXT_DIGITS = 16;
 export function fenceRevision(token: FenceToken): number {
   const revision = typeof token === "object" ? token?.revision : numberOf(token);
   if (!Number.isSafeInteger(revision) || revision < 1) {
-    throw new RangeError(`${JSON.stringify(token)} is no fence`);
+    throw new RangeError(`${JSON.stringify(token)} is not a fence`);
   }
   return revision;
 }

@@ -125,7 +125,7 @@ export class GrpcCaller implements ClosableCaller {
 
   #wait(call: GrpcCall): void {
     if (this.#pending.size >= this.#pendingCallsMax) {
-      const text = "too many calls wait for a connection";
+      const text = "too many calls are waiting for a connection";
       queueMicrotask(() => call.abort(Status.RESOURCE_EXHAUSTED, text));
       return;
     }

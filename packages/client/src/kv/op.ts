@@ -381,7 +381,11 @@ export function found(
 
 function ofKind<Response>(response: Response | null): Response {
   if (response === null) {
-    throw new ConclaveError("PROTOCOL", "unknown", "an operation was answered by another kind");
+    throw new ConclaveError(
+      "PROTOCOL",
+      "unknown",
+      "the response to an operation has the wrong type",
+    );
   }
   return response;
 }

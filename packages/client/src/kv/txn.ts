@@ -90,7 +90,7 @@ export class Txn<
   then<const Ops extends readonly Op<unknown>[]>(...ops: Ops): Txn<Ops, Else> {
     const [, reject] = ops as readonly unknown[];
     if (typeof reject === "function") {
-      reject(new TypeError("a transaction is awaited by calling commit()"));
+      reject(new TypeError("a transaction cannot be awaited directly; call commit()"));
     } else {
       checkOps(ops);
     }
@@ -155,7 +155,7 @@ export class Txn<
     const succeeded = response?.succeeded ?? false;
     const taken = succeeded ? this.#success : this.#failure;
     if (taken.length !== response?.responses.length) {
-      throw new ConclaveError("PROTOCOL", "unknown", "a transaction was answered in part");
+      throw new ConclaveError("PROTOCOL", "unknown", "the response to a transaction is incomplete");
     }
     const { responses } = response;
     const results = taken.map((each, at) => each.result(namespace, responses[at]!, revision));

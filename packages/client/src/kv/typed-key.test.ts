@@ -41,7 +41,7 @@ describe("the parts of a key", () => {
     { why: "a list", parts: [["ada", "x"]] },
   ])("are refused at once: $why", ({ parts }) => {
     const make = item as unknown as (...parts: unknown[]) => unknown;
-    const complaint = /^cart\/:user\/items\/:item: :(user|item) needs a text that is not empty/;
+    const complaint = /^cart\/:user\/items\/:item: :(user|item) must be a non-empty string/;
     expect(() => make(...parts)).toThrow(TypeError);
     expect(() => make(...parts)).toThrow(complaint);
   });

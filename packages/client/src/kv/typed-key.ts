@@ -159,7 +159,7 @@ export function keyTemplate<const Template extends string, T>(
 function partOf(part: unknown, template: string, segment: string): string {
   const text = String(part ?? "");
   if (text === "" || text.includes("/") || !isOfValue(text, part)) {
-    throw new TypeError(`${template}: ${segment} needs a text that is not empty and has no slash`);
+    throw new TypeError(`${template}: ${segment} must be a non-empty string without a slash`);
   }
   return text;
 }

@@ -16,11 +16,11 @@ const VALUE_MAX = 80;
 
 /** Locks are not reentrant by default, and a task that acquires one twice looks like two tasks. */
 const SELF =
-  "; this very client holds it: a task that acquired it must release it before it asks again, or use request with { reentrant: true }";
+  "; this client already holds it: a task that acquired it must release it before it asks again, or use request with { reentrant: true }";
 
 /** For a client that holds other locks: the SDK cannot tell which task acquired them. */
 const DEADLOCK_HINT =
-  "; a task that holds another lock meanwhile passes it as { within: lock }, so that a deadlock is found";
+  "; if the task holds another lock, pass that lock as { within: lock } so that deadlocks are detected";
 
 /**
  * Adds the holder to the error of a wait that timed out.
@@ -108,7 +108,7 @@ function shownValue({ text }: KeyValue): string {
 
 function sinceText(since: unknown): string {
   const ms = typeof since === "string" ? Date.now() - Date.parse(since) : Number.NaN;
-  return ms >= 0 ? `, who asked for it ${spoken(ms)} ago` : "";
+  return ms >= 0 ? `, which requested it ${spoken(ms)} ago` : "";
 }
 
 function spoken(ms: number): string {

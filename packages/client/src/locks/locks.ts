@@ -178,7 +178,7 @@ export class Locks {
     body: Body<Result>,
   ): Promise<Result> {
     const { names, claim } = lockTerms(name, options);
-    if (claim.kind === "permits") throw new TypeError("reentrant: not with permits");
+    if (claim.kind === "permits") throw new TypeError("reentrant cannot be combined with permits");
     const outer = heldByThisTask(this.#context, names, claim);
     if (outer !== null) return await runInside(outer, body);
     const lock = await this.acquire(name, options);

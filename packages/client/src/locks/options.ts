@@ -157,7 +157,7 @@ export function lockTerms(name: string | readonly string[], options: LockOptions
   const names = namesOf(name);
   const claim = claimAsked(options);
   if (claim.kind === "permits" && names.length > 1) {
-    throw new TypeError("permits are of one name, not of several");
+    throw new TypeError("permits cannot be combined with several names");
   }
   const { maxHold, delay, steal: steals = false } = options;
   const within = options.within instanceof Hold ? [options.within] : (options.within ?? []);
@@ -205,7 +205,7 @@ function claimAsked({ mode = "exclusive", permits, of }: LockOptions): Claim {
   if (permits === undefined || of === undefined) {
     throw new TypeError("permits and of: give both or neither");
   }
-  if (mode === "shared") throw new TypeError("permits: not with a mode");
+  if (mode === "shared") throw new TypeError("permits cannot be combined with a mode");
   mustCount(Number.isSafeInteger(of) && of >= 1, "of", "a whole number from 1 up", of);
   const isPart = Number.isSafeInteger(permits) && permits >= 1 && permits <= of;
   mustCount(isPart, "permits", `a whole number from 1 to ${of}`, permits);

@@ -46,7 +46,7 @@ async function warningsOf(use: (lock: Hold) => unknown): Promise<readonly string
 
 test("a holder that looks at nothing which tells of a loss is warned, once its lease could have ended", async () => {
   expect(await warningsOf(() => {})).toEqual([
-    expect.stringMatching(/^"l" has been held for 9 s, and nothing has looked at its signal/),
+    expect.stringMatching(/^"l" has been held for 9 s, and neither its signal nor its fence/),
   ]);
 });
 

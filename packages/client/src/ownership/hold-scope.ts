@@ -58,7 +58,7 @@ export class HoldScope implements AsyncDisposable {
       void Promise.resolve()
         .then(callback)
         .catch(() => {});
-      throw new ReferenceError("the hold is over, and its scope with it");
+      throw new ReferenceError("the hold has ended, so its scope is closed");
     }
     this.#disposals.push(callback);
   }

@@ -85,7 +85,7 @@ export function waitersIn(queue: readonly Place[]): readonly Place[] {
 export function disagreement(claim: Claim, ahead: readonly Place[]): string | null {
   const other = ahead.find(({ claim: each }) => each.kind !== "exclusive")?.claim;
   if (other === undefined || claim.kind === "exclusive") return null;
-  if (other.kind !== claim.kind) return "others in the queue ask for permits of it, or share it";
+  if (other.kind !== claim.kind) return "other requests in the queue use permits or shared mode";
   if (other.kind === "permits" && claim.kind === "permits" && other.of !== claim.of) {
     return `others in the queue ask for permits out of ${other.of}, not out of ${claim.of}`;
   }

@@ -13,8 +13,8 @@ export function warnOfBlindHold(name: string, heldMs: number): void {
   if (warned.blindHold) return;
   warned.blindHold = true;
   const message =
-    `"${name}" has been held for ${Math.round(heldMs / 1_000)} s, and nothing has looked at its signal or its fence. If it is lost, ` +
-    "this work continues beside that of the next holder. Pass signal or lost to work that can be cancelled, and fence to resources that can check it";
+    `"${name}" has been held for ${Math.round(heldMs / 1_000)} s, and neither its signal nor its fence has been used. If it is lost, ` +
+    "this work runs concurrently with the next holder's. Pass signal or lost to work that can be cancelled, and fence to resources that can check it";
   process.emitWarning(message, { code: "CONCLAVE_BLIND_HOLD" });
 }
 
@@ -32,7 +32,7 @@ export function warnOfKeysBelow(names: readonly string[], ops: readonly Op<unkno
     warned.keyBelowName = true;
     const message =
       `the key "${key}" lies below the name of the lock or election that guards it, "${name}". etcdctl, Go and other clients ` +
-      `of etcd take such a key for a waiter, and never get "${name}" while it is there. Keep it elsewhere: "state/${name}"`;
+      `of etcd treat such a key as a waiter, and cannot acquire "${name}" while it exists. Keep it elsewhere: "state/${name}"`;
     process.emitWarning(message, { code: "CONCLAVE_KEY_BELOW_LOCK" });
     return;
   }

@@ -134,7 +134,7 @@ export class Leases {
 }
 
 function checkedId(leaseId: bigint): bigint {
-  must(typeof leaseId === "bigint", "leaseId", "a bigint, as grant returns it", leaseId);
+  must(typeof leaseId === "bigint", "leaseId", "a bigint, as returned by grant()", leaseId);
   return leaseId;
 }
 

@@ -137,7 +137,7 @@ function stallLimitOf(
   inherited?: SessionTerms,
 ): number {
   if (options.stallLimit === undefined) return inherited?.stallLimitMs ?? ttlMs;
-  if (keepalive === "main") throw new TypeError('stallLimit goes only with keepalive: "worker"');
+  if (keepalive === "main") throw new TypeError('stallLimit requires keepalive: "worker"');
   const stallLimitMs = durationMs(options.stallLimit, "stallLimit");
   mustCount(stallLimitMs >= STALL_LIMIT_MIN_MS, "stallLimit", "at least 500 ms", stallLimitMs);
   return stallLimitMs;

@@ -116,7 +116,9 @@ test("a session whose renewals were refused says so when it is lost, and so does
     cause: { code: "PERMISSION_DENIED" },
   });
   const { message } = new LockLostError("LOCK_LOST", "unknown", "k", "expired", { cause: loss });
-  expect(message).toContain("permission denied; its user needs the right to write every key on it");
+  expect(message).toContain(
+    "permission denied; its user needs write permission for every key attached to it",
+  );
   expect(message).not.toContain("session.ttl");
 });
 

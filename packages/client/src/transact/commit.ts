@@ -158,7 +158,7 @@ export async function commit(
 /** Of a refused commit: which keys it needs besides those that the caller knows of. */
 export function withOwnKeys(error: unknown): unknown {
   if (!(error instanceof ConclaveError) || error.code !== "PERMISSION_DENIED") return error;
-  const message = `${error.message}: a transaction also needs the right to read and write ${JSON.stringify(OWN_PREFIX)}, within the client's namespace`;
+  const message = `${error.message}: a transaction also needs permission to read and write ${JSON.stringify(OWN_PREFIX)}, within the client's namespace`;
   return new ConclaveError(error.code, error.outcome, message, { cause: error });
 }
 

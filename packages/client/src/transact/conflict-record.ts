@@ -20,7 +20,7 @@ export class ConflictRecord {
     if (key !== null) this.#countByKey.set(key, (this.#countByKey.get(key) ?? 0) + 1);
     if (this.#count < WARNED_AT || hasWarned || this.#constantKey() === null) return;
     hasWarned = true;
-    const message = `a transaction met ${this.#count} conflicts and goes on${this.keysText()}`;
+    const message = `a transaction met ${this.#count} conflicts and is still retrying${this.keysText()}`;
     process.emitWarning(message, { code: "CONCLAVE_TRANSACT_CONFLICTS" });
   }
 

@@ -27,7 +27,7 @@ export interface NumberBlock extends Iterable<number> {
 export interface Counter {
   /**
    * Adds `amount`, and returns the sum.
-   * @throws RangeError if the amount or the sum is no safe integer, after which nothing is changed; ConclaveError
+   * @throws RangeError if the amount or the sum is not a safe integer, after which nothing is changed; ConclaveError
    *   INVALID_VALUE if the key holds something else than a number
    * @example
    * ```ts
@@ -136,7 +136,7 @@ function numberOf(key: string, text: string | null): number {
   if (text === null) return 0;
   const number = Number(text);
   if (!/^\uFEFF?-?\d+$/.test(text) || !Number.isSafeInteger(number)) {
-    throw invalidValueError(key, `${JSON.stringify(text)} is no safe integer`);
+    throw invalidValueError(key, `${JSON.stringify(text)} is not a safe integer`);
   }
   return number;
 }

@@ -268,7 +268,10 @@ function withToken(options: CallOptions, token: string): CallOptions {
   return token === "" ? options : { ...options, metadata: { ...options.metadata, token } };
 }
 
-const AGAIN = { code: Status.UNAVAILABLE, message: "there is a new token: open it again" } as const;
+const AGAIN = {
+  code: Status.UNAVAILABLE,
+  message: "the token changed; the stream must be reopened",
+} as const;
 
 const CANCELLED: CallStatus = {
   code: Status.CANCELLED,

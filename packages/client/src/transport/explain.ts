@@ -44,9 +44,9 @@ function messageOf(
     case "PERMISSION_DENIED":
       return `${message}${deniedText(call)}; ${missingRight(call)}`;
     case "UNIMPLEMENTED":
-      if (/unknown method/.test(message)) return `${message}; a newer server may have it`;
+      if (/unknown method/.test(message)) return `${message}; a newer server may support it`;
       return /unknown service etcdserverpb\.KV$/.test(message)
-        ? `${message}: ${call.endpoint} serves no clients; it may be the port for members, or for metrics. Connect to a client URL, whose port is 2379 by default`
+        ? `${message}: ${call.endpoint} does not serve clients; it may be a peer or metrics port. Connect to a client URL, whose port is 2379 by default`
         : message;
     default:
       return message;
@@ -94,9 +94,10 @@ function keysIn({ key, success = [], failure = [] }: KeyedRequest): readonly Uin
 }
 
 function missingRight({ method, hasNamespace }: FailedCall): string {
-  if (/^(Auth|Cluster|Maintenance)\//.test(method)) return 'it takes a user with the role "root"';
+  if (/^(Auth|Cluster|Maintenance)\//.test(method))
+    return 'this requires a user with the role "root"';
   return hasNamespace
-    ? "the user needs the right to these keys, the client's namespace included"
+    ? "the user needs permission for these keys, including the client's namespace"
     : NAMESPACE_REMEDY;
 }
 
@@ -114,25 +115,25 @@ const CONNECTION_PROBLEMS: readonly (readonly [
       `${TLS_ENDPOINT}([^;]*wrong version number[^;]*|Client network socket disc[^;]*)`,
       "g",
     ),
-    "no TLS is spoken there; is it an http:// address, or another port?",
+    "the endpoint does not use TLS; use an http:// address, or check the port",
   ],
   [
     /self-signed certificate[^;]*|unable to (get|verify) [^;]*certificate[^;]*/g,
-    "the server's certificate is of an authority that is not trusted; tls.ca has to hold the certificate of that authority",
+    "the server's certificate was issued by an untrusted CA; tls.ca must contain the certificate of that CA",
   ],
   [
     /certificate has expired/g,
-    "the server's certificate, or that of its authority, has ended; it has to be renewed",
+    "the server's certificate, or that of its CA, has expired; renew it",
   ],
   [
     /Hostname\/IP does not match certificate's altnames: \w+: (\S+?)\.? is not in the cert's \w+: ?([^;]*)/g,
-    "$1 is not in the server's certificate; connect to a name that is, or give it as tls.servername: $2",
+    "$1 is not in the server's certificate; connect to a name that it lists, or pass that name as tls.servername: $2",
   ],
   [/\S*:error:\S*:SSL routines:[^;]* alert [^;]*/g, refusedCertificate],
   [new RegExp(TLS_ENDPOINT + CLOSED, "g"), refusedCertificate],
   [
     new RegExp(`(?<=:\\d+: )${CLOSED}`, "g"),
-    "the server closed the connection at once; if it speaks TLS, the address has to begin with https://, else another service may listen there",
+    "the server closed the connection at once; if it uses TLS, the address must begin with https://; otherwise another service may be listening on that port",
   ],
 ];
 
@@ -148,11 +149,10 @@ function refusedCertificate({ tls = {} }: FailedCall): string {
   const { cert, key, pfx, secureContext } = tls;
   const refused = "the server closed the connection: ";
   if (pfx !== undefined || secureContext !== undefined)
-    return `${refused}it may refuse our certificate`;
-  if (!cert || !key)
-    return `${refused}it may want a certificate of this client, tls.cert with tls.key`;
+    return `${refused}it may have rejected the client certificate`;
+  if (!cert || !key) return `${refused}it may require a client certificate, tls.cert with tls.key`;
   const ended = new X509Certificate(String(cert)).validTo;
   return Date.parse(ended) < Date.now()
-    ? `${refused}tls.cert has ended, on ${ended}; it has to be renewed`
-    : `${refused}it may not trust the authority of tls.cert`;
+    ? `${refused}tls.cert expired on ${ended}; renew it`
+    : `${refused}it may not trust the issuer of tls.cert`;
 }

@@ -120,7 +120,7 @@ function outcomeOf(status: CallStatus, requestBytes: number): Outcome {
 
 /** For who may not do something with some keys. */
 export const NAMESPACE_REMEDY =
-  'a user whose rights end at a prefix, such as "shop/", connects with { namespace: "shop/" }';
+  'a user who is restricted to a prefix, such as "shop/", connects with { namespace: "shop/" }';
 
 /** For who did not sign in. */
 export const SIGN_IN_REMEDY =

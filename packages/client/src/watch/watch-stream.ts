@@ -162,7 +162,7 @@ export class WatchStream {
     const { watchId } = response;
     const isOurs = watchId === ourId;
     if (ourId === undefined || !(isOurs || watchId === NO_WATCH_ID || !this.#keepsOurIds)) {
-      this.fault("a watch was created that nobody asked for");
+      this.fault("the server created a watch that was not requested");
       return;
     }
     if (isOurs) this.#keepsOurIds = true;

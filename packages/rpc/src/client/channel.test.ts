@@ -298,7 +298,7 @@ describe("endpoints", () => {
 
 test("a password in an address is not repeated", () => {
   expect(() => parseTarget("http://ada:secret@h:1")).toThrow(
-    /^not an endpoint: "http:\/\/…@h:1"; it has to be/,
+    /^not an endpoint: "http:\/\/…@h:1"; expected http/,
   );
 });
 

@@ -193,7 +193,11 @@ export class Channel implements Caller, CallOwner {
       if (failure !== null) return this.#refuse(call, Status.UNAVAILABLE, failure);
     }
     if (this.#pending.size >= this.#pendingCallsMax) {
-      return this.#refuse(call, Status.RESOURCE_EXHAUSTED, "too many calls wait for a connection");
+      return this.#refuse(
+        call,
+        Status.RESOURCE_EXHAUSTED,
+        "too many calls are waiting for a connection",
+      );
     }
     this.#pending.add(call);
     if (isChoosy(call)) this.#pinnedPending += 1;

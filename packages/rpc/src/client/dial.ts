@@ -54,7 +54,7 @@ export function parseTarget(endpoint: string): Target {
 function notAnEndpoint(endpoint: string, cause?: unknown): TypeError {
   const shown = endpoint.replace(/\/\/[^/]*@/, "//…@");
   const form =
-    "it has to be http://host:port, https://host:port, host:port or unix:path, and several are an array";
+    "expected http://host:port, https://host:port, host:port or unix:path; pass several endpoints as an array";
   return new TypeError(`not an endpoint: ${JSON.stringify(shown)}; ${form}`, { cause });
 }
 

@@ -112,7 +112,9 @@ export function requireValidField(name: string, value: string): void {
   if (!isValidName(name) || RESERVED_NAME.test(name))
     throw new TypeError(`not a metadata name: ${name}`);
   if (!isValidValue(value) || !ONE_OCTET_EACH.test(value)) {
-    throw new TypeError(`not a metadata value, for ${name}; binary goes into names ending in -bin`);
+    throw new TypeError(
+      `not a metadata value, for ${name}; binary values require a name ending in -bin`,
+    );
   }
 }
 

@@ -33,7 +33,8 @@ export function labelOf(path: string): BackupLabel | null {
 function labelIn(descriptor: number): BackupLabel {
   const read = (at: number, length: number): Buffer => {
     const target = Buffer.alloc(length);
-    if (readSync(descriptor, target, 0, length, at) < length) throw new Error("the file is truncated");
+    if (readSync(descriptor, target, 0, length, at) < length)
+      throw new Error("the file is truncated");
     return target;
   };
   const file = { sizeBytes: fstatSync(descriptor).size - CHECKSUM_BYTES, read };

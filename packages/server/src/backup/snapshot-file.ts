@@ -118,7 +118,9 @@ export class SnapshotFile implements BackupContent, Disposable {
     }
     const expected = this.#read(this.sizeBytes, CHECKSUM_BYTES).toString("hex");
     if (this.digest === expected) return;
-    throw new SnapshotDamage("wrong checksum: the file was truncated or modified after it was saved");
+    throw new SnapshotDamage(
+      "wrong checksum: the file was truncated or modified after it was saved",
+    );
   }
 
   /** The bytes are overwritten by the next read. */

@@ -84,8 +84,8 @@ const IN_COMMANDS: readonly (readonly [program: string, commandLine: string])[] 
     "changePassword sets a password",
     "conclave user passwd NAME sets a new password, conclave user delete NAME removes the user",
   ],
-  ["; list() tells who there is", ""],
-  ["members() tells which, removeMember makes room", "see conclave member list"],
+  ["; list() returns the existing users", ""],
+  ["find it with members(), and remove it with removeMember()", "see conclave member list"],
 ];
 
 /** Rewrites an error message of the SDK for the command line. */

@@ -81,7 +81,8 @@ const ignored: readonly {
     values: ["feature-gates"],
   },
   {
-    reason: "a single member becomes leader immediately; in a larger cluster, it first waits for a leader",
+    reason:
+      "a single member becomes leader immediately; in a larger cluster, it first waits for a leader",
     switches: ["initial-election-tick-advance"],
   },
   {

@@ -178,7 +178,10 @@ function leaseOf(text: string | null): bigint {
   if (text === null) return 0n;
   if (/^-?\d{1,18}$|^\d{19}$/.test(text)) return BigInt.asIntN(64, BigInt(text));
   const problem = `lease must be a decimal number, got ${JSON.stringify(text)}`;
-  throw new CallFailed(Status.INVALID_ARGUMENT, `${problem} (etcdctl prints lease IDs in hexadecimal)`);
+  throw new CallFailed(
+    Status.INVALID_ARGUMENT,
+    `${problem} (etcdctl prints lease IDs in hexadecimal)`,
+  );
 }
 
 function etag(revision: number): readonly [string, string] {

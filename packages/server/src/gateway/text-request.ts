@@ -52,7 +52,8 @@ export function queryOf(text: string): URLSearchParams {
     if (!isUtf8(bytes)) throw new URIError();
     decodeURIComponent(bytes.toString());
   } catch {
-    const problem = "parameters must be UTF-8, with bytes other than letters and digits encoded as %XX";
+    const problem =
+      "parameters must be UTF-8, with bytes other than letters and digits encoded as %XX";
     throw new CallFailed(Status.INVALID_ARGUMENT, problem);
   }
   return new URLSearchParams(bytes.toString());

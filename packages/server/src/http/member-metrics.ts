@@ -332,8 +332,13 @@ function registerSizes(
   ]) {
     gauge(name, limited, () => sizes.inUse);
   }
-  gauge("conclave_store_disk_bytes", "Size of the state store on disk, in bytes.", () => sizes.total);
-  const quota = "Size of all revisions, in bytes, at which writes are refused; +Inf if there is no quota.";
+  gauge(
+    "conclave_store_disk_bytes",
+    "Size of the state store on disk, in bytes.",
+    () => sizes.total,
+  );
+  const quota =
+    "Size of all revisions, in bytes, at which writes are refused; +Inf if there is no quota.";
   gauge("etcd_server_quota_backend_bytes", quota, () => quotaBytes);
 }
 

@@ -74,7 +74,9 @@ export class SlowRequests {
   /** Says of how many it has said nothing. */
   onTick(nowMs: number): void {
     if (this.#leftOut === 0 || secondOf(nowMs) === this.#second) return;
-    this.#logger.warn("apply request took too long: similar messages suppressed", { count: this.#leftOut });
+    this.#logger.warn("apply request took too long: similar messages suppressed", {
+      count: this.#leftOut,
+    });
     this.#leftOut = 0;
   }
 

@@ -19,7 +19,9 @@ export function limitingRepeats(logger: Logger, clock: Clock): Logger {
     for (const [key, count] of said) {
       const [level, message] = [key.slice(0, key.indexOf(" ")), key.slice(key.indexOf(" ") + 1)];
       if (count > REPEATS_MAX) {
-        logger[level as Level](`${message}: similar messages suppressed`, { count: count - REPEATS_MAX });
+        logger[level as Level](`${message}: similar messages suppressed`, {
+          count: count - REPEATS_MAX,
+        });
       }
     }
     said.clear();

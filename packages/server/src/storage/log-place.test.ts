@@ -53,7 +53,5 @@ test("a log whose disk is not mounted is missed, not begun anew", async () => {
 test("a directory with other files in it is refused", async () => {
   await mkdir(fast, { recursive: true });
   await writeFile(join(fast, "0000000000000000-0000000000000000.wal.etcd"), "");
-  await expect(placeLog(path, fast)).rejects.toThrow(
-    "is not empty and contains no Conclave log",
-  );
+  await expect(placeLog(path, fast)).rejects.toThrow("is not empty and contains no Conclave log");
 });
