@@ -15,8 +15,8 @@ test.each([
   ["c.example", "must begin with a scheme"],
   ["localhost:3000", "must begin with a scheme"],
   ["https://*.example", "list each origin"],
-  ["https://c.example/console", "no more"],
-  ["https://", "no more"],
+  ["https://c.example/console", "must contain only a scheme"],
+  ["https://", "must contain only a scheme"],
 ])("the origin %s is refused with the remedy", (text, remedy) => {
   expect(() => parseOrigins([text])).toThrow(remedy);
 });
