@@ -73,9 +73,9 @@ describeEachServer(
     test("a user or role that does not exist is named, with what to do", async () => {
       const { users } = await clients.connect();
       const message = (text: string) => ({ message: expect.stringContaining(text) });
-      await expect(users.remove("ada")).rejects.toMatchObject(message('"ada"; list() tells'));
+      await expect(users.remove("ada")).rejects.toMatchObject(message('"ada"; list() returns'));
       await expect(users.removeRole("dev")).rejects.toMatchObject(
-        message('"dev"; listRoles() tells'),
+        message('"dev"; listRoles() lists'),
       );
       await expect(users.enableAuth()).rejects.toMatchObject(message('users.add("root", …)'));
     });

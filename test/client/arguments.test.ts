@@ -62,7 +62,7 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
   ],
   [
     "a promise in a typed key",
-    ":id needs a text",
+    ":id must be a non-empty string",
     async (client) => client.key("n/:id", counted)(promised),
   ],
   [
@@ -279,7 +279,7 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
     ({ admin }) => admin.updateMember(1n, wrong("http://a:1")),
   ],
   ["an address without a scheme", 'got "a:1"', ({ admin }) => admin.addMember(["a:1"])],
-  ["no alarm", "alarm must be one of those", ({ admin }) => admin.disarm(wrong(undefined))],
+  ["no alarm", "alarm must be an alarm returned by", ({ admin }) => admin.disarm(wrong(undefined))],
   [
     "a misspelt action",
     'action must be "validate", "enable" or "cancel", got "valid"',

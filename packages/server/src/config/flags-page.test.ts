@@ -49,7 +49,7 @@ test("docs/reference/flags.md has every flag (npx vitest run THIS_FILE -u writes
 \`conclave serve\` has etcd's flags, and some of its own; \`conclave help flags\` prints them. The same settings can come from three places:
 
 - **Flags**: \`--name value\`, \`--name=value\`, also with one dash. A switch stands alone or takes \`=true\` or \`=false\`.
-- **Variables**: \`ETCD_DATA_DIR\` for \`--data-dir\`. A flag wins over its variable. An empty variable sets nothing.
+- **Variables**: \`ETCD_DATA_DIR\` for \`--data-dir\`. A flag takes precedence over its variable. An empty variable is ignored.
 - **A configuration file** of etcd, in YAML or JSON: \`--config-file FILE\` or \`ETCD_CONFIG_FILE\`. It replaces all flags and variables. A duration without a
   unit is in nanoseconds there, so write \`24h\`. A backup interval below one second without a unit is refused.
 
@@ -58,7 +58,7 @@ Numbers may be written as in Go: \`0x10\`, \`1_000\`. Durations are \`5s\`, \`1h
 ${(["Member", "Cluster", "Limits", "Observation"] as const).map(tableOf).join("\n")}
 ## Flags of etcd without effect
 
-A start script may have them. The log has a line for each.
+These flags are accepted, so existing start scripts keep working. Each one is logged as ignored.
 
 ${withoutEffect()}
 
@@ -66,7 +66,7 @@ Older names work: \`--experimental-NAME\` is \`--NAME\`, ${former.join(", ")}.
 
 ## Flags of etcd that are refused
 
-With one of these, a member would be something else than its start script wants: ${refused()}. An empty value is accepted, and so is \`--proxy=off\`.
+With one of these, a member would not behave as its start script intends: ${refused()}. An empty value is accepted, and so is \`--proxy=off\`.
 `;
   await expect(page).toMatchFileSnapshot(PAGE);
 });
