@@ -124,3 +124,22 @@ test.each([
     expect(rig.probed).toEqual(Array(probes).fill("a:1"));
   },
 );
+
+test.each([160, 300, 700, 2_000])(
+  "a cluster that takes %i ms to respond gets no more probes than a fast one, until it recovers",
+  (delayMs) => {
+    const rig = new Rig();
+    const probesIn12s = (ms: number): number => {
+      Object.assign(rig.delaysMs, { "a:1": ms, "b:1": ms, "c:1": ms });
+      rig.clock.advance(15_000);
+      rig.probed.length = 0;
+      rig.clock.advance(12_000);
+      return rig.probed.length;
+    };
+    rig.subscribe(() => true);
+    const slow = probesIn12s(delayMs);
+    expect(slow).toBeGreaterThan(0);
+    expect(slow).toBeLessThanOrEqual(15);
+    expect(probesIn12s(1)).toBe(15);
+  },
+);

@@ -10,6 +10,10 @@ const TICK_MS = 150;
 const INTERVAL_MIN_MS = 800;
 /** Longest such time that a server can request. ms */
 const INTERVAL_MAX_MS = 10_000;
+/** This many slow probes in a row mean that all endpoints are overloaded or distant. An election causes one per endpoint. Count. */
+const CONGESTED_PROBES = 9;
+/** The interval is then this many round trips. A slow probe has the other endpoints probed too, which must not add load. */
+const CONGESTED_ROUND_TRIPS = 20;
 /** Intervals between two probes of a suspect endpoint. Count. */
 const RECOVERY_INTERVALS = 4;
 /** Rounds that an endpoint loses before it is suspect, and its repeatable calls and streams end. Count. */
@@ -34,6 +38,8 @@ export class HealthMonitor {
   readonly #subchannels: () => readonly Subchannel[];
   #prober: Prober | null = null;
   #intervalMs = INTERVAL_MIN_MS;
+  /** Consecutive successful probes, of any endpoint, that took longer than a tick. */
+  #slowProbes = 0;
   #timer: Timer | null = null;
   /** Whether the timer is due within a tick. */
   #isTicking = false;
@@ -127,7 +133,13 @@ export class HealthMonitor {
       return;
     }
     const roundTripMs = this.#clock.nowMs() - health.probedAtMs;
-    this.#intervalMs = Math.min(INTERVAL_MAX_MS, Math.max(INTERVAL_MIN_MS, intervalMs));
+    this.#slowProbes = roundTripMs > TICK_MS ? this.#slowProbes + 1 : 0;
+    const congestedMs =
+      this.#slowProbes < CONGESTED_PROBES ? 0 : CONGESTED_ROUND_TRIPS * roundTripMs;
+    this.#intervalMs = Math.min(
+      INTERVAL_MAX_MS,
+      Math.max(INTERVAL_MIN_MS, intervalMs, congestedMs),
+    );
     health.inquiry = null;
     health.roundTripMs = roundTripMs;
     const others = this.#subchannels().filter((other) => other !== probed);
