@@ -87,7 +87,24 @@ async function restartEach({ members }: Deployment, restMs: number): Promise<num
   return stopMs;
 }
 
-async function measure(kind: ServerKind, size: number, { isQuick }: Effort): Promise<Figures> {
+const FIGURES = [
+  "server memory per client, KiB",
+  "server CPU per client, µs/s",
+  "SDK memory per client, KiB",
+  "SDK CPU per client, µs/s",
+  "the same while disconnected",
+  "sessions lost",
+  "time to stop, ms",
+  "time to recover, s",
+] as const;
+type FleetFigures = Partial<Record<(typeof FIGURES)[number], number>>;
+
+/** Yields the figures of each phase as it ends. Every wait has a time limit. */
+async function* phases(
+  kind: ServerKind,
+  size: number,
+  isQuick: boolean,
+): AsyncGenerator<FleetFigures> {
   const [ttlMs, outageMs] = isQuick ? [60, 60] : [TTL_MS, OUTAGE_MS];
   await using cluster = await start({ members: isQuick ? 1 : 3 }, kind);
   const { members } = cluster;
@@ -99,31 +116,36 @@ async function measure(kind: ServerKind, size: number, { isQuick }: Effort): Pro
   await sleep(ttlMs);
   const memberPids = members.map(({ pid }) => pid);
   const [serverCpu = 0, clientCpu = 0] = await cpuRates(ttlMs, memberPids, fleet.pids);
-  const serverBytes = residentBytes() - emptyBytes;
-  const clientBytes = await fleet.total("heapBytes");
+  yield {
+    "server memory per client, KiB": (residentBytes() - emptyBytes) / 1024 / size,
+    "server CPU per client, µs/s": serverCpu / size,
+    "SDK memory per client, KiB": (await fleet.total("heapBytes")) / 1024 / size,
+    "SDK CPU per client, µs/s": clientCpu / size,
+  };
 
   const stopMs = await restartEach(cluster, ttlMs / 2);
   await sleep(ttlMs / 2);
-  const lost = await fleet.total("lost");
+  yield { "sessions lost": await fleet.total("lost"), "time to stop, ms": stopMs };
 
   await Promise.all(members.map((member) => member.kill()));
   const [disconnectedCpu = 0] = await cpuRates(outageMs, fleet.pids);
+  yield { "the same while disconnected": disconnectedCpu / size };
   const restartedMs = performance.now();
   for (const member of members) member.start();
-  const recoveryMs = await untilComplete(cluster, fleet, size).then(
-    () => performance.now() - restartedMs,
-    () => Number.POSITIVE_INFINITY,
-  );
-  return {
-    "server memory per client, KiB": serverBytes / 1024 / size,
-    "server CPU per client, µs/s": serverCpu / size,
-    "SDK memory per client, KiB": clientBytes / 1024 / size,
-    "SDK CPU per client, µs/s": clientCpu / size,
-    "the same while disconnected": disconnectedCpu / size,
-    "sessions lost": lost,
-    "time to stop, ms": stopMs,
-    "time to recover, s": recoveryMs / 1_000,
-  };
+  await untilComplete(cluster, fleet, size);
+  yield { "time to recover, s": (performance.now() - restartedMs) / 1_000 };
+}
+
+/** A fleet can overwhelm either server. The figures of the earlier phases are kept, and the others appear as a dash. */
+async function measure(kind: ServerKind, size: number, { isQuick }: Effort): Promise<Figures> {
+  const figures = Object.fromEntries(FIGURES.map((name) => [name, Number.POSITIVE_INFINITY]));
+  try {
+    for await (const measured of phases(kind, size, isQuick)) Object.assign(figures, measured);
+  } catch (error) {
+    if (isQuick) throw error;
+    console.error(`${kind} did not complete the run with ${size} clients:`, error);
+  }
+  return figures;
 }
 
 function row(name: string, fullSize: number): PairRow {
@@ -144,7 +166,7 @@ export const fleetSection = pairSection({
     "Three members. Each client of the SDK has its own connections, a default session, a registration and a campaign in one election. The",
     "clients share the cores with the members. Memory and CPU are those of the idle fleet, summed over the members. Sessions are lost, and members",
     "stop, in a rolling restart. Then all members are down for 15 s; the fleet has recovered when every client is registered and campaigns again.",
-    "A dash there means that it had not after two minutes. These phases have fixed lengths, whatever the length of a round.",
+    "A dash means that this phase or an earlier one did not complete in two minutes. These phases have fixed lengths, whatever the length of a round.",
   ],
   contestants: ["Conclave", "etcd"],
   needs: etcdServer,
