@@ -4,7 +4,8 @@ import { type Deferred, deferred } from "@conclave/base";
 import { type BackupEndInit, Maintenance, type SnapshotResponse } from "@conclave/wire";
 import { endedBy, onAbort } from "../abort.ts";
 import { ConclaveError } from "../errors.ts";
-import type { MessageHandler, Transport } from "../transport/transport.ts";
+import type { MessageHandler } from "../transport/message-stream.ts";
+import type { Transport } from "../transport/transport.ts";
 import { mayRetry } from "../transport/transport.ts";
 
 /** Chunks that wait for the reader before the server is asked to stop. Count; etcd's chunks have 32 KiB. */

@@ -1,6 +1,7 @@
 import { Lease, type LeaseKeepAliveRequestInit, type LeaseKeepAliveResponse } from "@conclave/wire";
 import type { ConclaveError } from "../errors.ts";
-import type { MessageHandler, MessageStream, Transport } from "../transport/transport.ts";
+import type { MessageHandler, MessageStream } from "../transport/message-stream.ts";
+import type { StreamTerms, Transport } from "../transport/transport.ts";
 
 /** A lease as its session knows it when its first time was granted. */
 export interface LeaseToKeep {
@@ -68,12 +69,11 @@ export class KeepAliveLane {
   /** Of the requests that were not answered, the oldest first. Monotonic ms. */
   readonly #sentAtMs: number[] = [];
 
-  /** On another member than `avoidEndpoint`, if there is one. */
   constructor(
     transport: Transport,
     leaseId: bigint,
     listener: LaneListener,
-    avoidEndpoint: string | null,
+    terms: Pick<StreamTerms, "avoidEndpoint" | "isUrgent">,
   ) {
     this.#leaseId = leaseId;
     let isFirst = true;
@@ -86,11 +86,7 @@ export class KeepAliveLane {
       },
       onEnd: (error) => listener.onBroken(this, error),
     };
-    this.#stream = transport.stream(Lease.LeaseKeepAlive, handler, {
-      avoidEndpoint,
-      isUrgent: true,
-      failover: {},
-    });
+    this.#stream = transport.stream(Lease.LeaseKeepAlive, handler, { ...terms, failover: {} });
   }
 
   get endpoint(): string | null {

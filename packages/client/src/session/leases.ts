@@ -214,7 +214,11 @@ export async function grantLease(
 ): Promise<number> {
   try {
     const request = { ID: leaseId, TTL: Math.ceil(ttlMs / 1_000) };
-    return (await transport.call(Lease.LeaseGrant, request, "idempotent")).TTL * 1_000;
+    const known = transport.restores.mark;
+    const { header, TTL } = await transport.call(Lease.LeaseGrant, request, "idempotent");
+    // A restore that preceded this lease must not be noticed only at its first renewal, which would end it.
+    await transport.restores.verify(header, known);
+    return TTL * 1_000;
   } catch (error) {
     assertHadSpace(error); // One that was granted all the same holds nothing, and expires.
     if (!(error instanceof ConclaveError) || error.code !== "ALREADY_EXISTS") throw error;

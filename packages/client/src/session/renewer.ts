@@ -29,6 +29,11 @@ const LANES_MAX = 3;
  */
 const REOPEN_MIN_MS = 20;
 const REOPEN_MAX_MARGIN_PART = 1 / 12;
+/**
+ * Within this fraction of the TTL before the deadline, each attempt dials without waiting for the connection backoff. Doing so
+ * earlier saves no session, and a fleet would slow down the member that it waits for.
+ */
+const URGENT_TTL_PART = 0.15;
 
 /**
  * Keeps one lease alive: renews it every third of its time over one stream. A renewal that is late is sent again over a
@@ -39,6 +44,7 @@ export class Renewer implements KeepAlive, LaneListener {
   readonly #transport: Transport;
   readonly #runtime: Runtime;
   readonly #leaseId: bigint;
+  readonly #marginMs: number;
   readonly #lateAfterMs: number;
   readonly #mayRenew: () => boolean;
   readonly #listener: KeepAliveListener;
@@ -51,6 +57,8 @@ export class Renewer implements KeepAlive, LaneListener {
   /** Where a renewal was last late or lost. */
   #troubledEndpoint: string | null = null;
   #roundBeganMs = 0;
+  /** See {@link URGENT_TTL_PART}. Monotonic ms. */
+  #urgentFromMs = 0;
   #news: Renewal | null = null;
   #stopped = false;
 
@@ -65,6 +73,7 @@ export class Renewer implements KeepAlive, LaneListener {
     this.#transport = transport;
     this.#runtime = runtime;
     this.#leaseId = lease.leaseId;
+    this.#marginMs = lease.marginMs;
     this.#lateAfterMs = lease.marginMs * LATE_AFTER_MARGIN_PART;
     this.#mayRenew = mayRenew;
     this.#listener = listener;
@@ -129,6 +138,7 @@ export class Renewer implements KeepAlive, LaneListener {
   #scheduleAfter(provenAtMs: number, ttlMs: number): void {
     const { clock } = this.#runtime;
     const dueMs = provenAtMs + ttlMs * RENEW_AFTER_TTL_PART;
+    this.#urgentFromMs = provenAtMs + ttlMs * (1 - URGENT_TTL_PART) - this.#marginMs;
     this.#nextRound = clock.setTimer(dueMs - clock.nowMs(), () => this.#beginRound());
   }
 
@@ -181,8 +191,10 @@ export class Renewer implements KeepAlive, LaneListener {
   }
 
   #openLane(): KeepAliveLane {
-    const avoided = this.#troubledEndpoint;
-    const lane = new KeepAliveLane(this.#transport, this.#leaseId, this, avoided);
+    const lane = new KeepAliveLane(this.#transport, this.#leaseId, this, {
+      avoidEndpoint: this.#troubledEndpoint,
+      isUrgent: this.#runtime.clock.nowMs() >= this.#urgentFromMs,
+    });
     this.#lanes.push(lane);
     return lane;
   }

@@ -1,5 +1,5 @@
 import { Status, seededPrng } from "@conclave/base";
-import { Lease } from "@conclave/wire";
+import { KV, Lease } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { LockLostError, SessionLostError } from "../errors.ts";
 import type { Runtime } from "../runtime.ts";
@@ -18,7 +18,7 @@ function newSession(options: SessionOptions = {}) {
   const retry = { retriesMax: 0, delayMinMs: 1, delayMaxMs: 1 };
   const transport = new Transport(caller, runtime, { timeoutMs: 5_000, retry });
   const terms = sessionTerms({ ttl: "9s", margin: "3s", ...options });
-  return { clock, caller, session: new Session(partsOf(transport, runtime), terms) };
+  return { clock, caller, transport, session: new Session(partsOf(transport, runtime), terms) };
 }
 
 /** The lease is renewed by this thread. */
@@ -296,6 +296,34 @@ test("during an outage a session waits for a connection with one call, which doe
   caller.takeUnary().reply(Lease.LeaseGrant, { TTL: 9 });
   await third;
   expect(session.remaining()).toBe(6_000);
+});
+
+test("a restore that only shows in the revision is noticed before a new session starts", async () => {
+  const { caller, transport, session } = newSession();
+  const states: string[] = [];
+  transport.restores.onRestore = () => states.push(session.state);
+  transport.restores.mark = { clusterId: 1n, raftTerm: 2, revision: 100 };
+  const header = { clusterId: 1n, raftTerm: 2, revision: 7 };
+  const opened = session.open();
+  caller.takeUnary().reply(Lease.LeaseGrant, { header, TTL: 9 });
+  await new Promise(setImmediate);
+  caller.takeUnary().reply(KV.Txn, { header });
+  await opened;
+  expect([states, transport.restores.mark]).toEqual([["idle"], header]);
+});
+
+test("renewals skip the connection backoff only shortly before the deadline", async () => {
+  const { clock, caller, session } = await openSession();
+  const urgentAtMs: number[] = [];
+  for (let ms = 1; session.state !== "lost"; ms += 1) {
+    clock.advance(1);
+    for (const stream of caller.streams.splice(0)) {
+      if (stream.options.isUrgent) urgentAtMs.push(ms);
+      stream.end(Status.UNAVAILABLE, "down");
+    }
+  }
+  expect(urgentAtMs[0]).toBeGreaterThanOrEqual(4_650);
+  expect(urgentAtMs.length).toBeGreaterThanOrEqual(5);
 });
 
 // Failure mode 20: a graceful end must not leave locks behind until their TTL.

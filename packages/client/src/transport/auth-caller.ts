@@ -7,6 +7,7 @@ import { OperationLimit, orAborted } from "../abort.ts";
 import { ConclaveError } from "../errors.ts";
 import { durationMs } from "../limits.ts";
 import type { Runtime } from "../runtime.ts";
+import type { TokenStreamHandler } from "./message-stream.ts";
 import {
   type AuthOptions,
   isTokenRefusal,
@@ -15,12 +16,7 @@ import {
   TokenKeeper,
   type Tokens,
 } from "./tokens.ts";
-import {
-  type ClosableCaller,
-  type TokenStreamHandler,
-  Transport,
-  type TransportDefaults,
-} from "./transport.ts";
+import { type ClosableCaller, Transport, type TransportDefaults } from "./transport.ts";
 
 /** Octets that may wait for a token before `send` asks to stop. */
 const WAITING_HIGH_WATER_BYTES = 128 * 1024;

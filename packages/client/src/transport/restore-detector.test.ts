@@ -46,10 +46,19 @@ test("a member that is not behind causes no probe", async () => {
   expect(counts.probes).toBe(0);
 });
 
-test("a watch from a revision that the cluster never reported is no sign of a restore", () => {
+test("a read is a sign of a restore only if it is behind what was known when it was sent", () => {
   const { detector, counts } = detectorOf();
-  detector.onStoreBehind(100, 500);
+  const known = detector.mark;
+  detector.observe({ header: { ...KNOWN, revision: 500 } });
+  detector.onRead(100, known);
   expect(counts.restores).toBe(0);
-  detector.onStoreBehind(50, 100);
+  for (const _ of [1, 2]) detector.onRead(50, known);
   expect(counts.restores).toBe(1);
+});
+
+test("the term of a candidate that is cut off does not make the cluster look restored", async () => {
+  const { detector, counts } = detectorOf();
+  detector.observe({ header: { ...KNOWN, raftTerm: 6 } });
+  await detector.verify(KNOWN);
+  expect(counts.restores).toBe(0);
 });

@@ -18,7 +18,7 @@ export class RestoreDetector {
   onRestore: () => void = () => {};
   readonly #probe: () => Promise<ClusterMark | null>;
   #clusterId = 0n;
-  /** The highest that this cluster has reported. */
+  /** The highest that this cluster has reported together with a new revision. */
   #raftTerm = 0;
   #revision = 0;
 
@@ -45,26 +45,31 @@ export class RestoreDetector {
     const isRecovered = this.#raftTerm > 0 && header.raftTerm > this.#raftTerm + RECOVERY_TERMS_MIN;
     if (this.#clusterId === 0n) this.mark = header;
     else if (header.clusterId !== this.#clusterId || isRecovered) this.#restoredAt(header);
-    else {
+    else if (header.revision > this.#revision || this.#raftTerm === 0) {
+      // Without a new revision, the term may be that of a candidate that is cut off, which the cluster has not reached.
       this.#raftTerm = Math.max(this.#raftTerm, header.raftTerm);
       this.#revision = Math.max(this.#revision, header.revision);
     }
   }
 
-  /** For the first message of a new stream. A member that is behind may just lag, so the cluster is asked. Never rejects. */
-  async verify(header: ClusterMark | null): Promise<void> {
-    const known = this.mark;
+  /**
+   * For a lease's grant and the first message of a stream. A member that is behind may just lag, so the cluster is asked. Never rejects.
+   * @param known the mark from before the request was sent
+   */
+  async verify(header: ClusterMark | null, known: ClusterMark = this.mark): Promise<void> {
     if (header === null || !isBehind(header, known)) return;
     const current = await this.#probe().catch(() => null);
-    // The second condition fails if the restore was noticed in the meantime.
-    if (current !== null && isBehind(current, known) && !isBehind(this.mark, known)) {
-      this.#restoredAt(current);
-    }
+    if (current !== null) this.#compare(current, known);
   }
 
-  /** A linearizable read found the store at `revision`, although a watch expected `expected`, which its user may have chosen. */
-  onStoreBehind(revision: number, expected: number): void {
-    if (expected <= this.#revision) this.#restoredAt({ ...this.mark, raftTerm: 0, revision });
+  /** A linearizable read found the store at `revision`. `known` is the mark from before it was sent: writes may have overtaken it. */
+  onRead(revision: number, known: ClusterMark): void {
+    this.#compare({ clusterId: known.clusterId, raftTerm: 0, revision }, known);
+  }
+
+  #compare(current: ClusterMark, known: ClusterMark): void {
+    const isNoticed = this.#clusterId !== known.clusterId || isBehind(this.mark, known);
+    if (isBehind(current, known) && !isNoticed) this.#restoredAt(current);
   }
 
   #restoredAt(mark: ClusterMark): void {

@@ -147,3 +147,8 @@ export function errorOfStatus(
     ? new CompactedError(message, null)
     : new ConclaveError(code, outcome, message);
 }
+
+export function protocolError(path: string, effect: Effect, cause: unknown): ConclaveError {
+  const outcome = effect === "read" ? "not-applied" : "unknown";
+  return new ConclaveError("PROTOCOL", outcome, `${path}: the answer cannot be read`, { cause });
+}

@@ -1,10 +1,7 @@
-import { Status } from "@conclave/base";
 import {
   type Caller,
   type CallOptions,
   type CallStatus,
-  type ClientStream,
-  type ClientStreamHandler,
   type Failover,
   NOT_RESPONDING,
   SENT_GOAWAY,
@@ -12,13 +9,20 @@ import {
 } from "@conclave/rpc";
 import { KV, type MethodDescriptor } from "@conclave/wire";
 import { endedBy } from "../abort.ts";
-import { ConclaveError, type Outcome } from "../errors.ts";
+import { ConclaveError } from "../errors.ts";
 import { isOutage, type RetryPlan, retryAfter } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import { explained, type FailedCall } from "./explain.ts";
+import { FailedAttempts } from "./failed-attempts.ts";
 import { failoverOptions } from "./member-probe.ts";
+import {
+  type MessageHandler,
+  type MessageStream,
+  openMessageStream,
+  refusedStream,
+} from "./message-stream.ts";
 import { RestoreDetector } from "./restore-detector.ts";
-import { type Effect, errorOfStatus, methodOf } from "./status-errors.ts";
+import { type Effect, errorOfStatus, methodOf, protocolError } from "./status-errors.ts";
 
 /** How often and how fast a call is repeated. Times in ms. */
 export interface RetryPolicy {
@@ -76,37 +80,6 @@ export interface CallLimits {
   readonly endpoint?: string | undefined;
   /** Whether to wait for a connection instead of failing while no member is reachable. Default false. */
   readonly waitForReady?: boolean;
-}
-
-/** The client's end of a typed stream. */
-export interface MessageStream<Request> {
-  /** Where it was opened, null until it was. */
-  readonly endpoint: string | null;
-  send(message: Request): void;
-  /** Tells the server that nothing more will be sent. Some answer no request before. */
-  halfClose(): void;
-  /** Ends the stream without a word to its handler. */
-  cancel(): void;
-  /** Asks the server to stop sending, for the reader is behind. What is under way still arrives. */
-  pause(): void;
-  resume(): void;
-}
-
-export interface MessageHandler<Response> {
-  /** The message and its bytes belong to the handler. */
-  onMessage(message: Response): void;
-  /** Exactly once, last, unless the stream was cancelled, or ended well and `onDone` was told. */
-  onEnd(error: ConclaveError): void;
-  /** The server ended the stream without an error. A stream that shall not end leaves it out. */
-  onDone?(): void;
-  /** As for {@link TokenStreamHandler}. */
-  onNewToken?(): void;
-}
-
-/** Takes what comes on a stream that was opened with a token. */
-export interface TokenStreamHandler extends ClientStreamHandler {
-  /** There is another token, and the stream goes on with the old one. Without this it ends, for its owner to open the next. */
-  onNewToken?(): void;
 }
 
 export interface StreamTerms {
@@ -330,84 +303,19 @@ export class Transport {
     });
   }
 
-  /** Messages are decoded from a copy, for they outlive the callback. */
   stream<Request, Response, RequestInit, ResponseInit>(
     method: MethodDescriptor<Request, Response, RequestInit, ResponseInit>,
     handler: MessageHandler<Response>,
     { avoidEndpoint = null, needsLeader = true, isUrgent = false, failover }: StreamTerms = {},
   ): MessageStream<RequestInit> {
-    let over = false;
-    const end = (error: ConclaveError) => {
-      if (over) return;
-      over = true;
-      handler.onEnd(error);
+    if (this.#closed) return refusedStream(handler, closedError());
+    const options = {
+      ...(needsLeader && { metadata: REQUIRE_LEADER }),
+      ...(avoidEndpoint !== null && { avoidEndpoint }),
+      ...(isUrgent && { isUrgent }),
+      ...(failover && { failover: { ...this.#failover.repeatable, ...failover } }),
     };
-    if (this.#closed) {
-      queueMicrotask(() => end(closedError()));
-      const nothing = () => {};
-      const cancel = () => {
-        over = true;
-      };
-      return {
-        endpoint: null,
-        send: nothing,
-        halfClose: nothing,
-        cancel,
-        pause: nothing,
-        resume: nothing,
-      };
-    }
-    const { onNewToken } = handler;
-    const bytesHandler: TokenStreamHandler = {
-      onMessage: (bytes) => {
-        if (over) return;
-        let message: Response;
-        try {
-          message = method.response.decode(new Uint8Array(bytes));
-        } catch (cause) {
-          end(protocolError(method.path, "read", cause));
-          stream.cancel();
-          return;
-        }
-        this.restores.observe(message);
-        if (!over) handler.onMessage(message);
-      },
-      onEnd: (status) => {
-        if (status.code !== Status.OK || handler.onDone === undefined) {
-          end(errorOfStatus(status, "read", method.path));
-        } else if (!over) {
-          over = true;
-          handler.onDone();
-        }
-      },
-      ...(onNewToken && { onNewToken }),
-    };
-    const stream: ClientStream = this.#caller.stream(
-      method.path,
-      {
-        ...(needsLeader && { metadata: REQUIRE_LEADER }),
-        ...(avoidEndpoint !== null && { avoidEndpoint }),
-        ...(isUrgent && { isUrgent }),
-        ...(failover && { failover: { ...this.#failover.repeatable, ...failover } }),
-      },
-      bytesHandler,
-    );
-    return {
-      get endpoint() {
-        return stream.endpoint;
-      },
-      send: (message) => {
-        if (!over) stream.send(method.request.encode(message));
-      },
-      halfClose: () => stream.halfClose(),
-      cancel: () => {
-        if (over) return;
-        over = true;
-        stream.cancel();
-      },
-      pause: () => stream.pause(),
-      resume: () => stream.resume(),
-    };
+    return openMessageStream(this.#caller, method, options, handler, this.restores);
   }
 }
 
@@ -429,49 +337,4 @@ function isTurnedAway({ mayHaveReachedServer, message }: CallStatus): boolean {
 
 export function closedError(): ConclaveError {
   return new ConclaveError("CLOSED", "not-applied", "the client was closed");
-}
-
-function protocolError(path: string, effect: Effect, cause: unknown): ConclaveError {
-  const outcome = effect === "read" ? "not-applied" : "unknown";
-  return new ConclaveError("PROTOCOL", outcome, `${path}: the answer cannot be read`, { cause });
-}
-
-/** What the attempts of one call came to, for the one error that its caller gets. */
-class FailedAttempts {
-  #last: ConclaveError;
-  /** The last one that did not just run out of time. */
-  #trouble: ConclaveError;
-  #outcome: Outcome;
-
-  constructor(first: ConclaveError) {
-    this.#last = first;
-    this.#trouble = first;
-    this.#outcome = first.outcome;
-  }
-
-  get last(): ConclaveError {
-    return this.#last;
-  }
-
-  add(error: ConclaveError): ConclaveError {
-    this.#last = error;
-    if (error.code !== "TIMEOUT") this.#trouble = error;
-    if (error.outcome === "unknown") this.#outcome = "unknown";
-    return error;
-  }
-
-  /** Of all of them: that the last one did nothing says nothing about those before. */
-  get outcome(): Outcome {
-    return this.#outcome;
-  }
-
-  /** The last error, with what the others add to it. */
-  summary(call: FailedCall): ConclaveError {
-    const [last, trouble, outcome] = [this.#last, this.#trouble, this.#outcome];
-    // That the time was over says little; what took it is told along.
-    const isExplained = last.code !== "TIMEOUT" || trouble.code === "TIMEOUT";
-    const error = explained(last, isExplained ? null : trouble, call);
-    if (error.outcome === outcome) return error;
-    return new ConclaveError(error.code, outcome, error.message, { cause: error.cause ?? last });
-  }
 }

@@ -293,6 +293,7 @@ export class WatchHub implements WatchStreamOwner {
    */
   async #suspectRegression(subscription: Subscription): Promise<void> {
     const expected = subscription.cursor.next! - 1;
+    const known = this.#transport.restores.mark;
     let storeRevision: number;
     try {
       storeRevision = (await readFirstKey(this.#transport, subscription)).header?.revision ?? 0;
@@ -308,7 +309,7 @@ export class WatchHub implements WatchStreamOwner {
       return;
     }
     if (storeRevision >= expected) return;
-    this.#transport.restores.onStoreBehind(storeRevision, expected);
+    this.#transport.restores.onRead(storeRevision, known);
     subscription.fail(
       regressedError(`the store is at revision ${storeRevision}, before ${expected}`),
     );

@@ -5,7 +5,8 @@ import {
   type Event as WireEvent,
 } from "@conclave/wire";
 import { ConclaveError } from "../errors.ts";
-import type { MessageStream, Transport } from "../transport/transport.ts";
+import type { MessageStream } from "../transport/message-stream.ts";
+import type { Transport } from "../transport/transport.ts";
 import type { Subscription } from "./subscription.ts";
 
 /** The id in answers that belong to no watch: a refused create, or the answer to a progress request. */

@@ -1,0 +1,42 @@
+import { ConclaveError, type Outcome } from "../errors.ts";
+import { explained, type FailedCall } from "./explain.ts";
+
+/** Combines the errors of a call's attempts into the one that its caller gets. */
+export class FailedAttempts {
+  #last: ConclaveError;
+  /** The last one that did not just run out of time. */
+  #trouble: ConclaveError;
+  #outcome: Outcome;
+
+  constructor(first: ConclaveError) {
+    this.#last = first;
+    this.#trouble = first;
+    this.#outcome = first.outcome;
+  }
+
+  get last(): ConclaveError {
+    return this.#last;
+  }
+
+  add(error: ConclaveError): ConclaveError {
+    this.#last = error;
+    if (error.code !== "TIMEOUT") this.#trouble = error;
+    if (error.outcome === "unknown") this.#outcome = "unknown";
+    return error;
+  }
+
+  /** Of all of them: that the last one did nothing says nothing about those before. */
+  get outcome(): Outcome {
+    return this.#outcome;
+  }
+
+  /** The last error, with what the others add to it. */
+  summary(call: FailedCall): ConclaveError {
+    const [last, trouble, outcome] = [this.#last, this.#trouble, this.#outcome];
+    // That the time was over says little; what took it is told along.
+    const isExplained = last.code !== "TIMEOUT" || trouble.code === "TIMEOUT";
+    const error = explained(last, isExplained ? null : trouble, call);
+    if (error.outcome === outcome) return error;
+    return new ConclaveError(error.code, outcome, error.message, { cause: error.cause ?? last });
+  }
+}

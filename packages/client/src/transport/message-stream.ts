@@ -1,0 +1,118 @@
+import { Status } from "@conclave/base";
+import type { Caller, CallOptions, ClientStream, ClientStreamHandler } from "@conclave/rpc";
+import type { MethodDescriptor } from "@conclave/wire";
+import type { ConclaveError } from "../errors.ts";
+import type { RestoreDetector } from "./restore-detector.ts";
+import { errorOfStatus, protocolError } from "./status-errors.ts";
+
+/** The client's end of a typed stream. */
+export interface MessageStream<Request> {
+  /** Where it was opened, null until it was. */
+  readonly endpoint: string | null;
+  send(message: Request): void;
+  /** Tells the server that nothing more will be sent. Some answer no request before. */
+  halfClose(): void;
+  /** Ends the stream without a word to its handler. */
+  cancel(): void;
+  /** Asks the server to stop sending, for the reader is behind. What is under way still arrives. */
+  pause(): void;
+  resume(): void;
+}
+
+export interface MessageHandler<Response> {
+  /** The message and its bytes belong to the handler. */
+  onMessage(message: Response): void;
+  /** Exactly once, last, unless the stream was cancelled, or ended well and `onDone` was told. */
+  onEnd(error: ConclaveError): void;
+  /** The server ended the stream without an error. A stream that shall not end leaves it out. */
+  onDone?(): void;
+  /** As for {@link TokenStreamHandler}. */
+  onNewToken?(): void;
+}
+
+/** Takes what comes on a stream that was opened with a token. */
+export interface TokenStreamHandler extends ClientStreamHandler {
+  /** There is another token, and the stream goes on with the old one. Without this it ends, for its owner to open the next. */
+  onNewToken?(): void;
+}
+
+/** A stream that ends with `error` without being opened. */
+export function refusedStream(
+  handler: MessageHandler<never>,
+  error: ConclaveError,
+): MessageStream<unknown> {
+  let over = false;
+  queueMicrotask(() => {
+    if (!over) handler.onEnd(error);
+  });
+  const nothing = () => {};
+  const cancel = () => {
+    over = true;
+  };
+  return {
+    endpoint: null,
+    send: nothing,
+    halfClose: nothing,
+    cancel,
+    pause: nothing,
+    resume: nothing,
+  };
+}
+
+/** Messages are decoded from a copy, because they outlive the callback. `restores` sees each one before `handler` does. */
+export function openMessageStream<Request, Response, RequestInit, ResponseInit>(
+  caller: Caller,
+  method: MethodDescriptor<Request, Response, RequestInit, ResponseInit>,
+  options: CallOptions,
+  handler: MessageHandler<Response>,
+  restores: RestoreDetector,
+): MessageStream<RequestInit> {
+  let over = false;
+  const end = (error: ConclaveError) => {
+    if (over) return;
+    over = true;
+    handler.onEnd(error);
+  };
+  const { onNewToken } = handler;
+  const bytesHandler: TokenStreamHandler = {
+    onMessage: (bytes) => {
+      if (over) return;
+      let message: Response;
+      try {
+        message = method.response.decode(new Uint8Array(bytes));
+      } catch (cause) {
+        end(protocolError(method.path, "read", cause));
+        stream.cancel();
+        return;
+      }
+      restores.observe(message);
+      if (!over) handler.onMessage(message);
+    },
+    onEnd: (status) => {
+      if (status.code !== Status.OK || handler.onDone === undefined) {
+        end(errorOfStatus(status, "read", method.path));
+      } else if (!over) {
+        over = true;
+        handler.onDone();
+      }
+    },
+    ...(onNewToken && { onNewToken }),
+  };
+  const stream: ClientStream = caller.stream(method.path, options, bytesHandler);
+  return {
+    get endpoint() {
+      return stream.endpoint;
+    },
+    send: (message) => {
+      if (!over) stream.send(method.request.encode(message));
+    },
+    halfClose: () => stream.halfClose(),
+    cancel: () => {
+      if (over) return;
+      over = true;
+      stream.cancel();
+    },
+    pause: () => stream.pause(),
+    resume: () => stream.resume(),
+  };
+}
