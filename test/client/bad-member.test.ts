@@ -1,7 +1,10 @@
 import { testSeeds } from "@conclave/base/testing";
 import { type Client, ConclaveError } from "@conclave/client";
 import { mutualExclusion, type Simulation, simulate } from "@conclave/testing";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
+
+// The bounds are in virtual time. Simulating them can take long on a busy machine.
+vi.setConfig({ testTimeout: 120_000 });
 
 /** The promise of docs/guides/connect.md. ms */
 const STALL_MS_MAX = 1_500;

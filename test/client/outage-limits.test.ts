@@ -1,7 +1,10 @@
 import { readFileSync } from "node:fs";
 import type { Client } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
+
+// The bounds are in virtual time. Simulating them can take long on a busy machine.
+vi.setConfig({ testTimeout: 120_000 });
 
 const guide = (name: string): string =>
   readFileSync(new URL(`../../docs/guides/${name}.md`, import.meta.url), "utf8");
