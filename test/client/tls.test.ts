@@ -87,7 +87,7 @@ function suite(kind: ServerKind): void {
         connect(address, { ...transport, tls, timeout: "2s", retry: { retries: 0 } }),
       ).rejects.toMatchObject({
         code: "UNAVAILABLE",
-        message: expect.stringContaining(`${address}: ${problem}`),
+        message: expect.stringMatching(`${address}: .*${problem}`),
       });
     });
 

@@ -130,7 +130,11 @@ const CONNECTION_PROBLEMS: readonly (readonly [
     "$1 is not in the server's certificate; connect to a name that it lists, or pass that name as tls.servername: $2",
   ],
   [/\S*:error:\S*:SSL routines:[^;]* alert [^;]*/g, refusedCertificate],
-  [new RegExp(TLS_ENDPOINT + CLOSED, "g"), refusedCertificate],
+  // A port without TLS may also reset the connection, as etcd's sometimes does.
+  [
+    new RegExp(TLS_ENDPOINT + CLOSED, "g"),
+    (call) => `${refusedCertificate(call)}, or the endpoint does not use TLS`,
+  ],
   [
     new RegExp(`(?<=:\\d+: )${CLOSED}`, "g"),
     "the server closed the connection at once; if it uses TLS, the address must begin with https://; otherwise another service may be listening on that port",
