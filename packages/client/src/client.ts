@@ -52,19 +52,19 @@ import { openChannel } from "./transport/h2.ts";
 import { type ClosableCaller, closedError } from "./transport/transport.ts";
 import { Watch, type WatchOptions } from "./watch/watch.ts";
 
-/** A single key that exists nowhere: read for nothing but the answer's header. */
+/** A key that is not expected to exist. It is read only to get a response. */
 const NO_KEY = Uint8Array.of(0);
 
 /** Options of {@link Client.close}. */
 export interface CloseOptions {
-  /** How long the holders of locks and leaderships may take to finish. Default: no orderly shutdown, close at once. */
+  /** The time that holders of locks and leaderships are given to finish. Default: close immediately, without a graceful shutdown. */
   readonly grace?: Duration;
   /** @internal Awaited after the registrations have drained, before new work is refused. Must not reject. */
   readonly afterDrain?: () => Promise<void>;
 }
 
 /**
- * A connection to a cluster and all that can be done with it. Made by {@link connect}.
+ * A connection to a cluster, and the entry point to all SDK features. Created by {@link connect}.
  *
  * @example
  * ```ts
@@ -76,17 +76,17 @@ export interface CloseOptions {
  * ```
  */
 export class Client implements AsyncDisposable {
-  /** Keys and values. */
+  /** The key-value API. */
   readonly kv: Kv;
-  /** Bare leases. */
+  /** The low-level lease API. */
   readonly leases: Leases;
-  /** Locks. */
+  /** Distributed locks. */
   readonly locks: Locks;
-  /** Who serves what: instances register, callers pick among them. */
+  /** Service discovery: registers instances and balances calls across them. */
   readonly services: Services;
-  /** Members of the cluster and their upkeep. */
+  /** Cluster membership and maintenance. */
   readonly admin: Asked<Admin>;
-  /** Users, roles, and whether the server asks who is there. */
+  /** Users, roles and authentication settings. */
   readonly users: Asked<Users>;
   readonly #context: ClientContext;
   #stopListening = () => {};
@@ -111,30 +111,30 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * The session that locks and elections of this client share. Its lease is granted when something first needs it. Once
-   * lost it stays lost; what needs a session next gets a new one, which is then found here.
+   * The session shared by this client's locks and elections. Its lease is granted on first use. A lost session never recovers: the next
+   * operation that needs a session creates a new one, which this property then returns.
    */
   get session(): Session {
     return this.#context.sessions.shared;
   }
 
-  /** The election of a leader under `name`. */
+  /** Returns the leader election with the given name. */
   election(name: string, options: ElectionOptions = {}): Election {
     return new Election(this.#context, name, options);
   }
 
-  /** A transaction to be built: `txn().if(…).then(…).else(…).commit()`. */
+  /** Returns a transaction builder: `txn().if(…).then(…).else(…).commit()`. */
   txn(): Txn {
     return this.#context.txn();
   }
 
   /**
-   * Reads and writes several keys as if nobody else were there: what `body` reads is of one revision, what it writes is
-   * applied at one revision, and if something it read has changed by then, it runs again. See {@link Transaction}.
+   * Runs `body` as an optimistic transaction. Its reads see a single revision, and its writes are applied atomically. If anything it read has
+   * changed by the time of the commit, `body` runs again. See {@link Transaction}.
    *
-   * A lost answer does not lead to a second commit, nor to doubt: whether it took effect is found out.
-   * @throws what `body` throws, after which nothing is written; LockLostError for a required lock; ConclaveError ABORTED,
-   *   CONFLICT, TOO_LARGE; TIMEOUT or CANCELLED, with outcome `"unknown"` if a commit was under way
+   * If the response to a commit is lost, the client determines whether the commit was applied, and never applies it twice.
+   * @throws any error thrown by `body`, in which case nothing is written; LockLostError if a required lock was lost; ConclaveError ABORTED,
+   * CONFLICT or TOO_LARGE; TIMEOUT or CANCELLED, with the outcome `"unknown"` if a commit was in flight
    * @example
    * ```ts
    * await client.kv.put("stock/7", "3");
@@ -156,9 +156,9 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * Typed keys of one form. Each segment of `template` that begins with a colon is filled in when a key is made, with what
-   * is not empty and has no slash. `codec` is a Standard Schema (of zod, valibot, arktype and others) for JSON, or two
-   * functions; a value that it does not take is neither read nor written. Bigints are kept exact.
+   * Defines a template for typed keys. Each segment of `template` that starts with a colon is a parameter, whose value must be non-empty and
+   * contain no slash. `codec` is either a Standard Schema (zod, valibot, arktype and others) for JSON values, or an `encode` and a `decode`
+   * function. Invalid values are rejected on both reads and writes. Bigints keep their full precision.
    *
    * @example
    * ```ts
@@ -178,15 +178,15 @@ export class Client implements AsyncDisposable {
     return keyTemplate(template, codec);
   }
 
-  /** The number under `key` that many processes count up together. See {@link Counter}. */
+  /** Returns the distributed counter stored at `key`. See {@link Counter}. */
   counter(key: string): Counter {
     checkBytes(key, "key");
     return asyncFacade<Counter>(() => new CounterKey(this.#context, key));
   }
 
   /**
-   * A rate that all processes share: `rate` permits in any `per`, for each key. See {@link Limiter}, whose methods reject with TypeError or
-   * RangeError for wrong arguments here.
+   * Returns a rate limiter shared by all processes. It allows `rate` permits per key in any window of length `per`. See {@link Limiter}. An
+   * invalid argument makes its methods reject with a TypeError or RangeError.
    *
    * @example
    * ```ts
@@ -221,7 +221,7 @@ export class Client implements AsyncDisposable {
    * callers reject too, and a later call tries again. See {@link JobRun} and {@link OnceOptions}.
    *
    * @returns the stored result, which is the same for every caller
-   * @throws what `body` threw in this call; ConclaveError ABORTED if it threw in another; DeadlockError; TIMEOUT, CANCELLED
+   * @throws the error thrown by `body` in this call; ConclaveError ABORTED if `body` threw in another call; DeadlockError; TIMEOUT, CANCELLED
    * @example
    * ```ts
    * const { rows } = await client.once("migrate/42", async (run) => {
@@ -241,8 +241,8 @@ export class Client implements AsyncDisposable {
 
   /**
    * Deletes the stored result, so that the next {@link once} of this name runs again.
-   * @returns whether there was anything to forget
-   * @throws ConclaveError FAILED_PRECONDITION while it runs somewhere; UNAVAILABLE, TIMEOUT, CANCELLED
+   * @returns whether there was anything to delete
+   * @throws ConclaveError FAILED_PRECONDITION while the job is running in any process; UNAVAILABLE, TIMEOUT, CANCELLED
    * @example
    * ```ts
    * await client.once("migrate/42", async () => "done");
@@ -254,9 +254,9 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * Runs `job` whenever `cron` says, once for all processes that schedule it under this name. See {@link Schedule} and
-   * {@link ScheduleOptions}. An invalid argument is reported by the schedule's methods, such as `await schedule.next()`. If none is
-   * called, it is an unhandled rejection that points to this call.
+   * Runs `job` on a cron schedule. Each run happens in only one of the processes that use this schedule name. See {@link Schedule} and
+   * {@link ScheduleOptions}. An invalid argument is reported by the schedule's methods, such as `await schedule.next()`. If none is called, it
+   * becomes an unhandled rejection that points to this call.
    *
    * @param cron five fields, or six with seconds first, such as `"0 3 * * *"`
    * @example
@@ -300,17 +300,17 @@ export class Client implements AsyncDisposable {
     return removeSchedule(this.#context, name, options);
   }
 
-  /** Jobs for workers on any machine, each run at least once. See {@link Queue}. */
+  /** Returns a job queue. Workers on any machine process its jobs, each at least once. See {@link Queue}. */
   queue<T>(name: string, options: QueueOptions<T> = {}): Queue<T> {
     return new Queue(this.#context, name, options);
   }
 
-  /** Work that is spread over a fleet, with one fenced owner for each shard. See {@link Shards}. */
+  /** Returns a set of shards that are distributed across a fleet, with one fenced owner per shard. See {@link Shards}. */
   shards(name: string, options: ShardsOptions = {}): Shards {
     return new Shards(this.#context, name, options);
   }
 
-  /** The changes of some keys, from now on or from a revision. See {@link Watch}. */
+  /** Watches a key or a range for changes, starting now or at a given revision. See {@link Watch}. */
   watch(target: Target, options: WatchOptions = {}): Watch {
     if (this.#context.closed.aborted) throw closedError();
     const { hub, namespace, lifecycle } = this.#context;
@@ -318,8 +318,9 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * A copy of all keys of `target` that stays up to date, once it is complete. Its values are read by `codec`, a Standard
-   * Schema for JSON or a function of the pair; without one they are the pairs. See {@link Mirror}.
+   * Creates a local copy of the keys in `target` and keeps it up to date. Resolves once the initial load is complete. Values are decoded by
+   * `codec`, which is a Standard Schema for JSON or a function that receives each key-value pair. Without a codec, the values are the pairs
+   * themselves. See {@link Mirror}.
    *
    * @throws ConclaveError if the keys cannot be read, or INVALID_VALUE with `invalid: "throw"`
    */
@@ -336,9 +337,9 @@ export class Client implements AsyncDisposable {
   }
 
   /**
-   * The value of one key, validated and kept up to date: configuration that changes while the process runs. See {@link Live}.
+   * Reads and validates the value of one key, and keeps it up to date. Use it for configuration that changes at run time. See {@link Live}.
    *
-   * @throws without a `fallback`: ConclaveError KEY_NOT_FOUND, INVALID_VALUE, or what the read fails with
+   * @throws ConclaveError KEY_NOT_FOUND, INVALID_VALUE or the error of the initial read, unless `fallback` is set
    */
   async live<T>(key: Bytes, codec: ValueCodec<T>, options: LiveOptions<T> = {}): Promise<Live<T>> {
     return openLive(this.#context, key, codec, options);
@@ -388,12 +389,12 @@ export class Client implements AsyncDisposable {
     await this.#context.close();
   }
 
-  /** @internal For the adapters, which are given only the client. */
+  /** @internal For the adapters, which receive only the client. */
   get context(): ClientContext {
     return this.#context;
   }
 
-  /** @internal A round trip to any member that answers, to know that there is one. */
+  /** @internal Makes one round trip to check that a member is reachable. */
   async probe(signal: AbortSignal | undefined): Promise<void> {
     const request = { key: NO_KEY, serializable: true, countOnly: true };
     try {
@@ -407,10 +408,10 @@ export class Client implements AsyncDisposable {
 }
 
 /**
- * Connects to a cluster, and waits until one of its members answers.
+ * Connects to a cluster, and waits until one of its members responds.
  *
- * @param endpoints of the members, such as `"http://10.0.0.1:2379"` or `"https://…"`; without a scheme, `http:`
- * @throws TypeError or RangeError for a wrong argument; ConclaveError UNAVAILABLE or TIMEOUT if no member answers
+ * @param endpoints the client URLs of the members, such as `"http://10.0.0.1:2379"` or `"https://…"`. The default scheme is `http:`.
+ * @throws TypeError or RangeError for an invalid argument; ConclaveError UNAVAILABLE or TIMEOUT if no member responds
  * @example
  * ```ts
  * import { connect } from "conclave/client";

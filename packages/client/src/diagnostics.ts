@@ -1,38 +1,38 @@
 import { type Channel, channel } from "node:diagnostics_channel";
 
-/** What is held or waited for. */
+/** The kind of resource that is held or awaited. */
 type Kind = "lock" | "election" | "shard";
 
-/** Published when a wait begins and when it ends: the same object both times. */
+/** Published when a wait starts and when it ends. Both events carry the same object. */
 export interface ObservedWait {
   readonly kind: Kind;
   readonly names: readonly string[];
-  /** How it ended: null if it was granted, else why not. Undefined while it goes on. */
+  /** `null` if the request was granted, otherwise the error. `undefined` while waiting. */
   error?: unknown;
 }
 
-/** Published when a hold begins and when it ends: the same object both times. */
+/** Published when a hold starts and when it ends. Both events carry the same object. */
 export interface ObservedHold {
   readonly kind: Kind;
   readonly names: readonly string[];
-  /** The revision of its fence. */
+  /** The revision of the hold's fence. */
   readonly fence: number;
-  /** How it ended: `"released"`, or why it was lost. Undefined while it goes on. */
+  /** `"released"`, or the reason why the hold was lost. `undefined` while it is held. */
   end?: string;
 }
 
-/** Published when an attempt at a job begins and when it ends: the same object both times. */
+/** Published when a job attempt starts and when it ends. Both events carry the same object. */
 export interface ObservedJob {
   readonly kind: "queue" | "schedule" | "once";
-  /** Of the queue, the schedule or the job. */
+  /** The name of the queue, schedule or job. */
   readonly name: string;
-  /** For a job of a queue: what a subscriber of `conclave.job.add` stored with it. */
+  /** For queue jobs, the trace context that a subscriber of `conclave.job.add` stored with the job. */
   readonly traceparent?: string | undefined;
-  /** 1 for the first. */
+  /** The attempt number, starting at 1. */
   readonly attempt: number;
-  /** Does the job. Who is told of the begin may put a function in its place that calls it, such as within an `AsyncLocalStorage`. */
+  /** Runs the job. A subscriber of the begin event may replace it with a wrapper, for example to enter an `AsyncLocalStorage`. */
   run: () => unknown;
-  /** How it ended: null if it was done, else what it threw. Undefined while it goes on. */
+  /** `null` if the attempt succeeded, otherwise the error it threw. `undefined` while it is running. */
   error?: unknown;
 }
 
@@ -52,7 +52,7 @@ const holdEnds: Channel = channel("conclave.hold.end");
 const jobBegins: Channel = channel("conclave.job.begin");
 const jobEnds: Channel = channel("conclave.job.end");
 
-/** Tells whoever listens that a wait begins. Returns what tells of its end; null if nobody listens, which costs one look. */
+/** Publishes the start of a wait. Returns a function that publishes its end, or null if there are no subscribers. */
 export function beginWait(kind: Kind, names: readonly string[]): ((error: unknown) => void) | null {
   if (!waitBegins.hasSubscribers && !waitEnds.hasSubscribers) return null;
   const wait: ObservedWait = { kind, names };
@@ -63,7 +63,7 @@ export function beginWait(kind: Kind, names: readonly string[]): ((error: unknow
   };
 }
 
-/** The same for a hold. */
+/** Publishes the start of a hold. Returns a function that publishes its end, or null if there are no subscribers. */
 export function beginHold(
   kind: Kind,
   names: readonly string[],
@@ -86,7 +86,7 @@ export function observeAdd(name: string): string | undefined {
   return add.traceparent;
 }
 
-/** Runs an attempt at a job, and tells whoever listens of its begin and end. Settles as `run` does. */
+/** Runs a job attempt and publishes its start and end. Settles with the result of `run`. */
 export async function runObserved<Result>(
   job: Omit<ObservedJob, "run" | "error">,
   run: () => Result | Promise<Result>,

@@ -1,20 +1,19 @@
 import { recognizeCopies } from "./copies.ts";
 
 /**
- * Whether a request took effect. `"unknown"`: it may have, or may still. Only a request that is safe to
- * repeat may be repeated on `"unknown"`.
+ * Whether a failed request took effect. `"unknown"` means that it may have been applied, or may still be. In that case, retry the request only
+ * if it is idempotent.
  */
 export type Outcome = "not-applied" | "unknown";
 
 /**
- * Every code an error of this SDK can carry, each explained in docs/reference/errors.md (a test keeps the two equal).
- * Codes are stable; messages are for people and may change.
+ * All error codes of the SDK. Each is described in docs/reference/errors.md. Codes are stable; messages may change between releases.
  *
  * @example
  * ```ts
  * import { ERROR_CODES } from "conclave/client";
  *
- * const failures = new Map(ERROR_CODES.map((code) => [code, 0])); // a counter for each, from the start
+ * const failures = new Map(ERROR_CODES.map((code) => [code, 0])); // one counter per code, starting at 0
  * console.log(failures.size);
  * ```
  */
@@ -58,7 +57,7 @@ export const ERROR_CODES = [
 export type ErrorCode = (typeof ERROR_CODES)[number];
 
 /**
- * The one error class of the SDK. A wrong argument is a TypeError or RangeError instead, thrown at once.
+ * The base class of the SDK's errors. Invalid arguments are reported immediately as a TypeError or RangeError instead.
  *
  * @example
  * ```ts
@@ -68,14 +67,14 @@ export type ErrorCode = (typeof ERROR_CODES)[number];
  *   await client.kv.put("stock/42", "7");
  * } catch (error) {
  *   if (!(error instanceof ConclaveError) || error.outcome !== "unknown") throw error;
- *   // It may have been written, or may still be: look before doing it again.
+ *   // The write may have been applied, or may still be. Check before retrying.
  *   if ((await client.kv.get("stock/42"))?.text !== "7") throw error;
  * }
  * ```
  */
 export class ConclaveError extends Error {
   override readonly name: string = "ConclaveError";
-  /** What happened; see docs/reference/errors.md. */
+  /** The error code. See docs/reference/errors.md. */
   readonly code: ErrorCode;
   /** Whether the request took effect. */
   readonly outcome: Outcome;
@@ -88,7 +87,7 @@ export class ConclaveError extends Error {
 }
 
 /**
- * The revision asked for is no longer in the store: it was compacted away. Code `COMPACTED`.
+ * The requested revision has been compacted. The code is `COMPACTED`.
  *
  * @example
  * ```ts
@@ -102,13 +101,13 @@ export class ConclaveError extends Error {
  * } catch (error) {
  *   if (!(error instanceof CompactedError)) throw error;
  *   console.log(`nothing before ${error.compactRevision ?? "now"} is left`);
- *   console.log((await client.kv.get("config"))?.text); // the present state is all there is
+ *   console.log((await client.kv.get("config"))?.text); // the current state is still readable
  * }
  * ```
  */
 export class CompactedError extends ConclaveError {
   override readonly name = "CompactedError";
-  /** The oldest revision that can still be read or watched; null if the server did not say. */
+  /** The oldest revision that can still be read or watched, or `null` if the server did not report it. */
   readonly compactRevision: number | null;
 
   constructor(message: string, compactRevision: number | null, options?: ErrorOptions) {
@@ -118,16 +117,16 @@ export class CompactedError extends ConclaveError {
 }
 
 /**
- * Why a session, lock or term was lost.
- * - `expired`: no renewal was acknowledged in time, so validity could no longer be proven
- * - `stalled`: as `expired`, and this process was not running when the deadline passed (pause, busy event loop); or, renewed
- *   by a worker, its main thread was silent for longer than the `stallLimit`
- * - `revoked`: the server said that the lease is gone before its time, or the cluster was restored
- * - `deleted`: someone deleted the key that stands for the hold
- * - `stolen`: someone overwrote that key, so it no longer belongs to this session
- * - `max-hold`: it was held for longer than its `maxHold`, and given up
- * - `session`: the session was closed by its owner while the hold rested on it
- * - `shutdown`: the client was closed
+ * The reason why a session, lock or leadership term was lost.
+ * - `expired`: no lease renewal was acknowledged in time, so the lease may have expired.
+ * - `stalled`: like `expired`, but this process was paused or its event loop was blocked when the deadline passed. If a worker thread renews
+ *   the lease, the main thread was unresponsive for longer than `stallLimit`.
+ * - `revoked`: the server reported that the lease ended early, or the cluster was restored from a backup.
+ * - `deleted`: the key that represents the hold was deleted.
+ * - `stolen`: that key was overwritten, and no longer belongs to this session.
+ * - `max-hold`: the hold exceeded its `maxHold` and was given up.
+ * - `session`: the application closed the session that the hold depended on.
+ * - `shutdown`: the client was closed.
  */
 export type LossReason =
   | "expired"
@@ -140,7 +139,7 @@ export type LossReason =
   | "shutdown";
 
 /**
- * The session's lease can no longer be relied on, and never again: a lost session stays lost. Code `SESSION_LOST`.
+ * The session's lease can no longer be relied on. A lost session never recovers. The code is `SESSION_LOST`.
  *
  * @example
  * ```ts
@@ -155,7 +154,7 @@ export type LossReason =
  */
 export class SessionLostError extends ConclaveError {
   override readonly name = "SessionLostError";
-  /** Why. */
+  /** The reason why the session was lost. */
   readonly reason: LossReason;
 
   constructor(reason: LossReason, options?: ErrorOptions) {
@@ -165,7 +164,7 @@ export class SessionLostError extends ConclaveError {
   }
 }
 
-/** The cause of a stall although a worker thread renews the lease. */
+/** The cause of a stall in a session whose lease is renewed by a worker thread. */
 export class MainThreadStall extends Error {
   override readonly name = "MainThreadStall";
 
@@ -181,7 +180,7 @@ function causeText(cause: unknown): string {
   return cause instanceof MainThreadStall ? `; ${cause.message}` : refusalText(cause);
 }
 
-/** Names a cause against which a longer TTL would not have helped: a restore, or a refusal to renew the lease. */
+/** Describes causes that a longer TTL would not have prevented: a restore, or a rejected lease renewal. */
 function refusalText(cause: unknown): string {
   if (!(cause instanceof ConclaveError)) return "";
   const { code, message } = cause;
@@ -194,7 +193,7 @@ function refusalText(cause: unknown): string {
   return `; the server refused to renew the lease: ${message}${remedy}`;
 }
 
-/** What a reason means, and what to do, where its word does not say so. */
+/** Explanations and remedies for the reasons that are not self-explanatory. */
 const REMEDY: Readonly<Partial<Record<LossReason, string>>> = {
   expired: "; the lease was not renewed in time: a longer session.ttl survives longer outages",
   stalled:
@@ -204,9 +203,10 @@ const REMEDY: Readonly<Partial<Record<LossReason, string>>> = {
 };
 
 /**
- * A lock (code `LOCK_LOST`) or a leadership (code `LEADERSHIP_LOST`) is no longer ours. It is the reason with which
- * the `signal` of the hold aborts, with outcome `"unknown"`: what the holder had under way may have taken effect.
- * With outcome `"not-applied"` it is the refusal of a guarded write.
+ * A lock (code `LOCK_LOST`) or a leadership (code `LEADERSHIP_LOST`) was lost.
+ *
+ * As the abort reason of the hold's `signal`, the error has the outcome `"unknown"`: the holder's in-flight work may have taken effect. When a
+ * guarded write is rejected, it has the outcome `"not-applied"`.
  *
  * @example
  * ```ts
@@ -214,7 +214,7 @@ const REMEDY: Readonly<Partial<Record<LossReason, string>>> = {
  *
  * try {
  *   await client.locks.request("order/42", async (lock) => {
- *     await client.kv.deleteAll("order/42/"); // an administrator takes the lock away
+ *     await client.kv.deleteAll("order/42/"); // an administrator removes the lock
  *     await lock.verify();
  *   });
  * } catch (error) {
@@ -225,7 +225,7 @@ const REMEDY: Readonly<Partial<Record<LossReason, string>>> = {
  */
 export class LockLostError extends ConclaveError {
   override readonly name = "LockLostError";
-  /** Why. */
+  /** The reason why the lock or leadership was lost. */
   readonly reason: LossReason;
 
   constructor(
@@ -246,7 +246,7 @@ export class LockLostError extends ConclaveError {
 }
 
 /**
- * A place in a circle of tasks that wait for each other.
+ * A waiting lock request that is part of a deadlock cycle.
  *
  * @example
  * ```ts
@@ -265,17 +265,17 @@ export class LockLostError extends ConclaveError {
  * ```
  */
 export interface WaitingLock {
-  /** What is waited for. */
+  /** The name of the requested lock. */
   readonly name: string;
-  /** The entry that waits. */
+  /** The key of the request's entry in the lock's queue. */
   readonly key: string;
-  /** Who waits, as far as the entry says so. */
+  /** The host name of the waiting process, or `null` if unknown. */
   readonly host: string | null;
-  /** Its process, on that host. */
+  /** The ID of the waiting process, or `null` if unknown. */
   readonly pid: number | null;
-  /** What the lock was asked for with. */
+  /** The `label` of the request, or `null` if it has none. */
   readonly label: string | null;
-  /** Keys of the entries that keep it out. */
+  /** The keys of the entries that block this request. */
   readonly waitingOn: readonly string[];
 }
 
@@ -292,12 +292,12 @@ function selfDeadlockText({ name, waitingOn }: WaitingLock): string {
   return `the task holds ${JSON.stringify(held[0])}, and a lock waits for every lock below its own name. Use names that are not nested`;
 }
 
-/** Tasks of a circle that the message of a {@link DeadlockError} names. Count. */
+/** The maximum number of tasks listed in the message of a {@link DeadlockError}. */
 const SHOWN_MAX = 10;
 
 /**
- * Tasks wait for each other's locks in a circle, and this one gave up so that the others can go on: of all that wait, it
- * asked last. Free what you hold, and begin anew. Code `DEADLOCK`.
+ * Tasks are waiting for each other's locks in a cycle. This request was the most recent in the cycle, and was aborted so that the others can
+ * proceed. Release the locks that you hold, then retry. The code is `DEADLOCK`.
  *
  * @example
  * ```ts
@@ -315,7 +315,7 @@ const SHOWN_MAX = 10;
  */
 export class DeadlockError extends ConclaveError {
   override readonly name = "DeadlockError";
-  /** Who waits for whom: each for the next, the last for the first. */
+  /** The requests in the cycle. Each waits for the next, and the last waits for the first. */
   readonly cycle: readonly WaitingLock[];
 
   constructor(lockName: string, cycle: readonly WaitingLock[]) {

@@ -1,7 +1,7 @@
 import { checkOptions, mustCount, type Rules, type RuleTable, shown } from "./arguments.ts";
 import type { CallLimits } from "./transport/transport.ts";
 
-/** A length of time in public options: milliseconds, or a number with its unit, such as `"10s"` or `"1.5m"`. */
+/** A duration: a number of milliseconds, or a string with a unit, such as `"10s"` or `"1.5m"`. */
 export type Duration =
   | number
   | `${number}ms`
@@ -21,8 +21,8 @@ const MS_PER_UNIT: Readonly<Record<string, number>> = {
 const DURATION_TEXT = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)$/;
 
 /**
- * The milliseconds of a duration; `option` names it in the error.
- * @throws RangeError if it is negative, not finite, or a text of another form.
+ * Converts a duration to milliseconds. `option` is the name used in the error message.
+ * @throws RangeError if the duration is negative, not finite or malformed
  */
 export function durationMs(duration: Duration, option: string): number {
   const ms = typeof duration === "number" ? duration : parsedMs(duration);
@@ -56,7 +56,7 @@ export function timeoutMsOf(timeout: Duration, option = "timeout"): number {
 }
 
 /**
- * The milliseconds of a lease's time. A number below a second was meant as seconds, for the protocol knows nothing shorter.
+ * Converts a lease TTL to milliseconds. A number below 1000 was probably meant as seconds, since the protocol has no shorter TTLs.
  * @throws RangeError
  */
 export function leaseTtlMs(ttl: Duration, option: string): number {
@@ -73,19 +73,19 @@ function parsedMs(text: string): number {
   return Number(parts[1]) * (MS_PER_UNIT[parts[2]!] ?? Number.NaN);
 }
 
-/** Limits that every single call takes. */
+/** Options accepted by every request. */
 export interface CallOptions {
-  /** For the call with all its retries. Default: the client's `timeout`. */
+  /** The time limit for the call, including retries. Default: the client's `timeout`. */
   readonly timeout?: Duration;
-  /** Gives the call up: it rejects with CANCELLED, and its `outcome` says whether it may still take effect. */
+  /** Cancels the call. It then rejects with CANCELLED, and the error's `outcome` indicates whether it may still take effect. */
   readonly signal?: AbortSignal;
 }
 
 export const CALL_RULES: Rules<CallOptions> = { timeout: 0, signal: "signal" };
 
 /**
- * Checks the options of a call, and reads its limits.
- * @param rules of the options that the call takes
+ * Validates the options of a call, and returns its timeout and signal.
+ * @param rules the validation rules for the call's options
  * @throws TypeError, RangeError
  */
 export function limitsOf(options: CallOptions, rules: RuleTable = CALL_RULES): CallLimits {

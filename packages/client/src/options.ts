@@ -8,7 +8,7 @@ import { type AuthOptions, checkAuthOptions } from "./transport/tokens.ts";
 import type { TransportDefaults } from "./transport/transport.ts";
 
 /**
- * How often and how fast what is safe to repeat is repeated.
+ * The retry policy for requests that are safe to retry.
  *
  * @example
  * ```ts
@@ -16,42 +16,41 @@ import type { TransportDefaults } from "./transport/transport.ts";
  *
  * const stop = new AbortController();
  * await using client = await connect("http://127.0.0.1:2379", {
- *   retry: { retries: 3, delay: "50ms", maxDelay: "500ms" }, // for what is safe to repeat
- *   timeout: "2s", // with all of these
+ *   retry: { retries: 3, delay: "50ms", maxDelay: "500ms" }, // for requests that are safe to retry
+ *   timeout: "2s", // includes all retries
  *   signal: stop.signal, // closes the client
  * });
  * await client.kv.get("greeting");
  * ```
  */
 export interface RetryOptions {
-  /** Attempts after the first; 0 switches retries off. Default 10, and for a call with a `timeout` of its own as many as fit into it. */
+  /** The maximum number of retries; 0 disables them. Default 10, or as many as fit if the call sets its own `timeout`. */
   readonly retries?: number;
-  /** Before the first repetition; doubles from there, with jitter. Default 25 ms. */
+  /** The delay before the first retry. It doubles with each retry, with jitter. Default 25 ms. */
   readonly delay?: Duration;
-  /** Longest pause between attempts. Default `"1s"`. */
+  /** The maximum delay between attempts. Default `"1s"`. */
   readonly maxDelay?: Duration;
 }
 
-/** What {@link connect} takes besides the endpoints. All of it is optional. */
+/** Options of {@link connect}. */
 export interface ConnectOptions {
-  /** Put before every key that goes out and taken off every key that comes back. Default: none. */
+  /** A prefix that is added to every key sent and removed from every key received. Default: none. */
   readonly namespace?: Bytes;
-  /** For `https:` endpoints: whom to trust and who to be. Default: the certificate authorities of Node. */
+  /** The trusted CAs and the client certificate for `https:` endpoints. Default: the certificate authorities of Node.js. */
   readonly tls?: TlsOptions;
-  /** Who the client is: a name and a password, or a function that provides tokens. Default: nobody. */
+  /** The credentials: a username and password, or a function that provides tokens. Default: unauthenticated. */
   readonly auth?: AuthOptions;
-  /** How calls are made. Default: the SDK's own gRPC; `conclave/client/grpc-js` has another. */
+  /** The gRPC transport. Default: the SDK's built-in transport. `conclave/client/grpc-js` provides an alternative. */
   readonly transport?: OpenTransport;
-  /** Closes the client when it aborts, as `client.close()` does. */
+  /** Aborting this signal closes the client, like `client.close()`. */
   readonly signal?: AbortSignal;
-  /** Terms of the session that locks and elections share. */
+  /** Options for the session shared by locks and elections. */
   readonly session?: SessionOptions;
-  /** Repetition of what is safe to repeat. `retry: { retries: 0 }` switches it off. */
+  /** The retry policy for requests that are safe to retry. `retry: { retries: 0 }` disables retries. */
   readonly retry?: RetryOptions;
   /**
-   * For a single call with its retries, unless the call says otherwise. With several endpoints, a read gets half of what is left for
-   * each attempt.
-   * Default `"5s"`.
+   * The default time limit for a call, including retries. With several endpoints, each attempt of a read is limited to half of the remaining
+   * time. Default `"5s"`.
    */
   readonly timeout?: Duration;
 }
@@ -72,19 +71,19 @@ export const CONNECT_RULES: Rules<ConnectOptions> = {
   timeout: 0,
 };
 
-/** Options, checked, in ms. */
+/** The validated options, with durations in milliseconds. */
 export interface ClientTerms {
   readonly namespace: Bytes;
   readonly session: SessionTerms;
-  /** What a keep-alive worker connects with; null if none can. */
+  /** The connection settings for a keep-alive worker, or null if a worker cannot be used. */
   readonly worker: WorkerConnection | null;
   readonly transport: TransportDefaults;
 }
 
 /**
- * @param worker what a keep-alive worker connects with, null if none can
- * @param endpoints where it connects to, as far as that is known
- * @throws RangeError, TypeError naming the option that is wrong
+ * @param worker the connection settings for a keep-alive worker, or null if a worker cannot be used
+ * @param endpoints the client's endpoints, if known
+ * @throws RangeError or TypeError that names the invalid option
  */
 export function clientTerms(
   options: ConnectOptions,

@@ -2,13 +2,13 @@ import { type CompareInit, CompareResult, CompareTarget } from "@conclave/wire";
 import { must, mustCount } from "../arguments.ts";
 import { type Bytes, bytesToSend, type Namespace, type Target } from "./keys.ts";
 
-/** A condition of a transaction. Made by {@link compare}. */
+/** A condition of a transaction. Created by {@link compare}. */
 export interface Comparison {
   /** @internal */
   requests(namespace: Namespace): readonly CompareInit[];
 }
 
-/** Relations to a given operand. */
+/** Operators that compare a field of a key with an operand. */
 export interface Relations<Operand> {
   /** Equal to. */
   eq(operand: Operand): Comparison;
@@ -21,9 +21,8 @@ export interface Relations<Operand> {
 }
 
 /**
- * Conditions on a key, or on every key of a range: a range condition holds if it holds for each key in it, and an
- * empty range counts as one absent key. An absent key has version, revisions and lease 0; a condition on its value is
- * false, whatever the relation.
+ * Builds conditions on a key or a range. A condition on a range is true if it is true for every key in the range; an empty range is treated as
+ * one missing key. A missing key has a version, revisions and lease ID of 0, and any condition on its value is false.
  *
  * @example
  * ```ts
@@ -39,7 +38,7 @@ export interface Relations<Operand> {
  *   .commit();
  * console.log(drained.succeeded); // true
  *
- * // No key below jobs/ is newer than what we read.
+ * // No key under jobs/ has been created since this read.
  * const { revision } = await client.kv.getAll("jobs/");
  * const unchanged = compare("jobs/").createRevision.lt(revision + 1);
  * const { succeeded } = await client.txn().if(unchanged).then(op.put("plan", "made")).commit();
@@ -47,23 +46,23 @@ export interface Relations<Operand> {
  * ```
  */
 export interface Comparable<Value = Bytes> {
-  /** How often it was written since it was created. */
+  /** The number of writes to the key since it was created. */
   readonly version: Relations<number>;
-  /** The revision that created it. */
+  /** The revision at which the key was created. */
   readonly createRevision: Relations<number>;
-  /** The revision of the last write to it. */
+  /** The revision at which the key was last modified. */
   readonly modRevision: Relations<number>;
-  /** The lease that it dies with. */
+  /** The ID of the lease that the key is attached to. */
   readonly leaseId: Relations<bigint>;
-  /** What it holds; compared as bytes. */
+  /** The value, compared as bytes. */
   readonly value: Relations<Value>;
-  /** There is no such key. */
+  /** True if the key does not exist. */
   absent(): Comparison;
-  /** There is such a key. */
+  /** True if the key exists. */
   exists(): Comparison;
 }
 
-/** A class, and no closures: each lock makes several, of whose relations it uses one. */
+/** A class rather than closures, because each lock request creates several instances and uses only one operator. */
 class RelationsOf<Operand> implements Relations<Operand> {
   readonly #target: Target;
   readonly #operandInit: (operand: Operand) => CompareInit;
@@ -116,14 +115,14 @@ const leaseInit = (lease: bigint): CompareInit => {
   return { target: CompareTarget.LEASE, lease };
 };
 
-/** Nothing would count as 0, which a key that is not there has. */
+/** Rejects a missing operand, which would be sent as 0 and match a key that does not exist. */
 function given(operand: number, name: string): number {
   mustCount(Number.isSafeInteger(operand), name, "a whole number", operand);
   return operand;
 }
 
 /**
- * Conditions on a key or a range, for {@link Txn.if}.
+ * Builds conditions on a key or a range, for use with {@link Txn.if}.
  *
  * @example
  * ```ts
@@ -142,7 +141,7 @@ export function compare(target: Target): Comparable {
   return comparable<Bytes>(target, (value) => value);
 }
 
-/** Several conditions as one that holds if all of them do. @internal */
+/** Combines conditions with a logical AND. @internal */
 export function allOf(...conditions: readonly Comparison[]): Comparison {
   return {
     requests: (namespace) => conditions.flatMap((condition) => condition.requests(namespace)),

@@ -3,7 +3,7 @@ import { printed, shownBytes } from "../printed.ts";
 import { type Namespace, retainable, textOf, withoutBom } from "./keys.ts";
 
 /**
- * A key with what it holds, as of the revision it was read at.
+ * A key-value pair, as of the revision at which it was read.
  *
  * @example
  * ```ts
@@ -18,17 +18,17 @@ import { type Namespace, retainable, textOf, withoutBom } from "./keys.ts";
  * ```
  */
 export class KeyValue {
-  /** Without the client's namespace. */
+  /** The key, without the client's namespace prefix. */
   readonly key: Uint8Array;
-  /** Empty if only keys were asked for. */
+  /** The value. Empty if the read used `keysOnly`. */
   readonly value: Uint8Array;
-  /** Revision that created this generation of the key. */
+  /** The revision at which the key was most recently created. */
   readonly createRevision: number;
-  /** Revision of the last write to the key. */
+  /** The revision at which the key was last modified. */
   readonly modRevision: number;
-  /** Writes since creation; 1 right after it. */
+  /** The number of writes since the key was created, starting at 1. */
   readonly version: number;
-  /** The lease the key dies with; 0n for none. */
+  /** The ID of the lease that the key is attached to, or `0n` if there is none. */
   readonly leaseId: bigint;
 
   constructor(namespace: Namespace, wire: WireKeyValue) {
@@ -40,17 +40,17 @@ export class KeyValue {
     this.leaseId = wire.lease;
   }
 
-  /** The key as text. */
+  /** The key, decoded as UTF-8. */
   get keyText(): string {
     return textOf(this.key);
   }
 
-  /** The value as text. */
+  /** The value, decoded as UTF-8. */
   get text(): string {
     return textOf(this.value);
   }
 
-  /** The value parsed as JSON, ignoring a byte order mark. @throws SyntaxError */
+  /** Parses the value as JSON, ignoring a byte order mark. @throws SyntaxError if the value is not valid JSON */
   json(): unknown {
     return JSON.parse(withoutBom(this.text));
   }
@@ -60,7 +60,7 @@ type Numbers = Pick<KeyValue, "version" | "createRevision" | "modRevision" | "le
 
 type Shown = Numbers & { readonly key: Uint8Array; readonly value: unknown };
 
-/** A pair in JSON. Its value may have been decoded. */
+/** The JSON form of a pair. The value may already be decoded. */
 export const shownPair = ({ key, value, ...pair }: Shown) => ({
   key: shownBytes(key),
   value: value instanceof Uint8Array ? shownBytes(value) : value,
@@ -70,7 +70,7 @@ export const shownPair = ({ key, value, ...pair }: Shown) => ({
   leaseId: pair.leaseId,
 });
 
-/** The same for `console.log`: who reads `value` there would take it for a text. */
+/** The form for `console.log`. Text is labelled `keyText` and `text`, so that `key` and `value` are not mistaken for strings. */
 export function seenPair(pair: Shown): object {
   const { key, value, ...numbers } = shownPair(pair);
   const isText = pair.value instanceof Uint8Array && typeof value === "string";

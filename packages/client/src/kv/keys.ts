@@ -1,15 +1,15 @@
 import { isAnyArrayBuffer } from "node:util/types";
 import { isPromise, must, wellFormed } from "../arguments.ts";
 
-/** A key or value as given: a text stands for its UTF-8 bytes. */
+/** A key or value. Strings are encoded as UTF-8. */
 export type Bytes = string | Uint8Array;
 
 /**
- * Which keys are meant.
- * - a text that ends with `/`: every key that begins with it
- * - any other text, or bytes: that one key
- * - `{ key }`, `{ prefix }`: the same, said outright
- * - `{ from, to }`: keys in `[from, to)`; without `to`, all keys from `from` on
+ * Selects a key or a range of keys.
+ * - A string that ends with `/`: all keys with that prefix.
+ * - Any other string, or bytes: a single key.
+ * - `{ key }` or `{ prefix }`: explicitly a single key or a prefix.
+ * - `{ from, to }`: the keys in `[from, to)`. Without `to`, the range has no upper bound.
  */
 export type Target =
   | Bytes
@@ -17,7 +17,7 @@ export type Target =
   | { readonly prefix: Bytes }
   | { readonly from: Bytes; readonly to?: Bytes };
 
-/** Keys in `[key, rangeEnd)` as the protocol writes them; an empty `rangeEnd` means `key` alone, `"\0"` no end. */
+/** The range `[key, rangeEnd)` in protocol form. An empty `rangeEnd` selects only `key`; `"\0"` means no upper bound. */
 export interface KeyRange {
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;
@@ -33,7 +33,7 @@ const ON_HEAP_BYTES_MAX = 64;
 /** A key or value may keep a buffer alive that is this large, or twice its own size. Bytes. */
 const RETAINED_BYTES_MAX = 8_192;
 
-/** @throws TypeError that says what `name` has to be */
+/** @throws TypeError if the value is neither a string nor bytes; the message refers to it as `name` */
 export function bytesFrom(value: Bytes, name = "value"): Uint8Array {
   return typeof value === "string" ? encoder.encode(wellFormed(value, name)) : bytesIn(value, name);
 }
@@ -68,7 +68,7 @@ export function checkBytes(value: unknown, name: string): void {
   else bytesIn(value, name);
 }
 
-/** The range with bytes of its own, to keep. */
+/** Copies the range, so that it is safe to retain. */
 export function keptRange({ key, rangeEnd }: KeyRange): KeyRange {
   return { key: new Uint8Array(key), rangeEnd: new Uint8Array(rangeEnd) };
 }
@@ -92,7 +92,7 @@ export function textOf(bytes: Uint8Array): string {
   return decoder.decode(bytes);
 }
 
-/** The first key after all that begin with `prefix`, or `"\0"` (no end) if there is none. */
+/** Returns the first key after all keys with `prefix`, or `"\0"` (no upper bound) if there is none. */
 export function endOfPrefix(prefix: Uint8Array): Uint8Array {
   let length = prefix.length;
   while (length > 0 && prefix[length - 1] === 0xff) length -= 1;
@@ -111,7 +111,7 @@ function joined(left: Uint8Array, right: Uint8Array): Uint8Array {
   return both;
 }
 
-/** Puts one prefix before every key that goes to the server and takes it off every key that comes back. */
+/** Adds a prefix to every key sent to the server, and removes it from every key received. */
 export class Namespace {
   readonly #prefix: Uint8Array;
 
@@ -119,7 +119,7 @@ export class Namespace {
     this.#prefix = bytesFrom(prefix);
   }
 
-  /** For a request. @throws TypeError for an empty key, which the protocol has no place for. */
+  /** Returns the prefixed key for a request. @throws TypeError for an empty key, which the protocol does not allow */
   keyOf(key: Bytes): Uint8Array {
     const bytes = bytesToSend(key, "key");
     if (bytes.length === 0) {
@@ -130,7 +130,7 @@ export class Namespace {
     return joined(this.#prefix, bytes);
   }
 
-  /** For a request, or {@link keptRange}. */
+  /** Returns the prefixed range for a request. Use {@link keptRange} to retain it. */
   rangeOf(target: Target): KeyRange {
     if (typeof target === "string") {
       return target.endsWith("/")
@@ -149,7 +149,7 @@ export class Namespace {
     must(false, "keys", "text, bytes, { key }, { prefix } or { from, to }", target);
   }
 
-  /** The key as the user knows it. A view, not a copy. */
+  /** Removes the prefix. Returns a view, not a copy. */
   strip(key: Uint8Array): Uint8Array {
     return this.#prefix.length === 0 ? key : key.subarray(this.#prefix.length);
   }

@@ -26,8 +26,8 @@ import {
 import type { TypedKey, TypedPair, WrittenTo } from "./typed-key.ts";
 
 /**
- * Keys and values. Reads are linearizable unless asked otherwise, and repeated when a member is unavailable. Writes go
- * out at most once on doubt: see `outcome` on {@link ConclaveError}.
+ * The key-value API. Reads are linearizable by default, and are retried when a member is unavailable. A write is never retried if it may
+ * already have been applied: see `outcome` on {@link ConclaveError}.
  *
  * @example
  * ```ts
@@ -49,8 +49,8 @@ export class Kv {
   }
 
   /**
-   * The pair under `key`, or null.
-   * @throws ConclaveError INVALID_VALUE if it does not fit a typed key
+   * Reads one key. Resolves to `null` if the key does not exist.
+   * @throws ConclaveError INVALID_VALUE if the key is typed and its value fails validation
    * @example
    * ```ts
    * const pair = await client.kv.get("stock/42", { timeout: "1s" });
@@ -68,8 +68,8 @@ export class Kv {
   }
 
   /**
-   * The pairs of a range, by key unless `sort` says otherwise.
-   * @throws CompactedError, or ConclaveError FUTURE_REVISION, for a revision the store does not have
+   * Reads a range of keys. The results are ordered by key unless `sort` is set.
+   * @throws CompactedError if `revision` has been compacted; ConclaveError FUTURE_REVISION if it does not exist yet
    */
   async getAll(target: Target, options: RangeOptions & CallOptions = {}): Promise<RangeResult> {
     const limits = limitsOf(options, READ_RULES);
@@ -79,8 +79,8 @@ export class Kv {
   }
 
   /**
-   * How many keys a range has.
-   * @throws as {@link getAll} does
+   * Counts the keys in a range.
+   * @throws the same errors as {@link getAll}
    * @example
    * ```ts
    * await client.kv.put("queue/1", "resize");
@@ -93,9 +93,9 @@ export class Kv {
   }
 
   /**
-   * Writes one pair.
-   * @throws ConclaveError LEASE_NOT_FOUND; KEY_NOT_FOUND with `keepLease`; NO_SPACE, TOO_LARGE; any with outcome
-   *   `"unknown"` if it may have been written
+   * Sets the value of a key.
+   * @throws ConclaveError LEASE_NOT_FOUND, NO_SPACE, TOO_LARGE, or KEY_NOT_FOUND with `keepLease`. An error has the outcome `"unknown"` if the
+   * write may have been applied.
    * @example
    * ```ts
    * const giveUp = new AbortController();
@@ -115,8 +115,8 @@ export class Kv {
   }
 
   /**
-   * Deletes one key, if it is there.
-   * @throws ConclaveError, with outcome `"unknown"` if it may have been deleted
+   * Deletes a key if it exists.
+   * @throws ConclaveError, with the outcome `"unknown"` if the key may have been deleted
    * @example
    * ```ts
    * const { deleted } = await client.kv.delete("stock/42");
@@ -131,8 +131,8 @@ export class Kv {
   }
 
   /**
-   * Deletes every key of a range, at one revision.
-   * @throws ConclaveError, with outcome `"unknown"` if they may have been deleted
+   * Deletes all keys in a range atomically.
+   * @throws ConclaveError, with the outcome `"unknown"` if the keys may have been deleted
    */
   async deleteAll(
     target: Target,
@@ -145,8 +145,8 @@ export class Kv {
   }
 
   /**
-   * Forgets what was superseded before `revision`: older ones can no longer be read or watched.
-   * @throws CompactedError if that was done already; ConclaveError FUTURE_REVISION
+   * Discards the history before `revision`. Earlier revisions can no longer be read or watched.
+   * @throws CompactedError if `revision` has already been compacted; ConclaveError FUTURE_REVISION if it does not exist yet
    */
   async compact(revision: number, options: CallOptions = {}): Promise<void> {
     mustCount(Number.isSafeInteger(revision), "revision", "a whole number", revision);

@@ -24,29 +24,29 @@ import {
 } from "./typed-key.ts";
 
 /**
- * How a read is done.
+ * Options for reading a key.
  *
  * @example
  * ```ts
  * const { revision } = await client.kv.put("price/7", "10");
  * await client.kv.put("price/7", "12");
  * console.log((await client.kv.get("price/7", { revision }))?.text); // 10
- * console.log((await client.kv.get("price/7", { serializable: true }))?.text); // maybe not yet 12
+ * console.log((await client.kv.get("price/7", { serializable: true }))?.text); // may be stale
  * ```
  */
 export interface ReadOptions {
-  /** Read as of this revision. Default: the latest. */
+  /** The revision to read at. Default: the latest. */
   readonly revision?: number;
-  /** Answered by one member from what it has, without asking a quorum: faster, maybe stale. Default false. */
+  /** Serves the read from one member's local state, without contacting a quorum. Faster, but may be stale. Default `false`. */
   readonly serializable?: boolean;
 }
 
 /**
- * How a range is read.
+ * Options for reading a range of keys.
  *
  * @example
  * ```ts
- * // The ten orders written last, by name.
+ * // The keys of the ten most recently modified orders.
  * const { items, count, more, revision } = await client.kv.getAll("orders/", {
  *   sort: { by: "mod", order: "descend" },
  *   limit: 10,
@@ -54,12 +54,12 @@ export interface ReadOptions {
  * });
  * console.log(items.map(({ keyText }) => keyText), more ? `of ${count}` : "that is all");
  *
- * // What was written since, and of that what is new.
+ * // Orders modified since that read, and orders created since.
  * const written = await client.kv.getAll("orders/", { minModRevision: revision + 1 });
  * const created = await client.kv.getAll("orders/", { minCreateRevision: revision + 1 });
  * console.log(written.items.length, created.items.length);
  *
- * // What nobody touched since then, and of that what came before revision 1000.
+ * // Orders unchanged since that read, and created before revision 1000.
  * const { items: untouched } = await client.kv.getAll("orders/", {
  *   maxModRevision: revision,
  *   maxCreateRevision: 999,
@@ -68,29 +68,29 @@ export interface ReadOptions {
  * ```
  */
 export interface RangeOptions extends ReadOptions {
-  /** Most pairs to return. Default: all. */
+  /** The maximum number of pairs to return. Default: no limit. */
   readonly limit?: number;
-  /** Default: by key, ascending. */
+  /** The sort order. Default: by key, ascending. */
   readonly sort?: {
     readonly by: "key" | "version" | "create" | "mod" | "value";
     readonly order?: "ascend" | "descend";
   };
-  /** Leave the values out. Default false. */
+  /** Returns keys without their values. Default `false`. */
   readonly keysOnly?: boolean;
-  /** Return `count` alone. Default false. */
+  /** Returns only `count`. Default `false`. */
   readonly countOnly?: boolean;
-  /** Leave out pairs whose last write was before this revision. */
+  /** Excludes keys last modified before this revision. */
   readonly minModRevision?: number;
-  /** Leave out pairs whose last write was after this revision. */
+  /** Excludes keys last modified after this revision. */
   readonly maxModRevision?: number;
-  /** Leave out pairs that were created before this revision. */
+  /** Excludes keys created before this revision. */
   readonly minCreateRevision?: number;
-  /** Leave out pairs that were created after this revision. */
+  /** Excludes keys created after this revision. */
   readonly maxCreateRevision?: number;
 }
 
 /**
- * How a pair is written.
+ * Options for writing a key.
  *
  * @example
  * ```ts
@@ -101,16 +101,16 @@ export interface RangeOptions extends ReadOptions {
  * ```
  */
 export interface PutOptions {
-  /** Lease to attach the key to. Default: none, which also detaches the key from the one it had. */
+  /** The lease to attach the key to. Default: none, which detaches the key from its current lease. */
   readonly leaseId?: bigint;
-  /** Return the pair that was replaced. Default false. */
+  /** Returns the previous key-value pair. Default `false`. */
   readonly previous?: boolean;
-  /** Keep the lease the key has. Fails with KEY_NOT_FOUND on an absent key. Default false. */
+  /** Keeps the key's current lease. Fails with KEY_NOT_FOUND if the key does not exist. Default `false`. */
   readonly keepLease?: boolean;
 }
 
 /**
- * How keys are deleted.
+ * Options for deleting keys.
  *
  * @example
  * ```ts
@@ -121,41 +121,41 @@ export interface PutOptions {
  * ```
  */
 export interface DeleteOptions {
-  /** Return the pairs that were deleted. Default false. */
+  /** Returns the deleted key-value pairs. Default `false`. */
   readonly previous?: boolean;
 }
 
-/** What a range was found to hold. */
+/** The result of a range read. */
 export interface RangeResult {
-  /** Store revision of this read: watch from `revision + 1` to miss nothing. */
+  /** The store revision at the time of the read. Watch from `revision + 1` to receive every later change. */
   readonly revision: number;
-  /** The pairs, in the order asked for. */
+  /** The key-value pairs, in the requested order. */
   readonly items: readonly KeyValue[];
-  /** Keys in the range, whatever limit and revision bounds say. */
+  /** The total number of keys in the range, ignoring `limit` and the revision filters. */
   readonly count: number;
-  /** The limit cut the answer short. */
+  /** Whether `limit` truncated the results. */
   readonly more: boolean;
 }
 
-/** What a put did. */
+/** The result of a put. */
 export interface PutResult {
-  /** Store revision of the write. */
+  /** The revision of the write. */
   readonly revision: number;
-  /** The pair that was replaced; null if there was none or it was not asked for. */
+  /** The previous key-value pair, or `null` if the key did not exist or the `previous` option was not set. */
   readonly previous: KeyValue | null;
 }
 
-/** What a delete did. */
+/** The result of a delete. */
 export interface DeleteResult {
-  /** Store revision of the delete; if no key was there, of the store as it was. */
+  /** The revision of the delete, or the current store revision if nothing was deleted. */
   readonly revision: number;
-  /** How many keys were deleted. */
+  /** The number of keys deleted. */
   readonly deleted: number;
-  /** The pairs that were deleted, if asked for. */
+  /** The deleted key-value pairs. Empty unless the `previous` option was set. */
   readonly previous: readonly KeyValue[];
 }
 
-/** One operation of a transaction, and the type of its result. Made by {@link op}. */
+/** An operation in a transaction, typed by its result. Created by {@link op}. */
 export interface Op<Result> {
   /** @internal */
   readonly isRead: boolean;
@@ -175,7 +175,7 @@ const SORT_TARGET = {
   value: SortTarget.VALUE,
 } as const;
 
-/** Of everything that reads. */
+/** Validation rules for the options of all reads. */
 export const READ_RULES: Rules<RangeOptions & CallOptions> = {
   ...CALL_RULES,
   revision: "number",
@@ -190,7 +190,7 @@ export const READ_RULES: Rules<RangeOptions & CallOptions> = {
   maxCreateRevision: "number",
 };
 
-/** Of everything that writes. */
+/** Validation rules for the options of all writes. */
 export const WRITE_RULES: Rules<PutOptions & DeleteOptions & CallOptions> = {
   ...CALL_RULES,
   leaseId: "bigint",
@@ -282,7 +282,7 @@ export function deleteResult(
 }
 
 /**
- * The operations of a transaction: `txn.then(op.put("a", "1"), op.get("b"))`.
+ * Creates the operations of a transaction: `txn.then(op.put("a", "1"), op.get("b"))`.
  *
  * @example
  * ```ts
@@ -370,7 +370,7 @@ export function targetOf(key: Bytes | TypedKey<unknown>): { readonly key: Bytes 
   return { key };
 }
 
-/** The one pair of a read of `key`, decoded if the key has a type. */
+/** Extracts the pair from a single-key read, and decodes it if the key is typed. */
 export function found(
   key: Bytes | TypedKey<unknown>,
   { items: [pair] }: RangeResult,

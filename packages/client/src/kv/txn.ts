@@ -8,17 +8,17 @@ import type { Comparison } from "./compare.ts";
 import type { Namespace } from "./keys.ts";
 import { type Op, WRITE_RULES } from "./op.ts";
 
-/** Results of operations, position by position. */
+/** The results of a list of operations, in the same order. */
 export type Results<Ops extends readonly Op<unknown>[]> = {
   -readonly [At in keyof Ops]: Ops[At] extends Op<infer Result> ? Result : never;
 };
 
-/** What a transaction answered: the results of the branch taken. */
+/** The result of a transaction, including the results of the branch that ran. */
 export type TxnResult<Then extends readonly Op<unknown>[], Else extends readonly Op<unknown>[]> =
   | {
-      /** Every condition held, and `then` was applied. */
+      /** Whether all conditions were true, so that the `then` branch ran. */
       readonly succeeded: true;
-      /** The transaction's revision if it wrote something, else the store's. */
+      /** The revision of the transaction, or the current store revision if it wrote nothing. */
       readonly revision: number;
       readonly results: Results<Then>;
     }
@@ -31,7 +31,8 @@ export type TxnResult<Then extends readonly Op<unknown>[], Else extends readonly
 type Branch = readonly Op<unknown>[];
 
 /**
- * All of `then` if every condition holds, else all of `else`, at one revision. Immutable: each step returns a new one.
+ * A transaction builder. The transaction atomically runs the `then` operations if all conditions are true, and the `else` operations
+ * otherwise. Builders are immutable: each step returns a new one.
  *
  * @example
  * ```ts
@@ -71,7 +72,7 @@ export class Txn<
     this.#failure = failure;
   }
 
-  /** Adds conditions; all given so far must hold. */
+  /** Adds conditions. They are combined with any earlier conditions, and all must be true. */
   if(...conditions: readonly Comparison[]): Txn<Then, Else> {
     const areMade = conditions.every((each) => typeof each?.requests === "function");
     must(areMade, "conditions", "made by compare()", conditions[0]);
@@ -83,8 +84,8 @@ export class Txn<
   }
 
   /**
-   * What to do if every condition holds. Replaces an earlier `then`.
-   * @throws TypeError if the builder itself is awaited, which calls `then` with functions: `commit()` is what to await
+   * Sets the operations to run if all conditions are true. Replaces an earlier `then`.
+   * @throws TypeError if the builder itself is awaited; await `commit()` instead
    */
   // biome-ignore lint/suspicious/noThenProperty: etcd's If/Then/Else is the field's word, and awaiting by mistake is refused.
   then<const Ops extends readonly Op<unknown>[]>(...ops: Ops): Txn<Ops, Else> {
@@ -97,21 +98,22 @@ export class Txn<
     return this.#with<Ops, Else>(this.#conditions, ops, this.#failure);
   }
 
-  /** What to do if a condition fails. Replaces an earlier `else`. */
+  /** Sets the operations to run if any condition is false. Replaces an earlier `else`. */
   else<const Ops extends readonly Op<unknown>[]>(...ops: Ops): Txn<Then, Ops> {
     checkOps(ops);
     return this.#with<Then, Ops>(this.#conditions, this.#success, ops);
   }
 
   /**
-   * Sends it. A transaction that may write is never repeated on doubt; one that only reads is.
-   * @throws ConclaveError with outcome `"unknown"` if it may have been applied
+   * Executes the transaction. Read-only transactions are retried. A transaction that contains writes is never retried if it may already have
+   * been applied.
+   * @throws ConclaveError, with the outcome `"unknown"` if the transaction may have been applied
    */
   commit(options: CallOptions = {}): Promise<TxnResult<Then, Else>> {
     return this.commitAs(this.#isRead() ? "read" : "once", limitsOf(options, WRITE_RULES));
   }
 
-  /** @internal For transactions that are known to be safe to repeat, by a nonce in what they write. */
+  /** @internal For transactions that are safe to retry because they write a nonce. */
   async commitAs(effect: Effect, limits: CallLimits): Promise<TxnResult<Then, Else>> {
     const request = this.#request(this.#namespace);
     const response = await this.#transport.call(KV.Txn, request, effect, limits);
@@ -119,8 +121,8 @@ export class Txn<
   }
 
   /**
-   * This transaction as an operation of another one. Its conditions see the store as it was before the outer one, its
-   * results are one result of the outer one.
+   * Converts this transaction to an operation, to nest it in another. Its conditions are evaluated against the state before the outer
+   * transaction, and its result becomes one entry in the outer transaction's results.
    * @example
    * ```ts
    * import { compare, op } from "conclave/client";

@@ -6,15 +6,15 @@ import { type Bytes, bytesFrom } from "./keys.ts";
 import { decoderOf, type Encoded, jsonOf, type StandardSchema } from "./value-codec.ts";
 
 /**
- * How the values of typed keys are written and read: as JSON that a Standard Schema validates both ways, or by two
- * functions that undo each other. `decode` throws for bytes that it does not take.
+ * Encodes and decodes the values of typed keys. Either a Standard Schema, which validates JSON on both reads and writes, or a pair of inverse
+ * functions. `decode` should throw for invalid input.
  */
 export type KeyCodec<T> =
   | StandardSchema<T>
   | { encode(value: T): Bytes; decode(bytes: Uint8Array): T };
 
 /**
- * A key whose values have a type. It stands wherever a key does, and carries the conditions on itself.
+ * A key with a typed value. It can be used in place of a plain key, and also builds transaction conditions on that key.
  *
  * @example
  * ```ts
@@ -26,23 +26,23 @@ export type KeyCodec<T> =
  * await client.kv.put(bolts, 7);
  * console.log(bolts.key, (await client.kv.get(bolts))?.value); // stock/bolts 7
  *
- * await client.txn().if(bolts.version.gt(0)).commit(); // carries the conditions on itself
+ * await client.txn().if(bolts.version.gt(0)).commit(); // a typed key also builds conditions
  * const { items } = await client.kv.getAll({ key: bolts.key });
  * for (const pair of items) console.log(bolts.decode(pair)); // 7
- * console.log(bolts.encode(8)); // 8, as it is written
+ * console.log(bolts.encode(8)); // 8, in its stored form
  * ```
  */
 export interface TypedKey<T> extends Comparable<T> {
-  /** Within the client's namespace. */
+  /** The key, relative to the client's namespace. */
   readonly key: string;
-  /** @throws ConclaveError INVALID_VALUE for what could not be read back */
+  /** @throws ConclaveError INVALID_VALUE if the encoded value would fail validation when read */
   encode(value: T): Bytes;
   /** @throws ConclaveError INVALID_VALUE */
   decode(pair: Encoded): T;
 }
 
 /**
- * Every key that a template can make.
+ * The set of all keys that match a template.
  *
  * @example
  * ```ts
@@ -56,23 +56,23 @@ export interface TypedKey<T> extends Comparable<T> {
  * ```
  */
 export interface TypedKeys<T> {
-  /** What they begin with; keys of other templates may do so too. */
+  /** The common prefix of the keys. Keys of other templates may have the same prefix. */
   readonly prefix: string;
-  /** Whether the template can have made this key. */
+  /** Returns whether `key` matches the template. */
   has(key: string): boolean;
   /** @throws ConclaveError INVALID_VALUE */
   decode(pair: Encoded): T;
 }
 
 /**
- * What is written to a key. With overloads for keys with and without a type, TypeScript would blame the key for a wrong value.
- * Functions that use it take the type of the values first, `put<number>(stock, 7)`, for those who want to name it.
+ * The value type that a key accepts. With separate overloads for typed and plain keys, TypeScript would report a wrong value as an error in
+ * the key. Functions that use this type take the value type as their first type parameter, as in `put<number>(stock, 7)`.
  */
 export type WrittenTo<Key> = Key extends TypedKey<infer T> ? T : Bytes;
 
-/** A pair whose value was decoded. */
+/** A key-value pair with a decoded value. */
 export interface TypedPair<T> extends Omit<KeyValue, "value" | "text" | "json"> {
-  /** What the codec made of it. */
+  /** The value returned by the codec. */
   readonly value: T;
 }
 
@@ -93,13 +93,13 @@ type Parts<Template extends string> = Template extends `${infer Head}/${infer Ta
     : [];
 
 /**
- * Makes keys of one template: `acct("a")` or `acct({ id: "a" })`. What is given beyond its parts is ignored, so that
- * `ids.map(acct)` makes keys too. Throws TypeError for a part that is missing, empty, or has a slash.
+ * Creates keys from a template: `acct("a")` or `acct({ id: "a" })`. Extra arguments are ignored, so `ids.map(acct)` works too. Throws a
+ * TypeError if a parameter is missing, is empty or contains a slash.
  */
 export interface KeyTemplate<Template extends string, T> {
   (...parts: Parts<Template>): TypedKey<T>;
   (parts: { readonly [Name in Names<Template>]: Part }): TypedKey<T>;
-  /** All of them, to be read and watched as a range. */
+  /** All keys that match the template, for range reads and watches. */
   readonly all: TypedKeys<T>;
 }
 
@@ -155,7 +155,7 @@ export function keyTemplate<const Template extends string, T>(
   return Object.assign(keyOf, { all }) as KeyTemplate<Template, T>;
 }
 
-/** A slash in a part would name a key of another shape, maybe someone else's. */
+/** A slash in a parameter could produce a key of a different template, possibly another user's. */
 function partOf(part: unknown, template: string, segment: string): string {
   const text = String(part ?? "");
   if (text === "" || text.includes("/") || !isOfValue(text, part)) {

@@ -3,20 +3,20 @@ import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "./key-value.ts";
 import { textOf, withoutBom } from "./keys.ts";
 
-/** What a Standard Schema answers to a value. */
+/** The result of validating a value with a Standard Schema. */
 export type StandardResult<T> =
   | { readonly value: T; readonly issues?: undefined }
   | { readonly issues: readonly { readonly message: string }[] };
 
 /**
- * A schema of any library that speaks Standard Schema v1 (zod, valibot, arktype and others).
- * Source: standardschema.dev; written down here so that nothing has to be installed.
+ * A schema from any library that implements Standard Schema v1, such as zod, valibot or arktype. The interface is specified at
+ * standardschema.dev, and is declared here to avoid a dependency.
  *
  * @example
  * ```ts
  * import type { StandardSchema } from "conclave/client";
  *
- * // Where no library is wanted: a text of at most eight characters.
+ * // A schema without a library: a string of at most eight characters.
  * const shortText: StandardSchema<string> = {
  *   "~standard": {
  *     version: 1,
@@ -31,7 +31,7 @@ export type StandardResult<T> =
  * ```
  */
 export interface StandardSchema<T> {
-  /** What the specification says. */
+  /** The properties defined by the Standard Schema specification. */
   readonly "~standard": {
     readonly version: 1;
     readonly vendor: string;
@@ -40,25 +40,23 @@ export interface StandardSchema<T> {
   };
 }
 
-/** What a value is read from. */
+/** The input of a decoder: a key and its raw value. */
 export interface Encoded {
   readonly keyText: string;
   readonly value: Uint8Array;
 }
 
 /**
- * How a value is read: a Standard Schema, which gets the value as parsed JSON (with bigints where `{"$bigint":"42"}` stands), or a function of the pair, which throws
- * for a value it does not take.
+ * Decodes stored values. Either a Standard Schema, which receives the value parsed as JSON (`{"$bigint":"42"}` becomes a bigint), or a
+ * function that receives the key-value pair and throws if the value is invalid.
  */
 export type ValueCodec<T> = StandardSchema<T> | ((pair: KeyValue) => T);
 
 /**
- * The function that reads values as `codec` says.
+ * Returns a function that decodes values with `codec`. That function throws ConclaveError INVALID_VALUE for an invalid value, and TypeError
+ * for an asynchronous schema: a mirror must reflect a single revision, so events have to be applied synchronously.
  *
- * @throws TypeError if it is neither, such as the options that belong behind it
- *
- * The function throws ConclaveError INVALID_VALUE for a value that is not valid, and TypeError for a schema that answers with a
- * promise: what a mirror shows must be of one revision, so nothing may wait between an event and its effect.
+ * @throws TypeError if `codec` is neither a schema nor a function, for example an options object in the wrong position
  */
 export function decoderOf<T, Pair extends Encoded = KeyValue>(
   codec: StandardSchema<T> | ((pair: Pair) => T),
@@ -88,7 +86,7 @@ class AsyncSchemaError extends TypeError {}
 function validated<T>(schema: StandardSchema<T>, pair: Encoded): T {
   const result = schema["~standard"].validate(valueOfJson(textOf(pair.value)));
   if ("then" in result) {
-    result.catch(() => {}); // Nobody waits for it.
+    result.catch(() => {}); // Avoids an unhandled rejection.
     throw new AsyncSchemaError("a schema that validates asynchronously cannot be used here");
   }
   if (result.issues === undefined) return result.value;
@@ -97,9 +95,9 @@ function validated<T>(schema: StandardSchema<T>, pair: Encoded): T {
 }
 
 /**
- * The JSON of a value. A number of JSON is not exact beyond 2^53, so a bigint is written as `{"$bigint":"42"}`, which
- * every reader of a schema takes for a bigint (failure mode 27).
- * @throws TypeError if it has none
+ * Serializes a value as JSON. JSON numbers lose precision above 2^53, so a bigint is written as `{"$bigint":"42"}`, which is converted back
+ * before schema validation (failure mode 27).
+ * @throws TypeError if the value cannot be serialized
  */
 export function jsonOf(value: unknown, name = "value"): string {
   return jsonText(value, name, (part) =>
