@@ -4,19 +4,19 @@ import { ConclaveError, LockLostError } from "./errors.ts";
 import type { Lock } from "./locks/locks.ts";
 import type { QueuedLock } from "./locks/query.ts";
 
-/** As in the Web Locks API. */
+/** The mode of a lock, as in the Web Locks API. */
 export type WebLockMode = "exclusive" | "shared";
 
-/** A granted lock, as its callback gets it. */
+/** A granted lock, as passed to the callback. */
 export interface WebLock {
-  /** As it was asked for. */
+  /** The requested name. */
   readonly name: string;
-  /** As it was asked for. */
+  /** The requested mode. */
   readonly mode: WebLockMode;
 }
 
 /**
- * As in the Web Locks API.
+ * The options of a lock request, as in the Web Locks API.
  *
  * @example
  * ```ts
@@ -28,22 +28,22 @@ export interface WebLock {
  *   console.log(`${lock?.name} is held, ${lock?.mode}`);
  *   await locks.request("report", { ifAvailable: true }, (free) => console.log(free)); // null
  * });
- * await locks.request("report", { steal: true }, () => {}); // from whoever has it
+ * await locks.request("report", { steal: true }, () => {}); // preempts the current holder
  * ```
  */
 export interface WebLockOptions {
-  /** Default `"exclusive"`. */
+  /** The lock mode. Default `"exclusive"`. */
   readonly mode?: WebLockMode;
-  /** Call back with `null` at once if the lock is not free. */
+  /** If the lock is not available, calls the callback with `null` instead of waiting. */
   readonly ifAvailable?: boolean;
-  /** Take the lock from whoever holds it. Their requests reject with an `AbortError`. */
+  /** Preempts the current holders. Their requests reject with an `AbortError`. */
   readonly steal?: boolean;
-  /** Gives the waiting up. It has no effect once the lock is granted. */
+  /** Cancels the request while it is waiting. It has no effect once the lock is granted. */
   readonly signal?: AbortSignal;
 }
 
 /**
- * A lock that is held or asked for, as {@link WebLockManager.query} shows it.
+ * A held or requested lock, as reported by {@link WebLockManager.query}.
  *
  * @example
  * ```ts
@@ -58,29 +58,29 @@ export interface WebLockOptions {
  * ```
  */
 export interface WebLockInfo {
-  /** As it was asked for. */
+  /** The requested name. */
   readonly name: string;
-  /** As it was asked for. */
+  /** The requested mode. */
   readonly mode: WebLockMode;
-  /** Host and process. */
+  /** Identifies the requesting host and process. */
   readonly clientId: string;
 }
 
-/** As in the Web Locks API. */
+/** A snapshot of held and pending locks, as in the Web Locks API. */
 export interface WebLockManagerSnapshot {
-  /** Granted, in the order of their names. */
+  /** The held locks, ordered by name. */
   readonly held: WebLockInfo[];
-  /** Waiting, those of one name in the order in which they asked. */
+  /** The waiting requests. Those for the same name are in request order. */
   readonly pending: WebLockInfo[];
 }
 
-/** What `navigator.locks` is: everything of the Web Locks API, and nothing else. */
+/** The interface of `navigator.locks`: exactly the Web Locks API. */
 export interface WebLockManager {
   /**
-   * Waits for the lock, calls back, and frees it when what came back has settled.
-   * @returns what the callback returned
-   * @throws what it threw; DOMException AbortError if the lock was lost or stolen, NotSupportedError for options that do not
-   *   go together; TypeError; the signal's reason
+   * Acquires the lock, calls the callback, and releases the lock when the callback's result has settled.
+   * @returns the result of the callback
+   * @throws any error thrown by the callback; DOMException AbortError if the lock was lost or stolen, or NotSupportedError for incompatible
+   * options; TypeError; the signal's abort reason
    */
   request<Result>(
     name: string,
@@ -92,13 +92,13 @@ export interface WebLockManager {
     callback: (lock: WebLock | null) => Result | PromiseLike<Result>,
   ): Promise<Result>;
   /**
-   * What is held and what waits now, everywhere.
-   * @throws ConclaveError if the server cannot be asked
+   * Returns the locks that are currently held or requested, across all processes.
+   * @throws ConclaveError if the query fails
    */
   query(): Promise<WebLockManagerSnapshot>;
 }
 
-/** A request that is in order. */
+/** A validated request. */
 interface WebLockRequest {
   readonly name: string;
   readonly mode: WebLockMode;
@@ -109,9 +109,9 @@ interface WebLockRequest {
 }
 
 /**
- * Checks a request in the order of the specification (Web Locks API, "request() method").
- * @throws TypeError for what is no callback, mode or signal; DOMException NotSupportedError for what does not go together;
- *   the signal's reason if it has aborted
+ * Validates a request in the order that the specification defines (Web Locks API, "request() method").
+ * @throws TypeError for an invalid callback, mode or signal; DOMException NotSupportedError for incompatible options; the signal's reason if
+ * it has aborted
  */
 function checkedRequest(
   name: string,
@@ -149,17 +149,19 @@ function notSupported(message: string): DOMException {
   return new DOMException(message, "NotSupportedError");
 }
 
-/** Where the locks live. */
+/** Configures where the locks are stored. */
 export interface WebLocksOptions {
-  /** Put before every name, within the client's namespace. Default `"web-locks/"`. */
+  /** The prefix of all lock names, within the client's namespace. Default `"web-locks/"`. */
   readonly prefix?: string;
 }
 
 /**
- * `navigator.locks`, held across processes and machines: code that is written for the Web Locks API runs on it unchanged.
- * A lock that is lost (its lease ran out, or it was stolen) rejects its request with an `AbortError`, whose `cause` says why;
- * for a fence and a signal use `client.locks`. Of several requests of one client that wait for one name, `query` shows the
- * first: the others wait in their process. Source: w3c.github.io/web-locks.
+ * Returns an implementation of `navigator.locks` that works across processes and machines. Code written for the Web Locks API
+ * (w3c.github.io/web-locks) runs on it unchanged.
+ *
+ * If a lock is lost because its lease expired or it was stolen, its request rejects with an `AbortError` whose `cause` gives the reason. Use
+ * `client.locks` if you need a fence or a signal. If one client has several requests waiting for the same name, `query` shows only the first,
+ * because the others wait locally.
  *
  * @example
  * ```ts
@@ -229,14 +231,14 @@ async function take(
       return await client.locks.acquire(name, { mode, steal, ...(signal && { signal }) });
     } catch (error) {
       if (signal?.aborted) throw signal.reason;
-      // A thief removed all that waited, too; here a request keeps waiting until it is granted.
+      // Stealing a lock also removes its waiters, but a Web Locks request keeps waiting until it is granted.
       const isOvertaken = error instanceof ConclaveError && error.code === "LOCK_LOST";
       if (!isOvertaken) throw error;
     }
   }
 }
 
-/** Any text is a name; in a key it has no slash, for there slashes part the queues. */
+/** Any string is a valid name. Slashes are escaped, because in keys they separate queues. */
 function encodedName(name: string): string {
   return `=${encodeURIComponent(Buffer.from(name).toString())}`;
 }

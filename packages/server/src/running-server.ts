@@ -1,16 +1,16 @@
 /** A member that runs in this process. */
 export interface RunningServer extends AsyncDisposable {
-  /** Where clients and members reach it: the URLs listened on, with their real ports. */
+  /** The URLs that the member listens on, with the ports that were actually bound. */
   readonly clientUrls: readonly string[];
   readonly peerUrls: readonly string[];
-  /** Where health and metrics are told besides the client URLs. */
+  /** The additional URLs that serve only health checks and metrics. */
   readonly metricsUrls: readonly string[];
-  /** Where clients find HTTP, if it is apart from gRPC. */
+  /** The URLs that serve HTTP, if it is separate from gRPC. */
   readonly clientHttpUrls: readonly string[];
-  /** Resolves once the member serves: it takes part in a cluster that has a leader. */
+  /** Resolves when the member has joined a cluster that has a leader, and can serve requests. */
   readonly ready: Promise<void>;
-  /** Resolves with the reason if the member cannot go on by itself; never after `close`. */
+  /** Resolves with the error if the member fails and cannot recover. Never resolves after `close`. */
   readonly failed: Promise<Error>;
-  /** Hands leadership over, lets calls end, makes everything durable, stops. */
+  /** Transfers leadership, lets in-flight calls finish, flushes all data to disk, and stops the member. */
   close(): Promise<void>;
 }

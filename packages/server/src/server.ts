@@ -51,13 +51,13 @@ import { registerCertificateMetrics } from "./tls/certificate-metrics.ts";
 export type { RunningServer } from "./running-server.ts";
 
 export interface ServerServices {
-  /** Default: `logOutputs` says where the log goes; without both there is none. */
+  /** Receives the server's log. Default: the log is written to `logOutputs`, or discarded if that is not set either. */
   readonly logger?: Logger;
 }
 
 /**
- * Runs one member of a cluster inside this process, in a directory or in memory.
- * @throws ConfigError, DataDirectoryError, or the error of listen; nothing is left open then
+ * Starts a cluster member in this process, with its data in a directory or in memory.
+ * @throws ConfigError, DataDirectoryError, or the error from listening on a port. All resources are released on failure.
  */
 export async function startServer(
   options: ServerOptions = {},
@@ -77,7 +77,7 @@ export async function startServer(
   return RejoiningServer.start(options, storage, logger, startMember);
 }
 
-/** The log of a member within another program, which keeps its own output. */
+/** The logger of an embedded member, which leaves the host program's output alone by default. */
 function embeddedLog(config: ServerConfig): Logger {
   const host = {
     environment: process.env,
@@ -132,7 +132,7 @@ async function startListening(
   const onRepair = (message: string): void => logger.warn(message);
   const onFatal = failure.report;
   const peerPort = listeners.peer[0]?.port ?? 0;
-  // The log may hold the loop's thread while it writes: what else this turn has to say leaves before.
+  // Writing the log may block the event loop, so send this turn's other output first.
   const schedule = (task: () => void): void => atTurnEnd(() => atTurnEnd(task));
   const { storage: location } = config;
   const disk = location.kind === "memory" ? null : await prepareDisk(location.path, logger);
@@ -234,7 +234,7 @@ async function startListening(
       catchUp.check();
       return catchUp.done;
     });
-    // Alone, it is ready in a moment; among others it may have to wait for them.
+    // A single member is ready almost immediately. A member of a larger cluster may have to wait for its peers.
     if (member.membership.isAlone) await Promise.race([ready, failure.raised]);
     return new Server({
       member,
@@ -280,7 +280,7 @@ async function scheduleBackups(
   const memberPath = storage.kind === "directory" ? join(storage.path, MEMBER) : null;
   const writer = await backupWriterFor(member.clusterId, memberPath);
   const save: ScheduledBackupsOptions["save"] = async (since, path, options) => {
-    // A state in doubt must not take the place of good backups.
+    // A state that may be corrupt must not replace good backups.
     const { refusal } = member.health;
     if (refusal !== null) throw new Error(refusal.message);
     return saveBackup(member, writer.id, since, path, options);
@@ -306,15 +306,15 @@ function logPlaceOf(directory: string | null): Pick<StorageOptions, "placeLog"> 
   return directory === null ? {} : { placeLog: (path) => placeLog(path, directory) };
 }
 
-/** The first thing that makes going on impossible. */
+/** Records the first fatal error. */
 class Failure {
   readonly happened: Promise<Error>;
-  /** The same as a rejection. */
+  /** A promise that rejects with the error. */
   get raised(): Promise<never> {
     return this.happened.then((error) => Promise.reject(error));
   }
   readonly report: (error: Error) => void;
-  /** The member is none any more: not a fault of it. */
+  /** Reports that the member was removed from the cluster, which is not a fault. */
   readonly reportRemoval: (error: Error) => void;
 
   /** @param isReplaced whether a member that the others refuse for its lost data is replaced by a new one */

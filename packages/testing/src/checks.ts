@@ -1,6 +1,6 @@
 import type { ChangeRecord, Check, HoldRecord, Recorded, WatchRecord } from "./history.ts";
 
-/** A change is to have arrived at a reader that waits for it after so long, unless told otherwise. Virtual ms. */
+/** The default virtual time within which a change must reach a waiting reader. */
 const WATCH_WITHIN_MS = 10_000;
 
 interface Interval {
@@ -9,8 +9,8 @@ interface Interval {
 }
 
 /**
- * No two clients hold `name` at the same time, each judged by its own signal. While a process is stopped it does
- * nothing, so that time does not count as held. For exclusive locks and for elections.
+ * Checks that no two clients hold `name` at the same time, according to their own signals. Time during which a process is suspended does not
+ * count as held, since the process cannot act. Use it for exclusive locks and elections.
  *
  * @example
  * ```ts
@@ -37,7 +37,7 @@ export function mutualExclusion(name: string): Check {
 }
 
 /**
- * Fences only grow: of each name from holder to holder, and at each resource from write to write, as told by
+ * Checks that fences increase from one holder of a name to the next, and never decrease across the writes recorded for a resource with
  * `history.accept`.
  *
  * @example
@@ -75,8 +75,8 @@ export function monotonicFences(): Check {
 }
 
 /**
- * Every watch of keys that begin with `prefix` delivered every change once, in order. What a waiting reader was not given
- * in `withinMs` of virtual time counts as lost.
+ * Checks that every watch on `prefix` delivered each change exactly once and in order. A change counts as lost if a waiting reader does not
+ * receive it within `withinMs` of virtual time (default 10 seconds).
  *
  * @example
  * ```ts
@@ -124,7 +124,7 @@ function problemOf(
   return `never delivered ${missing.key} at revision ${missing.revision}, written at ${ms(missing.atMs)}`;
 }
 
-/** When a holder could act on its hold: not while its process was stopped. */
+/** The intervals in which a holder could act, excluding those in which its process was suspended. */
 function activeTimes(hold: HoldRecord, { stops, nowMs }: Recorded): readonly Interval[] {
   let times: Interval[] = [{ fromMs: hold.fromMs, toMs: Math.min(hold.toMs, nowMs) }];
   for (const stop of stops) {

@@ -1,23 +1,23 @@
 import { Trace } from "./cluster/clock.ts";
 
-/** A lock, or the leadership of a term, as its client saw it. Times are virtual, ms. */
+/** A held lock or leadership term, as seen by its client. Times are in virtual milliseconds. */
 export interface HoldRecord {
-  /** Which client: "client 1" and so on, in the order in which they were made. */
+  /** The name of the client: "client 1", "client 2" and so on, in order of creation. */
   readonly client: string;
-  /** What is held. */
+  /** The names of the locks or the election. */
   readonly names: readonly string[];
-  /** Revision that the fence stands for. */
+  /** The revision of the hold's fence. */
   readonly fence: number;
-  /** When it was granted. */
+  /** The time at which the hold was granted. */
   readonly fromMs: number;
-  /** When its signal aborted; Infinity while it is held. */
+  /** The time at which the hold's signal aborted, or `Infinity` while it is held. */
   toMs: number;
-  /** `"released"`, or why it was lost; null while it is held. */
+  /** `"released"`, the reason why the hold was lost, or `null` while it is held. */
   end: string | null;
 }
 
 /**
- * One change of the store.
+ * A change to one key in the store.
  *
  * @example
  * ```ts
@@ -36,24 +36,24 @@ export interface HoldRecord {
  * ```
  */
 export interface ChangeRecord {
-  /** When it was committed, ms. */
+  /** The virtual time of the commit, in milliseconds. */
   readonly atMs: number;
-  /** Revision of the change. */
+  /** The revision of the change. */
   readonly revision: number;
-  /** With the namespace, if there is one. */
+  /** The key, including any namespace prefix. */
   readonly key: string;
-  /** Null: deleted. */
+  /** The new value, or `null` for a delete. */
   readonly value: string | null;
 }
 
 /**
- * One watch of one client, and what its reader was given.
+ * A client's watch, and the events delivered to its reader.
  *
  * @example
  * ```ts
  * import { type Check, simulate } from "conclave/testing";
  *
- * // A reader that waits was told of everything that is older than five seconds.
+ * // A waiting reader must have received every change that is older than five seconds.
  * const toldInTime: Check = ({ watches, changes, nowMs }) => {
  *   for (const { client, target, covers, fromRevision, delivered, waitingSinceMs } of watches) {
  *     if (fromRevision === null || waitingSinceMs === null) continue;
@@ -75,28 +75,28 @@ export interface ChangeRecord {
  * ```
  */
 export interface WatchRecord {
-  /** Whose watch it is. */
+  /** The name of the client that opened the watch. */
   readonly client: string;
-  /** What it covers, in words. */
+  /** A description of the watched keys. */
   readonly target: string;
-  /** Whether it covers a key of the store. */
+  /** Returns whether the watch includes a key of the store. */
   readonly covers: (key: string) => boolean;
-  /** First revision that it has to deliver; null until the server has answered. */
+  /** The first revision that the watch must deliver, or `null` until the server has confirmed the watch. */
   fromRevision: number | null;
-  /** What its reader was given, in order. */
+  /** The events delivered to the reader, in order. */
   readonly delivered: { readonly revision: number; readonly key: string; readonly atMs: number }[];
-  /** Since when its reader waits for the next event, ms; null while nobody reads. */
+  /** The virtual time at which the reader started waiting for the next event, or `null` if it is not waiting. */
   waitingSinceMs: number | null;
 }
 
 /**
- * A write that a resource outside of the store let through, under the fence it came with.
+ * A write that an external resource accepted, with its fence.
  *
  * @example
  * ```ts
  * import { type Check, simulate } from "conclave/testing";
  *
- * // Nothing was let through but from whoever held the lock then.
+ * // Every accepted write must come from the client that held the lock at the time.
  * const onlyFromHolders: Check = ({ accepted, holds }) => {
  *   for (const { atMs, resource, fence } of accepted) {
  *     const hold = holds.find((each) => each.fence === fence);
@@ -113,16 +113,16 @@ export interface WatchRecord {
  * ```
  */
 export interface AcceptedRecord {
-  /** When, ms. */
+  /** The virtual time of the write, in milliseconds. */
   readonly atMs: number;
-  /** As it was named to `history.accept`. */
+  /** The resource name passed to `history.accept`. */
   readonly resource: string;
-  /** Revision that the fence stands for. */
+  /** The revision of the write's fence. */
   readonly fence: number;
 }
 
 /**
- * A time in which a client's process was stopped, ms.
+ * A period during which a client's process was suspended. Times are in virtual milliseconds.
  *
  * @example
  * ```ts
@@ -139,40 +139,41 @@ export interface AcceptedRecord {
  * ```
  */
 export interface StopRecord {
-  /** Whose process it was. */
+  /** The name of the client. */
   readonly client: string;
-  /** When it was stopped. */
+  /** The time at which the process was suspended. */
   readonly fromMs: number;
-  /** When it went on; Infinity while it is stopped. */
+  /** The time at which the process resumed, or `Infinity` while it is suspended. */
   toMs: number;
 }
 
-/** Something that must be true of a history. @returns what is wrong with it, or null */
+/** An invariant of a history. @returns a description of the violation, or `null` if there is none */
 export type Check = (history: Recorded) => string | null;
 
-/** What checks look at. */
+/** The recorded data that checks inspect. */
 export interface Recorded {
-  /** Virtual time now, ms. */
+  /** The current virtual time, in milliseconds. */
   readonly nowMs: number;
   /** Locks and terms, in the order in which they were granted. */
   readonly holds: readonly HoldRecord[];
-  /** Changes of the store, in order. A wipe forgets them. */
+  /** The changes to the store, in order. Cleared by a wipe. */
   readonly changes: readonly ChangeRecord[];
-  /** Every watch that was opened, since the last wipe. */
+  /** All watches opened since the last wipe. */
   readonly watches: readonly WatchRecord[];
-  /** What resources let through, in order. */
+  /** The writes accepted by external resources, in order. */
   readonly accepted: readonly AcceptedRecord[];
-  /** When processes were stopped. */
+  /** The periods during which processes were suspended. */
   readonly stops: readonly StopRecord[];
 }
 
-/** Lines kept for the message of a failed check. Count. */
+/** The number of trace lines kept. */
 const LINES_MAX = 400;
-/** Lines of them that are shown. Count. */
+/** The number of trace lines shown in the message of a failed check. */
 const LINES_SHOWN = 40;
 
 /**
- * A promise that the history broke. Its message says what, when and who, and how to see it again.
+ * A check of the history failed. The message describes the violation, its time and the clients involved, and explains how to reproduce the
+ * run.
  *
  * @example
  * ```ts
@@ -192,7 +193,7 @@ export class HistoryError extends Error {
 }
 
 /**
- * What happened in a simulation, in virtual time: holds, changes of the store, what watches delivered, faults.
+ * The record of a simulation, in virtual time: holds, changes to the store, watch deliveries and faults.
  *
  * @example
  * ```ts
@@ -201,7 +202,7 @@ export class HistoryError extends Error {
  * await simulate({ seed: 7 }, async (sim) => {
  *   const a = sim.client();
  *   await a.locks.request("order/42", async (lock) => {
- *     sim.history.accept("payments", lock.fence); // the payment service let it through
+ *     sim.history.accept("payments", lock.fence); // the payment service accepted the write
  *   });
  *   sim.history.check(mutualExclusion("order/42"), monotonicFences());
  * });
@@ -210,13 +211,13 @@ export class HistoryError extends Error {
 export class History implements Recorded {
   /** Locks and terms, in the order in which they were granted. */
   readonly holds: HoldRecord[] = [];
-  /** Changes of the store, in order. A wipe forgets them. */
+  /** The changes to the store, in order. Cleared by a wipe. */
   readonly changes: ChangeRecord[] = [];
-  /** Every watch that was opened, since the last wipe. */
+  /** All watches opened since the last wipe. */
   readonly watches: WatchRecord[] = [];
-  /** What resources let through, in order. */
+  /** The writes accepted by external resources, in order. */
   readonly accepted: AcceptedRecord[] = [];
-  /** When processes were stopped. */
+  /** The periods during which processes were suspended. */
   readonly stops: StopRecord[] = [];
   readonly #trace = new Trace(LINES_MAX);
   readonly #now: () => number;
@@ -228,31 +229,31 @@ export class History implements Recorded {
     this.#replay = replay;
   }
 
-  /** Virtual time, ms. */
+  /** The current virtual time, in milliseconds. */
   get nowMs(): number {
     return this.#now();
   }
 
-  /** One number for all that happened: equal for equal seeds. */
+  /** A hash of the entire trace. Runs with the same seed have the same hash. */
   get hash(): number {
     return this.#trace.hash;
   }
 
-  /** The last lines, oldest first. */
+  /** The most recent lines of the trace, oldest first. */
   get lines(): readonly string[] {
     return this.#trace.lastLines;
   }
 
   /**
-   * Adds a line of your own.
+   * Adds a custom line to the trace.
    * @example
    * ```ts
    * import { simulate } from "conclave/testing";
    *
    * await simulate({ members: 1, seed: 7 }, async (sim) => {
-   *   sim.history.note("the deploy begins"); // shows up among the lines of a failed check
+   *   sim.history.note("the deploy begins"); // appears in the message of a failed check
    *   await sim.client().kv.put("version", "2");
-   *   console.log(sim.history.lines.length, sim.history.hash, sim.history.nowMs); // equal for equal seeds
+   *   console.log(sim.history.lines.length, sim.history.hash, sim.history.nowMs); // the same for the same seed
    * });
    * ```
    */
@@ -260,13 +261,16 @@ export class History implements Recorded {
     this.#trace.add(this.nowMs, text);
   }
 
-  /** Notes that `resource` let a write through that came with `fence`: {@link monotonicFences} looks at it. */
+  /** Records that `resource` accepted a write with `fence`, for {@link monotonicFences} to check. */
   accept(resource: string, fence: { readonly revision: number }): void {
     this.note(`${resource} accepts a write under fence ${fence.revision}`);
     this.accepted.push({ atMs: this.nowMs, resource, fence: fence.revision });
   }
 
-  /** @throws HistoryError for the first check that finds something wrong */
+  /**
+   * Runs the given checks against the history.
+   * @throws HistoryError for the first check that fails
+   */
   check(...checks: readonly Check[]): void {
     for (const check of checks) {
       const problem = check(this);

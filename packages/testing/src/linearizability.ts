@@ -1,44 +1,44 @@
-/** What one object does when operations come one at a time. States are values: a step makes new ones. */
+/** The sequential specification of an object. States are immutable: each step returns a new one. */
 export interface SequentialModel<State, Input, Output> {
-  /** Before the first operation. */
+  /** The state before the first operation. */
   readonly initial: State;
   /**
-   * The state after an operation with that outcome, or null if it cannot have had it. An `output` of undefined is one that
-   * nobody knows: the operation may have had any.
+   * Returns the state after an operation, or `null` if the operation could not have produced `output`. An `output` of `undefined` means that
+   * the result is unknown, so any result is allowed.
    */
   step(state: State, input: Input, output: Output | undefined): State | null;
-  /** Equal for equal states, and only for them. */
+  /** Returns a string that is equal for two states if and only if the states are equal. */
   identify(state: State): string;
 }
 
-/** One operation as its caller saw it. */
+/** An operation as observed by its caller. */
 export interface TimedOperation<Input, Output> {
-  /** What was asked. */
+  /** The request. */
   readonly input: Input;
-  /** What was answered; undefined: nothing, so it may have happened, or may yet, or never. */
+  /** The response, or `undefined` if there was none. An operation without a response may take effect at any later time, or never. */
   readonly output: Output | undefined;
-  /** When it was asked. Any unit. */
+  /** The time of the request, in any unit. */
   readonly invokedAt: number;
-  /** When it was answered; `Infinity` without an answer. */
+  /** The time of the response, or `Infinity` if there was none. */
   readonly completedAt: number;
 }
 
-/** `"unknown"`: the search was given up. That is no success. */
+/** The result of a linearizability check. `"unknown"` means that the search reached its step limit; do not treat it as a pass. */
 export type LinearizabilityVerdict = "linearizable" | "not linearizable" | "unknown";
 
-/** Steps of a search before it is given up, unless told otherwise. Count. */
+/** The default step limit of a search. */
 const STEPS_MAX = 1_000_000;
 
 /**
- * Whether operations on one object can be put in an order, each between its call and its answer, in which the model answers
- * as the callers were answered (Wing and Gong 1993, with Lowe's cache of what was tried). The time grows fast with how many
- * operations overlap: check each key for itself.
+ * Checks whether the operations on one object are linearizable: whether they can be ordered, each between its request and its response, so
+ * that the model produces the observed responses. Uses the algorithm of Wing and Gong (1993) with Lowe's memoization. The running time grows
+ * quickly with the number of overlapping operations, so check each key separately.
  *
  * @example
  * ```ts
  * import { linearizability, type SequentialModel } from "conclave/testing";
  *
- * // A number to write, or null to read.
+ * // The input is a number for a write, or null for a read.
  * const register: SequentialModel<number, number | null, number> = {
  *   initial: 0,
  *   step: (state, write, read) => write ?? (read === undefined || read === state ? state : null),
@@ -59,12 +59,12 @@ export function linearizability<State, Input, Output>(
   return new Search(model, operations, stepsMax).run();
 }
 
-/** The call or the answer of an operation, in a list by time out of which operations are lifted as they are placed. */
+/** A request or response in a list ordered by time. Operations are removed from the list as they are linearized. */
 interface Entry<Input, Output> {
-  /** Place of the operation in the bitset. */
+  /** The index of the operation in the bitset. */
   readonly at: number;
   readonly operation: TimedOperation<Input, Output>;
-  /** Null in an answer. */
+  /** Null if this entry is a response. */
   readonly answer: Entry<Input, Output> | null;
   before: Entry<Input, Output> | null;
   after: Entry<Input, Output> | null;
@@ -78,12 +78,12 @@ interface Placed<State, Input, Output> {
 class Search<State, Input, Output> {
   readonly #model: SequentialModel<State, Input, Output>;
   readonly #stepsMax: number;
-  /** What precedes the first entry. */
+  /** The sentinel before the first entry. */
   readonly #head: Entry<Input, Output>;
   readonly #placed: Placed<State, Input, Output>[] = [];
   /** Which operations are placed, by bit. */
   readonly #bits: Uint32Array;
-  /** Numbers of states, so that a configuration is told by few characters. */
+  /** Assigns a number to each state, to keep configuration keys short. */
   readonly #stateNumbers = new Map<string, number>();
   /** Configurations (operations placed, state) that lead nowhere, or are being tried. */
   readonly #tried = new Set<string>();
@@ -107,7 +107,7 @@ class Search<State, Input, Output> {
       if (entry === null || isNeverAnswered(entry)) return "linearizable";
       if (steps > this.#stepsMax) return "unknown";
       if (entry.answer === null) {
-        // It was answered, and could not be placed before that: something placed earlier was wrong.
+        // The operation could not be placed before its response, so backtrack.
         const wrong = this.#takeBack();
         if (wrong === null) return "not linearizable";
         entry = wrong.after;
@@ -158,12 +158,12 @@ class Search<State, Input, Output> {
   }
 }
 
-/** The place in time where only operations without an answer are left: they need not have happened. */
+/** Whether only operations without a response remain. They need not have taken effect. */
 function isNeverAnswered<Input, Output>({ answer, operation }: Entry<Input, Output>): boolean {
   return answer === null && operation.completedAt === Number.POSITIVE_INFINITY;
 }
 
-/** @returns the head of a list of all calls and answers by time; a call at the time of an answer comes before it */
+/** @returns the head of a list of all requests and responses, ordered by time, with requests first on ties */
 function listOf<Input, Output>(
   operations: readonly TimedOperation<Input, Output>[],
 ): Entry<Input, Output> {

@@ -1,7 +1,7 @@
 import { replayOf, type SimulateOptions, Simulation } from "./simulation.ts";
 
 /**
- * A simulated run failed: its cause is what failed, its message says how to see it again.
+ * A simulated run failed. `cause` is the original error, and the message explains how to reproduce the run.
  *
  * @example
  * ```ts
@@ -18,10 +18,10 @@ export class SimulationError extends Error {
 }
 
 /**
- * A cluster in this thread, in virtual time. With a `body`, time passes while that runs, and everything ends with it;
- * without one, the simulation is returned, to be disposed of.
+ * Starts a simulated cluster in this thread, in virtual time. With a `body`, runs it while advancing time and then shuts the simulation down.
+ * Without one, returns the simulation, which the caller must dispose of.
  *
- * @throws RangeError for a wrong option; SimulationError for whatever `body` throws, as its cause
+ * @throws RangeError for an invalid option; SimulationError if `body` throws, with that error as its `cause`
  * @example
  * ```ts
  * import { simulate } from "conclave/testing";
@@ -31,7 +31,7 @@ export class SimulationError extends Error {
  * await sim.run(async () => {
  *   await a.kv.put("greeting", "hello");
  * });
- * await sim.advance("1h"); // at once
+ * await sim.advance("1h"); // does not wait in real time
  * ```
  */
 export function simulate(options?: SimulateOptions): Promise<Simulation>;

@@ -21,11 +21,11 @@ import {
 import { History } from "./history.ts";
 import { RecordedClient, recordHold, SimulatedProcess, StoreRecorder } from "./recorded-client.ts";
 
-// Kept from fake timers, which tests may put in its place later.
+// Captured now, because tests may install fake timers later.
 const afterTurn = setImmediate;
 
 /**
- * How large a simulated cluster is, and how fast.
+ * The size, seed and latencies of a simulated cluster.
  *
  * @example
  * ```ts
@@ -39,19 +39,19 @@ const afterTurn = setImmediate;
  *   limit: "1h",
  * });
  * await sim.run(() => sim.client().kv.put("greeting", "hello"));
- * console.log(`${sim.nowMs} ms with seed ${sim.seed}`); // the same whenever it runs
+ * console.log(`${sim.nowMs} ms with seed ${sim.seed}`); // the same on every run
  * ```
  */
 export interface SimulateOptions {
-  /** Members of the cluster. 1 to 5; default 3. */
+  /** The number of members, from 1 to 5. Default 3. */
   readonly members?: number;
-  /** Draws everything that is left to chance. Default: the variable `CONCLAVE_SEED`, else `CONCLAVE_DEFAULT_SEED`, else random. */
+  /** The seed for all random choices. Default: the environment variable `CONCLAVE_SEED`, then `CONCLAVE_DEFAULT_SEED`, then a random seed. */
   readonly seed?: number;
-  /** The longest that a message takes; each draws its own time. Default 5 ms. */
+  /** The maximum network delay. Each message gets a random delay up to this value. Default 5 ms. */
   readonly networkDelay?: Duration;
-  /** The longest that a disk takes to sync. Default 2 ms. */
+  /** The maximum duration of a disk sync. Default 2 ms. */
   readonly diskDelay?: Duration;
-  /** How much virtual time a wait may take, beside what is slept, before it is given up. Default `"10m"`. */
+  /** The maximum virtual time that a wait may take before it fails, excluding explicit sleeps. Default `"10m"`. */
   readonly limit?: Duration;
 }
 
@@ -63,18 +63,18 @@ const RULES: Rules<SimulateOptions> = {
   limit: 0,
 };
 
-/** A client, a member by its place (0 is the first), or all members. */
+/** The target of a network fault: a client, a member's zero-based index, or `"all"` for all members. */
 export type Party = Client | number | "all";
 
-/** Terms of a simulated client: those of `connect` that do not concern sockets. */
+/** Options of a simulated client: those of `connect`, except `tls`, `auth` and `transport`. */
 export type SimulatedClientOptions = Omit<ConnectOptions, "tls" | "auth" | "transport">;
 
 /**
- * A cluster and its clients in one thread, in virtual time. Made by {@link simulate}.
+ * A cluster and its clients, running in one thread in virtual time. Created by {@link simulate}.
  *
- * Time stands still but inside {@link Simulation.run} and while a method of the simulation is awaited; there it jumps to
- * whatever happens next as soon as no promise has anything left to do. What is awaited inside of `run` must therefore
- * belong to the simulation: clients, `sim.sleep`. Real sockets, files and timers would be overtaken.
+ * Time advances only inside {@link Simulation.run} and while a method of the simulation is awaited. It jumps to the next scheduled event as
+ * soon as no promise can make progress. Inside `run`, await only simulated operations, such as client calls and `sim.sleep`: virtual time does
+ * not wait for real sockets, files or timers.
  *
  * @example
  * ```ts
@@ -84,7 +84,7 @@ export type SimulatedClientOptions = Omit<ConnectOptions, "tls" | "auth" | "tran
  *   const a = sim.client();
  *   const b = sim.client();
  *   const lock = await a.locks.acquire("order/42");
- *   await sim.pause(a, "30s"); // as a stopped process: past the end of its lease
+ *   await sim.pause(a, "30s"); // suspends the process until after its lease expires
  *   await b.locks.acquire("order/42");
  *   console.log(lock.signal.aborted, sim.nowMs);
  *   sim.history.check(mutualExclusion("order/42"));
@@ -92,9 +92,9 @@ export type SimulatedClientOptions = Omit<ConnectOptions, "tls" | "auth" | "tran
  * ```
  */
 export class Simulation implements AsyncDisposable {
-  /** What everything was drawn from that was left to chance. */
+  /** The seed of this run. Use it to reproduce the run. */
   readonly seed: number;
-  /** What happened so far. */
+  /** The events recorded so far. */
   readonly history: History;
   readonly #cluster: Cluster;
   readonly #store: StoreRecorder;
@@ -102,9 +102,9 @@ export class Simulation implements AsyncDisposable {
   readonly #limitMs: number;
   readonly #processes = new Map<Client, SimulatedProcess>();
   readonly #crashed = new Set<Client>();
-  /** Clients whose answers are held back. */
+  /** Clients whose responses are dropped. */
   readonly #deaf = new Set<SimulatedProcess>();
-  /** Pending while somebody lets time pass. */
+  /** Pending while a caller is advancing time. */
   #passing: Promise<void> | null = null;
   #giveUpMs = 0;
   #operator: Client | null = null;
@@ -138,36 +138,36 @@ export class Simulation implements AsyncDisposable {
     for (const member of this.#cluster.members) member.start();
   }
 
-  /** Virtual time since the beginning, ms. */
+  /** The virtual time since the start, in milliseconds. */
   get nowMs(): number {
     return this.#cluster.clock.nowMs();
   }
 
-  /** A new client, in a process and on a machine of its own. It connects with its first call. */
+  /** Creates a client in its own simulated process and machine. It connects on its first call. */
   client(options: SimulatedClientOptions = {}): Client {
     return this.#newClient(`client ${this.#processes.size + 1}`, options);
   }
 
   /**
-   * Runs `body` while time passes.
-   * @returns what it returned
-   * @throws what it threw; Error if it takes longer than the simulation's `limit`
+   * Runs `body` while advancing virtual time.
+   * @returns the result of `body`
+   * @throws any error thrown by `body`; Error if it exceeds the simulation's `limit`
    */
   run<Result>(body: () => Promise<Result>): Promise<Result> {
     return this.#passUntil(body());
   }
 
   /**
-   * Lets time pass, until everything that falls due in it has happened.
-   * @throws RangeError for what is no duration
+   * Advances virtual time, and runs all events that become due.
+   * @throws RangeError for an invalid duration
    */
   advance(duration: Duration): Promise<void> {
     return this.sleep(duration);
   }
 
   /**
-   * Waits in virtual time; given a client, as code of its process, which does not wake up while that is stopped.
-   * @throws RangeError for what is no duration; TypeError for a client of another simulation
+   * Waits in virtual time. If `client` is given, the timer runs in that client's process, and does not fire while the process is paused.
+   * @throws RangeError for an invalid duration; TypeError for a client of another simulation
    * @example
    * ```ts
    * import { simulate } from "conclave/testing";
@@ -175,7 +175,7 @@ export class Simulation implements AsyncDisposable {
    * await simulate({ members: 1 }, async (sim) => {
    *   const worker = sim.client();
    *   await worker.locks.request("job", async (lock) => {
-   *     await sim.sleep("5s", worker); // the work, in the worker's process
+   *     await sim.sleep("5s", worker); // simulates work in the worker's process
    *     lock.assert();
    *   });
    * });
@@ -189,8 +189,8 @@ export class Simulation implements AsyncDisposable {
   }
 
   /**
-   * Stops the process of a client as SIGSTOP, a long garbage collection or a sleeping laptop does: no timer, no message;
-   * then everything, late and at once. Without a duration it stays so until {@link Simulation.resume}.
+   * Suspends a client's process, like SIGSTOP, a long garbage collection or a sleeping laptop. Its timers and messages are held, and all
+   * delivered at once when it resumes. Without a duration, it stays suspended until {@link Simulation.resume}.
    * @throws TypeError for a client of another simulation
    */
   async pause(client: Client, duration?: Duration): Promise<void> {
@@ -206,7 +206,7 @@ export class Simulation implements AsyncDisposable {
   }
 
   /**
-   * Lets a paused client go on.
+   * Resumes a paused client.
    * @example
    * ```ts
    * import { simulate } from "conclave/testing";
@@ -263,8 +263,8 @@ export class Simulation implements AsyncDisposable {
   }
 
   /**
-   * Sets the time of day on a client's machine, as its operator or a time server does. All begin on 1 January 2026, 0:00 UTC. Timers, leases
-   * and locks do not mind; schedules do.
+   * Sets the wall clock of a client's machine, as an operator or a time server would. All clocks start at 00:00 UTC on 1 January 2026. This
+   * affects schedules, but not timers, leases or locks.
    * @throws TypeError for a client of another simulation
    * @example
    * ```ts
@@ -272,13 +272,13 @@ export class Simulation implements AsyncDisposable {
    *
    * await simulate({ members: 1 }, async (sim) => {
    *   const client = sim.client();
-   *   sim.setTime(client, new Date("2027-03-28T00:59:00Z")); // a minute before summer time
+   *   sim.setTime(client, new Date("2027-03-28T00:59:00Z")); // one minute before daylight saving time starts
    *   const nights: string[] = [];
    *   client.schedule("nightly", "30 2 * * *", async (run) => nights.push(run.moment.toISOString()), {
    *     timezone: "Europe/Berlin",
    *   });
    *   await sim.advance("5m");
-   *   console.log(nights); // [ '2027-03-28T01:00:00.000Z' ]: there was no half past two
+   *   console.log(nights); // [ '2027-03-28T01:00:00.000Z' ]: 02:30 does not exist on that day
    * });
    * ```
    */
@@ -289,7 +289,7 @@ export class Simulation implements AsyncDisposable {
   }
 
   /**
-   * Nothing passes between two parties, in either direction, until {@link Simulation.heal}.
+   * Blocks all traffic between two parties, in both directions, until {@link Simulation.heal}.
    * @example
    * ```ts
    * import { mutualExclusion, simulate } from "conclave/testing";
@@ -298,8 +298,8 @@ export class Simulation implements AsyncDisposable {
    *   const [a, b] = [sim.client(), sim.client()];
    *   const lock = await a.locks.acquire("job");
    *   sim.partition(a, "all");
-   *   await b.locks.acquire("job"); // once the lease of the other has run out
-   *   console.log(lock.signal.aborted); // true, before that
+   *   await b.locks.acquire("job"); // granted once a's lease has expired
+   *   console.log(lock.signal.aborted); // true: a was notified first
    *   sim.heal();
    *   sim.history.check(mutualExclusion("job"));
    * });
@@ -311,7 +311,7 @@ export class Simulation implements AsyncDisposable {
   }
 
   /**
-   * Nothing that `from` sends reaches `to`, until {@link Simulation.heal}.
+   * Blocks traffic in one direction, from `from` to `to`, until {@link Simulation.heal}.
    * @example
    * ```ts
    * import { simulate } from "conclave/testing";
@@ -319,7 +319,7 @@ export class Simulation implements AsyncDisposable {
    * await simulate({ members: 3, seed: 5 }, async (sim) => {
    *   const client = sim.client();
    *   const before = sim.leader ?? 0;
-   *   sim.cut("all", before); // the others hear it, and it hears nobody: it steps down
+   *   sim.cut("all", before); // the leader can send but not receive, so it steps down
    *   await sim.advance("10s");
    *   await client.kv.put("greeting", "hello");
    *   console.log(sim.leader !== before); // true
@@ -338,7 +338,7 @@ export class Simulation implements AsyncDisposable {
   }
 
   /**
-   * What the client sends arrives and takes effect; no answer reaches it. {@link Simulation.heal} breaks its connections.
+   * Drops all responses to a client. Its requests still arrive and take effect. {@link Simulation.heal} resets its connections.
    * @example
    * ```ts
    * import { ConclaveError } from "conclave/client";
@@ -360,7 +360,7 @@ export class Simulation implements AsyncDisposable {
     this.#deaf.add(this.#processOf(client));
   }
 
-  /** Ends all partitions and cuts. What was under way arrives late, but for answers that were dropped. */
+  /** Removes all partitions and cuts. Messages that were in flight are delivered late, except for dropped responses. */
   heal(): void {
     this.history.note("heal");
     for (const { name } of this.#deaf) this.#cluster.network.resetOf(name);
@@ -369,17 +369,17 @@ export class Simulation implements AsyncDisposable {
   }
 
   /**
-   * Everything that a party sends and is sent takes so much longer; 0 ends it.
+   * Adds latency to all messages that a party sends or receives. Pass 0 to remove it.
    * @example
    * ```ts
    * import { simulate } from "conclave/testing";
    *
    * await simulate({ members: 3, seed: 7 }, async (sim) => {
    *   const far = sim.client();
-   *   sim.delay(far, "200ms"); // on the other side of the ocean
+   *   sim.delay(far, "200ms"); // a client on another continent
    *   const startMs = sim.nowMs;
    *   await far.kv.put("greeting", "hello");
-   *   console.log(sim.nowMs - startMs >= 400); // true: there and back
+   *   console.log(sim.nowMs - startMs >= 400); // true: the delay applies in both directions
    *   sim.delay(far, 0);
    * });
    * ```
@@ -390,8 +390,8 @@ export class Simulation implements AsyncDisposable {
   }
 
   /**
-   * Ends the lease of a client's shared session at the server, as an administrator would.
-   * @throws ConclaveError if no member answers
+   * Revokes the lease of a client's shared session on the server, as an administrator would.
+   * @throws ConclaveError if no member responds
    * @example
    * ```ts
    * import { simulate } from "conclave/testing";
@@ -413,8 +413,9 @@ export class Simulation implements AsyncDisposable {
   }
 
   /**
-   * Compacts away everything before `revision`. Default: all but the newest state.
-   * @throws CompactedError if that was done already; ConclaveError FUTURE_REVISION, or if no member answers
+   * Compacts the history before `revision`. Default: the current revision.
+   * @throws CompactedError if `revision` has already been compacted; ConclaveError if it does not exist yet (FUTURE_REVISION) or no member
+   * responds
    * @example
    * ```ts
    * import { CompactedError } from "conclave/client";
@@ -440,7 +441,7 @@ export class Simulation implements AsyncDisposable {
     await this.#passUntil(work());
   }
 
-  /** The place of the leader among the members, null while there is none. */
+  /** The index of the current leader, or `null` if there is none. */
   get leader(): number | null {
     const leaders = this.#cluster.members
       .map(({ node }, at) => ({ at, raft: node?.consensus.raft }))
@@ -450,7 +451,7 @@ export class Simulation implements AsyncDisposable {
   }
 
   /**
-   * The leader hands over to another member.
+   * Transfers leadership to another member.
    * @throws Error if there is no leader within the simulation's `limit`
    * @example
    * ```ts
@@ -460,7 +461,7 @@ export class Simulation implements AsyncDisposable {
    *   const lock = await sim.client().locks.acquire("job");
    *   const before = sim.leader;
    *   await sim.changeLeader();
-   *   console.log(sim.leader !== before, lock.signal.aborted); // true false: nobody's business
+   *   console.log(sim.leader !== before, lock.signal.aborted); // true false: locks are not affected
    * });
    * ```
    */
@@ -472,7 +473,7 @@ export class Simulation implements AsyncDisposable {
     await this.#passUntil(Promise.resolve(), () => this.leader !== null);
   }
 
-  /** A member loses power: what it had not synced is lost. */
+  /** Simulates a power failure of a member. Data that it has not synced is lost. */
   kill(member: number): void {
     const killed = this.#memberAt(member);
     if (!killed.isUp) return;
@@ -486,8 +487,8 @@ export class Simulation implements AsyncDisposable {
   }
 
   /**
-   * Starts a killed member again, and waits until the cluster has a leader.
-   * @throws Error if there is none within the simulation's `limit`; RangeError if there is no such member
+   * Restarts a killed member, and waits until the cluster has a leader.
+   * @throws Error if there is no leader within the simulation's `limit`; RangeError if the member does not exist
    * @example
    * ```ts
    * import { simulate } from "conclave/testing";
@@ -511,9 +512,9 @@ export class Simulation implements AsyncDisposable {
   }
 
   /**
-   * Everything stored is lost, and the cluster begins anew: revisions start over. With `identity: "new"` it is another
-   * cluster at the same addresses, else the same one restored from an empty backup. The history forgets the changes of the
-   * old store and the watches of it: check them before.
+   * Erases all data and restarts the cluster, so revisions start over. With `identity: "new"`, the result is a different cluster at the same
+   * addresses. Otherwise it is the same cluster, as if restored from an empty backup. The recorded changes and watches are cleared from the
+   * history, so check them first.
    * @throws Error if there is no leader within the simulation's `limit`
    * @example
    * ```ts
@@ -525,7 +526,7 @@ export class Simulation implements AsyncDisposable {
    *   await using flags = await client.mirror("flags/");
    *   await sim.wipe({ identity: "new" });
    *   await sim.advance("10s");
-   *   console.log(flags.size); // 0: it was told that nothing of it is left
+   *   console.log(flags.size); // 0: the mirror has resynchronized
    * });
    * ```
    */
@@ -541,7 +542,7 @@ export class Simulation implements AsyncDisposable {
     await this.ready();
   }
 
-  /** @internal What the disks of all members hold at this moment. Requires: all members run. */
+  /** @internal Copies the current disk contents of all members, which must be running. */
   backup(): readonly DiskCopy[] {
     return this.#cluster.members.map((member) => member.copyDurably());
   }
@@ -569,7 +570,7 @@ export class Simulation implements AsyncDisposable {
     this.heal();
   }
 
-  /** @internal Waits until all members that are up serve, under a leader. */
+  /** @internal Waits until there is a leader and every running member knows it. */
   ready(): Promise<void> {
     const isReady = () =>
       this.leader !== null &&
@@ -593,8 +594,8 @@ export class Simulation implements AsyncDisposable {
   }
 
   /**
-   * Settles as `promise` does, and not before `isToo` holds. Of several that wait at once one lets time pass for all; when
-   * it has what it waits for, another goes on in its place.
+   * Settles with `promise`, but not before `isToo` is true. Among concurrent callers, one advances time for all; when it finishes, another
+   * takes over.
    */
   async #passUntil<Result>(
     promise: Promise<Result>,
@@ -668,7 +669,7 @@ export class Simulation implements AsyncDisposable {
     return client;
   }
 
-  /** A client of our own, for what is done to the cluster. */
+  /** The simulation's own client, for administrative actions. */
   #asOperator(): Client {
     this.#operator ??= this.#newClient("operator", {});
     return this.#operator;
@@ -694,7 +695,7 @@ export class Simulation implements AsyncDisposable {
   }
 }
 
-/** Between two looks at something that no promise tells of. Virtual ms. */
+/** The polling interval, in virtual time, for conditions that no promise signals. */
 const POLL_MS = 10;
 /** Revisions between two restores. */
 const RESTORE_REVISIONS = 1_000_000_000;

@@ -3,36 +3,36 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type RunningServer, type ServerOptions, startServer } from "@conclave/server";
 
-/** A real member on a free port, in this process. */
+/** A real single-member server that runs in this process, on a free port. */
 export interface TestServer extends AsyncDisposable {
-  /** For any etcd client, such as `"http://127.0.0.1:40123"`. */
+  /** The URL for any etcd client, such as `"http://127.0.0.1:40123"`. */
   readonly endpoint: string;
-  /** Stops it and removes its directory. Calling it again waits for the first. @throws what removing the directory fails with */
+  /** Stops the server and removes its data directory. A second call waits for the first. @throws if the directory cannot be removed */
   close(): Promise<void>;
 }
 
 /**
- * What {@link startTestServer} takes.
+ * Options of {@link startTestServer}.
  *
  * @example
  * ```ts
  * import { startTestServer } from "conclave/testing";
  *
- * const server = await startTestServer({ data: "disk" }); // with its syncs, as in production
+ * const server = await startTestServer({ data: "disk" }); // syncs to disk, as in production
  * console.log(`etcdctl --endpoints ${server.endpoint} put greeting hello`);
  * await server.close();
  * ```
  */
 export interface TestServerOptions
   extends Omit<ServerOptions, "listenClientUrls" | "listenPeerUrls" | "dataDirectory"> {
-  /** Where its data is: in memory, or in a directory under the system's temporary one. Default `"memory"`. */
+  /** Whether data is stored in memory, or in a new directory under the system's temporary directory. Default `"memory"`. */
   readonly data?: "memory" | "disk";
 }
 
 /**
- * Starts a real server, with real time and sockets, for tests of code that brings its own client: etcd3, Go, python.
+ * Starts a real server, with real time and sockets. Use it to test code that has its own client, such as etcd3 or a Go or Python client.
  *
- * @throws ConfigError for a wrong option
+ * @throws ConfigError for an invalid option
  * @example
  * ```ts
  * import { connect } from "conclave/client";

@@ -12,26 +12,26 @@ import { ShardKeys } from "../shards/format.ts";
 import { resolveRun, type ShardRunOptions, type ShardsOptions } from "../shards/options.ts";
 import { ErrorReporter, supervise } from "../supervisor.ts";
 
-/** The token of the connected {@link Client}: `@Inject(CONCLAVE) private readonly conclave: Client`. */
+/** The injection token of the connected {@link Client}: `@Inject(CONCLAVE) private readonly conclave: Client`. */
 export const CONCLAVE = "CONCLAVE_CLIENT";
 
 /** Options of {@link ConclaveModule}: the endpoints and the options of {@link connect}, or a client. */
 export interface ConclaveModuleOptions extends ConnectOptions {
   /** The client URLs of the members. */
   readonly endpoints?: string | readonly string[];
-  /** A client that is connected already. It is not closed with the application. */
+  /** An existing client to use. It is not closed with the application. */
   readonly client?: Client;
-  /** How long locks, leaders and jobs may take to end when the application is closed. Default `"10s"`. */
+  /** The time that lock holders, leaders and jobs are given to finish when the application closes. Default `"10s"`. */
   readonly grace?: Duration;
 }
 
-/** Options that are made of other providers, such as Nest's `ConfigService`. */
+/** Builds the module's options from other providers, such as Nest's `ConfigService`. */
 export interface ConclaveModuleAsyncOptions<Given extends readonly unknown[]> {
-  /** Modules that have these providers. */
+  /** The modules that export those providers. */
   readonly imports?: unknown[];
-  /** Their tokens, for `useFactory`. */
+  /** The tokens of the providers to pass to `useFactory`. */
   readonly inject?: unknown[];
-  /** Makes the options. */
+  /** Returns the module's options. */
   readonly useFactory: (...given: Given) => ConclaveModuleOptions | Promise<ConclaveModuleOptions>;
 }
 
@@ -46,7 +46,7 @@ interface Started {
   stop(): Promise<void>;
 }
 
-/** A decorator of methods, as TypeScript has them with `experimentalDecorators`, which Nest needs, and without. */
+/** A method decorator that works both as a standard decorator and with `experimentalDecorators`, which Nest requires. */
 interface MarkMethod {
   (target: object, key: string | symbol, descriptor: PropertyDescriptor): void;
   <Made extends (...args: never[]) => unknown>(
@@ -58,7 +58,7 @@ interface MarkMethod {
 /** Decorators by method, which survives copying to another class, and by prototype and name, which survives wrapping. */
 const startsByMethod = new WeakMap<object, readonly Start[]>();
 const startsByPrototype = new WeakMap<object, { key: PropertyKey; start: Start }[]>();
-/** The clients of running applications, the last started last. */
+/** The clients of running applications, in the order in which they started. */
 const running = new Map<ClientLife, Client>();
 const clientsOfInstances = new WeakMap<object, Client>();
 
@@ -84,7 +84,7 @@ function methodDecorator(change: (method: Method) => Method): MarkMethod {
   return decorate as MarkMethod;
 }
 
-/** What `reflect-metadata` adds, which Nest brings. */
+/** The methods added by `reflect-metadata`, a dependency of Nest. */
 interface Metadata {
   getOwnMetadataKeys?(target: object): unknown[];
   getOwnMetadata(key: unknown, target: object): unknown;
@@ -226,7 +226,10 @@ export function OnShard(
 
 /** Options of {@link ClusterCron}, in addition to those of {@link Client.schedule}. */
 export interface ClusterCronOptions extends ScheduleOptions {
-  /** The same in all processes. Default: the names of class and method, `Reports.make`; `Reports.make#2` for the second decorator. */
+  /**
+   * The schedule's name, which must be the same in all processes. Default: the class and method names, such as `Reports.make`, or
+   * `Reports.make#2` for a second decorator on the same method.
+   */
   readonly name?: string;
 }
 
@@ -262,7 +265,7 @@ function withRanges(pattern: string): string {
     .join(" ");
 }
 
-/** Of `@nestjs/core`, which the application has. */
+/** The subset of `@nestjs/core`, installed by the application, that is used here. */
 interface NestCore {
   readonly DiscoveryModule: unknown;
   readonly DiscoveryService: unknown;
@@ -294,9 +297,9 @@ const OPTIONS = "CONCLAVE_OPTIONS";
 const GRACE_DEFAULT: Duration = "10s";
 
 /**
- * Connects a Nest application: it has the client as {@link CONCLAVE}, and `@Lock()`, `@OnLeader()`, `@OnShard()` and `@ClusterCron()` work in its
- * providers and controllers. When the application closes, leaders, jobs and holders of locks get the `grace` to end; for that to happen on
- * SIGTERM, Nest wants `app.enableShutdownHooks()`.
+ * The NestJS module. It provides the client as {@link CONCLAVE}, and enables `@Lock()`, `@OnLeader()`, `@OnShard()` and `@ClusterCron()` in
+ * providers and controllers. When the application closes, leaders, jobs and lock holders are given `grace` to finish. Call
+ * `app.enableShutdownHooks()` for this to happen on SIGTERM.
  *
  * @example
  * ```ts
@@ -316,14 +319,14 @@ const GRACE_DEFAULT: Duration = "10s";
  */
 // biome-ignore lint/complexity/noStaticOnlyClass: a module is a class for Nest
 export class ConclaveModule {
-  /** With these options. @throws what `connect` does, when the application starts */
+  /** Registers the module with static options. @throws the errors of `connect`, when the application starts */
   static forRoot(options: ConclaveModuleOptions): Promise<DynamicModule> {
     return ConclaveModule.forRootAsync({ useFactory: () => options });
   }
 
   /**
-   * With options that are made of other providers.
-   * @throws what `connect` does, when the application starts
+   * Registers the module with options built from other providers.
+   * @throws the errors of `connect`, when the application starts
    * @example
    * ```ts
    * import { ConclaveModule } from "conclave/client/nestjs";

@@ -4,13 +4,13 @@ import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
 import { type Duration, durationMs } from "../limits.ts";
 
-/** What {@link nodeCronCoordinator} takes. */
+/** Options of {@link nodeCronCoordinator}. */
 export interface NodeCronOptions {
-  /** Put before every key, within the client's namespace. Default `"node-cron/"`. */
+  /** The prefix of all keys, within the client's namespace. Default `"node-cron/"`. */
   readonly prefix?: string;
   /**
-   * How long a moment stays taken at least: longer than clocks of the processes may differ, and than a process may be late. node-cron's
-   * `distributedLease` counts if it is longer. Default `"1h"`.
+   * The minimum time for which a scheduled run stays claimed. It must exceed the clock skew between processes and any delay in starting the
+   * run. If node-cron's `distributedLease` is longer, that is used instead. Default `"1h"`.
    */
   readonly keep?: Duration;
 }
@@ -21,11 +21,11 @@ interface RunCoordinator {
 }
 
 /**
- * Has one process run each moment of a `node-cron` task that is `distributed`. The task needs a `name`, the same in all processes. A moment
- * stays taken after its run, so that a process whose clock is late does not run it again. While the server is away nothing runs: node-cron
- * tells of it with `execution:skipped`.
+ * Returns a coordinator that lets only one process execute each scheduled run of a `distributed` `node-cron` task. The task needs a `name`
+ * that is the same in all processes. A run stays claimed after it finishes, so that a process with a slow clock does not repeat it. While the
+ * server is unreachable, nothing runs, and node-cron emits `execution:skipped`.
  *
- * {@link Client.schedule} also runs what was missed, and again what a crash cut off.
+ * Use {@link Client.schedule} instead to also catch up on missed runs and retry runs interrupted by a crash.
  *
  * @example
  * ```ts
@@ -46,7 +46,7 @@ export function nodeCronCoordinator(client: Client, options: NodeCronOptions = {
       if ((await client.kv.get(key)) !== null) return false;
       const { leaseId } = await client.leases.grant(Math.max(ttlMs, keepMs, 1_000));
       const isOurs = await take(client, key, leaseId);
-      if (!isOurs) await client.leases.revoke(leaseId).catch(() => {}); // else it expires
+      if (!isOurs) await client.leases.revoke(leaseId).catch(() => {}); // Otherwise the lease expires.
       return isOurs;
     },
   };
@@ -62,7 +62,7 @@ async function take(client: Client, key: string, leaseId: bigint): Promise<boole
     return taken.succeeded;
   } catch (error) {
     if (!(error instanceof ConclaveError) || error.outcome !== "unknown") throw error;
-    // Nobody else writes with this lease.
+    // No other client writes with this lease.
     return (await client.kv.get(key))?.leaseId === leaseId;
   }
 }

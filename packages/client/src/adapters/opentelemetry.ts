@@ -27,7 +27,7 @@ import { observe } from "./observe.ts";
  * ```
  */
 export interface TraceOptions {
-  /** Default: that of the global provider under the name `@conclave/client`. */
+  /** The tracer to use. Default: the global provider's tracer named `@conclave/client`. */
   readonly tracer?: Tracer;
 }
 
@@ -144,8 +144,8 @@ export function traceConclave(options: TraceOptions = {}): () => void {
 }
 
 /**
- * A handler for `Queue.work` with a span for each job, which is active while the handler runs: for programs that want spans of one
- * queue alone. With {@link traceConclave}, all jobs have theirs.
+ * Wraps a `Queue.work` handler to create a span for each job, which is active while the handler runs. Use it to trace a single queue;
+ * {@link traceConclave} traces all jobs.
  *
  * @example
  * ```ts

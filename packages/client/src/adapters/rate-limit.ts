@@ -19,7 +19,7 @@ import { isOutage } from "../retry.ts";
  * ```
  */
 export interface RateLimitStoreOptions extends Pick<LimiterOptions, "unavailable" | "timeout"> {
-  /** Limits with the same name count together. Default: the framework's name. */
+  /** Limits with the same name share their counters. Default: the framework's name. */
   readonly name?: string;
 }
 
@@ -133,7 +133,7 @@ interface ExpressStore {
 }
 
 /**
- * A store for `express-rate-limit`, with which all processes count together. Its `limit` has to be a number.
+ * Returns an `express-rate-limit` store whose counters are shared by all processes. The middleware's `limit` must be a number.
  *
  * @example
  * ```ts
@@ -193,8 +193,8 @@ interface FastifySettings {
 }
 
 /**
- * A store for `@fastify/rate-limit`, with which all processes count together. Refused requests are not counted, so it rejects `ban` above 0,
- * `continueExceeding` and `exponentialBackoff`.
+ * Returns a `@fastify/rate-limit` store whose counters are shared by all processes. Rejected requests are not counted, so `ban` above 0,
+ * `continueExceeding` and `exponentialBackoff` are not supported and cause an error.
  *
  * @example
  * ```ts
@@ -276,7 +276,7 @@ interface NestStorage {
 }
 
 /**
- * A storage for `@nestjs/throttler`, with which all processes count together.
+ * Returns a `@nestjs/throttler` storage whose counters are shared by all processes.
  *
  * @example
  * ```ts

@@ -43,8 +43,8 @@ interface LockV4 {
 }
 
 /**
- * The class of redlock 4, on Conclave or etcd, with promises and callbacks: see {@link Redlock}, which is that of redlock 5. Its promises are
- * Node's own, so there is no `disposer` for Bluebird: {@link Redlock.using} does the same.
+ * A replacement for the class of redlock 4 that runs on Conclave or etcd, with promises and callbacks. For redlock 5, see {@link Redlock}. It
+ * returns native promises, so Bluebird's `disposer` is not available; use {@link Redlock.using} instead.
  *
  * @example
  * ```ts
@@ -62,7 +62,7 @@ interface LockV4 {
  * ```
  */
 export class RedlockV4 extends EventEmitter {
-  /** The error class of its methods. */
+  /** The class of the errors that its methods throw. */
   static readonly LockError: typeof LockError = LockError;
   readonly #redlock: Redlock;
 
@@ -89,7 +89,7 @@ export class RedlockV4 extends EventEmitter {
     return this.lockWithOptions(resource, ttl, {}, callback);
   }
 
-  /** With settings for this lock alone. @throws LockError */
+  /** Locks resources with settings that apply only to this lock. @throws LockError */
   lockWithOptions(
     resource: string | string[],
     ttl: number,
@@ -109,7 +109,7 @@ export class RedlockV4 extends EventEmitter {
     return this.lockWithOptions(resource, ttl, options, callback);
   }
 
-  /** @throws LockError if the lock has ended */
+  /** Releases a lock. @throws LockError if the lock has ended */
   unlock(lock: LockV4, callback?: Callback<void>): Promise<void> {
     return withCallback(this.#unlock(lock), callback);
   }

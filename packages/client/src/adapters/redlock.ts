@@ -58,17 +58,17 @@ export class ExecutionError extends Error {
   }
 }
 
-/** As in redlock 5. */
+/** The settings of a Redlock instance. As in redlock 5. */
 export interface Settings {
   /** Ignored: clocks are never compared. */
   readonly driftFactor: number;
   /** Attempts after the first; -1 retries until the lock is acquired. Default 10. */
   readonly retryCount: number;
-  /** Between two attempts, ms. Default 200. */
+  /** The delay between attempts, in milliseconds. Default 200. */
   readonly retryDelay: number;
-  /** Random variation of `retryDelay`, ms. Default 100. */
+  /** The random variation of `retryDelay`, in milliseconds. Default 100. */
   readonly retryJitter: number;
-  /** Only validated: `using` renews its lock continuously. Default 500. */
+  /** Validated but unused, because `using` renews its lock continuously. Default 500. */
   readonly automaticExtensionThreshold: number;
 }
 
@@ -103,7 +103,7 @@ export class Lock {
   readonly value: string;
   /** The result of each attempt. */
   readonly attempts: Attempts;
-  /** When it expires, by `Date.now()`; 0 once it was released or extended. */
+  /** The expiry time, comparable with `Date.now()`. 0 after the lock was released or extended. */
   expiration: number;
 
   /** @internal */
@@ -121,7 +121,7 @@ export class Lock {
     this.expiration = expiration;
   }
 
-  /** @throws ExecutionError if the lock has already ended */
+  /** Releases the lock. @throws ExecutionError if it has already ended */
   release(): Promise<{ attempts: Attempts }> {
     return this.redlock.release(this);
   }
@@ -138,9 +138,9 @@ export type RedlockAbortSignal = AbortSignal & { error?: Error };
 type Routine<Result> = (signal: RedlockAbortSignal) => Promise<Result>;
 
 /**
- * The class of redlock 5 on Conclave or etcd: change the import, and pass a client instead of the Redis clients. Waiters are
- * queued instead of polling, so they are granted at once and in order. The `error` event is still emitted for every attempt
- * that would have found the resource locked.
+ * A replacement for the class of redlock 5 that runs on Conclave or etcd: change the import, and pass a client instead of the Redis clients.
+ * Waiters are queued instead of polling, so they acquire the lock in order and as soon as it is free. The `error` event is still emitted for
+ * every attempt that would have found the resource locked.
  *
  * A lock from `acquire` lasts for its duration, even if its process quits or crashes.
  *
@@ -242,8 +242,8 @@ export class Redlock extends EventEmitter {
 
   /**
    * Runs `routine` while all resources are locked, however long it takes. Its signal aborts if the lock is lost.
-   * @returns what `routine` returned
-   * @throws what it threw; ExecutionError if the lock could not be acquired, or was lost
+   * @returns the result of `routine`
+   * @throws any error thrown by `routine`; ExecutionError if the lock could not be acquired, or was lost
    */
   using<Result>(
     resources: string[],

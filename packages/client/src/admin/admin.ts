@@ -14,59 +14,59 @@ import type { Transport } from "../transport/transport.ts";
 import { checkMemberId, checkPeerUrls, withRemedy } from "./refusal.ts";
 import { readSnapshotBytes, saveSnapshotBytes } from "./snapshot-bytes.ts";
 
-/** One member of the cluster. */
+/** A member of the cluster. */
 export interface ClusterMember {
-  /** Never changes, not even with the name. */
+  /** The member ID. It never changes, even if the member is renamed. */
   readonly id: bigint;
-  /** Empty until it was started for the first time. */
+  /** The member's name. Empty until the member has started for the first time. */
   readonly name: string;
-  /** Where the other members reach it. */
+  /** The URLs at which other members connect to this member. */
   readonly peerUrls: readonly string[];
-  /** Empty until it was started for the first time. */
+  /** The URLs at which clients connect. Empty until the member has started for the first time. */
   readonly clientUrls: readonly string[];
-  /** It gets the log but has no vote. */
+  /** Whether the member is a learner, which replicates the log but does not vote. */
   readonly isLearner: boolean;
 }
 
-/** How one member is. */
+/** The status of one member. */
 export interface MemberStatus {
-  /** The member that answered. */
+  /** The ID of the member that responded. */
   readonly id: bigint;
-  /** The cluster it is part of. */
+  /** The ID of the member's cluster. */
   readonly clusterId: bigint;
-  /** Version of its server, or of the etcd that it speaks like. */
+  /** The server version, or the etcd version that the server emulates. */
   readonly version: string;
-  /** The leader it knows; 0n for none. */
+  /** The ID of the leader known to this member, or `0n` if there is none. */
   readonly leaderId: bigint;
-  /** It gets the log but has no vote. */
+  /** Whether the member is a learner, which replicates the log but does not vote. */
   readonly isLearner: boolean;
-  /** Term of the log. */
+  /** The current Raft term. */
   readonly raftTerm: number;
-  /** Index up to which its log is committed. */
+  /** The index of the last committed log entry. */
   readonly raftIndex: number;
-  /** Index up to which its store has applied the log. */
+  /** The index of the last log entry applied to the store. */
   readonly raftAppliedIndex: number;
-  /** Store revision. */
+  /** The current store revision. */
   readonly revision: number;
-  /** Size of its store on disk, bytes. */
+  /** The size of the store on disk, in bytes. */
   readonly sizeBytes: number;
-  /** Part of it that is in use; the rest {@link Admin.defragment} gives back. Bytes. */
+  /** The number of bytes in use. {@link Admin.defragment} reclaims the rest. */
   readonly sizeInUseBytes: number;
-  /** What is wrong, in the server's words. */
+  /** Error messages reported by the member. */
   readonly errors: readonly string[];
 }
 
-/** An alarm that a member raised: it refuses writes until the alarm is taken back. */
+/** An alarm raised by a member. Writes are rejected until the alarm is disarmed. */
 export interface Alarm {
-  /** The member that raised it. */
+  /** The ID of the member that raised the alarm. */
   readonly memberId: bigint;
-  /** What is wrong: the quota is used up, or members hold different data. */
+  /** `"NOSPACE"` if the storage quota is exhausted, or `"CORRUPT"` if the members' data is inconsistent. */
   readonly kind: "NOSPACE" | "CORRUPT";
 }
 
 /**
- * The members of the cluster and their upkeep. What says "a member" asks any one; to ask a certain one, connect to it alone.
- * A server that does not serve a method answers with UNIMPLEMENTED.
+ * Cluster membership and maintenance. Methods that act on a single member, such as `status`, use any of the client's endpoints. To target a
+ * specific member, connect to its endpoint only. Methods that the server does not support reject with UNIMPLEMENTED.
  *
  * @example
  * ```ts
@@ -86,7 +86,7 @@ export class Admin {
   }
 
   /**
-   * All members, learners too.
+   * Lists all members, including learners.
    * @throws ConclaveError NO_LEADER, UNAVAILABLE or TIMEOUT while there is no quorum; CANCELLED
    * @example
    * ```ts
@@ -106,11 +106,11 @@ export class Admin {
   }
 
   /**
-   * Makes room for a member, to be started then.
-   * @throws ConclaveError FAILED_PRECONDITION if it would endanger the quorum
+   * Adds a member to the cluster configuration. Start the new member afterwards.
+   * @throws ConclaveError FAILED_PRECONDITION if the change would put the quorum at risk
    * @example
    * ```ts
-   * // Puts a new member in the place of one that will not come back.
+   * // Replaces a member that has failed permanently.
    * async function replaceMember(deadId: bigint, peerUrl: string) {
    *   await client.admin.removeMember(deadId);
    *   const { id } = await client.admin.addMember([peerUrl], { isLearner: true });
@@ -130,7 +130,7 @@ export class Admin {
     return memberFrom((await withRemedy(adding)).member!);
   }
 
-  /** Removes a member from the cluster. @throws ConclaveError FAILED_PRECONDITION if too few would be left */
+  /** Removes a member from the cluster. @throws ConclaveError FAILED_PRECONDITION if too few members would remain */
   async removeMember(id: bigint, options: CallOptions = {}): Promise<void> {
     checkMemberId(id);
     const limits = limitsOf(options);
@@ -139,8 +139,8 @@ export class Admin {
   }
 
   /**
-   * Tells where a member is reached by its peers.
-   * @throws ConclaveError FAILED_PRECONDITION if there is no such member, or another one has an address of these
+   * Updates the peer URLs of a member.
+   * @throws ConclaveError FAILED_PRECONDITION if the member does not exist, or another member uses one of the URLs
    * @example
    * ```ts
    * for (const { id, peerUrls } of await client.admin.members()) {
@@ -164,7 +164,7 @@ export class Admin {
     await withRemedy(updating, { member: id });
   }
 
-  /** Gives a learner its vote. @throws ConclaveError FAILED_PRECONDITION while it is too far behind */
+  /** Promotes a learner to a voting member. @throws ConclaveError FAILED_PRECONDITION if the learner has not caught up yet */
   async promoteMember(id: bigint, options: CallOptions = {}): Promise<void> {
     checkMemberId(id);
     const limits = limitsOf(options);
@@ -173,7 +173,7 @@ export class Admin {
   }
 
   /**
-   * How a member is.
+   * Returns the status of one member.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    * @example
    * ```ts
@@ -204,7 +204,7 @@ export class Admin {
   }
 
   /**
-   * The alarms that are raised.
+   * Lists the active alarms.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    * @example
    * ```ts
@@ -227,13 +227,13 @@ export class Admin {
   }
 
   /**
-   * Takes an alarm back: to be called once its reason is gone.
-   * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED; PERMISSION_DENIED on a server that asks who is there
+   * Clears an alarm. Fix its cause first.
+   * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED; PERMISSION_DENIED if authentication is enabled and the user lacks permission
    * @example
    * ```ts
    * for (const alarm of await client.admin.alarms()) {
-   *   if (alarm.kind !== "NOSPACE") continue; // CORRUPT wants a person to look first
-   *   await client.admin.defragment({ timeout: "1m" }); // … after old keys were deleted and compacted
+   *   if (alarm.kind !== "NOSPACE") continue; // CORRUPT needs manual investigation
+   *   await client.admin.defragment({ timeout: "1m" }); // after deleting old keys and compacting
    *   await client.admin.disarm(alarm);
    * }
    * ```
@@ -251,24 +251,24 @@ export class Admin {
   }
 
   /**
-   * Gives a member's unused space back to its disk. The member answers nobody meanwhile, so set a long `timeout`.
-   * @throws ConclaveError TIMEOUT with outcome `"unknown"` if it took longer, for it goes on; FAILED_PRECONDITION without room
-   *   for it on the disk; UNAVAILABLE, CANCELLED
+   * Returns a member's unused storage to the file system. The member does not serve requests while it defragments. Set a long `timeout`.
+   * @throws ConclaveError TIMEOUT with the outcome `"unknown"`, in which case defragmentation continues; FAILED_PRECONDITION if there is not
+   * enough free disk space; UNAVAILABLE, CANCELLED
    */
   async defragment(options: CallOptions = {}): Promise<void> {
     await this.#transport.call(Maintenance.Defragment, {}, "once", limitsOf(options));
   }
 
   /**
-   * A hash of a member's keys up to `revision` (0: the latest); equal on all members that compacted at the same revision.
-   * @throws CompactedError, or ConclaveError FUTURE_REVISION, for a revision the member does not have; UNAVAILABLE,
-   *   TIMEOUT, CANCELLED
+   * Returns a hash of a member's keys up to `revision` (0 means the latest). Members that were compacted at the same revision return the same
+   * hash.
+   * @throws CompactedError if `revision` has been compacted; ConclaveError FUTURE_REVISION, UNAVAILABLE, TIMEOUT, CANCELLED
    * @example
    * ```ts
    * import { connect } from "conclave/client";
    *
    * const hashes = new Set<number>();
-   * for (const endpoint of ["http://127.0.0.1:2379"]) { // every member's
+   * for (const endpoint of ["http://127.0.0.1:2379"]) { // list every member here
    *   await using one = await connect(endpoint);
    *   const { hash, compactRevision } = await one.admin.hashKv();
    *   console.log(endpoint, hash, `compacted at ${compactRevision}`);
@@ -292,14 +292,14 @@ export class Admin {
   }
 
   /**
-   * Makes another member the leader. Only the leader takes it: connect to it alone.
-   * @throws ConclaveError FAILED_PRECONDITION if the one that was asked does not lead, or there is no such member; TIMEOUT
-   *   with outcome `"unknown"` if the other has not taken over in time
+   * Transfers leadership to another member. The request must go to the current leader, so connect to its endpoint only.
+   * @throws ConclaveError FAILED_PRECONDITION if the responding member is not the leader, or the target does not exist; TIMEOUT with the
+   * outcome `"unknown"` if the target does not take over in time
    * @example
    * ```ts
    * import { connect } from "conclave/client";
    *
-   * // Before the machine of the leader is serviced.
+   * // Run this before maintenance on the leader's machine.
    * async function moveLeaderFrom(endpoint: string) {
    *   await using leader = await connect(endpoint);
    *   const { id } = await leader.admin.status();
@@ -317,11 +317,11 @@ export class Admin {
   }
 
   /**
-   * A hash of a member's whole store as it is on disk; members differ in it also when their keys are equal.
+   * Returns a hash of a member's entire store as it is on disk. It can differ between members that have identical keys.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    * @example
    * ```ts
-   * console.log(await client.admin.hash()); // to compare with the same member's after a restart
+   * console.log(await client.admin.hash()); // compare with the same member after a restart
    * ```
    */
   async hash(options: CallOptions = {}): Promise<number> {
@@ -329,17 +329,17 @@ export class Admin {
   }
 
   /**
-   * Prepares the cluster for an older version, such as `"3.5.0"`, or takes that back. etcd 3.6 and later.
-   * - `validate`: says whether it could be done
-   * - `enable`: lets members of the older version join
-   * - `cancel`: takes `enable` back
-   * @returns the version that the cluster had before
-   * @throws ConclaveError INVALID_ARGUMENT if the cluster cannot be of that version, FAILED_PRECONDITION while another downgrade
-   *   is under way, or there is none to cancel
+   * Manages a downgrade of the cluster to an older version, such as `"3.5.0"`. Requires etcd 3.6 or later.
+   * - `validate`: checks whether the downgrade is possible.
+   * - `enable`: allows members of the older version to join.
+   * - `cancel`: reverts `enable`.
+   * @returns the cluster version before the call
+   * @throws ConclaveError INVALID_ARGUMENT if the cluster cannot be downgraded to that version; FAILED_PRECONDITION if another downgrade is in
+   * progress, or there is none to cancel
    * @example
    * ```ts
    * async function allowOlderMembers(version: string) {
-   *   await client.admin.downgrade("validate", version); // rejects if it cannot be done
+   *   await client.admin.downgrade("validate", version); // rejects if the downgrade is not possible
    *   console.log(await client.admin.downgrade("enable", version));
    * }
    * ```
@@ -359,13 +359,13 @@ export class Admin {
   }
 
   /**
-   * A copy of a member's whole store, as the bytes of the file that `etcdctl snapshot restore` takes. The server is asked for
-   * more as they are read.
-   * @throws (while it is read) ConclaveError UNAVAILABLE if the copy breaks off; CANCELLED
+   * Streams a snapshot of a member's entire store, in the file format that `etcdctl snapshot restore` accepts. Data is requested from the
+   * server as it is consumed.
+   * @throws during iteration: ConclaveError UNAVAILABLE if the transfer is interrupted; CANCELLED
    * @example
    * ```ts
    * let sizeBytes = 0;
-   * for await (const chunk of await client.admin.snapshot()) sizeBytes += chunk.length; // or send it on
+   * for await (const chunk of await client.admin.snapshot()) sizeBytes += chunk.length; // or upload the chunk
    * console.log(sizeBytes);
    * ```
    */
@@ -376,9 +376,9 @@ export class Admin {
   }
 
   /**
-   * Writes {@link Admin.snapshot} to a file, which is there only once it is whole and its checksum is right.
-   * @returns its size, bytes
-   * @throws ConclaveError CORRUPT; what writing fails with
+   * Saves {@link Admin.snapshot} to a file. The file appears only after it is complete and its checksum has been verified.
+   * @returns the size of the file in bytes
+   * @throws ConclaveError CORRUPT, or the file system error if writing fails
    * @example
    * ```ts
    * import { rm } from "node:fs/promises";
@@ -388,7 +388,7 @@ export class Admin {
    * const path = join(tmpdir(), `etcd-${process.pid}.db`);
    * const signal = AbortSignal.timeout(60_000);
    * console.log(`${await client.admin.saveSnapshot(path, { signal })} bytes in ${path}`);
-   * // … send it to where backups are kept, then
+   * // … upload the file to backup storage, then:
    * await rm(path);
    * ```
    */
@@ -396,9 +396,9 @@ export class Admin {
     path: string,
     options: {
       readonly signal?: AbortSignal;
-      /** @internal Where an earlier backup ends: what came after it is enough. `conclave snapshot save --since` finds that out. */
+      /** @internal The end of an earlier backup; only later changes are saved. `conclave snapshot save --since` determines it. */
       readonly since?: BackupEndInit;
-      /** @internal Called with the bytes that were written so far. */
+      /** @internal Called with the number of bytes written so far. */
       readonly onProgress?: (writtenBytes: number) => void;
     } = {},
   ): Promise<number> {

@@ -6,36 +6,36 @@ import { printed } from "../printed.ts";
 import type { Transport } from "../transport/transport.ts";
 import { withRemedy } from "./refusal.ts";
 
-/** Whether the server asks who is there. */
+/** The authentication status of the cluster. */
 export interface AuthState {
-  /** Whether a call needs a user who may do it. */
+  /** Whether authentication and permission checks are enabled. */
   readonly isEnabled: boolean;
-  /** Grows with every change of users, roles and permissions. */
+  /** Increases with every change to users, roles or permissions. */
   readonly revision: number;
 }
 
-/** What a role may do with some keys. */
+/** The kind of access that a permission grants. */
 export type PermissionKind = "read" | "write" | "readwrite";
 
-/** A permission of a role, in keys of the store: a client's namespace is not taken off. */
+/** A permission of a role. The keys are absolute: they include the client's namespace prefix. */
 export interface Permission {
-  /** What may be done with them. */
+  /** The kind of access granted. */
   readonly kind: PermissionKind;
-  /** The first of the keys. */
+  /** The first key of the range. */
   readonly key: Uint8Array;
-  /** Keys in `[key, rangeEnd)`; empty: `key` alone; one zero byte: all from `key` on. */
+  /** The exclusive end of the range. Empty means only `key`; a single zero byte means no upper bound. */
   readonly rangeEnd: Uint8Array;
 }
 
-/** The limits of a user. Null: unlimited. */
+/** The limits of a user. `null` means unlimited. */
 export interface UserLimits {
-  /** Bytes of the keys and values that the user may write. */
+  /** The maximum total size of the keys and values that the user may write, in bytes. */
   readonly storedBytes: number | null;
-  /** Leases in the cluster. */
+  /** The maximum number of leases in the cluster. */
   readonly leases: number | null;
-  /** Watches on each member. */
+  /** The maximum number of watches per member. */
   readonly watches: number | null;
-  /** Requests per second to each member. */
+  /** The maximum number of requests per second to each member. */
   readonly requestsPerSecond: number | null;
 }
 
@@ -61,10 +61,10 @@ const TYPE_OF_KIND = {
 } as const;
 
 /**
- * Users, their roles, and what these permit. None of it counts until {@link Users.enableAuth}, for which there must be a user
- * `root` with the role `root`. A server without it answers with UNIMPLEMENTED.
+ * Manages users, roles and permissions. Permissions are enforced only after {@link Users.enableAuth}, which requires a user `root` with the
+ * role `root`. On a server without authentication support, the methods reject with UNIMPLEMENTED.
  *
- * The targets of permissions are within the namespace of the client, as those of its keys are.
+ * Permission targets are relative to the client's namespace, like all other keys.
  *
  * @example
  * ```ts
@@ -86,11 +86,11 @@ export class Users {
   }
 
   /**
-   * From now on the server asks everyone.
-   * @throws ConclaveError FAILED_PRECONDITION without a user and role `root`
+   * Enables authentication. All clients must authenticate from then on.
+   * @throws ConclaveError FAILED_PRECONDITION if there is no user `root` with the role `root`
    * @example
    * ```ts
-   * // Whoever calls this has to sign in as root from then on.
+   * // Afterwards, the caller must reconnect as root.
    * async function protect(rootPassword: string) {
    *   await client.users.add("root", rootPassword);
    *   await client.users.addRole("root");
@@ -104,8 +104,8 @@ export class Users {
   }
 
   /**
-   * From now on everyone may do everything.
-   * @throws ConclaveError PERMISSION_DENIED to whoever is not root
+   * Disables authentication. All clients then have full access.
+   * @throws ConclaveError PERMISSION_DENIED if the caller does not have the role `root`
    * @example
    * ```ts
    * import { connect } from "conclave/client";
@@ -123,8 +123,8 @@ export class Users {
   }
 
   /**
-   * Whether the server asks. etcd 3.5 and later;
-   * @throws ConclaveError UNIMPLEMENTED before
+   * Returns whether authentication is enabled. Requires etcd 3.5 or later.
+   * @throws ConclaveError UNIMPLEMENTED on older servers
    * @example
    * ```ts
    * import { ConclaveError } from "conclave/client";
@@ -143,12 +143,12 @@ export class Users {
   }
 
   /**
-   * Adds a user; without a password, one that signs in by certificate only.
-   * @throws ConclaveError FAILED_PRECONDITION if there is one of that name
+   * Adds a user. If `password` is `null`, the user cannot authenticate with a password, and needs another method such as a client certificate.
+   * @throws ConclaveError FAILED_PRECONDITION if the user already exists
    * @example
    * ```ts
    * await client.users.add("lin", "a long password");
-   * await client.users.add("backup-job", null); // signs in by its certificate
+   * await client.users.add("backup-job", null); // authenticates with a client certificate
    * ```
    */
   async add(name: string, password: string | null, options: CallOptions = {}): Promise<void> {
@@ -165,7 +165,7 @@ export class Users {
 
   /**
    * Deletes a user.
-   * @throws ConclaveError FAILED_PRECONDITION if there is none
+   * @throws ConclaveError FAILED_PRECONDITION if the user does not exist
    * @example
    * ```ts
    * await client.users.add("intern", "for a summer");
@@ -180,7 +180,7 @@ export class Users {
     await withRemedy(removing, { user });
   }
 
-  /** The roles of a user. @throws ConclaveError FAILED_PRECONDITION if there is none of that name */
+  /** Lists the roles of a user. @throws ConclaveError FAILED_PRECONDITION if the user does not exist */
   async rolesOf(name: string, options: CallOptions = {}): Promise<readonly string[]> {
     const user = nameOf(name);
     const asking = this.#transport.call(Auth.UserGet, { name: user }, "read", limitsOf(options));
@@ -188,16 +188,16 @@ export class Users {
   }
 
   /**
-   * The names of all users.
-   * @throws ConclaveError PERMISSION_DENIED on a server that asks who is there
+   * Lists the names of all users.
+   * @throws ConclaveError PERMISSION_DENIED if authentication is enabled and the user lacks permission
    */
   async list(options: CallOptions = {}): Promise<readonly string[]> {
     return (await this.#transport.call(Auth.UserList, {}, "read", limitsOf(options))).users;
   }
 
   /**
-   * Sets a user's password. Tokens that the user has end with the old one.
-   * @throws ConclaveError FAILED_PRECONDITION if there is no such user
+   * Changes a user's password, and invalidates the user's existing tokens.
+   * @throws ConclaveError FAILED_PRECONDITION if the user does not exist
    * @example
    * ```ts
    * await client.users.add("maria", "the first one");
@@ -263,8 +263,8 @@ export class Users {
   }
 
   /**
-   * Gives a user a role.
-   * @throws ConclaveError FAILED_PRECONDITION if there is no such user or role
+   * Grants a role to a user.
+   * @throws ConclaveError FAILED_PRECONDITION if the user or the role does not exist
    */
   async grantRole(user: string, role: string, options: CallOptions = {}): Promise<void> {
     const named = { user: nameOf(user, "user"), role: nameOf(role, "role") };
@@ -273,8 +273,8 @@ export class Users {
   }
 
   /**
-   * Takes a role from a user.
-   * @throws ConclaveError FAILED_PRECONDITION if the user does not have it
+   * Revokes a role from a user.
+   * @throws ConclaveError FAILED_PRECONDITION if the user does not have the role
    * @example
    * ```ts
    * await client.users.addRole("on-call");
@@ -291,7 +291,7 @@ export class Users {
     await withRemedy(revoking, named);
   }
 
-  /** Adds a role, which may do nothing yet. @throws ConclaveError FAILED_PRECONDITION if there is one of that name */
+  /** Adds a role without any permissions. @throws ConclaveError FAILED_PRECONDITION if the role already exists */
   async addRole(name: string, options: CallOptions = {}): Promise<void> {
     const role = nameOf(name);
     const adding = this.#transport.call(Auth.RoleAdd, { name: role }, "once", limitsOf(options));
@@ -299,12 +299,12 @@ export class Users {
   }
 
   /**
-   * Deletes a role, also from the users that have it.
-   * @throws ConclaveError FAILED_PRECONDITION if there is no such role
+   * Deletes a role, and revokes it from all users.
+   * @throws ConclaveError FAILED_PRECONDITION if the role does not exist
    * @example
    * ```ts
    * await client.users.addRole("migration");
-   * await client.users.removeRole("migration"); // nobody has it any more
+   * await client.users.removeRole("migration"); // also revokes it from all users
    * console.log((await client.users.listRoles()).includes("migration")); // false
    * ```
    */
@@ -315,8 +315,8 @@ export class Users {
   }
 
   /**
-   * What a role may do.
-   * @throws ConclaveError FAILED_PRECONDITION if there is none of that name
+   * Lists the permissions of a role.
+   * @throws ConclaveError FAILED_PRECONDITION if the role does not exist
    * @example
    * ```ts
    * await client.users.addRole("auditor");
@@ -334,16 +334,16 @@ export class Users {
   }
 
   /**
-   * The names of all roles.
-   * @throws ConclaveError PERMISSION_DENIED on a server that asks who is there
+   * Lists the names of all roles.
+   * @throws ConclaveError PERMISSION_DENIED if authentication is enabled and the user lacks permission
    */
   async listRoles(options: CallOptions = {}): Promise<readonly string[]> {
     return (await this.#transport.call(Auth.RoleList, {}, "read", limitsOf(options))).roles;
   }
 
   /**
-   * Lets a role read or write some keys; for the same target, in place of what it was let before.
-   * @throws TypeError for another kind; ConclaveError FAILED_PRECONDITION if there is no such role
+   * Grants a role access to a key or a range. Replaces any earlier permission for the same target.
+   * @throws TypeError for an invalid `kind`; ConclaveError FAILED_PRECONDITION if the role does not exist
    */
   async grantPermission(
     role: string,
@@ -361,13 +361,13 @@ export class Users {
   }
 
   /**
-   * Takes back what was granted for exactly that target.
-   * @throws ConclaveError FAILED_PRECONDITION if there is no such role, or nothing was granted for that target
+   * Revokes a permission. `target` must exactly match the target that was granted.
+   * @throws ConclaveError FAILED_PRECONDITION if the role does not exist, or has no permission for that target
    * @example
    * ```ts
    * await client.users.addRole("checkout");
    * await client.users.grantPermission("checkout", "readwrite", "carts/");
-   * await client.users.revokePermission("checkout", "carts/"); // the very target
+   * await client.users.revokePermission("checkout", "carts/"); // the same target as in the grant
    * await client.users.grantPermission("checkout", "write", "carts/");
    * ```
    */
@@ -379,7 +379,7 @@ export class Users {
   }
 }
 
-/** Nothing would count as an empty password. @throws TypeError, which tells nothing of what was given */
+/** A missing password would be sent as an empty one. @throws TypeError, whose message omits the value */
 function checkPassword(password: unknown, orElse = ""): void {
   const isRight = typeof password === "string" || (password === null && orElse !== "");
   if (!isRight) throw new TypeError(`password must be text${orElse}`);

@@ -11,7 +11,7 @@ import { checkedPriority } from "./priority.ts";
 import { resumeTerm } from "./resume.ts";
 import type { Term } from "./term.ts";
 
-/** What {@link Client.election} takes besides the name. */
+/** Options of {@link Client.election}. */
 export interface ElectionOptions {
   /** The value that observers see while this candidate leads. Default: an empty string. */
   readonly value?: ElectionValue;
@@ -107,7 +107,7 @@ export class Election {
    * @example
    * ```ts
    * const election = client.election("billing", { value: "host-a" });
-   * const token = (await election.campaign()).token; // kept in a file, say, until the process is started again
+   * const token = (await election.campaign()).token; // store it, for example in a file, until the process restarts
    *
    * const session = client.session.fork();
    * const term = (await election.resume(token, { session })) ?? (await election.campaign());

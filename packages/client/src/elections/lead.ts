@@ -13,7 +13,7 @@ import { Preemption } from "./preemption.ts";
 import type { Term } from "./term.ts";
 
 /**
- * What {@link Election.lead} takes besides the body.
+ * Options of {@link Election.lead}.
  *
  * @example
  * ```ts
@@ -22,14 +22,14 @@ import type { Term } from "./term.ts";
  *   async (term) => {
  *     for (let bill = 1; !term.signal.aborted; bill += 1) {
  *       await term.kv.put("state/last-bill", `${bill}`);
- *       if (bill === 3) shutdown.abort(); // here: three are enough
+ *       if (bill === 3) shutdown.abort(); // this example stops after three
  *     }
  *   },
  *   {
  *     signal: shutdown.signal,
  *     grace: "5s",
- *     onOverrun: "exit", // who does not stop in time is stopped: a second leader must not overlap it
- *     onError: (error) => console.error("the term failed", error), // and the default decides what follows
+ *     onOverrun: "exit", // exit if the body does not stop in time, so that two leaders never overlap
+ *     onError: (error) => console.error("the term failed", error), // then the default handling applies
  *   },
  * );
  * ```

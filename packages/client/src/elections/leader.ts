@@ -16,7 +16,7 @@ import { priorityOfKey } from "./priority.ts";
  * const election = client.election("billing", { value: { host: "host-a", port: 8080 }, priority: 10 });
  * await using term = await election.campaign();
  * for await (const leader of election.observe()) {
- *   if (leader === null) continue; // nobody leads
+ *   if (leader === null) continue; // there is no leader
  *   console.log(leader.text, leader.json(), `${leader.value.length} bytes`);
  *   console.log(leader.priority); // 10
  *   console.log(`with fence ${leader.fence} by ${leader.key}`, leader.key === term.key);
@@ -80,10 +80,10 @@ export function electionBytes(value: ElectionValue): Uint8Array {
  * const giveUp = new AbortController();
  * const election = client.election("billing", { value: "host-a" });
  * await using term = await election.campaign({
- *   value: "host-a, since noon", // in place of the election's
+ *   value: "host-a, since noon", // overrides the election's value
  *   signal: giveUp.signal, // withdraws the candidacy
  *   timeout: "1m",
- *   session: "own", // a lease that nothing else can lose
+ *   session: "own", // a dedicated lease
  * });
  * console.log(`${election.name}: ${new TextDecoder().decode(term.value)}`);
  * ```
@@ -93,9 +93,9 @@ export interface CampaignOptions {
   readonly value?: ElectionValue;
   /** Withdraws the candidacy. It does not end a term. */
   readonly signal?: AbortSignal;
-  /** As for locks. Default: no limit. */
+  /** The maximum time to wait for the leadership, as for locks. Default: no limit. */
   readonly timeout?: Duration;
-  /** As for locks. Default `"shared"`. */
+  /** The session that holds the candidacy, as for locks. Default `"shared"`. */
   readonly session?: "shared" | "own" | Session;
 }
 
@@ -105,5 +105,5 @@ export const CAMPAIGN_RULES: Rules<CampaignOptions> = {
   session: 0,
 };
 
-/** What {@link Election.resume} takes besides the token. */
+/** Options of {@link Election.resume}. */
 export type ResumeOptions = Omit<CampaignOptions, "value">;

@@ -2,13 +2,13 @@ import { type FenceToken, fenceRevision, StaleFenceError } from "./fence-token.t
 import { must } from "./must.ts";
 
 /**
- * Where a {@link FenceGate} keeps the greatest fence of each resource. It must outlive the holders.
+ * Stores the highest fence of each resource for a {@link FenceGate}. The store must outlive the lock holders.
  *
  * @example
  * ```ts
  * import { type FenceStore, fenceGate } from "conclave/client/fencing";
  *
- * // In the cluster itself, for a resource that many processes guard.
+ * // Stores fences in the cluster, for a resource that several processes guard.
  * const store: FenceStore = {
  *   async read(resource) {
  *     const pair = await client.kv.get(`fences/${resource}`);
@@ -29,14 +29,14 @@ import { must } from "./must.ts";
  */
 export interface FenceStore {
   /**
-   * The greatest fence of a resource, or null before the first.
-   * @throws what its database does; whoever asks to be admitted gets it
+   * Returns the highest fence of a resource, or `null` if none is stored.
+   * @throws any error of the underlying database, which is passed on to the caller of `admit`
    */
   read(resource: string): Promise<number | null> | number | null;
   /**
-   * Atomically replaces `expected` by `next`.
-   * @returns false, with nothing changed, if it was not `expected`
-   * @throws as {@link read} does
+   * Atomically replaces `expected` with `next`.
+   * @returns `false`, without changing anything, if the stored fence is not `expected`
+   * @throws the same errors as {@link read}
    */
   compareAndSet(
     resource: string,
@@ -45,24 +45,24 @@ export interface FenceStore {
   ): Promise<boolean> | boolean;
 }
 
-/** Refuses former holders. Made by {@link fenceGate}. */
+/** Rejects requests from previous lock holders. Created by {@link fenceGate}. */
 export interface FenceGate {
   /**
-   * Lets a fence through that is at least as great as any before, and remembers it.
+   * Accepts and records a fence if it is at least as high as all earlier fences for the resource.
    *
-   * Between this answer and a write that follows, a greater fence may come: where the resource itself can compare, let
-   * it (see {@link sqlFence}, {@link objectPrecondition}), and keep the gate for what cannot.
+   * The check is not atomic with the write that follows it, so a higher fence can arrive in between. If the resource can compare fences
+   * itself, prefer that (see {@link sqlFence} and {@link objectPrecondition}).
    *
-   * @throws StaleFenceError for a smaller one; RangeError for what is no fence; what the store throws
+   * @throws StaleFenceError for a lower fence; RangeError for an invalid token; any error of the store
    */
   admit(resource: string, token: FenceToken): Promise<void>;
 }
 
-/** Each lost race means that a greater fence was stored; so many greater ones in one call mean a broken store. Count. */
+/** Each lost race means that a higher fence was stored. This many in one call indicate a broken store. */
 const RACES_MAX = 100;
 
 /**
- * A gate before a resource that cannot compare fences by itself.
+ * Creates a gate that protects a resource that cannot compare fences itself.
  *
  * @example
  * ```ts
@@ -83,7 +83,7 @@ export function fenceGate(store: FenceStore): FenceGate {
       const fence = fenceRevision(token);
       for (let race = 0; race < RACES_MAX; race += 1) {
         const found = await store.read(resource);
-        // Drivers of databases read a BIGINT as text or as a bigint, and no row as undefined.
+        // Database drivers return a BIGINT as a string or a bigint, and a missing row as undefined.
         const highest = found == null ? null : Number(found);
         if (highest !== null && fence < highest) {
           throw new StaleFenceError(resource, fence, highest);
@@ -96,8 +96,8 @@ export function fenceGate(store: FenceStore): FenceGate {
 }
 
 /**
- * A store for a resource that lives and dies with this process, and for tests. It forgets nothing: one entry for each
- * resource it was asked about.
+ * Creates an in-memory store, for tests and for resources that live only as long as this process. It keeps one entry per resource, and never
+ * evicts any.
  *
  * @example
  * ```ts

@@ -1,14 +1,14 @@
-/** A fence as a caller has it: a `Fence` of the SDK, its number, or its text form. */
+/** A fencing token in any of its forms: a `Fence`, its revision number, or its string form. */
 export type FenceToken = { readonly revision: number } | number | string;
 
 const TOKEN_TEXT = /^\d{1,16}$/;
 
-/** Digits of the text form, which makes fences sort as text. */
+/** The string form has a fixed width, so that fences sort lexicographically. */
 const TEXT_DIGITS = 16;
 
 /**
- * The number of a fence.
- * @throws RangeError if it is none: a positive safe integer, or its decimal digits
+ * Returns the revision number of a fencing token.
+ * @throws RangeError if the token is not a positive safe integer, or the decimal digits of one
  * @example
  * ```ts
  * import { fenceRevision } from "conclave/client/fencing";
@@ -25,14 +25,14 @@ export function fenceRevision(token: FenceToken): number {
 }
 
 /**
- * The text form of a fence: 16 digits, sorting like the number.
- * @throws RangeError if it is none
+ * Returns the string form of a fencing token: 16 digits, which sort in numeric order.
+ * @throws RangeError if the token is invalid
  * @example
  * ```ts
  * import { fenceText } from "conclave/client/fencing";
  *
  * await client.locks.request("printer/1", async (lock) => {
- *   console.log(`printed-by-${fenceText(lock.fence)}.pdf`); // names sort as the holders came
+ *   console.log(`printed-by-${fenceText(lock.fence)}.pdf`); // file names sort in the order of the holders
  * });
  * ```
  */
@@ -64,13 +64,13 @@ function numberOf(token: number | string): number {
  */
 export class StaleFenceError extends Error {
   override readonly name = "StaleFenceError";
-  /** Tells this error from others where classes do not reach: in JSON, in another copy of the package. */
+  /** Identifies this error where `instanceof` does not work, such as in JSON or across copies of the package. */
   readonly code = "STALE_FENCE";
-  /** What refused, by the name that it was given. */
+  /** The name of the resource that rejected the fence. */
   readonly resource: string;
-  /** What was refused. */
+  /** The rejected fence. */
   readonly fence: number;
-  /** The greatest fence the resource has seen; null if the resource does not say. */
+  /** The highest fence that the resource has seen, or `null` if the resource does not report it. */
   readonly highest: number | null;
 
   /** @param reason replaces the default explanation in the message */

@@ -1,7 +1,7 @@
 import { type FenceToken, fenceText } from "./fence-token.ts";
 import { assertWhole, FENCE_HEADER, type FenceCheck, fenceRefusal } from "./http-fence.ts";
 
-/** What is used of grpc-js's `Metadata`. */
+/** The subset of grpc-js's `Metadata` that is used here. */
 interface GrpcMetadata {
   get(key: string): (string | Uint8Array)[];
 }
@@ -17,7 +17,7 @@ const FAILED_PRECONDITION = 9;
 const INTERNAL = 13;
 
 /**
- * Puts the fence into the metadata of a grpc-js call, and returns them.
+ * Adds the fence to the metadata of a grpc-js call, and returns the metadata.
  *
  * @example
  * ```ts
@@ -39,8 +39,8 @@ export function setFenceMetadata<M extends { set(key: string, value: string): vo
 }
 
 /**
- * A unary handler for a grpc-js server that runs only with a fence that is not stale. Otherwise the call ends with
- * FAILED_PRECONDITION, or INVALID_ARGUMENT for what is no fence.
+ * Wraps a unary grpc-js handler so that it runs only if the call's fence is not stale. Otherwise the call fails with FAILED_PRECONDITION, or
+ * with INVALID_ARGUMENT if the fence is malformed.
  *
  * @example
  * ```ts

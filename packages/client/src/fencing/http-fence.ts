@@ -3,7 +3,7 @@ import { type FenceToken, fenceText, StaleFenceError } from "./fence-token.ts";
 import { must } from "./must.ts";
 
 /**
- * The header that carries a fence. Metadata of gRPC uses the same name.
+ * The name of the HTTP header, and of the gRPC metadata key, that carries a fence.
  *
  * @example
  * ```ts
@@ -16,7 +16,7 @@ import { must } from "./must.ts";
 export const FENCE_HEADER = "fence-token";
 
 /**
- * The header to send with a request that a lock protects: `fetch(url, { headers: fenceHeaders(lock.fence) })`.
+ * Returns the headers for a request that is protected by a lock: `fetch(url, { headers: fenceHeaders(lock.fence) })`.
  *
  * @example
  * ```ts
@@ -32,27 +32,27 @@ export function fenceHeaders(token: FenceToken): Readonly<Record<string, string>
   return { [FENCE_HEADER]: fenceText(token) };
 }
 
-/** How a service checks the fences of its requests. */
+/** Configures how a service checks the fences of incoming requests. */
 export interface FenceCheck<Request> {
-  /** What lets fences through. */
+  /** The gate that accepts or rejects fences. */
   readonly gate: FenceGate;
-  /** What the request would change, as the gate knows it. */
+  /** Returns the name of the resource that the request modifies. */
   readonly resource: (request: Request) => string;
-  /** Refuse requests without a fence. Default true. */
+  /** Rejects requests that have no fence. Default `true`. */
   readonly required?: boolean;
 }
 
-/** An answer that refuses a request. */
+/** The response to send for a rejected request. */
 export interface FenceRefusal {
-  /** 412: stale. 428 (RFC 6585): missing. 400: no fence at all. */
+  /** The HTTP status: 412 for a stale fence, 428 (RFC 6585) for a missing one, and 400 for a malformed one. */
   readonly status: 400 | 412 | 428;
-  /** For the body of the answer. */
+  /** The message for the response body. */
   readonly message: string;
 }
 
 /**
- * Null if the request may go on.
- * @throws what the gate's store throws
+ * Checks the fence of a request. Resolves to the response to send if the request is rejected, or to `null` if it may proceed.
+ * @throws any error of the gate's store
  * @example
  * ```ts
  * import { type FenceCheck, fenceGate, fenceRefusal, memoryFenceStore } from "conclave/client/fencing";
@@ -60,7 +60,7 @@ export interface FenceRefusal {
  * const check: FenceCheck<Request> = {
  *   gate: fenceGate(memoryFenceStore()),
  *   resource: ({ url }) => url,
- *   required: false, // readers have none
+ *   required: false, // read requests carry no fence
  * };
  * async function serve(request: Request): Promise<Response> {
  *   const refusal = await fenceRefusal(check, request, request.headers.get("fence-token"));
@@ -68,7 +68,7 @@ export interface FenceRefusal {
  *   return new Response("paid");
  * }
  * const late = new Request("http://orders.internal/42", { headers: { "fence-token": "42" } });
- * console.log((await serve(late)).status); // 200, until a greater one has come
+ * console.log((await serve(late)).status); // 200, until a higher fence arrives
  * ```
  */
 export async function fenceRefusal<Request>(
@@ -95,24 +95,24 @@ export async function fenceRefusal<Request>(
   }
 }
 
-/** Now, and not at the first request. @throws TypeError */
+/** Validates the configuration at setup rather than on the first request. @throws TypeError */
 export function assertWhole<Request>(check: FenceCheck<Request>): void {
   const isWhole = typeof check?.gate?.admit === "function" && typeof check.resource === "function";
   must(isWhole, "check", "{ gate, resource }", check);
 }
 
-/** What is used of Node's, Express's and Fastify's requests. */
+/** The subset of Node.js, Express and Fastify requests that is used here. */
 interface HeadersOfNode {
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
 }
 
-/** What is used of Express's response. */
+/** The subset of Express's response that is used here. */
 interface ExpressResponse {
   status(code: number): { json(body: unknown): unknown };
 }
 
 /**
- * Middleware for Express, which answers a stale request with 412.
+ * Returns Express middleware that responds with 412 to requests with a stale fence.
  *
  * @example
  * ```ts
@@ -134,13 +134,13 @@ export function expressFence<Request extends HeadersOfNode>(check: FenceCheck<Re
   };
 }
 
-/** What is used of Fastify's reply. */
+/** The subset of Fastify's reply that is used here. */
 interface FastifyReply {
   code(status: number): { send(body: unknown): unknown };
 }
 
 /**
- * A hook for Fastify, to be given as `preHandler`. It answers a stale request with 412.
+ * Returns a Fastify `preHandler` hook that responds with 412 to requests with a stale fence.
  *
  * @example
  * ```ts
@@ -162,13 +162,13 @@ export function fastifyFence<Request extends HeadersOfNode>(check: FenceCheck<Re
   };
 }
 
-/** What is used of Hono's context. */
+/** The subset of Hono's context that is used here. */
 interface HonoContext {
   readonly req: { header(name: string): string | undefined };
 }
 
 /**
- * Middleware for Hono, and whatever answers with web responses. It answers a stale request with 412.
+ * Returns middleware for Hono, and similar frameworks based on the web `Response`, that responds with 412 to requests with a stale fence.
  *
  * @example
  * ```ts

@@ -1,6 +1,6 @@
 /**
- * Fences, checked where they matter: at the resource. This entry depends on nothing, so services that hold no lock
- * themselves can use it.
+ * Helpers that check fencing tokens at the protected resource. This entry has no dependencies, so services that hold no locks themselves can
+ * use it.
  */
 export { type FenceGate, type FenceStore, fenceGate, memoryFenceStore } from "./fence-gate.ts";
 export { type FenceToken, fenceRevision, fenceText, StaleFenceError } from "./fence-token.ts";

@@ -1,23 +1,23 @@
 import { type FenceToken, fenceRevision, fenceText, StaleFenceError } from "./fence-token.ts";
 import { FENCE_HEADER } from "./http-fence.ts";
 
-/** An object as it was found, or null if there was none. */
+/** The current state of an object in an object store. */
 export interface FoundObject {
-  /** Its user metadata. */
+  /** The object's user metadata. */
   readonly metadata?: Readonly<Record<string, string | undefined>> | undefined;
-  /** What names this very content: an ETag, or a generation of Google Cloud Storage. */
+  /** Identifies the object's content: an ETag, or a Google Cloud Storage generation. */
   readonly version: string;
 }
 
 /**
- * What a write must carry.
+ * The metadata and preconditions to send with a write.
  *
  * @example
  * ```ts
  * import { objectPrecondition } from "conclave/client/fencing";
  *
  * await client.locks.request("report.pdf", async (lock) => {
- *   // Google Cloud Storage: null, for getMetadata() found nothing; else its generation is the version.
+ *   // Google Cloud Storage: pass null if getMetadata() finds nothing, and otherwise use the generation as the version.
  *   const { metadata, ifGenerationMatch } = objectPrecondition("report.pdf", null, lock.fence);
  *   // For file.save(): { metadata: { metadata }, preconditionOpts: { ifGenerationMatch } }
  *   console.log(metadata, ifGenerationMatch);
@@ -25,24 +25,25 @@ export interface FoundObject {
  * ```
  */
 export interface ObjectPrecondition {
-  /** User metadata to be stored with the object: the fence. */
+  /** The user metadata to store with the object. It contains the fence. */
   readonly metadata: Readonly<Record<string, string>>;
   /** Headers for stores that compare ETags (S3, R2, Azure). */
   readonly headers: { readonly "if-match"?: string; readonly "if-none-match"?: "*" };
-  /** For Google Cloud Storage; `"0"` means that there must be none. */
+  /** The precondition for Google Cloud Storage. `"0"` means that the object must not exist. */
   readonly ifGenerationMatch: string;
 }
 
 /**
- * Lets an object store refuse former holders: an object keeps the fence it was written with, and is replaced only while it is
- * what was found. If the store answers with a failed precondition, look and ask again.
+ * Builds a conditional write that makes an object store reject previous lock holders. The object records the fence that it was written with,
+ * and is replaced only if it is unchanged since it was read. Pass `null` as `found` if the object does not exist. If the store reports a
+ * failed precondition, read the object again and retry.
  *
- * @throws StaleFenceError if the object found was written with a greater fence; RangeError for what is no fence
+ * @throws StaleFenceError if the existing object has a higher fence; RangeError for an invalid token
  * @example
  * ```ts
  * import { type FoundObject, objectPrecondition } from "conclave/client/fencing";
  *
- * // What HeadObject of S3 says: its Metadata, and its ETag as the version. Null for 404.
+ * // From S3's HeadObject: its Metadata, and its ETag as the version. Use null for a 404.
  * const found: FoundObject = { metadata: { "fence-token": "0000000000000001" }, version: '"5eb6"' };
  * await client.locks.request("report.pdf", async (lock) => {
  *   const { headers, metadata } = objectPrecondition("report.pdf", found, lock.fence);

@@ -1,7 +1,7 @@
 import { type FenceToken, fenceRevision, StaleFenceError } from "./fence-token.ts";
 import { must } from "./must.ts";
 
-/** `$1` for postgres, `?` for mysql and sqlite; names are quoted as each wants it. */
+/** The SQL dialect. It determines the quoting of identifiers, and the placeholders: `$1` for postgres, `?` for mysql and sqlite. */
 export type SqlDialect = "postgres" | "mysql" | "sqlite";
 
 const DIALECTS: readonly SqlDialect[] = ["postgres", "mysql", "sqlite"];

@@ -14,7 +14,7 @@ import type { GrpcCall } from "./grpc-call.ts";
 import { GrpcEndpoint, GrpcStreamCall, GrpcUnaryCall } from "./grpc-call.ts";
 
 /**
- * What {@link grpcTransport} takes. All of it is optional.
+ * Options of {@link grpcTransport}.
  *
  * @example
  * ```ts
@@ -23,26 +23,26 @@ import { GrpcEndpoint, GrpcStreamCall, GrpcUnaryCall } from "./grpc-call.ts";
  * import { credentials } from "@grpc/grpc-js";
  *
  * const transport = grpcTransport({
- *   credentials: credentials.createInsecure(), // or of Google, or with call credentials of yours
+ *   credentials: credentials.createInsecure(), // or Google credentials, or your own call credentials
  *   channelOptions: { "grpc.keepalive_time_ms": 20_000 },
- *   pendingCallsMax: 1_000, // fail rather than pile up while nothing is connected
+ *   pendingCallsMax: 1_000, // fail instead of queueing more calls while disconnected
  * });
  * await using client = await connect("http://127.0.0.1:2379", { transport });
  * await client.kv.put("greeting", "hello");
  * ```
  */
 export interface GrpcTransportOptions {
-  /** Options of grpc-js for every channel, over those that the SDK sets. */
+  /** The grpc-js options for every channel. They override the SDK's defaults. */
   readonly channelOptions?: ChannelOptions;
-  /** Credentials for every channel, in place of those made of `connect`'s `tls`. */
+  /** The credentials for every channel. They replace those derived from the `tls` option of `connect`. */
   readonly credentials?: ChannelCredentials;
-  /** Calls that may wait for a connection. Over: TOO_LARGE. Count. Default 10,000. */
+  /** The maximum number of calls that may wait for a connection. Further calls fail with TOO_LARGE. Default 10,000. */
   readonly pendingCallsMax?: number;
 }
 
 const PENDING_CALLS_MAX = 10_000;
 
-/** As the SDK's own transport does it; no retries, which are ours to decide. */
+/** Matches the built-in transport. Retries are disabled, because the SDK decides what to retry. */
 const CHANNEL_OPTIONS: ChannelOptions = {
   "grpc.keepalive_time_ms": LIMITS.keepaliveTimeMs,
   "grpc.keepalive_timeout_ms": LIMITS.keepaliveTimeoutMs,
@@ -55,7 +55,7 @@ const CHANNEL_OPTIONS: ChannelOptions = {
   "grpc.use_local_subchannel_pool": 1,
 };
 
-/** Makes calls over grpc-js on whichever endpoint is connected, in turn; keeps all of them connected from its first call on. */
+/** Sends calls over grpc-js, round-robin across the connected endpoints. Keeps all endpoints connected after the first call. */
 export class GrpcCaller implements ClosableCaller {
   /** A call that waits for a connection keeps the process alive, which grpc-js does only for calls it has. */
   readonly #clock: Clock = systemClock({ keepsProcessAlive: true });
@@ -69,7 +69,7 @@ export class GrpcCaller implements ClosableCaller {
   #isConnecting = false;
   #isClosed = false;
 
-  /** @throws TypeError for something that is not an endpoint */
+  /** @throws TypeError for an invalid endpoint */
   constructor(
     endpoints: readonly string[],
     tls: TlsOptions | undefined,
@@ -88,7 +88,7 @@ export class GrpcCaller implements ClosableCaller {
   unary(path: string, request: Uint8Array, options: CallOptions, callback: UnaryCallback): void {
     const deadlineMs = this.#deadlineOf(options);
     this.#begin(
-      // The bytes are the caller's again when this returns.
+      // Copy the request, because the caller may reuse its buffer once this returns.
       new GrpcUnaryCall(path, Buffer.from(request), options, callback, deadlineMs, this),
     );
   }
@@ -115,7 +115,7 @@ export class GrpcCaller implements ClosableCaller {
     if (!this.#maybeStart(call)) this.#wait(call);
   }
 
-  /** Why the call is over before it began, or null. */
+  /** The reason why the call cannot start, or null. */
   #refusalOf({ options: { signal }, deadlineMs }: GrpcCall): readonly [StatusCode, string] | null {
     if (this.#isClosed) return [Status.CANCELLED, "channel closed"];
     if (signal?.aborted) return [Status.CANCELLED, "cancelled by the caller"];
@@ -158,7 +158,7 @@ export class GrpcCaller implements ClosableCaller {
     return true;
   }
 
-  /** The next endpoint that is connected; if all have failed, one of them, for it fails at once and says why. */
+  /** Picks the next connected endpoint. If all have failed, picks one of them, so that the call fails immediately with the cause. */
   #pick({ endpoint, avoidEndpoint, waitForReady }: CallOptions): GrpcEndpoint | null {
     const allowed = this.#endpoints.filter(
       (each) => endpoint === undefined || each.endpoint === endpoint,

@@ -1,6 +1,6 @@
 /**
- * The SDK over `@grpc/grpc-js` instead of its own gRPC: for those whose interceptors, proxies or tracing hang on it.
- * `@grpc/grpc-js` is a peer dependency, so it is the copy that the application has.
+ * Runs the SDK over `@grpc/grpc-js` instead of its built-in gRPC transport, for applications whose interceptors, proxies or tracing depend on
+ * it. `@grpc/grpc-js` is a peer dependency, so the application's own copy is used.
  */
 import type { OpenTransport } from "../transport/h2.ts";
 import { GrpcCaller, type GrpcTransportOptions } from "./grpc-caller.ts";
@@ -11,8 +11,8 @@ export type { GrpcTransportOptions } from "./grpc-caller.ts";
 export { type GrpcResolverOptions, registerGrpcResolver } from "./resolver.ts";
 
 /**
- * A transport for `connect` that makes its calls with `@grpc/grpc-js`. Endpoints, failover, deadlines and outcomes are
- * as with the transport of the SDK itself.
+ * Returns a transport for `connect` that uses `@grpc/grpc-js`. Endpoints, failover, deadlines and outcomes behave as with the built-in
+ * transport.
  *
  * @example
  * ```ts

@@ -9,8 +9,8 @@ import { Mirror, type MirrorOptions } from "./mirror.ts";
 import type { MirrorBatch } from "./mirror-state.ts";
 
 /**
- * The value that a file holds, read as the key's own would be.
- * @throws ConclaveError INVALID_VALUE that names the file; what reading it fails with
+ * Reads a fallback value from a file, and decodes it like a value of the key.
+ * @throws ConclaveError INVALID_VALUE that names the file, or the file system error
  */
 export async function readFallbackFile<T>(
   path: string,
@@ -18,7 +18,7 @@ export async function readFallbackFile<T>(
   codec: ValueCodec<T>,
 ): Promise<T> {
   const file = await readFile(path);
-  const hasBom = file.toString("utf8", 0, 3) === "\uFEFF"; // The editor's, not a part of the value.
+  const hasBom = file.toString("utf8", 0, 3) === "\uFEFF"; // Added by an editor; not part of the value.
   const value = new Uint8Array(file.subarray(hasBom ? 3 : 0));
   const pair = new KeyValue(new Namespace(""), {
     key: bytesFrom(key),
@@ -38,7 +38,7 @@ export async function readFallbackFile<T>(
 }
 
 /**
- * What {@link Client.live} takes besides key and codec.
+ * Options of {@link Client.live}.
  *
  * @example
  * ```ts
@@ -47,7 +47,7 @@ export async function readFallbackFile<T>(
  * import { join } from "node:path";
  * import { z } from "zod";
  *
- * const fallbackFile = join(tmpdir(), "limits.json"); // came with the deployment
+ * const fallbackFile = join(tmpdir(), "limits.json"); // shipped with the deployment
  * await writeFile(fallbackFile, '{ "perSecond": 50 }');
  * const Limits = z.object({ perSecond: z.number() });
  * await using limits = await client.live("config/limits", Limits, { fallbackFile });
@@ -56,27 +56,28 @@ export async function readFallbackFile<T>(
  */
 export interface LiveOptions<T> extends MirrorOptions {
   /**
-   * The value while there is no key, or none that was ever valid, or, at the start, no server that answers. Without it
-   * `live` rejects in these cases.
+   * The value to use if the key does not exist, has never had a valid value, or cannot be read at startup because no server responds. Without
+   * a fallback, `live` rejects in these cases.
    */
   readonly fallback?: T;
   /**
-   * Path of a file with such a value, written as the key's is and read by the same codec, once, at the start. A file that
-   * cannot be read or is not valid makes `live` reject at once. Not with `fallback`.
+   * The path of a file that contains the fallback value, in the same format as the key's value. It is read once at startup and decoded by the
+   * same codec. If the file is unreadable or invalid, `live` rejects immediately. Cannot be combined with `fallback`.
    */
   readonly fallbackFile?: string;
 }
 
-/** What a {@link Live} shows, and since when. */
+/** The current value of a {@link Live}, and its origin. */
 export interface LiveValue<T> {
-  /** What the codec made of it. */
+  /** The decoded value. */
   readonly value: T;
-  /** Revision of the write that it comes from; null for the fallback. */
+  /** The revision at which the value was written, or `null` for the fallback. */
   readonly revision: number | null;
   /**
-   * - `"store"`: what the key holds
-   * - `"last-good"`: what the key held before someone wrote what is not valid, or deleted it
-   * - `"fallback"`: the caller's
+   * Where the value comes from.
+   * - `"store"`: the key's current value.
+   * - `"last-good"`: the key's last valid value, before it was deleted or overwritten with an invalid one.
+   * - `"fallback"`: the fallback from the options.
    */
   readonly source: "store" | "last-good" | "fallback";
 }
@@ -88,8 +89,8 @@ interface Written<T> {
 }
 
 /**
- * The value of one key, validated and kept up to date. Made by {@link Client.live}. A bad write does not get through: the
- * last good value stays, and `error` says what is wrong.
+ * The value of one key, validated and kept up to date. Created by {@link Client.live}. If an invalid value is written, the last valid value
+ * stays in effect and `error` describes the problem.
  *
  * @example
  * ```ts
@@ -99,7 +100,7 @@ interface Written<T> {
  * await using config = await client.live("config/app", Config, { fallback: { pageSize: 20 } });
  * console.log(config.value.pageSize);
  * for await (const { value, revision } of config) {
- *   console.log(revision, value.pageSize); // first the value now, then each change
+ *   console.log(revision, value.pageSize); // the current value first, then each change
  *   break;
  * }
  * ```
@@ -129,19 +130,19 @@ export class Live<T> implements AsyncDisposable {
   }
 
   /**
-   * The latest good value.
-   * @throws ConclaveError INVALID_VALUE after a bad write, with `invalid: "throw"`
+   * The latest valid value.
+   * @throws ConclaveError INVALID_VALUE after an invalid write, if `invalid` is `"throw"`
    */
   get value(): T {
     return this.current.value;
   }
 
-  /** Revision of the write that `value` comes from; null for the fallback. */
+  /** The revision at which `value` was written, or `null` for the fallback. */
   get revision(): number | null {
     return this.current.revision;
   }
 
-  /** The latest good value with where it comes from. @throws as `value` does */
+  /** The latest valid value, with its revision and source. @throws the same errors as `value` */
   get current(): LiveValue<T> {
     const { failure } = this.#mirror;
     if (failure instanceof ConclaveError && failure.code === "INVALID_VALUE") throw failure;
@@ -150,7 +151,7 @@ export class Live<T> implements AsyncDisposable {
   }
 
   /**
-   * Why what the key holds now is not shown; null if it is, or if there is no key.
+   * The validation error of the key's current value, or `null` if the value is valid or the key does not exist.
    * @example
    * ```ts
    * import { z } from "zod";
@@ -159,7 +160,7 @@ export class Live<T> implements AsyncDisposable {
    * await using config = await client.live("config/app", z.object({ pageSize: z.number() }));
    * const { revision } = await client.kv.put("config/app", '{ "pageSize": "many" }');
    * await config.atLeast(revision);
-   * console.log(config.value.pageSize, `of revision ${config.revision}`); // 20, the last good one
+   * console.log(config.value.pageSize, `of revision ${config.revision}`); // 20, the last valid value
    * console.log(config.error?.message, config.synced);
    * ```
    */
@@ -173,7 +174,7 @@ export class Live<T> implements AsyncDisposable {
     return this.#mirror.synced;
   }
 
-  /** Yields the value now, then each new one that the reader is fast enough to see. Ends when it or the client is closed. */
+  /** Yields the current value, then each new one. A slow reader skips intermediate values. Ends when this object or the client is closed. */
   async *[Symbol.asyncIterator](): AsyncGenerator<LiveValue<T>, void, undefined> {
     let yielded: LiveValue<T> | null = null;
     if (this.#shown !== null) {
@@ -188,11 +189,11 @@ export class Live<T> implements AsyncDisposable {
     }
   }
 
-  /** Resolves when the value is that of `revision` or later. See {@link Mirror.atLeast}. */
+  /** Resolves when the value reflects `revision` or a later one. See {@link Mirror.atLeast}. */
   atLeast: Mirror<T>["atLeast"] = (revision, options) => this.#mirror.atLeast(revision, options);
 
   /**
-   * Ends it, as `await using` does at the end of its block. Never rejects.
+   * Stops updating the value. `await using` does this automatically. Never rejects.
    * @example
    * ```ts
    * import { z } from "zod";
@@ -211,7 +212,7 @@ export class Live<T> implements AsyncDisposable {
     await this.#mirror[Symbol.asyncDispose]();
   }
 
-  /** @internal Resolves when there is something to show. */
+  /** @internal Resolves when a value is available. */
   async start(): Promise<void> {
     try {
       await this.#mirror.ready();
@@ -234,10 +235,10 @@ export class Live<T> implements AsyncDisposable {
   }
 }
 
-// Its function is a field of its own, which says nothing.
+// The default output would show only the `atLeast` field.
 printed(Live.prototype, ({ value, revision }: Live<unknown>) => ({ value, revision }));
 
-/** Makes a live value, and waits until it has one. */
+/** Creates a live value, and waits until a value is available. */
 export async function openLive<T>(
   context: ClientContext,
   key: Bytes,

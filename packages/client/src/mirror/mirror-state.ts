@@ -8,7 +8,7 @@ import { invalidValueError } from "../kv/value-codec.ts";
 import type { Snapshot } from "./mirror-source.ts";
 
 /**
- * What changed in a mirror since the batch before. Applying every batch to an empty map makes the mirror.
+ * The changes to a mirror since the previous batch. Applying all batches to an empty map reproduces the mirror.
  *
  * @example
  * ```ts
@@ -25,22 +25,22 @@ import type { Snapshot } from "./mirror-source.ts";
  * ```
  */
 export interface MirrorBatch<T> {
-  /** Keys written, with their values now. */
+  /** The keys that were written, with their current values. */
   readonly puts: ReadonlyMap<string, T>;
-  /** Keys gone. It may name some that no batch has put. */
+  /** The keys that were deleted. May include keys that never appeared in `puts`. */
   readonly deletes: ReadonlySet<string>;
-  /** Keys that were written with a value that is not valid, and why; the mirror keeps the last good one, if any. */
+  /** The keys that were written with an invalid value, with their errors. The mirror keeps their last valid value, if any. */
   readonly invalid: ReadonlyMap<string, ConclaveError>;
-  /** Store revision that the mirror shows with this batch. */
+  /** The store revision that the mirror reflects after this batch. */
   readonly revision: number;
   /**
-   * The prefix was read anew, at the start or because the watch could not go on: puts and deletes are the difference, and
-   * what happened in between is not known.
+   * Whether the range was loaded in full, either initially or because the watch could not be resumed. `puts` and `deletes` then contain the
+   * net difference, and intermediate changes are unknown.
    */
   readonly resync: boolean;
 }
 
-/** Changes that a reader has not taken yet, the later ones over the earlier: it holds each key at most once. */
+/** The changes that a reader has not consumed yet, merged so that each key appears at most once. */
 class PendingBatch<T> implements MirrorBatch<T> {
   readonly puts = new Map<string, T>();
   readonly deletes = new Set<string>();

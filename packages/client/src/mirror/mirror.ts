@@ -15,7 +15,7 @@ import { MirrorSource, type Snapshot } from "./mirror-source.ts";
 import { BatchReader, type InvalidPolicy, type MirrorBatch, MirrorState } from "./mirror-state.ts";
 
 /**
- * What {@link Client.mirror} takes besides keys and codec.
+ * Options of {@link Client.mirror}.
  *
  * @example
  * ```ts
@@ -23,7 +23,7 @@ import { BatchReader, type InvalidPolicy, type MirrorBatch, MirrorState } from "
  *
  * const stop = new AbortController();
  * await using flags = await client.mirror("flags/", z.object({ enabled: z.boolean() }), {
- *   invalid: "throw", // rather no flags than old ones
+ *   invalid: "throw", // fail rather than serve outdated flags
  *   signal: stop.signal,
  *   onError: (error) => console.error("the flags may be stale", error),
  * });
@@ -32,8 +32,8 @@ import { BatchReader, type InvalidPolicy, type MirrorBatch, MirrorState } from "
  */
 export interface MirrorOptions {
   /**
-   * What becomes of a value that the codec refuses: `"keep-last"` goes on showing the last good one and tells in
-   * `invalid`; `"throw"` ends the mirror with INVALID_VALUE. Default `"keep-last"`.
+   * How to handle a value that the codec rejects. `"keep-last"` keeps the last valid value and reports the error in the mirror's `invalid`
+   * map. `"throw"` ends the mirror with INVALID_VALUE. Default `"keep-last"`.
    */
   readonly invalid?: InvalidPolicy;
   /** Ends the mirror. Pending calls and loops reject with CANCELLED. */
@@ -54,24 +54,22 @@ const RULES: Rules<MirrorOptions & { fallback?: unknown; fallbackFile?: string }
   fallbackFile: 0,
 };
 
-/**
- * How long {@link Mirror.atLeast} waits for an event to bring the revision before it asks the server, ms: at first, and
- * when asking did not help.
- */
+/** The initial and the maximum time that {@link Mirror.atLeast} waits for an event before it queries the server. */
 const PATIENCE_MIN_MS = 20;
 const PATIENCE_MAX_MS = 500;
 
 /**
- * A copy of all keys of a range, here, kept up to date: a map to read from without asking anyone, and a stream of what
- * changes. Made by {@link Client.mirror}.
+ * A local copy of a range of keys that is kept up to date. It is both a map that is read without network requests and a stream of changes.
+ * Created by {@link Client.mirror}.
  *
- * - **Consistent**: it goes from one store revision to a later one. What is read from it without an `await` in between is of
- *   one `revision`, and no transaction shows in part.
- * - **Complete**: a broken stream is resumed where it broke. After a compaction, or if the store was wiped or restored, the
- *   range is read anew and the difference comes as one batch with `resync`, deletes included.
- * - **Old by a network delay**, or by more while `synced` is false. {@link Mirror.atLeast} waits for one's own writes.
+ * - **Consistent**: the mirror advances from one store revision to a later one. Reads with no `await` between them see the same `revision`,
+ *   and a transaction is never partially visible.
+ * - **Complete**: an interrupted stream resumes where it stopped. After a compaction, or if the store was wiped or restored, the range is
+ *   reloaded and the difference, including deletes, is delivered as one batch with `resync` set.
+ * - **Slightly behind**: the mirror lags by the network delay, or by more while `synced` is false. Use {@link Mirror.atLeast} to read your own
+ *   writes.
  *
- * Keys are those of `client.kv`, as text, the client's namespace left off, in no particular order.
+ * Keys are strings without the client's namespace prefix, in no particular order.
  *
  * @example
  * ```ts
@@ -79,7 +77,7 @@ const PATIENCE_MAX_MS = 500;
  *
  * await using flags = await client.mirror("flags/", z.object({ enabled: z.boolean() }));
  * const { revision } = await client.kv.put("flags/dark-mode", '{ "enabled": true }');
- * await flags.atLeast(revision); // one's own write
+ * await flags.atLeast(revision); // wait for our own write
  * console.log(flags.get("flags/dark-mode")?.enabled);
  *
  * const on = [...flags.values()].filter(({ enabled }) => enabled).length;
@@ -99,14 +97,14 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
   readonly #listener: (batch: MirrorBatch<T>) => void;
   #hasSnapshot = false;
   #synced = false;
-  /** Grows whenever revisions stop continuing those before. */
+  /** Incremented whenever the store's revision history is discontinuous. */
   #storeEpoch = 0;
   #advanced: Deferred<void> = deferred();
   #confirming: Promise<void> | null = null;
   /** `error` is why it ended; `readerError` is what loops reject with. */
   #over: { readonly error: unknown; readonly readerError: unknown } | null = null;
 
-  /** @internal `listener` hears of each batch first, in the turn in which it takes effect. */
+  /** @internal `listener` receives each batch first, synchronously as it is applied. */
   constructor(
     context: ClientContext,
     target: Target,
@@ -120,7 +118,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     this.#range = keptRange(context.namespace.rangeOf(target));
     this.#state = new MirrorState(context.namespace, decode, invalid);
     this.#listener = listener;
-    this.#ready.promise.catch(() => {}); // Whoever made the mirror may have no interest in it.
+    this.#ready.promise.catch(() => {}); // The creator may never await it.
     this.#source = new MirrorSource(context, this.#range, {
       onSnapshot: (snapshot, isSameStore) => this.#onSnapshot(snapshot, isSameStore),
       onEvents: (events) => this.#publish(this.#state.applyEvents(events)),
@@ -141,40 +139,40 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     else this.#source.start(new ErrorReporter(subject, "CONCLAVE_MIRROR", onError));
   }
 
-  /** Store revision that is shown. It goes back only if the store did. */
+  /** The store revision that the mirror reflects. It decreases only if the store's revision does. */
   get revision(): number {
     return this.#state.revision;
   }
 
   /**
-   * Whether a server is known to serve the watch, so that changes arrive as they happen. While false, the copy grows old; it
-   * catches up by itself.
+   * Whether the mirror is known to be connected and receiving changes. While this is `false`, the data may be stale. The mirror catches up
+   * automatically.
    */
   get synced(): boolean {
     return this.#synced;
   }
 
-  /** Why the mirror ended; null while it is kept up to date, and when it was disposed of. */
+  /** The error that ended the mirror, or `null` if it is still running or was closed normally. */
   get failure(): unknown {
     return this.#over?.error ?? null;
   }
 
-  /** Keys whose present value is not valid, with the reason. */
+  /** The keys whose current value is invalid, with their errors. */
   get invalid(): ReadonlyMap<string, ConclaveError> {
     return this.#state.invalid;
   }
 
-  /** How many keys there are. */
+  /** The number of keys. */
   get size(): number {
     return this.#state.entries.size;
   }
 
-  /** The value of a key; undefined if there is none. */
+  /** Returns the value of a key, or `undefined` if there is none. */
   get(key: string): T | undefined {
     return this.#state.entries.get(key);
   }
 
-  /** Whether there is a key with a valid value. */
+  /** Returns whether the mirror has a valid value for the key. */
   has(key: string): boolean {
     return this.#state.entries.has(key);
   }
@@ -196,13 +194,13 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
   }
 
   /**
-   * Calls back for each key.
+   * Calls `callback` for each entry.
    * @example
    * ```ts
    * await client.kv.put("flags/beta", "on");
    * await using flags = await client.mirror("flags/", ({ text }) => text);
    * flags.forEach((state, key) => console.log(key, state));
-   * console.log(Object.fromEntries(flags.entries())); // a copy that stays as it is
+   * console.log(Object.fromEntries(flags.entries())); // a copy that is not updated
    * ```
    */
   forEach(callback: (value: T, key: string, map: ReadonlyMap<string, T>) => void): void {
@@ -210,14 +208,14 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
   }
 
   /**
-   * The changes, from here on. The first batch is everything there is; each later one is what changed since the reader took
-   * the one before, so a slow reader gets fewer and larger batches and skips what was superseded. Any number may read,
-   * each for itself. It ends without an error when the mirror is closed, or the client shuts down with a grace period.
+   * Iterates over batches of changes. The first batch contains the entire current state. Each later batch contains the changes since the
+   * previous one, so a slow reader receives fewer, larger batches and skips superseded values. Any number of readers can iterate
+   * independently. Iteration ends without an error when the mirror is closed, or when the client shuts down with a grace period.
    *
-   * A method, and not the mirror itself: what can be iterated both ways is given the wrong type by TypeScript as soon as
-   * a program does both.
-   * @throws (from `next`) what ended the mirror: ConclaveError CANCELLED, INVALID_VALUE, or CLOSED if the client was
-   *   closed without a grace period
+   * The mirror itself is not async-iterable, because TypeScript infers the wrong type for an object that is iterated both synchronously and
+   * asynchronously.
+   * @throws during iteration, the error that ended the mirror: ConclaveError CANCELLED, INVALID_VALUE, or CLOSED if the client was closed
+   * without a grace period
    */
   changes(): AsyncIterableIterator<MirrorBatch<T>> {
     const reader = new BatchReader<T>((left) => this.#readers.delete(left));
@@ -228,12 +226,12 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
   }
 
   /**
-   * Resolves when the mirror shows `revision` or a later one. With the revision that a write returned, reads that follow see
+   * Resolves when the mirror reflects `revision` or a later one. Pass the revision returned by a write to make sure that subsequent reads see
    * that write.
    *
-   * @param options `timeout` default: the client's; `signal`
-   * @throws ConclaveError TIMEOUT, CANCELLED, or REVISION_REGRESSED if the store was wiped or restored meanwhile; the
-   *   reason if the mirror ended
+   * @param options a `signal`, and a `timeout` that defaults to the client's
+   * @throws ConclaveError TIMEOUT, CANCELLED, or REVISION_REGRESSED if the store was wiped or restored in the meantime; the mirror's error if
+   * it has ended
    * @example
    * ```ts
    * await using flags = await client.mirror("flags/");
@@ -266,7 +264,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
   }
 
   /**
-   * Ends it, as `await using` does at the end of its block. Never rejects.
+   * Stops updating the mirror. `await using` does this automatically. Never rejects.
    * @example
    * ```ts
    * import { z } from "zod";
@@ -280,7 +278,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     return this[Symbol.asyncDispose]();
   }
 
-  /** Ends the watch. What was mirrored can still be read. Never throws. */
+  /** Ends the watch. The mirrored data remains readable. Never throws. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#end(null);
   }
@@ -305,7 +303,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
   }
 
   #onSnapshot(snapshot: Snapshot, isSameStore: boolean): void {
-    // What a confirming read has shown may be ahead of the last snapshot.
+    // A confirming read may have advanced the revision beyond the last snapshot.
     const continues = isSameStore && snapshot.revision >= this.#state.revision;
     const batch = this.#state.applySnapshot(snapshot, continues);
     if (this.#hasSnapshot && !continues) this.#storeEpoch += 1;
@@ -326,7 +324,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     this.#advanced = deferred();
   }
 
-  /** Waits for the next event, but not for long: a revision that changed no key of the range brings none. */
+  /** Waits a limited time for the next event, because a revision that changes no key in the range produces none. */
   async #advance(delayMs: number, signal: AbortSignal): Promise<void> {
     const patience = new AbortController();
     const stop = onAbort(signal, () => patience.abort(signal.reason));
@@ -340,9 +338,8 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
   }
 
   /**
-   * Asks the store whether the range still is what is shown here: no key written since, and as many keys as there are
-   * here, so none deleted. That holds on every server, where the answer to a progress request can overtake events
-   * (etcd#15220).
+   * Checks with the server that the range is unchanged: no key was written since, and the key count is the same, so none was deleted. Unlike a
+   * progress request, whose response can overtake events (etcd#15220), this works on every server.
    * @throws an error that a retry would not fix
    */
   async #confirm(): Promise<void> {
@@ -392,7 +389,7 @@ printed(
   (mirror: Mirror<unknown>) => new Map(mirror),
 );
 
-/** Makes a mirror, and waits until it has the range. Without a codec its values are the pairs themselves. */
+/** Creates a mirror, and waits for the initial load. */
 export async function openMirror<T>(
   context: ClientContext,
   target: Target,

@@ -2,11 +2,11 @@
 const TEXT_DIGITS = 16;
 
 /**
- * The number that makes a lock safe: it grows with every holder of the same name, so a resource that remembers the
- * largest fence it has seen can refuse a former holder that does not know yet that it lost.
+ * A fencing token. It increases with each new holder of a name, so a resource that records the highest fence it has seen can reject a previous
+ * holder that has not yet noticed losing its lock.
  *
- * It is the revision that created the holder's queue entry. `revision` suits a database column; the text form has 16
- * digits and sorts like the number; `<` and `>` compare fences directly.
+ * The token is the revision at which the holder's queue entry was created. Use `revision` for a database column. The string form has 16 digits
+ * and sorts in numeric order. Fences can be compared directly with `<` and `>`.
  *
  * @example
  * ```ts
@@ -14,11 +14,11 @@ const TEXT_DIGITS = 16;
  * const second = await client.locks.request("job", async (lock) => lock.fence);
  * console.log(second > first, `${second}` > `${first}`); // true true
  * console.log(JSON.stringify({ fence: first })); // the 16 digits
- * console.log(first.revision); // for a column of numbers
+ * console.log(first.revision); // for a numeric column
  * ```
  */
 export class Fence {
-  /** As a number: a positive safe integer. */
+  /** The token as a number: a positive safe integer. */
   readonly revision: number;
 
   constructor(revision: number) {
@@ -26,17 +26,17 @@ export class Fence {
     Object.freeze(this);
   }
 
-  /** 16 digits, which sort as the numbers do. */
+  /** Returns the token as 16 digits, which sort in numeric order. */
   toString(): string {
     return String(this.revision).padStart(TEXT_DIGITS, "0");
   }
 
-  /** The text form. */
+  /** Returns the string form. */
   toJSON(): string {
     return this.toString();
   }
 
-  /** The number, so that `<` and `>` compare fences. */
+  /** Returns the revision, so that `<` and `>` compare fences. */
   valueOf(): number {
     return this.revision;
   }

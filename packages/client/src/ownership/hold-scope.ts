@@ -1,12 +1,12 @@
 import { onAbort } from "../abort.ts";
 
-/** What can be given to a scope. */
+/** A resource that can be added to a scope. */
 export type Disposes = AsyncDisposable | Disposable | null | undefined;
 
 /**
- * Resources that die with a hold: when its signal aborts, or when the scope ends, whichever is first, they are disposed of,
- * last in, first out. What one term made, the next cannot use by mistake (failure mode 26). Its methods are those of
- * `AsyncDisposableStack`, which Node has from 24 on.
+ * A set of resources tied to a hold. They are disposed of in reverse order when the hold's signal aborts or the scope ends, whichever comes
+ * first. This prevents a term from accidentally using the resources of the previous one (failure mode 26). The methods match those of
+ * `AsyncDisposableStack` in Node.js 24 and later.
  *
  * @example
  * ```ts
@@ -30,29 +30,29 @@ export class HoldScope implements AsyncDisposable {
 
   /** @internal */
   constructor(signal: AbortSignal) {
-    // What fails there has nobody to be told but whoever ends the scope.
+    // Disposal errors are reported to the caller that ends the scope.
     this.#stopListening = onAbort(signal, () => void this.#dispose().catch(() => {}));
   }
 
-  /** Whether it has begun to dispose of what it holds. */
+  /** Whether disposal has started. */
   get disposed(): boolean {
     return this.#disposing !== null;
   }
 
-  /** Disposes of `resource` with the scope, and returns it. @throws ReferenceError if the scope is over; the resource is disposed of */
+  /** Adds `resource` to the scope, and returns it. @throws ReferenceError if the scope has ended; the resource is still disposed of */
   use<Resource extends Disposes>(resource: Resource): Resource {
     if (resource === null || resource === undefined) return resource;
     const dispose = disposalOf(resource);
     return this.adopt(resource, () => dispose.call(resource));
   }
 
-  /** Calls `dispose` with `value` when the scope ends, and returns the value. @throws as {@link use} does */
+  /** Calls `dispose` with `value` when the scope ends, and returns the value. @throws the same error as {@link use} */
   adopt<Value>(value: Value, dispose: (value: Value) => unknown): Value {
     this.defer(() => dispose(value));
     return value;
   }
 
-  /** Calls back when the scope ends. @throws ReferenceError if it is over; it is called all the same */
+  /** Calls `callback` when the scope ends. @throws ReferenceError if the scope has already ended; the callback is still called */
   defer(callback: () => unknown): void {
     if (this.#disposing !== null) {
       void Promise.resolve()
@@ -63,7 +63,7 @@ export class HoldScope implements AsyncDisposable {
     this.#disposals.push(callback);
   }
 
-  /** Ends the scope. @throws what a disposal threw; of several, an AggregateError with all of them */
+  /** Ends the scope. @throws the error of a failed disposal, or an AggregateError if several failed */
   [Symbol.asyncDispose](): Promise<void> {
     return this.#dispose();
   }

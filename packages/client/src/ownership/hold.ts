@@ -61,9 +61,9 @@ export interface HoldTerms {
  * await using lock = await client.locks.acquire("order/42", { timeout: "5s" });
  * lock.signal.addEventListener("abort", () => console.log("stop"), { once: true });
  * console.log(`fence ${lock.fence}, proven for ${lock.remaining()} ms`);
- * lock.assert(); // by the clock
- * await lock.verify(); // by the server
- * await client.txn().if(lock.guard).commit(); // in a transaction of one's own
+ * lock.assert(); // checks the local clock
+ * await lock.verify(); // checks with the server
+ * await client.txn().if(lock.guard).commit(); // guards your own transaction
  * ```
  */
 export class Hold implements AsyncDisposable {
@@ -207,13 +207,16 @@ export class Hold implements AsyncDisposable {
     return this.#state.kind !== "held";
   }
 
-  /** How long it is still proven to be held, ms; 0 if it is not. Reads the clock. */
+  /** Returns the number of milliseconds for which the hold is still known to be valid, or 0. Reads the clock on each call. */
   remaining(): number {
     this.#isObserved = true;
     return this.#state.kind === "held" ? this.session.remaining() : 0;
   }
 
-  /** @throws LockLostError if the clock shows that it is lost; ConclaveError CLOSED if it was released */
+  /**
+   * Checks the hold against the local clock, without a request.
+   * @throws LockLostError if it is lost; ConclaveError CLOSED if it was released
+   */
   assert(): void {
     this.#isObserved = true;
     this.session.remaining();

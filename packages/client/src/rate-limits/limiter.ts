@@ -78,7 +78,7 @@ export interface Limiter {
    * @throws ConclaveError if the server is unreachable
    * @example
    * ```ts
-   * await client.limiter("logins", { rate: 5, per: "1m" }).reset("ada"); // support let her in
+   * await client.limiter("logins", { rate: 5, per: "1m" }).reset("ada"); // for example, after support unlocks the account
    * ```
    */
   reset(key?: string): Promise<void>;

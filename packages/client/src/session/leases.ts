@@ -10,21 +10,21 @@ import { drawLeaseId, type Runtime } from "../runtime.ts";
 import type { CallLimits, Transport } from "../transport/transport.ts";
 import { assertHadSpace } from "./full-store.ts";
 
-/** A lease that was granted. */
+/** A newly granted lease. */
 export interface GrantedLease {
-  /** To be given to puts, and to {@link Leases.revoke}. */
+  /** The lease ID. Pass it to puts and to {@link Leases.revoke}. */
   readonly leaseId: bigint;
-  /** As granted, which may be more than was asked for. ms. */
+  /** The granted TTL in milliseconds. It may be longer than requested. */
   readonly ttl: number;
 }
 
-/** How a lease stands. */
+/** The status of a lease. */
 export interface LeaseTime {
-  /** Time left, ms, rounded down to seconds by the server. */
+  /** The remaining time in milliseconds, rounded down to whole seconds by the server. */
   readonly remaining: number;
-  /** ms. */
+  /** The granted TTL in milliseconds. */
   readonly grantedTtl: number;
-  /** Keys on the lease, if asked for. */
+  /** The keys attached to the lease. Empty unless the `keys` option was set. */
   readonly keys: readonly Uint8Array[];
 }
 
@@ -35,12 +35,12 @@ const RULES: Rules<CallOptions & { leaseId?: bigint; keys?: boolean }> = {
 };
 
 /**
- * Bare leases, which nobody renews unless told to. What wants to stay alive is better served by a session.
+ * The low-level lease API. These leases are not renewed automatically. Use a session for a lease that should stay alive.
  *
  * @example
  * ```ts
  * const { leaseId } = await client.leases.grant("10s");
- * await client.kv.put("seen/host-a", "1", { leaseId }); // gone in ten seconds
+ * await client.kv.put("seen/host-a", "1", { leaseId }); // expires in ten seconds
  * await client.leases.keepAliveOnce(leaseId);
  * console.log((await client.leases.timeToLive(leaseId))?.remaining);
  * await client.leases.revoke(leaseId);
@@ -59,9 +59,9 @@ export class Leases {
   }
 
   /**
-   * `ttl` is rounded up to whole seconds.
-   * @throws RangeError for a `ttl` that is no duration, or a number below 1000: numbers are milliseconds, and `"10s"` ten seconds
-   * @throws ConclaveError ALREADY_EXISTS for a `leaseId` that is taken
+   * Grants a lease. `ttl` is rounded up to whole seconds.
+   * @throws RangeError if `ttl` is not a duration, or is a number below 1000. Numbers are milliseconds; write `"10s"` for ten seconds.
+   * @throws ConclaveError ALREADY_EXISTS if `leaseId` is already in use
    * @example
    * ```ts
    * const { leaseId, ttl } = await client.leases.grant("90s");
@@ -83,14 +83,14 @@ export class Leases {
     return printed({ leaseId: granted.ID, ttl: granted.TTL * 1_000 });
   }
 
-  /** Ends a lease and deletes its keys. @throws ConclaveError LEASE_NOT_FOUND */
+  /** Revokes a lease and deletes its keys. @throws ConclaveError LEASE_NOT_FOUND */
   async revoke(leaseId: bigint, options: CallOptions = {}): Promise<void> {
     const request = { ID: checkedId(leaseId) };
     await this.#transport.call(Lease.LeaseRevoke, request, "once", limitsOf(options));
   }
 
   /**
-   * Null if there is no such lease.
+   * Returns the remaining time of a lease, or `null` if the lease does not exist.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
   async timeToLive(
@@ -111,13 +111,13 @@ export class Leases {
     });
   }
 
-  /** Renews a lease once and returns its full time, ms. @throws ConclaveError LEASE_NOT_FOUND, UNAVAILABLE, TIMEOUT */
+  /** Renews a lease once, and returns its TTL in milliseconds. @throws ConclaveError LEASE_NOT_FOUND, UNAVAILABLE, TIMEOUT */
   async keepAliveOnce(leaseId: bigint, options: CallOptions = {}): Promise<number> {
     return renewOnce(this.#transport, this.#runtime, checkedId(leaseId), limitsOf(options));
   }
 
   /**
-   * The ids of all leases that the asked member knows.
+   * Lists the IDs of all leases known to the responding member.
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    * @example
    * ```ts
@@ -141,7 +141,7 @@ function checkedId(leaseId: bigint): bigint {
 /** A learner does not renew leases, nor does a member that has just lost its leader. The delays span an election or two. */
 const RENEW_RETRIES = { retries: 7, delay: { minMs: 25, maxMs: 1_000 } } as const;
 
-/** Renews a lease by a stream of its own, and returns its full time, ms. @throws ConclaveError LEASE_NOT_FOUND, UNAVAILABLE, TIMEOUT */
+/** Renews a lease on a dedicated stream, and returns its TTL in milliseconds. @throws ConclaveError LEASE_NOT_FOUND, UNAVAILABLE, TIMEOUT */
 export async function renewOnce(
   transport: Transport,
   runtime: Runtime,
@@ -170,7 +170,7 @@ interface Answer {
   /** 0 if the lease is gone, or there is an error. */
   readonly ttlSeconds: number;
   readonly error: ConclaveError | null;
-  /** Who gave it, null if nobody was asked. */
+  /** The endpoint that responded, or null if no request was sent. */
   readonly endpoint: string | null;
 }
 
@@ -203,9 +203,9 @@ function renew(
 }
 
 /**
- * Grants a lease under an id of our own, so that a grant that was answered by silence can be repeated: if the lease exists, it
- * is the one we asked for.
- * @returns its TTL as granted, ms
+ * Grants a lease with a client-chosen ID, so that the request can be retried after a lost response: if the lease already exists, an earlier
+ * attempt created it.
+ * @returns the granted TTL in milliseconds
  */
 export async function grantLease(
   transport: Transport,
@@ -220,7 +220,7 @@ export async function grantLease(
     await transport.restores.verify(header, known);
     return TTL * 1_000;
   } catch (error) {
-    assertHadSpace(error); // One that was granted all the same holds nothing, and expires.
+    assertHadSpace(error); // A lease that was granted anyway has no keys, and will expire.
     if (!(error instanceof ConclaveError) || error.code !== "ALREADY_EXISTS") throw error;
     const found = await transport.call(Lease.LeaseTimeToLive, { ID: leaseId }, "read");
     if (found.TTL > 0) return found.grantedTTL * 1_000;
@@ -230,7 +230,7 @@ export async function grantLease(
   }
 }
 
-/** Ends a lease, if it is there and in reach; else it expires. Never rejects. */
+/** Revokes a lease if possible, and otherwise leaves it to expire. Never rejects. */
 export async function revokeLease(transport: Transport, leaseId: bigint): Promise<void> {
   await transport.call(Lease.LeaseRevoke, { ID: leaseId }, "idempotent").catch(() => {});
 }

@@ -1,23 +1,23 @@
 import { type Deferred, deferred } from "@conclave/base";
 
-/** How fast renewals are, against the time there is for them. */
+/** The latency of a session's renewals, compared with its margin. */
 export interface SessionTiming {
-  /** Renewals that were measured: the last ones, at most 100. */
+  /** The number of recent renewals measured, at most 100. */
   readonly renewals: number;
-  /** How long 99 % of them took at most, from when each was due to its answer, ms; null before the first. */
+  /** The 99th percentile of the time from when a renewal was due to its response, in milliseconds. `null` before the first renewal. */
   readonly p99: number | null;
-  /** The session's margin, ms. */
+  /** The session's margin in milliseconds. */
   readonly margin: number;
   /**
-   * The margin is less than three times `p99`: the time limits of the session are too short for this network, cluster or
-   * process, and it will be lost without anything being broken. Raise `ttl` and `margin`.
+   * Whether the margin is less than three times `p99`. If so, the session's time limits are too short for this network, cluster or process,
+   * and it may be lost without any failure. Increase `ttl` and `margin`.
    */
   readonly isMarginTight: boolean;
 }
 
-/** Renewals that are looked back on. Count. */
+/** The number of recent renewals to keep. */
 const SAMPLES_MAX = 100;
-/** A margin that is worth its name holds this many slow renewals (failure mode 14). */
+/** An adequate margin covers this many slow renewals (failure mode 14). */
 const SLOW_RENEWALS_IN_MARGIN = 3;
 
 /** Measures the renewals of one session. */
@@ -36,7 +36,7 @@ export class RenewalTimes {
     this.wake();
   }
 
-  /** Lets those who wait for the next look at their signal. */
+  /** Wakes the readers, so that they check their signal. */
   wake(): void {
     this.#next.resolve();
     this.#next = deferred();
@@ -53,7 +53,7 @@ export class RenewalTimes {
     };
   }
 
-  /** The timing now, then after each renewal that the reader is fast enough to see, until `lost` aborts. */
+  /** Yields the current timing, and again after each renewal, until `lost` aborts. A slow reader skips updates. */
   async *read(lost: AbortSignal): AsyncGenerator<SessionTiming, void, undefined> {
     while (!lost.aborted) {
       const next = this.#next.promise;

@@ -2,7 +2,7 @@ import { checkOptions, must, mustCount, type Rules } from "../arguments.ts";
 import { type Duration, durationMs, leaseTtlMs } from "../limits.ts";
 
 /**
- * Terms of a session. Set for the client by {@link ConnectOptions.session}, or for one by {@link Session.fork}.
+ * Options of a session. Set them for the shared session with {@link ConnectOptions.session}, or for a separate one with {@link Session.fork}.
  *
  * @example
  * ```ts
@@ -11,8 +11,8 @@ import { type Duration, durationMs, leaseTtlMs } from "../limits.ts";
  * let progressAtMs = performance.now();
  * await using worker = await connect("http://127.0.0.1:2379", {
  *   session: {
- *     ttl: "15s", // a crash is noticed after that
- *     margin: "5s", // how long before it our own work has to have stopped
+ *     ttl: "15s", // a crash is detected after this time
+ *     margin: "5s", // the time that our own work has to stop before the lease expires
  *     renewWhile: () => performance.now() - progressAtMs < 60_000,
  *   },
  * });
@@ -23,29 +23,28 @@ import { type Duration, durationMs, leaseTtlMs } from "../limits.ts";
  * ```
  */
 export interface SessionOptions {
-  /** How long the server keeps the lease without a renewal; a dead holder blocks others this long. Default `"10s"`. */
+  /** How long the server keeps the lease without a renewal. A crashed holder blocks other clients for up to this long. Default `"10s"`. */
   readonly ttl?: Duration;
   /**
-   * How long before the server may let the lease expire the session counts as lost here: the time that work under way
-   * has to stop. Less than two thirds of `ttl`, so that a renewal fits before it. Default 30 % of `ttl`.
+   * How long before the lease can expire on the server the client considers the session lost. This is the time that work in progress has to
+   * stop. Must be less than two thirds of `ttl`, to leave time for a renewal. Default: 30% of `ttl`.
    */
   readonly margin?: Duration;
   /**
-   * Which thread renews the lease. Default `"main"`.
-   * - `"main"`: a main thread that computes for longer than `ttl - margin` loses the session
-   * - `"worker"`: a worker thread with a connection of its own, for as long as the main thread gives a sign of life
-   *   within `stallLimit`. Costs a thread and a connection per client. Not with a `transport` of your own.
+   * The thread that renews the lease. Default `"main"`.
+   * - `"main"`: the session is lost if the event loop is blocked for longer than `ttl - margin`.
+   * - `"worker"`: a worker thread renews the lease as long as the main thread responds within `stallLimit`. This costs one thread and one
+   *   connection per client, and cannot be combined with a custom `transport`.
    */
   readonly keepalive?: "main" | "worker";
   /**
-   * With `keepalive: "worker"`: how long the main thread may be silent. After it, the session is lost as `stalled` and
-   * the worker renews no more, so that a process that hangs holds its locks for at most this and `ttl`. At least 500 ms.
-   * Default: `ttl`.
+   * With `keepalive: "worker"`, how long the main thread may be unresponsive. After that, the session is lost with the reason `stalled` and
+   * the worker stops renewing, so a hung process holds its locks for at most `stallLimit + ttl`. At least 500 ms. Default: `ttl`.
    */
   readonly stallLimit?: Duration;
   /**
-   * Asked before each renewal, on the main thread: while it returns false the lease is not renewed, the session is in
-   * doubt, and it is lost at its deadline. For work that can hang without blocking the thread. It must not throw.
+   * A health check that is called on the main thread before each renewal. While it returns `false`, the lease is not renewed: the session
+   * enters the `doubt` state, and is lost at its deadline. Use it for work that can hang without blocking the event loop. It must not throw.
    */
   readonly renewWhile?: () => boolean;
   /**
@@ -65,12 +64,12 @@ const RULES: Rules<SessionOptions> = {
   fastFailover: 0,
 };
 
-/** Session options, checked, in ms. */
+/** The validated session options, with durations in milliseconds. */
 export interface SessionTerms {
   readonly ttlMs: number;
   readonly marginMs: number;
   readonly keepalive: "main" | "worker";
-  /** Without a meaning for "main". */
+  /** Unused with `keepalive: "main"`. */
   readonly stallLimitMs: number;
   readonly renewWhile: () => boolean;
   /** Undefined: for registrations only. */
@@ -83,11 +82,11 @@ const MARGIN_DEFAULT_PART = 0.3;
 const MARGIN_MAX_PART = 2 / 3;
 /** Timers are no more exact than that, ms. A smaller number was meant as seconds. */
 const MARGIN_NUMBER_MIN = 10;
-/** A main thread gives a sign of life ten times a second at best; less than a few of them say nothing. */
+/** The main thread sends at most ten heartbeats per second, so a shorter limit would be unreliable. */
 const STALL_LIMIT_MIN_MS = 500;
 
 /**
- * Checks options; what they leave open is as in `defaults`, except what follows from a `ttl` that they set.
+ * Validates the options. Missing ones are taken from `defaults`, except those derived from an explicit `ttl`.
  * @throws RangeError, TypeError
  */
 export function sessionTerms(options: SessionOptions, defaults?: SessionTerms): SessionTerms {

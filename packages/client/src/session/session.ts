@@ -15,10 +15,11 @@ import { type SessionOptions, type SessionTerms, sessionTerms } from "./session-
 import { Validity } from "./validity.ts";
 
 /**
- * - `idle`: nothing has needed it yet; there is no lease
- * - `held`: the lease is proven alive
- * - `doubt`: still proven alive, but a renewal is late; finish, start nothing new
- * - `lost`: no longer proven alive, for good
+ * The state of a session.
+ * - `idle`: the session has not been used yet, and has no lease.
+ * - `held`: the lease is known to be valid.
+ * - `doubt`: the lease is still valid, but a renewal is late. Finish the current work, and do not start more.
+ * - `lost`: the lease may have expired. This state is final.
  */
 export type SessionState = "idle" | "held" | "doubt" | "lost";
 
@@ -32,7 +33,7 @@ type Phase =
       readonly keepAlive: KeepAlive;
       /** A renewal is late. */
       doubted: boolean;
-      /** Why the last renewal failed; null after one that was acknowledged. */
+      /** The error of the last renewal, or null if it was acknowledged. */
       failure: ConclaveError | null;
       /** When the deadline timer is due; it may lag behind a deadline that renewals moved. */
       timerDueMs: number;
@@ -41,12 +42,12 @@ type Phase =
     }
   | { readonly kind: "lost"; readonly error: SessionLostError };
 
-/** What a session is made of beside its terms. */
+/** The dependencies of a session. */
 export interface SessionParts {
   readonly transport: Transport;
   readonly runtime: Runtime;
   readonly bindings: Pick<Bindings, "bind">;
-  /** How leases of these terms are renewed, once that is ready. */
+  /** Resolves, once the renewal mechanism is ready, to a function that starts renewing a lease. */
   prepareKeepAlive(terms: SessionTerms): Promise<StartKeepAlive>;
   makeFork(terms: SessionTerms): Session;
   /** Revokes a lease after `delayMs`, or when the client is closed. */
@@ -54,17 +55,18 @@ export interface SessionParts {
 }
 
 /**
- * A lease, the effort to keep it alive, and the proof that it is. Locks and leaderships rest on one.
+ * A lease that is renewed automatically. Locks and leaderships depend on a session.
  *
- * It counts as held until `send time of the last acknowledged renewal + granted TTL - margin` on the monotonic clock,
- * whatever the network does, so `signal` aborts before the server can give away what rests on it. Lost is final.
+ * A session is considered held until `send time of the last acknowledged renewal + granted TTL - margin`, measured on the monotonic clock.
+ * Regardless of network conditions, `signal` therefore aborts before the server can grant the session's locks to another client. A lost
+ * session never recovers.
  *
  * @example
  * ```ts
- * await client.session.open(); // done by the first lock or election, too
+ * await client.session.open(); // the first lock or election does this implicitly
  * console.log(client.session.state, client.session.remaining());
  *
- * // What shall not be lost together with the shared session gets one of its own.
+ * // Use a separate session for work that should survive the loss of the shared one.
  * await using other = client.session.fork({ ttl: "30s" });
  * await client.locks.request("long", { session: other }, async (lock) => lock.assert());
  * ```
@@ -87,12 +89,12 @@ export class Session implements AsyncDisposable {
     keepListening(this.#lost.internalSignal);
   }
 
-  /** What it asks the server for, ms. @internal */
+  /** The requested TTL in milliseconds. @internal */
   get ttlMs(): number {
     return this.#terms.ttlMs;
   }
 
-  /** What is known of the lease at this moment, by the clock. */
+  /** The current state, computed from the clock on each access. */
   get state(): SessionState {
     this.#loseIfOverdue();
     const phase = this.#phase;
@@ -122,7 +124,7 @@ export class Session implements AsyncDisposable {
     return this.#lost.internalSignal;
   }
 
-  /** How long the lease is still proven alive, ms; 0 if it is not. Compares clocks at the moment of the call. */
+  /** Returns the number of milliseconds for which the lease is still known to be valid, or 0. Reads the clock on each call. */
   remaining(): number {
     this.#loseIfOverdue();
     if (this.#phase.kind !== "live") return 0;
@@ -130,7 +132,7 @@ export class Session implements AsyncDisposable {
   }
 
   /**
-   * How long renewals take, against the margin there is for them.
+   * The latency of recent renewals, compared with the session's margin.
    * @example
    * ```ts
    * await client.session.open();
@@ -144,8 +146,8 @@ export class Session implements AsyncDisposable {
   }
 
   /**
-   * The timing now, then after each renewal, until the session is lost. A margin that is tight is worth a warning: a
-   * session that is too short for its surroundings is lost again and again, though nothing is broken. Never rejects.
+   * Yields the current timing, and again after each renewal, until the session is lost. Use it to warn about a tight margin: a session whose
+   * TTL is too short for its environment is lost repeatedly even though nothing has failed. Never rejects.
    *
    * @example
    * ```ts
@@ -161,12 +163,13 @@ export class Session implements AsyncDisposable {
   }
 
   /**
-   * @throws SessionLostError if the session is lost by now
+   * Checks that the session has not been lost.
+   * @throws SessionLostError if it has
    * @example
    * ```ts
    * await client.session.open();
    * for (const part of ["a", "b"]) {
-   *   client.session.assert(); // between two steps that may take long
+   *   client.session.assert(); // check between long-running steps
    *   await client.kv.put(`parts/${part}`, "done");
    * }
    * ```
@@ -177,9 +180,8 @@ export class Session implements AsyncDisposable {
   }
 
   /**
-   * Grants the lease if there is none yet, and returns its id.
-   * @throws SessionLostError if the session is lost; ConclaveError if no lease could be granted, after which the
-   *   session is idle as before
+   * Grants the session's lease if necessary, and returns its ID.
+   * @throws SessionLostError if the session is lost; ConclaveError if the lease could not be granted, in which case the session stays idle
    */
   open(options: { readonly signal?: AbortSignal } = {}): Promise<bigint> {
     this.#loseIfOverdue();
@@ -199,20 +201,23 @@ export class Session implements AsyncDisposable {
     }
   }
 
-  /** Another session, with a lease of its own, so that losing one does not lose the other. Default terms: this one's. */
+  /**
+   * Creates an independent session with its own lease, so that losing one does not affect the other. The options default to those of this
+   * session.
+   */
   fork(options: SessionOptions = {}): Session {
     return this.#parts.makeFork(sessionTerms(options, this.#terms));
   }
 
   /**
-   * Ends the session: aborts `signal`, then revokes the lease, which deletes every key on it at one revision. If the
-   * server cannot be reached, the lease expires by itself. Never throws.
+   * Closes the session: aborts `signal`, then revokes the lease, which atomically deletes all keys attached to it. If the server is
+   * unreachable, the lease is left to expire. Never throws.
    * @example
    * ```ts
    * const session = client.session.fork({ ttl: "5s" });
    * const leaseId = await session.open();
    * await client.kv.put("seat/12", "ada", { leaseId });
-   * await session.close(); // and everything on its lease is gone
+   * await session.close(); // deletes all keys attached to its lease
    * console.log(await client.kv.get("seat/12")); // null
    * ```
    */
@@ -221,7 +226,7 @@ export class Session implements AsyncDisposable {
     this.#lose(reason);
     try {
       if (phase.kind === "live") await revokeLease(this.#parts.transport, phase.leaseId);
-      if (phase.kind === "opening") await phase.granted; // Revokes what it granted, for the session is lost.
+      if (phase.kind === "opening") await phase.granted; // Revokes the new lease, because the session is now lost.
     } catch {
       // The lease expires.
     }
@@ -231,7 +236,7 @@ export class Session implements AsyncDisposable {
     return this.close();
   }
 
-  /** The lease's time is counted from the first request for it. */
+  /** The lease's TTL is counted from the time of the first grant request. */
   async #grant(): Promise<bigint> {
     const { transport, runtime } = this.#parts;
     const { clock, prng } = runtime;
@@ -301,12 +306,12 @@ export class Session implements AsyncDisposable {
     if (this.#phase.kind === "live") this.#phase.failure = error;
   }
 
-  /** Asks the server at once whether the lease is still there, for something that rests on it went away. @internal */
+  /** Checks immediately whether the lease still exists, because one of its keys disappeared. @internal */
   renewNow(): void {
     if (this.#phase.kind === "live") this.#phase.keepAlive.renewNow();
   }
 
-  /** The server refused something on this lease, for there is no such lease any more. @internal */
+  /** Called when the server rejects a request because this lease no longer exists. @internal */
   onLeaseNotFound(): void {
     this.#onGone();
   }
@@ -345,8 +350,8 @@ export class Session implements AsyncDisposable {
   }
 
   /**
-   * Every look at the session passes here, so that a late timer cannot make a stale session look alive. An answer counts
-   * even when it is read after the deadline that it moves, but only while nobody was told of a loss: lost is final.
+   * Runs on every access to the session, so that a late timer cannot make an expired session look valid. A response still counts if it is read
+   * after the deadline that it extends, but only if no loss has been reported yet.
    */
   #loseIfOverdue(): void {
     const phase = this.#phase;
@@ -368,7 +373,7 @@ export class Session implements AsyncDisposable {
     this.#lose(timerLatenessMs > this.#terms.marginMs ? "stalled" : "expired");
   }
 
-  /** Returns when to look again: at the deadline, or soon enough to find that a worker counts this thread as stalled. */
+  /** Returns the time of the next check: the deadline, or earlier to notice that a worker considers this thread stalled. */
   #lookForLoss(): number {
     this.#loseIfOverdue();
     if (this.#phase.kind !== "live") return Number.POSITIVE_INFINITY;

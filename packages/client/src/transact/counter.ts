@@ -9,26 +9,26 @@ import type { Seen, Snapshot } from "./reads.ts";
 import { transact } from "./transact.ts";
 import type { Transaction } from "./transaction.ts";
 
-/** Numbers that nobody else will get. */
+/** A range of numbers reserved exclusively for the caller. */
 export interface NumberBlock extends Iterable<number> {
-  /** The lowest of them. */
+  /** The first number in the block. */
   readonly first: number;
-  /** The highest of them. */
+  /** The last number in the block, inclusive. */
   readonly last: number;
 }
 
 /**
- * A number that many processes count up together, kept under one key as a decimal text. Every addition takes effect exactly
- * once: a lost answer is settled, not repeated. Numbers are safe integers. Made by {@link Client.counter}.
+ * A counter shared by many processes, stored in one key as a decimal string. Values are safe integers. Each addition is applied exactly once,
+ * even if its response is lost. Created by {@link Client.counter}.
  *
- * Under contention an addition is a transaction like others: it goes again, and then takes its turn. Those who need many
- * numbers take a block at a time.
+ * Under contention, an addition behaves like any other transaction: it is retried, and eventually queues for a lock. If you need many numbers,
+ * reserve them in blocks.
  */
 export interface Counter {
   /**
-   * Adds `amount`, and returns the sum.
-   * @throws RangeError if the amount or the sum is not a safe integer, after which nothing is changed; ConclaveError
-   *   INVALID_VALUE if the key holds something else than a number
+   * Adds `amount` (default 1), and returns the new value.
+   * @throws RangeError if the amount or the result is not a safe integer, in which case the counter is unchanged; ConclaveError INVALID_VALUE
+   * if the key does not contain a number
    * @example
    * ```ts
    * const views = client.counter("views");
@@ -38,13 +38,13 @@ export interface Counter {
    */
   add(amount?: number, options?: CallOptions): Promise<number>;
   /**
-   * The sum now, by a linearizable read; 0 before the first addition.
-   * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED; INVALID_VALUE if the key holds something else
+   * Returns the current value, using a linearizable read. The initial value is 0.
+   * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED; INVALID_VALUE if the key does not contain a number
    */
   get(options?: CallOptions): Promise<number>;
   /**
-   * The next `size` numbers, in one round trip. Those that are not used are lost.
-   * @throws as `add` does
+   * Reserves the next `size` numbers in one round trip. Unused numbers are never reissued.
+   * @throws the same errors as `add`
    * @example
    * ```ts
    * const ids = await client.counter("ids").block(1000);
@@ -59,7 +59,7 @@ export class CounterKey implements Counter {
   readonly #context: ClientContext;
   readonly #key: string;
   readonly #id: ByteString;
-  /** What the key last held as far as this client knows: mostly that saves the read. */
+  /** The last known state of the key, which usually saves a read. */
   #known: Snapshot;
 
   constructor(context: ClientContext, key: string) {
@@ -108,7 +108,7 @@ export class CounterKey implements Counter {
     };
   }
 
-  /** Additions of one client would only run into each other. */
+  /** Serializes the additions of one client, which would otherwise conflict with each other. */
   async #inTurn<Result>(
     options: CallOptions,
     act: (limits: { readonly signal: AbortSignal }) => Promise<Result>,

@@ -2,12 +2,12 @@ import { must, mustCount, nameOf, type Rules } from "../arguments.ts";
 import { CALL_RULES, type Duration, durationMs } from "../limits.ts";
 
 /**
- * What a transaction is protected from. Its writes always appear at once, or not at all.
- * - `serializable-snapshot`: reads see one revision, and nothing that was read or is written changed until the commit
- * - `serializable`: the same, but a key that is written without being read may have changed: the last writer wins
- * - `repeatable-reads`: each read sees the latest, a second look at a key shows what the first did, and no key that was
- *   read changed until the commit; but keys may have appeared in a range that was read (phantoms, and with them write skew)
- * - `read-committed`: each read sees the latest, and nothing is checked: updates can be lost
+ * The isolation level of a transaction. Writes are atomic at every level.
+ * - `serializable-snapshot`: all reads see one revision. The commit succeeds only if no key that was read or written has changed.
+ * - `serializable`: the same, but keys that are written without being read are not checked, so the last writer wins.
+ * - `repeatable-reads`: the first read of a key sees its latest value, and later reads of it return the same value. The commit succeeds only
+ *   if no key that was read has changed. New keys in a range that was read are not detected, which allows phantoms and write skew.
+ * - `read-committed`: each read sees the latest value, and nothing is checked at commit. Updates can be lost.
  */
 export type Isolation =
   | "serializable-snapshot"
@@ -54,7 +54,7 @@ const TERMS: Readonly<Record<Isolation, IsolationTerms>> = {
   },
 };
 
-/** @throws RangeError for a name that is none of the four */
+/** @throws RangeError for an unknown isolation level */
 function isolationTerms(isolation: Isolation): IsolationTerms {
   const terms = TERMS[isolation];
   must(terms !== undefined, "isolation", `one of ${Object.keys(TERMS).join(", ")}`, isolation);
@@ -62,7 +62,7 @@ function isolationTerms(isolation: Isolation): IsolationTerms {
 }
 
 /**
- * What becomes of a transaction that met another one.
+ * How a transaction is retried after a conflict.
  *
  * @example
  * ```ts
@@ -71,11 +71,11 @@ function isolationTerms(isolation: Isolation): IsolationTerms {
  *   async (tx) => tx.put("stock/42", String(Number(await tx.getOrThrow("stock/42")) - 1)),
  *   {
  *     retry: {
- *       retries: 50, // then CONFLICT
- *       max: "200ms", // between two of them
+ *       retries: 50, // then reject with CONFLICT
+ *       max: "200ms", // the maximum delay between attempts
  *       jitter: true,
  *       escalate: "lock",
- *       escalateAfter: 3, // from the fourth on one after the other …
+ *       escalateAfter: 3, // after three conflicts, wait …
  *       lock: "stock-writers", // … in the queue of this lock
  *     },
  *   },
@@ -83,27 +83,27 @@ function isolationTerms(isolation: Isolation): IsolationTerms {
  * ```
  */
 export interface TransactRetryOptions {
-  /** Spread the pauses at random, so that transactions that met once do not meet again. Default true. */
+  /** Randomizes the delays, so that conflicting transactions do not collide again. Default `true`. */
   readonly jitter?: boolean;
-  /** Longest pause between attempts. Default `"1s"`. The first repetition comes without a pause. */
+  /** The maximum delay between attempts. Default `"1s"`. The first retry is immediate. */
   readonly max?: Duration;
-  /** Attempts after the first, after which it rejects with CONFLICT. Count. Default: unlimited. */
+  /** The maximum number of retries, after which the transaction rejects with CONFLICT. Default: unlimited. */
   readonly retries?: number;
-  /** Attempts including the first. Count. @deprecated Use `retries`, which is one less. */
+  /** The maximum number of attempts, including the first. @deprecated Use `retries`, which is one less. */
   readonly attempts?: number;
   /**
-   * What to do after `escalateAfter` conflicts: `"lock"`, the default, stands in the queue of a lock for the further
-   * attempts, so that a long transaction gets its turn among short ones; `"never"` goes on trying.
+   * What to do after `escalateAfter` conflicts. `"lock"`, the default, acquires a lock for the remaining attempts, so that short transactions
+   * cannot starve a long one. `"never"` keeps retrying without a lock.
    */
   readonly escalate?: "lock" | "never";
-  /** Conflicts before it escalates. Count. Default 5. */
+  /** The number of conflicts before the transaction escalates. Default 5. */
   readonly escalateAfter?: number;
-  /** Name of that lock. Default: one that is derived from the key that changed. */
+  /** The name of the lock used for escalation. Default: derived from the conflicting key. */
   readonly lock?: string;
 }
 
 /**
- * How {@link Client.transact} runs. All of it is optional.
+ * Options of {@link Client.transact}.
  *
  * @example
  * ```ts
@@ -130,15 +130,15 @@ export interface TransactRetryOptions {
  * ```
  */
 export interface TransactOptions {
-  /** Default `"serializable-snapshot"`. */
+  /** The isolation level. Default `"serializable-snapshot"`. */
   readonly isolation?: Isolation;
-  /** What becomes of it when it meets another one. */
+  /** How the transaction is retried after a conflict. */
   readonly retry?: TransactRetryOptions;
-  /** Gives it up. Nothing is written, unless the error says `outcome: "unknown"`. */
+  /** Cancels the transaction. Nothing is written, unless the error has `outcome: "unknown"`. */
   readonly signal?: AbortSignal;
-  /** For all attempts together. Default: as long as it takes. */
+  /** The time limit for all attempts together. Default: no limit. */
   readonly timeout?: Duration;
-  /** Most operations and most conditions of a commit: what the servers' `--max-txn-ops` is set to. Count. Default 128. */
+  /** The maximum number of operations, and of conditions, in a commit. Set it to the servers' `--max-txn-ops`. Default 128. */
   readonly opsMax?: number;
 }
 
@@ -157,7 +157,7 @@ export const TRANSACT_RULES: Rules<TransactOptions> = {
   opsMax: 0,
 };
 
-/** Options, checked. */
+/** The validated options. */
 export interface TransactTerms {
   readonly isolation: IsolationTerms;
   readonly isJittered: boolean;
@@ -174,7 +174,7 @@ const ESCALATE_AFTER_DEFAULT = 5;
 /** etcd's default of `--max-txn-ops`. */
 const OPS_MAX_DEFAULT = 128;
 
-/** @throws RangeError naming the option that is wrong */
+/** @throws RangeError that names the invalid option */
 export function transactTerms(options: TransactOptions): TransactTerms {
   const { retry = {}, opsMax = OPS_MAX_DEFAULT } = options;
   if (retry.retries !== undefined && retry.attempts !== undefined) {

@@ -18,16 +18,13 @@ import {
 import { type Snapshot, SnapshotReader } from "./reads.ts";
 import { Transaction } from "./transaction.ts";
 
-/** The first pause, ms. The first repetition comes without one. */
+/** The initial backoff delay. The first retry has no delay. */
 const PAUSE_MIN_MS = 4;
-/** Longest wait for the lock, ms: it is there for fairness alone, so it is not worth more. */
+/** The maximum wait for the lock. It only provides fairness, so a longer wait is not worthwhile. */
 const LOCK_WAIT_MAX_MS = 5_000;
 const LOCK_PREFIX = `${OWN_PREFIX}turn/`;
 
-/**
- * What a transaction does about conflicts: goes again at once, then after growing pauses, then in turn with the others
- * that met too many.
- */
+/** Handles the conflicts of a transaction: retries immediately, then with backoff, then under a lock shared with other contending transactions. */
 export class Contention implements AsyncDisposable {
   readonly #context: ClientContext;
   readonly #terms: TransactTerms;
@@ -44,8 +41,8 @@ export class Contention implements AsyncDisposable {
   }
 
   /**
-   * Waits as long as is good after a conflict over `key`.
-   * @returns whether it did not wait, so that what is known of the store is still fresh
+   * Waits before the next attempt, after a conflict on `key`.
+   * @returns true if there was no wait, so that the known state of the store is still fresh
    */
   async afterConflict(key: ByteString | null, signal: AbortSignal): Promise<boolean> {
     this.#conflicts += 1;
@@ -63,10 +60,10 @@ export class Contention implements AsyncDisposable {
     const locks = new Locks(this.#context);
     try {
       this.#lock = await locks.acquire(name, { signal, timeout: LOCK_WAIT_MAX_MS });
-      void this.#lock.fence; // Its loss costs nothing but the turn, so nobody is to be warned of it.
+      void this.#lock.fence; // Suppresses the warning about a lost lock, which only affects fairness here.
     } catch (error) {
       if (signal.aborted) throw error;
-      // Without its turn the transaction is as safe as before: it pauses once more.
+      // The transaction is equally safe without the lock, so back off and continue.
       await pause(this.#context.runtime.clock, this.#backoff.nextDelayMs(), signal);
     }
   }
@@ -81,20 +78,20 @@ function nameOf(key: ByteString): string {
   return encodeURIComponent(textOf(bytesOf(key)));
 }
 
-/** The body of a transaction. It may run several times, so it does nothing but read and write through `tx`. */
+/** The body of a transaction. It may run several times, so it should have no side effects other than through `tx`. */
 export type TransactBody<Value> = (tx: Transaction) => Value | Promise<Value>;
 
-/** What {@link Client.transact} did. */
+/** The result of {@link Client.transact}. */
 export interface Transacted<Value> {
-  /** What the body returned the time that it was committed. */
+  /** The value that the body returned in the committed attempt. */
   readonly value: Value;
-  /** Of the commit; if nothing was written, the one at which all that was read held. */
+  /** The revision of the commit. For a read-only transaction, the revision at which all its reads were valid. */
   readonly revision: number;
-  /** How often the body ran. */
+  /** The number of times that the body ran. */
   readonly attempts: number;
 }
 
-/** See {@link Client.transact}. `known`: what the caller knows of the store, to save the first read. */
+/** See {@link Client.transact}. `known` is a cached state of the store, which saves the first read. */
 export async function transact<Value>(
   context: ClientContext,
   body: TransactBody<Value>,
@@ -109,7 +106,7 @@ export async function transact<Value>(
   try {
     return await attempts(context, body, terms, contention, conflicts, limit.signal, known);
   } catch (error) {
-    // A commit's doubt says more than what ended it, and so does a call that tells what failed before.
+    // Prefer an uncertain commit, or an error that includes earlier failures, to the bare abort reason.
     const { aborted, reason } = limit.signal;
     const isToldBy = error instanceof ConclaveError && error.code === reason?.code;
     const told = aborted && !isUncertain(error) && !isToldBy ? reason : error;

@@ -10,13 +10,13 @@ import { ReadSet, type Seen, type Snapshot, type SnapshotReader } from "./reads.
 
 const NO_NAMESPACE = new Namespace("");
 
-/** What a key shall be; `bytes` null: absent. */
+/** A pending write. `bytes` is null for a delete. */
 interface Write {
   readonly bytes: Uint8Array | null;
   readonly options: PutOptions;
 }
 
-/** What an attempt wants to write, once per key: the last word counts. */
+/** The pending writes of an attempt. The last write to each key wins. */
 class WriteSet {
   readonly #writes = new Map<ByteString, Write>();
 
@@ -47,7 +47,7 @@ class WriteSet {
     });
   }
 
-  /** Nobody has written these keys since the snapshot. Those that were read have a stricter condition already. */
+  /** Conditions that the written keys are unchanged since the snapshot. Keys that were read already have a stricter condition. */
   conditions(snapshotRevision: number, read: ReadonlyMap<ByteString, unknown>): Comparison[] {
     return [...this.#writes.keys()]
       .filter((key) => !read.has(key))
@@ -58,19 +58,19 @@ class WriteSet {
 /** A key with or without a type. */
 type AnyKey = Bytes | TypedKey<unknown>;
 
-/** What reading a key gives: its decoded value, or a text if the key has no type. */
+/** The result of reading a key: its decoded value, or a string if the key is not typed. */
 type ValueOf<Key> = Key extends TypedKey<infer T> ? T : string;
 
-/** A pair of a range, as the transaction sees it. */
+/** A key-value pair returned by a range read in a transaction. */
 export interface TransactionPair<T> {
-  /** As text. */
+  /** The key, decoded as UTF-8. */
   readonly key: string;
-  /** Decoded, or as text. */
+  /** The decoded value, or a string if the keys are not typed. */
   readonly value: T;
 }
 
 /**
- * What stands only while it is ours, such as a lock or a term.
+ * A precondition that a transaction can require, such as holding a lock or a leadership term.
  *
  * @example
  * ```ts
@@ -78,7 +78,7 @@ export interface TransactionPair<T> {
  *
  * const shopIsOpen: Requirable = {
  *   guard: compare("shop/state").value.eq("open"),
- *   assert: () => {}, // nothing is known without asking
+ *   assert: () => {}, // there is no local state to check
  *   async verify(options) {
  *     const state = await client.kv.get("shop/state", options);
  *     if (state?.text !== "open") throw new Error("the shop is closed");
@@ -92,20 +92,20 @@ export interface TransactionPair<T> {
  * ```
  */
 export interface Requirable {
-  /** True while it is ours. */
+  /** The condition that the server checks at commit. */
   readonly guard: Comparison;
-  /** @throws if it is known to be lost */
+  /** Checks local state only. @throws if the precondition is known to be false */
   assert(): void;
-  /** Asks the server. @throws if it is lost */
+  /** Checks with the server. @throws if the precondition is false */
   verify(options: { readonly signal?: AbortSignal }): Promise<void>;
 }
 
 /**
- * One attempt of a transaction, as its body sees it. Reads come from one revision of the store (see {@link Isolation}),
- * overlaid with what the body has written itself. Writes wait until the body has returned; then all of them are applied
- * at one revision, or, if something that was read has changed, none, and the body runs again on fresh values.
+ * One attempt of a transaction, passed to its body. Reads see one revision of the store (see {@link Isolation}), plus the body's own writes.
+ * Writes are buffered until the body returns, and are then applied atomically. If anything that was read has changed, nothing is written and
+ * the body runs again with fresh values.
  *
- * It is over when its body is: after that every method throws CLOSED.
+ * After the body has finished, every method throws CLOSED.
  *
  * @example
  * ```ts
@@ -121,9 +121,9 @@ export interface Requirable {
  * ```
  */
 export class Transaction {
-  /** 1 for the first. */
+  /** The attempt number, starting at 1. */
   readonly attempt: number;
-  /** Aborts when the whole transaction is given up. */
+  /** Aborts when the transaction is cancelled or times out. */
   readonly signal: AbortSignal;
   /** @internal */
   readonly reads = new ReadSet();
@@ -141,7 +141,7 @@ export class Transaction {
   #aborted: ConclaveError | null = null;
   #isOutdated = false;
 
-  /** @internal `known`: what is known of the store already; `remembers`: whether a second look shows what the first did. */
+  /** @internal `known` is a cached state of the store. `remembers` makes reads repeatable. */
   constructor(parts: {
     readonly attempt: number;
     readonly signal: AbortSignal;
@@ -157,8 +157,9 @@ export class Transaction {
   }
 
   /**
-   * The value of a key, or null if there is none; of several keys, the values in their order, read in one round trip.
-   * @throws ConclaveError INVALID_VALUE for a value that does not fit its typed key
+   * Reads the value of a key, or `null` if it does not exist. With several keys, reads them in one round trip and returns their values in
+   * order.
+   * @throws ConclaveError INVALID_VALUE if the value of a typed key fails validation
    * @example
    * ```ts
    * await client.transact(async (tx) => {
@@ -177,8 +178,8 @@ export class Transaction {
   }
 
   /**
-   * As {@link get}, for keys that must be there.
-   * @throws ConclaveError KEY_NOT_FOUND naming the first that is not
+   * Like {@link get}, for keys that must exist.
+   * @throws ConclaveError KEY_NOT_FOUND that names the first missing key
    */
   getOrThrow<T>(key: TypedKey<T>): Promise<T>;
   getOrThrow(key: Bytes): Promise<string>;
@@ -194,11 +195,11 @@ export class Transaction {
   }
 
   /**
-   * Every pair whose key begins with a prefix, or was made by a template (`acct.all`), in the order of keys. The transaction
-   * does not commit if meanwhile a key appeared in the range, changed or went away.
+   * Reads all keys that have a prefix or match a template (`acct.all`), in key order. The transaction does not commit if a key in the range is
+   * created, modified or deleted in the meantime.
    *
    * A transaction that also writes can check about a hundred keys; see {@link TransactOptions.opsMax}.
-   * @throws ConclaveError INVALID_VALUE for a value that does not fit, CLOSED
+   * @throws ConclaveError INVALID_VALUE if a value fails validation; CLOSED
    * @example
    * ```ts
    * const account = client.key("acct/:id", {
@@ -228,7 +229,7 @@ export class Transaction {
       }));
   }
 
-  /** Writes a pair when the transaction commits. @throws ConclaveError INVALID_VALUE, CLOSED */
+  /** Sets the value of a key when the transaction commits. @throws ConclaveError INVALID_VALUE, CLOSED */
   put<T, Key extends AnyKey = TypedKey<T>>(
     key: Key,
     value: WrittenTo<Key>,
@@ -246,8 +247,8 @@ export class Transaction {
   }
 
   /**
-   * Adds what others prepared to be written, such as a job of a queue: `tx.add(mails.op(mail))`.
-   * @throws TypeError for what does not write a key; ConclaveError CLOSED
+   * Adds a prepared write, such as a queue job: `tx.add(mails.op(mail))`.
+   * @throws TypeError if the operation is not a put; ConclaveError CLOSED
    */
   add(prepared: Op<unknown>): void {
     this.#assertOpen();
@@ -259,8 +260,8 @@ export class Transaction {
   }
 
   /**
-   * Commits only while a lock or a leadership is ours at the server.
-   * @throws LockLostError if it is known to be lost; else the transaction rejects with it if it turns out to be
+   * Makes the commit conditional on still holding a lock or a leadership, as checked by the server.
+   * @throws LockLostError if the hold is already known to be lost. If the loss is detected at commit, the transaction rejects with this error.
    * @example
    * ```ts
    * await client.locks.request("order/42", async (lock) => {
@@ -279,8 +280,8 @@ export class Transaction {
   }
 
   /**
-   * Runs `callback` exactly once after the commit, with its revision, and never if there is none: the place for what cannot
-   * be taken back. What it throws does not undo the commit, so it is an uncaught exception.
+   * Runs `callback` exactly once after a successful commit, with the commit's revision. Use it for irreversible side effects. An error thrown
+   * by the callback does not undo the commit, and becomes an uncaught exception.
    */
   onCommit(callback: (revision: number) => void): void {
     this.#assertOpen();
@@ -288,20 +289,20 @@ export class Transaction {
     this.callbacks.push(callback);
   }
 
-  /** The error to throw to give the transaction up: `throw tx.abort("insufficient funds")`. Nothing will be written. */
+  /** Returns an error to throw to abort the transaction: `throw tx.abort("insufficient funds")`. Nothing is written. */
   abort(reason: string | Error): ConclaveError {
     const message = typeof reason === "string" ? reason : reason.message;
     this.#aborted = new ConclaveError("ABORTED", "not-applied", message, { cause: reason });
     return this.#aborted;
   }
 
-  /** @internal Ends the attempt, whose body has thrown: of a read that it did not wait for, nobody hears any more. */
+  /** @internal Ends an attempt whose body threw, and ignores the errors of reads that it did not await. */
   fail(): { readonly isOutdated: boolean } {
     for (const read of this.#asked) read.catch(() => {});
     return this.close();
   }
 
-  /** @internal Ends the attempt. @returns whether its revision is gone, so that it must start over */
+  /** @internal Ends the attempt. @returns whether its revision was compacted, so that it must start over */
   close(): { readonly isOutdated: boolean; readonly aborted: ConclaveError | null } {
     this.#isOver = true;
     return { isOutdated: this.#isOutdated, aborted: this.#aborted };
@@ -350,7 +351,7 @@ export class Transaction {
     return pairs;
   }
 
-  /** What the attempt has seen of a key; undefined: nothing. */
+  /** The state of a key as seen by this attempt, or undefined if it has not been read. */
   #seen(id: ByteString): Seen | null | undefined {
     const read = this.reads.pairs.get(id);
     if (read !== undefined) return read;
@@ -400,7 +401,7 @@ export class Transaction {
       this.#assertOpen();
       return result;
     } catch (error) {
-      // Whatever the body makes of this error, the attempt cannot go on.
+      // The attempt cannot continue, even if the body catches this error.
       if (error instanceof ConclaveError && error.code === "COMPACTED") this.#isOutdated = true;
       throw error;
     }

@@ -1,18 +1,18 @@
 import { createChannel, type TlsClientOptions } from "@conclave/rpc";
 import type { ClosableCaller } from "./transport.ts";
 
-/** Whom to trust and who to be, for `https:` endpoints. */
+/** The trusted certificate authorities and the client certificate for `https:` endpoints. */
 export type TlsOptions = TlsClientOptions;
 
 /**
- * A member that went silent is given up after ten seconds, so that a watch on it moves on and its silence is not taken for
- * peace. etcd turns away clients that ping more often than every five seconds.
+ * The connection to an unresponsive member is dropped after ten seconds, so that its watches move to another member instead of looking idle.
+ * etcd disconnects clients that ping more often than every five seconds.
  */
 export const LIMITS = { keepaliveTimeMs: 7_000, keepaliveTimeoutMs: 3_000 } as const;
 
 /**
- * Opens the connections of a client: what {@link ConnectOptions.transport} is. Nothing is dialled before the first call.
- * @throws TypeError for something that is not an endpoint
+ * The type of {@link ConnectOptions.transport}: a function that creates a client's channel. Connections are opened on the first call.
+ * @throws TypeError for an invalid endpoint
  */
 export type OpenTransport = (
   endpoints: readonly string[],

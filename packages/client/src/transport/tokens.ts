@@ -8,22 +8,22 @@ import { Backoff } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import { refreshAfterMs } from "./token-life.ts";
 
-/** Pauses between attempts to replace a token that still works, ms. */
+/** The delay between attempts to refresh a token that is still valid. */
 const REFRESH_RETRY_MIN_MS = 1_000;
 const REFRESH_RETRY_MAX_MS = 30_000;
 
-/** What calls with a token need of whoever has it. */
+/** The source of tokens for authenticated calls. */
 export interface Tokens {
-  /** Empty while the server asks for none. */
+  /** Empty if the server does not require authentication. */
   readonly token: string;
-  /** Has `refused` replaced, unless that was done already. Resolves when there is another. */
+  /** Replaces the rejected token, unless it has been replaced already. Resolves when a new token is available. */
   replace(refused: string): Promise<void>;
   close(): void;
 }
 
 /**
- * The token that calls go with. It is replaced in the background before it ends, so no call waits for that; and on demand
- * when a server refuses it, once for all calls that were refused together.
+ * Holds the current token. It is refreshed in the background before it expires, so that calls do not wait, and on demand when a server rejects
+ * it. Concurrent rejections share one refresh.
  */
 export class TokenKeeper implements Tokens {
   readonly #fetch: () => Promise<string>;
@@ -36,7 +36,7 @@ export class TokenKeeper implements Tokens {
   #refresh: Timer | null = null;
   #isClosed = false;
 
-  /** @param refreshMs how long to use a token; undefined: as long as it tells */
+  /** @param refreshMs how long to use a token; if undefined, this is derived from the token's lifetime */
   constructor(
     fetch: () => Promise<string>,
     runtime: Runtime,
@@ -50,14 +50,14 @@ export class TokenKeeper implements Tokens {
     this.#backoff = new Backoff(runtime.prng, REFRESH_RETRY_MIN_MS, REFRESH_RETRY_MAX_MS);
   }
 
-  /** Empty while the server asks for none. */
+  /** Empty if the server does not require authentication. */
   get token(): string {
     return this.#token;
   }
 
   /**
-   * Replaces `refused`, unless that was done already; joins an attempt that is under way.
-   * @throws what the attempt fails with
+   * Replaces the rejected token, unless it has been replaced already. Joins an attempt that is in progress.
+   * @throws the error of the attempt
    */
   async replace(refused: string): Promise<void> {
     if (this.#token !== refused && this.#token !== "") return;
@@ -67,7 +67,7 @@ export class TokenKeeper implements Tokens {
     await this.#renewing;
   }
 
-  /** Calls back whenever there is another token. Returns the way to stop. */
+  /** Calls `onReplaced` whenever the token changes. Returns a function that unsubscribes. */
   follow(onReplaced: () => void): () => void {
     this.#listeners.add(onReplaced);
     return () => this.#listeners.delete(onReplaced);
@@ -91,7 +91,7 @@ export class TokenKeeper implements Tokens {
   #refreshIn(delayMs: number): void {
     this.#refresh?.cancel();
     this.#refresh = this.#runtime.clock.setTimer(delayMs, () => {
-      // The token at hand still works, so a failure costs nothing yet.
+      // The current token is still valid, so this failure is harmless for now.
       this.replace(this.#token).catch(() => {
         if (!this.#isClosed) this.#refreshIn(this.#backoff.nextDelayMs());
       });
@@ -100,7 +100,7 @@ export class TokenKeeper implements Tokens {
 }
 
 /**
- * Signs in with a name and a password, and again whenever the token that it got ends.
+ * Authenticates with a username and password. The client authenticates again whenever its token expires.
  *
  * @example
  * ```ts
@@ -113,38 +113,41 @@ export class TokenKeeper implements Tokens {
  * ```
  */
 export interface PasswordAuth {
-  /** Of a user of the cluster. */
+  /** The name of a user in the cluster. */
   readonly username: string;
-  /** A function is asked at every sign-in, so that a password can be changed while the client runs. */
+  /**
+   * The password, or a function that returns it. A function is called on every authentication, so the password can be rotated without a
+   * restart.
+   */
   readonly password: string | (() => string | Promise<string>);
-  /** As for {@link TokenAuth.refresh}. */
+  /** See {@link TokenAuth.refresh}. */
   readonly refresh?: Duration;
 }
 
 /**
- * Takes the token from somewhere else, and asks for another whenever it ends.
+ * Authenticates with tokens from an external source. The client requests a new token whenever the current one expires.
  *
  * @example
  * ```ts
  * import { connect } from "conclave/client";
  *
- * const tokenFromIssuer = async () => process.env.ETCD_TOKEN ?? "not set"; // asked again before it ends
+ * const tokenFromIssuer = async () => process.env.ETCD_TOKEN ?? "not set"; // called again before the token expires
  * await using service = await connect("http://127.0.0.1:2379", {
  *   auth: { token: tokenFromIssuer, refresh: "10m" },
  * });
  * ```
  */
 export interface TokenAuth {
-  /** Asked for a token, at first and whenever there has to be another one. */
+  /** Returns a token. Called initially, and whenever a new token is needed. */
   readonly token: () => string | Promise<string>;
   /**
-   * How old a token may become before another one is fetched. Default: 80 % of its time, which is told by a JWT (`exp`) and
-   * is five minutes for etcd's simple tokens (`--auth-token-ttl`).
+   * How long a token is used before a new one is fetched. Default: 80% of its lifetime, which is read from the `exp` claim of a JWT, and
+   * assumed to be five minutes for etcd's simple tokens (`--auth-token-ttl`).
    */
   readonly refresh?: Duration;
 }
 
-/** Who the client is, to a server that asks. */
+/** The client's credentials, for a cluster with authentication enabled. */
 export type AuthOptions = PasswordAuth | TokenAuth;
 
 /** @throws TypeError */
@@ -160,14 +163,14 @@ export function checkAuthOptions(auth: AuthOptions): void {
 const isPassword = (password: unknown): boolean =>
   typeof password === "string" || typeof password === "function";
 
-/** How a server says that the token is at fault: unknown to it, missing, or older than a change of its users. */
+/** The errors for a token that is unknown, missing, or older than the last change to users and roles. */
 const REFUSALS: ReadonlySet<string> = new Set([
   EtcdErrors.invalidAuthToken.message,
   EtcdErrors.userEmpty.message,
   EtcdErrors.authOldRevision.message,
 ]);
 
-/** Whether another token may help. The server refuses so before it does anything, so the call was not applied. */
+/** Whether a new token may help. The server checks the token first, so the call was not applied. */
 export const isTokenRefusal = ({ message }: Pick<CallStatus, "message">): boolean =>
   REFUSALS.has(message);
 
@@ -177,7 +180,7 @@ const STATUS_BY_CODE: Partial<Record<ErrorCode, StatusCode>> = {
   TIMEOUT: Status.DEADLINE_EXCEEDED,
 };
 
-/** The end of a call that could not get a token. It was not applied: it was refused, or not sent. */
+/** The status of a call for which no token could be obtained. The call was rejected or never sent, so it was not applied. */
 export function statusOfFailedSignIn(error: unknown, refused: CallStatus): CallStatus {
   const code = error instanceof ConclaveError ? STATUS_BY_CODE[error.code] : Status.UNAUTHENTICATED;
   return {

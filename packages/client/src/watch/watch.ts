@@ -11,7 +11,7 @@ import type { Subscription } from "./subscription.ts";
 import type { WatchHub } from "./watch-hub.ts";
 
 /**
- * One change of one key.
+ * A change to one key.
  *
  * @example
  * ```ts
@@ -19,22 +19,25 @@ import type { WatchHub } from "./watch-hub.ts";
  * for await (const event of client.watch("orders/", { from: revision })) {
  *   if (event.type === "put") console.log(event.keyText, event.json(), event.text);
  *   console.log(event.kv.version, event.revision, event.key.length + event.value.length, "bytes");
- *   break; // to go on later: client.watch("orders/", { from: event.next })
+ *   break; // to resume later: client.watch("orders/", { from: event.next })
  * }
  * ```
  */
 export class WatchEvent {
-  /** `"delete"` also when the key's lease expired: the protocol does not tell the two apart. */
+  /** The kind of change. A lease expiry is reported as `"delete"`, because the protocol does not distinguish them. */
   readonly type: "put" | "delete";
-  /** The pair after the change. After a delete it has only its key and, as `modRevision`, the delete's revision. */
+  /** The key-value pair after the change. For a delete, only the key and `modRevision`, the revision of the delete, are set. */
   readonly kv: KeyValue;
-  /** The pair before the change, if asked for, there, and not compacted. */
+  /**
+   * The key-value pair before the change. `null` if the `previous` option was not set, the key did not exist, or its previous revision was
+   * compacted.
+   */
   readonly previous: KeyValue | null;
-  /** Revision of the change. */
+  /** The revision of the change. */
   readonly revision: number;
   /**
-   * Where to watch `from` to go on after this event. While more events of the same revision follow, it is that
-   * revision again: a crash between them repeats some and loses none.
+   * The revision to pass as `from` to resume after this event. If more events of the same revision follow, it is that same revision, so
+   * resuming after a crash may repeat events but never loses any.
    */
   readonly next: number;
 
@@ -47,27 +50,27 @@ export class WatchEvent {
     this.next = isLastOfRevision ? kv.modRevision + 1 : kv.modRevision;
   }
 
-  /** The key, without the client's namespace. */
+  /** The key, without the client's namespace prefix. */
   get key(): Uint8Array {
     return this.kv.key;
   }
 
-  /** The key as text. */
+  /** The key, decoded as UTF-8. */
   get keyText(): string {
     return this.kv.keyText;
   }
 
-  /** The value after the change; empty after a delete. */
+  /** The value after the change. Empty for a delete. */
   get value(): Uint8Array {
     return this.kv.value;
   }
 
-  /** The value as text. */
+  /** The value, decoded as UTF-8. */
   get text(): string {
     return this.kv.text;
   }
 
-  /** The value as JSON. @throws SyntaxError if it is none, as after a delete */
+  /** Parses the value as JSON. @throws SyntaxError if the value is not valid JSON, for example after a delete */
   json(): unknown {
     return this.kv.json();
   }
@@ -90,19 +93,19 @@ function watchEvents(namespace: Namespace, events: readonly WireEvent[]): WatchE
 }
 
 /**
- * What {@link Client.watch} takes besides the keys.
+ * Options of {@link Client.watch}.
  *
  * @example
  * ```ts
  * const stop = new AbortController();
  * await using gone = client.watch("carts/", {
  *   only: "delete",
- *   previous: true, // what was in them
+ *   previous: true, // include the deleted values
  *   signal: stop.signal,
- *   bufferedEventsMax: 100, // beyond either limit, the server waits for the reader
+ *   bufferedEventsMax: 100, // the watch pauses at either limit until the reader catches up
  *   bufferedBytesMax: 2 ** 20,
  * });
- * await gone.started(); // from here on nothing is missed
+ * await gone.started(); // every later change will be delivered
  * await client.kv.put("carts/7", "tea");
  * await client.kv.delete("carts/7");
  * const { value: event } = await gone.next();
@@ -110,21 +113,21 @@ function watchEvents(namespace: Namespace, events: readonly WireEvent[]): WatchE
  * ```
  */
 export interface WatchOptions {
-  /** First revision to deliver, inclusive. Default: the one after the store's revision when the watch is created. */
+  /** The first revision to deliver, inclusive. Default: the next revision after the watch is created. */
   readonly from?: number;
-  /** Leave the other kind of event out. */
+  /** Delivers only this type of event. Default: both types. */
   readonly only?: "put" | "delete";
-  /** Deliver the pair before each change. Default false. */
+  /** Includes the previous key-value pair in each event. Default `false`. */
   readonly previous?: boolean;
-  /** Ends the watch: what waits for an event rejects with CANCELLED. */
+  /** Ends the watch. A pending read rejects with CANCELLED. */
   readonly signal?: AbortSignal;
   /**
-   * Events buffered for a slow reader. At this limit the watch pauses, and it resumes from its cursor when half of them are
-   * read. A slow reader loses nothing, but one that falls behind the store's compaction ends with COMPACTED. Count, default
-   * 4096. The last response may exceed it.
+   * The maximum number of events buffered for a slow reader; the last response may exceed it. At this limit the watch pauses, and it resumes
+   * when half of the events have been read. No events are lost, but a reader that falls behind the store's compaction fails with COMPACTED.
+   * Default 4096.
    */
   readonly bufferedEventsMax?: number;
-  /** The same limit for the size of the buffered keys and values. Bytes, default 16 MiB. */
+  /** The corresponding limit on the total size of the buffered keys and values, in bytes. Default 16 MiB. */
   readonly bufferedBytesMax?: number;
 }
 
@@ -145,18 +148,20 @@ function sizeBytesOf({ kv, previous }: WatchEvent): number {
 }
 
 /**
- * The changes of some keys, in revision order, each once, without a gap: over stream breaks, member changes and server
- * restarts. Watching starts when it is made, not when it is first read. It has one reader. It ends without an error when the
- * client shuts down with a grace period, and with CLOSED when the client is closed without one.
+ * A stream of changes to a key or a range. Events are delivered in revision order, exactly once and without gaps, even across broken
+ * connections, member changes and server restarts.
  *
- * @throws (from `next`) CompactedError if the revision to go on from was compacted; ConclaveError CANCELLED, CLOSED,
- *   PERMISSION_DENIED, REVISION_REGRESSED
+ * The watch starts when it is created, not when it is first read, and supports one reader. It ends without an error when the client shuts down
+ * with a grace period, and with CLOSED when the client is closed without one.
+ *
+ * @throws during iteration: CompactedError if the revision to resume from was compacted; ConclaveError CANCELLED, CLOSED, PERMISSION_DENIED,
+ * REVISION_REGRESSED
  * @example
  * ```ts
  * let { revision: cursor } = await client.kv.put("orders/1", "paid");
  * for await (const event of client.watch("orders/", { from: cursor })) {
  *   console.log(event.type, event.keyText, event.text);
- *   cursor = event.next; // to be stored, and to go on from
+ *   cursor = event.next; // store this to resume later
  *   break;
  * }
  * ```
@@ -168,7 +173,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   readonly #stops: (() => void)[] = [];
   readonly #buffer: (WatchEvent | undefined)[] = [];
   #unreadBytes = 0;
-  /** Index of the first unread event: shifting a long array for each would cost its length. */
+  /** The index of the first unread event. Shifting the array for each event would take linear time. */
   #read = 0;
   readonly #reader = new AsyncReader<WatchEvent>(
     () => this.#takeBuffered(),
@@ -223,8 +228,8 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
   }
 
   /**
-   * Resolves with the store's revision when the server first answered: every later change will be delivered.
-   * @throws TypeError if the watch is ended before; else as the class says
+   * Resolves with the store revision at which the server first confirmed the watch. Every later change will be delivered.
+   * @throws TypeError if the watch is closed before it starts; otherwise the errors listed for the class
    */
   started(): Promise<number> {
     if (this.#startedAt !== null) return Promise.resolve(this.#startedAt);
@@ -234,13 +239,13 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     return starter.promise;
   }
 
-  /** The next change; what `for await` calls. @throws as the class says */
+  /** Returns the next event. Called by `for await`. @throws the errors listed for the class */
   next(): Promise<IteratorResult<WatchEvent, undefined>> {
     return this.#reader.next();
   }
 
   /**
-   * Ends the watch. `for await` calls it on the way out of the loop. Never rejects.
+   * Ends the watch. `for await` calls this when the loop exits. Never rejects.
    * @example
    * ```ts
    * const watch = client.watch("orders/");

@@ -4,30 +4,30 @@ import type { InitialMember } from "./initial-cluster.ts";
 import type { EndpointUrl, EtcdVersion } from "./values.ts";
 
 /**
- * What a caller may set; whatever is left out gets its default. `conclave serve` fills this from flags
- * and environment, `startServer()` takes it as it is; both go through `resolveServerConfig`.
+ * The server's settings. All are optional. `conclave serve` reads them from flags and environment variables, and `startServer()` takes them
+ * directly. Both apply the same validation and defaults.
  */
 export interface ServerOptions {
   /** Human-readable name of this member, unique in its cluster. Default "default". */
   readonly name?: string | undefined;
   /**
-   * Where everything durable lives, or `{ inMemory: true }` for a member that forgets when it stops.
-   * Default: `conclave.data`, or `NAME.conclave.data` for a member with a name of its own.
+   * The directory for all persistent data, or `{ inMemory: true }` to discard the data when the member stops. Default: `conclave.data`, or
+   * `NAME.conclave.data` if `name` is set.
    */
   readonly dataDirectory?: string | { readonly inMemory: true } | undefined;
-  /** A directory for the log alone, on a faster disk say. Default: within the data directory. */
+  /** A separate directory for the write-ahead log, for example on a faster disk. Default: inside the data directory. */
   readonly walDirectory?: string | undefined;
-  /** Default `http://127.0.0.1:2379`. Port 0 takes a free port. */
+  /** The URLs to listen on for clients. Port 0 selects a free port. Default `http://127.0.0.1:2379`. */
   readonly listenClientUrls?: readonly string[] | undefined;
-  /** URLs for HTTP alone; `listenClientUrls` then serve gRPC alone. Default: both are served there. */
+  /** Separate URLs for HTTP. If set, `listenClientUrls` serve only gRPC. Default: `listenClientUrls` serve both. */
   readonly listenClientHttpUrls?: readonly string[] | undefined;
-  /** Certificate, and those between it and its authority, for client URLs with `https`. PEM file, read at the start. */
+  /** The PEM file with the server certificate and any intermediate certificates, for `https` client URLs. */
   readonly certFile?: string | undefined;
-  /** Its key. PEM file. */
+  /** The PEM file with the private key of `certFile`. */
   readonly keyFile?: string | undefined;
-  /** Authorities whose clients may connect over TLS; once set, all others may not. PEM file. */
+  /** The PEM file with the CAs trusted for client certificates. If set, TLS clients must present a certificate issued by one of them. */
   readonly trustedCaFile?: string | undefined;
-  /** Clients have to show a certificate, as `trustedCaFile` demands by itself. True without that file is refused. */
+  /** Requires client certificates. Implied by `trustedCaFile`, and an error without it. */
   readonly clientCertAuth?: boolean | undefined;
   /** Whether the common name of a client certificate identifies a user. Default true. */
   readonly clientCertIdentity?: boolean | undefined;
@@ -37,17 +37,17 @@ export interface ServerOptions {
   readonly clientCertAllowedCns?: readonly string[] | undefined;
   /** Host names accepted in client certificates. Default: any. */
   readonly clientCertAllowedHostnames?: readonly string[] | undefined;
-  /** Certificate that this member shows to the others, for peer URLs with `https`. PEM file. */
+  /** The PEM file with the certificate that this member presents to other members, for `https` peer URLs. */
   readonly peerCertFile?: string | undefined;
-  /** Its key. PEM file. */
+  /** The PEM file with the private key of `peerCertFile`. */
   readonly peerKeyFile?: string | undefined;
-  /** Certificate that this member shows to members that it connects to. PEM file. Default: `peerCertFile`. */
+  /** The PEM file with the certificate that this member presents on outgoing peer connections. Default: `peerCertFile`. */
   readonly peerClientCertFile?: string | undefined;
-  /** Its key. PEM file. */
+  /** The PEM file with the private key of `peerClientCertFile`. */
   readonly peerClientKeyFile?: string | undefined;
-  /** Authorities that the other members have to be from. PEM file. Default: the system's, and members need not show a certificate. */
+  /** The PEM file with the CAs trusted for member certificates. Default: the system's CAs, and connecting members need no certificate. */
   readonly peerTrustedCaFile?: string | undefined;
-  /** Members have to show a certificate, as `peerTrustedCaFile` demands by itself. True without that file is refused. */
+  /** Requires certificates from connecting members. Implied by `peerTrustedCaFile`, and an error without it. */
   readonly peerClientCertAuth?: boolean | undefined;
   /** Revocation list (CRL) for member certificates. PEM or DER file; read again when it changes. */
   readonly peerCrlFile?: string | undefined;
@@ -55,34 +55,37 @@ export interface ServerOptions {
   readonly peerCertAllowedCns?: readonly string[] | undefined;
   /** Host names accepted in member certificates. Default: any. */
   readonly peerCertAllowedHostnames?: readonly string[] | undefined;
-  /** Serve client URLs with `https` without `certFile`: with a certificate that nobody vouches for, so clients cannot tell who answers. */
+  /** Serves `https` client URLs with a self-signed certificate instead of `certFile`. Clients cannot verify the server's identity. */
   readonly autoTls?: boolean | undefined;
-  /** The same between members: what they say is encrypted, and whoever reaches the port can take part. All have to set it. */
+  /**
+   * Uses self-signed certificates between members. Traffic is encrypted, but anyone who can reach the port can act as a member. Must be set on
+   * all members.
+   */
   readonly peerAutoTls?: boolean | undefined;
-  /** Oldest version of TLS for clients and members. Default "TLS1.2". */
+  /** The minimum TLS version for clients and members. Default "TLS1.2". */
   readonly tlsMinVersion?: "TLS1.2" | "TLS1.3" | undefined;
-  /** Newest version of TLS for clients and members. Default: the newest there is. */
+  /** The maximum TLS version for clients and members. Default: the highest supported version. */
   readonly tlsMaxVersion?: "TLS1.2" | "TLS1.3" | undefined;
-  /** Cipher suites for TLS 1.2, as Go or as OpenSSL names them. Default: Node's. */
+  /** The cipher suites for TLS 1.2, by their Go or OpenSSL names. Default: those of Node.js. */
   readonly cipherSuites?: readonly string[] | undefined;
-  /** Default: the client URLs listened on. */
+  /** The client URLs that this member advertises. Default: the client URLs that it listens on. */
   readonly advertiseClientUrls?: readonly string[] | undefined;
-  /** Default `http://127.0.0.1:2380`. Port 0 takes a free port. */
+  /** The URLs to listen on for other members. Port 0 selects a free port. Default `http://127.0.0.1:2380`. */
   readonly listenPeerUrls?: readonly string[] | undefined;
-  /** Default: the URLs of `listenPeerUrls`. */
+  /** The peer URLs that this member advertises to the cluster. Default: `listenPeerUrls`. */
   readonly initialAdvertisePeerUrls?: readonly string[] | undefined;
-  /** Where health and metrics are told, and nothing else: in addition to the client URLs. Default: nowhere. */
+  /** Additional URLs that serve only health checks and metrics. Default: none. */
   readonly listenMetricsUrls?: readonly string[] | undefined;
-  /** `name=url,name=url,…` of every member of a new cluster. Default: this member alone. */
+  /** The members of a new cluster, as `name=url,name=url,…`. Default: only this member. */
   readonly initialCluster?: string | undefined;
-  /** "existing" joins a cluster that already runs. Default "new". */
+  /** "new" creates a cluster, and "existing" joins a running one. Default "new". */
   readonly initialClusterState?: "new" | "existing" | undefined;
   /**
-   * Domain whose DNS has the members of a new cluster, as SRV records of `_etcd-server-ssl._tcp` and `_etcd-server._tcp`; in place of
-   * `initialCluster`. The records have to be complete before the first member starts. Default: none.
+   * The domain whose `_etcd-server-ssl._tcp` and `_etcd-server._tcp` SRV records list the members of a new cluster. Replaces `initialCluster`.
+   * The records must be complete before the first member starts. Default: none.
    */
   readonly discoverySrv?: string | undefined;
-  /** Tells clusters of one domain apart: the records are those of `_etcd-server-NAME._tcp`. Default: none. */
+  /** Distinguishes several clusters in one domain, by using the records of `_etcd-server-NAME._tcp`. Default: none. */
   readonly discoverySrvName?: string | undefined;
   /**
    * If this member lost its data, its cluster removes it and adds it again as a new member. Otherwise the cluster refuses it until an
@@ -99,58 +102,58 @@ export interface ServerOptions {
   readonly preVote?: boolean | undefined;
   /** Refuse membership changes that would lose the quorum. Default true. */
   readonly strictReconfigCheck?: boolean | undefined;
-  /** Goes on without the other members, which are lost for good; done once for a data directory. Default false. */
+  /** Forms a new cluster from this member alone, after the others are permanently lost. Applied once per data directory. Default false. */
   readonly forceNewCluster?: boolean | undefined;
   /** Maximum number of learners in the cluster. Default 1. */
   readonly maxLearners?: number | undefined;
   /** Number of applied entries between snapshots. Default 10 000. */
   readonly snapshotCount?: number | undefined;
-  /** A backup is written to `snapshotDirectory` so often. Milliseconds. Default: 0, which is never, and a day with `snapshotIncrementsMs`. */
+  /** The interval between backups to `snapshotDirectory`, in milliseconds. Default: 0 (disabled), or one day if `snapshotIncrementsMs` is set. */
   readonly snapshotScheduleMs?: number | undefined;
-  /** Between these backups, what came since the last one is written so often. Milliseconds. 0, the default: never. */
+  /** The interval between incremental backups, in milliseconds. Default: 0 (disabled). */
   readonly snapshotIncrementsMs?: number | undefined;
   /** Directory for scheduled backups; use a different disk from the data directory. */
   readonly snapshotDirectory?: string | undefined;
-  /** Scheduled backups that are kept, with the increments that go on from them. Default 7. */
+  /** The number of scheduled backups to keep, each with its incremental backups. Default 7. */
   readonly snapshotKeep?: number | undefined;
-  /** Size of the key space in bytes. 0 is the default of 2 GiB, a negative number means no limit. */
+  /** The storage quota in bytes. 0 selects the default of 2 GiB, and a negative number disables the quota. */
   readonly quotaBackendBytes?: number | undefined;
-  /** What `autoCompactionRetention` counts: time or revisions. Default "periodic", which is time. */
+  /** Whether `autoCompactionRetention` is a time ("periodic") or a number of revisions ("revision"). Default "periodic". */
   readonly autoCompactionMode?: "periodic" | "revision" | undefined;
   /**
-   * How much history automatic compactions leave: a duration such as "30m" or "8h", a number of hours, or in mode "revision" a number of
-   * revisions; "0" is all of it. Default: as much as there is room for.
+   * How much history automatic compaction keeps: a duration such as "30m" or "8h", a number of hours, or a number of revisions in "revision"
+   * mode. "0" keeps all history. Default: as much as space allows.
    */
   readonly autoCompactionRetention?: string | undefined;
   /** Maximum number of operations in a transaction. Default 128. */
   readonly maxTxnOps?: number | undefined;
-  /** Bytes of one request as it enters the log. Default 1.5 MiB. */
+  /** Maximum size of a request as written to the log, in bytes. Default 1.5 MiB. */
   readonly maxRequestBytes?: number | undefined;
   /** Maximum number of keys that one request deletes, and of keys on one lease. Default 200,000. */
   readonly maxRequestKeys?: number | undefined;
-  /** Maximum size of the response to a range, a transaction or a delete. Bytes. Default 2^31 - 1, as in etcd. */
+  /** Maximum size of the response to a range, a transaction or a delete, in bytes. Default 2^31 - 1, as in etcd. */
   readonly maxResponseBytes?: number | undefined;
-  /** Maximum size of a range that is sorted by value, and of one revision's events for a watcher. Bytes. Default 128 MiB. */
+  /** Maximum size of a range that is sorted by value, and of one revision's events for a watcher, in bytes. Default 128 MiB. */
   readonly maxBufferBytes?: number | undefined;
   /** Maximum number of concurrent calls on a client connection. Default 2^32 - 1, as in etcd. */
   readonly maxConcurrentStreams?: number | undefined;
-  /** A client that pings more often than this is sent away. Milliseconds. Default 5000. */
+  /** The minimum interval between a client's pings, in milliseconds. Clients that ping more often are disconnected. Default 5000. */
   readonly grpcKeepaliveMinTimeMs?: number | undefined;
-  /** Quiet time after which the server pings a client; 0 never. Milliseconds. Default 2 hours. */
+  /** The idle time after which the server pings a client, in milliseconds. 0 disables pings. Default 2 hours. */
   readonly grpcKeepaliveIntervalMs?: number | undefined;
-  /** Time in which the client must answer that ping; 0 is no limit. Milliseconds. Default 20 000. */
+  /** The time that a client has to respond to a ping, in milliseconds. 0 means no limit. Default 20 000. */
   readonly grpcKeepaliveTimeoutMs?: number | undefined;
-  /** Quiet time after which a watch that asked for it is told how far it is. Default 10 minutes. */
+  /** The idle time after which a watch that requested progress notifications receives one, in milliseconds. Default 10 minutes. */
   readonly watchProgressNotifyIntervalMs?: number | undefined;
-  /** Names besides loopback and the advertised ones that plain HTTP may be asked for; "*" is any. */
+  /** The host names accepted in plain HTTP requests, in addition to loopback and the advertised names. "*" accepts any. */
   readonly allowedHosts?: readonly string[] | undefined;
-  /** Whether there is an HTTP API, in JSON and text, besides gRPC. Default true. */
+  /** Whether to serve the HTTP API (JSON and text) in addition to gRPC. Default true. */
   readonly enableGrpcGateway?: boolean | undefined;
   /** Origins of web pages that may use the HTTP API, such as "https://console.example"; "*" is any. Default: same origin only. */
   readonly corsOrigins?: readonly string[] | undefined;
   /**
-   * Tokens that users get for their password: "simple", or signed ones, which outlive a restart, such as
-   * "jwt,sign-method=RS256,priv-key=FILE,pub-key=FILE,ttl=10m". The same on all members. Default "simple".
+   * The type of token issued after password authentication: "simple", or signed tokens that survive a restart, such as
+   * "jwt,sign-method=RS256,priv-key=FILE,pub-key=FILE,ttl=10m". Must be the same on all members. Default "simple".
    */
   readonly authToken?: string | undefined;
   /**
@@ -158,28 +161,28 @@ export interface ServerOptions {
    * "https://id.example/jwks.json,issuer=https://id.example,audience=conclave". The option `claim`, by default `sub`, names the user.
    */
   readonly authJwks?: string | undefined;
-  /** A simple token ends when it was not used for so long. Seconds. Default 300. */
+  /** The idle time after which a simple token expires, in seconds. Default 300. */
   readonly authTokenTtlSeconds?: number | undefined;
-  /** What a password costs to check, as a power of two. Default 10. */
+  /** The bcrypt cost factor for password hashes. Each increment doubles the work. Default 10. */
   readonly bcryptCost?: number | undefined;
-  /** A file that gets a line for each write and each refusal: who, from where, what. Default: none. */
+  /** The path of the audit log, which records the user, address and operation of each write and each denied request. Default: none. */
   readonly auditLog?: string | undefined;
   /** The etcd version reported to clients. Default "3.6.14". */
   readonly emulateVersion?: string | undefined;
-  /** Default "info". */
+  /** The minimum severity to log. Default "info". */
   readonly logLevel?: LogLevel | undefined;
-  /** Default: text for a terminal, JSON lines otherwise. */
+  /** The log format. Default: text on a terminal, and JSON lines otherwise. */
   readonly logFormat?: LogFormat | undefined;
   /**
-   * Where the log goes: "stderr", "stdout", "systemd/journal", or files. Default: `["stderr"]` for `conclave serve`; a member within
-   * another program is silent.
+   * The log destinations: "stderr", "stdout", "systemd/journal", or file paths. Default: `["stderr"]` for `conclave serve`, and none for an
+   * embedded server.
    */
   readonly logOutputs?: readonly string[] | undefined;
-  /** Begin a new log file when one is full. Default false. */
+  /** Rotates log files when they reach their size limit. Default false. */
   readonly logRotation?: boolean | undefined;
-  /** When that is, as etcd writes it: JSON with `maxsize` in MB, `maxage` in days, `maxbackups`, `localtime` and `compress`. */
+  /** The rotation settings in etcd's JSON format: `maxsize` in MB, `maxage` in days, `maxbackups`, `localtime` and `compress`. */
   readonly logRotationConfig?: string | undefined;
-  /** A request that takes longer is logged. Milliseconds. Default 100. */
+  /** Requests that take longer than this many milliseconds are logged. Default 100. */
   readonly warningApplyDurationMs?: number | undefined;
 }
 
@@ -191,32 +194,32 @@ export type StorageLocation =
 
 export type TlsVersion = "TLSv1.2" | "TLSv1.3";
 
-/** What serving TLS takes; files in PEM. */
+/** The TLS settings of a listener. Files are in PEM format. */
 export interface TlsSettings {
-  /** Whom it is shown to: for messages about the files. */
+  /** The side that the certificate is presented to, for error messages. */
   readonly to: "clients" | "peers" | "dialled-peers";
-  /** Null: a certificate is made at each start, which nobody vouches for. */
+  /** If null, a self-signed certificate is generated at each start. */
   readonly own: { readonly certFile: string; readonly keyFile: string } | null;
   /** Null: clients need no certificate. */
   readonly trustedCaFile: string | null;
-  /** Certificates that were taken back; null: none. */
+  /** The certificate revocation list, or null. */
   readonly crlFile: string | null;
-  /** Common names, of which a certificate has to have one; empty: any. */
+  /** The accepted common names. Empty accepts any. */
   readonly allowedNames: readonly string[];
-  /** Host names, for one of which a certificate has to be; empty: any. */
+  /** The accepted host names. Empty accepts any. */
   readonly allowedHostnames: readonly string[];
   /** Whether a certificate's common name identifies a user; "implied": yes, but no setting asked for it. */
   readonly identifiesUsers: "yes" | "implied" | "no";
   readonly minVersion: TlsVersion;
   /** Null: the newest. */
   readonly maxVersion: TlsVersion | null;
-  /** As OpenSSL writes them; null: Node's choice. */
+  /** The cipher list in OpenSSL format, or null for the default of Node.js. */
   readonly ciphers: string | null;
 }
 
-/** How much history automatic compactions leave. */
+/** How much history automatic compaction keeps. */
 export type HistoryRetention =
-  /** As much as there is room for. */
+  /** As much as space allows. */
   | { readonly kind: "room" }
   | { readonly kind: "everything" }
   | { readonly kind: "time"; readonly ms: number }
@@ -229,7 +232,7 @@ export interface ServerConfig {
   readonly listenClientUrls: readonly EndpointUrl[];
   /** Null if this member has no certificate for the others. */
   readonly peerTls: TlsSettings | null;
-  /** What it shows to members that it connects to; null: the same as to those that connect to it. */
+  /** The settings for outgoing peer connections, or null to use those for incoming ones. */
   readonly peerClientTls: TlsSettings | null;
   /** Health and metrics only. */
   readonly listenMetricsUrls: readonly EndpointUrl[];
@@ -289,36 +292,36 @@ export interface ServerConfig {
   readonly warningApplyDurationMs: number;
 }
 
-/** When a log file is full, and what happens to old ones. Infinity: no limit. */
+/** The limits for log files and their retention. Infinity means no limit. */
 export interface LogRotation {
   readonly sizeBytesMax: number;
   readonly ageMsMax: number;
-  /** Old files that are kept. Count. */
+  /** The number of rotated files to keep. */
   readonly filesMax: number;
-  /** Old files are named by the time of this machine, not by UTC. */
+  /** Whether rotated files are named in local time rather than UTC. */
   readonly isLocalTime: boolean;
   /** With gzip. */
   readonly isCompressed: boolean;
 }
 
-/** Where DNS has the members of a new cluster. */
+/** The DNS records that list the members of a new cluster. */
 export interface SrvDiscovery {
   readonly domain: string;
   /** What follows `_etcd-server` and `_etcd-server-ssl`; empty, or a hyphen and a name. */
   readonly suffix: string;
 }
 
-/** Backups that a member makes by itself. */
+/** The schedule of automatic backups. */
 export interface BackupSchedule {
   readonly directory: string;
   readonly everyMs: number;
   /** Infinity: no increments. */
   readonly incrementsEveryMs: number;
-  /** Count. */
+  /** The number of backups to keep. */
   readonly keep: number;
 }
 
-/** What {@link ServerOptions} leave out. */
+/** The defaults for {@link ServerOptions}. */
 export const serverDefaults = {
   name: "default",
   listenClientUrls: ["http://127.0.0.1:2379"],

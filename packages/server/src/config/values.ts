@@ -1,8 +1,8 @@
 import { isIP } from "node:net";
 
 /**
- * A setting that cannot be right. Thrown before anything is listened on, read or written.
- * `setting` names the option as `ServerOptions` spells it; the command line shows its flag instead.
+ * A setting is invalid. Thrown before the server opens any port or reads or writes any data. `setting` is the option's name in
+ * `ServerOptions`; the command line reports the corresponding flag instead.
  */
 export class ConfigError extends Error {
   override readonly name = "ConfigError";

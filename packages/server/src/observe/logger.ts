@@ -1,8 +1,8 @@
-/** Severities as etcd's `--log-level` names them, mildest first. */
+/** The log levels, named as in etcd's `--log-level`, from least to most severe. */
 export const logLevels = ["debug", "info", "warn", "error", "panic", "fatal"] as const;
 export type LogLevel = (typeof logLevels)[number];
 
-/** "console" is text for people, "json" one object a line: etcd's `--log-format`. */
+/** The log formats, named as in etcd's `--log-format`: "console" is human-readable text, and "json" is one object per line. */
 export const logFormats = ["console", "json"] as const;
 export type LogFormat = (typeof logFormats)[number];
 
@@ -14,29 +14,26 @@ export function isLogFormat(text: string): text is LogFormat {
   return (logFormats as readonly string[]).includes(text);
 }
 
-/**
- * What may stand beside a message. Ids are bigint and come out in hexadecimal, as etcd's tools print
- * them. Values of users never go into a log: they may be secrets.
- */
+/** The value of a log field. IDs are bigints, and are printed in hexadecimal as in etcd's tools. Never log user values, which may be secrets. */
 export type LogFieldValue = string | number | bigint | boolean | null | Error | readonly string[];
 export type LogFields = Readonly<Record<string, LogFieldValue | undefined>>;
 
-/** Tells operators what happened. A message is a constant; what varies goes into fields. */
+/** A structured logger. Messages are constant strings, and variable data goes in fields. */
 export interface Logger {
   debug(message: string, fields?: LogFields): void;
   info(message: string, fields?: LogFields): void;
   warn(message: string, fields?: LogFields): void;
   error(message: string, fields?: LogFields): void;
-  /** The last words before the process ends; ending it is the caller's business. */
+  /** Logs a fatal error. The caller is responsible for ending the process. */
   fatal(message: string, fields?: LogFields): void;
-  /** A logger that adds these fields to every line. */
+  /** Returns a logger that adds these fields to every line. */
   with(fields: LogFields): Logger;
-  /** Whether lines of a level are written, for callers whose fields are costly to make. */
+  /** Returns whether a level is enabled, so that callers can skip computing expensive fields. */
   isEnabled(level: LogLevel): boolean;
 }
 
 export interface LoggerOptions {
-  /** Milder lines are dropped. */
+  /** Less severe lines are dropped. */
   readonly level: LogLevel;
   readonly format: LogFormat;
   /** Takes one line with its newline. It must not throw: a full disk is no reason to stop serving. */
@@ -45,14 +42,14 @@ export interface LoggerOptions {
   readonly now: () => Date;
 }
 
-/** A string field longer than this is cut: one line must not fill a disk. Characters. */
+/** Longer string fields are truncated to this many characters, so that one line cannot fill a disk. */
 export const LOG_FIELD_LENGTH_MAX = 4096;
 
 export function createLogger(options: LoggerOptions): Logger {
   return new StructuredLogger(options, {});
 }
 
-/** A logger for those who do not want to hear. */
+/** A logger that discards everything. */
 export const silentLogger: Logger = {
   debug: ignore,
   info: ignore,

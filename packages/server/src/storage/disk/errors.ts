@@ -42,24 +42,24 @@ export class StateCorruption extends Error {
 }
 
 export type DataDirectoryErrorCode =
-  /** Not empty, and nothing of ours. */
+  /** The directory is not empty, and contains no Conclave data. */
   | "FOREIGN"
-  /** etcd keeps its data here. */
+  /** The directory contains etcd data. */
   | "ETCD_DATA"
-  /** Cannot be created, read or written. */
+  /** The directory cannot be created, read or written. */
   | "UNWRITABLE"
-  /** Others than its owner may write into it, or its owner is somebody else. */
+  /** The directory is writable by other users, or owned by another user. */
   | "EXPOSED"
-  /** Another process uses it. */
+  /** Another process is using the directory. */
   | "LOCKED"
-  /** Written by a newer version. */
+  /** The data was written by a newer version. */
   | "NEWER_FORMAT"
   | "OTHER_CLUSTER"
   | "OTHER_MEMBER"
-  /** Its parts contradict each other, or one of them itself. */
+  /** The data is corrupt or inconsistent. */
   | "DAMAGED";
 
-/** Why a data directory cannot be used: one line for a human, and nothing on the disk was changed. */
+/** The data directory cannot be used. The message gives the reason in one line. Nothing on disk was changed. */
 export class DataDirectoryError extends Error {
   override readonly name = "DataDirectoryError";
   readonly code: DataDirectoryErrorCode;
