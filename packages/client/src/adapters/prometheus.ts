@@ -41,11 +41,11 @@ const COUNT_TIMEOUT = "2s";
 const SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60, 600];
 
 /**
- * Measures waits and holds of all clients of this process, and counts jobs of queues, with the `prom-client` that is given.
+ * Registers metrics with the given `prom-client`: the waits and holds of all clients in this process, and the jobs in queues.
  *
  * | metric | labels |
  * |---|---|
- * | `conclave_client_waiting`, `conclave_client_held`: how many now | `kind`: `lock`, `election` or `shard` |
+ * | `conclave_client_waiting`, `conclave_client_held`: the current number | `kind`: `lock`, `election` or `shard` |
  * | `conclave_client_wait_seconds` | `kind`; `result`: `granted` or `failed` |
  * | `conclave_client_hold_seconds` | `kind`; `end`: `released`, or why it was lost |
  * | `conclave_client_queue_jobs` | `queue`; `state` |

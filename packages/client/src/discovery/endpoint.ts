@@ -3,11 +3,12 @@ import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 
 /**
- * What an instance says of itself. Those who pick prefer `up`; `draining` is about to go, `unhealthy` failed its own check.
+ * The status that an instance reports. Callers prefer instances that are `up`. A `draining` instance is about to be removed, and an
+ * `unhealthy` one has failed its health check.
  */
 export type EndpointStatus = "up" | "draining" | "unhealthy";
 
-/** What JSON can hold. */
+/** Any JSON value. */
 export type Json =
   | null
   | boolean
@@ -16,20 +17,20 @@ export type Json =
   | readonly Json[]
   | { readonly [name: string]: Json };
 
-/** What an instance is registered with. */
+/** The description of an instance to register. */
 export interface Instance {
-  /** Where it is reached, such as `"10.0.0.5:8080"`, or a URL. Part of the key, so unique within the service. */
+  /** The address, such as `"10.0.0.5:8080"`, or a URL. It is part of the key, so it is unique within the service. */
   readonly addr: string;
-  /** Its share of the calls, relative to the others; 0: only if there is no other. Default 1. */
+  /** The instance's share of calls, relative to the others. With 0, it is used only if no other is available. Default 1. */
   readonly weight?: number;
-  /** Where it runs, for those who prefer to stay near. */
+  /** The zone that the instance runs in, for callers that prefer nearby instances. */
   readonly zone?: string;
-  /** Whatever else callers should know. */
+  /** Arbitrary metadata for callers. */
   readonly meta?: Json;
 }
 
 /**
- * An instance of a service, as the registry shows it. Frozen.
+ * A registered instance of a service. The object is frozen.
  *
  * @example
  * ```ts
@@ -45,21 +46,21 @@ export interface Instance {
  * ```
  */
 export interface Endpoint {
-  /** Key of the registration, within the client's namespace. */
+  /** The key of the registration, within the client's namespace. */
   readonly key: string;
-  /** Where it is reached. */
+  /** The address or URL of the instance. */
   readonly addr: string;
-  /** Its share of the calls, relative to the others. */
+  /** The instance's share of calls, relative to the others. */
   readonly weight: number;
-  /** Null if it did not say. */
+  /** The zone of the instance, or `null` if it has none. */
   readonly zone: string | null;
-  /** What it says of itself. */
+  /** The status that the instance reports. */
   readonly status: EndpointStatus;
-  /** As registered; for an entry of Go's `naming/endpoints`, its whole Metadata. Null if there is none. */
+  /** The registered metadata, or `null` if there is none. For an entry written by Go's `naming/endpoints`, this is its entire Metadata. */
   readonly meta: Json;
 }
 
-/** The Metadata that our own registrations write. `instance` tells them from others', and one life from the next. */
+/** The Metadata that this SDK writes. `instance` distinguishes it from other clients' entries, and from earlier registrations. */
 interface OwnMetadata {
   readonly instance: string;
   readonly status: EndpointStatus;
@@ -108,7 +109,7 @@ export function servicePrefix(service: string): string {
 export function isInstanceOf(service: string, { key, addr }: Endpoint): boolean {
   if (!key.endsWith(`/${addr}`)) return true;
   const named = key.slice(0, -addr.length - 1);
-  return named === service || named.endsWith("/"); // The latter is no service name: `orders/http://host`.
+  return named === service || named.endsWith("/"); // The latter is not a service name: `orders/http://host`.
 }
 
 /** The service that a registration belongs to. */
@@ -122,7 +123,7 @@ export function noEndpointError(service: string, cause?: unknown): ConclaveError
   return new ConclaveError("NO_ENDPOINT", "not-applied", message, { cause });
 }
 
-/** The value to register. `instanceId` names this life of the registration. */
+/** Encodes the value of a registration. `instanceId` identifies this particular registration. */
 export function encodeEndpoint(
   instance: Instance,
   status: EndpointStatus,
@@ -143,8 +144,8 @@ export function encodeEndpoint(
 }
 
 /**
- * Reads a registration, ours or one of Go's.
- * @throws TypeError, SyntaxError for what is neither
+ * Decodes a registration written by this SDK or by Go.
+ * @throws TypeError or SyntaxError if the value is not a registration
  */
 export function decodeEndpoint(pair: KeyValue): Endpoint {
   const { Addr: addr, Metadata: metadata = null } = updateOf(pair);
@@ -175,7 +176,7 @@ export function instanceIn(pair: KeyValue, service?: string): Endpoint | null {
 
 /** The registration that has a key. */
 export interface Holder {
-  /** Which life of which registration wrote the key; null if it was not written by this SDK. */
+  /** Identifies the registration that wrote the key; null if it was not written by this SDK. */
   readonly instanceId: string | null;
   readonly addr: string;
   readonly status: EndpointStatus;

@@ -5,10 +5,10 @@ import { type Duration, durationMs, leaseTtlMs, timeoutMsOf } from "../limits.ts
 import type { Session } from "../session/session.ts";
 import { type PublishOptions, publishedDrainMs } from "./publish.ts";
 
-/** Whether the instance can take calls. `signal` aborts when the answer is no longer waited for. */
+/** Returns whether the instance can accept calls. `signal` aborts when the result is no longer needed. */
 export type HealthCheck = (signal: AbortSignal) => boolean | Promise<boolean>;
 
-/** How a health check is asked, in ms. */
+/** The timing of a health check, in milliseconds. */
 interface HealthTerms {
   readonly check: HealthCheck;
   readonly intervalMs: number;
@@ -16,8 +16,8 @@ interface HealthTerms {
 }
 
 /**
- * Asks a health check again and again until `signal` aborts, one question at a time. False, a failure and no answer in time
- * are the same: not healthy. `onVerdict` gets null for healthy, else why not.
+ * Runs a health check repeatedly, one call at a time, until `signal` aborts. False, an error and a timeout all mean unhealthy. `onVerdict`
+ * receives null if the instance is healthy, and otherwise the reason.
  */
 export async function watchHealth(
   clock: Clock,
@@ -29,7 +29,7 @@ export async function watchHealth(
     const problem = await ask(clock, terms, signal);
     if (signal.aborted) return;
     onVerdict(problem);
-    await pause(clock, terms.intervalMs, signal).catch(() => {}); // The loop looks at it.
+    await pause(clock, terms.intervalMs, signal).catch(() => {}); // The loop checks the signal.
   }
 }
 
@@ -46,7 +46,7 @@ async function ask(clock: Clock, terms: HealthTerms, signal: AbortSignal): Promi
 }
 
 /**
- * How {@link Services.register} keeps the entry. All of it is optional.
+ * Options of {@link Services.register}.
  *
  * @example
  * ```ts
@@ -58,8 +58,8 @@ async function ask(clock: Clock, terms: HealthTerms, signal: AbortSignal): Promi
  *     health: () => process.memoryUsage().rss < 2 ** 33,
  *     healthInterval: "10s",
  *     healthTimeout: "1s",
- *     whenUnhealthy: "mark", // callers prefer the others, and still see this one
- *     ttl: "15s", // gone so long after a crash
+ *     whenUnhealthy: "mark", // stays listed, but callers prefer other instances
+ *     ttl: "15s", // removed this long after a crash
  *     replace: true, // we listen on this address: another holder has crashed or shares the port
  *     timeout: "1m",
  *     drain: 0,
@@ -70,7 +70,7 @@ async function ask(clock: Clock, terms: HealthTerms, signal: AbortSignal): Promi
  * ```
  * @example
  * ```ts
- * // Both go away together, should this process die.
+ * // If this process crashes, both are removed together.
  * const session = client.session.fork({ ttl: "5s" });
  * await using _http = await client.services.register("http", { addr: "10.0.0.5:80" }, { session, drain: 0 });
  * await using _rpc = await client.services.register("rpc", { addr: "10.0.0.5:81" }, { session, drain: 0 });
@@ -78,15 +78,15 @@ async function ask(clock: Clock, terms: HealthTerms, signal: AbortSignal): Promi
  */
 export interface RegisterOptions {
   /**
-   * Asked every `healthInterval`, before the first registration too: only a healthy instance is shown as `up`. False, an
-   * error, and no answer within `healthTimeout` mean unhealthy; `true` brings it back.
+   * A health check that runs before the first registration and then every `healthInterval`. Only a healthy instance is listed as `up`.
+   * Returning `false`, throwing, or exceeding `healthTimeout` makes the instance unhealthy until the check returns `true` again.
    */
   readonly health?: HealthCheck;
-  /** Default `"5s"`. */
+  /** The interval between health checks. Default `"5s"`. */
   readonly healthInterval?: Duration;
-  /** Default `"2s"`. */
+  /** The time limit for one health check. Default `"2s"`. */
   readonly healthTimeout?: Duration;
-  /** What becomes of an unhealthy instance: removed, or shown with status `unhealthy`. Default `"remove"`. */
+  /** Whether an unhealthy instance is removed, or stays listed with the status `unhealthy`. Default `"remove"`. */
   readonly whenUnhealthy?: "remove" | "mark";
   /**
    * How long the instance is shown as `draining` before it is deleted, when it is closed or the client shuts down. 0 deletes
@@ -95,9 +95,12 @@ export interface RegisterOptions {
   readonly drain?: Duration;
   /** Also publishes the instance for Traefik or CoreDNS. Without `session`, the registration then gets a session of its own. */
   readonly publish?: PublishOptions;
-  /** Gives the registration a session of its own: how long it outlives a crash. Not with `session`. */
+  /**
+   * Gives the registration its own session with this TTL, which limits how long it stays listed after a crash. Cannot be combined with
+   * `session`.
+   */
   readonly ttl?: Duration;
-  /** What it rests on; after its loss, a fork of it. Default: the shared session, after its loss the next one. */
+  /** The session that holds the registration. If it is lost, a fork of it is used. Default: the client's current shared session. */
   readonly session?: Session;
   /**
    * Takes over an address that is already registered, by a predecessor that crashed or by another worker on the same port.
@@ -105,9 +108,9 @@ export interface RegisterOptions {
    * for as long as one of them is registered. Default false: wait until the other registration has ended.
    */
   readonly replace?: boolean;
-  /** For the first registration, waiting for the other one included. Default `"30s"`. */
+  /** The time limit for the initial registration, including any wait for the address to become free. Default `"30s"`. */
   readonly timeout?: Duration;
-  /** Until the first registration: gives it up. Then: ends it, as disposing of it does. */
+  /** Cancels the initial registration. After that, aborting the signal closes the registration. */
   readonly signal?: AbortSignal;
   /**
    * Receives errors that keep the instance from being registered, such as denied credentials. The registration keeps
@@ -116,7 +119,7 @@ export interface RegisterOptions {
   readonly onError?: (error: unknown) => void;
 }
 
-/** Options, checked, in ms. */
+/** The validated options, with durations in milliseconds. */
 export interface RegisterTerms {
   readonly onError: RegisterOptions["onError"];
   readonly health: HealthTerms | null;
@@ -171,22 +174,23 @@ export function registerTerms(options: RegisterOptions): RegisterTerms {
 }
 
 /**
- * How one endpoint is chosen of several.
- * - `round-robin`: in turn, each as often as its weight says
- * - `random`: at random, by weight
- * - `p2c`: of two at random, the one with less under way and fewer recent failures for its weight
+ * The load-balancing policy.
+ * - `round-robin`: weighted round-robin.
+ * - `random`: weighted random choice.
+ * - `p2c` (power of two choices): picks two endpoints at random, and uses the one with fewer in-flight calls and recent failures relative to
+ *   its weight.
  */
 export type Balance = "round-robin" | "random" | "p2c";
 
 /**
- * How {@link Services.use} picks. All of it is optional.
+ * Options of {@link Services.use}.
  *
  * @example
  * ```ts
  * const stop = new AbortController();
  * await using catalog = await client.services.use("catalog", {
  *   balance: "round-robin",
- *   prefer: { zone: "a", min: 2 }, // stay in the zone while two there are up
+ *   prefer: { zone: "a", min: 2 }, // use only this zone while at least two of its instances are up
  *   signal: stop.signal,
  *   onError: (error) => console.error("the list may be stale", error),
  * });
@@ -194,14 +198,11 @@ export type Balance = "round-robin" | "random" | "p2c";
  * ```
  */
 export interface UseOptions {
-  /** Default `"p2c"`. */
+  /** The load-balancing policy. Default `"p2c"`. */
   readonly balance?: Balance;
-  /**
-   * Stay in this zone while it has at least `min` endpoints (default 1) that are up and were not reported; else take all
-   * zones.
-   */
+  /** Uses only endpoints in this zone while at least `min` of them (default 1) are up and not reported as failing. Otherwise uses all zones. */
   readonly prefer?: { readonly zone: string; readonly min?: number };
-  /** Wait this long for a first endpoint. Default: do not wait, the view may be empty. */
+  /** How long to wait for the first endpoint. Default: no wait, so the view may be empty. */
   readonly wait?: Duration;
   /** Ends the view. Pending calls and loops reject with CANCELLED. */
   readonly signal?: AbortSignal;
@@ -209,7 +210,7 @@ export interface UseOptions {
   readonly onError?: (error: unknown) => void;
 }
 
-/** Options, checked, in ms. */
+/** The validated options, with durations in milliseconds. */
 export interface BalanceTerms {
   readonly balance: Balance;
   readonly zone: string | null;

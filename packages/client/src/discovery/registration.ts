@@ -124,7 +124,7 @@ export class Registration implements AsyncDisposable {
     return this.#error;
   }
 
-  /** The state now, then each change that the reader is fast enough to see, until it is `ended`. Never rejects. */
+  /** Yields the current state, then each change, until it is `ended`. A slow reader skips states. Never rejects. */
   changes(): AsyncIterableIterator<RegistrationState> {
     return this.#state.read();
   }

@@ -20,20 +20,20 @@ import { type FetchOptions, fetchFrom, isTimeout } from "./fetch.ts";
 import { type BalanceTerms, balanceTerms, type UseOptions, waitMsOf } from "./options.ts";
 
 /**
- * The instances of a service, kept up to date, and a choice among them. Made by {@link Services.use}.
+ * An up-to-date view of the instances of a service, with client-side load balancing. Created by {@link Services.use}.
  *
- * While the cluster cannot be reached it goes on with the last it knew (`stale`): instances do not stop because the
- * registry does. Entries that are no registrations are left out and named in `invalid`.
+ * While the cluster is unreachable, the view keeps the last known instances and sets `stale`, so a registry outage does not interrupt calls.
+ * Keys that are not valid registrations are skipped and listed in `invalid`.
  *
  * @example
  * ```ts
  * await using catalog = await client.services.use("catalog");
  * const endpoint = catalog.endpoints[0] === undefined ? null : catalog.pick();
- * if (endpoint !== null) catalog.report(endpoint, new Error("it did not answer")); // left alone for a while
+ * if (endpoint !== null) catalog.report(endpoint, new Error("it did not answer")); // avoided for a while
  * ```
  */
 export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint[]> {
-  /** As it was asked for. */
+  /** The name of the service. */
   readonly name: string;
   readonly #context: ClientContext;
   readonly #mirror: Mirror<Endpoint>;
@@ -60,13 +60,13 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
     void this.#endWithMirror();
   }
 
-  /** All instances, by address; a frozen copy of one moment. */
+  /** A frozen snapshot of all instances, ordered by address. */
   get endpoints(): readonly Endpoint[] {
     return this.#endpoints.value;
   }
 
   /**
-   * Whether changes may go unnoticed at the moment, for no member of the cluster serves the watch.
+   * Whether the view may be out of date because no cluster member is serving its watch.
    * @example
    * ```ts
    * await using catalog = await client.services.use("catalog");
@@ -79,25 +79,28 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
     return !this.#mirror.synced;
   }
 
-  /** Keys under the service that hold no registration, with the reason. */
+  /** The keys under the service's prefix that are not valid registrations, with their errors. */
   get invalid(): ReadonlyMap<string, ConclaveError> {
     return this.#mirror.invalid;
   }
 
-  /** Why the view ended; null while it is kept up to date, and when it was disposed of. */
+  /** The error that ended the view, or `null` if it is still running or was closed normally. */
   get failure(): unknown {
     return this.#mirror.failure;
   }
 
-  /** Yields the endpoints now, then as they change; a slow reader skips what was superseded. Ends when it or the client is closed. */
+  /**
+   * Yields the current endpoints, and again after each change. A slow reader skips intermediate states. Ends when the view or the client is
+   * closed.
+   */
   [Symbol.asyncIterator](): AsyncIterableIterator<readonly Endpoint[]> {
     return this.#endpoints.read();
   }
 
   /**
-   * An endpoint to call. One that is `up` and was not reported, in the preferred zone if that has enough; failing that,
-   * the least bad.
-   * @throws ConclaveError NO_ENDPOINT if there is none at all
+   * Picks an endpoint to call. Prefers endpoints that are `up` and not reported as failing, in the preferred zone if it has enough of them. If
+   * there are none, picks the best of the remaining endpoints.
+   * @throws ConclaveError NO_ENDPOINT if the service has no endpoints
    */
   pick(): Endpoint {
     const endpoint = this.#balancer.pick();
@@ -106,9 +109,8 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   }
 
   /**
-   * Tells how a call went. With an error the endpoint is left alone for a second, twice as long each time up to half a
-   * minute, until one succeeds; without one, all is forgiven. Calls through {@link Service.call} and {@link Service.fetch}
-   * are reported by themselves.
+   * Reports the result of a call. After an error, the endpoint is avoided for one second, doubling with each further failure up to 30 seconds.
+   * A report without an error resets this. Calls made through {@link Service.call} and {@link Service.fetch} are reported automatically.
    */
   report(endpoint: Endpoint, error?: unknown): void {
     if (error === undefined || error === null) this.#balancer.onSuccess(endpoint);
@@ -143,13 +145,13 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   }
 
   /**
-   * Calls the global `fetch` on an endpoint of the service. A request that fails is sent to another endpoint, up to three in
-   * all, if that is safe: it was never sent, or it is a GET, HEAD or OPTIONS request that got no response or 502, 503 or 504.
-   * An endpoint that fails, times out or is overtaken by another is reported.
+   * Calls the global `fetch` on an endpoint of the service. A failed request is retried on another endpoint, up to three attempts in total, if
+   * that is safe: it was never sent, or it is a GET, HEAD or OPTIONS request that got no response or a 502, 503 or 504. An endpoint that
+   * fails, times out or responds later than a parallel attempt is reported as failing.
    *
-   * @param path begins with a slash
-   * @throws TypeError for a path that does not; ConclaveError NO_ENDPOINT, CANCELLED, TIMEOUT, or UNAVAILABLE with the last
-   *   failure as `cause`. `outcome` says whether a request that changes something may have been served.
+   * @param path the request path, starting with a slash
+   * @throws TypeError if `path` does not start with a slash; ConclaveError NO_ENDPOINT, CANCELLED, TIMEOUT, or UNAVAILABLE with the last
+   * failure as `cause`. `outcome` indicates whether a request with side effects may have been processed.
    */
   fetch(path: string, options: FetchOptions = {}): Promise<Response> {
     const { clock } = this.#context.runtime;
@@ -157,8 +159,8 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   }
 
   /**
-   * Resolves when there is an endpoint.
-   * @throws ConclaveError NO_ENDPOINT after `timeout` (default: the client's), CANCELLED, or why the view ended
+   * Resolves when the service has at least one endpoint.
+   * @throws ConclaveError NO_ENDPOINT after `timeout` (default: the client's), CANCELLED, or the error that ended the view
    * @example
    * ```ts
    * import { ConclaveError } from "conclave/client";
@@ -192,7 +194,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   }
 
   /**
-   * Ends it, as `await using` does at the end of its block. Never rejects.
+   * Stops updating the view. `await using` does this automatically. Never rejects.
    * @example
    * ```ts
    * const catalog = await client.services.use("catalog");
@@ -204,12 +206,12 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
     return this[Symbol.asyncDispose]();
   }
 
-  /** Ends the watch. What is known can still be read and picked. Never throws. */
+  /** Ends the watch. The last known endpoints can still be read and picked. Never throws. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#mirror[Symbol.asyncDispose]();
   }
 
-  /** @internal Resolves when the instances were read for the first time. */
+  /** @internal Resolves after the initial load. */
   async start(): Promise<void> {
     await this.#mirror.ready();
   }
@@ -247,7 +249,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
 
 printed(Service.prototype, ({ name, endpoints }) => ({ name, endpoints }));
 
-/** Makes a view, and waits until it is complete. */
+/** Creates a view, and waits for the initial load. */
 export async function openService(
   context: ClientContext,
   name: string,

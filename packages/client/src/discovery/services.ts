@@ -7,8 +7,8 @@ import type { Service } from "./service.ts";
 import { openService } from "./service.ts";
 
 /**
- * Who serves what, and where: instances register under the name of a service, callers pick among them. Keys and JSON are
- * those of Go's `naming/endpoints`, so that Go programs see our instances, and we see theirs.
+ * Service discovery: instances register under a service name, and callers pick among them. The keys and values are compatible with Go's
+ * `naming/endpoints`, so Go and Node.js programs can discover each other.
  *
  * @example
  * ```ts
@@ -26,11 +26,11 @@ export class Services {
   }
 
   /**
-   * Registers an instance of `service`, and keeps it registered until it or the client is closed. Resolves when others can see it,
-   * or when its health check said that they shall not yet.
+   * Registers an instance of `service`, and keeps it registered until the registration or the client is closed. Resolves when the instance is
+   * visible to callers, or when its health check has reported it as unhealthy.
    *
-   * @throws TypeError or RangeError for a wrong argument; ConclaveError ALREADY_EXISTS if another kept the address for all of
-   *   `timeout`, TIMEOUT with what it failed with last as `cause`, CANCELLED, CLOSED, PERMISSION_DENIED. Nothing is left behind.
+   * @throws TypeError or RangeError for an invalid argument; ConclaveError ALREADY_EXISTS if another registration holds the address until
+   * `timeout`; TIMEOUT, with the last failure as `cause`; CANCELLED, CLOSED, PERMISSION_DENIED. A failed call leaves nothing registered.
    * @example
    * ```ts
    * const me = await client.services.register(
@@ -50,11 +50,11 @@ export class Services {
   }
 
   /**
-   * The instances of `service`, kept up to date, to pick from. Resolves when they were read, and with `wait` when there is
-   * one. See {@link Service}.
+   * Returns an up-to-date view of the instances of `service`. Resolves after the initial load or, with `wait`, once there is at least one
+   * instance. See {@link Service}.
    *
-   * @throws TypeError or RangeError for a wrong argument; ConclaveError NO_ENDPOINT if there is none within `wait`, or what
-   *   the read fails with
+   * @throws TypeError or RangeError for an invalid argument; ConclaveError NO_ENDPOINT if no instance appears within `wait`, or the error of
+   * the initial read
    * @example
    * ```ts
    * await using catalog = await client.services.use("catalog", { balance: "p2c", prefer: { zone: "a" } });

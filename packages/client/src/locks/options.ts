@@ -27,16 +27,16 @@ export type Body<Result> = (lock: Lock) => Result | Promise<Result>;
  * await client.locks.request(
  *   "printer/1",
  *   {
- *     timeout: "30s", // for the waiting
- *     signal: giveUp.signal, // for the waiting, too
- *     maxHold: "10m", // for the printing
- *     delay: "15s", // what a crashed holder had sent is printed by then; printers check no fences
+ *     timeout: "30s", // limits the wait
+ *     signal: giveUp.signal, // cancels the wait
+ *     maxHold: "10m", // limits the time that the lock is held
+ *     delay: "15s", // printers cannot check fences, so let a crashed holder's jobs finish
  *     label: "invoices",
  *   },
  *   async (lock) => lock.assert(),
  * );
  *
- * // An operator takes it from a holder that hangs, and whose lease is renewed all the same.
+ * // An operator takes the lock from a hung holder whose lease is still being renewed.
  * const hung = await client.locks.acquire("printer/2");
  * await using taken = await client.locks.acquire("printer/2", { steal: true });
  * console.log(taken.fence > hung.fence); // true
@@ -58,9 +58,8 @@ export interface LockOptions {
   /** Cancels the wait and removes the request from the queue. It does not release a lock that is held. */
   readonly signal?: AbortSignal;
   /**
-   * For the whole acquisition, including outages of the cluster: a request whose session is lost queues again on a new one.
-   * `FOREVER` does that without a limit. Default: no limit, but a request that loses its place in the queue rejects with
-   * SessionLostError.
+   * The time limit for the whole acquisition, including cluster outages: a request whose session is lost queues again on a new one. `FOREVER`
+   * does the same without a limit. Default: no limit, but a request that loses its place in the queue rejects with SessionLostError.
    */
   readonly timeout?: Duration;
   /**

@@ -7,21 +7,21 @@ import { Fence } from "../ownership/fence.ts";
 import { keepsOut } from "../ownership/order.ts";
 import { printed } from "../printed.ts";
 
-/** An entry as it stands in its queue. */
+/** An entry and its status in its queue. */
 export interface StandingEntry {
   readonly name: string;
   readonly kv: KeyValue;
   readonly key: string;
   readonly claim: Claim;
-  /** Whether it waits for the name, or holds it. */
+  /** Whether the entry is waiting rather than holding. */
   readonly isWaiting: boolean;
-  /** Keys of those before it that keep it out. Found when asked for: all lists of a queue grow with its square. */
+  /** The keys of the earlier entries that block it. Computed on demand, because their total size is quadratic in the queue's length. */
   waitingOn(): readonly string[];
 }
 
 /**
- * The entries of every queue among some keys, each queue in its order. What is no entry is passed over: an entry's last part
- * is the hexadecimal id of the lease it is on, and with ours a nonce after it.
+ * Extracts the entries of all queues from `pairs`, in queue order. Other keys are skipped: the last segment of an entry's key is its lease ID
+ * in hexadecimal, followed by a nonce if this SDK wrote it.
  */
 export function standingEntries(pairs: readonly KeyValue[]): StandingEntry[] {
   const queues = new Map<string, KeyValue[]>();
@@ -42,7 +42,7 @@ export function standingIn(name: string, pairs: readonly KeyValue[]): StandingEn
   for (const { createRevision } of queue) {
     revisions.set(createRevision, (revisions.get(createRevision) ?? 0) + 1);
   }
-  // A lock-delay stands beside its holder, at the same revision, and counts for itself only when the holder is gone.
+  // A lock delay has the same revision as its holder, and is listed only once the holder is gone.
   const shown = queue.filter((kv) => !(isDelay(kv) && revisions.get(kv.createRevision) !== 1));
   const keys = shown.map(({ keyText }) => keyText);
   const claims = shown.map(({ text }) => claimOf(text));
@@ -69,7 +69,7 @@ export function isDelay(kv: KeyValue): boolean {
   return isDelayValue(kv.text);
 }
 
-/** What our entries say about who made them; null for a foreign one. */
+/** The requester's metadata in an entry, or null if another client library wrote it. */
 export function entryFacts(kv: KeyValue): Readonly<Record<string, unknown>> | null {
   try {
     const facts: unknown = JSON.parse(kv.text);
@@ -79,72 +79,72 @@ export function entryFacts(kv: KeyValue): Readonly<Record<string, unknown>> | nu
   }
 }
 
-/** Who made an entry, as far as it says so: entries of other clients say nothing. */
+/** The requester of a lock. This SDK records it; other etcd clients do not. */
 export interface LockOwner {
-  /** The name of its machine. */
+  /** The host name of the requesting process. */
   readonly host: string | null;
-  /** Its process, on that machine. */
+  /** The ID of the requesting process. */
   readonly pid: number | null;
-  /** What the lock was asked for with. */
+  /** The `label` of the request. */
   readonly label: string | null;
 }
 
 /**
- * One place in the queue of a name.
+ * An entry in the queue of a lock.
  *
  * @example
  * ```ts
  * await using lock = await client.locks.acquire("order/42");
  * const { held } = await client.locks.query("order/42");
  * for (const { key, leaseId } of held) {
- *   const lease = await client.leases.timeToLive(leaseId); // of a dead holder: until then it blocks others
+ *   const lease = await client.leases.timeToLive(leaseId); // a crashed holder blocks others until its lease expires
  *   console.log(key === lock.key, `${lease?.remaining} ms`); // true, …
  * }
  * ```
  */
 export interface QueuedLock {
-  /** Of the lock. */
+  /** The name of the lock. */
   readonly name: string;
-  /** `"delay"`: nobody holds it, and a lock-delay keeps everybody out. */
+  /** The mode of the request. `"delay"` means that there is no holder, but a lock delay is blocking all requests. */
   readonly mode: "exclusive" | "shared" | "permits" | "delay";
-  /** With mode `"permits"`: how many it takes. */
+  /** In mode `"permits"`, the number of permits requested. */
   readonly permits: number | null;
-  /** With mode `"permits"`: out of how many. */
+  /** In mode `"permits"`, the total number of permits. */
   readonly of: number | null;
-  /** Who asked; null if the entry does not say, as those of other clients. */
+  /** The requester, or `null` if unknown, as for entries of other etcd clients. */
   readonly owner: LockOwner | null;
-  /** When it asked, by its own clock. */
+  /** The time of the request, according to the requester's clock. */
   readonly since: Date | null;
-  /** That of its hold, now or once it is its turn. */
+  /** The fence that the request has, or will have once it is granted. */
   readonly fence: Fence;
-  /** Its entry. Deleting it takes the lock, or the place in the queue, away. */
+  /** The key of the entry. Deleting it revokes the lock, or removes the request from the queue. */
   readonly key: string;
-  /** The lease that the entry dies with. */
+  /** The ID of the lease that the entry is attached to. */
   readonly leaseId: bigint;
 }
 
-/** A place in the queue whose turn has not come. */
+/** A lock request that is still waiting. */
 export interface PendingLock extends QueuedLock {
-  /** 1 for whoever is next. */
+  /** The position among the waiters, starting at 1. */
   readonly position: number;
-  /** Keys of the entries that keep it out. */
+  /** The keys of the entries that block this request. */
   readonly waitingOn: readonly string[];
 }
 
-/** Locks and elections at one revision. */
+/** A snapshot of locks and elections at one revision. */
 export interface LockQuery {
-  /** Store revision of the answer. */
+  /** The store revision of the snapshot. */
   readonly revision: number;
-  /** Who holds, by name and in the order of asking. */
+  /** The holders, ordered by name and then by request order. */
   readonly held: readonly QueuedLock[];
-  /** Who waits, by name and in the order of asking. */
+  /** The waiters, ordered by name and then by request order. */
   readonly pending: readonly PendingLock[];
-  /** More keys than the limit began with the prefix; the last queue may be incomplete. */
+  /** Whether more than `limit` keys matched the prefix. If so, the last queue may be incomplete. */
   readonly isTruncated: boolean;
 }
 
 /**
- * How far {@link Locks.query} looks.
+ * Options of {@link Locks.query}.
  *
  * @example
  * ```ts
@@ -161,7 +161,7 @@ export interface LockQuery {
  * ```
  */
 export interface LockQueryOptions extends CallOptions {
-  /** Most keys that are read. Default 10,000. */
+  /** The maximum number of keys to read. Default 10,000. */
   readonly limit?: number;
 }
 
@@ -220,7 +220,7 @@ function describe({ name, kv, key, claim }: StandingEntry): QueuedLock {
   });
 }
 
-/** Who an entry's value says made it. */
+/** Extracts the requester from an entry's metadata. */
 export function ownerOf(facts: Readonly<Record<string, unknown>>): LockOwner {
   const { host, pid, label } = facts;
   return {

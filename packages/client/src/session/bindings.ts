@@ -26,7 +26,7 @@ import type { WorkerConnection } from "./shared-cells.ts";
 export interface FailoverStatus {
   /** The current mode. It changes when connections do. */
   readonly mode: "fast" | "lease";
-  /** Why, as a stable word. `"direct"` in the fast mode. */
+  /** The reason for the mode, as a stable identifier. `"direct"` in the fast mode. */
   readonly reason:
     | "direct"
     | "disabled"
@@ -39,7 +39,7 @@ export interface FailoverStatus {
     | "custom-transport"
     | "worker-thread"
     | "platform";
-  /** Why, as a sentence. */
+  /** The reason for the mode, as a sentence. */
   readonly message: string;
 }
 

@@ -7,7 +7,7 @@ import { type ShardKeys, shardOf } from "./format.ts";
 import type { GroupState, ShardOwner, ShardsStatus } from "./group.ts";
 
 /**
- * A local copy of the owners of a group, kept up to date by a watch. Made by {@link Shards.owners}. Lookups send no request.
+ * A local copy of the owners of a group, kept up to date by a watch. Created by {@link Shards.owners}. Lookups send no request.
  * The copy lags by a network delay, so a worker must reject requests for a shard that it no longer owns.
  *
  * @example
@@ -39,7 +39,7 @@ export class ShardOwners implements AsyncDisposable {
     this.#declaredCount = declaredCount;
   }
 
-  /** Whether a server is known to serve the watch. While false, the copy grows old; it catches up by itself. */
+  /** Whether the copy is known to be receiving changes. While this is `false`, it may be stale. It catches up automatically. */
   get synced(): boolean {
     return this.#mirror.synced;
   }

@@ -96,7 +96,7 @@ export class Shard {
     return this.#over.signal;
   }
 
-  /** How long it is still proven to be owned, ms; 0 if it is not. */
+  /** Returns the number of milliseconds for which the ownership is still known to be valid, or 0. */
   remaining(): number {
     return this.#end === null ? this.#claim.session.remaining() : 0;
   }

@@ -21,7 +21,7 @@ import { ShardWorker } from "./worker.ts";
 type OwnersOptions = Pick<MirrorOptions, "signal" | "onError">;
 
 /**
- * A group of shards that are spread over the running workers, with at most one owner each. Made by {@link Client.shards}.
+ * A group of shards that are spread over the running workers, with at most one owner each. Created by {@link Client.shards}.
  *
  * @example
  * ```ts
