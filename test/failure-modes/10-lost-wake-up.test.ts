@@ -11,21 +11,26 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("a predecessor that leaves after a waiter looked, and before it watches, wakes it all the same", async () => {
-      const holder = await clients.connect();
-      const { client, caller } = await clients.connectThrough((channel) => new HeldCaller(channel));
-      const lock = await holder.locks.acquire("job");
-      await client.session.open();
-      caller.hold("answers", TXN); // That of entering the queue, and then that of looking who is ahead.
-      const waiting = client.locks.acquire("job", { timeout: "4s" });
-      await eventually(() => expect(caller.heldCount).toBe(1));
-      caller.letGo();
-      caller.hold("answers", TXN);
-      await eventually(() => expect(caller.heldCount).toBe(1));
-      await lock.release();
-      caller.letGo();
-      await (await waiting).release();
-    });
+    // A waiter near the front watches the whole queue, and one further back the key before it.
+    test.each([1, 5])(
+      "%i predecessors that leave after a waiter's read, and before its watch, still wake it",
+      async (count) => {
+        const holder = await clients.connect();
+        const { client, caller } = await clients.connectThrough(
+          (channel) => new HeldCaller(channel),
+        );
+        const locks = await Promise.all(
+          Array.from({ length: count }, () => holder.locks.acquire("job", { mode: "shared" })),
+        );
+        await client.session.open();
+        caller.hold("answers", TXN); // The transaction that creates the entry also reads the queue.
+        const waiting = client.locks.acquire("job", { timeout: "4s" });
+        await eventually(() => expect(caller.heldCount).toBe(1));
+        await Promise.all(locks.map((lock) => lock.release()));
+        caller.letGo();
+        await (await waiting).release();
+      },
+    );
   },
   { sizes: [1] },
 );

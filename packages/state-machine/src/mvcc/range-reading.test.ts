@@ -74,7 +74,8 @@ test("a range read in steps is the range as it was when it began, whatever is wr
     const expected = member.machine.range(request);
     const reading = member.machine.readRange(request, 1);
     if (!(reading instanceof RangeReading)) {
-      expect(request.countOnly).toBe(true);
+      // Only these need no scan.
+      expect(request.countOnly || request.sortTarget === SortTarget.CREATE).toBe(true);
       expect(reading).toEqual(expected);
       continue;
     }
