@@ -17,7 +17,7 @@ function tableOf(group: Flag["group"]): string {
       /^(\S+|\{.*\})$/.test(defaultText) && !["none", "any", "Node's"].includes(defaultText);
     return [`\`--${name}\``, isCode ? `\`${defaultText}\`` : defaultText, usage];
   });
-  return `## ${group}\n\n${table(["flag", "default", "what it sets"], rows)}\n`;
+  return `## ${group}\n\n${table(["flag", "default", "description"], rows)}\n`;
 }
 
 /** Flags with one reason in one row. */
@@ -48,7 +48,7 @@ test("docs/reference/flags.md has every flag (npx vitest run THIS_FILE -u writes
 
 \`conclave serve\` has etcd's flags, and some of its own; \`conclave help flags\` prints them. The same settings can come from three places:
 
-- **Flags**: \`--name value\`, \`--name=value\`, also with one dash. A switch stands alone or takes \`=true\` or \`=false\`.
+- **Flags**: \`--name value\`, \`--name=value\`, also with one dash. A boolean flag takes no value, or \`=true\` or \`=false\`.
 - **Variables**: \`ETCD_DATA_DIR\` for \`--data-dir\`. A flag takes precedence over its variable. An empty variable is ignored.
 - **A configuration file** of etcd, in YAML or JSON: \`--config-file FILE\` or \`ETCD_CONFIG_FILE\`. It replaces all flags and variables. A duration without a
   unit is in nanoseconds there, so write \`24h\`. A backup interval below one second without a unit is refused.
@@ -56,7 +56,7 @@ test("docs/reference/flags.md has every flag (npx vitest run THIS_FILE -u writes
 Numbers may be written as in Go: \`0x10\`, \`1_000\`. Durations are \`5s\`, \`1h30m\` or \`100ms\`.
 
 ${(["Member", "Cluster", "Limits", "Observation"] as const).map(tableOf).join("\n")}
-## Flags of etcd without effect
+## etcd flags that have no effect
 
 These flags are accepted, so existing start scripts keep working. Each one is logged as ignored.
 
@@ -64,7 +64,7 @@ ${withoutEffect()}
 
 Older names work: \`--experimental-NAME\` is \`--NAME\`, ${former.join(", ")}.
 
-## Flags of etcd that are refused
+## etcd flags that are refused
 
 With one of these, a member would not behave as its start script intends: ${refused()}. An empty value is accepted, and so is \`--proxy=off\`.
 `;
