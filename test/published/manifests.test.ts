@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -49,6 +49,18 @@ test("who installs the repository gets all that its packages need", () => {
     ...dependenciesOf("packages/client"),
     ...dependenciesOf("packages/server"),
   });
+});
+
+// tsup converts chunks to CommonJS with Sucrase, which takes `#name = …` for an assignment to the export `name`.
+test("no private field in a CommonJS chunk overwrites an export of the same name", () => {
+  const overwriting = PUBLISHED.slice(1).flatMap((folder) => {
+    const dist = join(root, folder, "dist");
+    const chunks = readdirSync(dist).filter((name) => name.endsWith(".cjs"));
+    return chunks.flatMap(
+      (name) => readFileSync(join(dist, name), "utf8").match(/#\w+ = exports\.\w+/g) ?? [],
+    );
+  });
+  expect(overwriting).toEqual([]);
 });
 
 describe("the main entry of the SDK, with every recipe", () => {

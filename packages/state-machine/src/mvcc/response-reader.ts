@@ -43,7 +43,7 @@ export class ResponseReader {
   /** Set if the last read was deferred. */
   #reading: RangeReading | null = null;
   /** The operations of a transaction whose reads were deferred. */
-  #deferred: Map<ResponseOpInit, RangeReading> | null = null;
+  #deferredReads: Map<ResponseOpInit, RangeReading> | null = null;
 
   /** @param budget null: everything is read at once */
   constructor(store: MvccStore, budget: TurnBudget | null) {
@@ -81,8 +81,8 @@ export class ResponseReader {
   complete(operation: ResponseOpInit): ResponseOpInit {
     const reading = this.takeReading();
     if (reading !== null) {
-      this.#deferred ??= new Map();
-      this.#deferred.set(operation, reading);
+      this.#deferredReads ??= new Map();
+      this.#deferredReads.set(operation, reading);
     }
     return operation;
   }
@@ -106,8 +106,8 @@ export class ResponseReader {
   }
 
   pendingTxn(succeeded: boolean, responses: readonly ResponseOpInit[]): PendingResponse | null {
-    const deferred = this.#deferred;
-    this.#deferred = null;
+    const deferred = this.#deferredReads;
+    this.#deferredReads = null;
     return deferred && PendingResponse.ofTxn({ succeeded, responses }, deferred);
   }
 
