@@ -25,7 +25,7 @@ const shutdown = closeOnSignals(client, { grace: "10s" });
 /** Pays an order, unless that is done. */
 async function pay(order: string): Promise<void> {
   await client.locks.request(`order/${order}`, async (lock) => {
-    if ((await client.kv.get(`state/order/${order}`)) !== null) return;
+    if ((await client.kv.get(`state/order/${order}`, { signal: lock.lost })) !== null) return;
     console.log(`pays ${order}`);
     await fetch(`${service}/order/${order}`, {
       method: "POST",

@@ -52,6 +52,8 @@ describeEachServer(
       expect(lies).toEqual([]);
     };
     for (const [index, example] of examples.entries()) {
+      if (server.kind === "etcd" && example.source.includes("// Requires a Conclave server."))
+        continue;
       test(`${example.title} runs as it stands`, () => run(example, index), TIMEOUT_MS);
     }
   },

@@ -219,6 +219,7 @@ export class Users {
    * earlier release
    * @example
    * ```ts
+   * // Requires a Conclave server.
    * await client.users.add("reports", null);
    * await client.users.setLimits("reports", { storedBytes: 100e6, leases: 50, watches: 200, requestsPerSecond: 500 });
    * await client.users.setLimits("reports", { watches: null });

@@ -69,7 +69,7 @@ const IN_COMMANDS: readonly (readonly [program: string, commandLine: string])[] 
   ['{ namespace: "shop/" }', "--namespace shop/"],
   ["a longer session.ttl", "a longer --ttl"],
   [
-    'divide long computations, raise session.ttl, or set session.keepalive to "worker"',
+    'split long computations, raise session.ttl, or set session.keepalive to "worker"',
     "raise --ttl",
   ],
   ["register with { replace: true }", "use --replace"],
