@@ -183,7 +183,7 @@ export class ShardWorker {
     });
   }
 
-  /** Calls back with the value of a key, and again whenever it changes or was read anew. */
+  /** Calls back with the value of a key, and again whenever it changes or is read again. */
   #follow(
     key: string,
     onValue: (pair: KeyValue | undefined, resync: boolean) => void,

@@ -4,7 +4,7 @@ import { explained, type FailedCall } from "./explain.ts";
 /** Combines the errors of a call's attempts into the one that its caller gets. */
 export class FailedAttempts {
   #last: ConclaveError;
-  /** The last one that did not just run out of time. */
+  /** The last error that was not a timeout. */
   #trouble: ConclaveError;
   #outcome: Outcome;
 
@@ -25,15 +25,15 @@ export class FailedAttempts {
     return error;
   }
 
-  /** Of all of them: that the last one did nothing says nothing about those before. */
+  /** Of all attempts together: an earlier one may have taken effect even if the last did not. */
   get outcome(): Outcome {
     return this.#outcome;
   }
 
-  /** The last error, with what the others add to it. */
+  /** The last error, combined with the cause and outcome of the earlier attempts. */
   summary(call: FailedCall): ConclaveError {
     const [last, trouble, outcome] = [this.#last, this.#trouble, this.#outcome];
-    // That the time was over says little; what took it is told along.
+    // A timeout alone explains little, so the error of an earlier attempt is added.
     const isExplained = last.code !== "TIMEOUT" || trouble.code === "TIMEOUT";
     const error = explained(last, isExplained ? null : trouble, call);
     if (error.outcome === outcome) return error;
