@@ -44,7 +44,7 @@ const plan: Plan = {
       "Each operation acquires a lock, runs a body that yields once, and releases the lock, with default options. Conclave syncs every grant and",
       "release to the disk, and gives every holder a fence. Redis syncs only with `appendfsync always`, and PostgreSQL's advisory locks are in",
       "memory; neither has a fence. redlock runs `using` with a retry delay of 10 ms, and PostgreSQL has one connection for each task. The floor is",
-      "a 60-line Node server and client that do nothing but queue the requests and sync them.",
+      "a minimal Node server and client that only queue the requests and sync them.",
     ].join("\n"),
   ],
   rows: lockRows,
