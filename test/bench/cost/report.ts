@@ -17,8 +17,8 @@ export function roomsTable(costs: readonly PathCost[]): string {
     room,
     ...costs.map(({ cpu, main }) => figureText((cpu.rooms.get(room) ?? 0) * sum(main))),
   ]);
-  const all = ["all of it", ...costs.map(({ main }) => `**${figureText(sum(main))}**`)];
-  const kernel = ["of that, in the kernel", ...costs.map(({ main }) => figureText(main.kernel))];
+  const all = ["total", ...costs.map(({ main }) => `**${figureText(sum(main))}**`)];
+  const kernel = ["of which in the kernel", ...costs.map(({ main }) => figureText(main.kernel))];
   const others = ["other threads", ...costs.map(({ others }) => figureText(sum(others)))];
   const rule = ["---", ...costs.map(() => "--:")];
   return table([heading, rule, ...rooms, all, kernel, others]);

@@ -92,7 +92,7 @@ const FIGURES = [
   "server CPU per client, µs/s",
   "SDK memory per client, KiB",
   "SDK CPU per client, µs/s",
-  "the same while disconnected",
+  "SDK CPU per client while disconnected, µs/s",
   "sessions lost",
   "time to stop, ms",
   "time to recover, s",
@@ -129,7 +129,7 @@ async function* phases(
 
   await Promise.all(members.map((member) => member.kill()));
   const [disconnectedCpu = 0] = await cpuRates(outageMs, fleet.pids);
-  yield { "the same while disconnected": disconnectedCpu / size };
+  yield { "SDK CPU per client while disconnected, µs/s": disconnectedCpu / size };
   const restartedMs = performance.now();
   for (const member of members) member.start();
   await untilComplete(cluster, fleet, size);
@@ -161,7 +161,7 @@ function row(name: string, fullSize: number): PairRow {
 
 export const fleetSection = pairSection({
   name: "fleet",
-  title: "A large fleet, beside etcd",
+  title: "A large fleet",
   notes: [
     "Three members. Each client of the SDK has its own connections, a default session, a registration and a campaign in one election. The",
     "clients share the cores with the members. Memory and CPU are those of the idle fleet, summed over the members. Sessions are lost, and members",

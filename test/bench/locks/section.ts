@@ -38,7 +38,7 @@ async function floor(): Promise<BenchServer> {
 }
 
 const plan: Plan = {
-  title: "Locks, beside redlock and PostgreSQL",
+  title: "Locks compared with redlock and PostgreSQL",
   notes: [
     [
       "Each operation acquires a lock, runs a body that yields once, and releases the lock, with default options. Conclave syncs every grant and",

@@ -89,10 +89,10 @@ function row(name: string, title: string, load: LoadSettings): PairRow {
 
 export const consoleSection = pairSection({
   name: "console",
-  title: "Puts beside open pages of the console",
+  title: "Puts with console pages open",
   notes: [
     "One member holds a million keys and 10,000 locks, of which ten per second change their holder. A hundred connections follow the overview, the list of",
-    "locks at different offsets, single locks, leases and keys, twenty each. They read what a page reads; no browser shares the machine.",
+    "locks at different offsets, single locks, leases and keys, twenty each. They make the same requests as the pages; no browser is running.",
   ],
   contestants: ["100 pages", "none"],
   rows: [

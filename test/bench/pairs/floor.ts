@@ -33,7 +33,7 @@ function row(name: string, title: string, members: 1 | 3, load: LoadSettings = C
 
 export const floorSection = pairSection({
   name: "floor",
-  title: "The floor of each row",
+  title: "Baseline: a minimal server",
   notes: [
     "A write needs two messages, one write and one `fdatasync`. A bare server does only that, on Conclave's transport: it syncs the requests of each",
     "event loop turn to a file, and sends a fixed response. It has no consensus and no keys. For three members it syncs three files, and sends nothing between them.",

@@ -35,7 +35,7 @@ function row(name: string, title: string, workload: string, load: LoadSettings):
 
 export const zookeeperSection = pairSection({
   name: "zookeeper",
-  title: "Beside ZooKeeper",
+  title: "Comparison with ZooKeeper",
   notes: [
     "One member, and one server of Debian's ZooKeeper. Both sync their logs before they respond. The same Go program drives Conclave with `clientv3`",
     "and ZooKeeper with `go-zookeeper`, each with its own lock recipe. The clients differ in cost, and share the cores with the server.",

@@ -13,7 +13,7 @@ import { watch } from "./rows/watch.ts";
 import { member, redis } from "./servers.ts";
 
 export const plan: Plan = {
-  title: "The SDK beside npm etcd3 and redlock",
+  title: "The SDK compared with npm etcd3 and redlock",
   notes: [
     [
       "One client process with one connection, one member. In brackets: CPU of the client for each operation. Conclave and etcd sync every write",

@@ -3,7 +3,7 @@ import { serverSection } from "./section.ts";
 
 export const backupSection = serverSection({
   name: "backup",
-  title: "A backup under load, beside etcd",
+  title: "Backup under load",
   notes: [
     [
       "Sixteen callers write continuously to a store of a million keys, first alone, then while `etcdctl snapshot save` writes all of it to the",

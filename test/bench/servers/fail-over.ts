@@ -3,7 +3,7 @@ import { serverSection } from "./section.ts";
 
 export const failOverSection = serverSection({
   name: "fail-over",
-  title: "Without a leader, beside etcd",
+  title: "Leader failover",
   notes: [
     [
       "Eight writers are connected to all members, and start a put every 20 ms. After a SIGKILL to the leader, the table shows the time until a new put",

@@ -3,7 +3,7 @@ import { serverSection } from "./section.ts";
 
 export const millionSection = serverSection({
   name: "million-keys",
-  title: "A million keys, beside etcd",
+  title: "A million keys",
   notes: [
     [
       "256 callers fill an empty store with a million 16-byte keys and 256-byte values. Then 10,000 puts are scheduled per second. Latency is measured",

@@ -5,7 +5,7 @@ import { serverSection } from "./section.ts";
 
 export const requestsSection = serverSection({
   name: "requests",
-  title: "Requests, beside etcd",
+  title: "Requests compared with etcd",
   notes: [
     [
       "etcd's own Go client puts the same load on both servers: 16-byte keys, 256-byte values, and connections spread evenly over the members.",
@@ -13,7 +13,7 @@ export const requestsSection = serverSection({
       "of its latencies.",
     ].join("\n"),
     [
-      "The Go client shares the machine's cores, which limits the ratios: see [the floor](#the-floor-of-each-row).",
+      "The Go client shares the machine's cores, which limits the ratios: see [the baseline](#baseline-a-minimal-server).",
       "`h2load` repeats one request and uses almost no CPU, so its rows show the servers alone.",
     ].join("\n"),
   ],

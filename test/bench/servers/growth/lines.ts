@@ -57,7 +57,7 @@ async function held(deployment: Deployment, settings: LoadSettings): Promise<Asy
 
 const keys: GrowthLine = {
   name: "keys",
-  title: "Work beside more and more keys",
+  title: "Throughput by number of keys",
   counted: "keys",
   points: [1_000, 100_000, 1_000_000],
   quickPoints: [100, 1_000],
@@ -76,7 +76,7 @@ const keys: GrowthLine = {
 
 const leases: GrowthLine = {
   name: "leases",
-  title: "Work beside more and more leases",
+  title: "Throughput by number of leases",
   counted: "leases",
   points: [1, 10_000, 100_000],
   quickPoints: [1, 200],
@@ -96,7 +96,7 @@ const leases: GrowthLine = {
 
 const watchers: GrowthLine = {
   name: "watchers",
-  title: "Work beside more and more watchers of other keys",
+  title: "Throughput by number of watchers of other keys",
   counted: "idle watchers",
   points: [0, 10_000, 100_000],
   quickPoints: [0, 200],
@@ -109,7 +109,7 @@ const watchers: GrowthLine = {
 
 const connections: GrowthLine = {
   name: "connections",
-  title: "Work beside more and more idle connections",
+  title: "Throughput by number of idle connections",
   counted: "idle connections",
   points: [0, 500, 2_000],
   quickPoints: [0, 20],
@@ -123,7 +123,7 @@ const connections: GrowthLine = {
 
 const callers: GrowthLine = {
   name: "callers",
-  title: "Puts of more and more callers",
+  title: "Puts by number of callers",
   counted: "callers",
   points: [1, 4, 16, 64, 256, 1_000, 4_000],
   quickPoints: [1, 16],
@@ -137,7 +137,7 @@ const callers: GrowthLine = {
 
 const queue: GrowthLine = {
   name: "queue",
-  title: "Asking for the oldest of a queue that more and more have left",
+  title: "Reading the oldest key of a queue, by number of deleted keys",
   counted: "keys created and deleted",
   points: [0, 10_000, 100_000],
   quickPoints: [0, 200],

@@ -65,10 +65,10 @@ function figuresOf(suffix: string, title: string): Figure[] {
   const figures: readonly Figure[] = [
     { name: "save", title: `${title}, s`, isBetter: "less" },
     { name: "saveMillion", title: "… for a million pairs, s", isBetter: "less", ratioGoal: 1 },
-    { name: "during", title: "… p99 of puts during it, ms", isBetter: "less" },
-    { name: "growth", title: "… that p99 ÷ the p99 without it", isBetter: "less", valueGoal: 2 },
-    { name: "rate", title: "… puts/s during it", isBetter: "more" },
-    { name: "cpu", title: "… CPU of the server during it, s", isBetter: "less" },
+    { name: "during", title: "… p99 of concurrent puts, ms", isBetter: "less" },
+    { name: "growth", title: "… p99 relative to no backup", isBetter: "less", valueGoal: 2 },
+    { name: "rate", title: "… concurrent puts/s", isBetter: "more" },
+    { name: "cpu", title: "… server CPU, s", isBetter: "less" },
   ];
   return figures.map((figure) => ({ ...figure, name: figure.name + suffix }));
 }

@@ -19,7 +19,7 @@ export const million: ServerRow = {
   figures: [
     { name: "fill", title: "filled, puts/s", isBetter: "more", ratioGoal: 2 },
     { name: "fillP99", title: "p99 while filling, ms", isBetter: "less" },
-    { name: "resident", title: "RSS after it, MiB", isBetter: "less", ratioGoal: 0.75 },
+    { name: "resident", title: "RSS after filling, MiB", isBetter: "less", ratioGoal: 0.75 },
     { name: "p50", title: "steady puts, p50, ms", isBetter: "less" },
     { name: "p99", title: "steady puts, p99, ms", isBetter: "less" },
     { name: "p999", title: "steady puts, p99.9, ms", isBetter: "less", ratioGoal: 1 },

@@ -69,7 +69,7 @@ export const requestRows: readonly ServerRow[] = [
   }),
   loadRow({
     name: "keep-alive",
-    title: "Lease keep-alive, 256 callers, each with a stream of its own",
+    title: "Lease keep-alive, 256 callers, one stream per caller",
     load: CROWD,
     goals: { rate: 4 },
   }),
