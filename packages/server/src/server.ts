@@ -9,7 +9,7 @@ import { saveBackup } from "./backup/member-backup.ts";
 import { nameRestored } from "./backup/restored-member.ts";
 import { ScheduledBackups, type ScheduledBackupsOptions } from "./backup/scheduled-backups.ts";
 import { MemberLog } from "./cli/member-log.ts";
-import { ClientDoors, sendClientsElsewhere } from "./client-doors.ts";
+import { ClientListeners, redirectClients } from "./client-listeners.ts";
 import type { ServerConfig, ServerOptions } from "./config/options.ts";
 import { resolveServerConfig } from "./config/resolve.ts";
 import { identityFor } from "./identity-for.ts";
@@ -199,7 +199,7 @@ async function startListening(
       limits: PEER_SERVER_LIMITS,
     });
     member.registerPeerMethods(peerServer);
-    sendClientsElsewhere(peerServer, "members", clientUrls);
+    redirectClients(peerServer, "members", clientUrls);
     for (const listener of listeners.peer) {
       listener.serve({
         onHttp2: (socket, firstBytes) => peerServer.acceptSocket(socket, firstBytes),
@@ -217,7 +217,7 @@ async function startListening(
     const catchUp = new CatchUp(member.consensus, member.state.machine.appliedIndex > 0);
     member.onTick(() => catchUp.check());
     const backups = await scheduleBackups(config, member, catchUp, logger, metrics);
-    const doors = new ClientDoors({
+    const clientListeners = new ClientListeners({
       config,
       clientUrls,
       member,
@@ -228,7 +228,7 @@ async function startListening(
       logger,
       auditLog,
     });
-    doors.open(listeners.client, listeners.metrics, listeners.http);
+    clientListeners.open(listeners.client, listeners.metrics, listeners.http);
     member.start();
     const ready = member.membership.published.then(() => {
       catchUp.check();
@@ -241,7 +241,7 @@ async function startListening(
       ready,
       storage,
       listeners,
-      doors,
+      clientListeners,
       peerServer,
       failure,
       auditLog,
@@ -339,7 +339,7 @@ interface ServerParts {
   readonly ready: Promise<void>;
   readonly storage: MemberStorage;
   readonly listeners: Listeners;
-  readonly doors: ClientDoors;
+  readonly clientListeners: ClientListeners;
   readonly peerServer: RpcServer;
   readonly failure: Failure;
   readonly auditLog: AuditLog | null;
@@ -383,13 +383,14 @@ class Server implements RejoinableServer {
   }
 
   async #close(): Promise<void> {
-    const { member, storage, listeners, doors, peerServer, auditLog, backups, held } = this.#parts;
+    const { member, storage, listeners, clientListeners, peerServer, auditLog, backups, held } =
+      this.#parts;
     for (const listener of [...listeners.client, ...listeners.http]) listener.close();
     await backups?.close();
     await member.consensus.handOver();
-    await doors.endCalls();
+    await clientListeners.endCalls();
     member.stop();
-    doors.close();
+    clientListeners.close();
     listeners.close();
     peerServer.close();
     await auditLog?.close();

@@ -41,7 +41,7 @@ const RECEIVE_OVERHEAD_BYTES = 512 * 1024;
 
 const REFUSALS_LOGGED_EVERY_MS = 10_000;
 
-export interface ClientDoorsOptions {
+export interface ClientListenersOptions {
   readonly config: ServerConfig;
   /** Where clients are told to connect to. */
   readonly clientUrls: readonly string[];
@@ -55,7 +55,7 @@ export interface ClientDoorsOptions {
 }
 
 /** What clients, probes and Prometheus find at a member's URLs. */
-export class ClientDoors {
+export class ClientListeners {
   readonly #api: RpcServer;
   /** Speaks HTTP/2, and has none of the services that the other one has. */
   readonly #metrics: RpcServer;
@@ -68,7 +68,7 @@ export class ClientDoors {
   readonly #probes: HttpService;
   readonly #console: ConsoleDoor;
 
-  constructor(options: ClientDoorsOptions) {
+  constructor(options: ClientListenersOptions) {
     const { config, clientUrls, member, catchUp, metrics, clock, atTurnEnd, logger } = options;
     const onRefused = refusalLog(logger, clock);
     this.#api = createRpcServer({ clock, atTurnEnd, limits: limitsOf(config), onRefused });
@@ -131,9 +131,9 @@ export class ClientDoors {
     this.#http = new HttpService({ ...told, ...(enableGrpcGateway && { gateway: web }) });
     this.#probes = new HttpService(told);
     this.#metrics = createRpcServer({ clock, atTurnEnd, onRefused });
-    sendClientsElsewhere(this.#metrics, "health and metrics", clientUrls);
+    redirectClients(this.#metrics, "health and metrics", clientUrls);
     this.#web = createRpcServer({ clock, atTurnEnd, onRefused });
-    sendClientsElsewhere(this.#web, "HTTP", clientUrls);
+    redirectClients(this.#web, "HTTP", clientUrls);
     this.#web.onWebRequest = this.#http.onWebRequest;
     if (config.listenClientHttpUrls.length === 0) this.#api.onWebRequest = this.#http.onWebRequest;
     this.#metrics.onWebRequest = this.#probes.onWebRequest;
@@ -182,7 +182,7 @@ export class ClientDoors {
 }
 
 /** Answers calls that `server` has no service for: their clients took its port for one of theirs. */
-export function sendClientsElsewhere(
+export function redirectClients(
   server: RpcServer,
   purpose: string,
   clientUrls: readonly string[],
