@@ -212,8 +212,8 @@ describeEachServer(
     });
 
     test("what is no client is refused", () => {
-      expect(() => new Redlock([] as never)).toThrow("made by connect()");
-      expect(() => new Redlock([{ evalsha() {} }] as never)).toThrow("made by connect()");
+      expect(() => new Redlock([] as never)).toThrow("returned by connect()");
+      expect(() => new Redlock([{ evalsha() {} }] as never)).toThrow("returned by connect()");
     });
   },
   { sizes: [1] },

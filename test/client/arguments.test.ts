@@ -22,17 +22,21 @@ const counted: KeyCodec<unknown> = { encode: String, decode: String };
 
 /** What goes wrong, and where the message of the error has to begin. */
 const MISTAKES: readonly [what: string, complaint: string, make: (client: Client) => unknown][] = [
-  ["a number as value", "value must be text or bytes", ({ kv }) => kv.put("k", seven)],
-  ["an object as value", "value must be text or bytes", ({ kv }) => kv.put("k", wrong({ a: 1 }))],
-  ["no value", "value must be text or bytes", ({ kv }) => kv.put("k", nothing)],
+  ["a number as value", "value must be a string or bytes", ({ kv }) => kv.put("k", seven)],
+  [
+    "an object as value",
+    "value must be a string or bytes",
+    ({ kv }) => kv.put("k", wrong({ a: 1 })),
+  ],
+  ["no value", "value must be a string or bytes", ({ kv }) => kv.put("k", nothing)],
   [
     "a promise as value",
-    "value must be text or bytes, got a promise",
+    "value must be a string or bytes; received a promise",
     ({ kv }) => kv.put("k", promised),
   ],
   [
     "a promise as value in a transaction",
-    "value must be text or bytes, got a promise",
+    "value must be a string or bytes; received a promise",
     (client) => client.transact((tx) => tx.put("k", tx.get("a") as unknown as string)),
   ],
   [
@@ -52,12 +56,12 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
   ],
   [
     "a promise for a typed key",
-    'the value of "n/a" must be what its codec writes, got a promise',
+    'the value of "n/a" must be a value that its codec can encode; received a promise',
     (client) => client.kv.put(client.key("n/:id", counted)("a"), promised),
   ],
   [
     "an object whose text a codec takes",
-    'the value of "n/a" must be what its codec writes, got an object',
+    'the value of "n/a" must be a value that its codec can encode; received an object',
     (client) => client.transact((tx) => tx.put(client.key("n/:id", counted)("a"), { a: 1 })),
   ],
   [
@@ -77,35 +81,35 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
   ],
   [
     "an object as label",
-    "label must be text",
+    "label must be a string",
     ({ locks }) => locks.acquire("l", { label: wrong({}) }),
   ],
-  ["a number as key", "key must be text or bytes", ({ kv }) => kv.put(seven, "x")],
-  ["no key", "key must be text or bytes", ({ kv }) => kv.get(nothing)],
-  ["no key to delete", "key must be text or bytes", ({ kv }) => kv.delete(nothing)],
-  ["no keys", "keys must be text, bytes, { key }", ({ kv }) => kv.getAll(nothing)],
+  ["a number as key", "key must be a string or bytes", ({ kv }) => kv.put(seven, "x")],
+  ["no key", "key must be a string or bytes", ({ kv }) => kv.get(nothing)],
+  ["no key to delete", "key must be a string or bytes", ({ kv }) => kv.delete(nothing)],
+  ["no keys", "keys must be a string, bytes, { key }", ({ kv }) => kv.getAll(nothing)],
   ["a misspelt range", "keys must be", ({ kv }) => kv.deleteAll(wrong({ prefx: "a/" }))],
   ["no prefix", "prefix must be", ({ kv }) => kv.deleteAll({ prefix: nothing })],
-  ["a value in an operation", "value must be text or bytes", () => op.put("k", seven)],
-  ["a key in an operation", "key must be text or bytes", () => op.get(nothing)],
+  ["a value in an operation", "value must be a string or bytes", () => op.put("k", seven)],
+  ["a key in an operation", "key must be a string or bytes", () => op.get(nothing)],
   [
     "a value to compare with",
-    "value must be text or bytes",
+    "value must be a string or bytes",
     (client) => client.txn().if(compare("k").value.eq(seven)).commit(),
   ],
   [
     "a value in a transaction",
-    "value must be text or bytes",
+    "value must be a string or bytes",
     (client) => client.transact((tx) => tx.put("k", seven)),
   ],
   [
     "a value under a lock",
-    "value must be text or bytes",
+    "value must be a string or bytes",
     (client) => client.locks.request("l", (lock) => lock.kv.put("k", seven)),
   ],
   [
     "a body where a lock is only taken",
-    "options must be an object; `request` runs a function",
+    "options must be an object (to run a function, use request())",
     (client) =>
       client.locks.try(
         "l",
@@ -128,12 +132,12 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
 
   [
     "a text as limit",
-    'limit must be a whole number, got "10"',
+    'limit must be an integer; received "10"',
     ({ kv }) => kv.getAll("a/", { limit: wrong("10") }),
   ],
   [
     "a misspelt order",
-    'sort.by must be "key" or "version" or "create" or "mod" or "value", got "vrsion"',
+    'sort.by must be "key" or "version" or "create" or "mod" or "value"; received "vrsion"',
     ({ kv }) => kv.getAll("a/", { sort: { by: wrong("vrsion") } }),
   ],
   [
@@ -143,7 +147,7 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
   ],
   [
     "a controller for its signal",
-    "signal must be an AbortSignal, got an object (AbortController)",
+    "signal must be an AbortSignal; received an object (AbortController)",
     ({ kv }) => kv.get("a", { signal: wrong(new AbortController()) }),
   ],
   ["no options", "options must be", ({ kv }) => kv.get("a", wrong(null))],
@@ -152,10 +156,10 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
     "leaseId must be a bigint",
     ({ kv }) => kv.put("a", "1", { leaseId: wrong(7) }),
   ],
-  ["no revision", "revision must be a whole number", ({ kv }) => kv.compact(wrong(undefined))],
+  ["no revision", "revision must be an integer", ({ kv }) => kv.compact(wrong(undefined))],
   [
     "nothing to compare with",
-    "modRevision must be a whole number, got undefined",
+    "modRevision must be an integer; received undefined",
     (client) =>
       client
         .txn()
@@ -164,26 +168,26 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
   ],
   [
     "no condition",
-    "conditions must be made by compare()",
+    "conditions must be created with compare()",
     (client) => client.txn().if(wrong(true)),
   ],
   [
     "no operation",
-    "operations must be made by op",
+    "operations must be created with op",
     async (client) => void client.txn().then(wrong<Op<unknown>>("put")),
   ],
   [
     "a number of seconds for a lease",
-    'ttl must be a second or more (a number is milliseconds, "10s" ten seconds), got 10',
+    'ttl must be at least one second (numbers are milliseconds; for ten seconds, pass "10s"); received 10',
     ({ leases }) => leases.grant(10),
   ],
   ["no lease", "leaseId must be a bigint", ({ leases }) => leases.revoke(wrong(undefined))],
+  ["no name of a lock", "name must be a non-empty string", ({ locks }) => locks.acquire(nothing)],
   [
-    "no name of a lock",
-    "name must be text that is not empty",
-    ({ locks }) => locks.acquire(nothing),
+    "no name among several",
+    "name must be a non-empty string",
+    ({ locks }) => locks.acquire(["a", nothing]),
   ],
-  ["no name among several", "name must be text", ({ locks }) => locks.acquire(["a", nothing])],
   [
     "no body",
     "body must be a function",
@@ -196,24 +200,36 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
   ],
   [
     "a misspelt session",
-    'session must be "shared", "own" or a session, got "ownn"',
+    'session must be "shared", "own" or a session; received "ownn"',
     ({ locks }) => locks.acquire("a", { session: wrong("ownn") }),
   ],
   ["no held lock", "within must be", ({ locks }) => locks.acquire("a", { within: wrong(true) })],
-  ["no name of an election", "name must be text", (client) => client.election(nothing)],
+  [
+    "no name of an election",
+    "name must be a non-empty string",
+    (client) => client.election(nothing),
+  ],
   [
     "no body of a leader",
     "body must be a function",
     (client) => client.election("e").lead(wrong(7)),
   ],
-  ["no name of a latch", "name must be text", (client) => client.latch(nothing).wait()],
-  ["no name of a barrier", "name must be text", (client) => client.barrier(nothing).hold()],
+  [
+    "no name of a latch",
+    "name must be a non-empty string",
+    (client) => client.latch(nothing).wait(),
+  ],
+  [
+    "no name of a barrier",
+    "name must be a non-empty string",
+    (client) => client.barrier(nothing).hold(),
+  ],
   [
     "a text as parties",
-    "parties must be a whole number from 1 up",
+    "parties must be a positive integer",
     (client) => client.barrier("b", { parties: wrong("3") }).arriveAndWait(),
   ],
-  ["no key of a counter", "key must be text", (client) => client.counter(nothing).add()],
+  ["no key of a counter", "key must be a string", (client) => client.counter(nothing).add()],
   [
     "no body of a transaction",
     "body must be a function",
@@ -231,37 +247,37 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
   ],
   [
     "no instance",
-    "instance must be { addr",
+    "instance must be an object with addr",
     ({ services }) => services.register("s", wrong(undefined)),
   ],
   [
     "a number of seconds for a lock-delay",
-    "delay must be a second or more",
+    "delay must be at least one second",
     ({ locks }) => locks.acquire("a", { delay: 15 }),
   ],
   [
     "a number of seconds for a margin",
-    "margin must be more than 0",
+    "margin must be greater than 0",
     (client) => client.session.fork({ margin: 3 }),
   ],
   [
     "a number of seconds for a registration",
-    "ttl must be a second or more",
+    "ttl must be at least one second",
     ({ services }) => services.register("s", { addr: "a:1" }, { ttl: 10 }),
   ],
   [
     "no client to close",
-    "clients must be a client, or several",
+    "clients must be a client or an array of clients",
     async () => void closeOnSignals(wrong<Client>(undefined)),
   ],
   [
     "a grace that is no duration",
-    "grace must be milliseconds",
+    "grace must be a number of milliseconds",
     async (client) => void closeOnSignals(client, { grace: wrong("5 s") }),
   ],
   [
     "no revision to wait for",
-    "revision must be a whole number",
+    "revision must be an integer",
     async (client) => {
       await using mirror = await client.mirror("a/");
       await mirror.atLeast(wrong(undefined));
@@ -269,7 +285,7 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
   ],
   [
     "a member's id as etcdctl shows it",
-    'id must be a bigint, as returned by members(); for an id printed by etcdctl, use BigInt("0x8e9e"), got "8e9e"',
+    'id must be a bigint, as returned by members(); for an id printed by etcdctl, use BigInt("0x8e9e"); received "8e9e"',
     ({ admin }) => admin.removeMember(wrong("8e9e")),
   ],
   ["no leader to be", "targetId must be a bigint", ({ admin }) => admin.moveLeader(wrong("m2"))],
@@ -278,26 +294,26 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
     "peerUrls must be an array of URLs",
     ({ admin }) => admin.updateMember(1n, wrong("http://a:1")),
   ],
-  ["an address without a scheme", 'got "a:1"', ({ admin }) => admin.addMember(["a:1"])],
+  ["an address without a scheme", 'received "a:1"', ({ admin }) => admin.addMember(["a:1"])],
   ["no alarm", "alarm must be an alarm returned by", ({ admin }) => admin.disarm(wrong(undefined))],
   [
     "a misspelt action",
-    'action must be "validate", "enable" or "cancel", got "valid"',
+    'action must be "validate", "enable" or "cancel"; received "valid"',
     ({ admin }) => admin.downgrade(wrong("valid")),
   ],
   ["no file", "path must be", ({ admin }) => admin.saveSnapshot(nothing)],
-  ["no name of a user", "name must be text", ({ users }) => users.remove(nothing)],
-  ["no password", "password must be text or null", ({ users }) => users.add("ada", nothing)],
-  ["no role", "role must be text", ({ users }) => users.grantRole("ada", nothing)],
+  ["no name of a user", "name must be a non-empty string", ({ users }) => users.remove(nothing)],
+  ["no password", "password must be a string or null", ({ users }) => users.add("ada", nothing)],
+  ["no role", "role must be a non-empty string", ({ users }) => users.grantRole("ada", nothing)],
   [
     "a method that does not exist",
-    "there is no member(); did you mean members()?",
+    "member() is not a method; did you mean members()?",
     ({ admin }) => wrong<{ member(): unknown }>(admin).member(),
   ],
-  ["no endpoints", "endpoints must be text", () => connect(nothing)],
+  ["no endpoints", "endpoints must be a string", () => connect(nothing)],
   [
     "a number as namespace",
-    "namespace must be text or bytes",
+    "namespace must be a string or bytes",
     () => connect("127.0.0.1:1", { namespace: seven }),
   ],
   [
@@ -335,10 +351,10 @@ describeEachServer(
       await new Promise(setImmediate);
       process.off("warning", onWarning);
       expect(warnings).toEqual([
-        'there is no option "sesion", so it has no effect; did you mean "session"?',
-        'there is no option "unlike", so it has no effect',
-        'there is no option "tiemout", so it has no effect; did you mean "timeout"?',
-        'options must be an object: "1s" has no effect',
+        'unknown option "sesion" is ignored; did you mean "session"?',
+        'unknown option "unlike" is ignored',
+        'unknown option "tiemout" is ignored; did you mean "timeout"?',
+        'options must be an object; "1s" is ignored',
       ]);
     });
   },

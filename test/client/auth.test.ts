@@ -126,7 +126,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
       code: "UNAUTHENTICATED",
       outcome: "not-applied",
       message:
-        "KV/Put: etcdserver: user name is empty; the cluster has users: connect with { auth: { username, password } }",
+        "KV/Put: etcdserver: user name is empty; authentication is enabled: connect with { auth: { username, password } }",
     });
   });
 

@@ -40,7 +40,7 @@ describeEachServer(
       });
       await withEnvironment({ CONCLAVE_CHAOS: "lose-lock" }, async () => {
         await expect(clients.connect()).rejects.toThrow(
-          'CONCLAVE_CHAOS must be "lose-locks:1%", or another share, got "lose-lock"',
+          'CONCLAVE_CHAOS must be of the form "lose-locks:1%"; received "lose-lock"',
         );
       });
     });

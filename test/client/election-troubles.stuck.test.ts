@@ -27,11 +27,11 @@ describeEachServer(
       );
       const message = await messageOf(late.locks.acquire("order/42", { timeout: "300ms" }));
       expect(message).toMatch(
-        /^locking "order\/42" took longer than 300 ms: held by billing@\S+ \(this process, fence \d+\), which requested it \d+ m?s ago; 1 other is waiting before you$/,
+        /^locking "order\/42" took longer than 300 ms: held by billing@\S+ \(this process, fence \d+\), which requested it \d+ m?s ago; 1 other is waiting ahead of this request$/,
       );
       expect(message).toContain(`fence ${lock.fence.revision})`);
       const above = await messageOf(late.locks.acquire("order", { timeout: "300ms" }));
-      expect(above).toContain('"order/42", which lies below "order", is held by billing@');
+      expect(above).toContain('"order/42", which is nested under "order", is held by billing@');
       await lock.release();
       await (await waiting).release();
     });
@@ -67,12 +67,12 @@ describeEachServer(
       await eventually(async () => expect(await barrier.waiting()).toBe(1));
       const alone = await messageOf(barrier.arriveAndWait({ timeout: "1s" }));
       expect(alone).toMatch(
-        / took longer than 1000 ms: 2 of 4 parties are here: \S+ \(pid \d+\), \S+ \(pid \d+\)$/,
+        / took longer than 1000 ms: 2 of 4 parties have arrived: \S+ \(pid \d+\), \S+ \(pid \d+\)$/,
       );
       await isBroken;
       const latch = client.latch("warm", { count: 3 });
       expect(await messageOf(latch.wait({ timeout: "50ms" }))).toMatch(
-        /: nobody has counted down$/,
+        /: no participant has counted down$/,
       );
       await latch.countDown({ by: "prices" });
       expect(await messageOf(latch.wait({ timeout: "50ms" }))).toMatch(
@@ -87,7 +87,7 @@ describeEachServer(
         client.locks.request("y", { mode: "shared" }, () => client.locks.request("y", () => {})),
         client.locks.request(["v", "w"], async () => await client.locks.request("w", () => {})),
       ];
-      const told = /would never end: the requesting task already holds it/;
+      const told = /would deadlock: the requesting task already holds it/;
       await Promise.all(outer.map((request) => expect(request).rejects.toThrow(told)));
       await client.locks.request(["v", "w", "x", "y"], () => {});
     });

@@ -84,7 +84,7 @@ describeEachServer(
 describe("a keep-alive worker", () => {
   test("is refused at once over a transport that a thread cannot be given", async () => {
     const options = { transport: () => new ScriptedCaller(), session: WORKER };
-    await expect(connect("127.0.0.1:1", options)).rejects.toThrow(/needs the default transport/);
+    await expect(connect("127.0.0.1:1", options)).rejects.toThrow(/requires the default transport/);
   });
 
   test("is refused at once with TLS options that a thread cannot be given", async () => {

@@ -154,8 +154,12 @@ describeEachServer(
     });
 
     test.each([
-      { why: "no rate", options: {}, error: /rate must be a whole number/ },
-      { why: "a rate of 0", options: { rate: 0, per: "1s" }, error: /rate must be .* from 1 up/ },
+      { why: "no rate", options: {}, error: /rate must be an integer/ },
+      {
+        why: "a rate of 0",
+        options: { rate: 0, per: "1s" },
+        error: /rate must be a positive integer/,
+      },
       { why: "no length", options: { rate: 1 }, error: /per must be/ },
       { why: "a length of 1 ms", options: { rate: 1, per: 1 }, error: /per must be at least 100/ },
       {
@@ -172,7 +176,7 @@ describeEachServer(
     test("refuses to take more than there can ever be", async () => {
       const client = await clients.connect();
       const limiter = client.limiter("api", { rate: 2, per: "1s" });
-      await expect(limiter.take("a", { count: 3 })).rejects.toThrow("from 1 to the rate, 2");
+      await expect(limiter.take("a", { count: 3 })).rejects.toThrow("from 1 to 2 (the rate)");
     });
 
     test.skipIf(isQuick)(

@@ -174,7 +174,7 @@ describeEachServer("SDK once", (server) => {
 
   test("wrong arguments are refused by name", async () => {
     const client = await clients.connect();
-    await expect(client.once("", () => 1)).rejects.toThrow(/name must be text/);
+    await expect(client.once("", () => 1)).rejects.toThrow(/name must be a non-empty string/);
     await expect(client.once("\ud800", () => 1)).rejects.toThrow(/name has a lone surrogate/);
     await expect(client.once("a", { retries: 1 } as never)).rejects.toThrow(/body must be/);
     await expect(client.once("a", () => 1, { retries: -1 })).rejects.toThrow(/retries must be/);

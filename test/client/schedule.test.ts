@@ -601,8 +601,10 @@ test("wrong arguments of a schedule are refused by name", async () => {
         .schedule("job", cron, () => {}, options)
         .next()
         .catch(String);
-    expect(await refusalOf("61 * * * *")).toMatch(/cron must be .*got "61 \* \* \* \*": Invalid/);
-    expect(await refusalOf("0 0 31 2 *")).toMatch(/never comes/);
+    expect(await refusalOf("61 * * * *")).toMatch(
+      /cron must be .*received "61 \* \* \* \*": Invalid/,
+    );
+    expect(await refusalOf("0 0 31 2 *")).toMatch(/does not match any future time/);
     expect(await refusalOf("* * * * *", { timezone: "Berlin" })).toMatch(
       /timezone must be .*"Berlin"/,
     );

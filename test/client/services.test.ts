@@ -305,7 +305,7 @@ describeEachServer(
       await using catalog = await client.services.use("catalog");
       const late = catalog.fetch("/", { timeout: 100 });
       const message = expect.stringMatching(
-        /^fetching \/\S* from "\S+" took .*; \S+ had not answered$/,
+        /^fetching \/\S* from "\S+" took .*; \S+ had not responded$/,
       );
       await expect(late).rejects.toMatchObject({
         code: "TIMEOUT",

@@ -506,7 +506,7 @@ describe("definition", () => {
 
   simulated("invalid arguments are named", async (sim) => {
     const client = sim.client();
-    expect(() => client.shards("feeds", { count: 0 })).toThrow("count must be a whole number");
+    expect(() => client.shards("feeds", { count: 0 })).toThrow("count must be an integer");
     expect(() => client.shards("feeds", { count: 1, ids: [] })).toThrow("not both");
     expect(() => client.shards("feeds", { ids: (() => []) as never })).toThrow("call setIds()");
     expect(() => client.shards("feeds", { ids: [""] })).toThrow("a shard id must be");
@@ -517,7 +517,7 @@ describe("definition", () => {
     );
     const run = (options: TestWorkerOptions) =>
       expect(client.shards("feeds", { count: 1 }).run(() => {}, options)).rejects;
-    await run({ rejoinDelay: "1s" }).toThrow("rejoinDelay needs a name");
+    await run({ rejoinDelay: "1s" }).toThrow("rejoinDelay requires a name");
     await run({ weight: 0 }).toThrow("weight must be");
     await run({ capacity: -1 }).toThrow("capacity must be");
     await run({ meta: "x".repeat(20_000) }).toThrow("meta must be at most");

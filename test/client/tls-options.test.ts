@@ -38,11 +38,19 @@ test.each<[how: string, tls: TlsOptions]>([
 const notPem = "must be the content of a PEM file";
 
 test.each<[what: string, tls: TlsOptions, complaint: string]>([
-  ["a certificate and its key, swapped", { cert: key, key: cert }, "they are swapped"],
+  [
+    "a certificate and its key, swapped",
+    { cert: key, key: cert },
+    "tls.cert and tls.key are swapped",
+  ],
   ["the path of an authority", { ca: "/etc/ssl/ca.pem" }, `tls.ca ${notPem}`],
   ["the path of a certificate", { cert: "client.pem", key }, `tls.cert ${notPem}`],
   ["the path of a key", { cert, key: "./client.key" }, `tls.key ${notPem}`],
-  ["a path in place of options", "ca.pem" as unknown as TlsOptions, "tls must be { ca, cert, key"],
+  [
+    "a path in place of options",
+    "ca.pem" as unknown as TlsOptions,
+    "tls must be an object such as { ca, cert, key",
+  ],
   ["nothing in the file", { ca: "" }, `tls.ca ${notPem}`],
   ["a promise", { ca: Promise.resolve(ca) as unknown as string }, `tls.ca ${notPem.slice(0, 27)}`],
   [
@@ -50,8 +58,12 @@ test.each<[what: string, tls: TlsOptions, complaint: string]>([
     { cert, key: (await issue()).key },
     "tls.cert is not the certificate of tls.key",
   ],
-  ["an encrypted key alone", { cert, key: encrypted }, "give its passphrase as tls.passphrase"],
-  ["a wrong passphrase", { cert, key: encrypted, passphrase: "x" }, "tls.passphrase does not open"],
+  ["an encrypted key alone", { cert, key: encrypted }, "pass its passphrase as tls.passphrase"],
+  [
+    "a wrong passphrase",
+    { cert, key: encrypted, passphrase: "x" },
+    "tls.passphrase does not decrypt",
+  ],
 ])("%s: the error names the option and what to do", (_, tls, complaint) => {
   const check = () => checkedTls(tls);
   expect(check).toThrow(TypeError);

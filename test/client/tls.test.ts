@@ -80,7 +80,12 @@ function suite(kind: ServerKind): void {
 
     test.each([
       ["https for a port without TLS", "https", false, "the endpoint does not use TLS"],
-      ["http for a port with TLS", "http", true, "the server closed the connection at once; if it"],
+      [
+        "http for a port with TLS",
+        "http",
+        true,
+        "the server closed the connection immediately; if it",
+      ],
     ] as const)("%s is told as such", async (_title, scheme, isTls, problem) => {
       const address = `${scheme}://${(isTls ? endpoint : member.endpoint).replace(/^.*:\/\//, "")}`;
       await expect(

@@ -256,7 +256,7 @@ describeEachServer(
       );
       await expect(losing).rejects.toMatchObject({ code: "CONFLICT", outcome: "not-applied" });
       await expect(losing).rejects.toThrow(
-        'key "n" changes at each attempt; is it written outside `tx`?',
+        'key "n" changes on every attempt; is it written outside `tx`?',
       );
       expect((await client.kv.get("n"))?.version).toBe(3);
     });

@@ -82,7 +82,7 @@ test("an invalid request is refused with the reason", async () => {
   const { url } = await startRegistry();
   for (const [query, reason] of [
     ["", "a service is missing"],
-    ["service=", "not empty"],
+    ["service=", "a non-empty string"],
     ["service=web/", "does not end with a slash"],
     ["service=%ff", "UTF-8"],
     ["services=web", 'unknown parameter "services"'],

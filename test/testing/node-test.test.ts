@@ -51,7 +51,7 @@ describe.skipIf(!builtTestingKit.present)(`@conclave/testing under node:test${re
     async () => {
       const { stdout, code } = await runTests("users-test.mjs", { CARELESS: "1" });
       expect(code).toBe(1);
-      expect(stdout).toMatch(/reports accepted a write under fence \d+ .* after one under fence/);
+      expect(stdout).toMatch(/reports accepted a write with fence \d+ .* after a write with fence/);
       expect(stdout).toMatch(/client 1 is stopped/);
       expect(stdout.match(/simulate\(\{ seed: 7 \}\)/g)).toHaveLength(1);
     },

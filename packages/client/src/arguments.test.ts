@@ -23,9 +23,9 @@ test("ten thousand options that do not exist make one warning for each function,
   const messages = warn.mock.calls.map(([message]) => message);
   warn.mockRestore();
   expect(messages).toEqual([
-    'there is no option "order-ttl-0", so it has no effect',
-    'there is no option "order-timeout-0", so it has no effect',
-    'options must be an object: "order 0" has no effect',
-    ...[0, 1, 2, 3, 4].map((at) => `there is no option "field-${at}", so it has no effect`),
+    'unknown option "order-ttl-0" is ignored',
+    'unknown option "order-timeout-0" is ignored',
+    'options must be an object; "order 0" is ignored',
+    ...[0, 1, 2, 3, 4].map((at) => `unknown option "field-${at}" is ignored`),
   ]);
 });

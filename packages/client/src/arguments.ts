@@ -54,7 +54,7 @@ export function toBeAwaited<T>(promise: Promise<T>): Promise<T> {
 const refusal: PropertyDescriptor = {
   value(this: Promise<unknown>) {
     this.catch(() => {}); // Nobody else will hear of it.
-    throw new TypeError("this is a promise, not a value: an `await` is missing");
+    throw new TypeError("a promise was used as a value; an `await` is missing");
   },
 };
 const REFUSALS: PropertyDescriptorMap = { [Symbol.toPrimitive]: refusal, toJSON: refusal };
@@ -66,7 +66,7 @@ const KINDS = {
     (given: unknown) => given === null || typeof (given as AbortSignal).aborted === "boolean",
   ],
   function: ["a function", (given: unknown) => given === null || typeof given === "function"],
-  number: ["a whole number", Number.isSafeInteger],
+  number: ["an integer", Number.isSafeInteger],
   bigint: ["a bigint", (given: unknown) => typeof given === "bigint"],
 } as const;
 
@@ -93,7 +93,7 @@ export function checkOptions(options: unknown, rules: RuleTable, of = ""): void 
   if (typeof options !== "object" || options === null) {
     const isIgnored = of === "" && options !== null;
     must(isIgnored, of || "options", `{ ${Object.keys(rules).join(", ")} }`, options);
-    if (isFirstOf("options")) warn(`options must be an object: ${shown(options)} has no effect`);
+    if (isFirstOf("options")) warn(`options must be an object; ${shown(options)} is ignored`);
     return;
   }
   let namesToTell: number | null = null;
@@ -141,7 +141,7 @@ function warnOfUnknown(name: string, rules: RuleTable, of: string): void {
   const isNamespace = name === "prefix" && Object.hasOwn(rules, "namespace");
   const nearest = isNamespace ? "namespace" : nearestOf(name, Object.keys(rules));
   const remedy = nearest === undefined ? "" : `; did you mean "${pathOf(nearest, of)}"?`;
-  warn(`there is no option "${path}", so it has no effect${remedy}`);
+  warn(`unknown option "${path}" is ignored${remedy}`);
 }
 
 function warn(message: string): void {
@@ -154,7 +154,7 @@ function warn(message: string): void {
  */
 export function nameOf(given: unknown, what = "name"): string {
   const name = Number.isSafeInteger(given) ? String(given) : given;
-  must(typeof name === "string" && name !== "", what, "text that is not empty", given);
+  must(typeof name === "string" && name !== "", what, "a non-empty string", given);
   return wellFormed(name, what);
 }
 
@@ -164,6 +164,6 @@ export function wellFormed(text: string, name: string): string {
   if ((text as string & { isWellFormed(): boolean }).isWellFormed()) return text;
   const index = text.search(/\p{Surrogate}/u);
   throw new TypeError(
-    `${name} has a lone surrogate at index ${index}, which UTF-8 cannot encode; do not cut text inside a character, or call toWellFormed()`,
+    `${name} has a lone surrogate at index ${index}, which UTF-8 cannot encode; do not split a string inside a character, or call toWellFormed()`,
   );
 }

@@ -20,7 +20,7 @@ export function asyncFacade<Api extends object>(create: () => Api): Asked<Api> {
     if (typeof method !== "function") {
       const nearest = nearestOf(name, Object.getOwnPropertyNames(Object.getPrototypeOf(api)));
       const remedy = nearest === undefined ? "" : `; did you mean ${nearest}()?`;
-      throw new TypeError(`there is no ${name}()${remedy}`);
+      throw new TypeError(`${name}() is not a method${remedy}`);
     }
     return await Reflect.apply(method, api, args);
   };

@@ -16,7 +16,7 @@ let hasWarned = false;
  */
 export function withChaos(runtime: Runtime, asked: string): Runtime {
   const [, percent] = /^lose-locks:(\d+(?:\.\d+)?)%$/.exec(asked) ?? [];
-  must(percent !== undefined, "CONCLAVE_CHAOS", '"lose-locks:1%", or another share', asked);
+  must(percent !== undefined, "CONCLAVE_CHAOS", 'of the form "lose-locks:1%"', asked);
   const isOn = isDevelopment();
   if (!hasWarned) {
     hasWarned = true;

@@ -191,7 +191,7 @@ export class Client implements AsyncDisposable {
    * @example
    * ```ts
    * const { allowed, retryAfter } = await client.limiter("api", { rate: 100, per: "1s" }).take("ada");
-   * if (!allowed) console.log(`429: again in ${retryAfter} ms`);
+   * if (!allowed) console.log(`429: retry in ${retryAfter} ms`);
    * ```
    */
   limiter(name: string, options: LimiterOptions): Limiter {
@@ -427,7 +427,12 @@ export async function connect(
   const list = typeof endpoints === "string" ? [endpoints] : endpoints;
   const isList =
     Array.isArray(list) && list.length > 0 && list.every((each) => typeof each === "string");
-  must(isList, "endpoints", 'text such as "http://127.0.0.1:2379", or several of them', endpoints);
+  must(
+    isList,
+    "endpoints",
+    'a string such as "http://127.0.0.1:2379", or an array of strings',
+    endpoints,
+  );
   checkOptions(options, CONNECT_RULES);
   const worker = options.transport === undefined ? { endpoints: list, tls: options.tls } : null;
   const open = options.transport ?? openChannel;

@@ -66,6 +66,6 @@ export class ClientContext {
 
 /** @throws TypeError for `"own"`, which an untyped caller may pass: nothing would close such a session */
 export function sessionFor(sessions: Sessions, choice: "shared" | Session | undefined): Session {
-  must((choice as unknown) !== "own", "session", '"shared", or one you made', choice);
+  must((choice as unknown) !== "own", "session", '"shared" or a Session', choice);
   return sessions.choose(choice).session;
 }

@@ -100,7 +100,7 @@ export class ConclaveError extends Error {
  *   await client.kv.get("config", { revision });
  * } catch (error) {
  *   if (!(error instanceof CompactedError)) throw error;
- *   console.log(`nothing before ${error.compactRevision ?? "now"} is left`);
+ *   console.log(`history before ${error.compactRevision ?? "the current revision"} was compacted`);
  *   console.log((await client.kv.get("config"))?.text); // the current state is still readable
  * }
  * ```
@@ -219,7 +219,7 @@ const REMEDY: Readonly<Partial<Record<LossReason, string>>> = {
  *   });
  * } catch (error) {
  *   if (!(error instanceof LockLostError)) throw error;
- *   console.log(`another may have had the lock meanwhile: ${error.reason}`);
+ *   console.log(`another client may have held the lock: ${error.reason}`);
  * }
  * ```
  */
@@ -325,7 +325,7 @@ export class DeadlockError extends ConclaveError {
       cycle.length === 1
         ? selfDeadlockText(cycle[0]!)
         : `each waits for the next: ${path.join(", ")}`;
-    const message = `waiting for ${JSON.stringify(lockName)} would never end: ${why}`;
+    const message = `waiting for ${JSON.stringify(lockName)} would deadlock: ${why}`;
     super("DEADLOCK", "not-applied", message);
     this.cycle = cycle;
   }

@@ -97,7 +97,7 @@ export class Lifecycle {
 }
 
 export function closingError(): ConclaveError {
-  return new ConclaveError("CLOSED", "not-applied", "the client is about to be closed");
+  return new ConclaveError("CLOSED", "not-applied", "the client is shutting down");
 }
 
 /** Waits for `work`, but for at most `limitMs`. Requires: `work` never rejects. */

@@ -21,5 +21,5 @@ test.each([-1, Number.NaN, Number.POSITIVE_INFINITY, "10", "s", "10 s", "-1s"])(
 );
 
 test("the timeout of a client cannot be FOREVER, and the error says where that belongs", () => {
-  expect(() => clientTerms({ timeout: FOREVER })).toThrow(/pass FOREVER to single calls/);
+  expect(() => clientTerms({ timeout: FOREVER })).toThrow(/pass FOREVER to individual calls/);
 });

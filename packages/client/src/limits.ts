@@ -28,7 +28,7 @@ export function durationMs(duration: Duration, option: string): number {
   const ms = typeof duration === "number" ? duration : parsedMs(duration);
   if (!Number.isFinite(ms) || ms < 0) {
     throw new RangeError(
-      `${option} must be milliseconds or text such as "10s", got ${shown(duration)}`,
+      `${option} must be a number of milliseconds or a string such as "10s"; received ${shown(duration)}`,
     );
   }
   return ms;
@@ -62,7 +62,7 @@ export function timeoutMsOf(timeout: Duration, option = "timeout"): number {
 export function leaseTtlMs(ttl: Duration, option: string): number {
   const ms = durationMs(ttl, option);
   const isMistaken = typeof ttl === "number" && ttl < 1_000;
-  const expected = 'a second or more (a number is milliseconds, "10s" ten seconds)';
+  const expected = 'at least one second (numbers are milliseconds; for ten seconds, pass "10s")';
   mustCount(!isMistaken, option, expected, ttl);
   return ms;
 }

@@ -96,12 +96,12 @@ export function clientTerms(
   mustCount(
     timeout !== FOREVER,
     "timeout",
-    "finite; pass FOREVER to single calls instead",
+    "finite (pass FOREVER to individual calls instead)",
     timeout,
   );
   const namespace = options.namespace ?? "";
   const retriesMax = retry.retries ?? RETRIES_DEFAULT;
-  mustCount(retriesMax >= 0, "retry.retries", "0 or more", retriesMax);
+  mustCount(retriesMax >= 0, "retry.retries", "at least 0", retriesMax);
   checkBytes(namespace, "namespace");
   const session = sessionTerms(options.session ?? {});
   if (options.auth !== undefined) checkAuthOptions(options.auth);
@@ -129,7 +129,7 @@ export function clientTerms(
 
 function checkWorkerConnection(worker: WorkerConnection | null): void {
   if (worker === null) {
-    throw new TypeError('session.keepalive: "worker" needs the default transport');
+    throw new TypeError('session.keepalive: "worker" requires the default transport');
   }
   try {
     structuredClone(worker.tls);

@@ -20,7 +20,7 @@ import { systemRuntime } from "./runtime.ts";
  *   grace: "20s",
  *   onDrained: () => new Promise((resolve) => server.close(resolve)),
  * });
- * void shutdown.closed.then(() => console.log("the locks are free, the process ends"));
+ * void shutdown.closed.then(() => console.log("locks released; exiting"));
  * ```
  */
 export interface ShutdownOptions {
@@ -88,7 +88,7 @@ export function closeOnSignals(
   const graceMs = durationMs(grace, "grace");
   const all: readonly Client[] = Array.isArray(clients) ? [...new Set(clients)] : [clients];
   const areClients = all.every((client) => typeof client?.close === "function");
-  must(areClients, "clients", "a client, or several", clients);
+  must(areClients, "clients", "a client or an array of clients", clients);
   const shutdowns = processShutdowns();
   const started = new AbortController();
   const closed = deferred<void>();

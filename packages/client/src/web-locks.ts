@@ -52,8 +52,8 @@ export interface WebLockOptions {
  * const locks = webLocks(client);
  * await locks.request("report", async () => {
  *   const { held, pending } = await locks.query();
- *   for (const { name, mode, clientId } of held) console.log(`${clientId} has ${name}, ${mode}`);
- *   console.log(`${pending.length} wait`);
+ *   for (const { name, mode, clientId } of held) console.log(`${clientId} holds ${name}, ${mode}`);
+ *   console.log(`${pending.length} waiting`);
  * });
  * ```
  */
@@ -119,18 +119,19 @@ function checkedRequest(
   callback: unknown,
 ): WebLockRequest {
   const text = `${name}`; // Unlike String(), this refuses a symbol, as Web IDL does.
-  if (typeof callback !== "function") throw new TypeError("the callback is not a function");
+  if (typeof callback !== "function") throw new TypeError("callback must be a function");
   if (options != null && Object(options) !== options)
-    throw new TypeError("the options are not an object");
+    throw new TypeError("options must be an object");
   const { mode = "exclusive", signal } = options ?? {};
   const [ifAvailable, steal] = [Boolean(options?.ifAvailable), Boolean(options?.steal)];
-  if (mode !== "exclusive" && mode !== "shared") throw new TypeError(`${mode} is not a lock mode`);
+  if (mode !== "exclusive" && mode !== "shared")
+    throw new TypeError(`mode must be "exclusive" or "shared"; received ${mode}`);
   if (signal !== undefined && !(signal instanceof AbortSignal)) {
-    throw new TypeError("the signal is not an AbortSignal");
+    throw new TypeError("signal must be an AbortSignal");
   }
   if (text.startsWith("-")) throw notSupported("names cannot start with '-'");
   if (steal && ifAvailable) throw notSupported("steal and ifAvailable are mutually exclusive");
-  if (steal && mode !== "exclusive") throw notSupported("steal is for exclusive locks");
+  if (steal && mode !== "exclusive") throw notSupported("steal requires exclusive mode");
   if (signal && (steal || ifAvailable)) {
     throw notSupported("signal cannot be combined with steal or ifAvailable");
   }

@@ -36,7 +36,7 @@ function watch(delivered: readonly number[], waitingSinceMs: number | null = nul
 test("two holds of one name at one time are told, with who and when", () => {
   const holds = [hold("a", 2, 0, 50), hold("b", 3, 40, 60)];
   expect(mutualExclusion("job")({ ...quiet, holds })).toMatch(
-    /held twice: a with fence 2.*b with fence 3.*40\.0 ms to 50\.0 ms/,
+    /two holders at once: a with fence 2.*b with fence 3.*40\.0 ms to 50\.0 ms/,
   );
   expect(mutualExclusion("other")({ ...quiet, holds })).toBeNull();
   expect(
@@ -52,12 +52,12 @@ test("a holder that was stopped meanwhile does not count, one that went on befor
     stops: [{ client: "a", fromMs: 20, toMs }],
   });
   expect(mutualExclusion("job")(stopped(50))).toBeNull();
-  expect(mutualExclusion("job")(stopped(45))).toMatch(/held twice/);
+  expect(mutualExclusion("job")(stopped(45))).toMatch(/two holders at once/);
 });
 
 test("a fence that does not grow is told, of holders and of what a resource accepted", () => {
   const holds = [hold("a", 3, 0, 10), hold("b", 3, 20, 30)];
-  expect(monotonicFences()({ ...quiet, holds })).toMatch(/did not grow/);
+  expect(monotonicFences()({ ...quiet, holds })).toMatch(/did not increase/);
   const accepted = [
     { atMs: 1, resource: "disk", fence: 5 },
     { atMs: 2, resource: "disk", fence: 4 },
@@ -72,9 +72,9 @@ test("a watch that leaves out, repeats or reorders a change is told", () => {
     watchComplete("orders/")({ ...quiet, changes, watches: [watch(delivered)] });
   expect(check([2, 3, 4])).toBeNull();
   expect(check([2])).toBeNull(); // Nobody waits for more.
-  expect(check([2, 4])).toMatch(/orders\/4 at revision 4.*orders\/3 at revision 3 came next/);
+  expect(check([2, 4])).toMatch(/orders\/4 at revision 4.*; expected orders\/3 at revision 3/);
   expect(check([2, 2])).toMatch(/orders\/2 at revision 2.*orders\/3/);
-  expect(check([3])).toMatch(/orders\/2 at revision 2 came next/);
+  expect(check([3])).toMatch(/expected orders\/2 at revision 2/);
 });
 
 test("a change that a waiting reader was never given is told, after its time", () => {

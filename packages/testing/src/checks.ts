@@ -29,7 +29,7 @@ export function mutualExclusion(name: string): Check {
       for (const second of holds.slice(at + 1)) {
         const both = overlap(activeTimes(first, history), activeTimes(second, history));
         if (both !== null)
-          return `${JSON.stringify(name)} was held twice: ${told(first)} and ${told(second)}, from ${ms(both.fromMs)} to ${ms(both.toMs)}`;
+          return `${JSON.stringify(name)} had two holders at once: ${told(first)} and ${told(second)}, from ${ms(both.fromMs)} to ${ms(both.toMs)}`;
       }
     }
     return null;
@@ -57,7 +57,7 @@ export function monotonicFences(): Check {
       for (const name of hold.names) {
         const last = lastHolds.get(name);
         if (last !== undefined && hold.fence <= last.fence) {
-          return `the fence of ${JSON.stringify(name)} did not grow: ${told(last)}, then ${told(hold)}`;
+          return `the fence of ${JSON.stringify(name)} did not increase: ${told(last)}, then ${told(hold)}`;
         }
         lastHolds.set(name, hold);
       }
@@ -66,7 +66,7 @@ export function monotonicFences(): Check {
     for (const { resource, fence, atMs } of accepted) {
       const last = lastFences.get(resource) ?? 0;
       if (fence < last) {
-        return `${resource} accepted a write under fence ${fence} at ${ms(atMs)}, after one under fence ${last}`;
+        return `${resource} accepted a write with fence ${fence} at ${ms(atMs)}, after a write with fence ${last}`;
       }
       lastFences.set(resource, fence);
     }
@@ -116,7 +116,7 @@ function problemOf(
     if (wanted?.revision === event.revision && wanted.key === event.key) continue;
     const instead =
       wanted === undefined ? "nothing" : `${wanted.key} at revision ${wanted.revision}`;
-    return `delivered ${event.key} at revision ${event.revision} at ${ms(event.atMs)} where ${instead} came next`;
+    return `delivered ${event.key} at revision ${event.revision} at ${ms(event.atMs)}; expected ${instead}`;
   }
   const missing = expected[seen.length];
   if (missing === undefined || waitingSinceMs === null) return null;
@@ -148,7 +148,7 @@ function overlap(some: readonly Interval[], others: readonly Interval[]): Interv
 }
 
 function told({ client, fence, fromMs, toMs, end }: HoldRecord): string {
-  const until = end === null ? "still" : `until ${ms(toMs)} (${end})`;
+  const until = end === null ? "onwards" : `until ${ms(toMs)} (${end})`;
   return `${client} with fence ${fence} from ${ms(fromMs)} ${until}`;
 }
 

@@ -102,7 +102,7 @@ export interface WatchRecord {
  *     const hold = holds.find((each) => each.fence === fence);
  *     if (hold !== undefined && hold.fromMs <= atMs && atMs <= hold.toMs) continue;
  *     const whose = hold === undefined ? "nobody's" : `${hold.client}'s, ${hold.names}: ${hold.end}`;
- *     return `${resource} took a write under fence ${fence} at ${atMs} ms, ${whose}`;
+ *     return `${resource} took a write with fence ${fence} at ${atMs} ms, ${whose}`;
  *   }
  *   return null;
  * };
@@ -251,7 +251,7 @@ export class History implements Recorded {
    * import { simulate } from "conclave/testing";
    *
    * await simulate({ members: 1, seed: 7 }, async (sim) => {
-   *   sim.history.note("the deploy begins"); // appears in the message of a failed check
+   *   sim.history.note("deploy started"); // appears in the message of a failed check
    *   await sim.client().kv.put("version", "2");
    *   console.log(sim.history.lines.length, sim.history.hash, sim.history.nowMs); // the same for the same seed
    * });
@@ -263,7 +263,7 @@ export class History implements Recorded {
 
   /** Records that `resource` accepted a write with `fence`, for {@link monotonicFences} to check. */
   accept(resource: string, fence: { readonly revision: number }): void {
-    this.note(`${resource} accepts a write under fence ${fence.revision}`);
+    this.note(`${resource} accepts a write with fence ${fence.revision}`);
     this.accepted.push({ atMs: this.nowMs, resource, fence: fence.revision });
   }
 

@@ -56,7 +56,7 @@ export class RecordedClient extends Client {
           const { revision } = result.value;
           const key = Buffer.from(this.#namespace.keyOf(result.value.key)).toString();
           record.delivered.push({ revision, key, atMs: history.nowMs });
-          history.note(`${this.#name} watches ${result.value.type} ${key} at ${revision}`);
+          history.note(`${this.#name} receives ${result.value.type} ${key} at ${revision}`);
         }
         return result;
       } finally {
@@ -218,7 +218,9 @@ export class StoreRecorder {
       const value = type === EventType.DELETE ? null : textOf(kv.value);
       const { modRevision: revision } = kv;
       this.#history.changes.push({ atMs: this.#history.nowMs, revision, key, value });
-      this.#history.note(`the store ${value === null ? "deletes" : "has"} ${key} at ${revision}`);
+      this.#history.note(
+        `the store ${value === null ? "deletes" : "writes"} ${key} at ${revision}`,
+      );
       this.#lastRevision = revision;
     }
   }

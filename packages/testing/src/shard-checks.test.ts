@@ -14,8 +14,11 @@ const recorded = (holds: HoldRecord[], stops: StopRecord[] = []): Recorded => ({
 
 test.each([
   { holds: [owns("a", "0", 1, 0, 10), owns("b", "0", 2, 10), owns("a", "1", 1, 0)], found: null },
-  { holds: [owns("a", "0", 1, 0, 11), owns("b", "0", 2, 10)], found: /owner\/0" was held twice/ },
-  { holds: [owns("a", "0", 2, 0, 10), owns("b", "0", 2, 10)], found: /did not grow/ },
+  {
+    holds: [owns("a", "0", 1, 0, 11), owns("b", "0", 2, 10)],
+    found: /owner\/0" had two holders at once/,
+  },
+  { holds: [owns("a", "0", 2, 0, 10), owns("b", "0", 2, 10)], found: /did not increase/ },
   { holds: [], found: /ever had an owner/ },
 ])("exclusiveShards finds $found", ({ holds, found }) => {
   const problem = exclusiveShards("feeds")(recorded(holds));
@@ -28,6 +31,6 @@ test("balancedShards finds unowned shards, idle workers and paused owners", () =
     balancedShards("feeds", { shards, workers })(recorded(holds, stops));
   expect(check(3, 2)).toBeNull();
   expect(check(4, 2)).toContain("a owns 2, b owns 1");
-  expect(check(3, 3)).toContain("evenly on 3 workers");
+  expect(check(3, 3)).toContain("evenly over 3 workers");
   expect(check(3, 2, [{ client: "b", fromMs: 50, toMs: Infinity }])).toMatch(/but a owns 2$/);
 });

@@ -79,6 +79,6 @@ export function balancedShards(
       sizes.every((size) => Math.abs(size - shards / workers) < 1);
     if (isBalanced) return null;
     const found = [...counts].map(([client, size]) => `${client} owns ${size}`).join(", ");
-    return `expected ${shards} shards of ${JSON.stringify(name)} evenly on ${workers} workers, but ${found || "none is owned"}`;
+    return `expected ${shards} shards of ${JSON.stringify(name)} spread evenly over ${workers} workers, but ${found || "none is owned"}`;
   };
 }

@@ -8,7 +8,7 @@ import { replayOf, type SimulateOptions, Simulation } from "./simulation.ts";
  * import { SimulationError, simulate } from "conclave/testing";
  *
  * const failing = simulate({ members: 1, seed: 1 }, async () => {
- *   throw new Error("the test's own");
+ *   throw new Error("a failed assertion");
  * });
  * await failing.catch((error) => console.log(error instanceof SimulationError, error.message));
  * ```

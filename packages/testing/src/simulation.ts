@@ -114,8 +114,8 @@ export class Simulation implements AsyncDisposable {
     checkOptions(options, RULES);
     const { members = 3, seed = drawSeed() } = options;
     const isSize = Number.isInteger(members) && members >= 1 && members <= 5;
-    mustCount(isSize, "members", "a whole number from 1 to 5", members);
-    mustCount(Number.isSafeInteger(seed) && seed >= 0, "seed", "a whole number from 0 up", seed);
+    mustCount(isSize, "members", "an integer from 1 to 5", members);
+    mustCount(Number.isSafeInteger(seed) && seed >= 0, "seed", "a non-negative integer", seed);
     this.seed = seed;
     this.#limitMs = durationMs(options.limit ?? "10m", "limit");
     const clusterOptions: ClusterOptions = {
@@ -227,7 +227,7 @@ export class Simulation implements AsyncDisposable {
     const stop = this.history.stops.findLast(({ client }) => client === process.name);
     if (!process.isStopped || stop === undefined || this.#crashed.has(client)) return;
     stop.toMs = this.nowMs;
-    this.history.note(`${process.name} goes on`);
+    this.history.note(`${process.name} resumes`);
     process.goOn();
   }
 
@@ -468,7 +468,7 @@ export class Simulation implements AsyncDisposable {
   async changeLeader(): Promise<void> {
     const before = this.leader;
     if (before === null) return;
-    this.history.note(`member ${before} hands over`);
+    this.history.note(`member ${before} transfers leadership`);
     await this.#passUntil(this.#memberAt(before).node?.consensus.handOver() ?? Promise.resolve());
     await this.#passUntil(Promise.resolve(), () => this.leader !== null);
   }
@@ -625,7 +625,9 @@ export class Simulation implements AsyncDisposable {
       const isDone = () => isOver() || this.nowMs > this.#giveUpMs;
       await this.#cluster.run(Number.POSITIVE_INFINITY, NOBODY, isDone);
       if (!isOver()) {
-        throw new Error(`waited for ${this.#limitMs} ms of virtual time; ${replayOf(this.seed)}`);
+        throw new Error(
+          `timed out after ${this.#limitMs} ms of virtual time; ${replayOf(this.seed)}`,
+        );
       }
     } finally {
       this.#passing = null;
@@ -677,14 +679,16 @@ export class Simulation implements AsyncDisposable {
 
   #processOf(client: Client): SimulatedProcess {
     const process = this.#processes.get(client);
-    if (process === undefined) throw new TypeError("not a client of this simulation");
+    if (process === undefined) throw new TypeError("client must be a client of this simulation");
     return process;
   }
 
   #memberAt(at: number): SimulatedMember {
     const member = this.#cluster.members[at];
     if (member === undefined)
-      throw new RangeError(`no member ${at}: 0 to ${this.#cluster.members.length - 1}`);
+      throw new RangeError(
+        `member must be an integer from 0 to ${this.#cluster.members.length - 1}; received ${at}`,
+      );
     return member;
   }
 

@@ -138,7 +138,7 @@ export function Lock(
         const client = clientsOfInstances.get(this) ?? [...running.values()].at(-1);
         if (client === undefined) {
           throw new Error(
-            "@Lock() needs ConclaveModule.forRoot() among the imports, and a running application",
+            "@Lock() requires a running application that imports ConclaveModule.forRoot()",
           );
         }
         const lockName = typeof name === "function" ? name(...(args as string[])) : name;
@@ -381,7 +381,7 @@ async function connected(options: ConclaveModuleOptions): Promise<Client> {
   const { client, endpoints, grace: _, ...more } = options;
   if (client !== undefined) return client;
   if (endpoints !== undefined) return connect(endpoints, more);
-  throw new TypeError("ConclaveModule needs endpoints, or a client");
+  throw new TypeError("ConclaveModule requires either endpoints or client");
 }
 
 /** Starts the decorated methods once the application has started, and stops them when it closes. */
@@ -440,7 +440,7 @@ class ClientLife {
       const call = (argument: unknown): unknown =>
         Reflect.get(instance, key).call(instance, argument);
       if (!isStatic) {
-        const message = `${name} is not started: @OnLeader(), @OnShard() and @ClusterCron() need a provider that is not request-scoped`;
+        const message = `${name} was not started: @OnLeader(), @OnShard() and @ClusterCron() need a provider that is not request-scoped`;
         process.emitWarning(message, { code: "CONCLAVE_NEST" });
         continue;
       }

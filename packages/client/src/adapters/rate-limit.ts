@@ -155,8 +155,10 @@ export function expressRateLimitStore(
   const terms = (): readonly [rate: number, per: number] => {
     const { limit, windowMs = 60_000 } = settings;
     if (typeof limit === "number") return [limit, windowMs];
-    const remedy = "make a rateLimit() for each limit, or call client.limiter() directly";
-    throw new TypeError(`limit must be a number for this store, got ${typeof limit}: ${remedy}`);
+    const remedy = "create a rateLimit() for each limit, or call client.limiter() directly";
+    throw new TypeError(
+      `limit must be a number for this store; received ${typeof limit}; ${remedy}`,
+    );
   };
   const told = ({ hits, resetMs }: Usage) => ({
     totalHits: hits,

@@ -180,8 +180,8 @@ export class Admin {
    * const status = await client.admin.status();
    * const { id, clusterId, leaderId, isLearner, version, revision, raftTerm, errors } = status;
    * const role = id === leaderId ? "leader" : isLearner ? "learner" : "follower";
-   * console.log(`${role} of ${clusterId.toString(16)} in term ${raftTerm}: ${version}, at ${revision}`);
-   * if (status.raftIndex - status.raftAppliedIndex > 1_000) console.log("applies slowly");
+   * console.log(`${role} of ${clusterId.toString(16)}: term ${raftTerm}, version ${version}, revision ${revision}`);
+   * if (status.raftIndex - status.raftAppliedIndex > 1_000) console.log("the member is slow to apply entries");
    * for (const error of errors) console.log(error);
    * ```
    */
@@ -209,7 +209,7 @@ export class Admin {
    * @example
    * ```ts
    * for (const { memberId, kind } of await client.admin.alarms()) {
-   *   console.log(`${kind} at member ${memberId.toString(16)}`);
+   *   console.log(`${kind} on member ${memberId.toString(16)}`);
    * }
    * ```
    */
@@ -274,14 +274,14 @@ export class Admin {
    *   console.log(endpoint, hash, `compacted at ${compactRevision}`);
    *   hashes.add(hash);
    * }
-   * if (hashes.size > 1) console.log("members differ, or were written to in between");
+   * if (hashes.size > 1) console.log("the members differ, or a write happened between the calls");
    * ```
    */
   async hashKv(
     revision = 0,
     options: CallOptions = {},
   ): Promise<{ readonly hash: number; readonly compactRevision: number }> {
-    mustCount(Number.isSafeInteger(revision), "revision", "a whole number", revision);
+    mustCount(Number.isSafeInteger(revision), "revision", "an integer", revision);
     const answer = await this.#transport.call(
       Maintenance.HashKV,
       { revision },
@@ -350,7 +350,7 @@ export class Admin {
     options: CallOptions = {},
   ): Promise<string> {
     must(action in DOWNGRADE, "action", '"validate", "enable" or "cancel"', action);
-    must(typeof version === "string", "version", 'text such as "3.5.0"', version);
+    must(typeof version === "string", "version", 'a string such as "3.5.0"', version);
     const request = { action: DOWNGRADE[action], version };
     const effect = action === "validate" ? "read" : "idempotent";
     const limits = limitsOf(options);
@@ -402,7 +402,7 @@ export class Admin {
       readonly onProgress?: (writtenBytes: number) => void;
     } = {},
   ): Promise<number> {
-    must(typeof path === "string" && path !== "", "path", "the path of a file", path);
+    must(typeof path === "string" && path !== "", "path", "a non-empty string", path);
     const { signal, since, onProgress } = options;
     return saveSnapshotBytes(readSnapshotBytes(this.#transport, signal, since), path, onProgress);
   }

@@ -9,14 +9,17 @@ interface Named {
   readonly member?: bigint;
 }
 
-const ROOT = 'users.add("root", …), addRole("root") and grantRole("root", "root") come first';
+const ROOT = 'call users.add("root", …), addRole("root") and grantRole("root", "root") first';
 const noMember = ({ member }: Named) =>
   `${member}n, in hex ${member?.toString(16)}; members() lists the ids`;
 
 /** What to do about a refusal, for which the server has a few words and no names. */
 const REMEDIES = new Map<string, string | ((named: Named) => string)>([
   [EtcdErrors.userNotFound.message, ({ user }) => `"${user}"; list() returns the existing users`],
-  [EtcdErrors.userAlreadyExists.message, ({ user }) => `"${user}"; changePassword sets a password`],
+  [
+    EtcdErrors.userAlreadyExists.message,
+    ({ user }) => `"${user}"; to set its password, call changePassword()`,
+  ],
   [
     EtcdErrors.roleNotFound.message,
     ({ role }) => `"${role}"; listRoles() lists the roles, and addRole() adds one`,
@@ -35,7 +38,7 @@ const REMEDIES = new Map<string, string | ((named: Named) => string)>([
   [EtcdErrors.rootRoleNotExist.message, ROOT],
   [EtcdErrors.memberNotFound.message, noMember],
   [EtcdErrors.badLeaderTransferee.message, noMember],
-  [EtcdErrors.wrongDowngradeVersionFormat.message, 'write it as "3.5.0"'],
+  [EtcdErrors.wrongDowngradeVersionFormat.message, 'use the form "3.5.0"'],
   [
     EtcdErrors.invalidDowngradeTargetVersion.message,
     "it must be one minor version below the cluster's",

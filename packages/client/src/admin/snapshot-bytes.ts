@@ -129,5 +129,5 @@ async function writeChecked(
   }
   await file.sync();
   if (hash.digest().equals(tail)) return sizeBytes;
-  throw new ConclaveError("CORRUPT", "not-applied", "snapshot: its checksum is wrong");
+  throw new ConclaveError("CORRUPT", "not-applied", "snapshot: checksum mismatch");
 }

@@ -153,7 +153,7 @@ export class Users {
    */
   async add(name: string, password: string | null, options: CallOptions = {}): Promise<void> {
     const user = nameOf(name);
-    checkPassword(password, " or null, for a user who signs in by certificate");
+    checkPassword(password, " or null (for a user who authenticates with a certificate)");
     const request = {
       name: user,
       password: password ?? "",
@@ -168,7 +168,7 @@ export class Users {
    * @throws ConclaveError FAILED_PRECONDITION if the user does not exist
    * @example
    * ```ts
-   * await client.users.add("intern", "for a summer");
+   * await client.users.add("intern", "a temporary password");
    * await client.users.remove("intern");
    * console.log((await client.users.list()).includes("intern")); // false
    * ```
@@ -200,8 +200,8 @@ export class Users {
    * @throws ConclaveError FAILED_PRECONDITION if the user does not exist
    * @example
    * ```ts
-   * await client.users.add("maria", "the first one");
-   * await client.users.changePassword("maria", "a better one");
+   * await client.users.add("maria", "old password");
+   * await client.users.changePassword("maria", "new password");
    * ```
    */
   async changePassword(name: string, password: string, options: CallOptions = {}): Promise<void> {
@@ -383,7 +383,7 @@ export class Users {
 /** A missing password would be sent as an empty one. @throws TypeError, whose message omits the value */
 function checkPassword(password: unknown, orElse = ""): void {
   const isRight = typeof password === "string" || (password === null && orElse !== "");
-  if (!isRight) throw new TypeError(`password must be text${orElse}`);
+  if (!isRight) throw new TypeError(`password must be a string${orElse}`);
 }
 
 function permissionFrom({ permType, key, rangeEnd }: WirePermission): Permission {

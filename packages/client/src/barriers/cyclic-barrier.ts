@@ -57,7 +57,7 @@ export interface BarrierPhase extends Tripped, AsyncDisposable {
    * const barrier = client.barrier("copy", { parties: 2 });
    * const copy = async (shard: number) => {
    *   const phase = await barrier.enter({ timeout: "1m" });
-   *   console.log(`shard ${shard} is copied`, phase.lost.aborted ? "too late for the others" : "in time");
+   *   console.log(`shard ${shard} copied`, phase.lost.aborted ? "after the barrier broke" : "in time");
    *   await phase.leave({ timeout: "10m" }); // until the other has copied, too
    * };
    * await Promise.all([copy(1), copy(2)]);
@@ -185,7 +185,7 @@ export class NamedCyclicBarrier implements CyclicBarrier {
       .then(op.delete(roundsKey(this.#name)))
       .commit(options);
     if (succeeded) return;
-    const message = `${JSON.stringify(this.#name)}: parties are at the barrier`;
+    const message = `${JSON.stringify(this.#name)}: parties are waiting at the barrier`;
     throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
   }
 
@@ -214,7 +214,7 @@ export class NamedCyclicBarrier implements CyclicBarrier {
   /** Adds to a timeout which parties have arrived since the last of `rounds`. Null reads them. */
   async #explained(error: unknown, rounds: Rounds | null): Promise<unknown> {
     if (!isTimeout(error)) return error;
-    const total = `of ${this.#parties} parties are here`;
+    const total = `of ${this.#parties} parties have arrived`;
     return await withFinding(error, async () => {
       if (rounds === null) return `${await this.waiting({ timeout: LOOK_MS })} ${total}`;
       const { items, more } = await this.#context.kv.getAll(

@@ -100,7 +100,7 @@ export class KeyLatch implements Latch {
     using limit = this.#limit("counting down", options);
     const { by } = options;
     const isName = by === undefined || typeof by === "string" || Number.isSafeInteger(by);
-    must(isName, "by", "text", by);
+    must(isName, "by", "a string", by);
     const batcher = this.#context.shared(LatchBatcher);
     const write = (counts: readonly Count[]) => this.#apply(counts);
     return await batcher.add(`${this.#count} ${this.#key}`, by, write, limit.signal);
@@ -119,7 +119,7 @@ export class KeyLatch implements Latch {
       },
       describe: async () => {
         const pair = await this.#context.kv.get(this.#key, { timeout: LOOK_MS });
-        if (pair === null) return "nobody has counted down";
+        if (pair === null) return "no participant has counted down";
         const { count, left, by } = this.#stateOf(pair.text);
         const names = by.length === 0 ? "" : ` (${formatNames(by)})`;
         return `${count - left} of ${count} have counted down${names}`;

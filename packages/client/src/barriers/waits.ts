@@ -11,7 +11,7 @@ import { untilEvent } from "../watch/until-event.ts";
 
 /** @throws TypeError, RangeError */
 export function positiveCount(value: number, what: string): number {
-  mustCount(Number.isSafeInteger(value) && value >= 1, what, "a whole number from 1 up", value);
+  mustCount(Number.isSafeInteger(value) && value >= 1, what, "a positive integer", value);
   return value;
 }
 

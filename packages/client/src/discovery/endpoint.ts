@@ -85,11 +85,16 @@ const STATUSES: ReadonlySet<unknown> = new Set(["up", "draining", "unhealthy"]);
 
 /** @throws TypeError, RangeError */
 export function checkedInstance(instance: Instance): Instance {
-  must(typeof instance === "object" && instance !== null, "instance", "{ addr, … }", instance);
+  must(
+    typeof instance === "object" && instance !== null,
+    "instance",
+    "an object with addr",
+    instance,
+  );
   const { addr, weight = 1, zone } = instance;
-  must(typeof addr === "string" && addr !== "", "addr", 'text such as "10.0.0.5:8080"', addr);
-  mustCount(Number.isFinite(weight) && weight >= 0, "weight", "0 or more", weight);
-  must(zone === undefined || typeof zone === "string", "zone", "text", zone);
+  must(typeof addr === "string" && addr !== "", "addr", 'a string such as "10.0.0.5:8080"', addr);
+  mustCount(Number.isFinite(weight) && weight >= 0, "weight", "at least 0", weight);
+  must(zone === undefined || typeof zone === "string", "zone", "a string", zone);
   if (instance.meta !== undefined) jsonText(instance.meta, "meta");
   return { ...instance, weight };
 }
@@ -97,7 +102,7 @@ export function checkedInstance(instance: Instance): Instance {
 /** Key prefix of a service's registrations. @throws TypeError */
 export function servicePrefix(service: string): string {
   const isName = typeof service === "string" && service !== "" && !service.endsWith("/");
-  must(isName, "service", "text that is not empty and does not end with a slash", service);
+  must(isName, "service", "a non-empty string that does not end with a slash", service);
   return `${service}/`;
 }
 
@@ -200,7 +205,7 @@ export function holderOf(pair: KeyValue): Holder | null {
 function updateOf(pair: KeyValue): GoUpdate {
   const update = pair.json() as Partial<GoUpdate> | null;
   if (typeof update !== "object" || typeof update?.Addr !== "string" || update.Addr === "") {
-    throw new TypeError('a registration is {"Op":0,"Addr":"…","Metadata":…}');
+    throw new TypeError('a registration must have the form {"Op":0,"Addr":"…","Metadata":…}');
   }
   return update as GoUpdate;
 }

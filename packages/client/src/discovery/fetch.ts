@@ -49,7 +49,7 @@ export async function fetchFrom(
 ): Promise<Response> {
   const { timeout, ...init } = options;
   const isWithin = typeof path === "string" && /^\/(?!\/)/.test(path);
-  must(isWithin, "path", "a path within the service, which begins with a slash", path);
+  must(isWithin, "path", "a path within the service that starts with a slash", path);
   const timeoutMs = timeout === undefined ? undefined : timeoutMsOf(timeout);
   const signal = init.signal ?? undefined;
   using limit = new OperationLimit(clock, `fetching ${path} from "${service}"`, {
@@ -148,7 +148,7 @@ class Attempts implements Disposable {
       }
       if ("response" in ended) return ended.response;
       const { cause = ended.error } = ended.error as Error;
-      const message = `${this.#service}: ${endpoint.addr} did not answer (${(cause as Error).message})`;
+      const message = `${this.#service}: ${endpoint.addr} did not respond (${(cause as Error).message})`;
       const outcome = isHarmless ? "not-applied" : "unknown";
       throw new ConclaveError("UNAVAILABLE", outcome, message, { cause: ended.error });
     }
@@ -158,7 +158,7 @@ class Attempts implements Disposable {
     const endpoints = this.#pending.map(({ endpoint }) => endpoint);
     if (isTimeout(limit)) for (const endpoint of endpoints) this.#balancer.onFailure(endpoint);
     const { code, outcome, message, cause } = limit.reason as ConclaveError;
-    const text = `${message}; ${endpoints.map(({ addr }) => addr).join(", ")} had not answered`;
+    const text = `${message}; ${endpoints.map(({ addr }) => addr).join(", ")} had not responded`;
     return new ConclaveError(code, this.isSafe ? outcome : "unknown", text, { cause });
   }
 

@@ -152,12 +152,12 @@ const REGISTER_RULES: Rules<RegisterOptions> = {
 export function registerTerms(options: RegisterOptions): RegisterTerms {
   checkOptions(options, REGISTER_RULES);
   const { health, whenUnhealthy = "remove", ttl = null, session = null, publish = {} } = options;
-  if (ttl !== null && session !== null) throw new TypeError("either ttl or session, not both");
+  if (ttl !== null && session !== null) throw new TypeError("pass either ttl or session, not both");
   if (typeof publish.traefik !== "boolean" && publish.traefik !== undefined) {
     checkOptions(publish.traefik, { root: 0 }, "publish.traefik");
   }
   const intervalMs = durationMs(options.healthInterval ?? "5s", "healthInterval");
-  mustCount(intervalMs >= 1, "healthInterval", "1 ms or more", intervalMs);
+  mustCount(intervalMs >= 1, "healthInterval", "at least 1 ms", intervalMs);
   const timeoutMs = durationMs(options.healthTimeout ?? "2s", "healthTimeout");
   if (ttl !== null) leaseTtlMs(ttl, "ttl");
   return {
@@ -230,8 +230,8 @@ export function balanceTerms(options: UseOptions): BalanceTerms {
   checkOptions(options, USE_RULES);
   const { balance = "p2c", prefer } = options;
   const { zone = null, min: zoneMin = 1 } = prefer ?? {};
-  must(zone === null || typeof zone === "string", "prefer.zone", "text", zone);
-  mustCount(zoneMin >= 1, "prefer.min", "1 or more", zoneMin);
+  must(zone === null || typeof zone === "string", "prefer.zone", "a string", zone);
+  mustCount(zoneMin >= 1, "prefer.min", "at least 1", zoneMin);
   return { balance, zone, zoneMin };
 }
 

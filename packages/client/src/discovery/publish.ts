@@ -150,7 +150,12 @@ function forCoreDns(
     "a name published to CoreDNS",
     'one DNS label: at most 63 letters, digits, "_" and inner "-"',
   );
-  must(!/^any$/i.test(name), "a name published to CoreDNS", "other than its wildcard", name);
+  must(
+    !/^any$/i.test(name),
+    "a name published to CoreDNS",
+    'other than "any", which CoreDNS treats as a wildcard',
+    name,
+  );
   const labels = typeof zone === "string" ? zone.replace(/\.$/, "").split(".") : [""];
   const isZone = labels.every((label) => DNS_LABEL.test(label));
   must(isZone, "the DNS zone", 'a domain such as "svc.internal"', zone);
@@ -173,7 +178,7 @@ function forCoreDns(
 function ttlSecondsOf(ttl: Duration = "5s"): number {
   const seconds = durationMs(ttl, "the DNS TTL") / 1_000;
   const isValid = Number.isInteger(seconds) && seconds >= 1 && seconds <= 3_600;
-  mustCount(isValid, "the DNS TTL", "whole seconds from 1s to 1h", ttl);
+  mustCount(isValid, "the DNS TTL", "a whole number of seconds from 1s to 1h", ttl);
   return seconds;
 }
 

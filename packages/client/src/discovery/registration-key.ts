@@ -229,7 +229,7 @@ export class SessionSource {
 
   /** The last that was used. Requires: there is one. */
   get last(): Session {
-    assert(this.#last !== null, "nothing was registered without a session");
+    assert(this.#last !== null, "a registered key must have a session");
     return this.#last;
   }
 

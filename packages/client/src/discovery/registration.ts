@@ -370,7 +370,7 @@ export class Registration implements AsyncDisposable {
   }
 
   #block(): void {
-    const message = `${JSON.stringify(this.key)} is registered by another client, which keeps it; to take it over, register with { replace: true }`;
+    const message = `${JSON.stringify(this.key)} is already registered by another client; to take it over, register with { replace: true }`;
     this.#error = new ConclaveError("ALREADY_EXISTS", "not-applied", message);
     this.#state.set("blocked");
   }

@@ -29,7 +29,7 @@ import { type BalanceTerms, balanceTerms, type UseOptions, waitMsOf } from "./op
  * ```ts
  * await using catalog = await client.services.use("catalog");
  * const endpoint = catalog.endpoints[0] === undefined ? null : catalog.pick();
- * if (endpoint !== null) catalog.report(endpoint, new Error("it did not answer")); // avoided for a while
+ * if (endpoint !== null) catalog.report(endpoint, new Error("no response")); // avoided for a while
  * ```
  */
 export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint[]> {
@@ -70,9 +70,9 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * @example
    * ```ts
    * await using catalog = await client.services.use("catalog");
-   * if (catalog.stale) console.log(`${catalog.name}: as it was when we last heard`);
-   * if (catalog.failure !== null) console.log("the view ended:", catalog.failure);
-   * for (const [key, error] of catalog.invalid) console.log(`${key} is no registration: ${error.message}`);
+   * if (catalog.stale) console.log(`${catalog.name}: the list may be out of date`);
+   * if (catalog.failure !== null) console.log("no longer updated:", catalog.failure);
+   * for (const [key, error] of catalog.invalid) console.log(`${key} is not a valid registration: ${error.message}`);
    * ```
    */
   get stale(): boolean {
@@ -170,7 +170,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    *   await mail.ready({ timeout: "50ms" });
    * } catch (error) {
    *   if (!(error instanceof ConclaveError) || error.code !== "NO_ENDPOINT") throw error;
-   *   console.log("nobody serves mail yet");
+   *   console.log("no instance of mail is registered yet");
    * }
    * ```
    */

@@ -30,7 +30,7 @@ export interface ElectionOptions {
  * ```ts
  * const election = client.election("billing", { value: "host-a" });
  * await using term = await election.campaign({ timeout: "10s" });
- * console.log(`leads with fence ${term.fence}`, (await election.leader())?.text);
+ * console.log(`leading with fence ${term.fence}`, (await election.leader())?.text);
  * ```
  */
 export class Election {
@@ -79,7 +79,7 @@ export class Election {
    *
    * await client.election("billing", { value: { host: "a" } }).lead(
    *   async (term) => {
-   *     console.log(`leads with fence ${term.fence}`);
+   *     console.log(`leading with fence ${term.fence}`);
    *     await work(term.signal);
    *   },
    *   { signal: shutdown.signal, grace: "5s" },

@@ -19,7 +19,7 @@ import { priorityOfKey } from "./priority.ts";
  *   if (leader === null) continue; // there is no leader
  *   console.log(leader.text, leader.json(), `${leader.value.length} bytes`);
  *   console.log(leader.priority); // 10
- *   console.log(`with fence ${leader.fence} by ${leader.key}`, leader.key === term.key);
+ *   console.log(`fence ${leader.fence}, key ${leader.key}`, leader.key === term.key);
  *   break;
  * }
  * ```

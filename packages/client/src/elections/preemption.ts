@@ -34,7 +34,7 @@ export class Preemption {
     const { key, revision } = await readPreferred(context, term.name, priority, signal);
     if (key !== null && (await mayTransfer(context, term, key, signal))) {
       this.#isPreempted = true;
-      const message = `a candidate with a higher priority takes over ${JSON.stringify(term.name)}`;
+      const message = `a candidate with a higher priority is taking over ${JSON.stringify(term.name)}`;
       const reason = new ConclaveError("CANCELLED", "not-applied", message);
       term.endWith(new JointSignal(AbortSignal.abort(reason)).signal);
       return "done";

@@ -17,7 +17,7 @@ const PRIORITIZED = /\/0(\d{3})[0-9a-f]+-[0-9a-f]{16}c$/;
 /** @throws TypeError, RangeError */
 export function checkedPriority(priority: number): number {
   const isValid = Number.isInteger(priority) && priority >= 0 && priority <= PRIORITY_MAX;
-  mustCount(isValid, "priority", `a whole number from 0 to ${PRIORITY_MAX}`, priority);
+  mustCount(isValid, "priority", `an integer from 0 to ${PRIORITY_MAX}`, priority);
   return priority;
 }
 

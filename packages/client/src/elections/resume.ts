@@ -83,15 +83,15 @@ function placeIn(name: string, token: string): Place {
   try {
     decoded = JSON.parse(Buffer.from(token, "base64url").toString());
   } catch {
-    throw new TypeError("token: not the token of a term");
+    throw new TypeError("token must be the token of a term");
   }
   const [key, createRevision] = Array.isArray(decoded) ? decoded : [];
   if (typeof key !== "string" || !Number.isSafeInteger(createRevision) || createRevision < 1) {
-    throw new TypeError("token: not the token of a term");
+    throw new TypeError("token must be the token of a term");
   }
   const prefix = queuePrefix(name);
   if (!key.startsWith(prefix) || key.indexOf("/", prefix.length) !== -1) {
-    throw new TypeError(`token: belongs to an election other than ${JSON.stringify(name)}`);
+    throw new TypeError(`token belongs to an election other than ${JSON.stringify(name)}`);
   }
   return { key, createRevision };
 }

@@ -236,7 +236,7 @@ export class Term extends Hold {
   async transfer(to: Leader | string, options: CallOptions = {}): Promise<void> {
     const key = typeof to === "string" ? to : to?.key;
     must(typeof key === "string", "to", "a candidate or its key", to);
-    if (key === this.key) throw new TypeError("to: that candidate is already the leader");
+    if (key === this.key) throw new TypeError("to must not be the current leader");
     await this.giveUpBy(() => transferLead(this.context, this, key, options));
   }
 

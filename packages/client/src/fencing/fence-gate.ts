@@ -77,7 +77,7 @@ const RACES_MAX = 100;
  */
 export function fenceGate(store: FenceStore): FenceGate {
   const isStore = typeof store?.read === "function" && typeof store.compareAndSet === "function";
-  must(isStore, "store", "{ read, compareAndSet }", store);
+  must(isStore, "store", "an object with read() and compareAndSet()", store);
   return {
     async admit(resource, token) {
       const fence = fenceRevision(token);
@@ -90,7 +90,9 @@ export function fenceGate(store: FenceStore): FenceGate {
         }
         if (highest === fence || (await store.compareAndSet(resource, highest, fence))) return;
       }
-      throw new Error(`the fence store lost ${RACES_MAX} races for ${JSON.stringify(resource)}`);
+      throw new Error(
+        `compareAndSet() of the fence store failed ${RACES_MAX} times for ${JSON.stringify(resource)}`,
+      );
     },
   };
 }

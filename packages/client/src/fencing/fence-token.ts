@@ -19,7 +19,7 @@ const TEXT_DIGITS = 16;
 export function fenceRevision(token: FenceToken): number {
   const revision = typeof token === "object" ? token?.revision : numberOf(token);
   if (!Number.isSafeInteger(revision) || revision < 1) {
-    throw new RangeError(`${JSON.stringify(token)} is not a fence`);
+    throw new RangeError(`${JSON.stringify(token)} is not a valid fence`);
   }
   return revision;
 }
@@ -58,7 +58,7 @@ function numberOf(token: number | string): number {
  * await gate.admit("printer/1", 42).catch((error) => {
  *   if (!(error instanceof StaleFenceError)) throw error;
  *   const { code, resource, fence, highest } = error;
- *   console.log(`${code}: ${resource} has seen ${highest}, this is ${fence}`);
+ *   console.log(`${code}: ${resource} rejected ${fence}; the highest fence is ${highest}`);
  * });
  * ```
  */

@@ -80,11 +80,12 @@ export async function fenceRefusal<Request>(
     const isRefused = check.required ?? true;
     return isRefused ? { status: 428, message: `${FENCE_HEADER} is required` } : null;
   }
-  if (typeof header !== "string") return { status: 400, message: `${FENCE_HEADER} came twice` };
+  if (typeof header !== "string")
+    return { status: 400, message: `${FENCE_HEADER} was sent more than once` };
   try {
     fenceText(header);
   } catch {
-    return { status: 400, message: `${FENCE_HEADER}: 1 to 16 digits` };
+    return { status: 400, message: `${FENCE_HEADER} must be 1 to 16 digits` };
   }
   try {
     await check.gate.admit(check.resource(request), header);
@@ -98,7 +99,7 @@ export async function fenceRefusal<Request>(
 /** Validates the configuration at setup rather than on the first request. @throws TypeError */
 export function assertWhole<Request>(check: FenceCheck<Request>): void {
   const isWhole = typeof check?.gate?.admit === "function" && typeof check.resource === "function";
-  must(isWhole, "check", "{ gate, resource }", check);
+  must(isWhole, "check", "an object with gate and resource", check);
 }
 
 /** The subset of Node.js, Express and Fastify requests that is used here. */

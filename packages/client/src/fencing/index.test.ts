@@ -192,17 +192,19 @@ test("an object is replaced only as it was found, and never by a former holder",
 test("what no fence could be checked with is refused at once", () => {
   const fenced = sqlFence({ dialect: "postgres", table: "orders" }, 5);
   const rows = undefined as unknown as number; // of a result whose field has another name
-  expect(() => fenced.assertApplied(rows)).toThrow("rowCount must be how many rows");
+  expect(() => fenced.assertApplied(rows)).toThrow("rowCount must be the number of rows");
   expect(() => fenced.assertApplied(0n as unknown as number)).toThrow("orders");
   const dialect = "postgresql" as "postgres";
   expect(() => sqlFence({ dialect, table: "orders" }, 5)).toThrow("target.dialect must be");
   const check = { gate: fenceGate(memoryFenceStore()) } as never;
   const makers: readonly ((check: never) => unknown)[] = [expressFence, fastifyFence, honoFence];
   for (const make of makers) {
-    expect(() => make(check)).toThrow("check must be { gate, resource }");
+    expect(() => make(check)).toThrow("check must be an object with gate and resource");
   }
   expect(() => grpcFenced(check, () => {})).toThrow(TypeError);
-  expect(() => fenceGate({} as never)).toThrow("store must be { read, compareAndSet }");
+  expect(() => fenceGate({} as never)).toThrow(
+    "store must be an object with read() and compareAndSet()",
+  );
 });
 
 test("a gate takes fences as drivers of databases read them", async () => {

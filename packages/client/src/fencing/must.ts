@@ -18,7 +18,7 @@ export function shown(given: unknown): string {
 }
 
 export const complaint = (name: string, expected: string, given: unknown): string =>
-  `${name} must be ${expected}, got ${shown(given)}`;
+  `${name} must be ${expected}; received ${shown(given)}`;
 
 /** @throws TypeError that names the argument, what it has to be, and what came */
 export function must(

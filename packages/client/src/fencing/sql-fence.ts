@@ -95,13 +95,13 @@ export function sqlFence(target: SqlFenceColumn, token: FenceToken): SqlFence {
   must(
     typeof target === "object" && target !== null,
     "target",
-    "{ dialect, table, column }",
+    "an object with dialect, table and column",
     target,
   );
   const { dialect, table, column = "fence" } = target;
   must(DIALECTS.includes(dialect), "target.dialect", DIALECTS.join(", "), dialect);
-  must(typeof column === "string", "target.column", "text", column);
-  must(typeof table === "string", "target.table", "text", table);
+  must(typeof column === "string", "target.column", "a string", column);
+  must(typeof table === "string", "target.table", "a string", table);
   const fence = fenceRevision(token);
   const name = (identifier: string) => quoted(dialect, identifier);
   const placeholder = (number: number) => (dialect === "postgres" ? `$${number}` : "?");
@@ -124,7 +124,7 @@ export function sqlFence(target: SqlFenceColumn, token: FenceToken): SqlFence {
       };
       const assignments = [...Object.entries(set), [column, fence] as [string, unknown]].map(equal);
       const conditions = Object.entries(where).map(equal);
-      if (conditions.length === 0) throw new RangeError("where: at least one column");
+      if (conditions.length === 0) throw new RangeError("where must have at least one column");
       const guard = condition(values.length + 1);
       const text = `UPDATE ${name(table)} SET ${assignments.join(", ")} WHERE ${[...conditions, guard.text].join(" AND ")}`;
       return { text, values: [...values, ...guard.values] };
@@ -132,7 +132,7 @@ export function sqlFence(target: SqlFenceColumn, token: FenceToken): SqlFence {
     assertApplied(rowCount) {
       // Some drivers count in bigints. Accepting a missing count would hide a stale fence.
       const isCount = typeof rowCount === "number" || typeof rowCount === "bigint";
-      must(isCount, "rowCount", "how many rows the statement matched", rowCount);
+      must(isCount, "rowCount", "the number of rows that the statement matched", rowCount);
       if (Number(rowCount) === 0)
         throw new StaleFenceError(table, fence, null, noRowMatched(column));
     },
@@ -150,7 +150,8 @@ function noRowMatched(column: string): string {
 
 /** @throws RangeError for an identifier that no database accepts */
 function quoted(dialect: SqlDialect, identifier: string): string {
-  if (identifier === "" || identifier.includes("\0")) throw new RangeError("not an SQL name");
+  if (identifier === "" || identifier.includes("\0"))
+    throw new RangeError("an SQL identifier must not be empty or contain NUL");
   const mark = dialect === "mysql" ? "`" : '"';
   return mark + identifier.replaceAll(mark, mark + mark) + mark;
 }

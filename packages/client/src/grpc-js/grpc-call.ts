@@ -427,5 +427,5 @@ export class GrpcUnaryCall extends GrpcCall {
 
 const NO_MESSAGE = {
   code: Status.INTERNAL as StatusCode,
-  message: "a unary call was answered without a message",
+  message: "the response to a unary call has no message",
 };

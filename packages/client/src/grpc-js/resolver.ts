@@ -94,7 +94,8 @@ class ServiceResolver implements experimental.Resolver {
     options: ChannelOptions,
   ) {
     // Until 1.13 it was an object with other methods.
-    if (typeof listener !== "function") throw new TypeError("needs @grpc/grpc-js 1.14 or later");
+    if (typeof listener !== "function")
+      throw new TypeError("@grpc/grpc-js 1.14 or later is required");
     this.#client = client;
     this.#service = service;
     this.#listener = listener;

@@ -36,7 +36,7 @@ export interface JobRetries {
 /** @throws TypeError, RangeError */
 export function jobRetries(options: { retries?: number; backoff?: Duration }): JobRetries {
   const { retries = 0, backoff = "1s" } = options;
-  mustCount(Number.isSafeInteger(retries) && retries >= 0, "retries", "0 or more", retries);
+  mustCount(Number.isSafeInteger(retries) && retries >= 0, "retries", "at least 0", retries);
   return { retries, backoffMs: durationMs(backoff, "backoff") };
 }
 

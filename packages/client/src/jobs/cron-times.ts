@@ -18,12 +18,12 @@ export class CronTimes {
   /** @throws TypeError or RangeError for an invalid pattern or time zone, or a pattern that never matches */
   constructor(pattern: string, timezone: string = TIMEZONE_DEFAULT) {
     must(typeof pattern === "string", "cron", 'a pattern such as "0 3 * * *"', pattern);
-    must(typeof timezone === "string", "timezone", 'such as "Europe/Berlin"', timezone);
+    must(typeof timezone === "string", "timezone", 'a string such as "Europe/Berlin"', timezone);
     try {
       new Intl.DateTimeFormat("en", { timeZone: timezone });
     } catch (cause) {
-      const expected = 'a time zone of the IANA database, such as "Europe/Berlin"';
-      throw new RangeError(`timezone must be ${expected}, got ${JSON.stringify(timezone)}`, {
+      const expected = 'an IANA time zone such as "Europe/Berlin"';
+      throw new RangeError(`timezone must be ${expected}; received ${JSON.stringify(timezone)}`, {
         cause,
       });
     }
@@ -34,11 +34,11 @@ export class CronTimes {
     } catch (refusal) {
       const why = (refusal as Error).message.replace(/^CronPattern: /, "");
       const expected = 'a pattern such as "0 3 * * *"';
-      throw new TypeError(`cron must be ${expected}, got ${JSON.stringify(pattern)}: ${why}`);
+      throw new TypeError(`cron must be ${expected}; received ${JSON.stringify(pattern)}: ${why}`);
     }
     const now = new Date();
     if (this.after(now) === null && this.latest(now) === null) {
-      throw new RangeError(`cron: ${JSON.stringify(pattern)} never comes`);
+      throw new RangeError(`cron: ${JSON.stringify(pattern)} does not match any future time`);
     }
   }
 

@@ -15,7 +15,7 @@ const OPS_MAX = 100;
  * import { op } from "conclave/client";
  *
  * const sent = await client.once("invoices/2026-12", async (run) => {
- *   if (run.attempt > 1) console.log("an earlier attempt may have sent some");
+ *   if (run.attempt > 1) console.log("an earlier attempt may have done part of the work");
  *   await client.transact(async (tx) => {
  *     tx.require(run.lock); // commits only while this attempt is the current one
  *     tx.put("state/invoices", "started");

@@ -62,7 +62,7 @@ export async function once<Result>(
   options: OnceOptions<Result>,
 ): Promise<Result> {
   const limits = limitsOf(options, RULES);
-  must(typeof job === "function", "body", "a function, before the options", job);
+  must(typeof job === "function", "body", "a function (the options come after it)", job);
   const { runtime, lifecycle } = context;
   const { clock } = runtime;
   const retries = jobRetries(options);

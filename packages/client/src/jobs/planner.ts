@@ -183,7 +183,7 @@ export class Planner<Result> {
     if (this.#hasWarned || Date.parse(floor) - now.getTime() < AHEAD_MS) return;
     this.#hasWarned = true;
     const event = `the schedule ${JSON.stringify(name)} is paused until ${floor}`;
-    const cause = `it has already run up to that time, but the clock here says ${now.toISOString()}`;
+    const cause = `it has already run up to that time, but the local time is ${now.toISOString()}`;
     const remedy = `If this clock is correct, delete the key ${keys.floor}`;
     process.emitWarning(`${event}: ${cause}. ${remedy}`, { code: "CONCLAVE_JOB" });
   }

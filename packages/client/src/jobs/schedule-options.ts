@@ -113,12 +113,12 @@ export function resolveSchedule<Result>(
   job: Job<Result>,
   options: ScheduleOptions<Result>,
 ): ResolvedSchedule<Result> {
-  must(typeof job === "function", "job", "a function, after the cron pattern", job);
+  must(typeof job === "function", "job", "a function (the argument after the cron pattern)", job);
   checkOptions(options, RULES);
   const { missed = "latest", overlap = false, history = 100, timeout, onError } = options;
-  must(typeof overlap === "boolean", "overlap", "true or false", overlap);
+  must(typeof overlap === "boolean", "overlap", "a boolean", overlap);
   const isCount = Number.isSafeInteger(history) && history >= HISTORY_MIN && history <= HISTORY_MAX;
-  mustCount(isCount, "history", `a whole number from ${HISTORY_MIN} to ${HISTORY_MAX}`, history);
+  mustCount(isCount, "history", `an integer from ${HISTORY_MIN} to ${HISTORY_MAX}`, history);
   return {
     ...{ name, job, missed, overlap, history, ...jobRetries(options) },
     timeoutMs: timeout === undefined ? undefined : timeoutMsOf(timeout),

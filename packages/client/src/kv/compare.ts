@@ -117,7 +117,7 @@ const leaseInit = (lease: bigint): CompareInit => {
 
 /** Rejects a missing operand, which would be sent as 0 and match a key that does not exist. */
 function given(operand: number, name: string): number {
-  mustCount(Number.isSafeInteger(operand), name, "a whole number", operand);
+  mustCount(Number.isSafeInteger(operand), name, "an integer", operand);
   return operand;
 }
 

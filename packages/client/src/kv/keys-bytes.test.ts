@@ -19,13 +19,18 @@ test.each([
 });
 
 test.each([
-  { value: 7, message: "value must be text or bytes, such as String(…), got 7" },
-  { value: undefined, message: "value must be text or bytes, got undefined" },
+  { value: 7, message: "value must be a string or bytes (convert it with String()); received 7" },
+  { value: undefined, message: "value must be a string or bytes; received undefined" },
   {
     value: { password: "secret" },
-    message: "value must be text or bytes, such as JSON.stringify(…), got an object (Object)",
+    message:
+      "value must be a string or bytes (convert it with JSON.stringify()); received an object (Object)",
   },
-  { value: [1], message: "value must be text or bytes, such as JSON.stringify(…), got an array" },
+  {
+    value: [1],
+    message:
+      "value must be a string or bytes (convert it with JSON.stringify()); received an array",
+  },
 ])("what has no bytes of its own is refused: $message", ({ value, message }) => {
   for (const toBytes of [bytesFrom, bytesToSend]) {
     expect(() => toBytes(value as unknown as Bytes)).toThrow(message);

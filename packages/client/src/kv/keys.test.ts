@@ -14,8 +14,8 @@ test.each([
 
 test("an empty key, and a range where one key is meant, name the calls for several keys", () => {
   const of = (key: unknown) => () => plain.keyOf(key as string);
-  expect(of("")).toThrow('getAll({ prefix: "" }), deleteAll({ prefix: "" })');
-  expect(of({ prefix: "a/" })).toThrow("for several keys: getAll, deleteAll");
+  expect(of("")).toThrow('getAll({ prefix: "" }) or deleteAll({ prefix: "" })');
+  expect(of({ prefix: "a/" })).toThrow("for several keys, use getAll() or deleteAll()");
 });
 
 test("a prefix that is given as a Buffer stays as it is", () => {

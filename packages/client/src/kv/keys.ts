@@ -54,10 +54,14 @@ function bytesIn(value: unknown, name: string): Uint8Array {
   }
   if (isAnyArrayBuffer(value)) return new Uint8Array(value);
   const isTarget = typeof value === "object" && value !== null && isRange(value);
-  if (isTarget) must(false, name, "text or bytes; for several keys: getAll, deleteAll", value);
-  const remedy = typeof value === "object" ? ", such as JSON.stringify(…)" : ", such as String(…)";
+  if (isTarget)
+    must(false, name, "a string or bytes (for several keys, use getAll() or deleteAll())", value);
+  const remedy =
+    typeof value === "object"
+      ? " (convert it with JSON.stringify())"
+      : " (convert it with String())";
   const isMissing = value == null || isPromise(value);
-  must(false, name, `text or bytes${isMissing ? "" : remedy}`, value);
+  must(false, name, `a string or bytes${isMissing ? "" : remedy}`, value);
 }
 
 const isRange = (value: object): boolean => "prefix" in value || "from" in value;
@@ -124,7 +128,7 @@ export class Namespace {
     const bytes = bytesToSend(key, "key");
     if (bytes.length === 0) {
       throw new TypeError(
-        'a key must have at least one byte; for all keys: getAll({ prefix: "" }), deleteAll({ prefix: "" })',
+        'a key must not be empty; for all keys, use getAll({ prefix: "" }) or deleteAll({ prefix: "" })',
       );
     }
     return joined(this.#prefix, bytes);
@@ -146,7 +150,7 @@ export class Namespace {
     if (isObject && "from" in target) {
       return this.#rangeBetween(bytesToSend(target.from, "from"), target.to);
     }
-    must(false, "keys", "text, bytes, { key }, { prefix } or { from, to }", target);
+    must(false, "keys", "a string, bytes, { key }, { prefix } or { from, to }", target);
   }
 
   /** Removes the prefix. Returns a view, not a copy. */

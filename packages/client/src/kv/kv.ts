@@ -149,7 +149,7 @@ export class Kv {
    * @throws CompactedError if `revision` has already been compacted; ConclaveError FUTURE_REVISION if it does not exist yet
    */
   async compact(revision: number, options: CallOptions = {}): Promise<void> {
-    mustCount(Number.isSafeInteger(revision), "revision", "a whole number", revision);
+    mustCount(Number.isSafeInteger(revision), "revision", "an integer", revision);
     await this.#transport.call(KV.Compact, { revision }, "once", limitsOf(options));
   }
 }

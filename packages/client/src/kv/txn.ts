@@ -75,7 +75,7 @@ export class Txn<
   /** Adds conditions. They are combined with any earlier conditions, and all must be true. */
   if(...conditions: readonly Comparison[]): Txn<Then, Else> {
     const areMade = conditions.every((each) => typeof each?.requests === "function");
-    must(areMade, "conditions", "made by compare()", conditions[0]);
+    must(areMade, "conditions", "created with compare()", conditions[0]);
     return this.#with<Then, Else>(
       [...this.#conditions, ...conditions],
       this.#success,
@@ -185,5 +185,5 @@ export class Txn<
 
 function checkOps(ops: Branch): void {
   const areMade = ops.every((each) => typeof each?.request === "function");
-  must(areMade, "operations", "made by op", ops[0]);
+  must(areMade, "operations", "created with op", ops[0]);
 }

@@ -99,7 +99,9 @@ describe("a codec of two functions", () => {
       encode(value: unknown): unknown;
     };
     for (const none of [undefined, {}, new Map(), () => 1, Promise.resolve(1)]) {
-      expect(() => encode(none)).toThrow('the value of "price" must be what its codec writes');
+      expect(() => encode(none)).toThrow(
+        'the value of "price" must be a value that its codec can encode',
+      );
     }
     expect(encode(new URL("http://a/"))).toBe("http://a/");
     expect(encode("[object Object]")).toBe("[object Object]");

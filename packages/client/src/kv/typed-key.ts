@@ -108,7 +108,7 @@ export function keyTemplate<const Template extends string, T>(
   template: Template,
   codec: KeyCodec<T>,
 ): KeyTemplate<Template, T> {
-  must(typeof template === "string", "template", 'text such as "stock/:item"', template);
+  must(typeof template === "string", "template", 'a string such as "stock/:item"', template);
   const { "~standard": schema, decode: read } = Object(codec);
   must(!!(schema ?? read), "codec", "a Standard Schema or { encode, decode }", codec);
   const segments = template.split("/");
@@ -131,7 +131,12 @@ export function keyTemplate<const Template extends string, T>(
       const name = `the value of ${JSON.stringify(key)}`;
       if (!isSchema) {
         const bytes = isPromise(value) ? undefined : codec.encode(value);
-        must(bytes !== undefined && isOfValue(bytes, value), name, "what its codec writes", value);
+        must(
+          bytes !== undefined && isOfValue(bytes, value),
+          name,
+          "a value that its codec can encode",
+          value,
+        );
         return bytes;
       }
       const json = jsonOf(value, name);

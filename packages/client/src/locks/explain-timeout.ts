@@ -16,7 +16,7 @@ const VALUE_MAX = 80;
 
 /** Locks are not reentrant by default, and a task that acquires one twice looks like two tasks. */
 const SELF =
-  "; this client already holds it: a task that acquired it must release it before it asks again, or use request with { reentrant: true }";
+  "; this client already holds it: release it before requesting it again, or use request with { reentrant: true }";
 
 /** For a client that holds other locks: the SDK cannot tell which task acquired them. */
 const DEADLOCK_HINT =
@@ -60,7 +60,7 @@ export async function withFinding(
   const found = await look().catch((error: unknown) => {
     if (timeout.cause instanceof ConclaveError) return null; // The timeout already names the earlier failure.
     const why = error instanceof Error ? error.message : String(error);
-    return `the cluster does not answer (${why})`;
+    return `the cluster is not responding (${why})`;
   });
   if (found === null) return timeout;
   const { code, outcome, message, cause } = timeout;
@@ -82,9 +82,10 @@ function whoIsInTheWay(
   const standing = standingEntries(before);
   const holders = standing.filter(({ isWaiting }) => !isWaiting);
   const [holder] = holders;
-  if (holder === undefined) return `the key "${oldest.keyText}" is in the way`;
+  if (holder === undefined) return `the key "${oldest.keyText}" is blocking it`;
   const others = holders.length > 1 ? ` and ${holders.length - 1} more` : "";
-  const below = holder.name === name ? "" : `"${holder.name}", which lies below "${name}", is `;
+  const below =
+    holder.name === name ? "" : `"${holder.name}", which is nested under "${name}", is `;
   const waiting = standing.length - holders.length;
   const isOfSdk = ownerOf(entryFacts(holder.kv) ?? {}).host !== null;
   const self = isOwn(holder) ? SELF : isOfSdk ? hint : "";
@@ -122,5 +123,5 @@ function waitersText(count: number, more: boolean): string {
   if (count === 0) return "";
   const others =
     count === 1 && !more ? "1 other is" : `${more ? "more than " : ""}${count} others are`;
-  return `; ${others} waiting before you`;
+  return `; ${others} waiting ahead of this request`;
 }

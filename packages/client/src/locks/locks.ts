@@ -82,7 +82,7 @@ export class Locks {
   ): Promise<Result> {
     const [given, body] = rest.length < 2 ? [{}, ...rest] : rest;
     const options = (given ?? {}) as RequestOptions;
-    must(typeof body === "function", "body", "a function, after the options", body);
+    must(typeof body === "function", "body", "a function (the last argument)", body);
     if (options.reentrant) return await this.#reenter(name, options, body as Body<Result>);
     return await this.runUnder(await this.acquire(name, options), body as Body<Result>);
   }

@@ -151,7 +151,12 @@ export interface LockTerms {
 /** @throws TypeError or RangeError naming what is wrong */
 export function lockTerms(name: string | readonly string[], options: LockOptions): LockTerms {
   // With a body in place of the options, the lock would be held for ever and the body would never run.
-  must(typeof options !== "function", "options", "an object; `request` runs a function", options);
+  must(
+    typeof options !== "function",
+    "options",
+    "an object (to run a function, use request())",
+    options,
+  );
   checkOptions(options, LOCK_RULES);
   const names = namesOf(name);
   const claim = claimAsked(options);
@@ -161,8 +166,9 @@ export function lockTerms(name: string | readonly string[], options: LockOptions
   const { maxHold, delay, steal: steals = false } = options;
   const within = options.within instanceof Hold ? [options.within] : (options.within ?? []);
   const areHeld = Array.isArray(within) && within.every((each) => each instanceof Hold);
-  must(areHeld, "within", "a lock or several", options.within);
-  if (steals && claim.kind === "permits") throw new TypeError("permits cannot be stolen");
+  must(areHeld, "within", "a lock or an array of locks", options.within);
+  if (steals && claim.kind === "permits")
+    throw new TypeError("steal cannot be combined with permits");
   const delayMs = delay === undefined || delay === 0 ? 0 : leaseTtlMs(delay, "delay");
   const isPlain = delayMs === 0 && !steals && within.length === 0 && names.length === 1;
   return {
@@ -180,7 +186,7 @@ export function lockTerms(name: string | readonly string[], options: LockOptions
 
 function maxHoldMsOf(maxHold: Duration): number {
   const ms = durationMs(maxHold, "maxHold");
-  mustCount(ms > 0, "maxHold", "more than 0", ms);
+  mustCount(ms > 0, "maxHold", "greater than 0", ms);
   return ms;
 }
 
@@ -188,12 +194,14 @@ function namesOf(given: string | Iterable<string>): readonly string[] {
   if (typeof given === "string") return [nameOf(given)];
   const name = typeof given === "object" && given?.[Symbol.iterator] ? [...given] : [given];
   const names = name.map((each) => nameOf(each)).sort();
-  must(names.length > 0, "name", "text, or several of them", given);
+  must(names.length > 0, "name", "a string or a non-empty array of strings", given);
   if (names.length > LOCK_NAMES_MAX) {
-    throw new RangeError(`a lock has at most ${LOCK_NAMES_MAX} names`);
+    throw new RangeError(
+      `a lock must have at most ${LOCK_NAMES_MAX} names; received ${names.length}`,
+    );
   }
   const twice = names.find((each, at) => names[at - 1] === each);
-  if (twice !== undefined) throw new TypeError(`${JSON.stringify(twice)} is named twice`);
+  if (twice !== undefined) throw new TypeError(`duplicate lock name ${JSON.stringify(twice)}`);
   return names;
 }
 
@@ -202,18 +210,18 @@ function claimAsked({ mode = "exclusive", permits, of }: LockOptions): Claim {
     return mode === "shared" ? { kind: "shared" } : EXCLUSIVE;
   }
   if (permits === undefined || of === undefined) {
-    throw new TypeError("permits and of: give both or neither");
+    throw new TypeError("permits and of must be passed together");
   }
-  if (mode === "shared") throw new TypeError("permits cannot be combined with a mode");
-  mustCount(Number.isSafeInteger(of) && of >= 1, "of", "a whole number from 1 up", of);
+  if (mode === "shared") throw new TypeError("permits cannot be combined with shared mode");
+  mustCount(Number.isSafeInteger(of) && of >= 1, "of", "a positive integer", of);
   const isPart = Number.isSafeInteger(permits) && permits >= 1 && permits <= of;
-  mustCount(isPart, "permits", `a whole number from 1 to ${of}`, permits);
+  mustCount(isPart, "permits", `an integer from 1 to ${of}`, permits);
   return { kind: "permits", permits, of };
 }
 
 /** The JSON value of the queue entry, which describes the requester. */
 function entryValue({ label }: LockOptions, claim: Claim, names: readonly string[]): string {
-  must(label === undefined || isOfValue(String(label), label), "label", "text", label);
+  must(label === undefined || isOfValue(String(label), label), "label", "a string", label);
   if (label != null || names.length > 1 || claim.kind !== "exclusive") {
     const text = label == null ? undefined : String(label);
     return describeRequester(text, { ...(names.length > 1 && { names }), ...claimFields(claim) });

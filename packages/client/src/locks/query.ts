@@ -155,9 +155,9 @@ export interface LockQuery {
  *   console.log(owner === null ? "of another client" : `${owner.label} on ${owner.host}, ${owner.pid}`);
  * }
  * for (const { name, position, waitingOn } of pending) {
- *   console.log(`${position} in the queue of ${name}, behind ${waitingOn.length}`);
+ *   console.log(`${name}: position ${position}, behind ${waitingOn.length} requests`);
  * }
- * console.log(`as of ${revision}`, isTruncated ? "and there is more" : "and that is all");
+ * console.log(`as of ${revision}`, isTruncated ? "(truncated)" : "(complete)");
  * ```
  */
 export interface LockQueryOptions extends CallOptions {
@@ -174,7 +174,7 @@ export async function queryLocks(
   options: LockQueryOptions,
 ): Promise<LockQuery> {
   const { limit = LIMIT_DEFAULT } = options;
-  mustCount(Number.isSafeInteger(limit) && limit >= 1, "limit", "a whole number from 1 up", limit);
+  mustCount(Number.isSafeInteger(limit) && limit >= 1, "limit", "a positive integer", limit);
   const { revision, items, more } = await context.kv.getAll({ prefix }, { ...options, limit });
   return { revision, ...lockQueryOf(items), isTruncated: more };
 }

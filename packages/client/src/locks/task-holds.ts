@@ -131,7 +131,7 @@ export function heldByThisTask(
   );
   if (covering === undefined) return null;
   if (covering.claim.kind === "shared" && claim.kind === "exclusive") {
-    const message = `${JSON.stringify(names.join(", "))} is held shared here, and cannot become exclusive`;
+    const message = `${JSON.stringify(names.join(", "))} is held in shared mode by this task, and cannot be upgraded to exclusive`;
     throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
   }
   return covering;

@@ -262,10 +262,14 @@ async function withFallback<T>(
 ): Promise<LiveOptions<T>> {
   const { fallbackFile } = options;
   if (fallbackFile === undefined) return options;
-  if ("fallback" in options) throw new TypeError("either fallback or fallbackFile, not both");
+  if ("fallback" in options) throw new TypeError("pass either fallback or fallbackFile, not both");
   return { ...options, fallback: await readFallbackFile(fallbackFile, key, codec) };
 }
 
 function absentError(key: string): ConclaveError {
-  return new ConclaveError("KEY_NOT_FOUND", "not-applied", `there is no ${JSON.stringify(key)}`);
+  return new ConclaveError(
+    "KEY_NOT_FOUND",
+    "not-applied",
+    `the key ${JSON.stringify(key)} does not exist`,
+  );
 }

@@ -19,7 +19,7 @@ import type { Snapshot } from "./mirror-source.ts";
  *   for (const key of deletes) prices.delete(key);
  *   for (const [key, price] of puts) prices.set(key, price);
  *   for (const error of invalid.values()) console.log(error.message);
- *   console.log(`${prices.size} prices as of ${revision}`, resync ? "read anew" : "changed");
+ *   console.log(`${prices.size} prices as of ${revision}`, resync ? "reloaded" : "changed");
  *   break;
  * }
  * ```
@@ -136,7 +136,10 @@ export class MirrorState<T> {
    * @param isSameStore the snapshot's revisions continue those seen so far, so an equal mod revision means an equal value
    */
   applySnapshot(snapshot: Snapshot, isSameStore: boolean): MirrorBatch<T> {
-    assert(!isSameStore || snapshot.revision >= this.#revision, "a store does not go back");
+    assert(
+      !isSameStore || snapshot.revision >= this.#revision,
+      "the store's revision must not decrease",
+    );
     const changes = noChanges<T>();
     const present = new Set<string>();
     for (const pair of snapshot.pairs) {

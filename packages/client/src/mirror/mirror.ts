@@ -82,7 +82,7 @@ const PATIENCE_MAX_MS = 500;
  *
  * const on = [...flags.values()].filter(({ enabled }) => enabled).length;
  * console.log(`${on} of ${flags.size} as of ${flags.revision}`, [...flags.keys()]);
- * if (!flags.synced) console.log("may be old", flags.failure);
+ * if (!flags.synced) console.log("may be out of date", flags.failure);
  * for (const [key, error] of flags.invalid) console.log(`${key} keeps its last value: ${error.message}`);
  * ```
  */
@@ -241,7 +241,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
    */
   async atLeast(revision: number, options: CallOptions = {}): Promise<void> {
     const { runtime, transport } = this.#context;
-    mustCount(Number.isSafeInteger(revision), "revision", "a whole number", revision);
+    mustCount(Number.isSafeInteger(revision), "revision", "an integer", revision);
     const { timeoutMs = transport.timeoutMs, signal } = limitsOf(options);
     const epoch = this.#storeEpoch;
     const patience = new Backoff(runtime.prng, PATIENCE_MIN_MS, PATIENCE_MAX_MS);
@@ -375,7 +375,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
 }
 
 function regressedError(revision: number): ConclaveError {
-  const message = `the store was wiped, restored or replaced before revision ${revision} was shown`;
+  const message = `the store was wiped, restored or replaced before the mirror reached revision ${revision}`;
   return new ConclaveError("REVISION_REGRESSED", "not-applied", message);
 }
 

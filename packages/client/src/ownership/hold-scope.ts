@@ -84,7 +84,8 @@ export class HoldScope implements AsyncDisposable {
       }
     }
     if (errors.length === 1) throw errors[0];
-    if (errors.length > 1) throw new AggregateError(errors, "several resources failed to end");
+    if (errors.length > 1)
+      throw new AggregateError(errors, "several resources could not be disposed of");
   }
 }
 
@@ -92,6 +93,6 @@ function disposalOf(resource: AsyncDisposable | Disposable): () => unknown {
   const dispose = Symbol.asyncDispose in resource ? resource[Symbol.asyncDispose] : undefined;
   if (typeof dispose === "function") return dispose;
   const now = Symbol.dispose in resource ? resource[Symbol.dispose] : undefined;
-  if (typeof now !== "function") throw new TypeError("not a disposable resource");
+  if (typeof now !== "function") throw new TypeError("the resource must be disposable");
   return now;
 }

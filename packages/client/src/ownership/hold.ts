@@ -60,7 +60,7 @@ export interface HoldTerms {
  * ```ts
  * await using lock = await client.locks.acquire("order/42", { timeout: "5s" });
  * lock.signal.addEventListener("abort", () => console.log("stop"), { once: true });
- * console.log(`fence ${lock.fence}, proven for ${lock.remaining()} ms`);
+ * console.log(`fence ${lock.fence}, valid for ${lock.remaining()} ms`);
  * lock.assert(); // checks the local clock
  * await lock.verify(); // checks with the server
  * await client.txn().if(lock.guard).commit(); // guards your own transaction
@@ -182,7 +182,7 @@ export class Hold implements AsyncDisposable {
    * @example
    * ```ts
    * const pay = async (order: string, options: { signal: AbortSignal; headers: Record<string, string> }) => {
-   *   console.log(`pays ${order}`, options.headers); // fetch("https://…", options)
+   *   console.log(`paying for ${order}`, options.headers); // fetch("https://…", options)
    * };
    * await client.locks.request("order/42", async (lock) => {
    *   // The key lets the service recognise the second attempt of a holder that crashed after the first.
@@ -248,7 +248,7 @@ export class Hold implements AsyncDisposable {
   get guard(): Comparison {
     const [guard, ...others] = this.guards;
     if (guard === undefined || others.length > 0) {
-      throw new TypeError("a lock of several names has several guards: .if(...lock.guards)");
+      throw new TypeError("a lock with several names has several guards; use .if(...lock.guards)");
     }
     return guard;
   }

@@ -58,7 +58,7 @@ export class LocalQueue {
     const turn = this.enterNow(share);
     if (turn !== null) return Promise.resolve(turn);
     if (this.#waiting.length >= LOCAL_WAITERS_MAX) {
-      const message = `${LOCAL_WAITERS_MAX} tasks of this client wait for ${JSON.stringify(this.#name)}`;
+      const message = `${LOCAL_WAITERS_MAX} tasks of this client are already waiting for ${JSON.stringify(this.#name)}`;
       return Promise.reject(new ConclaveError("LOCAL_QUEUE_FULL", "not-applied", message));
     }
     const waiter: Waiter = { share, turn: deferred<LocalTurn>(), stopListening: () => {} };

@@ -87,7 +87,7 @@ export function disagreement(claim: Claim, ahead: readonly Place[]): string | nu
   if (other === undefined || claim.kind === "exclusive") return null;
   if (other.kind !== claim.kind) return "other requests in the queue use permits or shared mode";
   if (other.kind === "permits" && claim.kind === "permits" && other.of !== claim.of) {
-    return `others in the queue ask for permits out of ${other.of}, not out of ${claim.of}`;
+    return `other requests in the queue use permits out of ${other.of}, not out of ${claim.of}`;
   }
   return null;
 }

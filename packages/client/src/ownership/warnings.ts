@@ -31,7 +31,7 @@ export function warnOfKeysBelow(names: readonly string[], ops: readonly Op<unkno
     if (name === undefined) continue;
     warned.keyBelowName = true;
     const message =
-      `the key "${key}" lies below the name of the lock or election that guards it, "${name}". etcdctl, Go and other clients ` +
+      `the key "${key}" is nested under the name of the lock or election that guards it, "${name}". etcdctl, Go and other clients ` +
       `of etcd treat such a key as a waiter, and cannot acquire "${name}" while it exists. Keep it elsewhere: "state/${name}"`;
     process.emitWarning(message, { code: "CONCLAVE_KEY_BELOW_LOCK" });
     return;

@@ -79,7 +79,7 @@ export class AddBatcher {
   /** Resolves with false if the job's id is taken, or its `from` key is gone. @throws ConclaveError */
   async place(placement: Placement, signal?: AbortSignal): Promise<boolean> {
     if (this.#batcher.waiting >= UNWRITTEN_MAX) {
-      const message = `${UNWRITTEN_MAX} jobs of this client wait to be written: await some of them before you add more`;
+      const message = `${UNWRITTEN_MAX} jobs of this client are waiting to be written; await some of them before you add more`;
       throw new ConclaveError("LOCAL_QUEUE_FULL", "not-applied", message);
     }
     const entry = this.#batcher.add(placement);

@@ -71,7 +71,7 @@ export class DeadLetters<T> {
     checkOptions(options, RULES);
     const { context, keys } = this.#queue;
     const { limit = LIMIT_DEFAULT, after, timeout, signal } = options;
-    mustCount(limit >= 1, "limit", "1 or more", limit);
+    mustCount(limit >= 1, "limit", "at least 1", limit);
     const { items } = await context.kv.getAll(
       { from: keys.of(after === undefined ? "dead/" : `${after}\0`), to: keys.of("dead0") },
       { limit, ...(timeout !== undefined && { timeout }), ...(signal && { signal }) },
@@ -114,11 +114,11 @@ export class DeadLetters<T> {
     const { context, keys } = this.#queue;
     // A string is iterable too, but is a mistake here.
     const isList = typeof letters === "object" && letters !== null && Symbol.iterator in letters;
-    must(isList, "letters", "a list of dead letters or of their ids", letters);
+    must(isList, "letters", "an array of dead letters or their ids", letters);
     const names = [...letters].map((letter) => {
       const isId = typeof letter === "string" && letter !== "";
       const isLetter = typeof letter === "object" && DEAD_KEY.test(letter?.key);
-      must(isId || isLetter, "each of letters", "a dead letter or the id of one", letter);
+      must(isId || isLetter, "each element of letters", "a dead letter or its id", letter);
       return typeof letter === "string" ? letter : letter.key;
     });
     const pathOf = async (name: string): Promise<string> =>

@@ -40,7 +40,7 @@ export const ADD_RULES: Rules<AddOptions & CallOptions> = {
 /** @throws TypeError unless `text` can be a segment of a key */
 export function checkSegment(text: unknown, name: string): void {
   const isValid = typeof text === "string" && text !== "" && !/\p{Surrogate}/u.test(text);
-  must(isValid, name, "well-formed Unicode text that is not empty", text);
+  must(isValid, name, "a non-empty, well-formed Unicode string", text);
 }
 
 /** @throws TypeError for a value that JSON would turn into `null`, or into an object without its contents */
@@ -76,11 +76,11 @@ export class JobFactory<T> {
     checkOptions(options, ADD_RULES);
     const { id, delay = 0, priority = PRIORITY_DEFAULT } = options;
     if (id !== undefined) checkSegment(id, "id");
-    const priorities = `a whole number from 1 to ${PRIORITY_MAX}`;
+    const priorities = `an integer from 1 to ${PRIORITY_MAX}`;
     mustCount(isPriority(priority), "priority", priorities, priority);
     const payload = bytesFrom(this.codec.encode(value));
     if (payload.length > VALUE_BYTES_MAX) {
-      const message = `a job of ${payload.length} bytes is too large, the limit is ${VALUE_BYTES_MAX}: store the value elsewhere, and add its key`;
+      const message = `a job of ${payload.length} bytes exceeds the limit of ${VALUE_BYTES_MAX} bytes; store the value elsewhere, and add its key`;
       throw new ConclaveError("TOO_LARGE", "not-applied", message);
     }
     const at = wallNowMs(this.#runtime);

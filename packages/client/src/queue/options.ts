@@ -86,11 +86,11 @@ export function resolveWorkOptions(options: WorkOptions): ResolvedWorkOptions {
   const { concurrency = 1, attempts = 5, retries = attempts - 1, backoff = "1s" } = options;
   const hasBoth = options.attempts !== undefined && options.retries !== undefined;
   must(!hasBoth, "attempts", "omitted when retries is given", attempts);
-  mustCount(concurrency >= 1, "concurrency", "1 or more", concurrency);
-  mustCount(attempts >= 1, "attempts", "1 or more", attempts);
-  mustCount(retries >= 0, "retries", "0 or more", retries);
+  mustCount(concurrency >= 1, "concurrency", "at least 1", concurrency);
+  mustCount(attempts >= 1, "attempts", "at least 1", attempts);
+  mustCount(retries >= 0, "retries", "at least 0", retries);
   const timeoutMs = options.timeout === undefined ? null : timeoutMsOf(options.timeout);
-  mustCount(timeoutMs !== 0, "timeout", "more than 0", options.timeout);
+  mustCount(timeoutMs !== 0, "timeout", "greater than 0", options.timeout);
   const onError = options.onError ?? undefined;
   return { concurrency, retries, backoffMs: backoffOf(backoff), timeoutMs, onError };
 }

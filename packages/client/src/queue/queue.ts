@@ -41,11 +41,11 @@ const READ_MAX = 100;
  *   readonly to: string;
  * }
  * const mails = client.queue<Mail>("mails");
- * console.log(`adds to ${mails.name}`);
+ * console.log(`queue ${mails.name}`);
  * await mails.add({ to: "ada@example.org" }, { id: "welcome/ada", priority: 1 });
  * await mails.add({ to: "ada@example.org" }, { delay: "3d" });
  *
- * await using worker = mails.work(async (job) => console.log(`to ${job.value.to}`), {
+ * await using worker = mails.work(async (job) => console.log(`sending to ${job.value.to}`), {
  *   concurrency: 8,
  *   retries: 4,
  *   backoff: "1s",

@@ -113,7 +113,7 @@ export class KeyPermits {
     const known = this.#waiting.size === 0 ? this.#takeHere(count) : null;
     if (known !== null) return known;
     if (this.#waiting.size >= WAITING_MAX) {
-      const message = `${WAITING_MAX} calls of this client wait for permits of ${JSON.stringify(this.#key)}`;
+      const message = `${WAITING_MAX} calls of this client are already waiting for permits of ${JSON.stringify(this.#key)}`;
       throw new ConclaveError("LOCAL_QUEUE_FULL", "not-applied", message);
     }
     const caller = { count };

@@ -114,10 +114,15 @@ export function limiterOf(
   options: LimiterOptions,
 ): Limiter {
   const name = nameOf(givenName);
-  must(typeof options === "object" && options !== null, "options", "{ rate, per }", options);
+  must(
+    typeof options === "object" && options !== null,
+    "options",
+    "an object with rate and per",
+    options,
+  );
   checkOptions(options, RULES);
   const { rate, unavailable = "throw", exact = false } = options;
-  mustCount(Number.isSafeInteger(rate) && rate >= 1, "rate", "a whole number from 1 up", rate);
+  mustCount(Number.isSafeInteger(rate) && rate >= 1, "rate", "a positive integer", rate);
   const perMs = durationMs(options.per, "per");
   mustCount(perMs >= PER_MS_MIN, "per", `at least ${PER_MS_MIN} ms`, options.per);
   const timeoutMs = timeoutMsOf(options.timeout ?? TIMEOUT_DEFAULT_MS);
@@ -200,12 +205,12 @@ class RateLimiter implements Limiter {
     checkOptions(options, TAKE_RULES);
     const { count = 1 } = options;
     const { rate } = this.#shared;
-    mustCount(count >= 1 && count <= rate, "count", `from 1 to the rate, ${rate}`, count);
+    mustCount(count >= 1 && count <= rate, "count", `from 1 to ${rate} (the rate)`, count);
     return count;
   }
 
   #permitsOf(key: string): KeyPermits {
-    must(typeof key === "string", "key", "text", key);
+    must(typeof key === "string", "key", "a string", key);
     return remembered(this.#keys, key, () => {
       const path = `${this.#shared.perMs}/${key}`;
       // The length keeps the queue of "a" apart from that of "a/b".

@@ -31,10 +31,10 @@ export function decodeTaken(key: string, text: string, modRevision: number): Tak
   try {
     stored = JSON.parse(text);
   } catch {
-    throw invalidValueError(key, "a limiter did not write it");
+    throw invalidValueError(key, "it was not written by a limiter");
   }
   if (!Array.isArray(stored) || !stored.every(isStored)) {
-    throw invalidValueError(key, "a limiter did not write it");
+    throw invalidValueError(key, "it was not written by a limiter");
   }
   return stored.map(([count, revision, useMs = 0, nonce = "", leaseAgeMs]) => ({
     count,

@@ -176,12 +176,12 @@ export class KeepAliveWorker {
       worker.once("exit", () => stopFollowing?.());
       // Without a listener the error of the thread would end the process. After the start, "exit" tells enough.
       worker.on("error", reject);
-      worker.once("exit", () => reject(new Error("the thread ended")));
+      worker.once("exit", () => reject(new Error("the worker thread exited")));
       worker.once("message", () => resolve(new KeepAliveWorker(worker, clock, heartbeat, tokens)));
     });
   }
 
-  /** Whether the thread ended, so that another has to be started for what comes. */
+  /** Whether the worker thread exited, so that another has to be started for what comes. */
   get isDown(): boolean {
     return this.#isDown;
   }
@@ -253,7 +253,7 @@ export class KeepAliveWorker {
   #onExit(): void {
     if (this.#isDown) return;
     this.#isDown = true;
-    process.emitWarning("the keep-alive worker ended; the main thread renews instead", {
+    process.emitWarning("the keep-alive worker exited; the main thread now renews the leases", {
       code: "CONCLAVE_KEEPALIVE_WORKER",
     });
     for (const kept of this.#kept.values()) kept.onWorkerDown();

@@ -123,7 +123,7 @@ export class Leases {
    * ```ts
    * for (const leaseId of await client.leases.list()) {
    *   const lease = await client.leases.timeToLive(leaseId, { keys: true });
-   *   if (lease?.keys.length === 0) console.log(`${leaseId.toString(16)}: nothing rests on it`);
+   *   if (lease?.keys.length === 0) console.log(`${leaseId.toString(16)}: no keys are attached`);
    * }
    * ```
    */
@@ -161,13 +161,18 @@ export async function renewOnce(
     avoidEndpoint = endpoint;
     if (ttlSeconds > 0) return ttlSeconds * 1_000;
     throw (
-      error ?? new ConclaveError("LEASE_NOT_FOUND", "not-applied", "keep-alive: the lease is gone")
+      error ??
+      new ConclaveError(
+        "LEASE_NOT_FOUND",
+        "not-applied",
+        "keep-alive: the lease has expired or was revoked",
+      )
     );
   });
 }
 
 interface Answer {
-  /** 0 if the lease is gone, or there is an error. */
+  /** 0 if the lease has expired or was revoked, or there is an error. */
   readonly ttlSeconds: number;
   readonly error: ConclaveError | null;
   /** The endpoint that responded, or null if no request was sent. */
@@ -224,9 +229,14 @@ export async function grantLease(
     if (!(error instanceof ConclaveError) || error.code !== "ALREADY_EXISTS") throw error;
     const found = await transport.call(Lease.LeaseTimeToLive, { ID: leaseId }, "read");
     if (found.TTL > 0) return found.grantedTTL * 1_000;
-    throw new ConclaveError("LEASE_NOT_FOUND", "not-applied", "the lease expired while granted", {
-      cause: error,
-    });
+    throw new ConclaveError(
+      "LEASE_NOT_FOUND",
+      "not-applied",
+      "the lease expired before its grant was confirmed",
+      {
+        cause: error,
+      },
+    );
   }
 }
 

@@ -96,7 +96,7 @@ export function sessionTerms(options: SessionOptions, defaults?: SessionTerms): 
       ? (defaults?.ttlMs ?? TTL_DEFAULT_MS)
       : leaseTtlMs(options.ttl, "ttl");
   if (ttlMs < 1_000)
-    throw new RangeError("ttl must be at least 1s: the protocol counts in seconds");
+    throw new RangeError("ttl must be at least 1s, the shortest TTL that the protocol supports");
   const inherited = options.ttl === undefined ? defaults : undefined;
   const keepalive = options.keepalive ?? defaults?.keepalive ?? "main";
   const isThread = keepalive === "main" || keepalive === "worker";
@@ -104,7 +104,7 @@ export function sessionTerms(options: SessionOptions, defaults?: SessionTerms): 
   const renewWhile = options.renewWhile ?? defaults?.renewWhile ?? (() => true);
   const fastFailover = options.fastFailover ?? defaults?.fastFailover;
   const isSwitch = fastFailover === undefined || typeof fastFailover === "boolean";
-  must(isSwitch, "fastFailover", "true or false", fastFailover);
+  must(isSwitch, "fastFailover", "a boolean", fastFailover);
   return {
     ttlMs,
     marginMs: marginOf(options, ttlMs, inherited),
@@ -123,7 +123,7 @@ function marginOf(options: SessionOptions, ttlMs: number, inherited?: SessionTer
   mustCount(
     isInside,
     "margin",
-    `more than 0 and less than two thirds of ttl (${ttlMs} ms)`,
+    `greater than 0 and less than two thirds of ttl (${ttlMs} ms)`,
     marginMs,
   );
   return marginMs;

@@ -153,7 +153,7 @@ export class Session implements AsyncDisposable {
    * ```ts
    * await client.session.open();
    * for await (const { isMarginTight, p99, margin } of client.session.timings()) {
-   *   if (isMarginTight) console.warn(`renewals take ${p99} ms, and there are only ${margin} ms`);
+   *   if (isMarginTight) console.warn(`renewals take ${p99} ms, and the margin is only ${margin} ms`);
    *   break;
    * }
    * ```

@@ -59,7 +59,7 @@ class KeepAlives {
 
   async #startWorker(): Promise<KeepAliveWorker> {
     if (this.#connection === null) {
-      throw new TypeError('session.keepalive: "worker" needs the default transport');
+      throw new TypeError('session.keepalive: "worker" requires the default transport');
     }
     const worker = await KeepAliveWorker.start(this.#runtime.clock, this.#connection);
     if (this.#isClosed) worker.close();

@@ -15,7 +15,7 @@ export class Validity {
 
   /** Requires: `marginMs < ttlMs`. `sentAtMs` is when the grant was sent, monotonic. */
   constructor(sentAtMs: number, ttlMs: number, marginMs: number) {
-    assert(marginMs < ttlMs, "a margin as long as the lease leaves no time to hold anything");
+    assert(marginMs < ttlMs, "the margin must be shorter than the TTL");
     this.#marginMs = marginMs;
     this.#provenAtMs = sentAtMs;
     this.#ttlMs = ttlMs;

@@ -12,7 +12,7 @@ import type { WorkerReport, WorkerRequest, WorkerStart } from "./shared-cells.ts
 import { Heartbeat, SharedLease, sharedClock } from "./shared-cells.ts";
 
 const { endpoints, tls, token, heartbeat: heartbeatBuffer } = workerData as WorkerStart;
-assert(parentPort !== null, "runs in a worker");
+assert(parentPort !== null, "must run in a worker thread");
 const port = parentPort;
 const heartbeat = new Heartbeat(heartbeatBuffer);
 const clock = sharedClock(heartbeat);

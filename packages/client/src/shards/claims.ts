@@ -84,7 +84,9 @@ export class Claims {
   assign(ids: readonly string[]): void {
     const isKept = (id: string) => this.#assigned.has(id) && this.#owned.has(id);
     this.#assigned = new Set(this.#isLeaving ? ids.filter(isKept) : ids);
-    const why = this.#isLeaving ? "the worker is leaving" : "it is no longer assigned here";
+    const why = this.#isLeaving
+      ? "the worker is leaving"
+      : "it is no longer assigned to this worker";
     for (const id of [...this.#watches.keys()]) {
       if (this.#assigned.has(id)) continue;
       this.#owned.get(id)?.stop(why);

@@ -103,7 +103,7 @@ export function isShardCount(value: unknown): value is number {
 }
 
 export function checkShardCount(count: unknown): void {
-  mustCount(isShardCount(count), "count", `a whole number from 1 to ${SHARDS_MAX}`, count);
+  mustCount(isShardCount(count), "count", `an integer from 1 to ${SHARDS_MAX}`, count);
 }
 
 /** @throws ConclaveError INVALID_VALUE */

@@ -117,13 +117,13 @@ export function resolveRun(options: ShardRunOptions): ResolvedRunOptions {
   const name = options.name === undefined ? null : checkedName(options.name, "name");
   const rejoinDelayMs = Math.ceil(durationMs(options.rejoinDelay ?? 0, "rejoinDelay"));
   if (rejoinDelayMs > 0 && name === null) {
-    throw new TypeError("rejoinDelay needs a name that the worker keeps when it restarts");
+    throw new TypeError("rejoinDelay requires a name that stays the same when the worker restarts");
   }
   mustCount(rejoinDelayMs <= REJOIN_DELAY_MAX_MS, "rejoinDelay", "at most a day", rejoinDelayMs);
   const isWeight = typeof weight === "number" && weight >= 0.001 && weight <= 1e6;
   mustCount(isWeight, "weight", "a number from 0.001 to 1000000", weight);
-  mustCount((capacity ?? 0) >= 0, "capacity", "0 or more", capacity);
-  mustCount(retries >= 0, "retries", "0 or more", retries);
+  mustCount((capacity ?? 0) >= 0, "capacity", "at least 0", capacity);
+  mustCount(retries >= 0, "retries", "at least 0", retries);
   const meta = jsonText(options.meta ?? null, "meta");
   checkSize(meta, "meta", META_BYTES_MAX);
   return {
@@ -142,6 +142,6 @@ export function resolveRun(options: ShardRunOptions): ResolvedRunOptions {
 function checkSize(text: string, what: string, bytesMax: number): void {
   const sizeBytes = Buffer.byteLength(text);
   if (sizeBytes > bytesMax) {
-    throw new RangeError(`${what} must be at most ${bytesMax} bytes, got ${sizeBytes}`);
+    throw new RangeError(`${what} must be at most ${bytesMax} bytes; received ${sizeBytes}`);
   }
 }

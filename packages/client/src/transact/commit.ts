@@ -286,7 +286,7 @@ function assertFits({ conditions, writes, opsMax }: CommitRequest): void {
     ["operations", writes.length + own],
   ] as const) {
     if (count <= opsMax) continue;
-    const message = `the transaction needs ${count} ${what}, the server takes ${opsMax}`;
+    const message = `the transaction needs ${count} ${what}, but the server accepts at most ${opsMax}`;
     throw new ConclaveError("TOO_LARGE", "not-applied", message);
   }
 }

@@ -14,13 +14,13 @@ function messageAfter(...keys: readonly (string | null)[]): string {
 }
 
 test.each([
-  { why: "no conflict", keys: [], told: "at attempt 1" },
-  { why: "one conflict", keys: ["n"], told: 'at attempt 2: others changed "n"' },
-  { why: "different keys", keys: ["n", "m"], told: 'at attempt 3: others changed "n", "m"' },
+  { why: "no conflict", keys: [], told: "on attempt 1" },
+  { why: "one conflict", keys: ["n"], told: 'on attempt 2: other writers changed "n"' },
+  { why: "different keys", keys: ["n", "m"], told: 'on attempt 3: other writers changed "n", "m"' },
   {
     why: "always the same key",
     keys: ["n", null, "n"],
-    told: 'at attempt 4: key "n" changes at each attempt; is it written outside `tx`?',
+    told: 'on attempt 4: key "n" changes on every attempt; is it written outside `tx`?',
   },
 ])("a timeout tells the attempts and the keys after $why", ({ keys, told }) => {
   expect(messageAfter(...keys)).toBe(`it took too long, ${told}`);
@@ -31,5 +31,5 @@ test("a transaction without a timeout warns after twenty conflicts over one key"
   messageAfter(...Array<string>(20).fill("n"));
   const [warning] = await warned;
   expect(warning).toMatchObject({ code: "CONCLAVE_TRANSACT_CONFLICTS" });
-  expect(warning.message).toContain('key "n" changes at each attempt');
+  expect(warning.message).toContain('key "n" changes on every attempt');
 });

@@ -20,7 +20,7 @@ export class ConflictRecord {
     if (key !== null) this.#countByKey.set(key, (this.#countByKey.get(key) ?? 0) + 1);
     if (this.#count < WARNED_AT || hasWarned || this.#constantKey() === null) return;
     hasWarned = true;
-    const message = `a transaction met ${this.#count} conflicts and is still retrying${this.keysText()}`;
+    const message = `a transaction has had ${this.#count} conflicts and is still retrying${this.keysText()}`;
     process.emitWarning(message, { code: "CONCLAVE_TRANSACT_CONFLICTS" });
   }
 
@@ -28,19 +28,19 @@ export class ConflictRecord {
   keysText(): string {
     const constant = this.#constantKey();
     if (constant !== null && this.#count > 1) {
-      return `: key ${shown(constant)} changes at each attempt; is it written outside \`tx\`?`;
+      return `: key ${shown(constant)} changes on every attempt; is it written outside \`tx\`?`;
     }
     const keys = [...this.#countByKey.keys()];
     if (keys.length === 0) return "";
     const more = keys.length > SHOWN_MAX ? ` and ${keys.length - SHOWN_MAX} more` : "";
-    return `: others changed ${keys.slice(0, SHOWN_MAX).map(shown).join(", ")}${more}`;
+    return `: other writers changed ${keys.slice(0, SHOWN_MAX).map(shown).join(", ")}${more}`;
   }
 
   /** The error of a transaction that was ended; a timeout tells how many attempts there were. */
   explain(error: unknown): unknown {
     if (!(error instanceof ConclaveError) || error.code !== "TIMEOUT") return error;
     const { code, outcome, message, cause } = error;
-    const text = `${message}, at attempt ${this.#count + 1}${this.keysText()}`;
+    const text = `${message}, on attempt ${this.#count + 1}${this.keysText()}`;
     return new ConclaveError(code, outcome, text, { cause });
   }
 

@@ -70,12 +70,12 @@ export class CounterKey implements Counter {
   }
 
   async add(amount = 1, options: CallOptions = {}): Promise<number> {
-    mustCount(Number.isSafeInteger(amount), "amount", "a whole number", amount);
+    mustCount(Number.isSafeInteger(amount), "amount", "an integer", amount);
     const body = async (tx: Transaction) => {
       const text = await tx.get(this.#key);
       const sum = numberOf(this.#key, text) + amount;
       if (!Number.isSafeInteger(sum)) {
-        throw new RangeError(`${this.#key}: ${sum} is beyond the safe integers`);
+        throw new RangeError(`${this.#key}: ${sum} is outside the safe integer range`);
       }
       tx.put(this.#key, String(sum));
       return sum;
@@ -96,7 +96,7 @@ export class CounterKey implements Counter {
   }
 
   async block(size: number, options: CallOptions = {}): Promise<NumberBlock> {
-    mustCount(Number.isSafeInteger(size) && size >= 1, "size", "a whole number from 1 up", size);
+    mustCount(Number.isSafeInteger(size) && size >= 1, "size", "a positive integer", size);
     const last = await this.add(size, options);
     const first = last - size + 1;
     return {
@@ -114,7 +114,11 @@ export class CounterKey implements Counter {
     act: (limits: { readonly signal: AbortSignal }) => Promise<Result>,
   ): Promise<Result> {
     const { runtime } = this.#context;
-    using limit = new OperationLimit(runtime.clock, `counting ${this.#key}`, limitsOf(options));
+    using limit = new OperationLimit(
+      runtime.clock,
+      `updating the counter ${this.#key}`,
+      limitsOf(options),
+    );
     const turn = await this.#context
       .shared(LocalQueues)
       .of(`conclave.counter/${this.#key}`)

@@ -5,7 +5,7 @@ test("retry.retries counts the attempts after the first, and excludes retry.atte
   expect(transactTerms({ retry: { retries: 0 } }).attemptsMax).toBe(1);
   expect(transactTerms({ retry: { attempts: 3 } }).attemptsMax).toBe(3);
   expect(() => transactTerms({ retry: { retries: -1 } })).toThrow(
-    /retry.retries must be 0 or more/,
+    /retry.retries must be at least 0/,
   );
   expect(() => transactTerms({ retry: { retries: 2, attempts: 3 } })).toThrow(TypeError);
 });

@@ -110,7 +110,7 @@ export interface TransactRetryOptions {
  * const giveUp = new AbortController();
  * const { value } = await client.transact(
  *   async (tx) => {
- *     if (tx.attempt > 1) console.log(`met another one, attempt ${tx.attempt}`);
+ *     if (tx.attempt > 1) console.log(`conflict; attempt ${tx.attempt}`);
  *     const expired = await tx.getAll({ prefix: "carts/expired/" });
  *     for (const { key, value } of expired) {
  *       tx.signal.throwIfAborted();
@@ -178,14 +178,14 @@ const OPS_MAX_DEFAULT = 128;
 export function transactTerms(options: TransactOptions): TransactTerms {
   const { retry = {}, opsMax = OPS_MAX_DEFAULT } = options;
   if (retry.retries !== undefined && retry.attempts !== undefined) {
-    throw new TypeError("give either retry.retries or the deprecated retry.attempts, not both");
+    throw new TypeError("pass either retry.retries or the deprecated retry.attempts, not both");
   }
   const { retries = Number.POSITIVE_INFINITY, attempts = retries + 1, escalate = "lock" } = retry;
-  mustCount(typeof retries === "number" && retries >= 0, "retry.retries", "0 or more", retries);
+  mustCount(typeof retries === "number" && retries >= 0, "retry.retries", "at least 0", retries);
   const { escalateAfter = ESCALATE_AFTER_DEFAULT } = retry;
-  mustCount(attempts >= 1, "retry.attempts", "1 or more", attempts);
-  mustCount(escalateAfter >= 1, "retry.escalateAfter", "1 or more", escalateAfter);
-  mustCount(opsMax >= 2, "opsMax", "2 or more", opsMax);
+  mustCount(attempts >= 1, "retry.attempts", "at least 1", attempts);
+  mustCount(escalateAfter >= 1, "retry.escalateAfter", "at least 1", escalateAfter);
+  mustCount(opsMax >= 2, "opsMax", "at least 2", opsMax);
   return {
     isolation: isolationTerms(options.isolation ?? "serializable-snapshot"),
     isJittered: retry.jitter ?? true,

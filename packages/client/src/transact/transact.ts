@@ -143,7 +143,7 @@ async function attempts<Value>(
       attempt < terms.attemptsMax && (await contention.afterConflict(changed, signal));
     known = isFresh ? result.now : null;
   }
-  const message = `the transaction met a conflict at each of ${terms.attemptsMax} attempts`;
+  const message = `the transaction had a conflict on each of ${terms.attemptsMax} attempts`;
   throw new ConclaveError("CONFLICT", "not-applied", `${message}${conflicts.keysText()}`);
 }
 

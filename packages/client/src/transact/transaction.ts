@@ -190,7 +190,7 @@ export class Transaction {
     return this.#read(keys, (encoded, key) => {
       if (encoded !== null) return decoded(key, encoded);
       const name = JSON.stringify(textOf(bytesFrom(targetOf(key).key)));
-      throw new ConclaveError("KEY_NOT_FOUND", "not-applied", `there is no ${name}`);
+      throw new ConclaveError("KEY_NOT_FOUND", "not-applied", `the key ${name} does not exist`);
     });
   }
 
@@ -219,7 +219,12 @@ export class Transaction {
   async getAll(
     range: { readonly prefix: string } | TypedKeys<unknown>,
   ): Promise<readonly TransactionPair<unknown>[]> {
-    must(typeof range?.prefix === "string", "range", '{ prefix } or "all" of typed keys', range);
+    must(
+      typeof range?.prefix === "string",
+      "range",
+      "{ prefix } or the `all` property of a typed key",
+      range,
+    );
     const isTyped = "has" in range;
     return (await this.#findAll(range.prefix))
       .filter(({ keyText }) => !isTyped || range.has(keyText))
@@ -254,7 +259,7 @@ export class Transaction {
     this.#assertOpen();
     const put =
       typeof prepared?.request === "function" && prepared.request(NO_NAMESPACE).requestPut;
-    must(!!put, "prepared", "what writes a key, made by op.put() or a queue", prepared);
+    must(!!put, "prepared", "a write created with op.put() or queue.op()", prepared);
     const { key, value, lease } = put as { key: Uint8Array; value: Uint8Array; lease?: bigint };
     this.writes.put(idOf(key), bytesFrom(value), lease === undefined ? {} : { leaseId: lease });
   }
@@ -420,7 +425,7 @@ export class Transaction {
 
 function idOf(key: AnyKey): ByteString {
   const bytes = bytesFrom(targetOf(key).key);
-  if (bytes.length === 0) throw new TypeError("a key must have at least one byte");
+  if (bytes.length === 0) throw new TypeError("a key must not be empty");
   return byteStringOf(bytes);
 }
 

@@ -181,7 +181,7 @@ export class AuthCaller implements ClosableCaller {
 
   /** Waits for another token no longer than the call may take. */
   async #replace(token: string, { signal, timeoutMs }: CallOptions): Promise<void> {
-    using limit = new OperationLimit(this.#clock, "signing in again", { signal, timeoutMs });
+    using limit = new OperationLimit(this.#clock, "re-authenticating", { signal, timeoutMs });
     await orAborted(this.#keeper.replace(token), limit.signal);
   }
 
@@ -323,8 +323,8 @@ async function ask(what: string, provide: () => string | Promise<string>): Promi
     const provided: unknown = await provide();
     if (typeof provided === "string") return provided;
   } catch (cause) {
-    const message = `auth: no ${what} was provided`;
+    const message = `auth: the ${what} function failed`;
     throw new ConclaveError("UNAUTHENTICATED", "not-applied", message, { cause });
   }
-  throw new TypeError(`auth.${what}: a function that returns a string`);
+  throw new TypeError(`auth.${what} must be a function that returns a string`);
 }

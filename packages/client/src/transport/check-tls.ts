@@ -13,14 +13,21 @@ const ENCRYPTED = /-----BEGIN ENCRYPTED|^Proc-Type: .*ENCRYPTED/m;
  */
 export function checkedTls(given: TlsOptions): TlsOptions {
   // JavaScript callers may pass `true` for Node's defaults.
-  must(typeof given === "object" || given === true, "tls", "{ ca, cert, key, … }", given);
+  must(
+    typeof given === "object" || given === true,
+    "tls",
+    "an object such as { ca, cert, key }",
+    given,
+  );
   const tls = { ...given };
   for (const name of ["ca", "cert", "key"] as const) {
     if (tls[name] != null) Object.assign(tls, { [name]: asText(tls[name], `tls.${name}`) });
   }
   const { ca, cert, key } = tls;
   if (holds(cert, PRIVATE_KEY) && !holds(cert, CERTIFICATE) && holds(key, CERTIFICATE)) {
-    throw new TypeError("tls.cert holds a key, and tls.key a certificate: they are swapped");
+    throw new TypeError(
+      "tls.cert and tls.key are swapped: tls.cert contains a key, and tls.key a certificate",
+    );
   }
   // The CA is unused if the server is not verified.
   if (tls.rejectUnauthorized !== false) mustHold(ca, CERTIFICATE, "tls.ca", "CERTIFICATE");
@@ -83,8 +90,8 @@ function describeFailure({ key, passphrase }: TlsOptions, { message }: Error): s
   }
   if (holds(key, ENCRYPTED)) {
     return passphrase === undefined
-      ? "tls.key is encrypted: give its passphrase as tls.passphrase"
-      : "tls.passphrase does not open tls.key";
+      ? "tls.key is encrypted: pass its passphrase as tls.passphrase"
+      : "tls.passphrase does not decrypt tls.key";
   }
-  return `tls cannot be used: ${message}`;
+  return `invalid tls options: ${message}`;
 }

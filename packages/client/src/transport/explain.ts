@@ -58,7 +58,7 @@ function timeoutText(message: string, before: ConclaveError | null, call: Failed
   const { method, endpoint, endpoints, timeoutMs } = call;
   const where = endpoint ?? endpoints.join(", ");
   const isPlain = /deadline exceeded/i.test(message);
-  const text = isPlain ? `${method}: no answer from ${where} within ${timeoutMs} ms` : message;
+  const text = isPlain ? `${method}: no response from ${where} within ${timeoutMs} ms` : message;
   return before === null ? text : `${text}; before that, ${connectionText(before.message, call)}`;
 }
 
@@ -137,7 +137,7 @@ const CONNECTION_PROBLEMS: readonly (readonly [
   ],
   [
     new RegExp(`(?<=:\\d+: )${CLOSED}`, "g"),
-    "the server closed the connection at once; if it uses TLS, the address must begin with https://; otherwise another service may be listening on that port",
+    "the server closed the connection immediately; if it uses TLS, the address must begin with https://; otherwise another service may be listening on that port",
   ],
 ];
 

@@ -124,7 +124,7 @@ export const NAMESPACE_REMEDY =
 
 /** For who did not sign in. */
 export const SIGN_IN_REMEDY =
-  "the cluster has users: connect with { auth: { username, password } }";
+  "authentication is enabled: connect with { auth: { username, password } }";
 
 /** `KV/Range` of its path. */
 export const methodOf = (path: string): string => path.slice(path.lastIndexOf(".") + 1);
@@ -150,5 +150,7 @@ export function errorOfStatus(
 
 export function protocolError(path: string, effect: Effect, cause: unknown): ConclaveError {
   const outcome = effect === "read" ? "not-applied" : "unknown";
-  return new ConclaveError("PROTOCOL", outcome, `${path}: the answer cannot be read`, { cause });
+  return new ConclaveError("PROTOCOL", outcome, `${path}: the response cannot be decoded`, {
+    cause,
+  });
 }

@@ -98,7 +98,7 @@ test("a timeout says which method, where and how long", async () => {
   caller.takeUnary().fail(Status.DEADLINE_EXCEEDED, "context deadline exceeded");
   await expect(failing).rejects.toMatchObject({
     code: "TIMEOUT",
-    message: "KV/Range: no answer from http://a:1, http://b:1 within 5000 ms",
+    message: "KV/Range: no response from http://a:1, http://b:1 within 5000 ms",
   });
 });
 

@@ -58,7 +58,7 @@ export function mayRetry(error: unknown, effect: Effect): boolean {
  *   const caller = open(endpoints, tls);
  *   const close = caller.close.bind(caller);
  *   caller.close = () => {
- *     console.log(`leaves ${endpoints}`);
+ *     console.log(`closing the connection to ${endpoints}`);
  *     close();
  *   };
  *   return caller;

@@ -41,9 +41,12 @@ export class WatchCursor {
     const next = this.#next;
     const last = events.at(-1);
     if (last === undefined) return events;
-    assert(next !== null, "no event comes before the watch was created");
+    assert(next !== null, "events must not arrive before the watch is created");
     for (let at = 1; at < events.length; at += 1) {
-      assert(events[at - 1]!.revision <= events[at]!.revision, "events come in revision order");
+      assert(
+        events[at - 1]!.revision <= events[at]!.revision,
+        "events must arrive in revision order",
+      );
     }
     if (last.revision < next) return [];
     this.#next = last.revision + 1;

@@ -203,7 +203,7 @@ export class WatchHub implements WatchStreamOwner {
     this.#backoff.reset();
     const { clusterId = 0n, revision: storeRevision = 0 } = header ?? {};
     if (!subscription.maybeJoinCluster(clusterId)) {
-      subscription.fail(regressedError("another cluster answers now"));
+      subscription.fail(regressedError("the cluster id changed"));
       return;
     }
     this.#refusedTokens = 0;
@@ -216,7 +216,7 @@ export class WatchHub implements WatchStreamOwner {
   onCanceled(subscription: Subscription, response: WatchResponse, stream: WatchStream): void {
     const { compactRevision, cancelReason } = response;
     if (compactRevision > 0) {
-      const message = `watch: events before revision ${compactRevision} were compacted away`;
+      const message = `watch: events before revision ${compactRevision} were compacted`;
       subscription.fail(new CompactedError(message, compactRevision));
       return;
     }
@@ -280,7 +280,7 @@ export class WatchHub implements WatchStreamOwner {
     }
     const events = response.events.map(withRevision);
     if (subscription.cursor.next === null || !isOrdered(events)) {
-      stream.fault("events came out of order, or before their watch was created");
+      stream.fault("events arrived out of order, or before their watch was created");
       return;
     }
     const fresh = subscription.cursor.accept(events);

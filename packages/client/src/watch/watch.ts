@@ -195,12 +195,12 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
     const { signal, only, from } = options;
     const eventsMax = options.bufferedEventsMax ?? BUFFERED_EVENTS_MAX_DEFAULT;
     const bytesMax = options.bufferedBytesMax ?? BUFFERED_BYTES_MAX_DEFAULT;
-    mustCount(eventsMax >= 1, "bufferedEventsMax", "1 or more", eventsMax);
-    mustCount(bytesMax >= 1, "bufferedBytesMax", "1 or more", bytesMax);
+    mustCount(eventsMax >= 1, "bufferedEventsMax", "at least 1", eventsMax);
+    mustCount(bytesMax >= 1, "bufferedBytesMax", "at least 1", bytesMax);
     this.#bufferedEventsMax = eventsMax;
     this.#bufferedBytesMax = bytesMax;
     const isRevision = from === undefined || (Number.isSafeInteger(from) && from >= 1);
-    mustCount(isRevision, "from", "a revision: a whole number from 1 up", from);
+    mustCount(isRevision, "from", "a revision (a positive integer)", from);
     const left = only === "put" ? [FilterType.NODELETE] : [FilterType.NOPUT];
     this.#subscription = hub.open(
       {
@@ -321,5 +321,5 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
 }
 
 function endedEarly(): TypeError {
-  return new TypeError("the watch was ended before it started");
+  return new TypeError("the watch was closed before it started");
 }

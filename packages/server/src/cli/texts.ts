@@ -77,11 +77,11 @@ const IN_COMMANDS: readonly (readonly [program: string, commandLine: string])[] 
   ["tls.cert", "--cert"],
   ["tls.key", "--key"],
   [
-    'users.add("root", …), addRole("root") and grantRole("root", "root") come first',
+    'call users.add("root", …), addRole("root") and grantRole("root", "root") first',
     "run conclave user add root first",
   ],
   [
-    "changePassword sets a password",
+    "to set its password, call changePassword()",
     "conclave user passwd NAME sets a new password, conclave user delete NAME removes the user",
   ],
   ["; list() returns the existing users", ""],

@@ -74,7 +74,7 @@ export class Cluster implements Surroundings {
 
   /** A member with an empty disk, for one that was added to the cluster. Not started. */
   join(id: bigint): SimulatedMember {
-    assert(!this.#members.some((member) => member.id === id), "an id is used once");
+    assert(!this.#members.some((member) => member.id === id), "member ids must be unique");
     const knowing = this.running.find(({ node }) => node?.state.machine.members().has(id));
     const listed = [...(knowing?.node?.state.machine.members().keys() ?? [])];
     const contacts = listed.filter((other) => other !== id);
@@ -131,7 +131,7 @@ export class Cluster implements Surroundings {
       instantMs = this.clock.nowMs();
       assert(
         atInstant < INSTANT_EVENTS_MAX,
-        "time stands still: something asks for turn after turn",
+        "virtual time is not advancing: a task keeps rescheduling itself without a delay",
       );
       await settle();
       if (this.#failure !== null) throw this.#failure;

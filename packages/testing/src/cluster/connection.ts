@@ -90,7 +90,7 @@ class Socket implements ByteLink {
   }
 
   start(receiver: LinkReceiver): void {
-    assert(this.#receiver === null, "a link is started once");
+    assert(this.#receiver === null, "the link is already started");
     this.#receiver = receiver;
     if (this.hasArriving) this.deliverLater();
   }

@@ -126,7 +126,7 @@ export class MemberDisk {
     );
     this.#hasDroppedState ||= damage !== null;
     if (store === null || !keepsState) {
-      assert(!keepsState, "a damaged state is dropped");
+      assert(!keepsState, "a damaged state must be dropped");
       await store?.close();
       const empty = { installed: null, copiedAt: null, damage: null };
       const fresh = { database: new SimulatedDatabase(terms, new Map()), ...empty };
@@ -167,7 +167,7 @@ export class MemberDisk {
 
   /** The medium decays, where everything on it is durable. Requires: its member is down. @returns whether anything did */
   rot(kind: RotKind, prng: Prng): boolean {
-    assert(this.#mountedState === null, "a disk in use does not rot here");
+    assert(this.#mountedState === null, "cannot corrupt a disk that is in use");
     const rotten = this.#medium.log.afterCrash("everything", prng);
     const hasRotted = rotLog(rotten, LOG_DIRECTORY, kind, prng);
     if (hasRotted) this.#medium = { ...this.#medium, log: rotten };
@@ -176,7 +176,7 @@ export class MemberDisk {
 
   /** A bit of the state turns. Requires: its member is down. @returns whether there is any state */
   rotState(prng: Prng): boolean {
-    assert(this.#mountedState === null, "a disk in use does not rot here");
+    assert(this.#mountedState === null, "cannot corrupt a disk that is in use");
     const keys = [...this.#medium.state.keys()];
     const key = keys[nextBelow(prng, keys.length || 1)];
     if (key === undefined) return false;
@@ -192,14 +192,14 @@ export class MemberDisk {
 
   /** Everything that is on it, the power being cut. Requires: its member is down. */
   copy(prng: Prng): DiskCopy {
-    assert(this.#mountedState === null, "a disk in use is not copied");
+    assert(this.#mountedState === null, "cannot copy a disk that is in use");
     return { ...this.#medium, log: this.#medium.log.afterCrash("everything", prng) };
   }
 
   /** What would be left of it if no sync from now on were one, though it said so. Requires: its member runs. */
   durableCopy(prng: Prng): DiskCopy {
     const mounted = this.#mountedState;
-    assert(mounted !== null, "a disk lies to those who use it");
+    assert(mounted !== null, "the disk must be in use");
     const { database, store, installed, copiedAt, damage: stateDamage } = mounted;
     const log = this.#medium.log.afterCrash("nothing", prng);
     const stateIndex = store?.durableIndex ?? 0;
@@ -208,19 +208,19 @@ export class MemberDisk {
 
   /** What it held once takes the place of what it holds. Requires: its member is down. */
   putBack(copy: DiskCopy): void {
-    assert(this.#mountedState === null, "a disk in use is not replaced");
+    assert(this.#mountedState === null, "cannot replace a disk that is in use");
     this.#medium = copy;
   }
 
   /** Everything is gone, as after a restore from a backup of nothing. Requires: its member is down. */
   wipe(): void {
-    assert(this.#mountedState === null, "a disk in use is not wiped");
+    assert(this.#mountedState === null, "cannot wipe a disk that is in use");
     this.#medium = emptyMedium();
   }
 
   /** Changes what the state holds on the disk, as rot or a bug would. Requires: its member is down. */
   damageState(damage: (records: Map<string, Uint8Array>) => void): void {
-    assert(this.#mountedState === null, "a disk in use is not damaged this way");
+    assert(this.#mountedState === null, "cannot damage a disk that is in use");
     const records = new Map(this.#medium.state);
     damage(records);
     this.#medium = { ...this.#medium, state: records };
@@ -228,7 +228,7 @@ export class MemberDisk {
 
   #unmount(log: DiskImage): void {
     const mounted = this.#mountedState;
-    assert(mounted !== null, "the state was open");
+    assert(mounted !== null, "the state must be open");
     const { database, store, installed, copiedAt, damage: stateDamage } = mounted;
     const state = database.afterCrash(this.#prng);
     const stateIndex = store?.durableIndex ?? this.#medium.stateIndex;
@@ -270,8 +270,11 @@ export class MemberDisk {
       adopt: async (mark) => {
         await this.#reach(clock, "install adopt: before");
         await this.#wait(clock);
-        assert(incoming !== null, "what is adopted was opened");
-        assert(incoming.store.appliedIndex === mark.index, "what is adopted is that snapshot");
+        assert(incoming !== null, "the incoming state must be open");
+        assert(
+          incoming.store.appliedIndex === mark.index,
+          "the incoming state must match the snapshot",
+        );
         incoming.database.isIncoming = false;
         const copied = { installed: mark, copiedAt: mark.index };
         this.#mountedState = { ...incoming, ...copied, damage: null };

@@ -171,8 +171,8 @@ export class SimulatedMember {
 
   /** Starts the process. It serves when the disk has been read, later. */
   start(): void {
-    assert(this.#clock === null, "a process is started once");
-    assert(this.refusal === null, "who refused once is not asked again");
+    assert(this.#clock === null, "the member is already running");
+    assert(this.refusal === null, "cannot restart a member that refused to start");
     this.incarnation += 1;
     this.#cluster.note(`${this.name} starts`);
     const { clock: shared, network } = this.#cluster;
@@ -222,7 +222,7 @@ export class SimulatedMember {
   /** The disk decays. Requires: the member is down. @returns whether there was something that can be noticed */
   rot(kind: Parameters<MemberDisk["rot"]>[0]): boolean {
     if (!this.disk.rot(kind, this.#fate)) return false;
-    this.#cluster.note(`the disk of ${this.name} rots: ${kind}`);
+    this.#cluster.note(`the disk of ${this.name} is corrupted: ${kind}`);
     this.#isRotten = true;
     return true;
   }
@@ -230,7 +230,7 @@ export class SimulatedMember {
   /** The state on its disk decays. Requires: the member is down. @returns whether there was any */
   rotState(): boolean {
     if (!this.disk.rotState(this.#fate)) return false;
-    this.#cluster.note(`the state of ${this.name} rots`);
+    this.#cluster.note(`the state of ${this.name} is corrupted`);
     this.#isRotten = true;
     return true;
   }
@@ -247,9 +247,7 @@ export class SimulatedMember {
 
   /** Its directory is lost, or a copy takes its place. Requires: the member is down. */
   forget(forgot: Forgotten, copy: DiskCopy | null): void {
-    this.#cluster.note(
-      `${this.name}: ${copy === null ? "directory lost" : "an old copy put back"}`,
-    );
+    this.#cluster.note(`${this.name}: ${copy === null ? "directory lost" : "old copy restored"}`);
     this.#forgot = forgot;
     if (copy === null) this.disk.wipe();
     else this.disk.putBack(copy);
@@ -261,7 +259,7 @@ export class SimulatedMember {
   }
 
   #end(how: string): void {
-    assert(this.#clock !== null, "only what runs can end");
+    assert(this.#clock !== null, "the member is not running");
     this.#cluster.note(`${this.name} ${how}`);
     this.#clock.kill();
     this.#clock = null;
@@ -290,7 +288,7 @@ export class SimulatedMember {
   #onFatal(clock: IncarnationClock, error: unknown): void {
     if (!clock.isAlive) return;
     const reason = error instanceof Error ? error.message : String(error);
-    this.#cluster.note(`${this.name} gives up: ${reason}`);
+    this.#cluster.note(`${this.name} fails: ${reason}`);
     if (error instanceof MemberRemoved) this.#onRemoved(clock);
     else if (error instanceof JoinTimeout) this.kill();
     else if (error instanceof Error && this.#isRefusal(error)) {
@@ -304,7 +302,7 @@ export class SimulatedMember {
   #onThrown(error: unknown): boolean {
     if (this.#forgot !== "entries" || !(error instanceof InvariantViolation)) return false;
     if (!error.message.includes("this disk lost entries")) return false;
-    this.#cluster.note(`${this.name} ends: ${error.message}`);
+    this.#cluster.note(`${this.name} exits: ${error.message}`);
     this.refusal = error;
     this.kill();
     return true;
@@ -320,7 +318,7 @@ export class SimulatedMember {
 
   #onRepair(message: string): void {
     // A repair that crashed before the state was dropped is made again.
-    assert(this.#isRotten || this.disk.isStateDamaged, "what is sound is not repaired");
+    assert(this.#isRotten || this.disk.isStateDamaged, "an undamaged member must not need repair");
     this.#cluster.note(`${this.name} repairs itself: ${message}`);
     this.#isRotten = false;
     this.repairs += 1;
@@ -351,7 +349,7 @@ export class SimulatedMember {
     });
     const { recovered } = storage;
     // A start that crashed may have repaired it.
-    assert(!this.#isRotten || this.disk.hasDroppedDamage, "a damaged disk is noticed");
+    assert(!this.#isRotten || this.disk.hasDroppedDamage, "disk damage must be detected");
     this.#isRotten = false;
     this.recovered = recovered;
     const seam = new PeerSeam({
