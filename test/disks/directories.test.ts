@@ -136,7 +136,13 @@ describe.skipIf(!conclaveServer.present)("a data directory that is not the membe
 
 describe.skipIf(!conclaveServer.present)("a member whose disk rotted while it was stopped", () => {
   test.each([
-    { what: "LevelDB's files", folder: "state", file: /^MANIFEST/, offset: 10, told: /is rebuilt/ },
+    {
+      what: "LevelDB's files",
+      folder: "state",
+      file: /^MANIFEST/,
+      offset: 10,
+      told: /rebuilding the state/,
+    },
     {
       what: "its log",
       folder: "wal",

@@ -139,7 +139,7 @@ export const DURABILITY_MUTANTS: readonly Mutant[] = [
       },
       {
         file: `${STORAGE}/state/level-store.ts`,
-        find: 'assert(!this.#hasUnsealed, "the batch is sealed before anybody waits for its write");',
+        find: 'assert(!this.#hasUnsealed, "the batch must be sealed before waiting for its write");',
         replace: "",
       },
     ],

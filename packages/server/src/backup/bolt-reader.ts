@@ -48,7 +48,8 @@ export class BoltReader implements BackupReader {
     for (const page of this.#leaves(rootPage, 0, null)) {
       for (const [name, value, flags] of leafElements(page, "the root")) {
         const isBucket = flags === BUCKET_FLAG && value.length >= BUCKET_BYTES;
-        if (!isBucket) throw new SnapshotDamage("a record lies outside of all buckets");
+        if (!isBucket)
+          throw new SnapshotDamage("the root page contains an entry that is not a bucket");
         this.#buckets.set(name.toString(), Buffer.from(value));
       }
     }
@@ -70,7 +71,8 @@ export class BoltReader implements BackupReader {
         const key = at + page.readUInt32LE(at + 4);
         const value = key + page.readUInt32LE(at + 8);
         const end = value + page.readUInt32LE(at + 12);
-        if (end > page.length) throw new SnapshotDamage(`bucket ${name} points beyond its page`);
+        if (end > page.length)
+          throw new SnapshotDamage(`a record of bucket ${name} extends beyond its page`);
         if (page.readUInt32LE(at) !== 0)
           throw new SnapshotDamage(`bucket ${name} contains entries that are not records`);
         order.check(page, key, value);
@@ -111,7 +113,7 @@ export class BoltReader implements BackupReader {
     if (type === PageType.leaf) {
       const [first] = elements === 0 ? [] : leafElements(page, place);
       if (first !== undefined && from !== null && from.compare(first[0]) > 0) {
-        throw new SnapshotDamage(`${place} begins with a smaller key than its parent page states`);
+        throw new SnapshotDamage(`${place} begins with a key below the one in its parent page`);
       }
       yield page;
       return;
@@ -154,7 +156,7 @@ export class BoltReader implements BackupReader {
     const from = PAGE_HEADER_BYTES + (isLong ? 8 : 0);
     const count = isLong ? readCount(page, PAGE_HEADER_BYTES) : elements;
     if (type !== PageType.freelist || from + 8 * count > page.length) {
-      throw new SnapshotDamage(`page ${id} is not a list of free pages`);
+      throw new SnapshotDamage(`page ${id} is not a freelist page`);
     }
     for (let index = 0; index < count; index += 1) yield readCount(page, from + 8 * index);
   }
@@ -169,7 +171,8 @@ function* leafElements(page: Buffer, place: string): Generator<Element> {
     const key = at + page.readUInt32LE(at + 4);
     const value = key + page.readUInt32LE(at + 8);
     const end = value + page.readUInt32LE(at + 12);
-    if (end > page.length) throw new SnapshotDamage(`${place} points beyond its end`);
+    if (end > page.length)
+      throw new SnapshotDamage(`${place} has an element that is out of bounds`);
     yield [page.subarray(key, value), page.subarray(value, end), page.readUInt32LE(at)];
   }
 }
@@ -180,7 +183,8 @@ function* branchElements(page: Buffer, place: string): Generator<readonly [Buffe
     const at = PAGE_HEADER_BYTES + index * ELEMENT_BYTES;
     const key = at + page.readUInt32LE(at);
     const end = key + page.readUInt32LE(at + 4);
-    if (end > page.length) throw new SnapshotDamage(`${place} points beyond its end`);
+    if (end > page.length)
+      throw new SnapshotDamage(`${place} has an element that is out of bounds`);
     yield [Buffer.from(page.subarray(key, end)), readCount(page, at + 8)];
   }
 }

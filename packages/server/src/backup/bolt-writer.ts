@@ -49,7 +49,7 @@ export function pagesFor(
   { records, bytes, keyBytesMax = 0 }: BucketSize,
   nodeBytes = NODE_BYTES,
 ): number {
-  assert(nodeBytes >= NODE_BYTES_MIN, "a node leads to several others");
+  assert(nodeBytes >= NODE_BYTES_MIN, "a node must have room for several children");
   let content = bytes + records * ELEMENT_BYTES;
   let pages = 0;
   for (;;) {
@@ -108,8 +108,8 @@ export class BoltWriter {
   }
 
   beginBucket(name: string): void {
-    assert(this.#bucket === null, "one bucket at a time");
-    assert(!this.#buckets.has(name), "a bucket is written once");
+    assert(this.#bucket === null, "the previous bucket must be ended first");
+    assert(!this.#buckets.has(name), "a bucket must be written only once");
     this.#bucket = name;
     this.#order = new KeyOrder(name);
     this.#levels = [new Node(PageType.leaf, this.#nodeBytes)];
@@ -117,8 +117,8 @@ export class BoltWriter {
 
   /** The value is `source[from, to)`. Both are copied. */
   put(key: Uint8Array, source: Uint8Array, from = 0, to = source.length): void {
-    assert(this.#bucket !== null, "records lie in buckets");
-    assert(key.length > 0 && key.length <= KEY_BYTES_MAX, "a key has 1 byte to 32 KiB");
+    assert(this.#bucket !== null, "put requires an open bucket");
+    assert(key.length > 0 && key.length <= KEY_BYTES_MAX, "a key must be 1 byte to 32 KiB long");
     this.#order.check(key, 0, key.length);
     const leaf = this.#levels[0]!;
     leaf.add(key, 0, source, from, to);
@@ -126,14 +126,14 @@ export class BoltWriter {
   }
 
   endBucket(): void {
-    assert(this.#bucket !== null, "a bucket was begun");
+    assert(this.#bucket !== null, "endBucket requires an open bucket");
     this.#buckets.set(this.#bucket, this.#finishTree());
     this.#bucket = null;
   }
 
   /** What follows the buckets, in pieces: the space that they did not need may be large. */
   *end(): Generator<Uint8Array> {
-    assert(this.#bucket === null, "the last bucket has ended");
+    assert(this.#bucket === null, "the last bucket must be ended first");
     for (let id = this.#nextPage; id < this.#freelistPage; id += PIECE_PAGES) {
       yield Buffer.alloc(Math.min(PIECE_PAGES, this.#freelistPage - id) * PAGE_BYTES);
     }
@@ -143,7 +143,7 @@ export class BoltWriter {
     for (const name of names.sort(Buffer.compare)) {
       root.add(name, BUCKET_FLAG, this.#buckets.get(name.toString())!);
     }
-    assert(root.sizeBytes <= ROOT_PAGES * PAGE_BYTES, "the root has room for all small buckets");
+    assert(root.sizeBytes <= ROOT_PAGES * PAGE_BYTES, "the inline buckets must fit in the root");
     yield root.encode(this.#rootPage, ROOT_PAGES);
   }
 
@@ -165,7 +165,7 @@ export class BoltWriter {
     const id = this.#nextPage;
     const pages = Math.ceil(node.sizeBytes / PAGE_BYTES);
     if (id + pages > this.#freelistPage) {
-      throw new RangeError("the buckets are larger than was announced");
+      throw new RangeError("the buckets need more pages than were reserved");
     }
     this.#nextPage += pages;
     this.#write(node.encode(id, pages));

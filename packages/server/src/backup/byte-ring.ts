@@ -80,7 +80,7 @@ export class RingReader extends RingEnd {
     const freed = Atomics.load(slots, Slot.freed);
     const held = (this.#taken - freed) | 0;
     if (count >= held) return;
-    assert(count >= 0, "a count of bytes");
+    assert(count >= 0, "count must not be negative");
     Atomics.store(slots, Slot.freed, (this.#taken - count) | 0);
     Atomics.notify(slots, Slot.freed);
   }

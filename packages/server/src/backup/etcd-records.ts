@@ -128,7 +128,7 @@ export class EtcdRevision {
     }
     const isRight = this.isTombstone || (view.modRevision === main && view.createRevision > 0);
     if (!this.isMark && (view.keyLength === 0 || this.sub >= 2 ** 32 || !isRight))
-      throw new SnapshotDamage(`the record of revision ${main} contains another revision`);
+      throw new SnapshotDamage(`the record of revision ${main} is inconsistent with its key`);
     return this;
   }
 

@@ -144,7 +144,8 @@ export class ScheduledBackups {
       const since = isFullDue ? null : await this.#endOfLast(options);
       const { end, isIncrement, whyFull } = await save(since, unfinishedPath, options);
       const madePath = path + (isIncrement ? INCREMENT : FULL);
-      if (await exists(madePath)) throw new Error("another member just wrote a file of this name");
+      if (await exists(madePath))
+        throw new Error("another member has written a file with the same name");
       await rename(unfinishedPath, madePath);
       await nodeDisk.syncDirectory(directory);
       this.#last = { path: madePath, madeMs: madeAt.getTime(), end };
@@ -189,7 +190,7 @@ export class ScheduledBackups {
     if (path === null) return;
     this.#hasWarned = true;
     this.#o.logger.warn(
-      "the directory contains backups of another cluster, or of earlier data of this one, with later revisions; they are kept: if this member should have that data, check that its data directory is mounted",
+      "the directory contains backups of another cluster, or of earlier data of this one, with later revisions; they will not be deleted: if this member should have that data, check that its data directory is mounted",
       { path, revision },
     );
   }

@@ -62,7 +62,7 @@ export class SnapshotFile implements BackupContent, Disposable {
       const rest = this.#isIncrement ? CHECKSUM_BYTES : stat.size % SECTOR_BYTES;
       if (stat.size === 0 || (rest !== 0 && rest !== CHECKSUM_BYTES)) {
         throw new SnapshotDamage(
-          `the file is truncated or not a snapshot: no snapshot has ${stat.size} bytes`,
+          `the file is truncated or not a snapshot: ${stat.size} bytes is not a valid size`,
         );
       }
       this.sizeBytes = stat.size - rest;

@@ -126,7 +126,7 @@ export class Health implements ConsensusListener, StateListener {
       if (this.#full.has(member) || member === this.#o.id) continue;
       const name = machine.members().get(member)?.name ?? "";
       this.#o.logger.warn(
-        "another member raised the NOSPACE alarm, and all members refuse writes: its log says whether its disk or the quota is full",
+        "another member raised the NOSPACE alarm, and all members refuse writes: its log shows whether its disk or the quota is full",
         { member, name },
       );
     }

@@ -71,6 +71,6 @@ test("a member that has been sent the state waits for as long as its cluster is 
 test("a new member that gives up says what to do", () => {
   const { message } = new JoinTimeout(0xabcn);
   expect(message).toMatch(
-    /new member abc .* for 5 minutes and stops; .*start it again.*add it again/,
+    /new member abc .* for 5 minutes and is stopping; .*restart it.*add it again/,
   );
 });

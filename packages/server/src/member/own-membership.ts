@@ -87,7 +87,7 @@ export class MemberRemoved extends Error {
 
   constructor(id: MemberId) {
     super(
-      `member ${formatId(id)} was removed from its cluster and stops; ` +
+      `member ${formatId(id)} was removed from its cluster and is stopping; ` +
         "to use this machine again, add a member and start it with an empty data directory",
     );
   }
@@ -139,8 +139,8 @@ export class JoinTimeout extends Error {
 
   constructor(id: MemberId) {
     super(
-      `the new member ${formatId(id)} received nothing from its cluster for ${JOIN_WAIT_MS / 60_000} minutes and stops; ` +
-        "check the member list: if the list contains this member, start it again while the others run; if not, it was removed: add it again and start it with an empty data directory",
+      `the new member ${formatId(id)} received nothing from its cluster for ${JOIN_WAIT_MS / 60_000} minutes and is stopping; ` +
+        "check the member list: if the list contains this member, restart it while the others are running; if not, it was removed: add it again and start it with an empty data directory",
     );
   }
 }

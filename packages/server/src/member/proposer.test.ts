@@ -190,5 +190,5 @@ describe.each(testSeeds(1, 5))("seed %i", (seed) => {
 test("sequences come without gap", () => {
   const waiting = new WaitingProposals();
   waiting.add(1, waiter(), 0);
-  expect(() => waiting.add(3, waiter(), 0)).toThrow("sequences follow each other");
+  expect(() => waiting.add(3, waiter(), 0)).toThrow("sequences must be consecutive");
 });

@@ -80,7 +80,7 @@ export class Proposer {
     if (!this.#open.append(kind, this.origin, sequence, body, waiter.user)) {
       this.#closeBatch();
       const isTaken = this.#open.append(kind, this.origin, sequence, body, waiter.user);
-      assert(isTaken, "an empty batch takes any command");
+      assert(isTaken, "an empty batch must accept any command");
     }
     this.#nextSequence += 1;
     const nowMs = this.#clock.nowMs();
@@ -103,7 +103,7 @@ export class Proposer {
       this.#closeBatch();
     }
     const batch = this.#closed.shift();
-    assert(batch !== undefined, "a closed batch was just seen");
+    assert(batch !== undefined, "there must be a closed batch");
     this.#closedBytes -= batch.entryData.length;
     return batch;
   }
@@ -202,7 +202,7 @@ export class WaitingProposals {
 
   /** Requires: `sequence` is one more than the last, 1 at first, and deadlines do not fall. */
   add(sequence: number, waiter: ProposalWaiter, deadlineMs: number): void {
-    assert(sequence === this.#next, "sequences follow each other");
+    assert(sequence === this.#next, "sequences must be consecutive");
     if (this.#next - this.#first > this.#mask) this.#grow();
     this.#waiters[sequence & this.#mask] = waiter;
     this.#deadlinesMs[sequence & this.#mask] = deadlineMs;

@@ -286,7 +286,7 @@ export class RaftDriver {
     const lastIndex = entries.at(-1)?.index;
     if (lastIndex !== undefined) this.times.onAppended(lastIndex, this.#o.clock.nowMs());
     this.#o.log.append({ hardState, entries, reset: snapshot, ...recovery }, () => {
-      assert(write === this.#writesDurable + 1, "the log reports writes in order");
+      assert(write === this.#writesDurable + 1, "the log must report writes in order");
       this.#writesDurable = write;
       if (lastIndex !== undefined) this.times.onDurable(lastIndex, this.#o.clock.nowMs());
       this.#releaseDurable();

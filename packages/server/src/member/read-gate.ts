@@ -123,7 +123,7 @@ export class ReadGate {
     if (this.#confirmed.length === 0) return;
     const later: Round[] = [];
     for (const round of this.#confirmed) {
-      assert(round.index !== null, "a confirmed round has an index");
+      assert(round.index !== null, "a confirmed round must have an index");
       if (round.index > appliedIndex) {
         later.push(round);
         continue;

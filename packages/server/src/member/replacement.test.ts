@@ -52,7 +52,7 @@ test("a member that still runs is not replaced, even if the leader has just forg
   const { requests, answers } = asked({ isHeard: () => looks++ > 0 });
   expect(requests).toEqual([]);
   expect(answers).toMatchObject([
-    { kind: "refused", error: { message: expect.stringContaining("3 still runs") } },
+    { kind: "refused", error: { message: expect.stringContaining("3 is still running") } },
   ]);
 });
 

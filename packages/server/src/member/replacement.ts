@@ -50,6 +50,6 @@ export function replaceMember(
 }
 
 function stillRuns(id: MemberId): EtcdError {
-  const message = `member ${formatId(id)} still runs; two processes use its name or its address`;
+  const message = `member ${formatId(id)} is still running; two processes are using its name or address`;
   return { code: Status.FAILED_PRECONDITION, message };
 }

@@ -108,7 +108,7 @@ export class StateRepair {
       this.#o.askForState(leader, this.#o.appliedIndex(), (isSending) => {
         if (isSending) return;
         timer.cancel();
-        reject(new Error("the leader refused to send its state now"));
+        reject(new Error("the leader cannot send its state at the moment"));
       });
     });
   }

@@ -177,7 +177,7 @@ export class LeaderWatch {
     const missing = this.#findMissing();
     if (this.#wasLed) {
       this.#logger.error(
-        "writes through this member have stopped: there is no leader, because this member does not reach a majority of the members; start the others, or check the network; if their data is lost for good, stop this member and run conclave recover",
+        "writes through this member have stopped: there is no leader, because this member cannot reach a majority of the members; start the others, or check the network; if their data is permanently lost, stop this member and run conclave recover",
         { forSeconds, missing },
       );
     } else {

@@ -65,7 +65,7 @@ export async function goAlone(member: OfflineMember, path: string): Promise<void
   const change = (type: "promote" | "remove", id: bigint): void => {
     const changed = changedMembership(membership, { type, id });
     if (typeof changed === "string")
-      throw new Error(`${type} of member ${id.toString(16)}: ${changed}`);
+      throw new Error(`cannot ${type} member ${id.toString(16)}: ${changed}`);
     membership = changed;
     const data = encodeMembershipEntry({ change: type, id, membership, context: NO_BYTES });
     changes.push({ index: last.index + changes.length + 1, term, kind: "membership", data });

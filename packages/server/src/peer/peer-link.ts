@@ -112,7 +112,7 @@ export class PeerLink {
     if (this.#closed) return;
     this.endReason = status.message;
     this.#o.onUnreachable(this.#o.to);
-    this.#o.logger.warn("the connection to a peer ended; connecting again", {
+    this.#o.logger.warn("the connection to a peer ended; reconnecting", {
       peer: formatId(this.#o.to),
       ...this.#o.describe(),
       reason: `${status.code} ${status.message}`,

@@ -222,7 +222,7 @@ describe("a link is refused by name", () => {
       who: "one with its own name",
       header: PeerHeader.from,
       value: "1",
-      why: /this member itself/,
+      why: /the same id as this member/,
     },
     {
       who: "a removed member",

@@ -197,14 +197,14 @@ export function registerPeerService(server: RpcServer, member: AskedMember): voi
     else
       call.fail(
         Status.FAILED_PRECONDITION,
-        "this member is not the leader, or has not reached that index",
+        "this member is not the leader, or has not applied that index",
       );
   });
   unary(PeerPath.forward, (call, body) => {
     const forward = decodeForward(body);
     if (forward === null) call.fail(Status.INVALID_ARGUMENT, "malformed batch");
     else if (consensus.proposeForwarded(forward.entryData, forward.term)) call.reply(NOTHING);
-    else call.fail(Status.FAILED_PRECONDITION, "this member does not lead that term");
+    else call.fail(Status.FAILED_PRECONDITION, "this member is not the leader in that term");
   });
   unary(PeerPath.changeMembership, (call, body) => {
     membership.changes.onForwarded(body, (outcome) => call.reply(sealFrame(outcome)));
@@ -256,7 +256,7 @@ function identifyPeer(metadata: Metadata, member: AskedMember): MemberId | Refus
     );
   }
   if (from === member.id)
-    return denied(`rejected ${formatId(from)}: that is the id of this member itself`);
+    return denied(`rejected ${formatId(from)}: it has the same id as this member`);
   return from;
 }
 
@@ -323,10 +323,13 @@ function outsiderRefusal(
 
 /** Refuses an introduction, which stops the caller. */
 function reject(call: UnaryCall, reason: string, logger: Logger): void {
-  logger.warn("rejected a member: its data directory or release does not fit this cluster", {
-    peer: call.metadata.get(PeerHeader.from),
-    reason,
-  });
+  logger.warn(
+    "rejected a member: its data directory or release is incompatible with this cluster",
+    {
+      peer: call.metadata.get(PeerHeader.from),
+      reason,
+    },
+  );
   call.fail(Status.FAILED_PRECONDITION, reason);
 }
 

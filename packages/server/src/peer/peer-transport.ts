@@ -150,7 +150,7 @@ export class PeerTransport {
     const peer = this.#peers.get(id);
     if (peer?.link.isOpen === true) return null;
     const failures = peer?.caller.endpoints?.flatMap(({ failure }) => failure ?? []) ?? [];
-    return failures.length > 0 ? failures.join("; ") : (peer?.link.endReason ?? "no answer yet");
+    return failures.length > 0 ? failures.join("; ") : (peer?.link.endReason ?? "no response yet");
   }
 
   #identity(to: MemberId): Record<string, string> {
@@ -220,7 +220,7 @@ export class PeerTransport {
       const opened = answer === null ? null : openFrame(answer);
       if (answer === null || opened !== null) return onAnswer(status, opened);
       this.#o.damagedFrames.onDamaged(to);
-      const message = "the answer was damaged in transit";
+      const message = "the response was damaged in transit";
       onAnswer({ code: Status.DATA_LOSS, message, mayHaveReachedServer: true }, null);
     });
   }

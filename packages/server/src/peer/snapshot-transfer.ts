@@ -181,7 +181,7 @@ class Reception implements ServerStreamHandler {
 
   async #store(frame: Uint8Array): Promise<void> {
     const install = this.#install;
-    if (install === null) throw new Error("records came before the install-snapshot message");
+    if (install === null) throw new Error("received records before the install-snapshot message");
     for (const [key, value] of decodeRecords(frame)) install.put(key, value);
     this.#purpose.onProgress?.();
     if (install.isFull) await new Promise<void>((resolve) => install.whenBelowLimit(resolve));
@@ -266,7 +266,7 @@ export class SnapshotSender {
     this.#transfer(to, PeerPath.state, this.#o.raft.term).then(done, (error: unknown) => {
       done();
       const reason = error instanceof Error ? error.message : String(error);
-      this.#o.logger.warn("failed to send the state that replaces a damaged state", {
+      this.#o.logger.warn("failed to send the state to a member that is being repaired", {
         peer: formatId(to),
         reason,
       });

@@ -22,6 +22,6 @@ test.each([
   await call(KV.Put, put);
   await lose(dataDirectory);
   const { message } = await server.failed;
-  expect(message).toContain("was deleted or replaced while this member used it");
+  expect(message).toContain("was deleted or replaced while this member was using it");
   await expect(call(KV.Put, put, { timeoutMs: 1_000 })).rejects.toThrow();
 });

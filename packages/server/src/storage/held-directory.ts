@@ -35,7 +35,7 @@ export class HeldDirectory {
       const [held, found] = await Promise.all([file.stat(), stat(path)].map(orCode));
       if (typeof held !== "object" || (typeof found !== "object" && found !== "ENOENT")) continue;
       if (found !== "ENOENT" && found.ino === held.ino && found.dev === held.dev) continue;
-      const message = `${path} was deleted or replaced while this member used it, so nothing that it writes would be there after a restart: put the data directory back, restore a backup, or replace the member`;
+      const message = `${path} was deleted or replaced while this member was using it, so new writes would be lost at the next restart: move the data directory back, restore a backup, or replace the member`;
       return new DataDirectoryError("DAMAGED", message);
     }
     return null;

@@ -29,7 +29,7 @@ export interface Identity {
 export async function readIdentity(disk: Disk, directory: string): Promise<Identity | null> {
   const text = await readSmallFile(disk, directory, IDENTITY_NAME);
   if (text === null) return null;
-  const damaged = () => new DataDirectoryError("DAMAGED", `${directory}/identity cannot be read`);
+  const damaged = () => new DataDirectoryError("DAMAGED", `${directory}/identity is malformed`);
   const fields = parseFields(text);
   if (fields === null) throw damaged();
   const { format, clusterId, memberId, name, members, contacts } = fields;

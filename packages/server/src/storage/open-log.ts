@@ -109,7 +109,7 @@ export async function openLog(
     throw new DataDirectoryError("DAMAGED", `${reason}${nextStepOf(options)}`);
   }
   options.onRepair?.(
-    `${reason}; this member drops its log and state and receives both from the leader`,
+    `${reason}; this member discards its log and state, and receives both from the leader`,
   );
   await Wal.beginAnew(disk, path, wal, contentWithoutState(recovered));
   const again = await Wal.open(disk, path, { ...wal, durableIndex: 0 });
@@ -119,7 +119,7 @@ export async function openLog(
 /** For whoever reads why the directory cannot be opened. Offline, other members may still have what is lost. */
 function nextStepOf({ isLastCopy = false }: StorageOptions): string {
   const start = isLastCopy
-    ? "if a majority of the other members runs, start this member, which then repairs itself; otherwise"
+    ? "if a majority of the other members is running, start this member, which then repairs itself; otherwise"
     : "no other member has a copy:";
   return `; ${start} keep this directory, and restore a backup into a new one with conclave snapshot restore`;
 }

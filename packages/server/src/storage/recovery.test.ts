@@ -200,7 +200,7 @@ describe("a directory that is not ours to use is refused in one line, and left a
     const path = await usedDirectory(3, 2);
     await writeFile(join(path, "member", "identity"), "{");
     await rm(join(path, "member", "wal", "vote"));
-    await expectRefusal(path, "DAMAGED", /identity is damaged: its checksum is wrong/);
+    await expectRefusal(path, "DAMAGED", /identity is damaged: checksum mismatch/);
   });
 
   test("but one whose identity cannot be read is, if its vote file names us: it is written anew", async () => {

@@ -168,7 +168,7 @@ async function openClaimed(
     if (store === null || !keepsState) {
       await store?.close();
       options.onRepair?.(
-        `${directory.statePath}: the state is rebuilt from the log or the leader's snapshot`,
+        `${directory.statePath}: rebuilding the state from the log or the leader's snapshot`,
       );
       const generation = await generations.replaceDamaged(pointer.generation);
       pointer = { generation, installed: null };

@@ -200,9 +200,7 @@ describe("what is certain of a damaged log", () => {
       const before = image.list(WAL_DIRECTORY).sort();
       const error: unknown = await boot(image).catch((refusal: unknown) => refusal);
       expect(error).toBeInstanceOf(DataDirectoryError);
-      expect(String(error)).toMatch(
-        /offset \d+.*the vote file does not prove this member's last vote/,
-      );
+      expect(String(error)).toMatch(/offset \d+.*this member's last vote is unknown/);
       expect(image.list(WAL_DIRECTORY).sort()).toEqual(before);
     }
   });

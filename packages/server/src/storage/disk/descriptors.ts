@@ -19,7 +19,7 @@ export async function writeFully(
 export function writeFullyNow(descriptor: number, bytes: Uint8Array, offset: number): void {
   for (let done = 0; done < bytes.length; ) {
     const count = fs.writeSync(descriptor, bytes, done, bytes.length - done, offset + done);
-    if (count === 0) throw new Error("the disk wrote no bytes");
+    if (count === 0) throw new Error("the write to disk returned 0 bytes");
     done += count;
   }
 }
@@ -28,7 +28,7 @@ function writeAt(descriptor: number, bytes: Uint8Array, at: number, offset: numb
   return new Promise<number>((resolve, reject) => {
     fs.write(descriptor, bytes, at, bytes.length - at, offset, (error, count) => {
       if (error) reject(error);
-      else if (count === 0) reject(new Error("the disk wrote no bytes"));
+      else if (count === 0) reject(new Error("the write to disk returned 0 bytes"));
       else resolve(count);
     });
   });

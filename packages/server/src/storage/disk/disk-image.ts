@@ -163,7 +163,7 @@ export class DiskImage {
 
   /** The disk as it is found after a power cut. This image stays as it is. */
   afterCrash(mode: CrashMode, prng: Prng): DiskImage {
-    assert(this.#tracksDurability, "this disk does not know what is durable");
+    assert(this.#tracksDurability, "this disk does not track durability");
     const survivor = new DiskImage({ tracksDurability: true });
     for (const path of this.#directories) survivor.#directories.add(path);
     const names = new Map(this.#durableNames);

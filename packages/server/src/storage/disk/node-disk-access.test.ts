@@ -11,7 +11,7 @@ describe("a directory with a member's data", () => {
     { mode: 0o755, uid: 1000, why: null },
     { mode: 0o700, uid: 0, why: null },
     { mode: 0o2770, uid: 1000, why: null },
-    { mode: 0o777, uid: 1000, why: /mode 0777\): chmod 0700/ },
+    { mode: 0o777, uid: 1000, why: /mode 0777\): run chmod 0700/ },
     { mode: 0o702, uid: 1000, why: /mode 0702/ },
     { mode: 0o700, uid: 1001, why: /belongs to user 1001, but this process runs as user 1000/ },
   ])("of mode $mode that is user $uid's: $why", ({ mode, uid, why }) => {

@@ -172,11 +172,11 @@ export function exposureOf(
 ): string | null {
   if (ownUid === undefined) return null;
   if (uid !== ownUid && uid !== 0 && ownUid !== 0) {
-    return `${directory} belongs to user ${uid}, but this process runs as user ${ownUid}: chown it to ${ownUid}`;
+    return `${directory} belongs to user ${uid}, but this process runs as user ${ownUid}: run chown -R ${ownUid} on it`;
   }
   if ((mode & WRITABLE_BY_ALL) === 0) return null;
   const octal = (mode & 0o777).toString(8).padStart(4, "0");
-  return `${directory} is writable by every user (mode ${octal}): chmod 0700 it`;
+  return `${directory} is writable by every user (mode ${octal}): run chmod 0700 on it`;
 }
 
 /**

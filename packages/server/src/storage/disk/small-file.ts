@@ -23,7 +23,7 @@ export async function readSmallFile(
     const bytes = Buffer.from(await file.read(0, SIZE_BYTES_MAX));
     const text = checkedText(bytes);
     if (text !== null) return text;
-    const message = `${directory}/${name} is damaged: its checksum is wrong`;
+    const message = `${directory}/${name} is damaged: checksum mismatch`;
     throw new DataDirectoryError("DAMAGED", message);
   } finally {
     await file.close();

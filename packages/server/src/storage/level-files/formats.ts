@@ -120,19 +120,19 @@ export class VarintReader {
     let value = 0;
     for (let factor = 1; factor < 2 ** 53; factor *= 128) {
       const byte = this.#bytes[this.#at];
-      if (byte === undefined) throw new RangeError("a number is cut short");
+      if (byte === undefined) throw new RangeError("truncated varint");
       this.#at += 1;
       value += (byte & 0x7f) * factor;
       if (byte < 0x80) return value;
     }
-    throw new RangeError("a number is too long");
+    throw new RangeError("varint is too long");
   }
 
   /** Bytes behind their length. */
   text(): Buffer {
     const length = this.number();
     const end = this.#at + length;
-    if (end > this.#bytes.length) throw new RangeError("a text is cut short");
+    if (end > this.#bytes.length) throw new RangeError("truncated length-prefixed string");
     const text = this.#bytes.subarray(this.#at, end);
     this.#at = end;
     return text;
@@ -182,7 +182,7 @@ export function liveFiles(edits: readonly Buffer[]): LiveFiles {
         const firstKey = reader.text().subarray(0, -KEY_TRAILER_BYTES);
         const lastKey = reader.text().subarray(0, -KEY_TRAILER_BYTES);
         tables.set(number, { sizeBytes, firstKey, lastKey });
-      } else throw new RangeError(`unknown tag ${tag}`);
+      } else throw new RangeError(`unknown MANIFEST tag ${tag}`);
     }
   }
   return { tables, logNumber };

@@ -40,7 +40,7 @@ export async function readTables(
 /** The tables that make up a database now. @throws TableUnreadable */
 export async function liveTables(disk: Disk, directory: string): Promise<readonly TableOnDisk[]> {
   const { live } = await findLiveFiles(disk, directory, await disk.list(directory));
-  if (live === null) throw new TableUnreadable("the MANIFEST cannot be read");
+  if (live === null) throw new TableUnreadable("the LevelDB MANIFEST is damaged");
   return [...live.tables].map(([number, table]) => {
     return { path: `${directory}/${tableName(number)}`, ...table };
   });
@@ -165,7 +165,7 @@ class TableMerge {
     const { key, keyLength } = cursor;
     const order = compare(this.#last, this.#lastLength, key, keyLength);
     if (order === 0) return; // a newer write under this key came before
-    if (order > 0) throw new TableUnreadable("keys are not in order");
+    if (order > 0) throw new TableUnreadable("the keys of a LevelDB table are out of order");
     if (keyLength > this.#last.length) this.#last = Buffer.alloc(2 * keyLength);
     const last = this.#last;
     for (let i = 0; i < keyLength; i += 1) last[i] = key[i]!;

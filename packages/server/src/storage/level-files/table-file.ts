@@ -113,13 +113,15 @@ class TableFile {
   /** @throws TableUnreadable */
   static async open(path: string, sizeBytes: number): Promise<TableFile> {
     const file = await open(path, "r").catch((cause: unknown) => {
-      throw new TableUnreadable(path, { cause });
+      throw new TableUnreadable(`cannot open the LevelDB table ${path}`, { cause });
     });
     try {
       return new TableFile(file, await dataBlocks(file, sizeBytes));
     } catch (cause) {
       await file.close();
-      throw cause instanceof TableUnreadable ? cause : new TableUnreadable(path, { cause });
+      throw cause instanceof TableUnreadable
+        ? cause
+        : new TableUnreadable(`cannot read the LevelDB table ${path}`, { cause });
     }
   }
 
@@ -171,14 +173,15 @@ async function dataBlocks(file: FileHandle, sizeBytes: number): Promise<readonly
   const footerAt = sizeBytes - FOOTER_BYTES;
   const footer = await readExactly(file, Buffer.alloc(FOOTER_BYTES), footerAt, FOOTER_BYTES);
   const index = readFooter(footer, 0)?.index;
-  if (index === undefined) throw new TableUnreadable("its footer is invalid");
+  if (index === undefined) throw new TableUnreadable("a LevelDB table has an invalid footer");
   const { offset, size } = index;
-  if (offset + size > footerAt) throw new TableUnreadable("its index is beyond its end");
+  if (offset + size > footerAt)
+    throw new TableUnreadable("the index of a LevelDB table is out of bounds");
   const bytes = await readExactly(file, Buffer.allocUnsafeSlow(size), offset, size);
   const blocks = blocksNamedIn(bytes, { offset: 0, size });
   let at = 0;
   for (const block of blocks) {
-    if (block.offset !== at) throw new TableUnreadable("its blocks are not in order");
+    if (block.offset !== at) throw new TableUnreadable("a LevelDB table has a misplaced block");
     at = endOf(block);
   }
   return blocks;
@@ -198,9 +201,9 @@ async function readExactly(
       if (isMainThread) ({ bytesRead } = await file.read(...place));
       else bytesRead = readSync(file.fd, ...place);
     } catch (cause) {
-      throw new TableUnreadable("it cannot be read", { cause });
+      throw new TableUnreadable("cannot read a LevelDB table", { cause });
     }
-    if (bytesRead === 0) throw new TableUnreadable("it is cut short");
+    if (bytesRead === 0) throw new TableUnreadable("a LevelDB table is truncated");
     done += bytesRead;
   }
   return target.subarray(0, length);
@@ -239,7 +242,7 @@ export class TableCursor {
   static async open(path: string, sizeBytes: number): Promise<TableCursor> {
     const cursor = new TableCursor(await TableFile.open(path, sizeBytes));
     if (await cursor.nextOfNextWindow()) return cursor;
-    throw new TableUnreadable(`${path} is empty`);
+    throw new TableUnreadable(`the LevelDB table ${path} is empty`);
   }
 
   /** The bytes that hold the value, until the next step. */
@@ -262,7 +265,7 @@ export class TableCursor {
       shared <= this.keyLength + KEY_TRAILER_BYTES &&
       keyLength >= 0 &&
       this.valueEnd <= this.#blockEnd;
-    if (!isInPlace) throw new TableUnreadable("a record is not where it should be");
+    if (!isInPlace) throw new TableUnreadable("a LevelDB table has a record that is out of bounds");
     if (length > this.key.length) this.key = Buffer.concat([this.key], 2 * length);
     const { key } = this;
     const bytes = this.#bytes;
@@ -299,15 +302,17 @@ export class TableCursor {
     this.#at = start;
     this.#blockEnd = end - 4 - 4 * restarts;
     this.keyLength = -KEY_TRAILER_BYTES; // the first record of a block shares nothing
-    if (bytes[end] !== UNCOMPRESSED) throw new TableUnreadable("it is compressed");
-    if (this.#blockEnd <= start) throw new TableUnreadable("it has an empty block");
+    if (bytes[end] !== UNCOMPRESSED)
+      throw new TableUnreadable("a LevelDB table has a compressed block");
+    if (this.#blockEnd <= start) throw new TableUnreadable("a LevelDB table has an empty block");
     return true;
   }
 
   /** Eight bytes, little-endian: the kind, and seven of the write's number. */
   #readTrailer(key: Buffer, at: number): void {
     const kind = key[at]!;
-    if (kind !== VALUE && kind !== DELETION) throw new TableUnreadable("a record of another kind");
+    if (kind !== VALUE && kind !== DELETION)
+      throw new TableUnreadable("a LevelDB table has a record of unknown type");
     this.isDeletion = kind === DELETION;
     const low = key[at + 1]! | (key[at + 2]! << 8) | (key[at + 3]! << 16);
     const middle = key[at + 4]! | (key[at + 5]! << 8) | (key[at + 6]! << 16);
@@ -327,6 +332,6 @@ export class TableCursor {
       value |= (byte & 0x7f) << shift;
       if (byte < 0x80) return value;
     }
-    throw new TableUnreadable("a length is too long");
+    throw new TableUnreadable("a LevelDB table has a record length of 2 GiB or more");
   }
 }

@@ -125,7 +125,7 @@ export class VoteFile {
   }
 
   async #put(slot: Slot): Promise<void> {
-    assert(this.#file !== null, "a slot is written into a file");
+    assert(this.#file !== null, "the vote file must exist before a slot is written");
     await this.#file.writeDurably((slot.count % 2) * SLOT_STRIDE, this.#encode(slot));
   }
 

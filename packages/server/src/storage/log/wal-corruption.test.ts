@@ -208,7 +208,7 @@ describe("what is refused is named", () => {
     image.apply({ type: "rename", from, to: `${WAL_DIRECTORY}/${segmentName(99, 46)}` });
     const outcome = await outcomeOf(image, LAST_INDEX);
     expect("refused" in outcome && String(outcome.refused)).toMatch(
-      /name of the segment contradicts/,
+      /file name does not match its header/,
     );
   });
 

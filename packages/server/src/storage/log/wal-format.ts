@@ -116,7 +116,7 @@ export function encodeGroupHeader(
   header: Pick<GroupHeader, "bodyBytes" | "offset" | "previousCrc" | "tailIndex" | "tailTerm">,
   seed: number,
 ): number {
-  assert(header.bodyBytes <= GROUP_BODY_BYTES_MAX, "a group outgrew its length field");
+  assert(header.bodyBytes <= GROUP_BODY_BYTES_MAX, "the group exceeds the maximum size");
   target.writeUInt32LE(GROUP_MAGIC, at);
   target.writeUInt32LE(header.bodyBytes, at + 4);
   target.writeUInt32LE(header.offset, at + 8);
@@ -168,7 +168,10 @@ export function groupStride(bodyBytes: number): number {
 }
 
 export function writeUint53(target: Buffer, value: number, at: number): void {
-  assert(Number.isSafeInteger(value) && value >= 0, "a count left the safe range");
+  assert(
+    Number.isSafeInteger(value) && value >= 0,
+    "the value must be a non-negative safe integer",
+  );
   target.writeUInt32LE(value % 2 ** 32, at);
   target.writeUInt32LE(Math.floor(value / 2 ** 32), at + 4);
 }
@@ -244,7 +247,7 @@ export function writeHardState(target: Buffer, start: number, hardState: HardSta
 /** Requires: `entries` is not empty and its indexes are consecutive (LogCabin #160). */
 export function writeEntries(target: Buffer, start: number, entries: readonly Entry[]): number {
   const first = entries[0];
-  assert(first !== undefined, "a record of no entries says nothing");
+  assert(first !== undefined, "an entries record must not be empty");
   const payloadBytes = entriesRecordBytes(entries) - RECORD_HEADER_BYTES;
   let at = writeRecordHeader(target, start, ENTRIES, payloadBytes);
   target.writeUInt32LE(entries.length, at);

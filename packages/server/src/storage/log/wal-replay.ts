@@ -248,7 +248,7 @@ export class LogReplay {
   #append(firstIndex: LogIndex, entries: readonly Entry[]): string | null {
     if (firstIndex > this.lastIndex + 1) return `entries are missing before index ${firstIndex}`;
     if (firstIndex <= (this.floor?.index ?? 0))
-      return `entry ${firstIndex} lies before the snapshot's index`;
+      return `entry ${firstIndex} is at or before the snapshot index`;
     if (firstIndex <= this.#firstIndex) {
       this.entries = [];
       this.#firstIndex = firstIndex;
@@ -262,9 +262,9 @@ export class LogReplay {
 
   #raiseFloor(mark: SnapshotMark): string | null {
     if (mark.index < (this.floor?.index ?? 0))
-      return `the snapshot's index falls back to ${mark.index}`;
+      return `the snapshot index decreases to ${mark.index}`;
     if (mark.index > this.lastIndex)
-      return `the snapshot's index ${mark.index} lies after the end of the log`;
+      return `the snapshot index ${mark.index} is beyond the end of the log`;
     this.floor = mark;
     if (mark.index < this.#firstIndex) return null;
     this.entries = this.entries.slice(mark.index + 1 - this.#firstIndex);
@@ -309,7 +309,7 @@ class SegmentReader {
     const { sequence, tailIndex, tailTerm, previousCrc } = this.header;
     const named = parseSegmentName(this.#name);
     if (named?.sequence !== sequence || named.firstIndex !== tailIndex + 1) {
-      throw this.#corruption(0, "the name of the segment contradicts its header");
+      throw this.#corruption(0, "the segment's file name does not match its header");
     }
     if (before === null || tail === null) {
       this.#log.beginAfter(tailIndex, tailTerm);

@@ -50,7 +50,7 @@ export async function salvageLog(
   const { corruption, log } = damaged;
   const { record, isProven } = votes;
   if (record === null || !isProven) {
-    const message = `${directory}: ${corruption.message}; the vote file does not prove this member's last vote either, so it cannot rejoin: remove it from the cluster and add a new member`;
+    const message = `${directory}: ${corruption.message}; the vote file is also missing or damaged, so this member's last vote is unknown and it cannot rejoin: remove it from the cluster and add a new member`;
     throw new DataDirectoryError("DAMAGED", message, { cause: corruption });
   }
   const lostTail = await lostTailOf(disk, directory, damaged, options, record);

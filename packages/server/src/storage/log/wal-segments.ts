@@ -142,7 +142,7 @@ export class WalSegments {
   async #removeBelow(floorIndex: LogIndex): Promise<void> {
     for (;;) {
       const oldest = this.#summaries[0];
-      assert(oldest !== undefined, "a floor is durable, so there is a segment");
+      assert(oldest !== undefined, "a log with a durable floor must have a segment");
       if (this.#summaries.length === 1 || oldest.maxIndex > floorIndex) return;
       this.#summaries.shift();
       await this.#disk.remove(this.#path(oldest.name));

@@ -340,11 +340,14 @@ export class Wal {
     const first = batch.entries?.[0];
     if (first !== undefined && batch.entries !== undefined) {
       assert(first.index <= this.#appendedIndex + 1, "entries leave a gap in the log");
-      assert(first.index > this.#appendedFloor, "entries overwrite what the state store holds");
+      assert(
+        first.index > this.#appendedFloor,
+        "entries must not overwrite the log below the floor",
+      );
       this.#appendedIndex = first.index + batch.entries.length - 1;
     }
     if (batch.floor) {
-      assert(batch.floor.index >= this.#appendedFloor, "the floor never falls");
+      assert(batch.floor.index >= this.#appendedFloor, "the floor must not decrease");
       assert(batch.floor.index <= this.#appendedIndex, "the floor is above the log");
       this.#appendedFloor = batch.floor.index;
     }
@@ -381,7 +384,7 @@ export class Wal {
 
   /** No batches: a seal. */
   #writeGroup(group: readonly PendingBatch[]): void {
-    assert(this.#inFlight === null, "one group in flight at a time");
+    assert(this.#inFlight === null, "only one group may be in flight");
     this.#inFlight = group;
     this.#writeStartedMs = this.#clock.nowMs();
     const batches = group.map((pending) => pending.batch);
@@ -443,7 +446,7 @@ export class Wal {
     this.#tail = group.tail;
     this.#offset = endOffset;
     const summary = this.#segments.current?.summary;
-    assert(summary !== undefined, "a group went into a segment");
+    assert(summary !== undefined, "a written group must belong to a segment");
     summary.maxIndex = Math.max(summary.maxIndex, group.maxIndex);
     if (endOffset > this.#segmentBytes / 2) this.#segments.prepareNext();
   }
@@ -451,7 +454,7 @@ export class Wal {
   /** The group in flight is durable. */
   #complete(): void {
     const group = this.#inFlight;
-    assert(group !== null, "a write that completes was in flight");
+    assert(group !== null, "a completed write must have been in flight");
     this.#inFlight = null;
     this.#lastWriteMs = this.#clock.nowMs();
     this.writeDurations.observe((this.#lastWriteMs - this.#writeStartedMs) / 1_000);

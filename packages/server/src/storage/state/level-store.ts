@@ -155,14 +155,14 @@ export class LevelStore implements DurableStateStore {
   }
 
   delete(key: string): void {
-    assert(key !== META.applied, "the applied record is replaced, never deleted");
+    assert(key !== META.applied, "the applied record must not be deleted");
     this.#openBatch(key).del(key);
     this.#filling.delete(key);
     this.#fillingBytes += key.length + RECORD_OVERHEAD_BYTES;
   }
 
   seal(appliedIndex: LogIndex): void {
-    assert(appliedIndex >= this.#appliedIndex, "the applied index never falls");
+    assert(appliedIndex >= this.#appliedIndex, "the applied index must not decrease");
     this.#appliedIndex = appliedIndex;
     this.#hasUnsealed = false;
     if (this.#fillingBytes >= this.#flushBytes || this.#wantsWrite) this.#maybeStartWrite();
@@ -174,7 +174,7 @@ export class LevelStore implements DurableStateStore {
   }
 
   whenBelowLimit(callback: () => void): void {
-    assert(!this.#hasUnsealed, "the batch is sealed before anybody waits for its write");
+    assert(!this.#hasUnsealed, "the batch must be sealed before waiting for its write");
     if (!this.isOverlayFull) {
       queueMicrotask(callback);
       return;
@@ -279,7 +279,7 @@ export class LevelStore implements DurableStateStore {
   }
 
   #complete(write: number, appliedIndex: LogIndex, applied: Uint8Array | null): void {
-    assert(write === this.#durableWrites + 1, "writes become durable in order");
+    assert(write === this.#durableWrites + 1, "writes must become durable in order");
     this.#durableWrites = write;
     this.#durableIndex = appliedIndex;
     this.#durableApplied = applied;

@@ -43,7 +43,7 @@ export class StateGenerations {
     if (text === null) return null;
     const pointer = decodePointer(text);
     if (pointer !== null) return pointer;
-    throw new DataDirectoryError("DAMAGED", `${this.#directory}/${POINTER_NAME} cannot be read`);
+    throw new DataDirectoryError("DAMAGED", `${this.#directory}/${POINTER_NAME} is malformed`);
   }
 
   write(pointer: StatePointer): Promise<void> {

@@ -110,7 +110,7 @@ export class VolatileStore implements DurableStateStore {
   }
 
   seal(appliedIndex: LogIndex): void {
-    assert(appliedIndex >= this.#appliedIndex, "the applied index never falls");
+    assert(appliedIndex >= this.#appliedIndex, "the applied index must not decrease");
     this.#appliedIndex = appliedIndex;
     this.#records.seal();
   }

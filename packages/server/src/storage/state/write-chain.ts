@@ -272,7 +272,7 @@ function milestonesTo(newest: string | null, level: LevelDatabase, directory: st
 
 function lostWrite(directory: string): StateCorruption {
   return new StateCorruption(
-    `the state store in ${directory} lacks a write that later writes follow`,
+    `the state store in ${directory} is missing a write that later writes depend on`,
   );
 }
 

@@ -28,7 +28,7 @@ export function openDirectory(
     openStorage(DIRECTORY, {
       ...storageOptions(disk, new VirtualClock()),
       onRepair: (message) => {
-        throw new Error(`taken for damaged: ${message}`);
+        throw new Error(`unexpected repair: ${message}`);
       },
       onFatal: reject,
     }).then(resolve, reject);
