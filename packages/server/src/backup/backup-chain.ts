@@ -8,14 +8,14 @@ import { SnapshotDamage } from "./snapshot-damage.ts";
 import { type BackupContent, SnapshotFile, type SnapshotFileOptions } from "./snapshot-file.ts";
 
 export interface ChainOptions extends SnapshotFileOptions {
-  /** Null: as far as the file goes. */
+  /** Null: up to the end of the file. */
   readonly upToRevision: number | null;
 }
 
-/** A full backup and the increments that go on from it, read as one file: their changes follow each other. */
+/** A full backup and the incremental backups that follow it, read as one file. */
 export class BackupChain implements BackupContent, Disposable {
   readonly path: string;
-  /** The full one first. */
+  /** The full backup comes first. */
   readonly #files: readonly SnapshotFile[];
   readonly #upToRevision: number | null;
 
@@ -25,7 +25,7 @@ export class BackupChain implements BackupContent, Disposable {
     this.#upToRevision = upToRevision;
   }
 
-  /** Opens a file and, if it is an increment, those before it: they are looked for beside it. @throws SnapshotDamage if one is missing */
+  /** Opens a backup and, for an increment, its predecessors in the same directory. @throws SnapshotDamage if one is missing */
   static open(path: string, { upToRevision, ...options }: ChainOptions): BackupChain {
     const files = [opened(path, options)];
     let beside: ReadonlyMap<string, string> | null = null;
@@ -43,7 +43,7 @@ export class BackupChain implements BackupContent, Disposable {
     return new BackupChain(path, files, upToRevision);
   }
 
-  /** Without those that begin after the revision that is wanted. */
+  /** Excludes the files that start after the requested revision. */
   get #needed(): readonly SnapshotFile[] {
     const upTo = this.#upToRevision ?? Number.POSITIVE_INFINITY;
     return this.#files.filter(({ base }) => base === null || base.revision < upTo);
@@ -54,7 +54,7 @@ export class BackupChain implements BackupContent, Disposable {
     return this.#upToRevision === null ? digest : `${digest} ${this.#upToRevision}`;
   }
 
-  /** Of the file that was named, without those before it. */
+  /** Size of the named file, without its predecessors. */
   get lastSizeBytes(): number {
     return this.#files.at(-1)!.sizeBytes;
   }
@@ -81,7 +81,7 @@ export class BackupChain implements BackupContent, Disposable {
   }
 }
 
-/** There may be thousands of increments: each is held open only while it is read. */
+/** There may be thousands of increments, so each is open only while it is read. */
 function opened(path: string, options: SnapshotFileOptions): SnapshotFile {
   const file = new SnapshotFile(path, options);
   file.rest();
@@ -103,14 +103,14 @@ class ChainReader implements BackupReader {
     return this.#last.buckets;
   }
 
-  /** Only changes know their revision. Everything else is as the last file has it. */
+  /** Only key changes have revisions. Other buckets come from the last file. */
   visit(name: string, visit: RecordPlaceVisitor): Generator<void> {
     if (name === Bucket.key) return this.#changes(visit);
     if (name === Bucket.lease && this.#upToRevision !== null) return this.#leases(visit);
     return this.#last.visit(name, visit);
   }
 
-  /** That each file is whole its checksum says. */
+  /** The checksums already prove that each file is complete. */
   checkRest(): void {}
 
   *#changes(visit: RecordPlaceVisitor): Generator<void> {
@@ -129,7 +129,7 @@ class ChainReader implements BackupReader {
     }
   }
 
-  /** Between two backups there may be those of either. One that has no keys does no harm, and runs out. */
+  /** A revision between two backups may use the leases of either. An extra lease has no keys, and simply expires. */
   *#leases(visit: RecordPlaceVisitor): Generator<void> {
     const seen = new Set<string>();
     for (const file of this.#files.slice(-2).reverse()) {
@@ -142,7 +142,7 @@ class ChainReader implements BackupReader {
   }
 }
 
-/** The files of a directory by the checksums that they end with. */
+/** The files of a directory, indexed by their trailing checksums. */
 function pathsByChecksum(directory: string): ReadonlyMap<string, string> {
   const paths = new Map<string, string>();
   for (const entry of readdirSync(directory, { withFileTypes: true })) {

@@ -1,7 +1,7 @@
 import type { BackupEndInit, BackupEnd as BackupEndMessage } from "@conclave/wire";
 import type { BackupEnd } from "./snapshot-survey.ts";
 
-/** What a client says of the backup that it has. */
+/** Decodes a client's description of its latest backup. */
 export function backupEndOf(message: BackupEndMessage): BackupEnd {
   const { clusterId, revision, digest, lastMain, lastSub, lastHash } = message;
   return {

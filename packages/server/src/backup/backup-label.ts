@@ -6,17 +6,17 @@ import { CHECKSUM_BYTES } from "./etcd-file.ts";
 import { Bucket, MetaKey, readMain } from "./etcd-records.ts";
 import { INCREMENT_MARK, IncrementReader } from "./increment-file.ts";
 
-/** What a backup says of itself, found without reading all of it. */
+/** The metadata of a backup, which can be read without scanning the file. */
 export interface BackupLabel {
-  /** Null: it does not say. */
+  /** Null if not recorded. */
   readonly clusterId: bigint | null;
-  /** Id of who wrote it on a schedule. Null: it does not say, as those of the first release. */
+  /** Id of the writer of a scheduled backup. Null if not recorded, as in backups of the first release. */
   readonly writer: string | null;
-  /** The last one with a change; of an increment 0, for only its end tells. */
+  /** The last revision with a change. 0 for an increment, which would have to be read to its end. */
   readonly revision: number;
 }
 
-/** Blocks: for threads. @returns null if it is no backup, or cannot be read */
+/** Blocking; call it on a worker thread. @returns null if the file is not a backup or cannot be read */
 export function labelOf(path: string): BackupLabel | null {
   try {
     const descriptor = openSync(path, "r");

@@ -1,10 +1,10 @@
 import { crc32c } from "@conclave/base";
 import { encodeUint64, MetaKey } from "./etcd-records.ts";
 
-/** What a member says in a file of the state that it made it from. */
+/** Identifies the state from which a backup was made. */
 export interface BackupOrigin {
   readonly clusterId: bigint;
-  /** Of all revisions in the file: the sum of the hashes that the member keeps in memory. */
+  /** The sum of the member's in-memory hashes of all revisions in the file. */
   readonly revisionsHash: number;
 }
 
@@ -12,7 +12,7 @@ type Settings = ReadonlyMap<string, Uint8Array>;
 
 const ORIGIN_BYTES = 16;
 
-/** The value of one more record in the bucket `meta`, which etcd does not look at. */
+/** Encodes the value of an extra record in the `meta` bucket, which etcd ignores. */
 export function encodeOrigin(origin: BackupOrigin, meta: Settings): Buffer {
   const { clusterId, revisionsHash } = origin;
   const rest = Buffer.alloc(8);
@@ -21,7 +21,7 @@ export function encodeOrigin(origin: BackupOrigin, meta: Settings): Buffer {
   return Buffer.concat([encodeUint64(clusterId), rest]);
 }
 
-/** @returns null if none was written, or for another state: an etcd that was restored from the file keeps the record */
+/** @returns null if the record is missing or stale: an etcd restored from the file copies it into its own backups */
 export function originIn(meta: Settings): BackupOrigin | null {
   const value = meta.get(MetaKey.origin);
   if (value?.length !== ORIGIN_BYTES) return null;
@@ -30,7 +30,7 @@ export function originIn(meta: Settings): BackupOrigin | null {
   return { clusterId: bytes.readBigUInt64BE(0), revisionsHash: bytes.readInt32BE(8) };
 }
 
-/** Tells one state from another: how far the log was applied and compacted. */
+/** Identifies a state by its applied position and compaction revision. */
 function markOf(meta: Settings): number {
   const names = [MetaKey.index, MetaKey.term, MetaKey.finishedCompact];
   return names.reduce((crc, name) => crc32c(meta.get(name) ?? new Uint8Array(1), crc), 0);

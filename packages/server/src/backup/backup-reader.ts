@@ -1,11 +1,11 @@
-/** The bytes of a file, read as they are needed. */
+/** Random access to the bytes of a file. */
 export interface FileBytes {
   readonly sizeBytes: number;
-  /** Requires: the file has so many. @returns a buffer that may be written again by the next read */
+  /** Requires: the range is within the file. @returns a buffer that the next read may overwrite */
   read(offset: number, length: number): Buffer;
 }
 
-/** Called with a record in place: its key is `bytes[key, value)`, its value `bytes[value, end)`. Both are overwritten after. */
+/** Receives a record without copying: the key is `bytes[key, value)`, the value `bytes[value, end)`. The buffer is reused. */
 export type RecordPlaceVisitor = (bytes: Buffer, key: number, value: number, end: number) => void;
 
 /** The content of a saved file, bucket by bucket. */
@@ -13,11 +13,12 @@ export interface BackupReader {
   /** Names of all buckets. */
   readonly buckets: readonly string[];
   /**
-   * Visits the records of a bucket in the order of their keys; none if it is missing. Yields now and then, so that the caller may make a
-   * pause. Each bucket can be read once. @throws SnapshotDamage
+   * Visits the records of a bucket in key order; a missing bucket counts as empty. Yields periodically, so that the caller can pause. Each
+   * bucket can be read once.
+   * @throws SnapshotDamage
    */
   visit(name: string, visit: RecordPlaceVisitor): Generator<void>;
-  /** Requires: every bucket was read. @throws SnapshotDamage if there is more that should not be, or less */
+  /** Requires: every bucket was read. @throws SnapshotDamage if the file has extra or missing data */
   checkRest(): void;
 }
 

@@ -6,18 +6,18 @@ import type { BackupWriter } from "./backup-writer.ts";
 
 export const FULL = ".db";
 export const INCREMENT = ".inc";
-/** As the first release named it. */
+/** The suffix that the first release used. */
 const UNFINISHED = ".db.part";
 
 /**
- * The directory of a member's scheduled backups. Others may write there under the same name, and a member that lost its data finds those of
- * before: what a file says tells whose it is.
+ * The directory of a member's scheduled backups. It can contain backups with the same member name from other clusters, or from before this
+ * member lost its data, so ownership is determined from each file's label.
  */
 export class BackupShelf {
   readonly #directory: string;
   readonly #prefix: string;
   readonly #writer: BackupWriter;
-  /** By name, for each is read once. */
+  /** Cached by file name. */
   #labels: ReadonlyMap<string, BackupLabel | null> = new Map();
 
   constructor(directory: string, name: string, writer: BackupWriter) {
@@ -26,17 +26,17 @@ export class BackupShelf {
     this.#writer = writer;
   }
 
-  /** Without an ending. */
+  /** Returns the path without an extension. */
   pathFor(time: Date): string {
     return join(this.#directory, `${this.#prefix}${textOf(time)}`);
   }
 
-  /** Of a file that is being written: nobody else takes it for one that was left behind. */
+  /** Suffix of a file being written. It includes the writer's id, so that other members do not remove the file as a leftover. */
   get unfinished(): string {
     return `.${this.#writer.id}.part`;
   }
 
-  /** Removes what was being written when the process ended. */
+  /** Removes the partial files of an earlier process. */
   async clear(): Promise<void> {
     for (const name of await this.#named(UNFINISHED, this.unfinished)) {
       await rm(join(this.#directory, name));
@@ -49,7 +49,7 @@ export class BackupShelf {
     return [...this.#labels.keys()].filter((name) => this.#isOwn(name));
   }
 
-  /** Removes all but the newest full ones of this member. Increments go with the full backup that they go on from. */
+  /** Keeps this member's newest `count` full backups and their increments, and removes its older backups. */
   async keepNewest(count: number): Promise<void> {
     const own = await this.own();
     const fulls = own.filter((name) => name.endsWith(FULL));
@@ -60,7 +60,7 @@ export class BackupShelf {
     }
   }
 
-  /** @returns the path of a backup under this member's name that has other data, up to a later revision; null: there is none */
+  /** @returns the path of a backup with this member's name, other data and a later revision, or null */
   async foreignAfter(revision: number): Promise<string | null> {
     await this.#read();
     const found = [...this.#labels].findLast(
@@ -87,7 +87,7 @@ export class BackupShelf {
     );
   }
 
-  /** Names that a member of this name gives, the oldest first. */
+  /** File names for this member name with the given suffixes, oldest first. */
   async #named(...endings: readonly string[]): Promise<readonly string[]> {
     const isNamed = (name: string): boolean => {
       const ending = endings.find((each) => name.endsWith(each));
@@ -98,11 +98,11 @@ export class BackupShelf {
   }
 }
 
-/** A time as a part of names that sort by it. */
+/** Formats a time so that file names sort chronologically. */
 const textOf = (time: Date): string => time.toISOString().replaceAll(":", "-");
 const TIME = /(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d\.\d{3}Z)$/;
 
-/** When a backup was made, as its name tells. */
+/** The creation time of a backup, parsed from its name. */
 export function timeOf(name: string): number {
   const [, hour, minute, second] = TIME.exec(name.replace(/\.(db|inc)$/, "")) ?? [];
   return Date.parse(`${hour}:${minute}:${second}`);

@@ -16,24 +16,24 @@ import type {
 } from "./thread-messages.ts";
 
 function threadFor(workerData: BackupOrder): Worker {
-  // The process's own flags may preload what has no business in this thread.
+  // The process's flags may preload modules that this thread must not run.
   return new Worker(script, { eval: true, name: "conclave-backup", workerData, execArgv: [] });
 }
 
 export interface ThreadedFile extends EtcdFile {
-  /** Pieces are valid until this gives them up: all bytes so far, except for the last so many. Without it there are soon no more. */
+  /** Releases all pieces so far, except the last `count` bytes. Pieces stay valid until then. The stream stalls unless this is called. */
   keepLast(count: number): void;
   /** Ends the thread. */
   close(): Promise<void>;
 }
 
-/** Makes a file on a thread of its own: reading and hashing a large state would keep clients of this one waiting. */
+/** Produces a backup on a worker thread, because reading and hashing a large state would delay clients. */
 export async function etcdFileOnThread({ state, facts }: BackupSource): Promise<ThreadedFile> {
   const { tables, applied } = state;
   const ring = new RingReader();
   const source = { state: { tables, applied }, facts };
   const worker = threadFor({ kind: "send", source, ring: ring.memory });
-  worker.on("error", () => {}); // told below, while somebody listens
+  worker.on("error", () => {}); // reported through `reports` while it is being read
   const reports = on(worker, "message", { close: ["exit"] });
   const next = async (): Promise<SendReport> => {
     const { done, value } = await reports.next();
@@ -45,7 +45,7 @@ export async function etcdFileOnThread({ state, facts }: BackupSource): Promise<
       const piece = ring.take();
       if (piece !== null) {
         yield piece;
-        await nextTurn(); // clients of this thread go first
+        await nextTurn(); // let client requests run first
       } else if (isOver) return;
       else isOver = (await next()) === null;
     }
@@ -64,11 +64,11 @@ export async function etcdFileOnThread({ state, facts }: BackupSource): Promise<
 
 export interface SaveOptions {
   readonly onProgress: (progress: SaveProgress) => void;
-  /** Leaves the file as it is then. */
+  /** Aborting leaves the partial file in place. */
   readonly signal: AbortSignal;
 }
 
-/** Writes a file and checks it. @throws what is wrong with it, or the reason of the signal */
+/** Writes and verifies a backup. @throws the verification error, or the signal's reason */
 export function saveOnThread(
   { state, facts }: BackupSource,
   path: string,
@@ -78,12 +78,12 @@ export function saveOnThread(
   return endFrom({ kind: "save", source: { state: { tables, applied }, facts }, path }, options);
 }
 
-/** Checks a file, and finds out what an increment has to know of it. @throws what is wrong with it */
+/** Verifies a backup, and returns what the next increment needs to know about it. @throws the verification error */
 export function checkOnThread(path: string, options: SaveOptions): Promise<BackupEnd> {
   return endFrom({ kind: "check", path }, options);
 }
 
-/** What files say of themselves; null: it is no backup. A directory on the network may take its time. */
+/** Reads the labels of files on a thread, because a network directory can be slow. Null for a file that is not a backup. */
 export function labelsOnThread(paths: readonly string[]): Promise<readonly (BackupLabel | null)[]> {
   const worker = threadFor({ kind: "label", paths });
   return new Promise((resolve, reject) => {

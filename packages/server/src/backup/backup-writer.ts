@@ -9,18 +9,18 @@ const NAME = "backup-writer";
 const ID_BYTES = 16;
 
 /**
- * Whose scheduled backups are whose. Ids of a cluster and its members come from settings, so a member that begins anew on an empty directory
- * has those of before; the id here belongs to the data.
+ * Identifies the writer of scheduled backups. Cluster and member ids derive from the settings, so a member that starts on an empty
+ * directory reuses them. This id is stored with the data instead.
  */
 export interface BackupWriter {
   readonly clusterId: bigint;
   /** Hexadecimal. */
   readonly id: string;
-  /** When the data began. Wall clock, milliseconds. */
+  /** When the data directory was created. Wall clock, milliseconds. */
   readonly sinceMs: number;
 }
 
-/** @param memberPath where the data lies; null: in memory */
+/** @param memberPath null for an in-memory member */
 export async function backupWriterFor(
   clusterId: bigint,
   memberPath: string | null,
@@ -28,7 +28,7 @@ export async function backupWriterFor(
   const newId = randomBytes(ID_BYTES).toString("hex");
   if (memberPath === null) return { clusterId, id: newId, sinceMs: Date.now() };
   const { mtimeMs: sinceMs } = await stat(join(memberPath, IDENTITY_NAME));
-  // With a damaged one the old backups only stay where they are.
+  // If the id is damaged, a new one is chosen, and the old backups are no longer rotated.
   const known = await readSmallFile(nodeDisk, memberPath, NAME).catch(() => null);
   if (known !== null) return { clusterId, id: known.trim(), sinceMs };
   await writeSmallFile(nodeDisk, memberPath, NAME, `${newId}\n`);

@@ -4,14 +4,14 @@
  *
  * | part | layout |
  * |---|---|
- * | page header | id u64, type u16, elements u16, overflow u32: further pages that belong to this one |
+ * | page header | id u64, type u16, elements u16, overflow u32: the number of continuation pages |
  * | leaf element | flags u32 (1: the value is a bucket), position u32, key bytes u32, value bytes u32 |
  * | branch element | position u32, key bytes u32, page u64 |
  * | meta, after the header of pages 0 and 1 | magic u32, version u32, page bytes u32, flags u32, root bucket, freelist page u64, pages in use u64, transaction u64, FNV-1a-64 of all before it |
- * | bucket | root page u64, sequence u64; with root page 0 the only page of a small bucket follows |
+ * | bucket | root page u64, sequence u64; if the root page is 0, an inline page follows |
  *
- * A position counts from the start of its element. Keys stand in strict order. Of the two metas the valid one with the higher
- * transaction counts.
+ * A position counts from the start of its element. Keys are strictly ascending. The valid meta page with the higher
+ * transaction id is current.
  */
 export const PAGE_HEADER_BYTES = 16;
 export const ELEMENT_BYTES = 16;
@@ -21,21 +21,21 @@ export const BUCKET_FLAG = 1;
 export const PageType = { branch: 1, leaf: 2, meta: 4, freelist: 16 } as const;
 export type PageType = (typeof PageType)[keyof typeof PageType];
 
-/** With this many elements or more a freelist names their count first. */
+/** A freelist with at least this many elements stores their count as its first element. */
 export const FREELIST_COUNT_MAX = 0xffff;
 
 const MAGIC = 0xed0cdaed;
 const VERSION = 2;
 const CHECKED_BYTES = 56;
 const META_BYTES = CHECKED_BYTES + 8;
-/** In place of the page of a freelist that is not stored. */
+/** The freelist page number of a file without a stored freelist. */
 const NO_FREELIST = 0xffff_ffff_ffff_ffffn;
 
-/** What a file says of itself. */
+/** The contents of a meta page. */
 export interface BoltMeta {
   readonly pageBytes: number;
   readonly rootPage: number;
-  /** Null: the pages in no tree are free. */
+  /** Null: every page outside the trees is free. */
   readonly freelistPage: number | null;
   /** Pages from here on are not in use. */
   readonly pageCount: number;
@@ -70,7 +70,7 @@ export function readPageHeader(page: Buffer): PageHeader {
   };
 }
 
-/** The whole page `id`. */
+/** Encodes the complete meta page `id`. */
 export function encodeMetaPage(id: number, meta: BoltMeta): Buffer {
   const page = Buffer.alloc(meta.pageBytes);
   writePageHeader(page, { id, type: PageType.meta, elements: 0, overflow: 0 });
@@ -117,7 +117,7 @@ export function writeCount(target: Buffer, count: number, at: number): void {
   target.writeUInt32LE(Math.floor(count / 2 ** 32), at + 4);
 }
 
-/** No file has so many pages that this is not exact. */
+/** Exact for any realistic number of pages. */
 export function readCount(source: Buffer, at: number): number {
   return source.readUInt32LE(at) + source.readUInt32LE(at + 4) * 2 ** 32;
 }

@@ -14,18 +14,18 @@ import {
 import { KeyOrder } from "./key-order.ts";
 import { SnapshotDamage } from "./snapshot-damage.ts";
 
-/** Page sizes of the systems that etcd runs on: the second meta stands after one page. Bytes. */
+/** Range of page sizes on the systems that etcd supports. The second meta page starts after one page. Bytes. */
 const PAGE_BYTES_MIN = 1024;
 const PAGE_BYTES_MAX = 64 * 1024;
 const META_BYTES = 80;
-/** Far above what one value may have. A damaged page must not claim all memory. Bytes. */
+/** Far above the largest value. Keeps a damaged page from exhausting memory. Bytes. */
 const OVERFLOW_BYTES_MAX = 512 * 1024 * 1024;
 /** More levels than any tree of bbolt can have. */
 const DEPTH_MAX = 64;
 
 /**
- * Reads a bbolt file and believes nothing: each page has to be what leads to it says, once; keys have to be in order. Memory: a page of each
- * level, and a bit for each page of the file.
+ * Reads and validates an untrusted bbolt file: each page must match its reference and be used once, and keys must be in order. Uses memory
+ * for one page per level, and one bit per page of the file.
  */
 export class BoltReader implements BackupReader {
   readonly #file: FileBytes;
@@ -95,7 +95,7 @@ export class BoltReader implements BackupReader {
     return [...leafElements(page, `bucket ${name}`)].at(-1)?.[0] ?? null;
   }
 
-  /** Each page has to be in one tree, or free, once. */
+  /** Checks that each page is either in exactly one tree or free. */
   checkRest(): void {
     const { freelistPage, pageCount } = this.#meta;
     if (freelistPage === null) return;
@@ -105,7 +105,7 @@ export class BoltReader implements BackupReader {
     }
   }
 
-  /** The leaves of a tree, in order. `from` is the key under which the branch above names it. */
+  /** Yields the leaves of a tree in order. `from` is the page's key in its parent. */
   *#leaves(id: number, depth: number, from: Buffer | null): Generator<Buffer> {
     const page = this.#page(id);
     const { type, elements } = readPageHeader(page);
@@ -195,7 +195,7 @@ function elementCount(page: Buffer, place: string): number {
   throw new SnapshotDamage(`${place} is damaged`);
 }
 
-/** The valid meta of the later transaction. */
+/** Returns the valid meta page with the latest transaction. */
 function findMeta(file: FileBytes): BoltMeta {
   const first = metaAt(file, 0);
   let second = first === null ? null : metaAt(file, first.pageBytes);

@@ -14,28 +14,28 @@ import { GatheredBytes } from "./gathered-bytes.ts";
 import { KeyOrder } from "./key-order.ts";
 
 export const PAGE_BYTES = 4096;
-/** For the leaf that names all buckets and holds the small ones. Pages. */
+/** Size of the leaf that lists all buckets and contains the inline ones. Pages. */
 const ROOT_PAGES = 8;
 const META_PAGES = 2;
 /** A bucket up to this size is stored inside the root; bbolt does the same. */
 const INLINE_BYTES_MAX = PAGE_BYTES / 4;
 /**
- * A node is written when it has so many bytes. Its last page is half empty on average: with bbolt's own nodes of one page, a fourth of a
- * file could be gaps.
+ * A node is written when it reaches this size. Its last page is half empty on average, so with bbolt's single-page nodes a quarter of the
+ * file could be wasted.
  */
 const NODE_BYTES = 64 * 1024;
-/** bbolt takes no longer ones. Bytes. */
+/** bbolt's limit. Bytes. */
 const KEY_BYTES_MAX = 32 * 1024;
 /** Longest key of most buckets. Far below a node, so that each level of a tree is much smaller than the one under it. Bytes. */
 const KEY_BYTES_USUAL = 512;
 
 const NODE_BYTES_MIN = 4 * (ELEMENT_BYTES + KEY_BYTES_USUAL);
-/** Of the gap before the end as much is handed over at once. */
+/** The unused space before the freelist is emitted in chunks of this many pages. */
 const PIECE_PAGES = 16;
 
 const NO_BYTES: Uint8Array = Buffer.alloc(0);
 
-/** What a bucket holds at most. */
+/** Upper bounds for the contents of a bucket. */
 export interface BucketSize {
   readonly records: number;
   /** Keys and values. */
@@ -44,7 +44,7 @@ export interface BucketSize {
   readonly keyBytesMax?: number;
 }
 
-/** Pages that are enough for a bucket, whatever the sizes of its single records are. */
+/** An upper bound of the pages that a bucket needs, for any distribution of record sizes. */
 export function pagesFor(
   { records, bytes, keyBytesMax = 0 }: BucketSize,
   nodeBytes = NODE_BYTES,
@@ -53,7 +53,7 @@ export function pagesFor(
   let content = bytes + records * ELEMENT_BYTES;
   let pages = 0;
   for (;;) {
-    // Each but the last has `nodeBytes` or more with its header, and each may leave most of a page empty.
+    // Every node but the last has at least `nodeBytes`, including its header, and each may leave most of a page empty.
     const nodes = Math.floor(content / (nodeBytes - PAGE_HEADER_BYTES)) + 1;
     pages += nodes + Math.ceil((content + nodes * PAGE_HEADER_BYTES) / PAGE_BYTES);
     if (nodes === 1) return pages;
@@ -62,11 +62,11 @@ export function pagesFor(
 }
 
 /**
- * Writes a bbolt file from its first byte to its last, without going back. The first pages name the root of all and the count of pages, so
- * both are settled before: the caller says how many pages its buckets need at most, the root comes last, and what was not needed is free
- * space of the file. Memory: one node of each level of one tree.
+ * Writes a bbolt file sequentially. The meta pages come first and contain the root page and the page count, so both are fixed in advance:
+ * the caller gives an upper bound of the pages it needs, the root comes last, and unused pages go on the freelist. Uses memory for one node
+ * per level of one tree.
  *
- * Buckets come one after another, in any order; the records of each in strict order of their keys.
+ * Buckets are written one at a time, in any order. Their keys must be strictly ascending.
  */
 export class BoltWriter {
   readonly pageCount: number;
@@ -77,14 +77,14 @@ export class BoltWriter {
   readonly #buckets = new Map<string, Buffer>();
   #bucket: string | null = null;
   #order = new KeyOrder("");
-  /** The nodes being filled of the present bucket, its leaf first. */
+  /** The open nodes of the current bucket, leaf first. */
   #levels: Node[] = [];
   #nextPage = META_PAGES;
 
   constructor(options: {
     /** Pages that all buckets together need at most: the sum of {@link pagesFor}. */
     readonly pages: number;
-    /** Takes the file up to {@link end}, piece after piece. Each is the callee's. */
+    /** Receives the file in chunks, except the part that {@link end} yields. Takes ownership of each chunk. */
     readonly write: (bytes: Uint8Array) => void;
     /** Default 64 KiB. */
     readonly nodeBytes?: number;
@@ -131,7 +131,7 @@ export class BoltWriter {
     this.#bucket = null;
   }
 
-  /** What follows the buckets, in pieces: the space that they did not need may be large. */
+  /** Yields the rest of the file in chunks, because the unused space may be large. */
   *end(): Generator<Uint8Array> {
     assert(this.#bucket === null, "the last bucket must be ended first");
     for (let id = this.#nextPage; id < this.#freelistPage; id += PIECE_PAGES) {
@@ -147,7 +147,7 @@ export class BoltWriter {
     yield root.encode(this.#rootPage, ROOT_PAGES);
   }
 
-  /** Writes a node and names it in the one above, which may have to be written then, too. */
+  /** Writes a node and adds it to its parent, which is flushed in turn if it is full. */
   #flush(level: number): void {
     const node = this.#levels[level]!;
     const [firstKey, id] = [Buffer.from(node.firstKey), this.#writeNode(node)];
@@ -179,7 +179,7 @@ export class BoltWriter {
     if (this.#levels.length === 1 && leaf!.sizeBytes <= INLINE_BYTES_MAX) {
       return Buffer.concat([bucket, leaf!.encode(0)]);
     }
-    // Writing a level may add to the ones above it, so their number is looked at anew.
+    // Flushing a level can add a level, so the length is read in each iteration.
     for (let level = 0; level < this.#levels.length - 1; level += 1) {
       if (this.#levels[level]!.count > 0) this.#flush(level);
     }
@@ -215,14 +215,14 @@ function freelistPagesFor(pages: number): number {
   return Math.ceil((PAGE_HEADER_BYTES + 8 * (pages + 1)) / PAGE_BYTES);
 }
 
-/** A page in the making, with its overflow. */
+/** A page under construction, including its overflow pages. */
 class Node {
   readonly #type: PageType;
   /** Keys and values, one after another. */
   readonly #content: GatheredBytes;
   #keyBytes: number[] = [];
   #valueBytes: number[] = [];
-  /** Of a leaf the flags of each element, of a branch the page that it leads to. */
+  /** For each element: its flags in a leaf, its child page in a branch. */
   #marks: number[] = [];
 
   constructor(type: PageType, sizeBytes: number) {
@@ -243,7 +243,7 @@ class Node {
     return this.#content.bytes.subarray(0, this.#keyBytes[0]);
   }
 
-  /** A branch that leads to one page only is not needed: null unless this is one. */
+  /** The child of a branch with one element, which makes the branch redundant; otherwise null. */
   get onlyChild(): number | null {
     return this.#type === PageType.branch && this.count === 1 ? this.#marks[0]! : null;
   }
@@ -263,7 +263,7 @@ class Node {
     this.#marks = [];
   }
 
-  /** @param pages 0: of an inline bucket, which is as long as its content */
+  /** @param pages 0 for an inline bucket, which is not padded */
   encode(id: number, pages = 0): Buffer {
     const { count, sizeBytes } = this;
     const target = Buffer.allocUnsafeSlow(pages === 0 ? sizeBytes : pages * PAGE_BYTES);

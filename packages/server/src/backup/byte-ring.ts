@@ -2,18 +2,18 @@ import { assert } from "@conclave/base";
 
 /** A power of two, so that positions may overflow. */
 const RING_BYTES = 1024 * 1024;
-/** The reader gets no more at once: it has other work. */
+/** Limits one read, so that the reading thread stays responsive. */
 const TAKEN_BYTES_MAX = 256 * 1024;
 
-/** Positions count all bytes that ever went through, modulo 2^32. */
+/** Positions count all bytes since the start, modulo 2^32. */
 const Slot = { written: 0, freed: 1, isReaderWaiting: 2, count: 3 } as const;
 const CONTROL_BYTES = 4 * Slot.count;
 
 /**
- * Bytes on their way from one thread to another, in memory that both see. Buffers that are transferred count for the collector of the thread
- * that gets them: with a million keys on its heap, it would look through them every few dozen megabytes.
+ * A shared-memory ring buffer between two threads. Transferred buffers would count toward the receiver's garbage collection threshold, and
+ * make it scan a heap of a million keys every few dozen megabytes.
  *
- * Invariant: `freed` ≤ `written` ≤ `freed` + RING_BYTES. Only the writer moves `written`, only the reader `freed`.
+ * Invariant: `freed` ≤ `written` ≤ `freed` + RING_BYTES. Only the writer advances `written`, and only the reader `freed`.
  */
 abstract class RingEnd {
   readonly memory: SharedArrayBuffer;
@@ -27,17 +27,17 @@ abstract class RingEnd {
   }
 }
 
-/** The end of the thread that has nothing else to do. */
+/** The writing end, for a thread that may block. */
 export class RingWriter extends RingEnd {
   readonly #wake: () => void;
 
-  /** @param wake tells the reader that there is something, after it found nothing */
+  /** @param wake notifies a reader that found the ring empty */
   constructor(memory: SharedArrayBuffer, wake: () => void) {
     super(memory);
     this.#wake = wake;
   }
 
-  /** Copies all of it. Holds up this thread while there is no room. */
+  /** Copies all of `piece`, blocking while the ring is full. */
   write(piece: Uint8Array): void {
     const { slots, bytes } = this;
     for (let from = 0; from < piece.length; ) {
@@ -66,15 +66,15 @@ export class RingReader extends RingEnd {
     super(new SharedArrayBuffer(CONTROL_BYTES + RING_BYTES));
   }
 
-  /** The next bytes, valid until {@link keepLast} gives them up. Null: there are none yet, and the writer will tell. */
+  /** The next bytes, valid until {@link keepLast} releases them. Null if the ring is empty; the writer then calls `wake`. */
   take(): Buffer | null {
     const piece = this.#next();
     if (piece !== null) return piece;
     Atomics.store(this.slots, Slot.isReaderWaiting, 1);
-    return this.#next(); // the writer may have looked a moment before
+    return this.#next(); // the writer may have just missed the flag
   }
 
-  /** Gives up all that was taken, except for the last so many bytes. */
+  /** Releases all bytes taken so far, except the last `count`. */
   keepLast(count: number): void {
     const { slots } = this;
     const freed = Atomics.load(slots, Slot.freed);

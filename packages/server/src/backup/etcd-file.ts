@@ -28,40 +28,40 @@ import {
 import { etcdUsers } from "./etcd-users.ts";
 import { type BackupBase, baseRecords, IncrementWriter } from "./increment-file.ts";
 
-/** A saved file ends with the SHA-256 of all before it. */
+/** A backup ends with the SHA-256 of its preceding bytes. */
 export const CHECKSUM_BYTES = 32;
 
-/** What the records of a state do not say. */
+/** Information for a backup that is not in the state's records. */
 export interface StateFacts {
-  /** At least what the snapshot holds in the table of revisions. */
+  /** An upper bound of the snapshot's revision table. */
   readonly revisions: BucketSize;
   readonly members: ReadonlyMap<bigint, ClusterMember>;
   readonly voters: readonly bigint[];
   readonly learners: readonly bigint[];
   readonly origin: BackupOrigin;
-  /** Hexadecimal id of who writes it on a schedule. */
+  /** Hexadecimal id of the writer of a scheduled backup. */
   readonly writer?: string;
   /** -1: nothing was ever compacted. */
   readonly compactRevision: number;
-  /** Null: everything is to be in the file. */
+  /** Null for a full backup. */
   readonly base: BackupBase | null;
 }
 
-/** What is read of a snapshot. */
+/** The part of a snapshot's interface that a backup uses. */
 export interface StateSource extends Pick<StateSnapshot, "get" | "scan"> {
-  /** Visits the records in [from, to) in place. Yields now and then. Absent where records are not at hand. */
+  /** Visits the records in [from, to) without copying, and yields periodically. Absent if unsupported. */
   visit?(from: string, to: string, visit: RecordVisitor): AsyncIterable<void>;
 }
 
 /** A state as the file that `etcdctl snapshot save` writes, or as an increment. */
 export interface EtcdFile {
-  /** Checksum included. Null: only its end tells. */
+  /** Includes the checksum. Null if unknown in advance. */
   readonly sizeBytes: number | null;
-  /** Each piece is made when it is asked for, and has about 64 KiB, or the largest value. */
+  /** Produced on demand. Each piece has about 64 KiB, or the size of a larger value. */
   readonly pieces: AsyncIterable<Uint8Array>;
 }
 
-/** Turns a snapshot into etcd's file while it is read. The snapshot stays the caller's to close, after the last piece. */
+/** Streams a snapshot in etcd's format. The caller closes the snapshot after the last piece. */
 export async function etcdFileOf(snapshot: StateSource, facts: StateFacts): Promise<EtcdFile> {
   const { base } = facts;
   const small = await smallBuckets(snapshot, facts);
@@ -105,7 +105,7 @@ const tableAfter = (key: string): string => String.fromCharCode(key.charCodeAt(0
 
 const scan = (snapshot: StateSource, table: string) => snapshot.scan(table, tableAfter(table));
 
-/** Visits the records of a table from a key on, in place where they can be. */
+/** Visits the records of a table from `first` on, without copying if possible. */
 async function* visitFrom(
   snapshot: StateSource,
   first: string,
@@ -124,7 +124,7 @@ async function* visitFrom(
   }
 }
 
-/** Buckets that grow with members and users only. etcd makes those that it misses, but not in a file that it only reads. */
+/** The buckets that grow only with members and users. Includes empty ones, which etcd cannot create in a file opened read-only. */
 async function smallBuckets(
   snapshot: StateSource,
   { members, voters, learners, origin, writer, compactRevision, base }: StateFacts,
@@ -140,7 +140,7 @@ async function smallBuckets(
     [MetaKey.membership, etcdMembership(voters, learners)],
   ]);
   if (compactRevision >= 0) {
-    // What a sweep has not removed yet cannot be read at etcd either, and goes with its next compaction.
+    // Records that have not been swept yet are unreadable in etcd too, and its next compaction removes them.
     const revision = encodeRevision(compactRevision);
     meta.set(MetaKey.scheduledCompact, revision);
     meta.set(MetaKey.finishedCompact, revision);
@@ -171,7 +171,7 @@ function sizeOf(records: readonly EtcdRecord[]): BucketSize {
   return { records: records.length, bytes, keyBytesMax };
 }
 
-/** Pages that are enough for the whole state. */
+/** An upper bound of the pages that the whole state needs. */
 async function pagesOf(
   snapshot: StateSource,
   small: ReadonlyMap<string, readonly EtcdRecord[]>,
@@ -185,14 +185,14 @@ async function pagesOf(
   return sizes.reduce((sum, size) => sum + pagesFor(size), 0);
 }
 
-/** Counted beforehand: leases come and go at any time, and the snapshot alone knows which it holds. */
+/** Counts the leases in the snapshot, because the live count may already differ. */
 async function leasesOf(snapshot: StateSource): Promise<BucketSize> {
   let records = 0;
   for await (const chunk of scan(snapshot, TABLE.lease)) records += chunk.length;
   return { records, bytes: records * LEASE_BYTES_MAX };
 }
 
-/** Id and lease: two numbers of up to ten bytes, each after a tag. */
+/** The id as key, and a value of two tagged varints of up to ten bytes. */
 const LEASE_BYTES_MAX = 8 + 22;
 
 async function* withChecksum(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {

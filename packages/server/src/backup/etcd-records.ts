@@ -12,23 +12,23 @@ import { AlarmMember, type AlarmMemberInit, KeyValue, StoredLease } from "@concl
 import { SnapshotDamage } from "./snapshot-damage.ts";
 
 /**
- * What etcd keeps in which bucket. All numbers are big-endian; `revision` is main u64, `_`, sub u64.
+ * The contents of etcd's buckets. All numbers are big-endian; `revision` is main u64, `_`, sub u64.
  *
  * | bucket | key | value |
  * |---|---|---|
- * | `key` | revision, then `t` if the key was deleted | mvccpb.KeyValue, of a deleted key only the key |
+ * | `key` | revision, then `t` if the key was deleted | mvccpb.KeyValue, with only the key for a deletion |
  * | `lease` | id u64 | leasepb.Lease |
  * | `alarm` | etcdserverpb.AlarmMember | empty |
  * | `members` | id in hex | the member as JSON |
  * | `meta` | `consistent_index`, `term` | u64 |
  * | | `scheduledCompactRev`, `finishedCompactRev` | revision |
  * | | `confState` | voters and learners as JSON |
- * | | `conclave` | what a member of Conclave adds: see `backup-origin.ts` |
+ * | | `conclave` | added by Conclave: see `backup-origin.ts` |
  * | `auth` | `authEnabled` | one byte |
  * | | `conclaveLimits/`, then a user's name | conclavepb.UserResources; etcd ignores it |
  * | `authUsers`, `authRoles` | name | authpb.User, authpb.Role |
  *
- * `storageVersion` in `meta` and `clusterVersion` in `cluster` are left out: an etcd refuses a file of a later version than its own.
+ * `storageVersion` in `meta` and `clusterVersion` in `cluster` are omitted, because etcd rejects a file of a later version than its own.
  */
 export const Bucket = {
   alarm: "alarm",
@@ -36,7 +36,7 @@ export const Bucket = {
   authRoles: "authRoles",
   authUsers: "authUsers",
   cluster: "cluster",
-  /** Of increments only: see `increment-file.ts`. */
+  /** Only in increments. See `increment-file.ts`. */
   increment: "increment",
   key: "key",
   lease: "lease",
@@ -60,12 +60,12 @@ export const MetaKey = {
 export const REVISION_BYTES = 17;
 const TOMBSTONE_MARK = 0x74;
 
-/** What a record of a revision takes more in etcd's form than in ours, at most. Bytes. */
+/** The most by which a revision record is larger in etcd's format than in ours. Bytes. */
 export const REVISION_GROWTH_BYTES = REVISION_BYTES + 1 - REVISION_KEY_BYTES;
 
 export type EtcdRecord = readonly [key: Uint8Array, value: Uint8Array];
 
-/** Turns records of our table of revisions into etcd's. What it shows is that of the last one. */
+/** Converts our revision records to etcd's format. The fields describe the last record read. */
 export class RevisionRecord {
   readonly #view = new KeyValueView();
   readonly #live = Buffer.from("00000000_00000000").fill(0, 9, 13);
@@ -76,7 +76,7 @@ export class RevisionRecord {
   start = 0;
   end = 0;
 
-  /** Takes the record under `key` with the pair `source[start, end)`. */
+  /** Converts the record with `key` and the value `source[start, end)`. */
   read(key: Uint8Array, source: Uint8Array, start: number, end: number): this {
     const view = this.#view;
     const isTombstone = !isSurelyLive(source, start) && view.read(source, start, end).isTombstone;
@@ -100,7 +100,7 @@ export class EtcdRevision {
   main = 0;
   sub = 0;
   isTombstone = false;
-  /** It only says that the revision was reached, which is how `etcdutl snapshot restore --bump-revision` skips some. */
+  /** A placeholder that only raises the revision, as written by `etcdutl snapshot restore --bump-revision`. */
   isMark = false;
   readonly #view = new KeyValueView();
   #pair: Uint8Array = NO_BYTES;
@@ -140,13 +140,13 @@ export class EtcdRevision {
     return this.#view.key();
   }
 
-  /** The pair as our table of revisions has it; a copy. */
+  /** A copy of the key-value pair in the format of our revision table. */
   pair(): Uint8Array {
     if (this.isTombstone) return encodeTombstone(this.key(), this.main);
     return Buffer.from(this.#pair.subarray(this.#start, this.#end));
   }
 
-  /** Of {@link pair}, as members keep it in memory. */
+  /** The hash of {@link pair} that members keep in memory. */
   pairHash(): number {
     if (this.isTombstone) return hashOfBytes(this.pair(), this.sub);
     return hashOfBytes(this.#pair, this.sub, this.#start, this.#end);
@@ -168,7 +168,7 @@ function checked<T>(read: () => T, what: string): T {
   }
 }
 
-/** The main part of the revision that stands at `at`. Requires: 8 bytes or more. */
+/** The main part of the revision at `at`. Requires: 8 bytes or more. */
 export function readMain(bytes: Buffer, at = 0): number {
   return readCountBE(bytes, at);
 }
@@ -206,7 +206,7 @@ const NO_BYTES = new Uint8Array(0);
 export function etcdMember(id: bigint, member: ClusterMember): EtcdRecord {
   const { name, peerUrls: peerURLs, clientUrls: clientURLs, isLearner } = member;
   const rest = JSON.stringify({ peerURLs, ...(isLearner && { isLearner }), name, clientURLs });
-  // JSON.stringify knows no number of 64 bits.
+  // JSON.stringify cannot encode 64-bit integers.
   return [Buffer.from(id.toString(16)), Buffer.from(`{"id":${id},${rest.slice(1)}`)];
 }
 

@@ -16,10 +16,10 @@ const AUTH_ENABLED = "authEnabled";
 const AUTH_REVISION = "authRevision";
 /** Followed by the name of a user. etcd and earlier releases ignore these keys. */
 const LIMITS_PREFIX = "conclaveLimits/";
-/** Before each of our users stands the revision of its password. Bytes. */
+/** Each of our user records starts with the revision of its password. Bytes. */
 const SINCE_BYTES = 8;
 
-/** Buckets of users and roles, out of the records of our tables. */
+/** Converts our user and role records to etcd's buckets. */
 export function etcdUsers(records: readonly StateRecord[]): ReadonlyMap<string, EtcdRecord[]> {
   const of = (table: string): readonly StateRecord[] => records.filter(([key]) => key[0] === table);
   const nameIn = (key: string): Buffer => bytesOf(key.slice(1) as ByteString);
@@ -48,8 +48,8 @@ export function etcdUsers(records: readonly StateRecord[]): ReadonlyMap<string, 
 }
 
 /**
- * The records of our tables, from the buckets of users and roles.
- * @param revisionMin the revision of users is raised to this, so that a new password also ends tokens that were issued after the backup
+ * Converts etcd's user and role buckets to our records.
+ * @param revisionMin the auth revision is raised to this, so that a new password also invalidates tokens issued after the backup
  */
 export function* usersIn(reader: BackupReader, revisionMin: number): Generator<StateRecord> {
   const settings = new Map(

@@ -1,11 +1,11 @@
-/** Copying so many by hand takes less time than a view for them. Bytes. */
+/** Up to this length, a copy loop is faster than creating a view. Bytes. */
 const SHORT_BYTES = 32;
 
-/** Bytes that are gathered one stretch after another, in one buffer that grows. */
+/** A growable buffer to which byte ranges are appended. */
 export class GatheredBytes {
   length = 0;
   #bytes: Buffer;
-  /** Hundreds of stretches come from one source, and to ask it for its memory is a call into the runtime. */
+  /** Cached, because hundreds of ranges come from one source, and reading `.buffer` calls into the runtime. */
   #source: Uint8Array | null = null;
   #memory: ArrayBufferLike = new ArrayBuffer(0);
 

@@ -5,31 +5,27 @@ import { KeyOrder } from "./key-order.ts";
 import { SnapshotDamage } from "./snapshot-damage.ts";
 
 /**
- * An increment holds what came after an earlier backup, in buckets as etcd's file has them. It begins with {@link INCREMENT_MARK}, whose
- * last digit is the version of the format. Then follow records, and at the end the SHA-256 of all before it.
+ * An increment contains the changes since an earlier backup, in the same buckets as etcd's file. It starts with {@link INCREMENT_MARK},
+ * whose last digit is the format version, continues with records, and ends with the SHA-256 of the preceding bytes.
  *
- * | part of a record | size |
- * |---|---|
- * | key bytes | u16, little-endian |
- * | value bytes | u32, little-endian |
- * | key, value | as many |
+ * A record consists of the key length (u16), the value length (u32), both little-endian, the key and the value. A record with an empty key
+ * starts the bucket that its value names. The bucket `key` comes last.
  *
- * A record without a key begins the bucket that its value names. The bucket `key` comes last. Beside etcd's buckets there is `increment`:
- * `since`, the revision up to which the earlier backup goes (u64), `previous`, the SHA-256 of that file, and `last`, the last change before
- * this file: revision u64, place in it u32, hash u32. All are big-endian; without a change before, `last` is missing.
+ * The additional bucket `increment` has big-endian values: `since` is the last revision of the earlier backup (u64), `previous` is that
+ * file's SHA-256, and `last` is the last change before this file, if any: revision u64, sub-revision u32, hash u32.
  */
 export const INCREMENT_MARK = Buffer.from("conclave increment 1\n");
 
-/** The backup that an increment goes on from. */
+/** The backup that an increment follows. */
 export interface BackupBase {
   /** The last revision in it. */
   readonly revision: number;
   readonly digest: string;
-  /** The last change up to there. Null: there is none. */
+  /** The last change up to that revision, or null. */
   readonly last: RevisionMark | null;
 }
 
-/** A change, and the hash of its record as a member keeps it in memory. */
+/** A change, with the hash of its record that members keep in memory. */
 export interface RevisionMark {
   readonly main: number;
   readonly sub: number;
@@ -38,12 +34,12 @@ export interface RevisionMark {
 
 const HEAD_BYTES = 6;
 const DIGEST_BYTES = 32;
-/** Written and read at once, unless one record is larger. Bytes. */
+/** Size of one read or write, unless a single record is larger. Bytes. */
 const PIECE_BYTES = 64 * 1024;
 
-/** Writes an increment from its first byte to the last but the checksum. */
+/** Writes an increment sequentially, except for its checksum. */
 export class IncrementWriter {
-  /** Known at the end only. */
+  /** Unknown in advance. */
   readonly sizeBytes = null;
   readonly #write: (bytes: Uint8Array) => void;
   readonly #head = Buffer.alloc(HEAD_BYTES);
@@ -82,10 +78,10 @@ export class IncrementWriter {
   }
 }
 
-/** Reads an increment and believes nothing. */
+/** Reads and validates an untrusted increment. */
 export class IncrementReader implements BackupReader {
   readonly #file: FileBytes;
-  /** Where the records of each begin. */
+  /** The offset of each bucket's first record. */
   readonly #buckets = new Map<string, number>();
 
   /** Requires: it begins with the mark. @throws SnapshotDamage */
@@ -127,7 +123,7 @@ export class IncrementReader implements BackupReader {
     return { name: this.#file.read(at + HEAD_BYTES, length).toString(), next };
   }
 
-  /** Visits records up to the next bucket, or to the end. @returns where that is */
+  /** Visits records up to the next bucket or the end of the file. @returns that offset */
   *#walk(from: number, visit: RecordPlaceVisitor): Generator<void, number> {
     const { sizeBytes } = this.#file;
     let length = PIECE_BYTES;
@@ -179,7 +175,7 @@ export function baseIn(settings: ReadonlyMap<string, Buffer>): BackupBase {
   throw new SnapshotDamage("the incremental backup does not name its previous backup");
 }
 
-/** The records by which an increment names its base, in order. */
+/** The records that identify an increment's base, in key order. */
 export function baseRecords({ revision, digest, last }: BackupBase): EtcdRecord[] {
   const place = Buffer.alloc(8);
   place.writeUInt32BE(last?.sub ?? 0, 0);

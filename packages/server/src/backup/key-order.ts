@@ -1,6 +1,6 @@
 import { SnapshotDamage } from "./snapshot-damage.ts";
 
-/** Sees to it that the keys of a bucket come in strict order. */
+/** Checks that the keys of a bucket are strictly ascending. */
 export class KeyOrder {
   readonly #bucket: string;
   #last = Buffer.alloc(64);
@@ -10,7 +10,7 @@ export class KeyOrder {
     this.#bucket = bucket;
   }
 
-  /** The next key is `bytes[from, to)`. By hand, for `Buffer.compare` costs more than keys of this size. @throws SnapshotDamage */
+  /** Checks the key `bytes[from, to)`. For keys of this size, a loop is faster than `Buffer.compare`. @throws SnapshotDamage */
   check(bytes: Uint8Array, from: number, to: number): void {
     const length = to - from;
     const last = this.#last;

@@ -3,12 +3,12 @@ import { constants, getPriority, setPriority } from "node:os";
 import { basename } from "node:path";
 
 /**
- * The thread that serves clients goes first where there are fewer cores than work. As for `nice`, added to what the process has: a member that
- * was given precedence over other programs keeps it for its backups.
+ * Gives precedence to the thread that serves clients when CPU is scarce. Relative to the process's priority, as with `nice`, so that the
+ * backups of a prioritized member still outrank other programs.
  */
 const NICENESS = 8;
 
-/** Linux gives each thread a priority of its own, and tells its number here. Elsewhere both threads are equal. */
+/** Lowers the priority of this thread on Linux, where priorities are per thread. Does nothing on other platforms. */
 export function letOthersFirst(): void {
   try {
     const niceness = Math.min(getPriority() + NICENESS, constants.priority.PRIORITY_LOW);

@@ -15,29 +15,29 @@ import type { BackupEnd } from "./snapshot-survey.ts";
 
 /** A backup that is being read. */
 export interface MemberBackup extends ThreadedFile {
-  /** Gives the snapshot back. Call it once, whatever came before. */
+  /** Releases the snapshot. Call it exactly once, also after an error. */
   close(): Promise<void>;
 }
 
-/** What a member holds at one moment. */
+/** A point-in-time view of a member's state. */
 export interface HeldState {
   readonly state: TableSnapshot | StateSnapshot;
   readonly facts: StateFacts;
-  /** Why everything is in it, though an increment was asked for. Null: it is one, or was not asked for. */
+  /** Why a requested increment became a full backup; otherwise null. */
   readonly whyFull: string | null;
   /** Call it once. */
   release(): Promise<void>;
 }
 
 /**
- * Holds what this member has now. Writes go on, and are not in it.
- * @param since where an earlier backup ends: only what came after it is wanted. Null: everything
+ * Takes a snapshot of this member's state. Writes continue, and are not included.
+ * @param since the end of an earlier backup, for an increment; null for a full backup
  */
 export async function holdState(member: Member, since: BackupEnd | null): Promise<HeldState> {
   await new Promise<void>((resolve) => member.state.whenLoaded(resolve));
   const { machine, store, sweeper } = member.state;
   const { raft } = member.consensus;
-  // Only a sweep removes revisions: while it waits, all that a snapshot holds is in memory, too.
+  // Only a sweep removes revisions, so while it is held, every revision in the snapshot is also in memory.
   const resume = sweeper.hold();
   try {
     const whyFull = since === null ? null : whyNotSince(member, since);
@@ -69,7 +69,7 @@ export async function holdState(member: Member, since: BackupEnd | null): Promis
   }
 }
 
-/** @returns why this member cannot tell all that came after an earlier backup; null: it can */
+/** @returns why this member cannot produce an increment for the given backup, or null */
 function whyNotSince(
   { clusterId, state: { machine, store } }: Member,
   { clusterId: from, revision, last }: BackupEnd,
@@ -80,13 +80,13 @@ function whyNotSince(
   if (machine.compactRevision > revision)
     return "history after the last backup was already compacted";
   if (last === null) return null;
-  // Data that was put back from an old copy has other changes under the same revisions.
+  // Data restored from an old copy has different changes under the same revisions.
   const pair = store.get(revisionKey(last.main, last.sub));
   if (pair !== undefined && hashOfBytes(pair, last.sub) === last.hash) return null;
   return "the last backup contains changes that this member's history does not contain";
 }
 
-/** Begins a backup that is sent somewhere. See {@link holdState}. */
+/** Starts a streamed backup. See {@link holdState}. */
 export async function beginBackup(member: Member, since: BackupEnd | null): Promise<MemberBackup> {
   const { state, facts, release } = await holdState(member, since);
   try {
@@ -136,7 +136,7 @@ async function saveHere(
   options: SaveOptions,
 ): Promise<BackupEnd> {
   {
-    await using file = await open(path, "w", 0o600); // all keys are in it
+    await using file = await open(path, "w", 0o600); // contains all keys
     for await (const piece of pieces) {
       options.signal.throwIfAborted();
       await file.appendFile(piece);

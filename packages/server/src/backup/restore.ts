@@ -31,27 +31,27 @@ import type { SnapshotSurvey } from "./snapshot-survey.ts";
 
 /** Log index and term at which a restored cluster begins. */
 const FIRST = 1;
-/** What LevelDB takes more than the records while it merges tables, and what the log begins with. */
+/** Estimates for the space check: LevelDB's overhead during compactions, and the initial size of the log. */
 const STATE_FACTOR = 1.5;
 const LOG_BYTES = 64 * 1024 * 1024;
 const LEASE_ID_MASK = 2n ** 63n - 1n;
 
-/** Time of a lease of which only its keys are known. */
+/** The TTL of a lease that keys refer to, but that is not in the backup. */
 export const LOST_LEASE_SECONDS = 60;
 
 export interface RestoreOptions {
-  /** Who the member is, and who the others are. */
+  /** Describes this member and the other initial members. */
   readonly config: ServerConfig;
   readonly path: string;
   /** Where the log goes; null: within `path`. */
   readonly walPath: string | null;
   /** Revisions to skip, so that none is issued twice; all earlier ones are then compacted. Null: see {@link restartRevision}. */
   readonly revisionsSkipped: number | null;
-  /** Leaves out leases and the keys that go with them. */
+  /** Omits leases and their keys. */
   readonly dropsLeases: boolean;
   /** Gives leases new ids. Their clients can then no longer renew them, and their keys are deleted when the TTL ends. */
   readonly expiresLeases?: boolean;
-  /** Whether the peer URLs were told, and are no defaults. */
+  /** Whether the peer URLs were given explicitly. */
   readonly isAddressTold?: boolean;
 }
 
@@ -62,10 +62,9 @@ export interface RestoredMember {
 }
 
 /**
- * Makes a data directory out of a snapshot that was surveyed. Each member of the new cluster is made out of the same file: the ids of the
- * cluster and its members come from the file, too, so that neither the old cluster nor one that was restored from another file is taken for
- * it.
- * @throws DataDirectoryError, and leaves nothing behind
+ * Creates a data directory from a verified snapshot. All members of the new cluster must be restored from the same file. The cluster and
+ * member ids derive from its digest, so they differ from those of the old cluster and of any cluster restored from another file.
+ * @throws DataDirectoryError, after removing anything it created
  */
 export async function restoreSnapshot(
   file: BackupContent,
@@ -124,7 +123,7 @@ function identityOf(file: BackupContent, options: RestoreOptions): Identity {
   return { clusterId, memberId, name: config.name, members };
 }
 
-/** @returns whether the directory exists. @throws DataDirectoryError unless a member can be made there */
+/** @returns whether the directory exists. @throws DataDirectoryError unless a member can be created there */
 async function checkFree(path: string): Promise<boolean> {
   try {
     if ((await namesIn(path)).includes(UNFINISHED_RESTORE))
@@ -136,7 +135,7 @@ async function checkFree(path: string): Promise<boolean> {
   return checkEmpty(path);
 }
 
-/** @returns whether the directory exists. @throws DataDirectoryError if something is in it */
+/** @returns whether the directory exists. @throws DataDirectoryError if it is not empty */
 async function checkEmpty(path: string): Promise<boolean> {
   try {
     if ((await namesIn(path)).length === 0) return true;
@@ -154,7 +153,7 @@ function unusable(path: string, error: unknown): DataDirectoryError {
   return new DataDirectoryError("UNWRITABLE", message, { cause: error });
 }
 
-/** What a restore left that was killed. @throws DataDirectoryError if one still runs */
+/** Removes the remains of an interrupted restore. @throws DataDirectoryError if it is still running */
 async function removeUnfinished(path: string): Promise<void> {
   const lock = join(path, MEMBER, "lock");
   const isBegun = await access(lock).then(
@@ -169,7 +168,7 @@ async function removeUnfinished(path: string): Promise<void> {
     });
     await held.close();
   }
-  // A log elsewhere is behind a link, and goes as well.
+  // Also remove a log that is linked to another directory.
   const logPlace = await readlink(join(path, MEMBER, "wal")).catch(() => null);
   if (logPlace !== null) await empty(logPlace);
   await rm(path, { recursive: true });
@@ -207,7 +206,7 @@ async function writeMember(
   const failed = new Promise<never>((_, reject) => {
     fail = reject;
   });
-  failed.catch(() => {}); // told to whoever waits
+  failed.catch(() => {}); // handled where it is awaited
   const clock = systemClock({ keepsProcessAlive: true });
   const { identity } = restored;
   const { walPath } = options;
@@ -235,8 +234,8 @@ async function writeMember(
 }
 
 /**
- * This member's proposal for the revision at which the cluster continues, as an uncommitted entry. Each member uses a term of its own, so
- * Raft treats the proposals as conflicting entries and commits that of the first leader, before any command of a client.
+ * This member's proposal for the revision at which the cluster continues, as an uncommitted entry. Each member uses a different term, so
+ * Raft treats the proposals as conflicting entries and commits the first leader's, before any client command.
  */
 function restartEntryOf({ identity, revision }: RestoredMember): Entry {
   const rank = identity.members.filter(({ id }) => id <= identity.memberId).length;

@@ -8,15 +8,15 @@ const MARK = "restored-alone";
 const UNTOLD = "the first start tells the peer URLs\n";
 const TOLD = "the restore was told the peer URLs\n";
 
-/** For {@link nameRestored}. @param isAddressTold whether the restore was told where the member is to be reached */
+/** Leaves a mark for {@link nameRestored}. @param isAddressTold whether the peer URLs were given explicitly */
 export function markRestored(memberPath: string, isAddressTold: boolean): Promise<void> {
   return writeSmallFile(nodeDisk, memberPath, MARK, isAddressTold ? TOLD : UNTOLD);
 }
 
 /**
- * Gives a member that was restored alone the name and the peer URLs that its first start is told. Later they belong to the cluster's state.
+ * Gives a single restored member the name and peer URLs of its first start. After that they are part of the cluster's state.
  * @param path the data directory
- * @param told what the start was told, without defaults
+ * @param told the options of this start, without defaults
  */
 export async function nameRestored(
   path: string,
@@ -24,7 +24,7 @@ export async function nameRestored(
   told: ServerOptions,
 ): Promise<void> {
   const memberPath = `${path}/${MEMBER}`;
-  const names = await nodeDisk.list(memberPath).catch((): string[] => []); // opening it tells why
+  const names = await nodeDisk.list(memberPath).catch((): string[] => []); // reported when it is opened
   if (!names.includes(MARK)) return;
   const isUntold = (await readSmallFile(nodeDisk, memberPath, MARK)) === UNTOLD;
   const identity = await readIdentity(nodeDisk, memberPath);

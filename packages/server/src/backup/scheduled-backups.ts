@@ -13,19 +13,19 @@ import type { BackupWriter } from "./backup-writer.ts";
 import type { SavedBackup } from "./member-backup.ts";
 import type { BackupEnd } from "./snapshot-survey.ts";
 
-/** After one that failed the next try comes after so long at the latest. Milliseconds. */
+/** Maximum delay before a failed backup is retried. Milliseconds. */
 const RETRY_MS_MAX = 10 * 60_000;
 
-/** How long after its start a member with data waits to catch up. Without a majority it then saves what it has. Milliseconds. */
+/** How long after startup a member with data waits to catch up. Without a majority it then backs up its local state. Milliseconds. */
 const CATCH_UP_WAIT_MS = 30_000;
 const CATCH_UP_POLL_MS = 100;
 
 export interface ScheduledBackupsOptions {
   readonly schedule: BackupSchedule;
-  /** The member's: others may write to the same directory. */
+  /** The member's name. Other members may write to the same directory. */
   readonly name: string;
   readonly writer: BackupWriter;
-  /** Writes a backup and checks it. `since`: where the last one ends, if what came after it is enough. */
+  /** Writes and verifies a backup. `since` is the end of the previous backup for an increment, and null for a full backup. */
   readonly save: (
     since: BackupEnd | null,
     path: string,
@@ -34,19 +34,19 @@ export interface ScheduledBackupsOptions {
   readonly catchUp: Pick<CatchUp, "isDone" | "hasState">;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Wall clock: the names of files say when they were made. Default: the system's. */
+  /** The wall clock, used for file names. Default: the system clock. */
   readonly now?: () => Date;
 }
 
-/** A good backup in the directory. */
+/** A verified backup in the directory. */
 interface MadeBackup {
   readonly path: string;
   readonly madeMs: number;
-  /** Null: it has to be read for that. */
+  /** Null until the file has been read. */
   readonly end: BackupEnd | null;
 }
 
-/** Writes a backup whenever the last one is old enough, also across restarts, and checks each before older ones go. */
+/** Writes backups on a schedule that persists across restarts, and verifies each before it deletes older ones. */
 export class ScheduledBackups {
   readonly #o: ScheduledBackupsOptions;
   readonly #now: () => Date;
@@ -94,13 +94,13 @@ export class ScheduledBackups {
     }
   }
 
-  /** Since the last good backup, or the start if there is none. */
+  /** Time since the last successful backup, or since startup if there is none. */
   get ageSeconds(): number {
     const lastMs = this.#last?.madeMs ?? this.#startedMs;
     return Math.max(0, (this.#now().getTime() - lastMs) / 1_000);
   }
 
-  /** Resolves when the member's state is not read any more. */
+  /** Resolves when the member's state is no longer being read. */
   async close(): Promise<void> {
     this.#stop.abort(new Error("the member is stopping"));
     this.#timer?.cancel();
@@ -170,7 +170,7 @@ export class ScheduledBackups {
     }
   }
 
-  /** @returns null if there is nothing to go on from */
+  /** @returns null if there is no usable previous backup */
   async #endOfLast(options: SaveOptions): Promise<BackupEnd | null> {
     const { path, end } = this.#last!;
     if (!(await exists(path))) return null;
@@ -183,7 +183,7 @@ export class ScheduledBackups {
     });
   }
 
-  /** A member that lost its data begins again at the first revision, and looks healthy. */
+  /** A member that lost its data restarts at revision 1, and would otherwise look healthy. */
   async #warnOfOthers(revision: number): Promise<void> {
     if (this.#hasWarned) return;
     const path = await this.#shelf.foreignAfter(revision);

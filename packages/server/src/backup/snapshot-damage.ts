@@ -1,4 +1,4 @@
-/** A file is no snapshot, or not the one that was written: one line for a human that says what is wrong with it. */
+/** A file is not a snapshot, or is damaged. The message gives the reason in one line. */
 export class SnapshotDamage extends Error {
   override readonly name = "SnapshotDamage";
 }

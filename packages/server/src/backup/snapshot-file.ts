@@ -8,49 +8,49 @@ import { Bucket } from "./etcd-records.ts";
 import { type BackupBase, baseIn, INCREMENT_MARK, IncrementReader } from "./increment-file.ts";
 import { SnapshotDamage } from "./snapshot-damage.ts";
 
-/** A database has whole pages, so what is left over by this is the checksum, as for etcd. Bytes. */
+/** A database consists of whole pages, so the remainder of the size modulo this is the checksum, as in etcd. Bytes. */
 const SECTOR_BYTES = 512;
 const NO_BYTES: Buffer = Buffer.alloc(0);
-/** Read at once. Bytes. */
+/** Size of one read. Bytes. */
 const WINDOW_BYTES = 1024 * 1024;
 
-/** What can be restored: a saved file, or several that belong together. */
+/** A restorable backup: one file, or a chain of files. */
 export interface BackupContent {
   readonly path: string;
-  /** SHA-256: what tells one from another. */
+  /** The SHA-256 that identifies the backup. */
   readonly digest: string;
   /** Without checksums. */
   readonly sizeBytes: number;
-  /** Null: it says nothing of it. */
+  /** Null if not recorded. */
   readonly origin: BackupOrigin | null;
-  /** For one pass. */
+  /** Opens a reader for one pass. */
   open(): BackupReader;
 }
 
 export interface SnapshotFileOptions {
   readonly skipsChecksum: boolean;
-  /** Called as a file is read, perhaps several times from its beginning. */
+  /** Called while a file is read. Progress restarts with each pass. */
   readonly onProgress?: ((readBytes: number, ofBytes: number) => void) | undefined;
 }
 
-/** What `etcdctl` or `conclave` saved, or the database of an etcd. Reads block: for the command line and threads. */
+/** A file saved by `etcdctl` or `conclave`, or an etcd database. Reads block, so use it only in the CLI and on worker threads. */
 export class SnapshotFile implements BackupContent, Disposable {
   readonly path: string;
   readonly digest: string;
   readonly sizeBytes: number;
   readonly origin: BackupOrigin | null;
-  /** Null: it holds everything. */
+  /** Null for a full backup. */
   readonly base: BackupBase | null;
   readonly #isIncrement: boolean;
   readonly #onProgress: SnapshotFileOptions["onProgress"];
-  /** Null: it is opened again when it is read. */
+  /** Null while closed; the next read reopens the file. */
   #descriptor: number | null = null;
-  /** What was read last, and where it stands: pages that follow each other are read together. */
+  /** The last bytes read and their offset, so that consecutive pages share one read. */
   #window: Buffer = NO_BYTES;
   #windowAt = 0;
   #windowEnd = 0;
 
-  /** @throws SnapshotDamage, or what the system says */
+  /** @throws SnapshotDamage, or a system error */
   constructor(path: string, options: SnapshotFileOptions) {
     this.path = path;
     this.#onProgress = options.onProgress;
@@ -82,7 +82,7 @@ export class SnapshotFile implements BackupContent, Disposable {
     return this.#isIncrement ? new IncrementReader(file) : new BoltReader(file);
   }
 
-  /** Holds nothing open, until it is read again. */
+  /** Releases the descriptor and the buffer until the next read. */
   rest(): void {
     if (this.#descriptor !== null) closeSync(this.#descriptor);
     this.#descriptor = null;
@@ -130,7 +130,7 @@ export class SnapshotFile implements BackupContent, Disposable {
     return this.#window.subarray(at, at + length);
   }
 
-  /** Reads `length` bytes, and what follows them as far as there is room. */
+  /** Reads at least `length` bytes, and more if the window has room. */
   #fill(offset: number, length: number): void {
     if (this.#window.length < length) {
       this.#window = Buffer.allocUnsafeSlow(Math.max(WINDOW_BYTES, length));

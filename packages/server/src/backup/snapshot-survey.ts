@@ -5,7 +5,7 @@ import type { BackupBase, RevisionMark } from "./increment-file.ts";
 import { SnapshotDamage } from "./snapshot-damage.ts";
 import type { BackupContent, SnapshotFile } from "./snapshot-file.ts";
 
-/** What a snapshot holds. */
+/** A summary of a snapshot's contents. */
 export interface SnapshotSurvey {
   /** CRC-32C of all buckets, as `etcdutl snapshot status` computes it. */
   readonly hash: number;
@@ -14,28 +14,28 @@ export interface SnapshotSurvey {
   readonly compactRevision: number;
   /** Keys that exist. */
   readonly keys: number;
-  /** With {@link lostLeases}. */
+  /** Includes {@link lostLeases}. */
   readonly leases: number;
-  /** Keys go with them, but they had ended when the backup was made: nobody knows their time any more. */
+  /** Leases that keys refer to, but that had ended when the backup was made. Their TTLs are unknown. */
   readonly lostLeases: ReadonlySet<bigint>;
-  /** Keys that go with a lease, and with which. */
+  /** The lease of each key that has one. */
   readonly leasedKeys: ReadonlyMap<ByteString, bigint>;
-  /** Of all records of keys. */
+  /** Total size of all key records. */
   readonly contentBytes: number;
   /** The version of etcd that wrote it; empty before 3.6. */
   readonly version: string;
   readonly alarms: number;
-  /** Buckets that hold something, and that this version knows nothing of. */
+  /** Non-empty buckets that this version does not recognize. */
   readonly unknownBuckets: readonly string[];
 }
 
-/** What an increment has to know of the file that it goes on from. */
+/** What an increment needs to know about the backup that it follows. */
 export interface BackupEnd extends BackupBase {
-  /** Null: the file does not say. */
+  /** Null if not recorded. */
   readonly clusterId: bigint | null;
 }
 
-/** Reads a backup from its beginning to its end, and checks all of it. @throws SnapshotDamage */
+/** Reads and verifies a whole backup. @throws SnapshotDamage */
 export function surveySnapshot(content: BackupContent): SnapshotSurvey {
   const keys = new Set<ByteString>();
   const leasedKeys = new Map<ByteString, bigint>();
@@ -45,7 +45,7 @@ export function surveySnapshot(content: BackupContent): SnapshotSurvey {
     hash = crc32c(Buffer.from(bucket), hash);
     let count = 0;
     return (bytes, key, _, end) => {
-      hash = crc32c(bytes, hash, key, end); // a value stands behind its key
+      hash = crc32c(bytes, hash, key, end); // the value directly follows the key
       count += 1;
       counts.set(bucket, count);
       if (bucket !== Bucket.key) return;
@@ -80,7 +80,7 @@ export function surveySnapshot(content: BackupContent): SnapshotSurvey {
   };
 }
 
-/** Checks a file as {@link surveySnapshot} does, in a third of the time: what is in it is not counted. @throws SnapshotDamage */
+/** Verifies a file like {@link surveySnapshot}, in a third of the time because it collects no statistics. @throws SnapshotDamage */
 export function findEnd(file: SnapshotFile): BackupEnd {
   const passage = new Passage(file);
   passage.run();
@@ -90,10 +90,10 @@ export function findEnd(file: SnapshotFile): BackupEnd {
   return { revision, digest, clusterId, last: last ?? base?.last ?? null };
 }
 
-/** One way through all records. */
+/** One verifying pass over all records. */
 class Passage {
   readonly stored = new EtcdRevision();
-  /** Of the small buckets that hold single facts. */
+  /** The records of the `meta`, `auth` and `increment` buckets. */
   readonly settings = new Map<string, Buffer>();
   readonly leases = new Set<bigint>();
   readonly #content: BackupContent;
@@ -102,7 +102,7 @@ class Passage {
   #revisionsHash = 0;
   #last: RevisionMark | null = null;
 
-  /** @param visitorOf is told of each bucket, and gives who wants to see its records */
+  /** @param visitorOf called for each bucket; returns a visitor for its records */
   constructor(content: BackupContent, visitorOf?: (bucket: string) => RecordPlaceVisitor) {
     this.#content = content;
     this.#visitorOf = visitorOf;

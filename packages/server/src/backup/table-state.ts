@@ -11,7 +11,7 @@ import type { StateSource } from "./etcd-file.ts";
 
 type StateRecord = readonly [key: string, value: Uint8Array];
 
-/** A state that lies in LevelDB's files, read without LevelDB. */
+/** Reads a state directly from LevelDB's table files. */
 export class TableState implements StateSource {
   readonly #tables: readonly TableOnDisk[];
   readonly #meta: ReadonlyMap<string, Uint8Array>;
@@ -34,7 +34,7 @@ export class TableState implements StateSource {
     return new TableState(tables, meta);
   }
 
-  /** Of the meta table only. */
+  /** Supports only the meta table. */
   get(key: string): Uint8Array | undefined {
     return this.#meta.get(key);
   }
@@ -71,7 +71,7 @@ function visitRange(
   visit: RecordVisitor,
 ): AsyncGenerator<void> {
   const first = Buffer.from(from, "latin1");
-  // LevelDB's own keys are the UTF-8 of ours.
+  // LevelDB stores our keys as UTF-8.
   const concerned = tables.filter(({ lastKey }) => Buffer.compare(lastKey, Buffer.from(from)) >= 0);
   let hasBegun = false;
   return visitTables(concerned, to, (key, keyLength, source, start, end) => {

@@ -2,21 +2,21 @@ import type { TableSnapshot } from "../storage/state/state-store.ts";
 import type { StateFacts } from "./etcd-file.ts";
 import type { BackupEnd } from "./snapshot-survey.ts";
 
-/** What a file is made of. */
+/** The input of a backup. */
 export interface BackupSource {
   readonly state: Pick<TableSnapshot, "tables" | "applied">;
   readonly facts: StateFacts;
 }
 
-/** What the thread is told at its start. */
+/** The task of a backup thread. */
 export type BackupOrder =
-  /** Reports the size of the file, or 0, and writes it into the memory of a ring. Reports 0 when the reader may go on, at the end null. */
+  /** Reports the file size (0 if unknown) and writes the file to a ring. Reports 0 to wake the reader, and null at the end. */
   | { readonly kind: "send"; readonly source: BackupSource; readonly ring: SharedArrayBuffer }
-  /** Writes the file and checks it. Reports how far it is, at the end what it wrote. */
+  /** Writes and verifies a file. Reports progress, then its `BackupEnd`. */
   | { readonly kind: "save"; readonly source: BackupSource; readonly path: string }
-  /** Checks a file. Reports what it is. */
+  /** Verifies a file and reports its `BackupEnd`. */
   | { readonly kind: "check"; readonly path: string }
-  /** Reports what each file says of itself, all at once. */
+  /** Reports the labels of all files in one message. */
   | { readonly kind: "label"; readonly paths: readonly string[] };
 
 export type SendReport = number | null;
@@ -24,6 +24,6 @@ export type SaveReport = SaveProgress | BackupEnd;
 
 export interface SaveProgress {
   readonly writtenBytes: number;
-  /** Null: only the end tells. */
+  /** Null if unknown in advance. */
   readonly ofBytes: number | null;
 }

@@ -5,18 +5,17 @@ import { SnapshotFile } from "./snapshot-file.ts";
 import { type BackupEnd, findEnd } from "./snapshot-survey.ts";
 import type { SaveProgress } from "./thread-messages.ts";
 
-/** The disk gets so much at once: a queue of hundreds of megabytes would keep the log's writes waiting. Bytes. */
+/** Sync interval. Hundreds of megabytes of dirty pages would delay writes to the log. Bytes. */
 const SYNC_BYTES = 4 * 1024 * 1024;
-/** Often enough for a log. Milliseconds. */
 const PROGRESS_INTERVAL_MS = 5_000;
 
-/** Writes a backup to the disk and reads it again, to check it. Blocks: for threads. @throws SnapshotDamage, or what the system says */
+/** Writes a backup and reads it back to verify it. Blocking; call it on a worker thread. @throws SnapshotDamage, or a system error */
 export async function writeFile(
   { pieces, sizeBytes: ofBytes }: EtcdFile,
   path: string,
   onProgress: (progress: SaveProgress) => void,
 ): Promise<BackupEnd> {
-  const descriptor = openSync(path, "w", 0o600); // all keys are in it
+  const descriptor = openSync(path, "w", 0o600); // contains all keys
   try {
     let [writtenBytes, unsyncedBytes, toldMs] = [0, 0, performance.now()];
     for await (const piece of pieces) {
@@ -38,13 +37,13 @@ export async function writeFile(
   return checkFile(path);
 }
 
-/** @throws SnapshotDamage, or what the system says */
+/** @throws SnapshotDamage, or a system error */
 export function checkFile(path: string): BackupEnd {
   using file = new SnapshotFile(path, { skipsChecksum: false });
   return findEnd(file);
 }
 
-/** Whether a file that was saved holds only what came after another. */
+/** Whether a file is an incremental backup. */
 export function isIncrement(path: string): boolean {
   const descriptor = openSync(path, "r");
   try {

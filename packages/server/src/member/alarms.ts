@@ -16,10 +16,10 @@ export interface ClusterAlarmsOptions {
   readonly propose: (kind: CommandKind, body: Uint8Array, waiter: ProposalWaiter) => void;
 }
 
-/** Raises alarms and takes them back, by way of the log: one request for each at a time. */
+/** Raises and clears alarms through the log, with at most one pending request per alarm. */
 export class ClusterAlarms {
   readonly #o: ClusterAlarmsOptions;
-  /** Requests without an answer, as "type/member". Bounded by the number of members. */
+  /** Pending requests, as "type/member". Bounded by the number of members. */
   readonly #underWay = new Set<string>();
 
   constructor(options: ClusterAlarmsOptions) {
@@ -27,7 +27,7 @@ export class ClusterAlarms {
   }
 
   /**
-   * Raises an alarm, even if it is raised here already: the member that it names may have lost it with its state.
+   * Raises an alarm, even if it is already raised locally, because the affected member may have lost it with its state.
    * @returns whether the alarm is new
    */
   raise(alarm: AlarmType, member: MemberId): boolean {
@@ -35,7 +35,7 @@ export class ClusterAlarms {
     return this.#request(AlarmAction.ACTIVATE, alarm, member) && !isRaised;
   }
 
-  /** @returns false if it is not raised, or about to be taken back. */
+  /** @returns false if the alarm is not raised, or a request for it is pending */
   clear(alarm: AlarmType, member: MemberId): boolean {
     if (!this.#o.machine.isAlarmRaisedFor(alarm, member)) return false;
     return this.#request(AlarmAction.DEACTIVATE, alarm, member);
@@ -54,13 +54,13 @@ export class ClusterAlarms {
   }
 }
 
-/** What etcd counts for a put beside its key and value, and for a lease. Bytes. */
+/** etcd's quota cost of a put in addition to its key and value, and of a lease. Bytes. */
 const PUT_OVERHEAD_BYTES = 256;
 const LEASE_COST_BYTES = 64;
 
 /**
- * Refuses a request that would grow the store beyond its quota, before it is proposed. Deletes, reads and compactions always pass: they
- * are the way out. While the NOSPACE alarm is raised for any member, all members refuse.
+ * Refuses a request that would exceed the space quota, before it is proposed. Deletes, reads and compactions always pass, because they are
+ * needed to free space. While the NOSPACE alarm is raised for any member, all members refuse.
  */
 export class Quota {
   readonly #machine: StateMachine;
@@ -97,7 +97,7 @@ export class Quota {
   }
 }
 
-/** Puts of one branch. A nested transaction counts with the branch that has more. */
+/** Counts the puts in one branch. A nested transaction contributes its larger branch. */
 function countPuts(operations: readonly RequestOp[]): number {
   let count = 0;
   for (const { requestPut, requestTxn } of operations) {

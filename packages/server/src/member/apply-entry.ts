@@ -4,7 +4,7 @@ import { decodeRestartEntry } from "./restart-revision.ts";
 
 const NO_COMMANDS = new Uint8Array(0);
 
-/** Brings a committed entry of the log into the state. */
+/** Applies a committed entry to the state machine. */
 export function applyEntry(machine: StateMachine, entry: Entry, observer: ApplyObserver): void {
   const { index, term, data } = entry;
   if (entry.kind === "command") {

@@ -14,27 +14,24 @@ const HOUR_MS = 60 * MINUTE_MS;
  */
 const WATCH_AGE_MS = 10 * SECOND_MS;
 
-/** Without a retention, history is compacted once the store uses this part of the room. */
+/** Without a retention setting, history is compacted once the store uses this fraction of the quota. */
 const USED_PART_MIN = 1 / 2;
-/**
- * How old the compacted revisions are then. It depends on how much history has taken of the room that the current pairs leave. The fullest
- * stage comes first.
- */
+/** The minimum age of compacted revisions, by the fraction that history uses of the space left by current values. Fullest stage first. */
 const STAGES: readonly { readonly historyPart: number; readonly ageMs: number }[] = [
   { historyPart: 7 / 8, ageMs: WATCH_AGE_MS },
   { historyPart: 3 / 4, ageMs: MINUTE_MS },
   { historyPart: 0, ageMs: HOUR_MS },
 ];
-/** Where the present pairs leave less, history counts against this: each compaction then has something to remove. Part of the room. */
+/** Lower bound of that space as a fraction of the quota, so that each compaction has something to remove. */
 const HISTORY_ROOM_PART_MIN = 1 / 64;
 
 /** etcd's interval in mode revision, and its longest in mode periodic (server/etcdserver/api/v3compactor). Milliseconds. */
 const REVISION_MODE_INTERVAL_MS = 5 * MINUTE_MS;
 const PERIODIC_INTERVAL_MS_MAX = HOUR_MS;
-/** A failed compaction is tried again after this part of its interval, as in etcd, but not sooner than in a second. */
+/** A failed compaction is retried after this fraction of its interval, as in etcd, but after at least one second. */
 const RETRY_PART = 1 / 10;
 
-/** Moments that are remembered within a retention. Count. */
+/** Maximum number of samples within a retention period. */
 const MOMENTS_MAX = 1_000;
 
 /** A retention that compacts. */
@@ -43,16 +40,16 @@ export type LimitedRetention = Exclude<HistoryRetention, { readonly kind: "every
 /** A compaction that is due. */
 interface Wish {
   readonly revision: number;
-  /** For the log: what goes. */
+  /** Describes the compacted revisions, for the log. */
   readonly reason: string;
-  /** The next one follows after this at the earliest. Milliseconds. */
+  /** Minimum time between compactions. Milliseconds. */
   readonly intervalMs: number;
 }
 
 export interface AutoCompactionOptions {
   readonly machine: StateMachine;
   readonly retention: LimitedRetention;
-  /** What the state may grow to. Bytes; Infinity: there is no limit. */
+  /** The space quota. Bytes; Infinity if unlimited. */
   readonly roomBytes: () => number;
   readonly isLeading: () => boolean;
   readonly propose: (kind: CommandKind, body: Uint8Array, waiter: ProposalWaiter) => void;
@@ -60,8 +57,8 @@ export interface AutoCompactionOptions {
 }
 
 /**
- * The leader compacts history without being asked. All members note the age of revisions, so a new leader can continue. After a restart
- * all revisions count as new.
+ * Compacts history automatically on the leader. All members track the age of revisions, so a new leader can continue. After a restart all
+ * revisions count as new.
  */
 export class AutoCompaction {
   readonly #o: AutoCompactionOptions;
@@ -73,7 +70,7 @@ export class AutoCompaction {
   constructor(options: AutoCompactionOptions, nowMs: number) {
     this.#o = options;
     this.#ages = agesFor(options.retention);
-    // In mode revision the first one comes after the first interval, as in etcd; otherwise the ages decide.
+    // In revision mode the first compaction follows the first interval, as in etcd. In other modes it depends on the ages.
     this.#lastMs = options.retention.kind === "revisions" ? nowMs : Number.NEGATIVE_INFINITY;
   }
 
@@ -82,7 +79,7 @@ export class AutoCompaction {
     const { machine, isLeading } = this.#o;
     this.#ages.note(nowMs, machine.revision);
     if (this.#isUnderWay || nowMs < this.#notBeforeMs || !isLeading()) return;
-    // The last one is still being swept.
+    // The previous compaction is still being swept.
     if (machine.needsCompaction) return;
     const wish = this.#wish(nowMs);
     if (wish === null || wish.revision <= machine.compactRevision) return;
@@ -148,7 +145,7 @@ export class AutoCompaction {
     propose(CommandKind.COMPACT, CompactionRequest.encode({ revision }), {
       onResult: (result) => {
         const isRefused = result.kind === "refused";
-        // Somebody else has compacted further.
+        // "compacted" means that another request has already compacted further.
         if (isRefused && result.refusal !== "compacted") {
           onFailed(errorOfRefusal(result.refusal).message);
           return;
@@ -173,13 +170,13 @@ function agesFor(retention: LimitedRetention): RevisionAges {
 
 interface Moment {
   readonly atMs: number;
-  /** The store's revision then. */
+  /** The store's revision at that time. */
   readonly revision: number;
 }
 
 /**
- * Samples of the store's revision over time. A revision is at least as old as the first sample that has it. Times are monotonic and of this
- * process only. The number of samples is bounded by span and interval.
+ * Samples of the store's revision over time. A revision is at least as old as the first sample that includes it. Times are monotonic and
+ * local to this process. The span and the interval bound the number of samples.
  */
 export class RevisionAges {
   readonly #intervalMs: number;
@@ -188,8 +185,8 @@ export class RevisionAges {
   #moments: Moment[] = [];
 
   /**
-   * @param intervalMs between two moments that are remembered
-   * @param spanMs ages that are asked for are no greater
+   * @param intervalMs the minimum time between samples
+   * @param spanMs the greatest age that is queried
    */
   constructor(intervalMs: number, spanMs: number) {
     this.#intervalMs = intervalMs;
@@ -199,7 +196,7 @@ export class RevisionAges {
   note(nowMs: number, revision: number): void {
     const last = this.#moments.at(-1);
     if (last !== undefined && revision < last.revision) {
-      // The state was replaced by one that is right.
+      // A repair replaced the state.
       this.#moments = this.#moments.filter((moment) => moment.revision <= revision);
     } else if (last === undefined || this.#isDue(last, nowMs, revision)) {
       this.#moments.push({ atMs: nowMs, revision });
@@ -207,7 +204,7 @@ export class RevisionAges {
     }
   }
 
-  /** The newest revision that is known to be so old; null: none is. */
+  /** The newest revision known to be at least `ageMs` old, or null. */
   newestOf(ageMs: number, nowMs: number): number | null {
     return this.#moments.findLast(({ atMs }) => atMs <= nowMs - ageMs)?.revision ?? null;
   }

@@ -28,7 +28,7 @@ export class CatchUp {
     return this.#phase === "done";
   }
 
-  /** False while a new member is receiving its data. The state of any other member may be stale, but it was the cluster's once. */
+  /** False while a new member is receiving its data. Any other member has a valid, though possibly stale, state. */
   get hasState(): boolean {
     return this.#startedWithState || this.isDone;
   }

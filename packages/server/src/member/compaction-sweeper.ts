@@ -1,7 +1,7 @@
 import type { StateMachine } from "@conclave/state-machine";
 import type { DurableStateStore } from "../storage/state/state-store.ts";
 
-/** Keys and records removed in one turn: well below a millisecond, so that nobody waits for a compaction. Count. */
+/** Keys and records removed per turn. Takes well below a millisecond, so compactions do not delay requests. Count. */
 const SWEEP_BUDGET = 500;
 
 /**
@@ -13,7 +13,7 @@ export class CompactionSweeper {
   readonly #store: DurableStateStore;
   readonly #defer: (callback: () => void) => void;
   #isRunning = false;
-  /** Oldest revision that is still read, by whom; a sweep for a later one waits. */
+  /** The oldest revision that each reader needs. A sweep beyond it waits. */
   readonly #holds = new Map<object, number>();
   #isStopped = false;
   #whenSwept: (() => void)[] = [];

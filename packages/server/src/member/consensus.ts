@@ -26,10 +26,10 @@ import type { MemberState } from "./state.ts";
 const READS_MAX = 100_000;
 /** Election timeouts are drawn in ticks: short ticks make it unlikely that two members draw the same. */
 const TICKS_PER_HEARTBEAT = 10;
-/** How often a leader that hands over checks whether its successor leads. Milliseconds. */
+/** How often a leader checks whether its leadership transfer has completed. Milliseconds. */
 const HAND_OVER_LOOK_MS = 2;
 
-/** What consensus announces to the other parts of the member. It imports none of them. */
+/** Events that consensus sends to the other parts of the member, without importing them. */
 export interface ConsensusListener {
   /** Role, leader or term changed. */
   onRole?(role: Role, term: Term): void;
@@ -37,17 +37,17 @@ export interface ConsensusListener {
   onLeading?(term: Term): void;
   /** Entries are about to be applied. */
   beforeApply?(): void;
-  /** Entries were applied up to `index`: once in a turn. */
+  /** Entries were applied up to `index`. Called once per turn. */
   onApplied?(index: LogIndex): void;
-  /** A change of the membership was applied, as the entry at `index` of `term`. */
+  /** The membership change at `index` and `term` was applied. */
   onMembership?(index: LogIndex, term: Term): void;
-  /** The log is whole again: all entries that a damaged disk had lost are back. */
+  /** All entries that were lost to disk damage have been recovered. */
   onRecovered?(): void;
-  /** A peer says that this member was removed from the cluster. */
+  /** A peer reports that this member was removed from the cluster. */
   onRemoved?(): void;
 }
 
-/** Makes the core from what the disk holds. A new member begins with an empty log and the founders of the cluster. */
+/** Restores the Raft core from disk. A new member starts with an empty log and the initial members. */
 export async function restoreRaft(options: MemberOptions): Promise<Raft> {
   const { id, prng, preVote } = options;
   const config = {
@@ -79,13 +79,13 @@ function tickMsOf({ heartbeatIntervalMs }: Pick<MemberOptions, "heartbeatInterva
 }
 
 /**
- * Agreement with the other members on one log: commands and reads go in, and come out in the order that all members share.
- * A command's way: {@link propose}, the proposer's batch, the driver's turn, the log and the peers, commit, the state, its waiter.
+ * Orders commands and reads through the replicated log. A command goes from {@link propose} into the proposer's batch, through the driver
+ * to the log and the peers, and after its commit to the state machine, whose result reaches the waiter.
  */
 export class Consensus {
-  /** The core. Others look at it; what they want of it they ask of this part. */
+  /** The Raft core. Other parts may read it, but must call {@link wake} after changing it. */
   readonly raft: Raft;
-  /** What the log does on its disk. */
+  /** Disk statistics of the log. */
   readonly wal: Pick<Wal, "writeDurations" | "bytesWritten">;
   readonly #o: MemberOptions;
   readonly #state: MemberState;
@@ -97,9 +97,9 @@ export class Consensus {
   readonly #logKeeper: LogKeeper;
   #listeners: readonly ConsensusListener[] = [];
   #standsBack = false;
-  /** The last one in which a leader was heard of: it has one at most. */
+  /** The latest term with a known leader. A term has at most one. */
   #ledTerm: Term = 0;
-  /** Leaders heard of since the start. Count. */
+  /** Leaders seen since startup. Count. */
   leaderChanges = 0;
 
   constructor(
@@ -159,17 +159,17 @@ export class Consensus {
     });
   }
 
-  /** Announces to these parts, in this order. */
+  /** Sets the listeners, which are notified in this order. */
   tell(listeners: readonly ConsensusListener[]): void {
     this.#listeners = listeners;
   }
 
-  /** Takes part as soon as the peers know this member. */
+  /** Starts taking part once the peers have admitted this member. */
   start(): void {
     this.#peers.introduce(() => this.#driver.start());
   }
 
-  /** Waiting commands and reads are told so. */
+  /** Stops, and rejects the pending commands and reads. */
   stop(): void {
     this.#driver.stop();
     this.#logKeeper.stop();
@@ -184,8 +184,8 @@ export class Consensus {
   }
 
   /**
-   * Puts a command into the log. The bytes are copied before this returns. One that a member may not understand is refused, with an
-   * error that names the member: see {@link SharedCommands}.
+   * Proposes a command. The bytes are copied before this returns. A command that some member may not support is refused with an error that
+   * names the member. See {@link SharedCommands}.
    */
   propose(kind: CommandKind, body: Uint8Array, waiter: ProposalWaiter, isUrgent = false): void {
     const refusal = this.#peers.sharedCommands.refusalOf(kind);
@@ -202,18 +202,18 @@ export class Consensus {
     return this.#driver.proposeForwarded(entryData, term);
   }
 
-  /** Calls back once the state here contains everything acknowledged before this call. */
+  /** Calls back once the local state contains everything acknowledged before this call. */
   readLinearizable(waiter: ReadWaiter, isUrgent = false): void {
     this.#reads.submit(waiter, isUrgent);
     this.#driver.wake();
   }
 
-  /** Commands whose result was not heard in time, or ever. Count. */
+  /** Commands that timed out or whose outcome is unknown. Count. */
   get proposalsFailed(): number {
     return this.#proposer.failures;
   }
 
-  /** Linearizable reads that waited longer than a request should, and those that were not answered. Counts. */
+  /** Linearizable reads that were slow, and (below) that timed out. Counts. */
   get slowReads(): number {
     return this.#reads.slow;
   }
@@ -222,7 +222,7 @@ export class Consensus {
     return this.#reads.failures;
   }
 
-  /** Batches of commands that took longer than a request should. Count. */
+  /** Batches of commands that exceeded the slow request threshold. Count. */
   get slowBatches(): number {
     return this.#slowRequests.slowBatches;
   }
@@ -237,7 +237,7 @@ export class Consensus {
     return this.#driver.isLeading;
   }
 
-  /** As {@link isLeading}, and the state is not known to be damaged: only then may this member answer for the cluster. */
+  /** Like {@link isLeading}, but false in quarantine. Only then may this member respond on behalf of the cluster. */
   get isSoundLeader(): boolean {
     return this.#driver.isLeading && !this.#standsBack;
   }
@@ -247,7 +247,7 @@ export class Consensus {
     this.#standsBack = standsBack;
   }
 
-  /** The core was asked for something: it is carried out at the end of this turn. */
+  /** Processes the core's pending work at the end of this turn. */
   wake(): void {
     this.#driver.wake();
   }
@@ -261,14 +261,14 @@ export class Consensus {
     this.#driver.releaseApplying(this.#state.machine.appliedIndex);
   }
 
-  /** Up to here the log holds everything, committed, and gave it out to be applied. */
+  /** The highest committed index that has been handed out for applying. */
   get committedIndex(): LogIndex {
     return this.#driver.committedIndex;
   }
 
   /**
-   * Hands leadership to the member with the longest log, if this one leads and another is reachable.
-   * Resolves when it is handed over, or cannot be within an election timeout.
+   * Transfers leadership to the reachable voter with the longest log, if this member is the leader. Resolves when the transfer is complete,
+   * or after an election timeout.
    */
   async handOver(): Promise<void> {
     const { raft } = this;
@@ -280,7 +280,7 @@ export class Consensus {
     if (target !== undefined) await this.#transferLeadership(target.id);
   }
 
-  /** Makes another member the leader. @returns why that cannot be, or did not happen in time; null: it leads */
+  /** Makes another member the leader. @returns the error, or null on success */
   async moveLeader(to: MemberId): Promise<EtcdError | null> {
     const { raft } = this;
     if (raft.role !== "leader") return EtcdErrors.notLeader;
@@ -290,7 +290,7 @@ export class Consensus {
     return leader === to ? null : EtcdErrors.leaderTransferTimeout;
   }
 
-  /** @returns who leads then: another one may have been elected, or, after an election timeout, none */
+  /** @returns the resulting leader, which may be another member, or none after an election timeout */
   async #transferLeadership(to: MemberId): Promise<MemberId> {
     const { raft } = this;
     const { clock, electionTimeoutMs } = this.#o;

@@ -1,23 +1,23 @@
 import type { Clock, Timer } from "@conclave/base";
 
-/** What changes gather for each watcher that was told. A response costs a member and a client about 6 µs together. Milliseconds. */
+/** Batching delay per notified watcher. A response costs the member and the client about 6 µs in total. Milliseconds. */
 const WATCHER_MS = 0.02;
 /** No event is held for longer. Milliseconds. */
 export const HOLD_MS_MAX = 25;
-/** Responses that wait for nothing after a quiet time: a change of leaders is a few events in a row. Count. */
+/** Responses that are sent without delay after an idle period, because a leader change causes a few events in a row. Count. */
 export const BURST_RESPONSES = 3_000;
-/** A quiet time. Milliseconds. */
+/** Length of that idle period. Milliseconds. */
 export const QUIET_MS = 250;
 
 /**
- * Decides how long changes gather for crowds of watchers. Without it a key with a thousand watchers and a few hundred writes a second takes
- * the whole event loop, one small response after the other, and every other request waits behind them.
+ * Decides how long changes are batched for large groups of watchers. Without batching, a key with a thousand watchers and a few hundred
+ * writes per second would saturate the event loop with small responses, and delay every other request.
  */
 export class CrowdPace {
   readonly #clock: Clock;
   readonly #release: () => void;
   #servedAtMs = Number.NEGATIVE_INFINITY;
-  /** Since the last quiet time. */
+  /** Since the last idle period. */
   #responses = 0;
   #timer: Timer | null = null;
 
@@ -26,7 +26,7 @@ export class CrowdPace {
     this.#release = release;
   }
 
-  /** So many watchers were told of changes. @returns whether the next changes gather; `release` is called when they may go */
+  /** Records that `watchers` were notified. @returns whether to hold further changes until `release` is called */
   onServed(watchers: number): boolean {
     const nowMs = this.#clock.nowMs();
     if (nowMs - this.#servedAtMs >= QUIET_MS) this.#responses = 0;

@@ -3,14 +3,14 @@ import { type DurableStateStore, RESERVED_KEYS } from "../storage/state/state-st
 import type { DiskSpace } from "./disk-space.ts";
 
 const MIB = 1024 * 1024;
-/** How much of the state is written anew at a time. Bytes. */
+/** How much of the state is rewritten at a time. Bytes. */
 const PIECE_BYTES = 16 * MIB;
-/** What LevelDB merges at a time: a table of deletions, and up to ten tables' worth of what they delete. Bytes. */
+/** Size of one LevelDB compaction: a table of deletions, and up to ten tables that it overlaps. Bytes. */
 const MERGE_BYTES = 96 * MIB;
 
 /**
- * Gives the space of deleted records back to the disk, piece by piece. LevelDB writes the rest of a piece anew before it deletes the old files.
- * @returns why the disk has too little room for that; null: it is done
+ * Frees the disk space of deleted records, one key range at a time. LevelDB rewrites a range before it deletes the old files.
+ * @returns an error message if there is too little free space, otherwise null
  */
 export async function defragment(
   store: DurableStateStore,

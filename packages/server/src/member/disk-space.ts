@@ -2,31 +2,31 @@ import type { Logger } from "../observe/logger.ts";
 import type { Ballast } from "../storage/disk/ballast.ts";
 
 export interface DiskSpace {
-  /** What this process may still use. */
+  /** Space available to this process. */
   readonly availableBytes: number;
   readonly totalBytes: number;
 }
 
 const MIB = 1024 * 1024;
 
-/** How often the file system is asked, if little is written. Milliseconds. */
+/** Interval between free space checks while little is written. Milliseconds. */
 const LOOK_INTERVAL_MS = 1_000;
-/** It is asked at once when the state grew by this part of the reserve: the log and LevelDB's merges write it several times. */
+/** Growth of the state that triggers an immediate check, as a fraction of the reserve. The log and LevelDB write data several times. */
 const GROWTH_PART = 1 / 8;
 /** Checks in a row that must find the alarm cleared before the mark is removed: after a start its entry may not be applied yet. Count. */
 const QUIET_LOOKS = 5;
-/** What the log's next segments and LevelDB's merges may want before anybody can make room. Bytes. */
+/** Space that new log segments and LevelDB compactions may need before an operator can react. Bytes. */
 const RESERVE_BYTES = 128 * MIB;
-/** On a small file system the reserve is this part of it at most. */
+/** On a small file system, the reserve is limited to this fraction. */
 const RESERVE_PART = 0.1;
 
-/** Whether the alarm is this member's own, for its disk. */
+/** Records whether this member raised the alarm because of its disk. */
 export interface AlarmMark {
   readonly isSet: boolean;
   set(isSet: boolean): void;
 }
 
-/** A mark that ends with the process. */
+/** A mark that is not persisted. */
 export function forgetfulMark(): AlarmMark {
   let isSet = false;
   return {
@@ -39,11 +39,11 @@ export function forgetfulMark(): AlarmMark {
   };
 }
 
-/** Room that is kept for a full disk. */
+/** Space that is reserved for when the disk is full. */
 export interface PutAside {
-  /** What is still to be put aside. */
+  /** Space that still has to be reserved. */
   readonly missingBytes: number;
-  /** With each look at the disk. */
+  /** Called at each free space check. */
   onLook(nowMs: number): Promise<void>;
 }
 
@@ -57,7 +57,7 @@ export interface DiskSpaceWatchOptions {
   /** Raises the NOSPACE alarm for this member. @returns false if it is raised already */
   readonly raise: () => boolean;
   readonly clear: () => void;
-  /** Null: there is none. */
+  /** Null if there is no ballast. */
   readonly ballast: PutAside | null;
   readonly logger: Logger;
 }
@@ -67,14 +67,14 @@ export function reserveOf(totalBytes: number): number {
   return Math.min(RESERVE_BYTES, totalBytes * RESERVE_PART);
 }
 
-/** A segment of the log is filled ahead of use: next to a small reserve it is small, too. */
+/** Segments are preallocated, so a small reserve needs small segments. */
 export function segmentBytesFor(reserveBytes: number): number {
   return MIB * Math.max(1, Math.floor(reserveBytes / 4 / MIB));
 }
 
 /**
- * Raises the NOSPACE alarm before the disk is full: a log or a database that cannot be written ends the process. An alarm that was raised
- * here is cleared once there is room again for twice the reserve and the ballast.
+ * Raises the NOSPACE alarm before the disk is full, because a failed write to the log or the database ends the process. Clears the alarm
+ * once there is space for twice the reserve plus the ballast.
  */
 export class DiskSpaceWatch {
   readonly #o: DiskSpaceWatchOptions;
@@ -99,7 +99,7 @@ export class DiskSpaceWatch {
     const done = (): void => {
       this.#isLooking = false;
     };
-    // A file system that cannot even be asked will fail its next write: that is told there.
+    // Errors are ignored: such a file system also fails the next write, which reports it.
     this.#o
       .look()
       .then(
@@ -141,9 +141,9 @@ export class DiskSpaceWatch {
   }
 }
 
-/** A disk with less than this part of the reserve counts as full: a start writes a table of LevelDB, and perhaps a segment of the log. */
+/** A disk with less than this fraction of the reserve counts as full. Startup writes a LevelDB table and possibly a log segment. */
 const FULL_PART = 1 / 2;
-/** The disk must be full for this time before the ballast is deleted. Otherwise the cause would fill that room, too. Milliseconds. */
+/** The disk must stay full this long before the ballast is deleted, or the cause would consume that space too. Milliseconds. */
 const FULL_PATIENCE_MS = 5_000;
 /** With less free space than this many reserves, the ballast is written at once. Count. */
 const RESERVES_TO_SPARE = 10;
@@ -160,7 +160,7 @@ export class BallastKeeper implements PutAside {
   #fullSinceMs: number | null = null;
   #isFilling = false;
 
-  /** @param look tells of the disk that the ballast lies on: the log may have another one */
+  /** @param check reports on the ballast's disk, which may differ from the log's */
   constructor(ballast: Ballast, look: () => Promise<DiskSpace>, logger: Logger) {
     this.#ballast = ballast;
     this.#look = look;
@@ -171,7 +171,7 @@ export class BallastKeeper implements PutAside {
     return this.#ballast.isWhole ? 0 : this.#ballast.sizeBytes;
   }
 
-  /** Before the member opens its files, which takes room at once. */
+  /** Also called before the member opens its files, because opening needs space. */
   async dropIfFull(): Promise<void> {
     if (!isFull(await this.#look()) || !(await this.#ballast.drop())) return;
     this.#logger.warn(
@@ -182,7 +182,7 @@ export class BallastKeeper implements PutAside {
     );
   }
 
-  /** Resolves when what the look asks for is done; a disk that refuses is asked again at the next one. */
+  /** Drops or fills the ballast as needed. A failure is retried at the next check. */
   async onLook(nowMs: number): Promise<void> {
     const space = await this.#look();
     this.#firstLookMs ??= nowMs;

@@ -2,15 +2,15 @@ import type { LogIndex } from "@conclave/raft";
 
 /** What a request may have waited for. */
 export type RequestPart =
-  /** A place in the log: there was no leader, or this member had too much to do. */
+  /** Admission to the log: there was no leader, or this member was overloaded. */
   | "queue"
-  /** The leader, to which this member had passed it on. */
+  /** The leader to which the request was forwarded. */
   | "leader"
   /** The log's disk write. */
   | "disk"
-  /** The answers of other members. */
+  /** Acknowledgements from other members. */
   | "majority"
-  /** Entries before it that were still to be applied, and its own turn. */
+  /** The application of earlier entries and its own. */
   | "apply"
   | "read";
 
@@ -20,19 +20,19 @@ export interface SlowestPart {
   readonly ms: number;
 }
 
-/** Moments so close together count as one. Milliseconds. */
+/** Times that are this close share one sample. Milliseconds. */
 const SAME_MS = 5;
-/** Moments that are remembered: of a busy second and more, and of the longest wait on a disk that stands still. Count. */
+/** Samples to keep: more than a second under load, and any wait for a stalled disk. Count. */
 const MOMENTS_MAX = 400;
 
-/** When entries came through a stage, of which the later ones never come first. */
+/** The times at which entries passed a stage. Entries pass in index order. */
 class Stage {
   readonly #moments: { lastIndex: LogIndex; readonly ms: number }[] = [];
 
   reached(index: LogIndex, nowMs: number): void {
     let latest = this.#moments.at(-1);
     while (latest !== undefined && latest.lastIndex >= index) {
-      // A new leader has put others in the place of these entries.
+      // A new leader has overwritten these entries.
       this.#moments.pop();
       latest = this.#moments.at(-1);
     }
@@ -44,14 +44,14 @@ class Stage {
     if (this.#moments.length > 2 * MOMENTS_MAX) this.#moments.splice(0, MOMENTS_MAX);
   }
 
-  /** Null: it has not yet, or too long ago. */
+  /** Null if the entry has not passed the stage yet. */
   when(index: LogIndex): number | null {
     const moment = this.#moments.find(({ lastIndex }) => lastIndex >= index);
     return moment?.ms ?? null;
   }
 }
 
-/** When entries of the log were written and committed: enough to tell of a slow request what it waited for. */
+/** Tracks when entries were written and committed, to report what a slow request waited for. */
 export class EntryTimes {
   readonly #appended = new Stage();
   readonly #durable = new Stage();
@@ -69,10 +69,10 @@ export class EntryTimes {
     this.#committed.reached(index, nowMs);
   }
 
-  /** Of a request that came at `sinceMs`, as the entry at `index`, and was answered now. */
+  /** For a request that arrived at `sinceMs`, became the entry at `index`, and completed at `nowMs`. */
   slowestPart(index: LogIndex, isLeader: boolean, sinceMs: number, nowMs: number): SlowestPart {
     const committedMs = this.#committed.when(index) ?? nowMs;
-    // Another member's entry comes when its leader has got to it.
+    // A forwarded entry is appended only when the leader sends it.
     const appendedMs = Math.min(this.#appended.when(index) ?? sinceMs, committedMs);
     const durableMs = Math.min(this.#durable.when(index) ?? committedMs, committedMs);
     const parts: readonly SlowestPart[] = isLeader

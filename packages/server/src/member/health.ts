@@ -11,16 +11,16 @@ import type { MemberState, StateListener } from "./state.ts";
 import { StateCheck } from "./state-check.ts";
 import { DiskWatchdog, LeaderWatch, LoopWatchdog, TermWatch } from "./watchdogs.ts";
 
-/** A split vote or two are no reason to worry anybody. Election timeouts. */
+/** Time without a leader before it is logged, which allows for a split vote or two. Election timeouts. */
 const ELECTIONS = 3;
 
-/** Whether this member can do its work: room for what is written, a disk and a process that answer, a state that is the cluster's. */
+/** Monitors this member: free space, the responsiveness of the disk and the event loop, and the consistency of its state. */
 export class Health implements ConsensusListener, StateListener {
   readonly quota: Quota;
   readonly stateCheck: StateCheck;
   readonly loop: LoopWatchdog;
   readonly terms: TermWatch;
-  /** Times that this member led, and its event loop was too late for a heartbeat. Count. */
+  /** Heartbeats that this member sent late as the leader, because its event loop was blocked. Count. */
   lateHeartbeats = 0;
   readonly #o: MemberOptions;
   readonly #state: MemberState;
@@ -29,11 +29,11 @@ export class Health implements ConsensusListener, StateListener {
   readonly #alarms: ClusterAlarms;
   readonly #disk: DiskWatchdog;
   readonly #leader: LeaderWatch;
-  /** Null: nobody tells what is left. */
+  /** Null if free space is not monitored. */
   readonly #diskSpace: DiskSpaceWatch | null;
   /** Null: all history is kept. */
   readonly #compaction: AutoCompaction | null;
-  /** Members for which the NOSPACE alarm is raised, as far as it was told. */
+  /** Members whose NOSPACE alarm has already been logged. */
   #full: ReadonlySet<MemberId> = new Set();
   readonly #onRefusing: ((error: EtcdError) => void)[] = [];
 
@@ -79,7 +79,7 @@ export class Health implements ConsensusListener, StateListener {
     this.loop.onTick(nowMs, this.#o.heartbeatIntervalMs);
     const isLate = this.loop.lateCount > late;
     if (isLate && this.#consensus.raft.role === "leader") this.lateHeartbeats += 1;
-    // After a pause, the disk's answer has waited to be read: it says nothing about the disk.
+    // After a pause, a completed write may not have been processed yet, so a stall would be misleading.
     if (!isLate) this.#disk.onTick();
     this.#leader.onTick(nowMs, this.#consensus.raft.leader !== 0n);
     this.#diskSpace?.onTick(nowMs);
@@ -106,18 +106,18 @@ export class Health implements ConsensusListener, StateListener {
     return this.stateCheck.quarantine.refusal;
   }
 
-  /** Calls back when {@link refusal} begins to say something. */
+  /** Calls back when this member starts refusing clients. See {@link refusal}. */
   onRefusing(callback: (error: EtcdError) => void): void {
     this.#onRefusing.push(callback);
   }
 
-  /** A member wants this one's state in place of a damaged one. @returns whether it is sent, at `indexMin` or later */
+  /** Sends the state to a member whose own is damaged. @returns whether it is being sent, at `indexMin` or later */
   sendState(to: MemberId, indexMin: LogIndex): boolean {
     if (!this.#consensus.isSoundLeader || this.#state.machine.appliedIndex < indexMin) return false;
     return this.#peers.sendState(to);
   }
 
-  /** Every member refuses writes for the full disk of one: its log says whose. */
+  /** All members refuse writes when one has a full disk, so each logs which member that is. */
   #tellAlarms(): void {
     const { machine } = this.#state;
     if (this.#full.size === 0 && !machine.isAlarmActive(AlarmType.NOSPACE)) return;

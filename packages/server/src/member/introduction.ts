@@ -8,10 +8,10 @@ import {
 } from "../peer/peer-protocol.ts";
 import type { KnownBoot, KnownBoots, KnownPeersFile } from "../storage/boot-record.ts";
 
-/** A peer that could not be asked is asked again after this. Milliseconds. */
+/** Delay before an unreachable peer is contacted again. Milliseconds. */
 const RETRY_MS = 200;
 
-/** What a peer answers: it recorded this start, and lists the members that were removed; it refuses this member; or it did not answer. */
+/** A peer's response: it recorded this start and lists the removed members, it rejects this member, or it is unreachable. */
 export type Answer =
   | { readonly type: "admitted"; readonly removed: readonly MemberId[] }
   | { readonly type: "refused"; readonly reason: string }
@@ -30,7 +30,7 @@ export function answerOf(
 export interface IntroductionOptions {
   readonly peers: readonly MemberId[];
   readonly clock: Clock;
-  /** What this member says of itself. Until it is admitted, this includes where its log ends. */
+  /** Builds the request. Until this member is admitted, it includes the end of the log. */
   readonly request: (isAdmitted: boolean) => IntroductionRequest;
   readonly ask: (
     peer: MemberId,
@@ -43,12 +43,12 @@ export interface IntroductionOptions {
 }
 
 /**
- * Makes a start of this member known to its peers before it votes or acknowledges anything. If its directory is lost later, or an old copy
- * is put back, these peers notice that the next start does not follow this one, and refuse it.
+ * Announces this start to the peers before the member votes or acknowledges anything. If its directory is later lost or restored from an
+ * old copy, these peers notice that the next start does not descend from this one, and reject it.
  *
- * The member is admitted once it forms a majority together with the peers that know it. Peers that were removed do not count. One
- * peer is enough if it knows today's members better: a leader, or a member that this one does not remember. All other peers are told
- * as soon as they can be reached.
+ * The member is admitted once it forms a majority with the peers that accepted it, not counting removed peers. A single peer is enough if
+ * it has newer knowledge of the membership: a leader, or a member unknown to this one. The remaining peers are notified as soon as they are
+ * reachable.
  */
 export class Introduction {
   readonly #o: IntroductionOptions;
@@ -80,8 +80,8 @@ export class Introduction {
   }
 
   /**
-   * These are the members now. Those that were added since are told as well: else they would admit a later start that has lost its data.
-   * Only once this member takes part, for until then it has to be known to the others.
+   * Updates the members. Newly added ones are notified too, or they would admit a later start that has lost its data. Has no effect until
+   * this member is admitted.
    */
   follow(members: ReadonlySet<MemberId>): void {
     if (!this.#isAdmitted) return;
@@ -133,12 +133,12 @@ export class Introduction {
   }
 }
 
-/** Peers refuse this member. */
+/** A peer rejected this member. */
 export class MemberRejected extends Error {
   override readonly name = "MemberRejected";
   /**
-   * Whether they know it by another directory; or, if they joined after its last start, by what it had acknowledged, which an empty log lacks.
-   * Otherwise its directory is an old copy, or its release too old.
+   * Whether the peers know this member by another directory, or know of acknowledged entries while its log is empty (for peers that joined
+   * after its last start). Otherwise its directory is an old copy, or its release is too old.
    */
   readonly hasLostDirectory: boolean;
 
@@ -157,7 +157,7 @@ export interface HeardPromise {
   readonly match: LogIndex;
 }
 
-/** Members of all releases say it so. */
+/** All releases send and match these texts: do not change them. */
 const REPLACED = "its data directory was replaced by another directory";
 const OLD_COPY = "its data directory is an old copy";
 const logEnd = (index: LogIndex, term: Term): string =>
@@ -165,23 +165,23 @@ const logEnd = (index: LogIndex, term: Term): string =>
 const REMEDY =
   "its votes and acknowledgements may be lost, so it cannot rejoin with this data: remove it from the cluster, then add it again with an empty data directory; if all members were restored from copies, make a new cluster from the newest copy with `conclave recover`";
 
-/** Why a member is refused that took the address of another one: see {@link Peers.judgeOutsider}. */
+/** The reason for rejecting a process that took over another member's address. See {@link Peers.checkOutsider}. */
 export const REPLACED_DIRECTORY = `${REPLACED}; ${REMEDY}`;
 
 /**
- * Remembers which start of its directory each peer was last seen in. A peer whose directory was lost, or replaced by an old copy, has
- * forgotten votes and acknowledgements. It is refused here, because its start does not follow the one that was seen.
+ * Records the latest start of each peer. A peer whose directory was lost or restored from an old copy has forgotten votes and
+ * acknowledgements. It is rejected because its start does not descend from the recorded one.
  */
 export class KnownPeers {
   readonly #file: KnownPeersFile;
   readonly #promiseOf: (member: MemberId) => HeardPromise | null;
   readonly #known: Map<MemberId, KnownBoot>;
-  /** By member: what it had acknowledged when its present start opened its first link. */
+  /** For each member, what it had acknowledged when its current start opened its first link. */
   readonly #before = new Map<
     MemberId,
     { readonly boot: bigint; readonly promise: HeardPromise | null }
   >();
-  /** Ends with the last judgement: each waits until the one before it is durable. */
+  /** Serializes the checks: each waits until the previous result is durable. */
   #judged: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -195,8 +195,8 @@ export class KnownPeers {
   }
 
   /**
-   * A member opened its link, so others have admitted this start. What it acknowledges from now on must not be held against an
-   * introduction that it sent earlier and that arrives late. Requires: it is a member.
+   * A member opened its link, so other peers have admitted this start. Its later acknowledgements must not count against a delayed
+   * introduction that it sent earlier. Requires: it is a member.
    */
   onLink(member: MemberId, boot: bigint): void {
     if (this.#before.get(member)?.boot === boot) return;
@@ -252,7 +252,7 @@ function refusalOf(
   return `${OLD_COPY}: ${logEnd(log.lastIndex, log.term)}but it had acknowledged index ${promise.match} in term ${promise.term}; ${REMEDY}`;
 }
 
-/** Whether a start is the one that was seen, or follows it. A request names only its latest earlier starts; older ones are believed. */
+/** Whether a start is the known one or descends from it. A request lists only recent starts, so an older one is accepted unchecked. */
 function leadsTo({ boots, nonce, earlier }: IntroductionRequest, known: KnownBoot): boolean {
   const back = boots - known.boots;
   if (back < 0) return false;

@@ -4,17 +4,17 @@ import type { LogFields } from "../observe/logger.ts";
 import type { Consensus } from "./consensus.ts";
 import type { MemberOptions } from "./member-options.ts";
 
-/** Ends that are kept for the console. Count. */
+/** Ended leases that are kept for the console. Count. */
 const RECENT_MAX = 100;
-/** Log lines for each cause in one window; the first line of a later window counts the rest. Count. */
+/** Log lines per cause in one window. The first line of a later window reports how many were suppressed. Count. */
 const LINES_MAX = 10;
 const WINDOW_MS = 10_000;
-/** Of a key in the log. Bytes. */
+/** Logged keys are truncated to this length. Bytes. */
 const KEY_BYTES_MAX = 256;
 
 /** Reports the leases that had keys and were not released by their owner: because its process exited, or because they expired. */
 export class LeaseEnds {
-  /** The oldest first. `atMs` counts from 1970, and is only displayed. */
+  /** Oldest first. `atMs` is Unix time, used only for display. */
   readonly recent: (LeaseEnd & { readonly atMs: number })[] = [];
   readonly #o: Pick<MemberOptions, "clock" | "logger">;
   readonly #consensus: Pick<Consensus, "raft" | "isLeading">;

@@ -19,13 +19,13 @@ import type { ProposalWaiter } from "./proposer.ts";
 import type { ReadWaiter } from "./read-gate.ts";
 import type { MemberState, StateListener } from "./state.ts";
 
-/** Leases whose end is proposed at once; the next ones follow with the next tick. Count. */
+/** Lease expirations proposed per tick. Count. */
 const EXPIRE_BATCH_MAX = 1_000;
 /** Keys of a lease that count as one more lease in that batch. */
 const KEYS_PER_EXPIRY = 64;
-/** A leader that could not get a lease's end into the log tries again after this. Milliseconds. */
+/** Delay before the leader proposes a failed expiration again. Milliseconds. */
 const EXPIRE_RETRY_MS = 1_000;
-/** A question without an answer is repeated after this time: there was no leader, or it could not answer. Milliseconds. */
+/** Delay before a request is retried because there was no leader, or it could not respond. Milliseconds. */
 const ASK_RETRY_MS = 100;
 
 /** Time of a lease in seconds. `remaining` is -1 for a lease that does not exist. */
@@ -46,8 +46,8 @@ type RenewalAnswer = (ttlSeconds: number | null) => void;
 export type LeaseAnswer<T> = (value: T | null, error: EtcdError | null) => void;
 
 /**
- * How long each lease has left. The leader keeps the time: it renews leases, and proposes to revoke those that expired. A follower asks
- * the leader. Before a renewal the leader proves that it still leads: its successor would not know of the renewal (etcd 15247).
+ * Tracks the remaining time of leases. Only the leader keeps time: it renews leases and proposes the revocation of expired ones, and
+ * followers forward requests to it. It confirms its leadership before each renewal, which a successor would not know about (etcd #15247).
  */
 export class Leases implements LeaseObserver, ConsensusListener, StateListener {
   readonly #o: LeaseOptions;
@@ -75,7 +75,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     this.#peers = peers;
   }
 
-  /** Grants a lease. An id of 0 is replaced by a free one: every member must grant the same. */
+  /** Grants a lease. An id of 0 is replaced before proposing, so that all members grant the same id. */
   grant(ttlSeconds: number, id: bigint, waiter: ProposalWaiter): void {
     // A lease must outlive an election.
     const ttlSecondsMin = Math.ceil((1.5 * this.#o.electionTimeoutMs) / 1000);
@@ -86,7 +86,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     this.#consensus.propose(CommandKind.LEASE_GRANT, body, waiter);
   }
 
-  /** A positive id that no lease has, as far as this member knows: 63 random bits, as etcd draws them. */
+  /** A positive id that is not in use locally: 63 random bits. */
   #drawId(): bigint {
     for (;;) {
       const id = nextUint64(this.#o.prng) >> 1n;
@@ -94,7 +94,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     }
   }
 
-  /** Watches the leases of the state that was loaded. */
+  /** Observes the leases of the loaded state. */
   onLoaded(): void {
     this.#machine.observeLeases(this);
   }
@@ -125,12 +125,12 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     for (const answers of waiting) for (const answer of answers) answer(null);
   }
 
-  /** Grants applied from here on begin their time now. */
+  /** Updates the clock, so that the TTLs of the grants about to be applied start now. */
   beforeApply(): void {
     this.#expiry.advance(this.#o.clock.nowMs());
   }
 
-  /** Proposes the end of leases whose time is over. Refused when applied if another leader took over meanwhile. */
+  /** Proposes the revocation of expired leases. The command is refused when applied if the leader has changed meanwhile. */
   onTick(): void {
     if (!this.#expiry.isLeader || !this.#consensus.isSoundLeader) return;
     const due = this.#expiry.takeDue(this.#o.clock.nowMs(), EXPIRE_BATCH_MAX, (id) =>
@@ -159,7 +159,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     );
   }
 
-  /** The time left of a lease, from here or from the leader. */
+  /** Reads the remaining time of a lease, locally or from the leader. */
   remaining(id: bigint, answer: LeaseAnswer<LeaseTime>): void {
     this.#ask<LeaseTime>(
       (leader, onAnswer) => {
@@ -174,7 +174,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     );
   }
 
-  /** Answers this member's clients and its followers: `null` if it cannot prove that it leads. */
+  /** Serves this member's clients and followers. Responds with `null` if it cannot confirm its leadership. */
   renewAsLeader(id: bigint, answer: RenewalAnswer): void {
     this.#provingLeadership(answer, () => {
       const nowMs = this.#o.clock.nowMs();
@@ -193,12 +193,12 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     });
   }
 
-  /** Whether this member keeps the time of leases: it leads. */
+  /** Whether this member tracks lease expiry, which only the leader does. */
   get isTimekeeper(): boolean {
     return this.#expiry.isLeader;
   }
 
-  /** Which part of its time a lease has left, at least 0; null: there is no such lease, or another member keeps the time. */
+  /** The remaining fraction of a lease's TTL, at least 0; null if the lease does not exist or this member is not the leader. */
   partLeft(id: bigint): number | null {
     if (!this.#expiry.isLeader) return null;
     const remainingMs = this.#expiry.remainingMs(id, this.#o.clock.nowMs());
@@ -227,7 +227,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     this.#consensus.readLinearizable(waiter, true);
   }
 
-  /** Asks the leader of the moment, again and again until there is an answer or the time is over. */
+  /** Sends a request to the current leader, and retries until it succeeds or times out. */
   #ask<T>(
     askLeader: (leader: MemberId, onAnswer: (value: T | null) => void) => void,
     askHere: (onAnswer: (value: T | null) => void) => void,
@@ -247,7 +247,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
       else forward(leader);
     };
     const forward = (leader: MemberId): void => {
-      // A leader that hangs never answers. Both requests are safe to repeat, so its successor is asked without waiting.
+      // A hung leader never responds. Both requests are idempotent, so they are resent to its successor immediately.
       const onLeaderChange = (): void => {
         const successor = this.#consensus.raft.leader;
         if (successor === leader || successor === 0n) return;
@@ -262,7 +262,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     attempt();
   }
 
-  /** The time of leases is the leader's to know. Answers null if it does not lead any more, or cannot be asked. */
+  /** Responds with null if the member is no longer the leader or is unreachable. */
   #askLeader(
     leader: MemberId,
     path: string,

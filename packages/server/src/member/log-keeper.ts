@@ -4,19 +4,18 @@ import type { DurableStateStore } from "../storage/state/state-store.ts";
 
 /** How much of the log is kept. */
 export interface LogLimits {
-  /** Bytes of entries after which the log is cut, whatever their number. */
+  /** Size of the entries after which the log is truncated, regardless of their number. Bytes. */
   readonly cutBytes: number;
   /**
-   * Bytes of entries in a stretch. {@link STRETCHES_KEPT} of them stay in memory behind the cut, so that a follower a
-   * little behind needs no snapshot: seconds of full load, where etcd's 5,000 entries are a fraction of one. A member
-   * without others keeps none.
+   * Size of one span of entries. {@link SPANS_KEPT} spans stay in memory after a truncation, so that a slightly lagging follower needs no
+   * snapshot. They cover seconds of full load, whereas etcd's 5,000 entries cover a fraction of one. A single member keeps none. Bytes.
    */
   readonly stretchBytes: number;
-  /** Entries kept in memory behind the cut at most, however small. Count. */
+  /** Maximum number of entries kept in memory after a truncation. */
   readonly keptEntriesMax: number;
   /**
-   * Bytes of entries, and their number, that the leader keeps at most for members that still need them: those that were written
-   * while a snapshot was on its way. A member that needs more gets another snapshot.
+   * Limits on the entries that the leader keeps for lagging members, such as those written during a snapshot transfer. A member that needs
+   * more receives another snapshot.
    */
   readonly neededBytesMax: number;
   readonly neededEntriesMax: number;
@@ -31,13 +30,13 @@ export const DEFAULT_LOG_LIMITS: LogLimits = {
 };
 
 const STRETCHES_KEPT = 4;
-/** A member without others keeps its whole log in memory up to this size: a member that joins then needs no snapshot. Bytes. */
+/** A single member keeps its whole log in memory up to this size, so that a joining member needs no snapshot. Bytes. */
 const WHOLE_LOG_BYTES_MAX = 1024 * 1024;
 
 /**
- * Keeps the log short: now and then the state is made durable and what it covers is dropped, from the disk at once and
- * from memory but for a tail. Of that tail the leader keeps more while a member is behind: without the entries after its
- * snapshot a member would need the next snapshot as soon as it had one, for ever under a steady load.
+ * Truncates the log periodically: syncs the state, then drops the entries that it covers from disk and, except for a tail, from memory. The
+ * leader keeps a longer tail while a member is behind. Otherwise, under steady load, that member would need another snapshot as soon as it
+ * had installed one.
  */
 export class LogKeeper {
   readonly #raft: Raft;
@@ -48,19 +47,19 @@ export class LogKeeper {
   readonly #limits: LogLimits;
   #floorIndex: number;
   #bytesSinceCut = 0;
-  /** First indexes of the newest stretches, oldest first, as far back as entries may be kept. */
+  /** First indexes of the newest spans, oldest first, as far back as entries may be kept. */
   #stretches: LogIndex[] = [];
   #stretchBytes = 0;
   #isCutting = false;
   #isStopped = false;
 
-  /** @param entriesMax applied entries between two cuts: etcd's `--snapshot-count` */
+  /** @param entriesMax applied entries between two truncations: etcd's `--snapshot-count` */
   constructor(options: {
     raft: Raft;
     wal: Pick<Wal, "release">;
     store: Pick<DurableStateStore, "sync" | "durableIndex">;
     entriesMax: number;
-    /** Nobody could reach this member for a while: nothing is kept for it. */
+    /** Whether a member has been unreachable for a while. No entries are kept for it. */
     isLost: (member: MemberId) => boolean;
     limits?: LogLimits;
   }) {
@@ -73,7 +72,7 @@ export class LogKeeper {
     this.#floorIndex = options.raft.firstIndex - 1;
   }
 
-  /** Called with everything handed to the log. */
+  /** Called for all entries that are appended to the log. */
   onAppended(entries: readonly Entry[]): void {
     const { stretchBytes } = this.#limits;
     for (const { index, data } of entries) {
@@ -98,13 +97,13 @@ export class LogKeeper {
     const done = (): void => {
       this.#isCutting = false;
     };
-    // A failure needs no answer here: the log or the store has reported it as fatal.
+    // The log or the store has already reported a failure as fatal.
     this.#cut().then(done, done);
   }
 
   async #cut(): Promise<void> {
     const durableIndex = await this.#store.sync();
-    // A snapshot may have been installed meanwhile: the log then begins after it already.
+    // If a snapshot was installed meanwhile, the log already starts after it.
     if (this.#isStopped || durableIndex <= this.#floorIndex) return;
     if (durableIndex < this.#raft.firstIndex - 1) return;
     this.#floorIndex = durableIndex;
@@ -112,7 +111,7 @@ export class LogKeeper {
     this.#drop();
   }
 
-  /** Called at every heartbeat interval: members catch up, or are given up. */
+  /** Called at every heartbeat interval, because members may have caught up or been lost. */
   onTick(): void {
     if (!this.#isStopped) this.#drop();
   }
@@ -122,7 +121,7 @@ export class LogKeeper {
     if (index >= this.#raft.firstIndex) this.#raft.compactLog(index);
   }
 
-  /** Entries that stay until the cut are moved to the old generation of the heap, and cause a full collection every second or two. */
+  /** Entries kept until the truncation would be promoted to the old generation, and cause a full garbage collection every second or two. */
   #dropIfAlone(appliedIndex: LogIndex): void {
     const { firstIndex } = this.#raft;
     const index = Math.min(this.#store.durableIndex, appliedIndex);
@@ -135,7 +134,7 @@ export class LogKeeper {
     return voters.length + learners.length === 1;
   }
 
-  /** Last entry that need not stay in memory behind a cut. */
+  /** The last entry that may be dropped from memory after a truncation. */
   #dropUpTo(cutIndex: LogIndex): LogIndex {
     if (this.#isAlone) return cutIndex;
     const { keptEntriesMax, neededEntriesMax } = this.#limits;
@@ -144,7 +143,7 @@ export class LogKeeper {
     return Math.max(least, Math.min(usual, ...this.#neededAfter()));
   }
 
-  /** Where so many of the newest stretches begin, but not before `index`. */
+  /** Start of the given number of newest spans, but not before `index`. */
   #beginOf(stretches: number, index: LogIndex): LogIndex {
     return Math.max(this.#stretches.at(-stretches) ?? 0, index);
   }

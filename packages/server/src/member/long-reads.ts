@@ -3,41 +3,41 @@ import type { EtcdError } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { ReadDescription, SlowRequests } from "./slow-requests.ts";
 
-/** After a step of a {@link LongRead}: it has more to do now; it waits for its client; it has answered. */
+/** The result of a step of a {@link LongRead}: it has more work, is waiting for its client, or is complete. */
 export type Progress = "more" | "blocked" | "done";
 
-/** A read of so much that it is done in steps. Exactly one of a step that is "done" and `refuse` ends it. */
+/** A large read that runs in steps. It ends with either a "done" step or a call of `refuse`. */
 export interface LongRead {
   /** Memory that it holds. */
   readonly gatheredBytes: number;
-  /** False once nobody waits for the answer. */
+  /** False once the caller has stopped waiting. */
   readonly isWanted: boolean;
-  /** Goes on for about as long as passing over `work` keys takes. Who is "blocked" calls {@link LongReads.goOn} later. */
+  /** Runs for about as long as scanning `work` keys takes. A "blocked" read calls {@link LongReads.resume} later. */
   step(work: number): Progress;
-  /** Gives back what it has gathered, to begin anew with its next step. What has begun to answer goes on. */
+  /** Frees the collected results and starts over at the next step. No effect once it has started responding. */
   beginAnew(): void;
-  /** Lets compactions remove what it reads from now on: the next step may end it. */
+  /** Stops protecting its revision from compaction, so the next step may fail. */
   letGo(): void;
   refuse(error: EtcdError): void;
-  /** What the log tells if it took long. Absent: nothing. */
+  /** Describes the read for the slow request log. If absent, it is not logged. */
   describe?(): ReadDescription;
 }
 
 export interface LongReadLimits {
-  /** Reads that make progress at once; others wait in order. Count. */
+  /** Reads that run concurrently; the others are queued. Count. */
   readonly runningMax: number;
-  /** Reads that are not answered yet before new ones are refused with "too many requests". Count. */
+  /** Pending reads before new ones are refused with "too many requests". Count. */
   readonly pendingMax: number;
   /**
-   * What all of them together may hold in memory. Over: the youngest begin anew at their turn, and those whose clients have read
-   * nothing for the longest time are refused. Bytes.
+   * Total memory of all reads. Above it, the newest reads are restarted, and then those whose clients have been stalled the longest are
+   * refused. Bytes.
    */
   readonly gatheredBytesMax: number;
-  /** Time of the event loop for all of them at a time. Milliseconds. */
+  /** Event loop time per turn, shared by all reads. Milliseconds. */
   readonly sliceMs: number;
-  /** Time for a client to take in what waits for it. Over: the read is refused. Milliseconds. */
+  /** How long a client may stall before its read is refused. Milliseconds. */
   readonly blockedMsMax: number;
-  /** Time for which a read keeps what it reads from being compacted. Milliseconds. */
+  /** How long a read may protect its revision from compaction. Milliseconds. */
   readonly heldMsMax: number;
 }
 
@@ -50,26 +50,26 @@ export const LONG_READ_LIMITS: LongReadLimits = {
   heldMsMax: 10 * 60_000,
 };
 
-/** Work of one read before the next one's turn, and between two looks at the clock: a fraction of a millisecond. */
+/** Work per step, after which the clock is checked and the next read runs: a fraction of a millisecond. */
 const STEP_WORK = 1_000;
 /** Steps in one slice, however slowly the clock moves. Count. */
 const STEPS_MAX = 64;
-/** How often it is looked for reads that take too long. Milliseconds. */
+/** Interval between checks for overdue reads. Milliseconds. */
 const CHECK_MS = 5_000;
 
 interface PendingRead {
   readonly read: LongRead;
   readonly beganMs: number;
   blockedSinceMs: number;
-  /** How long it waited for its client in all. */
+  /** Total time spent waiting for its client. */
   blockedMs: number;
-  /** As it is counted. */
+  /** Its share of the total, as last counted. */
   gatheredBytes: number;
 }
 
 /**
- * Lets long reads get on a slice in each turn of the event loop, so that a client that asks for a million keys keeps
- * nobody waiting: neither heartbeats, nor keep-alives, nor other clients. A read whose client is slow waits aside.
+ * Runs long reads for one time slice per turn of the event loop, so that a read of a million keys does not delay heartbeats, keep-alives or
+ * other clients. A read with a slow client is parked.
  */
 export class LongReads {
   readonly #limits: LongReadLimits;
@@ -77,12 +77,12 @@ export class LongReads {
   readonly #defer: (callback: () => void) => void;
   readonly #isReadable: () => boolean;
   readonly #slowRequests: SlowRequests | null;
-  /** In the order in which they came, or went on; the first `runningMax` of them run. */
+  /** In order of arrival or resumption. The first `runningMax` run. */
   #ready: PendingRead[] = [];
-  /** Those that wait for their clients, the longest first. */
+  /** Reads that are waiting for their clients, longest wait first. */
   readonly #blocked = new Map<LongRead, PendingRead>();
   #next = 0;
-  /** Of all of them together. */
+  /** Total of all reads. */
   #gatheredBytes = 0;
   #isScheduled = false;
   #timer: Timer | null = null;
@@ -91,9 +91,9 @@ export class LongReads {
     limits?: LongReadLimits;
     clock: Clock;
     defer: (callback: () => void) => void;
-    /** False while another state is loaded: {@link wake} when it is. */
+    /** False while a new state is being loaded. Call {@link wake} afterwards. */
     isReadable: () => boolean;
-    /** Is told of those that took long. Default: nobody is. */
+    /** Logs slow reads. Default: none. */
     slowRequests?: SlowRequests;
   }) {
     this.#limits = options.limits ?? LONG_READ_LIMITS;
@@ -109,7 +109,7 @@ export class LongReads {
 
   submit(read: LongRead): void {
     const { pendingMax, gatheredBytesMax } = this.#limits;
-    // Requests, and the results of writes, hold memory that beginning anew does not free.
+    // Requests and the results of writes hold memory that a restart does not free.
     if (this.pending >= pendingMax || this.#gatheredBytes > 1.5 * gatheredBytesMax) {
       read.refuse(EtcdErrors.tooManyRequests);
       return;
@@ -122,7 +122,7 @@ export class LongReads {
     this.wake();
   }
 
-  /** The client of a blocked read takes more, or is gone. */
+  /** Resumes a blocked read, whose client can accept more data or has disconnected. */
   goOn(read: LongRead): void {
     const pending = this.#blocked.get(read);
     if (pending === undefined) return;
@@ -132,7 +132,7 @@ export class LongReads {
     this.wake();
   }
 
-  /** There is a state to read from. */
+  /** Schedules the next slice. Call it when the state becomes readable. */
   wake(): void {
     if (this.#isScheduled || this.#ready.length === 0) return;
     this.#isScheduled = true;
@@ -144,7 +144,7 @@ export class LongReads {
     });
   }
 
-  /** The member stops: everyone is told so. */
+  /** Rejects all reads, because the member is stopping. */
   close(): void {
     this.#timer?.cancel();
     this.#timer = null;
@@ -163,7 +163,7 @@ export class LongReads {
     this.#shed();
   }
 
-  /** Each of those that run in turn. */
+  /** Steps the running reads in round-robin order. */
   #stepNext(): void {
     const running = Math.min(this.#limits.runningMax, this.#ready.length);
     const at = this.#next % running;

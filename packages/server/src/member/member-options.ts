@@ -14,19 +14,19 @@ export interface MemberOptions {
   readonly name: string;
   /** Published to the others once there is a leader. */
   readonly clientUrls: readonly string[];
-  /** Where the others reach it. */
+  /** The advertised peer URLs. */
   readonly peerUrls: readonly string[];
-  /** Who formed the cluster, the same on all members. Who came later, the log tells. */
+  /** The initial members, identical on all members. Later changes come from the log. */
   readonly founders: readonly KnownMember[];
   /** `--initial-cluster-token`. The ids of founders derive from it, except in a restored cluster. */
   readonly clusterToken?: string;
-  /** Of a member that was added: who the members were then. They tell it if it is removed before it was sent anything. */
+  /** For an added member: the members at that time. They can report its removal before it has received the log. */
   readonly contacts?: readonly KnownMember[];
-  /** Changes of the membership that would lose the quorum are refused. */
+  /** Refuses membership changes that would lose the quorum. */
   readonly strictReconfigCheck: boolean;
   readonly maxLearners: number;
   readonly storage: MemberStorage;
-  /** How to reach the other members. `onRefused` is to be called whenever nobody listens at a member's address. */
+  /** Connects to other members. Must call `onRefused` whenever a connection is refused. */
   readonly dial: Dial;
   readonly clock: Clock;
   readonly prng: Prng;
@@ -36,29 +36,29 @@ export interface MemberOptions {
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: number;
   readonly preVote: boolean;
-  /** Limits of consensus that differ from its usual ones. */
+  /** Overrides of Raft's default limits. */
   readonly raft?: Partial<RaftConfig>;
   readonly snapshotCount: number;
-  /** How much of the log is kept besides. Default: {@link DEFAULT_LOG_LIMITS}. */
+  /** Further limits on the retained log. Default: {@link DEFAULT_LOG_LIMITS}. */
   readonly logLimits?: LogLimits;
   readonly quotaBytes: number;
-  /** What automatic compactions leave. Default: as much as the quota has room for. */
+  /** The history that automatic compaction keeps. Default: as much as the quota allows. */
   readonly historyRetention?: HistoryRetention;
-  /** Memory for the pairs read and written last. Default: as the state machine has it. Bytes. */
+  /** Size of the cache of recently used values. Bytes. Default: the state machine's. */
   readonly valueCacheBytesMax?: number;
-  /** What is left on the file system of the data directory. Absent: nobody looks. */
+  /** Reports the free space of the data directory. If absent, free space is not monitored. */
   readonly diskSpace?: () => Promise<DiskSpace>;
-  /** Outlives the process. Default: it does not. */
+  /** Persists the origin of the NOSPACE alarm. Default: kept in memory. */
   readonly diskAlarmMark?: AlarmMark;
-  /** Room for a full disk. Default: none. */
+  /** Reserves space for when the disk is full. Default: none. */
   readonly ballast?: BallastKeeper;
   readonly watchProgressIntervalMs: number;
   /** A watcher whose events of one revision are larger is cancelled. Bytes. Default: no limit. */
   readonly watchResponseBytesMax?: number;
   /** A request that takes longer is logged. Milliseconds. Default 100. */
   readonly slowRequestMs?: number;
-  /** The member cannot go on: its log or state cannot be written, or contradicts itself. */
+  /** The member cannot continue, because its log or state is unwritable or inconsistent. */
   readonly onFatal: (error: Error) => void;
-  /** The member is none any more: it is to be stopped. */
+  /** The member was removed from the cluster, and must be stopped. */
   readonly onRemoved: (error: Error) => void;
 }

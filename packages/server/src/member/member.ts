@@ -16,8 +16,8 @@ import { SlowRequests } from "./slow-requests.ts";
 import { MemberState } from "./state.ts";
 
 /**
- * One member of a cluster at work. Its parts share one way to the other members, `peers`. Each part is made of those before it,
- * and announces to those after it. Nothing that is asked of a member waits: answers come to the waiters. It has no services.
+ * A running member of a cluster, without its client services. Each part depends only on the parts constructed before it, and notifies later
+ * ones through listeners. Requests never block: results are delivered to waiters.
  */
 export class Member {
   readonly id: MemberId;
@@ -35,10 +35,7 @@ export class Member {
   readonly #onTick: ((nowMs: number) => void)[] = [];
   #isStopped = false;
 
-  /**
-   * Loads the state; {@link start} sets the member in motion.
-   * @throws MemberRemoved
-   */
+  /** Loads the state. Call {@link start} to run the member. @throws MemberRemoved */
   static async create(options: MemberOptions): Promise<Member> {
     const known = await options.storage.memory.knownPeers.read();
     const member = new Member(options, await restoreRaft(options), known);
@@ -82,7 +79,7 @@ export class Member {
     this.#scheduleTick();
   }
 
-  /** Stops everything; waiters are told so. The storage stays open: it is the caller's. */
+  /** Stops all parts and rejects pending requests. The caller closes the storage. */
   stop(): void {
     this.#isStopped = true;
     this.consensus.stop();
@@ -110,7 +107,7 @@ export class Member {
     });
   }
 
-  /** Serves what the other members call. */
+  /** Registers the peer service. */
   registerPeerMethods(server: RpcServer): void {
     registerPeerService(server, this);
   }

@@ -28,7 +28,7 @@ import {
 } from "./membership-rules.ts";
 import type { Peers } from "./peers.ts";
 
-/** Changes that wait here before more are refused. Operators ask for one at a time. Count. */
+/** Pending changes before more are refused. Operators make one at a time. Count. */
 const CHANGES_MAX = 64;
 
 type ChangesOptions = Pick<
@@ -47,9 +47,9 @@ type ChangesPeers = Pick<Peers, "timeoutMs"> & {
 
 /** Exactly one of the two is called, once. */
 export interface MembershipWaiter {
-  /** The change is applied here. */
+  /** The change has been applied locally. */
   onChanged(changed: MembershipChanged): void;
-  /** A timeout says nothing of what became of the change. */
+  /** After a timeout, the outcome of the change is unknown. */
   onRefused(error: EtcdError): void;
 }
 
@@ -71,17 +71,16 @@ interface PendingChange {
   readonly deadlineMs: number;
   /** Until then a change waits for members that are about to be healthy, or to vote. */
   readonly patienceEndMs: number;
-  /** Set for a change that another member forwarded: if this one does not lead, it says so instead of forwarding it again. */
+  /** Set for a forwarded change. Called if this member is not the leader, instead of forwarding the change again. */
   readonly onNotLeading: (() => void) | null;
   phase: Phase;
 }
 
 /**
- * Changes of the membership that are not applied yet. The leader judges and proposes them, one after another; other members forward
- * theirs to it.
+ * Pending membership changes. The leader validates and proposes them one at a time, and other members forward theirs to it.
  *
  * A new voter is added as a learner, and promoted automatically once it has caught up. Until then it cannot cost the cluster its quorum,
- * however long it takes to start (thesis 4.2.1). In etcd it counts for the quorum at once.
+ * however long it takes to start (thesis 4.2.1). In etcd it counts toward the quorum immediately.
  */
 export class MembershipChanges {
   readonly #o: ChangesOptions;
@@ -89,7 +88,7 @@ export class MembershipChanges {
   readonly #consensus: ChangesConsensus;
   readonly #peers: ChangesPeers;
   #pending: PendingChange[] = [];
-  /** The last change proposed here: the next is judged by what it leaves. */
+  /** Index of the last change proposed here. It must be applied before the next one is validated. */
   #lastIndex: LogIndex = 0;
 
   constructor(
@@ -104,7 +103,6 @@ export class MembershipChanges {
     this.#peers = peers;
   }
 
-  /** Changes that wait for their end. */
   get pending(): number {
     return this.#pending.length;
   }
@@ -123,7 +121,7 @@ export class MembershipChanges {
       request,
       waiter,
       deadlineMs: nowMs + this.#peers.timeoutMs,
-      // Half of the time: a member that forwarded the change still waits for the refusal then.
+      // Half the timeout, so that a member that forwarded the change still receives the refusal.
       patienceEndMs: nowMs + this.#peers.timeoutMs / 2,
       onNotLeading,
       phase: { at: "waiting" },
@@ -131,7 +129,7 @@ export class MembershipChanges {
     this.#advance();
   }
 
-  /** A change that another member was asked for and this one is to carry out as the leader. */
+  /** Handles a change that another member forwarded to this one as the leader. */
   onForwarded(body: Uint8Array, answer: (outcome: Uint8Array) => void): void {
     const request = decodeMembershipRequest(body);
     const end = (outcome: MembershipOutcome): void => answer(encodePeerJson(outcome));
@@ -159,7 +157,7 @@ export class MembershipChanges {
     for (const change of [...this.#pending]) {
       const { phase } = change;
       if (phase.at === "applying" && phase.index <= appliedIndex) this.#end(change, phase);
-      // Another entry took its place, or a snapshot did, which does not say what became of it.
+      // Another entry replaced it, or a snapshot did, which leaves its outcome unknown.
       else if (phase.at === "proposed" && phase.index <= appliedIndex) {
         this.#refuse(change, EtcdErrors.timeoutDueToLeaderFail);
       }
@@ -177,7 +175,7 @@ export class MembershipChanges {
     this.#maybePromote();
   }
 
-  /** The member stops: everyone is told so. */
+  /** Rejects all pending changes, because the member is stopping. */
   close(): void {
     for (const change of [...this.#pending]) this.#refuse(change, EtcdErrors.stopped);
   }
@@ -196,7 +194,7 @@ export class MembershipChanges {
     return at !== -1;
   }
 
-  /** Tries what waits, in the order it came. */
+  /** Attempts the waiting changes in order of arrival. */
   #advance(): void {
     const { raft } = this.#consensus;
     for (const change of [...this.#pending]) {
@@ -225,7 +223,7 @@ export class MembershipChanges {
     if (outcome.kind === "not-leading") change.phase = { at: "waiting" };
     else if (outcome.kind === "refused") this.#refuse(change, outcome.error);
     else {
-      // Nobody sends a removed member the entry that removes it.
+      // A removed member never receives the entry that removes it.
       const isApplied = outcome.index <= this.#machine.appliedIndex;
       const isOwnEnd = change.request.type === "remove" && outcome.id === this.#o.id;
       if (isApplied || isOwnEnd) this.#end(change, outcome);
@@ -237,7 +235,7 @@ export class MembershipChanges {
     const { isLeading, raft } = this.#consensus;
     const { id: self, clock } = this.#o;
     const machine = this.#machine;
-    // The change is judged by the state, which must contain every change before it.
+    // The change is validated against the state, which must include all earlier changes.
     if (!isLeading || this.#lastIndex > machine.appliedIndex) return;
     const { request } = change;
     const view: MembershipView = {
@@ -342,7 +340,7 @@ export class MembershipChanges {
   }
 }
 
-/** The error for a change that consensus refuses; null: the reason will pass, and the change waits. */
+/** The error for a change that Raft refuses; null if the cause is temporary and the change should wait. */
 function errorOf(code: ProposeMembershipRefusal): EtcdError | null {
   switch (code) {
     case "ALREADY_MEMBER":

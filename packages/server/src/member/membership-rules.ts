@@ -5,19 +5,19 @@ import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { isPeerUrl } from "../config/values.ts";
 
 /**
- * How long a member must have been connected to count as healthy. Milliseconds. etcd's HealthInterval has 5 s; here a change waits for
- * that time, and etcdctl waits 5 s for its answer.
+ * How long a member must have been connected to count as healthy. Shorter than etcd's HealthInterval of 5 s, because a change waits for
+ * this time here, and etcdctl times out after 5 s. Milliseconds.
  */
 export const HEALTH_INTERVAL_MS = 3_000;
 
-/** What the leader knows when it judges a change. */
+/** The leader's view of the cluster when it validates a change. */
 export interface MembershipView {
   readonly self: MemberId;
   readonly members: ReadonlyMap<MemberId, ClusterMember>;
   readonly nowMs: number;
-  /** Since when the leader can write to a member; null: it cannot. */
+  /** When the leader's link to a member opened; null while it is closed. */
   readonly connectedSinceMs: (id: MemberId) => number | null;
-  /** Those that vote now. A member that is to vote gets its vote when it has caught up. */
+  /** The current voters. A new voting member is included only once it has caught up. */
   readonly voters: readonly MemberId[];
   /** etcd's `--strict-reconfig-check`: changes that would lose the quorum are refused. */
   readonly isStrict: boolean;
@@ -25,7 +25,7 @@ export interface MembershipView {
   readonly learnersMax: number;
 }
 
-/** Why a change is refused that etcd refuses, in etcd's order; null: it may be proposed. */
+/** Applies etcd's checks in etcd's order. @returns the error, or null if the change may be proposed */
 export function refusalOf(request: MembershipRequest, view: MembershipView): EtcdError | null {
   switch (request.type) {
     case "add":
@@ -39,7 +39,7 @@ export function refusalOf(request: MembershipRequest, view: MembershipView): Etc
   }
 }
 
-/** Whether a change is refused only because members connected a moment ago, as after a start: it will be possible if they stay. */
+/** Whether a change is refused only because members connected too recently, for example after startup. */
 export function awaitsHealth(request: MembershipRequest, view: MembershipView): boolean {
   const soon = { ...view, nowMs: view.nowMs + HEALTH_INTERVAL_MS };
   return refusalOf(request, view) === EtcdErrors.unhealthy && refusalOf(request, soon) === null;
@@ -108,20 +108,20 @@ function refusalOfPromotion(id: MemberId, view: MembershipView): EtcdError | nul
   if (member === undefined) return EtcdErrors.memberNotFound;
   if (!member.isLearner) return EtcdErrors.memberNotLearner;
   if (!view.isStrict) return null;
-  // The one to be promoted counts as started: it has caught up, or is refused for that.
+  // The learner counts as started: if it has not caught up, Raft refuses the promotion.
   const voting = votingIds(view);
   const isReady = countStarted(voting, view) + 1 >= quorumOf(voting.length + 1);
   return isReady ? null : EtcdErrors.notEnoughStartedMembers;
 }
 
-/** The new member counts for the quorum, and as not started. From one to two there is no other way. */
+/** The new member counts toward the quorum, but as not started. Growing from one member to two is always allowed. */
 function isReadyToAdd(view: MembershipView): boolean {
   const voting = votingIds(view);
   const started = countStarted(voting, view);
   return (voting.length === 1 && started === 1) || started >= quorumOf(voting.length + 1);
 }
 
-/** Those that vote, or are to vote once they have caught up. */
+/** The voters, including those that are still catching up. */
 function votingIds({ members }: MembershipView): MemberId[] {
   return [...members].filter(([, { isLearner }]) => !isLearner).map(([id]) => id);
 }
@@ -152,36 +152,36 @@ function arePeerUrls(urls: readonly string[]): boolean {
   return urls.length > 0 && urls.every(isPeerUrl);
 }
 
-/** What a client asks of the membership. */
+/** A membership change requested by a client. */
 export type MembershipRequest =
   | { readonly type: "add"; readonly peerUrls: readonly string[]; readonly isLearner: boolean }
   | { readonly type: "remove"; readonly id: MemberId }
   | { readonly type: "update"; readonly id: MemberId; readonly peerUrls: readonly string[] }
   | { readonly type: "promote"; readonly id: MemberId };
 
-/** What a process asks for that lost the data of a member. */
+/** The request of a process that lost a member's data. */
 export interface Replacement {
   readonly clusterId: bigint;
-  /** The member that it was; null: it was removed already. */
+  /** Its former member id; null if that member was already removed. */
   readonly id: MemberId | null;
   readonly peerUrls: readonly string[];
 }
 
 /** A change that was committed and applied. */
 export interface MembershipChanged {
-  /** The member it is about. */
+  /** The affected member. */
   readonly id: MemberId;
   readonly index: LogIndex;
 }
 
-/** What a leader answers to another member that asked for a change. */
+/** The leader's response to a forwarded change. */
 export type MembershipOutcome =
   | ({ readonly kind: "changed" } & MembershipChanged)
   | { readonly kind: "refused"; readonly error: EtcdError }
-  /** Nothing was done, for this member does not lead. */
+  /** Nothing was done, because this member is not the leader. */
   | { readonly kind: "not-leading" };
 
-/** Ids as text: JSON knows no 64-bit numbers. */
+/** Encodes ids as strings, because JSON has no 64-bit integers. */
 function idsAsText(_key: string, value: unknown): unknown {
   return typeof value === "bigint" ? value.toString(16) : value;
 }
@@ -192,7 +192,7 @@ function idsFromText(key: string, value: unknown): unknown {
     : value;
 }
 
-/** Members of one version understand each other (PEER_PROTOCOL_VERSION); these messages are in no log. */
+/** These messages are never stored, so they only have to match PEER_PROTOCOL_VERSION. */
 export function encodePeerJson(
   value: MembershipRequest | Replacement | MembershipOutcome,
 ): Uint8Array {
@@ -208,7 +208,7 @@ function decodeJson(bytes: Uint8Array): Record<string, unknown> {
   }
 }
 
-/** @returns null if the bytes are no request. */
+/** @returns null if the request is malformed */
 export function decodeMembershipRequest(bytes: Uint8Array): MembershipRequest | null {
   const { type, id, peerUrls, isLearner } = decodeJson(bytes);
   const isOfMember = typeof id === "bigint";
@@ -220,14 +220,14 @@ export function decodeMembershipRequest(bytes: Uint8Array): MembershipRequest | 
   return null;
 }
 
-/** @returns null if the bytes are no replacement. */
+/** @returns null if the request is malformed */
 export function decodeReplacement(bytes: Uint8Array): Replacement | null {
   const { clusterId, id, peerUrls } = decodeJson(bytes);
   if (typeof clusterId !== "bigint" || !isTexts(peerUrls)) return null;
   return typeof id === "bigint" || id === null ? { clusterId, id, peerUrls } : null;
 }
 
-/** @returns null if the bytes are no outcome. */
+/** @returns null if the response is malformed */
 export function decodeMembershipOutcome(bytes: Uint8Array): MembershipOutcome | null {
   const { kind, id, index, error } = decodeJson(bytes);
   if (kind === "not-leading") return { kind };

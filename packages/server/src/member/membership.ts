@@ -17,7 +17,7 @@ import type { Peers } from "./peers.ts";
 import { replaceMember } from "./replacement.ts";
 import type { MemberState, StateListener } from "./state.ts";
 
-/** Who belongs to the cluster: changes of that, links that follow it, and this member's own way in and out. */
+/** Manages the membership: its changes, the links to the members, and this member's own joining and removal. */
 export class Membership implements ConsensusListener, StateListener {
   readonly changes: MembershipChanges;
   readonly #o: MemberOptions;
@@ -26,7 +26,7 @@ export class Membership implements ConsensusListener, StateListener {
   readonly #peers: Peers;
   readonly #publication: SelfPublication;
   readonly #removal: Removal;
-  /** Null once it has been sent what the others know. */
+  /** Null once this member has received the cluster's state. */
   #joining: JoiningMember | null = null;
   #heard = 0;
   #isStarted = false;
@@ -47,7 +47,7 @@ export class Membership implements ConsensusListener, StateListener {
     this.#maybeArrive();
   }
 
-  /** Waiting changes are told so. */
+  /** Rejects the pending changes. */
   stop(): void {
     this.changes.close();
   }
@@ -89,14 +89,14 @@ export class Membership implements ConsensusListener, StateListener {
     return this.#publication.done;
   }
 
-  /** Why this member may not start; null: it is a member, as far as the state here tells. */
+  /** The error that prevents a start if the local state lists this member as removed; otherwise null. */
   get removal(): MemberRemoved | null {
     return this.#removal.error;
   }
 
   /**
-   * Whether this member follows without a vote until somebody promotes it. One that is to vote and has not caught up yet is none: to
-   * clients it is a member as any other, as in etcd, where it votes at once.
+   * Whether this member was added as a learner. A new voter that is still catching up is not one: clients see an ordinary member, as in
+   * etcd, where it votes immediately.
    */
   get isLearner(): boolean {
     if (this.#consensus.raft.role !== "learner") return false;
@@ -109,7 +109,7 @@ export class Membership implements ConsensusListener, StateListener {
     return members.size === 1 && members.has(this.#o.id);
   }
 
-  /** What somebody is told who is about to join. */
+  /** Describes the cluster to a joining process. */
   describe(): ClusterDescription {
     const { clusterId, founders } = this.#o;
     const members = [...this.#machine.members()].map(([id, { name, peerUrls }]) => ({
@@ -120,7 +120,7 @@ export class Membership implements ConsensusListener, StateListener {
     return { clusterId, founders, members };
   }
 
-  /** A process that lost the data of a member wants to be a new one in its place. */
+  /** Handles a request to replace a member that lost its data. */
   onReplacement(body: Uint8Array, answer: (outcome: Uint8Array) => void): void {
     const replacement = decodeReplacement(body);
     const end = (outcome: MembershipOutcome): void => answer(encodePeerJson(outcome));
@@ -134,13 +134,13 @@ export class Membership implements ConsensusListener, StateListener {
     replaceMember(replacement, { clock, electionTimeoutMs, ...parts }, end);
   }
 
-  /** Links to whoever the state says is a member, at the addresses it says. */
+  /** Updates the links to match the members and addresses in the state. */
   #followMembers(): void {
     const urls = [...this.#machine.members()].map(([id, { peerUrls }]) => [id, peerUrls] as const);
     this.#peers.follow(new Map(urls), this.#machine.removedMembers());
   }
 
-  /** A member that was added knows its cluster by hearsay until it is sent something. */
+  /** Until an added member receives the log, it knows only the contacts that it was given when it joined. */
   #maybeArrive(): void {
     const { id, founders, contacts = [], clock } = this.#o;
     if (founders.some((founder) => founder.id === id) || this.#machine.appliedIndex > 0) return;

@@ -12,8 +12,8 @@ type Publishing = Pick<Consensus, "propose"> & {
 };
 
 /**
- * Publishes this member's name and client URLs once there is a leader. A member with a name is listed as started, so one that is to
- * vote publishes when it has its vote.
+ * Publishes this member's name and client URLs once there is a leader. A member with a name is listed as started, so a new voter publishes
+ * only after its promotion.
  */
 export class SelfPublication {
   readonly #o: Pick<MemberOptions, "id" | "name" | "clientUrls">;
@@ -78,10 +78,10 @@ export class SelfPublication {
   }
 }
 
-/** How long a removed member keeps running: its last answers leave, and its peers learn of what it committed. Milliseconds. */
+/** How long a removed member keeps running, to send its last responses and commit index. Milliseconds. */
 const GRACE_MS = 1_000;
 
-/** This member was removed from its cluster. Its id never becomes a member again, and its data is of no use. */
+/** This member was removed from its cluster. Its id cannot be reused, and its data directory cannot rejoin. */
 export class MemberRemoved extends Error {
   override readonly name = "MemberRemoved";
 
@@ -107,13 +107,13 @@ export class Removal {
     this.#machine = state.machine;
   }
 
-  /** Why this member must not start; null: the state here lists it. */
+  /** The error that prevents a start if the local state lists this member as removed; otherwise null. */
   get error(): MemberRemoved | null {
     const isRemoved = this.#machine.removedMembers().has(this.#o.id);
     return isRemoved ? new MemberRemoved(this.#o.id) : null;
   }
 
-  /** The membership here has changed. */
+  /** Call after the local membership has changed. */
   look(): void {
     const { error } = this;
     if (error !== null) this.#notice(error, GRACE_MS);
@@ -133,7 +133,7 @@ export class Removal {
 /** How long a new member waits for a message from a peer: far longer than elections and restarts take. Milliseconds. */
 export const JOIN_WAIT_MS = 300_000;
 
-/** A new member gave up: it never received its cluster's state, and no peer sends it anything. */
+/** A new member timed out: it never received the cluster's state, and no peer is sending it messages. */
 export class JoinTimeout extends Error {
   override readonly name = "JoinTimeout";
 
@@ -166,7 +166,7 @@ export class JoiningMember {
     this.#heardMs = this.#clock.nowMs();
   }
 
-  /** `arrived`: the member has its cluster's state. `forgotten`: it has waited for too long. */
+  /** `arrived`: the member has the cluster's state. `forgotten`: it has timed out. */
   look(): "waiting" | "arrived" | "forgotten" {
     if (this.#hasState()) return "arrived";
     return this.#clock.nowMs() - this.#heardMs > JOIN_WAIT_MS ? "forgotten" : "waiting";

@@ -25,20 +25,20 @@ import type { MemberOptions } from "./member-options.ts";
 import { SharedCommands } from "./shared-commands.ts";
 import type { MemberState } from "./state.ts";
 
-/** How long what etcd gives up on after 5 s plus two election timeouts may take. Milliseconds. */
+/** As in etcd, a request times out after this time plus two election timeouts. Milliseconds. */
 const REQUEST_TIMEOUT_BASE_MS = 5_000;
 
-/** What consensus wants to know of the peers. */
+/** Peer events that consensus handles. */
 export interface PeersListener {
   /** A peer sent a message for the core. */
   step(message: Message): void;
-  /** The core was told something of a peer, and may have something to do. */
+  /** The core received a report about a peer, and may have work to do. */
   wake(): void;
-  /** A peer says that this member was removed from the cluster. */
+  /** A peer reports that this member was removed from the cluster. */
   onRemoved(): void;
 }
 
-/** This member and the others: the links between them, snapshots on their way, and who is known to whom. */
+/** Communication with the other members: links, snapshot transfers and introductions. */
 export class Peers {
   readonly links: PeerTransport;
   /** Links that the others have open to this member. */
@@ -47,11 +47,11 @@ export class Peers {
   readonly snapshots: SnapshotReceiver;
   readonly damagedFrames: DamagedFrames;
   readonly sharedCommands: SharedCommands;
-  /** Says the same seldom: who cannot be reached is tried ten times a second. */
+  /** Rate-limited, because an unreachable peer is retried ten times per second. */
   readonly logger: Logger;
   /** How long a request may wait for the cluster. Milliseconds. */
   readonly timeoutMs: number;
-  /** Messages that came from any of them. Count. */
+  /** Messages received from all peers. Count. */
   heard = 0;
   readonly #o: MemberOptions;
   readonly #raft: Raft;
@@ -106,8 +106,8 @@ export class Peers {
   }
 
   /**
-   * Whether this member holds nothing and has promised nothing: the peers have not admitted it, and its log is empty. If they refuse it,
-   * its directory is of no use to anybody.
+   * Whether this member has no data and has made no promises: it was never admitted, and its log is empty. If the peers reject it, its
+   * directory can be discarded.
    */
   get isBlank(): boolean {
     const { wal, recovered } = this.#o.storage;
@@ -119,7 +119,7 @@ export class Peers {
     );
   }
 
-  /** Calls back once so many peers know this member that it may take part. */
+  /** Calls back once enough peers have admitted this member for it to take part. */
   introduce(onAdmitted: () => void): void {
     const { id, clock, storage, onFatal } = this.#o;
     const { memory, recovered, wal } = storage;
@@ -156,7 +156,7 @@ export class Peers {
     this.links.close();
   }
 
-  /** Links to these members, at these addresses, and ends those of members that were removed. */
+  /** Opens links to these members at these addresses, and closes the links of removed members. */
   follow(urlsById: ReadonlyMap<MemberId, readonly string[]>, removed: ReadonlySet<MemberId>): void {
     this.links.setPeers(urlsById, removed);
     this.#others = new Set([...urlsById.keys()].filter((member) => member !== this.#o.id));
@@ -165,7 +165,7 @@ export class Peers {
     this.traffic.forget(removed);
   }
 
-  /** Voters that this member cannot write to, each with its address and the reason. */
+  /** The unreachable voters, each with its address and the reason. */
   missingVoters(): readonly string[] {
     const { voters } = this.#raft.membership;
     const members = this.#state.machine.members();
@@ -185,7 +185,7 @@ export class Peers {
     return missing.sort();
   }
 
-  /** Sends the state to a member that wants it in place of a damaged one. @returns false if something is being sent to it already */
+  /** Sends the state to a member whose own is damaged. @returns false if a transfer to it is already in progress */
   sendState(to: MemberId): boolean {
     return this.#sender.sendState(to);
   }
@@ -201,7 +201,7 @@ export class Peers {
     if (isMember && boot !== null) this.#known.onLink(from, boot);
   }
 
-  /** A peer introduces itself. @returns null if it may take part, else why not */
+  /** Checks a peer's introduction. @returns null if it may take part, otherwise the reason */
   async judge(
     from: MemberId,
     request: IntroductionRequest,
@@ -236,14 +236,14 @@ export class Peers {
     return displaced.some(({ id }) => isNew || this.#known.has(id)) ? REPLACED_DIRECTORY : null;
   }
 
-  /** Nothing is answered, and so promised, before this member is known to its peers. */
+  /** Messages are dropped until this member is admitted, so that it promises nothing before then. */
   onMessage(message: Message): void {
     this.heard += 1;
     if (this.#isAdmitted) this.#listener?.step(message);
     else this.#introduction?.onHeard(message.from, isOfLeader(message));
   }
 
-  /** Of a peer's promises, those that the leader of a term knows for certain. */
+  /** What a peer has acknowledged in this term; null unless this member is the leader. */
   #promisedBy(peer: MemberId): HeardPromise | null {
     const { role, term, progress } = this.#raft;
     const match = progress.find(({ id }) => id === peer)?.match ?? 0;

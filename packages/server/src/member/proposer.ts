@@ -3,13 +3,13 @@ import { CommandBatch, type CommandKind, type CommandResult } from "@conclave/st
 import type { EtcdError } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 
-/** Commands that leave together as the data of one log entry, with the sequences it carries. */
+/** Commands that are proposed together as one log entry, with their sequence numbers. */
 export interface ProposalBatch {
   readonly entryData: Uint8Array;
   /** Sequences `[first, last]`, all from this member and boot. */
   readonly first: number;
   readonly last: number;
-  /** When the first of them came. Monotonic milliseconds. */
+  /** When the first command arrived. Monotonic milliseconds. */
   readonly sinceMs: number;
 }
 
@@ -25,16 +25,15 @@ export interface ProposerLimits {
 }
 
 export const DEFAULT_PROPOSER_LIMITS: Omit<ProposerLimits, "timeoutMs"> = {
-  // Under a second of work: more would only wait for longer, and be given up before it is answered.
+  // Less than a second of work. A longer queue would only add latency and timeouts.
   waitersMax: 30_000,
   unsentBytesMax: 64 * 1024 * 1024,
   batchBytesMax: 128 * 1024,
 };
 
 /**
- * Gives each command of this member an id and a waiter, and gathers what one turn of the event loop brought
- * into the data of one log entry. A command whose fate is unknown stays until its deadline: its entry may
- * still commit under another leader.
+ * Assigns each local command an id and a waiter, and batches the commands of one turn into one log entry. A command with an unknown outcome
+ * stays pending until its deadline, because its entry may still commit under another leader.
  */
 export class Proposer {
   /** Distinguishes this boot of this member from all others, so that a replayed id finds no waiter. */
@@ -48,7 +47,7 @@ export class Proposer {
   #openSinceMs = 0;
   #nextSequence = 1;
   #closedBytes = 0;
-  /** Commands that were taken, and of which nobody here will hear what became of them. Count. */
+  /** Accepted commands that timed out or whose outcome is unknown. Count. */
   failures = 0;
 
   constructor(options: { origin: number; limits: ProposerLimits; clock: Clock }) {
@@ -69,7 +68,7 @@ export class Proposer {
 
   /**
    * Adds a command. The bytes are copied before this returns.
-   * @param isUrgent a crowd of other commands does not keep it out: the end of leases, an alarm. Bounded by who proposes.
+   * @param isUrgent bypasses the queue limits, for lease expirations and alarms. The caller must bound their number.
    */
   submit(kind: CommandKind, body: Uint8Array, waiter: ProposalWaiter, isUrgent = false): void {
     if (!isUrgent && !this.#hasRoomFor(body)) {
@@ -108,7 +107,7 @@ export class Proposer {
     return batch;
   }
 
-  /** Puts a batch that Raft would not take now back in front. */
+  /** Returns a batch that Raft did not accept to the front of the queue. */
   giveBack(batch: ProposalBatch): void {
     this.#closed.unshift(batch);
     this.#closedBytes += batch.entryData.length;
@@ -132,12 +131,12 @@ export class Proposer {
     if (origin === this.origin) this.#waiting.take(sequence)?.onResult(result);
   }
 
-  /** Whether anybody still waits for the batch. Its last command is the last to be answered, and to be given up. */
+  /** Whether the batch still has waiters. Its last command is the last to complete or time out. */
   isAwaited(batch: ProposalBatch): boolean {
     return this.#waiting.has(batch.last);
   }
 
-  /** Ends the wait of a batch of which nothing will be heard any more. */
+  /** Rejects the waiters of a batch whose results will never arrive. */
   refuse(batch: ProposalBatch, error: EtcdError): void {
     this.#refuseRange(batch.first, batch.last, error);
   }
@@ -148,7 +147,7 @@ export class Proposer {
     }
   }
 
-  /** Ends the wait of everyone whose deadline has passed. */
+  /** Rejects the waiters whose deadlines have passed. */
   expire(nowMs: number, error: EtcdError): void {
     for (;;) {
       const waiter = this.#waiting.takeExpired(nowMs);
@@ -163,35 +162,34 @@ export class Proposer {
     waiter.onRefused(error);
   }
 
-  /** The member stops: everyone is told so. */
+  /** Rejects all waiters, because the member is stopping. */
   close(): void {
     for (const waiter of this.#waiting.takeAll()) waiter.onRefused(EtcdErrors.stopped);
   }
 }
 
-/** Who waits for a proposal. Exactly one of the two is called, once; neither may throw. */
+/** The callbacks of a proposal. Exactly one is called, once; neither may throw. */
 export interface ProposalWaiter {
-  /** Who gives the command, where users are asked for. Default: this member. */
+  /** The authenticated user who issued the command. Default: this member. */
   readonly user?: ByteString;
-  /** The command was applied here. `result` may be reused by the next command: read it before returning. */
+  /** The command was applied locally. `result` may be reused by the next command: read it before returning. */
   onResult(result: CommandResult): void;
-  /** Nobody will answer any more. What `error` means for the command is etcd's: timeouts are ambiguous. */
+  /** No result will arrive. `error` has etcd's semantics: after a timeout the command may still take effect. */
   onRefused(error: EtcdError): void;
 }
 
-/** Places at the beginning. Count; a power of two. */
+/** Initial size of the ring. Must be a power of two. */
 const PLACES_MIN = 1_024;
 
 /**
- * Who waits for which command, by the command's sequence. Sequences follow each other, and waiters leave about in the order
- * in which they came: a ring of places, where a map would pay for each of them in garbage. It has as many places as
- * sequences lie between the oldest that waits and the newest: its owner bounds their number and how long one waits.
+ * The waiters, indexed by sequence number. Sequences are consecutive and complete roughly in order, so a ring buffer avoids the garbage
+ * that a map would create. It spans the oldest to the newest pending sequence; the owner bounds their number and age.
  */
 export class WaitingProposals {
   #waiters: (ProposalWaiter | null)[] = new Array<ProposalWaiter | null>(PLACES_MIN).fill(null);
   #deadlinesMs = new Float64Array(PLACES_MIN);
   #mask = PLACES_MIN - 1;
-  /** Nobody waits for a sequence below it. */
+  /** No lower sequence has a waiter. */
   #first = 1;
   #next = 1;
   #count = 0;
@@ -200,7 +198,7 @@ export class WaitingProposals {
     return this.#count;
   }
 
-  /** Requires: `sequence` is one more than the last, 1 at first, and deadlines do not fall. */
+  /** Requires: sequences are consecutive from 1, and deadlines do not decrease. */
   add(sequence: number, waiter: ProposalWaiter, deadlineMs: number): void {
     assert(sequence === this.#next, "sequences must be consecutive");
     if (this.#next - this.#first > this.#mask) this.#grow();
@@ -215,7 +213,7 @@ export class WaitingProposals {
     return this.#waiters[sequence & this.#mask] !== null;
   }
 
-  /** Takes the one who waits for `sequence` out; null: nobody does. */
+  /** Removes and returns the waiter for `sequence`, or null. */
   take(sequence: number): ProposalWaiter | null {
     if (sequence < this.#first || sequence >= this.#next) return null;
     const place = sequence & this.#mask;
@@ -227,13 +225,12 @@ export class WaitingProposals {
     return waiter;
   }
 
-  /** Takes the one out who waits longest; null: nobody's deadline has come. */
+  /** Removes and returns the oldest waiter if its deadline has passed; otherwise null. */
   takeExpired(nowMs: number): ProposalWaiter | null {
     if (this.#count === 0 || this.#deadlinesMs[this.#first & this.#mask]! > nowMs) return null;
     return this.take(this.#first);
   }
 
-  /** Takes everyone out. */
   takeAll(): ProposalWaiter[] {
     const all: ProposalWaiter[] = [];
     for (;;) {

@@ -20,18 +20,18 @@ import type { ProposalBatch, Proposer } from "./proposer.ts";
 import type { ReadGate } from "./read-gate.ts";
 import { type SentBatch, SentBatches } from "./sent-batches.ts";
 
-/** What the driver asks of the log on disk: see Wal. */
+/** The part of {@link Wal} that the driver uses. */
 export type DriverLog = Pick<Wal, "append" | "isFull">;
 
-/** What the driver asks of the state's storage. */
+/** The part of the state store that the driver uses. */
 export type DriverStore = Pick<DurableStateStore, "seal" | "isOverlayFull" | "whenBelowLimit">;
 
-/** What the driver asks of the links to the other members. Nothing here waits. */
+/** The driver's interface to the peers. Never blocks. */
 export interface DriverLinks {
   send(messages: readonly Message[]): void;
   /**
-   * Hands a batch to the leader of `term`. `onRefused` is called, in a later turn, if that leader certainly did not
-   * take it in that term. @returns false if it cannot be sent now; the batch then stays with the caller.
+   * Forwards a batch to the leader of `term`. `onRefused` is called in a later turn if that leader definitely did not accept it.
+   * @returns false if it cannot be sent now; the caller then keeps the batch
    */
   forward(leader: MemberId, term: Term, batch: ProposalBatch, onRefused: () => void): boolean;
 }
@@ -46,11 +46,11 @@ export interface DriverEvents {
   beforeApply(): void;
   /** Entries were applied up to `index`; runs once per turn, before reads are served. */
   onApplied(index: LogIndex): void;
-  /** Nobody waits for the commands of a batch any more: they were answered, as a rule, by the entry at `index`. */
+  /** A batch has no waiters left, usually because the entry at `index` completed its commands. */
   onAnswered(batch: ProposalBatch, index: LogIndex): void;
-  /** A change of the membership was applied, as the entry at `index` of `term`. */
+  /** The membership change at `index` and `term` was applied. */
   onMembership(index: LogIndex, term: Term): void;
-  /** The log is whole again: all entries that a damaged disk had lost are back. */
+  /** All entries that were lost to disk damage have been recovered. */
   onRecovered(): void;
   /**
    * A received snapshot must replace log and state now. Calls `done` when the new state is durable and
@@ -69,26 +69,26 @@ export interface RaftDriverOptions {
   readonly links: DriverLinks;
   readonly events: DriverEvents;
   readonly clock: Clock;
-  /** One Raft tick: what RaftConfig counts in. Milliseconds. */
+  /** Length of a Raft tick, the unit of RaftConfig. Milliseconds. */
   readonly tickMs: number;
   /** Runs a callback at the end of this turn of the event loop (setImmediate). */
   readonly defer: (callback: () => void) => void;
 }
 
-/** With more committed entries to apply, none are proposed: etcd has the same limit. Count. */
+/** Proposals pause while more committed entries than this are waiting to be applied, as in etcd. Count. */
 const APPLY_QUEUE_MAX = 5_000;
 
-/** With more committed entries to apply, a follower takes no more from its leader, which sends them again, or a snapshot. Bytes. */
+/** Above this apply backlog, a follower drops appends. The leader resends them, or sends a snapshot. Bytes. */
 export const APPLY_QUEUE_BYTES_MAX = 128 * 1024 * 1024;
 
 /** Entries applied in one turn of the event loop; the rest follows in the next turn. Bytes. */
 const APPLY_BYTES_PER_TURN = 128 * 1024;
-/** The same in time, because a small entry can delete many keys. Milliseconds. */
+/** A time limit as well, because a small entry can delete many keys. Milliseconds. */
 const APPLY_MS_PER_TURN = 50;
 
 /**
- * The loop: the only place where consensus meets the disk and the network. Whatever happens (a message, a tick, a
- * proposal, a report of the disk) is given to the core, and one turn later everything the core asks for is done.
+ * The loop that connects the Raft core to the disk and the network. Every input (a message, a tick, a proposal, a completed write) goes to
+ * the core, and the resulting work is carried out at the end of the turn.
  */
 export class RaftDriver {
   readonly #o: RaftDriverOptions;
@@ -110,7 +110,7 @@ export class RaftDriver {
   #isWaitingForStore = false;
   readonly #sent: SentBatches;
   #leadingTerm: Term = 0;
-  /** Of entries on their way. */
+  /** Timings of the entries in flight. */
   readonly times = new EntryTimes();
 
   constructor(options: RaftDriverOptions) {
@@ -131,7 +131,7 @@ export class RaftDriver {
     this.#tickTimer?.cancel();
   }
 
-  /** The disk or the state machine is behind: no new entries are begun until it has caught up. */
+  /** The disk or the state machine is behind, so nothing is proposed until it has caught up. */
   get isOverloaded(): boolean {
     return this.#toApply.length > APPLY_QUEUE_MAX || this.#o.log.isFull;
   }
@@ -160,8 +160,9 @@ export class RaftDriver {
   }
 
   /**
-   * Another member's batch, forwarded to us as the leader of `term`: in another term the sender may have given it up.
-   * @returns whether the core took it; if not, it is certainly not in any log.
+   * Proposes a batch that was forwarded to the leader of `term`. In any other term it is refused, because the sender may have given up on
+   * it.
+   * @returns whether the core accepted it; if not, it is definitely not in any log
    */
   proposeForwarded(entryData: Uint8Array, term: Term): boolean {
     if (this.#stopped || this.isOverloaded || this.#o.raft.term !== term) return false;
@@ -183,7 +184,7 @@ export class RaftDriver {
     });
   }
 
-  /** Runs until nothing is left to do. A report of the disk may come in the middle and makes it go round again. */
+  /** Runs until there is no more work. A write that completes during the round causes another iteration. */
   #round(): void {
     if (this.#stopped) return;
     if (this.#inRound) {
@@ -210,7 +211,7 @@ export class RaftDriver {
   #offerProposals(): void {
     const { proposer, raft } = this.#o;
     while (proposer.hasUnsent && !this.isOverloaded) {
-      if (raft.leader === 0n) return; // The batch waits for a leader until its waiters give up.
+      if (raft.leader === 0n) return; // The batch waits for a leader until it times out.
       const batch = proposer.takeBatch();
       if (batch === null) return;
       const sent: SentBatch = { batch, term: raft.term };
@@ -314,7 +315,7 @@ export class RaftDriver {
     this.#isApplyHeld = true;
   }
 
-  /** Goes on applying after `appliedIndex`, to which the state may have been brought by other means meanwhile. */
+  /** Resumes applying after `appliedIndex`, which a repair may have advanced meanwhile. */
   releaseApplying(appliedIndex: LogIndex): void {
     this.#isApplyHeld = false;
     if (appliedIndex > this.#o.raft.appliedIndex) {
@@ -325,12 +326,12 @@ export class RaftDriver {
     this.wake();
   }
 
-  /** Up to here the log holds everything, committed, and gave it out to be applied. */
+  /** The highest committed index that has been handed out for applying. */
   get committedIndex(): LogIndex {
     return Math.max(this.#o.raft.appliedIndex, this.#toApply.at(-1)?.index ?? 0);
   }
 
-  /** The state at `index` came by other means. */
+  /** Drops the queued entries that an installed state at `index` already covers. */
   #dropCovered(index: LogIndex): void {
     this.#toApply = this.#toApply.filter((entry) => entry.index > index);
     this.#toApplyBytes = this.#toApply.reduce((sum, { data }) => sum + data.length, 0);
@@ -370,7 +371,7 @@ export class RaftDriver {
     if (entry.kind === "membership") events.onMembership(entry.index, entry.term);
   }
 
-  /** The store's memory is full: entries wait until it has written some, and proposals wait behind them. */
+  /** The store's overlay is full. Entries wait until it has been flushed, and proposals queue behind them. */
   #waitForStore(): void {
     if (this.#isWaitingForStore) return;
     this.#isWaitingForStore = true;

@@ -4,12 +4,12 @@ import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { SlowestPart } from "./entry-times.ts";
 import type { ReadDescription, SlowRequests } from "./slow-requests.ts";
 
-/** Who waits to read. Exactly one of the two is called, once; neither may throw. */
+/** The callbacks of a read. Exactly one is called, once; neither may throw. */
 export interface ReadWaiter {
   /** The state now contains everything acknowledged before the read arrived. Read it before returning. */
   onReadable(): void;
   onRefused(error: EtcdError): void;
-  /** What the log tells if it waited long. Absent: nothing. */
+  /** Describes the read for the slow request log. If absent, it is not logged. */
   describe?(): ReadDescription;
 }
 
@@ -19,7 +19,7 @@ interface Round {
   readonly deadlineMs: number;
   /** Applied index to wait for; null until leadership was proved. */
   index: number | null;
-  /** When that was. Monotonic milliseconds. */
+  /** When leadership was confirmed. Monotonic milliseconds. */
   confirmedMs: number;
 }
 
@@ -28,14 +28,13 @@ export interface ReadGateLimits {
   readonly waitersMax: number;
   /** etcd's 5 s + 2 election timeouts. Milliseconds. */
   readonly timeoutMs: number;
-  /** A round without an answer is asked again, under a new id, after this time. Milliseconds. */
+  /** An unanswered round is retried with a new id after this time. Milliseconds. */
   readonly retryMs: number;
 }
 
 /**
- * Linearizable reads by ReadIndex (thesis 6.4). All reads that arrive while a round is on its way share the next
- * one. Each round has an id of its own, never reused: an acknowledgement that was meant for an earlier round must
- * not confirm a later one (etcd 20418).
+ * Linearizable reads with ReadIndex (thesis 6.4). Reads that arrive after a round has started share the next one. Round ids are never
+ * reused, because an acknowledgement of an earlier round must not confirm a later one (etcd #20418).
  */
 export class ReadGate {
   readonly #limits: ReadGateLimits;
@@ -50,7 +49,7 @@ export class ReadGate {
   #confirmed: Round[] = [];
   #waiters = 0;
   #retryAtMs = Number.POSITIVE_INFINITY;
-  /** Rounds that took longer than the log passes over in silence. Count. */
+  /** Rounds that exceeded the slow request threshold. Count. */
   slow = 0;
   /** Reads that were not answered in time. Count. */
   failures = 0;
@@ -59,7 +58,7 @@ export class ReadGate {
     limits: ReadGateLimits;
     clock: Clock;
     askRaft: (readId: number) => void;
-    /** Is told of those that waited. Default: nobody is. */
+    /** Logs slow reads. Default: none. */
     slowRequests?: SlowRequests;
   }) {
     this.#limits = options.limits;
@@ -69,8 +68,8 @@ export class ReadGate {
   }
 
   /**
-   * Adds a read. The caller then sees to it that {@link ask} runs in this turn.
-   * @param isUrgent a crowd of other reads does not keep it out: a lease's renewal. Bounded by who asks.
+   * Adds a read. The caller must run {@link ask} in this turn.
+   * @param isUrgent bypasses the queue limit, for lease renewals. The caller must bound their number.
    */
   submit(waiter: ReadWaiter, isUrgent = false): void {
     if (this.#waiters >= this.#limits.waitersMax && !isUrgent) {
@@ -113,7 +112,7 @@ export class ReadGate {
     this.#confirmed.push(round);
   }
 
-  /** The core will never confirm this round. It is asked again at the next tick, under a new id. */
+  /** The core will never confirm this round. It is retried with a new id at the next tick. */
   onRefused(readId: number): void {
     if (this.#rounds.has(readId)) this.#retryAtMs = this.#clock.nowMs();
   }
@@ -150,7 +149,7 @@ export class ReadGate {
     }
   }
 
-  /** Called at every tick: times out old rounds and asks unanswered ones again. */
+  /** Called at every tick. Times out old rounds and retries unanswered ones. */
   onTick(nowMs: number, timeoutError: EtcdError): void {
     this.#confirmed = this.#confirmed.filter((round) => !this.#timeOut(round, nowMs, timeoutError));
     if (nowMs < this.#retryAtMs && !this.#isOldestOverdue(nowMs)) return;
@@ -181,7 +180,7 @@ export class ReadGate {
     for (const waiter of waiters) waiter.onRefused(error);
   }
 
-  /** The member stops: everyone is told so. */
+  /** Rejects all reads, because the member is stopping. */
   close(): void {
     const rounds = [...this.#rounds.values(), ...this.#confirmed];
     this.#rounds.clear();

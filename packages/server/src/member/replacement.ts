@@ -18,9 +18,9 @@ interface ReplacingOptions {
 }
 
 /**
- * Puts a new member in place of one that lost its data, for the process that was it: the lost member is removed, and a member without a
- * vote is added at its address, which gets the vote once it has caught up. Both are ordinary changes, decided by the majority that is left.
- * @param answer called once; `not-leading` if another member has to be asked
+ * Replaces a member that lost its data: removes it, and adds a new member at its address, which is promoted once it has caught up. Both are
+ * ordinary membership changes, committed by the remaining majority.
+ * @param answer called once; `not-leading` if the request must go to another member
  */
 export function replaceMember(
   { id, peerUrls }: Replacement,
@@ -45,7 +45,7 @@ export function replaceMember(
     else changes.submit({ type: "remove", id }, { onChanged: add, onRefused: refuse });
   };
   if (!consensus.isLeading || id === null || isHeard()) replace();
-  // A leader forgets once in an election timeout whom it has heard, and hears those that run many times in between.
+  // The leader resets its activity flags once per election timeout, so give a running member time to respond again.
   else clock.setTimer(electionTimeoutMs / 2, replace);
 }
 

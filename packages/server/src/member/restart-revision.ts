@@ -2,7 +2,7 @@
 const EPOCH_MS = Date.UTC(2020, 0, 1);
 /** More than a cluster sustains. At this rate revisions have at most 14 digits until 2051. */
 const REVISIONS_PER_MS = 100;
-/** Skipped when the clock is of no use: more than a cluster writes after its last backup. Count. */
+/** Revisions to skip when the clock is behind: more than a cluster writes after its last backup. Count. */
 export const REVISIONS_SKIPPED = 1_000_000_000;
 
 /**

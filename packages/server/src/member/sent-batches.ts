@@ -3,22 +3,22 @@ import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { ProposalBatch, Proposer } from "./proposer.ts";
 
 /**
- * A batch that a leader took, or may have taken, in a term. It can become an entry of that term only: once an entry of
- * a later term is applied here and the batch was not, it never will be, and it is safe to propose it again.
+ * A batch that a leader accepted, or may have accepted, in a term. It can only become an entry of that term. If an entry of a later term is
+ * applied first, the batch is lost and can safely be proposed again.
  */
 export interface SentBatch {
   readonly batch: ProposalBatch;
   readonly term: Term;
 }
 
-/** This member's batches between their proposal and the moment in which their fate is known. */
+/** This member's proposed batches whose outcome is not yet known. */
 export class SentBatches {
   readonly #proposer: Proposer;
   readonly #onAnswered: (batch: ProposalBatch, index: LogIndex) => void;
   /** In order of sending, hence of term. */
   #sent: SentBatch[] = [];
 
-  /** @param onAnswered nobody waits for the commands of a batch any more: they were answered, as a rule */
+  /** @param onAnswered called when a batch has no waiters left, usually because its commands completed */
   constructor(proposer: Proposer, onAnswered: (batch: ProposalBatch, index: LogIndex) => void) {
     this.#proposer = proposer;
     this.#onAnswered = onAnswered;
@@ -29,8 +29,8 @@ export class SentBatches {
   }
 
   /**
-   * The leader refused a batch, so it is in no log. It is proposed again with the next tick, and its waiters notice only the delay. A late
-   * refusal counts for its own sending only: the batch may have been sent again meanwhile.
+   * The leader refused a batch, so it is in no log, and is proposed again at the next tick. A late refusal applies only to its own attempt,
+   * because the batch may have been resent meanwhile.
    */
   onRefused(sent: SentBatch): void {
     const at = this.#sent.indexOf(sent);
@@ -39,7 +39,7 @@ export class SentBatches {
     if (this.#proposer.isAwaited(sent.batch)) this.#proposer.giveBack(sent.batch);
   }
 
-  /** An entry was applied: forgets answered batches, and proposes batches again that were lost with the term of their leader. */
+  /** An entry was applied. Forgets completed batches, and requeues those that were lost in an earlier term. */
   onApplied(appliedTerm: Term, index: LogIndex): void {
     while (this.#sent.length > 0) {
       const { batch, term } = this.#sent[0]!;
@@ -51,7 +51,7 @@ export class SentBatches {
     }
   }
 
-  /** A snapshot replaces entries that were never applied here, so the fate of these batches stays unknown. */
+  /** A snapshot replaces entries that were never applied locally, so the outcome of these batches stays unknown. */
   abandon(): void {
     const abandoned = this.#sent;
     this.#sent = [];

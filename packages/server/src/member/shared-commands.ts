@@ -13,8 +13,8 @@ import { formatId } from "../peer/peer-protocol.ts";
 type Machine = Pick<StateMachine, "members" | "batchVersion">;
 
 /**
- * Which commands may go into the log: those that every member understands. Members say so when they open their links. Once a command
- * of a release is in the log, members of earlier ones may not take part any more, and nobody is asked again.
+ * Admits only commands that every member supports. Members report their version when they open their links. Once a command of a newer
+ * release is in the log, members of earlier releases are rejected, so no further check is needed.
  */
 export class SharedCommands {
   readonly #self: MemberId;
@@ -32,7 +32,7 @@ export class SharedCommands {
     this.#versions.set(from, batchVersion);
   }
 
-  /** Why a command may not be proposed now: it names the first member that is not known to understand it. Null: it may. */
+  /** The error for a command that some member is not known to support, naming the first such member; otherwise null. */
   refusalOf(kind: CommandKind): EtcdError | null {
     const needed = batchVersionOf(kind);
     if (needed <= this.#machine.batchVersion) return null;

@@ -4,22 +4,22 @@ import type { LogFields, Logger } from "../observe/logger.ts";
 import type { SlowestPart } from "./entry-times.ts";
 import type { ProposalBatch } from "./proposer.ts";
 
-/** Lines a second. Count. */
+/** Maximum log lines per second. */
 const LINES_MAX = 3;
-/** What is shown of a key. Characters. */
+/** Logged keys are truncated to this length. Bytes. */
 const KEY_LENGTH_MAX = 256;
 
-/** A read as the log tells of it. */
+/** The description of a read in the log. */
 export interface ReadDescription {
   readonly method: string;
   readonly key?: Uint8Array;
   readonly rangeEnd?: Uint8Array;
-  /** Of the answer, where it is known. */
+  /** Size of the response, if known. */
   readonly bytes?: number;
 }
 
 /**
- * Logs slow requests, in etcd's words: alerts search for them. Keys are logged, values never. The time is measured once for each batch of
+ * Logs slow requests with etcd's message, which existing alerts match. Logs keys but never values. The time is measured once per batch of
  * commands or reads.
  */
 export class SlowRequests {
@@ -28,7 +28,7 @@ export class SlowRequests {
   #second = 0;
   #lines = 0;
   #leftOut = 0;
-  /** What takes longer is logged. Milliseconds. */
+  /** Requests that take longer are logged. Milliseconds. */
   readonly slowMs: number;
   /** Batches of commands that took longer. Count. */
   slowBatches = 0;
@@ -59,7 +59,7 @@ export class SlowRequests {
     }
   }
 
-  /** A read that waited, or worked, for so long. Those without a description are the member's own. */
+  /** Logs a read if it was slow. Internal reads have no description and are not logged. */
   onRead(
     description: ReadDescription | undefined,
     tookMs: number,
@@ -71,7 +71,7 @@ export class SlowRequests {
     this.#tell(tookMs, slowest, { method, ...rangeFields(key, rangeEnd), bytes });
   }
 
-  /** Says of how many it has said nothing. */
+  /** Logs the number of suppressed messages. */
   onTick(nowMs: number): void {
     if (this.#leftOut === 0 || secondOf(nowMs) === this.#second) return;
     this.#logger.warn("apply request took too long: similar messages suppressed", {
@@ -102,7 +102,7 @@ function secondOf(ms: number): number {
   return Math.floor(ms / 1_000);
 }
 
-/** What clients ask for, by the kind of its command. */
+/** Log fields for client requests, by command kind. */
 const DESCRIPTIONS: Readonly<Record<number, (body: Uint8Array) => LogFields>> = {
   [CommandKind.PUT]: (body) => ({ method: "Put", ...rangeFields(PutRequest.decode(body).key) }),
   [CommandKind.DELETE_RANGE]: (body) => {
@@ -121,7 +121,7 @@ const DESCRIPTIONS: Readonly<Record<number, (body: Uint8Array) => LogFields>> = 
   [CommandKind.LEASE_REVOKE]: () => ({ method: "LeaseRevoke" }),
 };
 
-/** The keys of an operation; none of a transaction in a transaction. */
+/** The keys of an operation; none for a nested transaction. */
 function keysOf(operation: RequestOp | undefined): LogFields {
   const { requestPut, requestRange, requestDeleteRange } = operation ?? {};
   const range = requestRange ?? requestDeleteRange;

@@ -25,10 +25,10 @@ export class StateCheck {
   readonly #repair: StateRepair;
   #nextComparisonMs = 0;
   #isHandingOver = false;
-  /** States of this member that were replaced by the leader's. Count. */
+  /** Times that this member's state was replaced with the leader's. Count. */
   repairs = 0;
 
-  /** @param onRefusing clients are refused from now on, with this */
+  /** @param onRefusing called with the error when this member starts refusing clients */
   constructor(
     options: MemberOptions,
     state: MemberState,
@@ -62,12 +62,12 @@ export class StateCheck {
     this.comparison.compare();
   }
 
-  /** The state of this member was found right at `index`. If that cannot be written now, the leader will say so again. */
+  /** This member's state was confirmed at `index`. If recording that fails, the leader confirms it again later. */
   onConfirmed(index: LogIndex): void {
     this.#o.storage.confirmState(index).catch(() => {});
   }
 
-  /** What this member says of its state when the leader compares. */
+  /** This member's report for the leader's comparison. */
   report(): StateReport {
     const { copiedAt } = this.#o.storage;
     return { checkpoints: this.#state.machine.checkpoints(), copiedAt };
@@ -148,9 +148,9 @@ export class StateCheck {
 interface QuarantineOptions {
   readonly self: MemberId;
   readonly machine: StateMachine;
-  /** Clients are refused from now on, with this. */
+  /** Called with the error when this member starts refusing clients. */
   readonly onRefusing: (error: EtcdError) => void;
-  /** This member is in quarantine, or out of it again. */
+  /** Called when quarantine begins or ends. */
   readonly onChange: (isQuarantined: boolean) => void;
 }
 
@@ -176,7 +176,7 @@ class Quarantine {
     return this.#refusal;
   }
 
-  /** Looks at the alarms: entries were applied, or a state was loaded. */
+  /** Checks the alarms. Call after entries were applied or a state was loaded. */
   look(): void {
     const { machine, self } = this.#o;
     const isQuarantined = machine.isAlarmRaisedFor(AlarmType.CORRUPT, self);

@@ -6,7 +6,7 @@ import { formatId } from "../peer/peer-protocol.ts";
 import type { StateReport } from "../peer/peer-service.ts";
 import type { ClusterAlarms } from "./alarms.ts";
 
-/** How often the leader compares states. Asking costs a kilobyte a member. Milliseconds. */
+/** Interval between the leader's state comparisons, each of which costs a kilobyte per member. Milliseconds. */
 export const STATE_COMPARISON_INTERVAL_MS = 5_000;
 
 export interface StateComparisonOptions {
@@ -18,9 +18,9 @@ export interface StateComparisonOptions {
   readonly voters: () => readonly MemberId[];
   /** Where this member's own state was copied: {@link StateReport.copiedAt}. */
   readonly copiedAt: () => LogIndex | null;
-  /** Asks a member for its report; null: it could not be asked, or does not know the question. */
+  /** Requests a member's report; null if it is unreachable or does not support the call. */
   readonly ask: (member: MemberId, answer: (report: StateReport | null) => void) => void;
-  /** Tells a member, perhaps this one, that its copied state was right at an index. */
+  /** Notifies a member, possibly this one, that its copied state was confirmed at an index. */
   readonly confirm: (member: MemberId, index: LogIndex) => void;
 }
 
@@ -39,13 +39,13 @@ export class StateComparison {
     this.#o = options;
   }
 
-  /** Begins a round, if this member leads and none is under way. */
+  /** Starts a round if this member is the leader and none is in progress. */
   compare(): void {
     const { machine, self } = this.#o;
     const voters = this.#o.voters();
     if (!this.#o.isLeading() || this.#isUnderWay || voters.length < 2) return;
     this.#isUnderWay = true;
-    // Taken now as well as when the answers are in: an idle cluster is compared at its last index.
+    // Taken both now and after the responses arrive, so that an idle cluster is compared at its last index.
     const before = machine.checkpoints();
     const reports: MemberReport[] = [];
     const others = voters.filter((id) => id !== self);
@@ -107,24 +107,24 @@ export interface JudgedMember {
   readonly index: LogIndex;
 }
 
-/** What follows from the reports of the members that could be asked. */
+/** The result of comparing the reports of the reachable members. */
 export interface StateJudgement {
   /** Members with the majority's state, at the newest index at which they can be compared. */
   readonly agreeing: readonly MemberId[];
-  /** Members with another state than the majority's, and the index where it was found. */
+  /** Members whose state differs from the majority's, and the index of the difference. */
   readonly differing: readonly JudgedMember[];
-  /** Agreeing members whose copied state is now proven right, and the index of the proof. */
+  /** Agreeing members whose copied state is now confirmed, and the index of the confirmation. */
   readonly confirmed: readonly JudgedMember[];
-  /** Whether the right state is known: a majority agrees, not counting copies of one member's state. */
+  /** Whether the correct state is known: a majority agrees, not counting unconfirmed copies. */
   readonly isProven: boolean;
-  /** The newest index at which states differ and none is known to be right; null: there is none. */
+  /** The newest index at which states differ and none is known to be correct, or null. */
   readonly undecidedIndex: LogIndex | null;
 }
 
 /**
- * Compares states at equal applied index, newest index first. A state is right if more than half of all voters have it, voters without an
- * answer included: the state of a minority may be the damaged one. A copied state is no second opinion. It counts after an index at which
- * it was proven right, or if all voters agree.
+ * Compares states at equal applied indexes, newest first. A state is correct if more than half of all voters have it, counting those that
+ * did not respond, because a minority may hold the damaged state. A copied state is not independent evidence: it counts only after an index
+ * at which it was confirmed, or if all voters agree.
  */
 export function judgeStates(reports: readonly MemberReport[], voterCount: number): StateJudgement {
   const digests = digestsByIndex(reports);
@@ -171,8 +171,8 @@ export function judgeStates(reports: readonly MemberReport[], voterCount: number
 }
 
 /**
- * Tells which states count as opinions of their own, and from which index on. A copied state that was proven right has since applied its
- * entries independently, so it counts after that index.
+ * Returns a predicate for whether a member's state is independent evidence at an index. A confirmed copy has applied later entries by
+ * itself, so it counts after the index of its confirmation.
  */
 function ownOpinions(
   copies: ReadonlyMap<MemberId, LogIndex>,

@@ -6,8 +6,8 @@ import type { DurableStateStore } from "../storage/state/state-store.ts";
 import type { CompactionSweeper } from "./compaction-sweeper.ts";
 
 /**
- * Puts what is in the store into a machine that holds nothing yet.
- * @returns whether it could be read where LevelDB left it, which is quicker
+ * Loads the store into an empty state machine.
+ * @returns whether the faster path was used, which reads LevelDB's tables directly
  */
 export async function readState(store: DurableStateStore, machine: StateMachine): Promise<boolean> {
   const snapshot = await store.snapshot();
@@ -36,15 +36,15 @@ export interface StateLoadingOptions {
   readonly sweeper: Pick<CompactionSweeper, "hold">;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** The machine holds the state of the store. */
+  /** Called when the state machine has loaded the store. */
   readonly onLoaded: () => void;
   readonly onFatal: (error: Error) => void;
 }
 
-/** How the state comes from the store into the machine: at boot, and when another state takes its place. */
+/** Loads the state machine from the store, at startup and whenever the state is replaced. */
 export class StateLoading {
   readonly #o: StateLoadingOptions;
-  /** Ends when the last replacement of the state is done: they go one after another. */
+  /** Serializes replacements of the state. */
   #replaced: Promise<unknown> = Promise.resolve();
 
   constructor(options: StateLoadingOptions) {
@@ -64,17 +64,17 @@ export class StateLoading {
       index: machine.appliedIndex,
       revision: machine.revision,
       tookMs: Math.round(clock.nowMs() - startedMs),
-      // What begins as LevelDB left it is read from its tables, unless one of them is odd: the slower way then.
+      // A freshly opened database is read from its tables, unless one has an unsupported format.
       way: isDirect ? "tables" : "scan",
     });
   }
 
-  /** Puts in place what `commit` makes the state. */
+  /** Replaces the state by calling `commit`, then loads it. */
   replace(commit: () => Promise<void>): Promise<void> {
     return this.#inTurn(() => this.#replace(commit));
   }
 
-  /** Puts a received state in place of a damaged one, unless a snapshot that Raft wanted came between. */
+  /** Replaces a damaged state with a received one, unless a Raft snapshot has superseded it. */
   replaceBy(state: StateInstall): Promise<void> {
     return this.#inTurn(async () => {
       if (!state.isReceiving) throw new Error("a newer snapshot replaced the received state");
@@ -91,9 +91,7 @@ export class StateLoading {
     return replaced;
   }
 
-  /**
-   * From the first moment on nothing is read from the state, nor swept in it: the records behind it are about to be others.
-   */
+  /** Stops reads and sweeps immediately, because the underlying records are about to change. */
   async #replace(commit: () => Promise<void>): Promise<void> {
     const { machine, sweeper, onLoaded } = this.#o;
     const release = sweeper.hold();

@@ -12,13 +12,13 @@ const LOOK_MS = 10;
 
 export interface StateRepairOptions {
   readonly clock: Clock;
-  /** Who leads; 0n: nobody, or this member. */
+  /** The leader; 0n if there is none or it is this member. */
   readonly leader: () => MemberId;
   readonly appliedIndex: () => LogIndex;
-  /** Entries wait from now on. */
+  /** Suspends the application of entries. */
   readonly holdApplying: () => void;
   readonly releaseApplying: () => void;
-  /** How far the log here is committed. */
+  /** The local commit index. */
   readonly committedIndex: () => LogIndex;
   /** Asks the leader to send its state, at `indexMin` or later. */
   readonly askForState: (
@@ -26,18 +26,18 @@ export interface StateRepairOptions {
     indexMin: LogIndex,
     onAnswer: (isSending: boolean) => void,
   ) => void;
-  /** Takes the next state that arrives, or why it did not; null ends the wait. */
+  /** Registers for the next state or transfer error; null cancels the wait. */
   readonly awaitState: (awaited: AwaitedState | null) => void;
-  /** Puts it in place of the state and loads it. Rejects, and changes nothing, if something newer took its place. */
+  /** Installs and loads the state. Rejects without changes if a newer snapshot has superseded it. */
   readonly replaceState: (state: StateInstall) => Promise<void>;
   readonly onRepaired: (mark: SnapshotMark) => void;
   readonly onFailed: (reason: string) => void;
 }
 
 /**
- * Replaces a damaged state by the leader's. The log is sound, so Raft takes no part: it only sees a member that applies slowly. Entries are
- * held back while the leader sends a state that is not older than this one. Once the log here is committed up to that state's index, the
- * state is replaced, and the entries after it are applied.
+ * Replaces a damaged state with the leader's. The log is intact, so Raft is not involved and only sees a member that applies slowly.
+ * Entries are held back while the leader sends a state that is at least as new. Once the local log is committed up to that state's index,
+ * the state is replaced and the later entries are applied.
  */
 export class StateRepair {
   readonly #o: StateRepairOptions;

@@ -18,13 +18,13 @@ import type { MemberOptions } from "./member-options.ts";
 import type { SlowRequests } from "./slow-requests.ts";
 import { StateLoading } from "./state-loading.ts";
 
-/** What the store always holds beside keys: how far it is. Counted, so that no store looks empty. */
+/** Size of the store's metadata. Included so that no store reports a size of 0. */
 const BOOKKEEPING_BYTES = 64;
 
-/** Keys and events that lagging watchers are given in one turn. Count. */
+/** Keys and events delivered to lagging watchers per turn. Count. */
 const CATCH_UP_BUDGET = 2_000;
 
-/** Reads that are answered at once in one turn: some tens of milliseconds, or 32 MB. Keys passed over. */
+/** Keys that reads may scan synchronously in one turn: a few tens of milliseconds, or 32 MB. Count. */
 const READ_BUDGET = 128_000;
 /** Events that are encoded for watchers in one turn, as the changes are applied. Bytes. */
 const WATCH_BUDGET_BYTES = 32 * 1024 * 1024;
@@ -45,15 +45,15 @@ export type MemberStateOptions = Pick<
   | "onFatal"
 >;
 
-/** A part of the member that follows the state. */
+/** A part of the member that is notified when the state is loaded. */
 export interface StateListener {
-  /** The machine holds a state that was read from the store: at boot, or in place of another one. */
+  /** The state machine was loaded from the store, at startup or after a replacement. */
   onLoaded(): void;
 }
 
 /**
- * What the log amounts to, as this member has it: the state machine, the store behind it, and all that reads or tidies it a
- * slice at a time. It knows of consensus only what the headers of answers carry, and whether the log is whole.
+ * This member's copy of the replicated state: the state machine, its store, and the tasks that read or compact it in slices. Its only
+ * inputs from consensus are the term for response headers, and whether the log is recovering.
  */
 export class MemberState {
   readonly machine: StateMachine;
@@ -86,7 +86,7 @@ export class MemberState {
     this.defer = defer;
     this.machine = new StateMachine({
       store,
-      // Raised before a grant is proposed: members need not agree on their election timeouts for that.
+      // The minimum is enforced before a grant is proposed, so that members may have different election timeouts.
       leaseTtlSecondsMin: 1,
       ...(valueCacheBytesMax === undefined ? {} : { valueCacheBytesMax }),
       founders,
@@ -118,12 +118,12 @@ export class MemberState {
     });
   }
 
-  /** Tells these parts, in this order, of each state that is loaded. */
+  /** Sets the listeners, which are notified in this order whenever a state is loaded. */
   tell(listeners: readonly StateListener[]): void {
     this.#listeners = listeners;
   }
 
-  /** Reads what the store holds. */
+  /** Loads the state from the store. */
   load(): Promise<void> {
     return this.#loading.load();
   }
@@ -133,7 +133,7 @@ export class MemberState {
     this.#scheduleProgress();
   }
 
-  /** Waiting readers are told so. */
+  /** Stops, and rejects the pending long reads. */
   stop(): void {
     this.#isStopped = true;
     this.#progressTimer?.cancel();
@@ -142,17 +142,17 @@ export class MemberState {
     this.longReads.close();
   }
 
-  /** Puts in place what `commit` makes the state. */
+  /** Replaces the state by calling `commit`, then loads it. */
   replace(commit: () => Promise<void>): Promise<void> {
     return this.#loading.replace(commit);
   }
 
-  /** Puts a received state in place of a damaged one. Rejects if a snapshot that Raft wanted came between. */
+  /** Replaces a damaged state with a received one. Rejects if a Raft snapshot has superseded it. */
   replaceBy(state: StateInstall): Promise<void> {
     return this.#loading.replaceBy(state);
   }
 
-  /** What the revisions take that can be read, and what the store takes on the disk: more, until LevelDB has removed what is deleted. */
+  /** The size of the readable revisions, and the size on disk, which is larger until LevelDB has removed deleted records. */
   async sizesBytes(): Promise<{ readonly inUse: number; readonly total: number }> {
     const onDisk = await this.store.sizeBytes();
     const inUse = this.machine.sizeBytes + BOOKKEEPING_BYTES;
@@ -170,9 +170,8 @@ export class MemberState {
   }
 
   /**
-   * Calls back when there is a state to read from: at once, but for the moment in which a received snapshot is loaded, and for
-   * the time in which a damaged log recovers: the state may have gone back behind what was read here before.
-   * For what is read without asking the leader.
+   * Calls back when the state is readable, for reads that do not go through the leader. That is immediately, unless a snapshot is being
+   * loaded or a damaged log is recovering, in which case the state may be older than what earlier reads returned.
    */
   whenLoaded(callback: () => void): void {
     if (this.#isReadable) callback();
@@ -196,7 +195,7 @@ export class MemberState {
     this.longReads.wake();
   }
 
-  /** The header of an answer at `revision`. */
+  /** The header of a response at `revision`. */
   header(revision: number): ResponseHeader {
     const { clusterId, id } = this.#o;
     return { clusterId, memberId: id, revision, raftTerm: this.#raft.term };
@@ -207,7 +206,7 @@ export class MemberState {
     return defragment(this.store, this.machine, this.#o.diskSpace ?? null);
   }
 
-  /** The hash of all revisions up to one, over a consistent view of the store; the sweep of compactions waits. */
+  /** Hashes all revisions up to `revision` in a consistent view of the store. The compaction sweep waits meanwhile. */
   async hashKv(revision: number): Promise<KeyValueHash | RefusedResult> {
     await new Promise<void>((resolve) => this.whenLoaded(resolve));
     const release = this.sweeper.hold();
@@ -226,7 +225,7 @@ export class MemberState {
     }
   }
 
-  /** Watchers without a change to hear of are told now and then how far the store is. */
+  /** Sends periodic progress notifications to idle watchers. */
   #scheduleProgress(): void {
     this.#progressTimer = this.#o.clock.setTimer(this.#o.watchProgressIntervalMs, () => {
       if (this.#isStopped) return;
@@ -235,7 +234,7 @@ export class MemberState {
     });
   }
 
-  /** Lets late watchers catch up, a slice in each turn. */
+  /** Lets lagging watchers catch up, one slice per turn. */
   #catchUp(): void {
     if (this.#isCatchingUp) return;
     this.#isCatchingUp = true;

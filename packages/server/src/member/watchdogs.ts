@@ -5,17 +5,17 @@ import type { Wal } from "../storage/log/wal.ts";
 
 export interface DiskWatchdogOptions {
   readonly wal: Pick<Wal, "stalledMs">;
-  /** A write that takes longer than this is a disk that hangs. Milliseconds. */
+  /** A write that takes longer counts as a stall. Milliseconds. */
   readonly patienceMs: number;
   readonly isLeader: () => boolean;
-  /** Gives leadership away, if somebody can take it; resolves when that is done, or cannot be. */
+  /** Transfers leadership if possible. Resolves when the transfer has succeeded or failed. */
   readonly handOver: () => Promise<void>;
   readonly logger: Logger;
 }
 
 /**
- * Notices a disk that hangs. A leader with such a disk still sends heartbeats, so its followers do not replace it, but it can commit
- * nothing for its clients. It hands leadership over; the successor needs nothing from this disk.
+ * Detects a stalled disk. A leader with such a disk still sends heartbeats, so its followers do not replace it, but it cannot commit for
+ * its clients. It therefore transfers leadership, which does not need the disk.
  */
 export class DiskWatchdog {
   readonly #o: DiskWatchdogOptions;
@@ -55,15 +55,15 @@ export class DiskWatchdog {
   }
 }
 
-/** From this delay on, renewals and heartbeats suffer. Milliseconds. */
+/** Longer delays affect renewals and heartbeats. Milliseconds. */
 export const LATE_MS = 200;
-/** Between two log lines about delays. Milliseconds. */
+/** Minimum interval between log lines about delays. Milliseconds. */
 const LOGGED_EVERY_MS = 10_000;
 
 /**
- * Notices that the event loop was blocked: by a long command, a busy machine, or because the process was stopped. Delays are counted and
- * logged, nothing more. A leader that was silent for an election timeout has been replaced already. Handing over after a shorter delay
- * would cost an election for nothing when all members are slow together.
+ * Detects that the event loop was blocked by a long command, a busy machine or a paused process. Delays are only counted and logged. A
+ * leader that was silent for an election timeout has already been replaced, and a transfer after a shorter delay would waste an election
+ * when all members are slow.
  */
 export class LoopWatchdog {
   readonly #logger: Logger;
@@ -80,7 +80,7 @@ export class LoopWatchdog {
     this.#logger = logger;
   }
 
-  /** Called by a timer, with the present time and the time until the timer is due again. */
+  /** Called by a timer, with the current time and the timer's next delay. */
   onTick(nowMs: number, nextInMs: number): void {
     const lateMs = this.#dueMs === null ? 0 : nowMs - this.#dueMs;
     this.#dueMs = nowMs + nextInMs;
@@ -100,7 +100,7 @@ export class LoopWatchdog {
   }
 }
 
-/** More elections than a cluster has in years: a term that rises by more at once was made up. */
+/** More elections than a cluster has in years. A term that jumps by more is probably forged. */
 export const TERM_JUMP = 1_000;
 
 /**
@@ -130,23 +130,23 @@ export class TermWatch {
   }
 }
 
-/** Between two log lines about a missing leader. Milliseconds. */
+/** Interval between log lines about a missing leader. Milliseconds. */
 const LEADERLESS_LOGGED_EVERY_MS = 60_000;
 /** Long enough for members that are started together. Milliseconds. */
 const START_PATIENCE_MS = 5_000;
 
 /**
- * Tells whoever reads the log that writes through this member have stopped, or cannot begin, and for whom it waits: a member without a
- * majority looks healthy otherwise.
+ * Logs that writes through this member have stopped or cannot start, and which members are unreachable. A member without a majority would
+ * otherwise look healthy.
  */
 export class LeaderWatch {
   readonly #patienceMs: number;
   readonly #logger: Logger;
   readonly #findMissing: () => readonly string[];
-  /** When there was a leader last, or this member began to wait for the first. Null: it has not begun. */
+  /** When there was last a leader, or when this member started waiting for the first. Null before the first tick. */
   #sinceMs: number | null = null;
   #wasLed = false;
-  /** Null: nothing was said since there was a leader. */
+  /** Null if nothing was logged since there was last a leader. */
   #loggedMs: number | null = null;
 
   /**

@@ -7,8 +7,8 @@ import { OfflineMember } from "./offline-member.ts";
 const MARK = "new-cluster-forced";
 
 /**
- * What `--force-new-cluster` asks for, at the first start with it alone: start scripts keep the flag, and members that were added since
- * would be removed again.
+ * Implements `--force-new-cluster`. It takes effect only once, because startup scripts keep the flag, and members added since would be
+ * removed again.
  */
 export async function forceNewCluster(path: string, logger: Logger): Promise<void> {
   if ((await identityOf(nodeDisk, path)) === null) return;
@@ -21,7 +21,7 @@ export async function forceNewCluster(path: string, logger: Logger): Promise<voi
   const member = await OfflineMember.open(path);
   try {
     const others = [...member.others.values()].map(({ name, peerUrls }) => `${name} ${peerUrls}`);
-    // A log that ends with a removal is one that this was done to, and that has not been served since: it may not have been finished.
+    // A log that ends with a membership change may come from an interrupted recovery.
     const isHalfDone = member.storage.recovered.entries.at(-1)?.kind === "membership";
     if (others.length === 0 && !isHalfDone && !(await isRecoveryUnfinished(path))) return;
     await goAlone(member, path);
@@ -33,7 +33,7 @@ export async function forceNewCluster(path: string, logger: Logger): Promise<voi
   }
 }
 
-/** Remembers a start with the flag. */
+/** Records that the member was started with the flag. */
 export async function rememberForcing(path: string): Promise<void> {
   const directory = `${path}/${MEMBER}`;
   if ((await nodeDisk.list(directory)).includes(MARK)) return;

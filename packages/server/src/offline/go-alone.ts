@@ -36,11 +36,11 @@ export async function checkRecoveryFinished(path: string): Promise<void> {
 }
 
 /**
- * Removes all other members in the log of this one, so that it is a majority by itself from its next start on. All that it has is kept,
- * also what it cannot know to be committed: clients may have been told that it is. What the others had besides is lost, so revisions go on
- * far above.
- * @param path its data directory
- * @throws DataDirectoryError if it has nothing to go on with
+ * Appends the removal of all other members to this member's log, so that it forms a majority by itself from its next start. All entries are
+ * kept, even those not known to be committed, because they may have been acknowledged to clients. Entries that only the others had are
+ * lost, so the revision skips far ahead.
+ * @param path the member's data directory
+ * @throws DataDirectoryError if the member has no data, or was removed
  */
 export async function goAlone(member: OfflineMember, path: string): Promise<void> {
   const { identity, storage, machine, others } = member;
@@ -85,7 +85,7 @@ export async function goAlone(member: OfflineMember, path: string): Promise<void
   machine.skipRevisions(restartRevision(machine.revision, Date.now()) - machine.revision);
   storage.store.seal(machine.appliedIndex);
   await Promise.race([storage.store.sync(), member.failed]);
-  // Members that come later have to be sent this state: the entries before it do not lead there.
+  // Members that join later must receive a snapshot, because replaying the log would not produce this state.
   const mark = { index: machine.appliedIndex, term: (changes.at(-1) ?? last).term, membership };
   await Promise.race([storage.wal.release(mark), member.failed]);
   await nodeDisk.remove(`${directory}/${UNFINISHED}`);

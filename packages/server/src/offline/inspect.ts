@@ -9,32 +9,32 @@ import { nodeDisk } from "../storage/disk/node-disk.ts";
 import { levelDatabases } from "../storage/state/level-database.ts";
 import { OfflineMember, type OfflineOptions } from "./offline-member.ts";
 
-/** What the data directory of a member holds. */
+/** A summary of a member's data directory. */
 export interface DirectoryReport {
   readonly name: string;
   readonly memberId: bigint;
   readonly clusterId: bigint;
-  /** The members as this one knows them, by id. */
+  /** The members according to this directory, by id. */
   readonly members: ReadonlyMap<bigint, ClusterMember>;
   /** After the last entry of the log. */
   readonly revision: number;
   /** -1 if nothing was ever compacted. */
   readonly compactRevision: number;
   readonly keys: number;
-  /** Of all revisions held. */
+  /** Total size of all stored revisions. */
   readonly sizeBytes: number;
   readonly lastIndex: number;
-  /** What this member knows to be committed: it may be more. */
+  /** The known commit index; the actual one may be higher. */
   readonly commitIndex: number;
   readonly term: number;
-  /** It lost acknowledged entries, and was to have them from its peers. */
+  /** The member lost acknowledged entries, and has not yet recovered them from its peers. */
   readonly isIncomplete: boolean;
 }
 
 /**
- * Reads a data directory, and changes nothing in it: what an opening would repair is repaired in a copy. That one takes room for the log
- * and for what LevelDB has not put into tables yet.
- * @throws DataDirectoryError if it is in use or damaged
+ * Reads a data directory without changing it. Any repairs are made in a temporary copy, which needs space for the log and for LevelDB's
+ * unflushed data.
+ * @throws DataDirectoryError if the directory is in use or damaged
  */
 export async function inspectDirectory(
   path: string,
@@ -82,8 +82,8 @@ export function reportOf({ identity, storage, machine }: OfflineMember): Directo
 }
 
 /**
- * Keeps a member from starting meanwhile. Opening the directory's own lock would rewrite its files, perhaps as another user. So a LevelDB in
- * `scratch` takes the lock through a link. No member runs where the file is missing, or on a medium that nobody can write.
+ * Prevents a member from starting during the copy. Opening the directory's lock database would rewrite its files, possibly as another user,
+ * so a LevelDB in `scratch` takes the lock through a symbolic link. No lock is needed if the file is missing or the medium is read-only.
  */
 async function hold(path: string, scratch: string): Promise<() => Promise<void>> {
   const file = resolve(path, MEMBER, LOCK, "LOCK");
@@ -98,9 +98,9 @@ async function hold(path: string, scratch: string): Promise<() => Promise<void>>
   return () => lock.close();
 }
 
-/** LevelDB never changes a table that it has written, so a link to it will do. */
+/** Tables are immutable, so they are linked instead of copied. */
 const isTable = (name: string): boolean => name.endsWith(".ldb");
-/** What says nothing of the state: LevelDB's lock and diary, what was damaged before, and the ballast. */
+/** Files that need no copy: LevelDB's lock and info log, damaged files that were set aside, and the ballast. */
 const isWithoutState = (name: string): boolean =>
   /^(LOCK|LOG(\.old)?|lock|ballast)$|\.damaged$/.test(name);
 

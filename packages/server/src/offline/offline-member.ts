@@ -17,13 +17,13 @@ export interface OfflineOptions extends Partial<StorageOptions> {
   readonly onProgress?: ((readBytes: number, ofBytes: number) => void) | undefined;
 }
 
-/** The data of a member that does not run: its log, and the state after all of it. */
+/** The data of a stopped member: its log, and the state after applying all of it. */
 export class OfflineMember {
   readonly identity: Identity;
   readonly storage: MemberStorage;
   readonly machine: StateMachine;
 
-  /** Rejects once the disk has failed: what was to be written may never be durable. */
+  /** Rejects when a disk write fails, because pending writes then never complete. */
   readonly failed: Promise<never>;
 
   private constructor(
@@ -38,7 +38,7 @@ export class OfflineMember {
     this.machine = machine;
   }
 
-  /** @throws DataDirectoryError if nobody's data is there, it is in use, or it is damaged and this member alone cannot repair it */
+  /** @throws DataDirectoryError if the directory is empty, in use, or too damaged to repair without peers */
   static async open(
     path: string,
     { onProgress, ...options }: OfflineOptions = {},
@@ -52,7 +52,7 @@ export class OfflineMember {
     const failed = new Promise<never>((_, reject) => {
       fail = reject;
     });
-    failed.catch(() => {}); // told to whoever waits
+    failed.catch(() => {}); // handled where it is awaited
     const storage = await Promise.race([
       openStorage(path, { identity, clock, onFatal: fail, isLastCopy: true, ...options }),
       failed,
@@ -62,7 +62,7 @@ export class OfflineMember {
       const ofBytes = await storage.store.sizeBytes();
       const telling = setInterval(() => onProgress?.(machine.sizeBytes, ofBytes), 200);
       await readState(storage.store, machine).finally(() => clearInterval(telling));
-      // What is applied here is not sealed, so it is gone with the store's memory: the log has it.
+      // These entries are not sealed, so they change only the store's memory. They remain in the log.
       for (const entry of storage.recovered.entries) {
         if (entry.index > machine.appliedIndex) applyEntry(machine, entry, { onResult() {} });
       }
@@ -73,14 +73,14 @@ export class OfflineMember {
     }
   }
 
-  /** Who votes and who learns after the last entry of the log. */
+  /** The voters and learners after the last entry of the log. */
   get membership(): Membership {
     const { recovered } = this.storage;
     if (recovered.floor !== null) return membersOfLog(recovered);
     return membershipOf(this.identity.members.map(({ id }) => id));
   }
 
-  /** The other members, as this one knew them last. */
+  /** The other members, as last known to this one. */
   get others(): ReadonlyMap<MemberId, ClusterMember> {
     const members = new Map(this.machine.members());
     members.delete(this.identity.memberId);

@@ -8,8 +8,8 @@ import { tellingRefusals } from "./refusal-dial.ts";
 const MIB = 1024 * 1024;
 
 /**
- * What waits for a slow peer before messages to it are dropped, on our side and on its: enough for the appends that
- * Raft keeps in flight (RaftConfig.inflightBytesMax).
+ * Buffer limits for a slow peer, on the sending and the receiving side. Beyond them, messages are dropped. They cover the appends that Raft
+ * keeps in flight (RaftConfig.inflightBytesMax).
  */
 export const PEER_LINK_LIMITS = {
   streamHighWaterBytes: 16 * MIB,
@@ -18,21 +18,21 @@ export const PEER_LINK_LIMITS = {
   outputBytesMax: 128 * MIB,
 };
 export const PEER_SERVER_LIMITS = {
-  /** An append message with the largest entry there can be, or a frame of a snapshot. */
+  /** Fits an append with the largest possible entry, or a snapshot frame. */
   messageBytesMax: 64 * MIB,
-  /** Members are few, and what they say bounds itself. */
+  /** Members are few, and Raft's flow control bounds their traffic. */
   turnIntakeBytesMax: Number.POSITIVE_INFINITY,
   streamWindowBytes: 16 * MIB,
   connectionWindowBytes: 32 * MIB,
 };
 
-/** A member that comes back is wanted back soon: its peers never wait longer than a few heartbeats. */
+/** Reconnects within a few heartbeats, so that a restarted member rejoins quickly. */
 const PEER_BACKOFF = { initialMs: 50, maxMs: 500 };
 
-/** The certificate that this member shows to others, and whom it trusts; null: it has none. */
+/** Provides this member's peer certificate and trusted authorities; null without TLS. */
 export type PeerTls = (() => Promise<TlsOptions>) | null;
 
-/** Connects to other members, over TLS where their URL is https, with the certificate of that moment. */
+/** Connects to other members. For an https URL, uses TLS with the current certificate. */
 export function peerDial(tls: PeerTls): Dial {
   if (tls === null) return socketDial(undefined);
   return (target, result) => {
@@ -50,7 +50,7 @@ export function peerDial(tls: PeerTls): Dial {
   };
 }
 
-/** Makes the channels of a member to the others. */
+/** Creates the channels to other members. */
 export function peerChannels(
   tls: PeerTls,
   clock: Clock,
@@ -60,7 +60,7 @@ export function peerChannels(
   return (_to, endpoints, onRefused) =>
     createChannel({
       endpoints,
-      // With several addresses, one that refuses says nothing of the others.
+      // With several addresses, one refusal does not prove that the member is down.
       dial: endpoints.length === 1 ? tellingRefusals(dial, onRefused) : dial,
       clock,
       ...(atTurnEnd && { atTurnEnd }),

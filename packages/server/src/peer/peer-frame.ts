@@ -4,10 +4,9 @@ import type { Logger } from "../observe/logger.ts";
 import { formatId } from "./peer-protocol.ts";
 
 /**
- * What members send each other ends with a CRC-32 of what is before it, big-endian. TCP's own checksum is 16 bits of a sum
- * that network cards and routers make anew: of damaged packets it lets some through (Stone and Partridge, "When the CRC and
- * TCP Checksum Disagree", SIGCOMM 2000). A command turned on its way would be applied by all members alike, and no
- * comparison of their states could find it.
+ * Every peer message ends with a big-endian CRC-32 of its body. TCP's 16-bit checksum is recomputed by network cards and routers, and
+ * misses some corruption (Stone and Partridge, "When the CRC and TCP Checksum Disagree", SIGCOMM 2000). A command corrupted in transit
+ * would be applied identically by all members, so no state comparison could detect it.
  */
 export const FRAME_CHECK_BYTES = 4;
 
@@ -25,7 +24,7 @@ export function sealInPlace(frame: Uint8Array): Uint8Array {
   return frame;
 }
 
-/** @returns the body, a view of `frame`; null if it is not what was sealed. */
+/** @returns a view of the body, or null if the checksum does not match */
 export function openFrame(frame: Uint8Array): Uint8Array | null {
   const end = frame.length - FRAME_CHECK_BYTES;
   if (end < 0) return null;
@@ -33,15 +32,15 @@ export function openFrame(frame: Uint8Array): Uint8Array | null {
   return crc32(body) === readUint32(frame, end) ? body : null;
 }
 
-/** Peers whose damaged frames are counted one by one, and logged. Count. */
+/** Peers whose damaged frames are counted individually and logged. Count. */
 const PEERS_COUNTED_MAX = 1_000;
 
-/** Counts the frames that arrived damaged. Of each peer the first is logged, then each one that doubles their number. */
+/** Counts damaged frames. For each peer, logs the first one and every doubling of the count. */
 export class DamagedFrames {
   readonly #logger: Logger;
-  /** At most {@link PEERS_COUNTED_MAX}: whoever knows the cluster's id can call himself what he wants. */
+  /** Limited to {@link PEERS_COUNTED_MAX}, because a caller that knows the cluster id can claim any member id. */
   readonly #byPeer = new Map<MemberId, number>();
-  /** Of all peers. Count. */
+  /** Across all peers. Count. */
   total = 0;
 
   constructor(logger: Logger) {

@@ -11,23 +11,23 @@ const REOPEN_DELAY_MS = 100;
 
 interface PeerLinkOptions {
   readonly to: MemberId;
-  /** Its name, as far as it is known, and where it is dialled. */
+  /** The peer's name, if known, and the URLs that are dialed. */
   readonly describe: () => { readonly name: string; readonly urls: readonly string[] };
   readonly caller: Caller;
   readonly identity: Readonly<Record<string, string>>;
   readonly clock: Clock;
-  /** One that says the same seldom: a link is opened ten times a second. */
+  /** Must be rate-limited, because a failing link is reopened ten times per second. */
   readonly logger: Logger;
   readonly traffic: PeerTraffic;
   /** A message was dropped or the link ended: the core should probe again. */
   readonly onUnreachable: (id: MemberId) => void;
-  /** The peer says that this member was removed from the cluster. */
+  /** The peer reports that this member was removed from the cluster. */
   readonly onRemoved: () => void;
 }
 
 /**
- * One member's stream of Raft messages to another. Raft asks for no delivery promise, only for bounded memory:
- * while the stream is down or its buffer is full, messages are dropped and the core is told.
+ * The stream of Raft messages to one peer. Raft tolerates message loss, so memory is bounded by dropping messages while the stream is down
+ * or full. The core is then notified.
  */
 export class PeerLink {
   readonly #o: PeerLinkOptions;
@@ -35,9 +35,9 @@ export class PeerLink {
   #reopenTimer: Timer | null = null;
   #closed = false;
   #isOpen = false;
-  /** Why it ended last; null: it never did. */
+  /** Why the stream last ended; null if it never has. */
   endReason: string | null = null;
-  /** Since when it is open, or is not. */
+  /** When the link last opened or closed. */
   #sinceMs: number;
 
   constructor(options: PeerLinkOptions) {
@@ -50,12 +50,12 @@ export class PeerLink {
     return this.#isOpen;
   }
 
-  /** By the clock it was given; null while it is not open. */
+  /** When the link opened, on the injected clock; null while it is closed. */
   get openSinceMs(): number | null {
     return this.#isOpen ? this.#sinceMs : null;
   }
 
-  /** For how long nothing could be written to the peer. Milliseconds. 0: it can be. */
+  /** How long the link has been closed; 0 while it is open. Milliseconds. */
   get closedForMs(): number {
     return this.#isOpen ? 0 : this.#o.clock.nowMs() - this.#sinceMs;
   }
@@ -63,7 +63,7 @@ export class PeerLink {
   send(message: Message): void {
     const stream = this.#stream;
     const { traffic } = this.#o;
-    // What waits for a connection was not sent either: an append says nothing of use by then.
+    // A message queued for a pending connection also counts as failed, because it is stale by the time it is sent.
     if (!this.#isOpen) traffic.sendFailures += 1;
     if (stream === null || !stream.writable) {
       if (this.#isOpen) traffic.sendFailures += 1;

@@ -4,39 +4,38 @@ import { type BootRecord, recordFields, recordOf } from "../storage/boot-record.
 import { isHexId, type KnownMember, knownMembers } from "../storage/identity.ts";
 
 /**
- * What members say to each other, over the same gRPC transport that clients use. Every call carries the identity
- * headers below; the receiver refuses by name whoever is not a member of this cluster talking to this member. Every
- * message, each way, ends with a checksum: see peer-frame.ts.
+ * The peer protocol, which uses the same gRPC transport as clients. Calls carry the identity headers below, and the receiver rejects a
+ * wrong cluster or member id with a descriptive error. Every message ends with a checksum (peer-frame.ts).
  */
 export const PeerPath = {
   /** Client-streaming, kept open: each message is one encoded Raft message. */
   link: "/conclave.Peer/Link",
-  /** Unary, before anything else: which start of which directory the caller is. FAILED_PRECONDITION: it may not take part. */
+  /** Unary, sent first: identifies the caller's data directory and start. FAILED_PRECONDITION: the caller is rejected. */
   introduce: "/conclave.Peer/Introduce",
   /** Unary: a term and the data of one log entry for its leader to propose. OK: it is in the leader's log. */
   forward: "/conclave.Peer/Forward",
-  /** Unary: a lease id to renew at the leader, answered with its TTL. */
+  /** Unary: renews a lease at the leader. Returns its TTL. */
   leaseRenew: "/conclave.Peer/LeaseRenew",
-  /** Unary: a lease id whose remaining time the leader is asked for. */
+  /** Unary: asks the leader for the remaining time of a lease. */
   leaseRemaining: "/conclave.Peer/LeaseRemaining",
   /** Client-streaming: an install-snapshot message, then the records of the state. OK: it is stored. */
   snapshot: "/conclave.Peer/Snapshot",
   /**
-   * Unary: nothing, or an index at which the called member's state was found right. Answered with pairs of an index and the digest
-   * of the state there. A pair with a negative index -N says that the state was copied at N and not confirmed since.
+   * Unary. The request is empty, or an index at which the receiver's state was confirmed. Returns pairs of an index and the state's digest
+   * at that index. A negative index -N means that the state was copied at N and is unconfirmed.
    */
   checkpoints: "/conclave.Peer/Checkpoints",
-  /** Unary: the least index that a state must have, to a leader that is to send its own by `state`. OK: it does. */
+  /** Unary: asks the leader to send its state through `state`, at the given index or later. OK: it is being sent. */
   stateWanted: "/conclave.Peer/StateWanted",
-  /** As `snapshot`, in answer to `stateWanted`: the core is not asked. */
+  /** Like `snapshot`, in response to `stateWanted`. Bypasses the Raft core. */
   state: "/conclave.Peer/State",
-  /** Unary: a change of the membership for the leader to carry out, answered with what became of it. */
+  /** Unary: asks the leader to make a membership change. Returns the outcome. */
   changeMembership: "/conclave.Peer/ChangeMembership",
-  /** Unary, asked by whoever is to join and is nobody yet: who the members are. */
+  /** Unary, called by a joining process that has no id yet. Returns the members. */
   describeCluster: "/conclave.Peer/DescribeCluster",
-  /** Unary, asked by whoever lost the data of a member: a new member in its place, answered as `changeMembership`. */
+  /** Unary, called by a process that lost a member's data: replaces that member. Responds like `changeMembership`. */
   replaceMember: "/conclave.Peer/ReplaceMember",
-  /** Unary: nothing, answered with nothing, to measure the time that it takes. */
+  /** Unary, with an empty request and response. Measures the round-trip time. */
   ping: "/conclave.Peer/Ping",
 } as const;
 
@@ -45,21 +44,21 @@ export const PeerHeader = {
   from: "conclave-from",
   to: "conclave-to",
   version: "conclave-peer-version",
-  /** Where the caller is reached: the called member's log may not say so yet. URLs with commas between. */
+  /** The caller's peer URLs, comma-separated. The receiver's log may not contain them yet. */
   peerUrls: "conclave-peer-urls",
-  /** Which start of its directory the caller is, for members that have one: BootRecord's nonce. */
+  /** The nonce of the caller's BootRecord, if it has one. */
   boot: "conclave-boot",
   /** The highest version of a command batch that the caller reads. Absent: 1. */
   batchVersion: "conclave-batch-version",
 } as const;
 
-/** Raised when a message changes its meaning. Members of different versions refuse each other. */
+/** Incremented when the meaning of a message changes. Members with different versions reject each other. */
 export const PEER_PROTOCOL_VERSION = "2";
 
-/** How a member of this cluster refuses one that was removed from it, and nobody else. */
+/** The status with which a removed member is rejected. Used for nothing else. */
 export const REMOVED_STATUS = Status.NOT_FOUND;
 
-/** Ids travel as 16 hexadecimal digits, as etcdctl prints them. */
+/** Formats an id as up to 16 hexadecimal digits, like etcdctl. */
 export function formatId(id: bigint): string {
   return BigInt.asUintN(64, id).toString(16);
 }
@@ -78,7 +77,7 @@ export function encodeForward(term: number, entryData: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** The data is a copy: it goes into the log. @returns null if the bytes are too few */
+/** Copies the data, because the log retains it. @returns null if the message is truncated */
 export function decodeForward(
   bytes: Uint8Array,
 ): { readonly term: number; readonly entryData: Uint8Array } | null {
@@ -87,9 +86,9 @@ export function decodeForward(
   return { term: view.getFloat64(0), entryData: Uint8Array.from(bytes.subarray(8)) };
 }
 
-/** What a member says of itself before it takes part. */
+/** A member's description of itself, sent before it takes part. */
 export interface IntroductionRequest extends BootRecord {
-  /** What its disk holds; null if it does not vouch for that: it runs already, or its log recovers. */
+  /** The end of its log on disk; null if the member is already running or its log is recovering. */
   readonly log: { readonly term: Term; readonly lastIndex: LogIndex } | null;
 }
 
@@ -97,7 +96,7 @@ export function encodeIntroductionRequest(request: IntroductionRequest): Uint8Ar
   return Buffer.from(JSON.stringify({ ...recordFields(request), log: request.log }));
 }
 
-/** @returns null if the bytes are no request */
+/** @returns null if the request is malformed */
 export function decodeIntroductionRequest(bytes: Uint8Array): IntroductionRequest | null {
   try {
     const value: unknown = JSON.parse(Buffer.from(bytes).toString());
@@ -113,12 +112,12 @@ export function decodeIntroductionRequest(bytes: Uint8Array): IntroductionReques
   }
 }
 
-/** What a member tells whoever is to join its cluster. */
+/** The description of a cluster that a joining process receives. */
 export interface ClusterDescription {
   readonly clusterId: bigint;
-  /** Who formed the cluster: what the log does not say. */
+  /** The initial members, which the log does not record. */
   readonly founders: readonly KnownMember[];
-  /** Who is a member now, as far as the member knows that was asked. A name is empty until its member has started. */
+  /** The current members according to the responder. A name is empty until its member has started. */
   readonly members: readonly KnownMember[];
 }
 
@@ -140,7 +139,7 @@ export function encodeClusterDescription(description: ClusterDescription): Uint8
   return Buffer.from(JSON.stringify(fields));
 }
 
-/** @returns null if the bytes are no description. */
+/** @returns null if the description is malformed */
 export function decodeClusterDescription(bytes: Uint8Array): ClusterDescription | null {
   let fields: unknown;
   try {
@@ -158,7 +157,7 @@ export function decodeClusterDescription(bytes: Uint8Array): ClusterDescription 
 
 const ID_BYTES = 8;
 
-/** What a peer tells a member that may take part: whom it knows to have been removed. Eight bytes an id. */
+/** The response to an accepted introduction: the ids of the removed members, eight bytes each. */
 export function encodeIntroductionAnswer(removed: ReadonlySet<MemberId>): Uint8Array {
   const bytes = Buffer.alloc(ID_BYTES * removed.size);
   let at = 0;
@@ -166,7 +165,7 @@ export function encodeIntroductionAnswer(removed: ReadonlySet<MemberId>): Uint8A
   return bytes;
 }
 
-/** Bytes that are no whole id are left out. */
+/** Ignores a trailing partial id. */
 export function decodeIntroductionAnswer(bytes: Uint8Array): readonly MemberId[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const removed: MemberId[] = [];

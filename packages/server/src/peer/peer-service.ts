@@ -33,32 +33,32 @@ import {
 } from "./peer-protocol.ts";
 import type { PeerTraffics } from "./peer-traffic.ts";
 
-/** What a member says of itself when it opens its link. */
+/** The metadata that a peer sends when it opens its link. */
 export interface LinkCaller {
-  /** Where it is reached; none if it says nothing of use. */
+  /** Empty if missing or invalid. */
   readonly peerUrls: readonly string[];
-  /** Which start of its directory it is; null: it has none. */
+  /** The nonce of its current start, or null. */
   readonly boot: bigint | null;
   /** The highest version of a command batch that it reads. */
   readonly batchVersion: number;
 }
 
-/** A member as its peers see it: what they ask of it, by the part that answers. */
+/** The parts of a member that serve peer requests. */
 interface AskedMember {
   readonly id: MemberId;
   readonly clusterId: bigint;
   readonly peers: {
-    /** One that says the same seldom: who is refused tries again ten times a second. */
+    /** Must be rate-limited, because a rejected peer retries ten times per second. */
     readonly logger: Logger;
     readonly damagedFrames: DamagedFrames;
     readonly openLinks: OpenLinks;
     readonly traffic: PeerTraffics;
-    /** Members that were removed: they are refused for ever. Who is not known yet is served: the log here may lag behind. */
+    /** Removed members are rejected permanently. Unknown members are served, because the local log may be behind. */
     removedMembers(): ReadonlySet<MemberId>;
-    /** A peer that is served opened its link. */
+    /** An accepted peer opened its link. */
     onLink(from: MemberId, caller: LinkCaller): void;
     onMessage(message: Message): void;
-    /** Answers null if the caller may take part, else why not. Rejects if that cannot be told now. */
+    /** Resolves with null if the caller may take part, otherwise with the reason. Rejects if its start cannot be recorded. */
     judge(
       from: MemberId,
       request: IntroductionRequest,
@@ -71,18 +71,18 @@ interface AskedMember {
       request: IntroductionRequest,
     ): string | null;
     readonly snapshots: {
-      /** Takes a snapshot stream of an identified member. */
+      /** Receives a snapshot stream from an identified member. */
       accept(from: MemberId, stream: ServerStream): ServerStreamHandler;
-      /** The same for a state that was asked for to replace a damaged one. */
+      /** Receives a state that was requested to replace a damaged one. */
       acceptState(from: MemberId, stream: ServerStream): ServerStreamHandler;
     };
   };
   readonly consensus: {
-    /** @returns whether the batch is in the log of this leader of `term` now. */
+    /** @returns whether this member leads `term` and has appended the batch */
     proposeForwarded(entryData: Uint8Array, term: Term): boolean;
   };
   readonly leases: {
-    /** Answers with the lease's TTL in seconds, 0 if it does not exist; null: this member does not lead. */
+    /** Responds with the lease's TTL in seconds, 0 if it does not exist, or null if this member is not the leader. */
     renewAsLeader(id: bigint, answer: (ttlSeconds: number | null) => void): void;
     /** Remaining and granted TTL, in seconds; remaining is -1 if the lease does not exist; null: not leading. */
     remainingAsLeader(
@@ -91,29 +91,29 @@ interface AskedMember {
     ): void;
   };
   readonly health: {
-    /** @returns whether this member leads, and sends its state, at `indexMin` or later, to `to` now. */
+    /** @returns whether this member is the leader and has started sending its state, at `indexMin` or later */
     sendState(to: MemberId, indexMin: LogIndex): boolean;
     readonly stateCheck: {
       report(): StateReport;
-      /** The leader found that the state of this member was right at an index. */
+      /** The leader confirmed this member's state at an index. */
       onConfirmed(index: LogIndex): void;
     };
   };
   readonly membership: {
     describe(): ClusterDescription;
-    /** Puts a new member in place of one that lost its data, as the leader; both are encoded, see membership-rules.ts. */
+    /** As the leader, replaces a member that lost its data. See membership-rules.ts for the encoding. */
     onReplacement(body: Uint8Array, answer: (outcome: Uint8Array) => void): void;
     readonly changes: {
-      /** Carries out a change as the leader; both are encoded, see membership-rules.ts. */
+      /** As the leader, makes a forwarded change. See membership-rules.ts for the encoding. */
       onForwarded(body: Uint8Array, answer: (outcome: Uint8Array) => void): void;
     };
   };
 }
 
-/** What a member says its state was, at the indexes that it remembers. */
+/** The digests of a member's state at the indexes that it remembers. */
 export interface StateReport {
   readonly checkpoints: readonly StateCheckpoint[];
-  /** Where its state was copied from another member, if no comparison has confirmed it since; null: it is its own work. */
+  /** The index at which the state was copied from another member, if it is still unconfirmed; otherwise null. */
   readonly copiedAt: LogIndex | null;
 }
 
@@ -247,7 +247,7 @@ function identifyPeer(metadata: Metadata, member: AskedMember): MemberId | Refus
       `cluster ID mismatch: ${callerText(from, metadata)} belongs to cluster ${metadata.get(PeerHeader.clusterId)}, but ${ownText(member)} belongs to ${formatId(member.clusterId)}: ${TWO_WAYS_IN}`,
     );
   }
-  // Whichever member it looks for: all that it knew may have been replaced, too.
+  // Checked before the target id, because every member that the caller knew may have been replaced too.
   if (member.peers.removedMembers().has(from))
     return { code: REMOVED_STATUS, reason: removalText(from) };
   if (parseId(metadata.get(PeerHeader.to)) !== member.id) {
@@ -270,16 +270,16 @@ function ownText({ id, membership }: AskedMember): string {
   return name ? `${formatId(id)} (${name} at ${peerUrls?.join()})` : formatId(id);
 }
 
-/** Peer URLs of one member that are listened to at most. Count. */
+/** Maximum number of peer URLs accepted from one caller. */
 const PEER_URLS_MAX = 16;
 
-/** Members that do not say it are of the first release. */
+/** Members of the first release do not send this header. */
 function statedBatchVersion(metadata: Metadata): number {
   const version = Number(metadata.get(PeerHeader.batchVersion));
   return Number.isSafeInteger(version) && version > 0 ? version : 1;
 }
 
-/** Where a caller says that it is reached; none if it says nothing of use. */
+/** The peer URLs that a caller advertises; empty if missing or invalid. */
 function peerUrlsOf(metadata: Metadata): readonly string[] {
   const urls = (metadata.get(PeerHeader.peerUrls) ?? "").split(",");
   return urls.length <= PEER_URLS_MAX && urls.every(isPeerUrl) ? urls : [];
@@ -353,7 +353,7 @@ function refuse(
   return IGNORING;
 }
 
-/** Gives what is behind the checksum to `handler`, as long as it is what was sent. */
+/** Verifies each frame's checksum and passes its body to `handler`. Drops the connection on a mismatch. */
 export function openingFrames(
   stream: ServerStream,
   from: MemberId,
@@ -400,7 +400,7 @@ function linkHandler(
   };
 }
 
-/** Entries keep their bytes: `bytes` must be our own. @returns null if they are no message from `from` to `to` */
+/** Takes ownership of `bytes`, because entries keep views of it. @returns null unless it is a valid message from `from` to `to` */
 function decodeLinkMessage(bytes: Uint8Array, from: MemberId, to: MemberId): Message | null {
   let message: Message;
   try {
@@ -455,15 +455,11 @@ export function decodeNumbers(bytes: Uint8Array, count: number): number[] | null
   return Array.from({ length: count }, (_, at) => buffer.readDoubleBE(8 * at));
 }
 
-/** How a removed member is told so. */
 function removalText(from: MemberId): string {
   return `rejected member ${formatId(from)}: it was removed from this cluster`;
 }
 
-/**
- * The links that others have open to this member. One that was removed need not say anything on its link ever again, nor
- * does anybody write to it: that its link ends is how it learns that it may stop.
- */
+/** The incoming links. A removed member may never send or receive another message, so closing its link is how it learns of its removal. */
 export class OpenLinks {
   readonly #fromByStream = new Map<ServerStream, MemberId>();
 
@@ -479,7 +475,7 @@ export class OpenLinks {
     return this.#fromByStream.size;
   }
 
-  /** Ends the links of those who were removed. */
+  /** Closes the links of removed members. */
   endRemoved(removed: ReadonlySet<MemberId>): void {
     if (removed.size === 0) return;
     for (const [stream, from] of [...this.#fromByStream]) {

@@ -4,24 +4,24 @@ import type { MemberId } from "@conclave/raft";
 /** More than a cluster has members. Count. */
 const PEERS_COUNTED_MAX = 64;
 
-/** What went to and fro between this member and another one, since the start. */
+/** Traffic between this member and one peer since startup. */
 export class PeerTraffic {
   bytesSent = 0;
   bytesReceived = 0;
-  /** Messages that could not leave: the peer is away, or does not keep up. Count. */
+  /** Messages that could not be sent because the peer is down or slow. Count. */
   sendFailures = 0;
   /** Times that the connection to it ended. Count. */
   disconnects = 0;
   readonly snapshots = { sending: 0, sent: 0, failed: 0 };
-  /** Seconds until a peer answered. */
+  /** Round-trip times in seconds. */
   readonly roundTrips = new Histogram(exponentialBounds(0.0001, 2, 16));
 }
 
 /** The traffic with each peer. */
 export class PeerTraffics {
-  /** At most {@link PEERS_COUNTED_MAX}: whoever knows the cluster's id can call himself what he wants. */
+  /** Limited to {@link PEERS_COUNTED_MAX}, because a caller that knows the cluster id can claim any member id. */
   readonly #byPeer = new Map<MemberId, PeerTraffic>();
-  /** Of peers beyond the limit, which nobody is told. */
+  /** Shared by the peers beyond the limit, and never reported. */
   readonly #others = new PeerTraffic();
 
   of(peer: MemberId): PeerTraffic {

@@ -16,7 +16,7 @@ import type { PeerTraffics } from "./peer-traffic.ts";
 
 /** A way to call one member, for instance an rpc channel to its peer URLs. */
 export interface PeerCaller extends Caller {
-  /** How it stands with connections to each of its URLs, where that is known. */
+  /** The connection state of each URL, if known. */
   readonly endpoints?: readonly EndpointState[];
   close(): void;
 }
@@ -28,20 +28,20 @@ interface PeerTransportOptions {
   readonly clusterId: bigint;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** What a member is called; empty: not known. */
+  /** A member's name; empty if unknown. */
   readonly nameOf: (id: MemberId) => string;
-  /** Where this member is reached. */
+  /** This member's peer URLs. */
   readonly peerUrls: readonly string[];
-  /** Which start of its directory this member is: BootRecord's nonce. Null: it has none. */
+  /** The nonce of this member's BootRecord, or null. */
   readonly boot: bigint | null;
-  /** Opens a way to a member at its peer URLs. Calls `onRefused` whenever nobody listens there. */
+  /** Opens a channel to a member. Calls `onRefused` whenever a connection is refused. */
   readonly dial: Dial;
-  /** Messages to itself do not exist; messages of type install-snapshot go here instead of on the link. */
+  /** Receives install-snapshot messages, which are not sent over the link. */
   readonly onSnapshotWanted: (to: MemberId, message: Message) => void;
   readonly onUnreachable: (id: MemberId) => void;
-  /** Nobody listens at the member's address: its process is gone. */
+  /** The member's address refused a connection, so its process has exited. */
   readonly onGone: (id: MemberId) => void;
-  /** A peer says that this member was removed from the cluster. */
+  /** A peer reports that this member was removed from the cluster. */
   readonly onRemoved: () => void;
   /** How long the leader may take to answer a forwarded call. Milliseconds. */
   readonly callTimeoutMs: number;
@@ -52,18 +52,18 @@ interface PeerTransportOptions {
 interface Peer {
   readonly caller: PeerCaller;
   readonly link: PeerLink;
-  /** What every call to it says of this member. */
+  /** The identity headers of every call to this peer. */
   readonly identity: Readonly<Record<string, string>>;
-  /** Where it is dialled. */
+  /** The URLs that are dialed. */
   readonly peerUrls: readonly string[];
-  /** Where it is according to the log here; null: the log does not know it yet. */
+  /** The URLs in the local log; null if the log does not contain this member yet. */
   readonly toldUrls: readonly string[] | null;
 }
 
-/** How long a member may be away for a restart, or a break of the network. Milliseconds. */
+/** How long a restart or a brief network outage may take. Milliseconds. */
 const RESTART_MS_MAX = 10_000;
 
-/** Peers that are answered although the log here does not know them. Count. */
+/** Maximum number of links to peers that are not yet in the local log. */
 const GUESTS_MAX = 16;
 
 /** This member's links to all the others. */
@@ -76,8 +76,8 @@ export class PeerTransport {
   }
 
   /**
-   * Opens links to members that have none yet, at the addresses that the log tells, and closes those to members that left.
-   * Whoever is not known yet keeps his link.
+   * Opens links to new members at the addresses in the log, and closes links to members that left. Links to peers that are not yet in the
+   * log stay open.
    */
   setPeers(
     peerUrlsById: ReadonlyMap<MemberId, readonly string[]>,
@@ -108,8 +108,8 @@ export class PeerTransport {
   }
 
   /**
-   * A peer that reached this member said where it is reached itself. Until the log here tells, that is where to answer: a
-   * member that lags behind must be able to vote for one that was added meanwhile.
+   * A peer connected and advertised its URLs. They are used until the local log has them, because a lagging member must be able to vote for
+   * one that was added meanwhile.
    */
   onPeerSeen(id: MemberId, peerUrls: readonly string[]): void {
     const peer = this.#peers.get(id);
@@ -134,18 +134,18 @@ export class PeerTransport {
     return { caller, link: new PeerLink(options), identity, peerUrls, toldUrls };
   }
 
-  /** Since when this member can write to another, by its own clock; null: it cannot now. */
+  /** When the link to a member opened; null while it is closed. */
   connectedSinceMs(id: MemberId): number | null {
     return this.#peers.get(id)?.link.openSinceMs ?? null;
   }
 
-  /** Whether a member could not be reached for so long that it does not merely start again. */
+  /** Whether a member has been unreachable for longer than a restart takes. */
   isLost(id: MemberId): boolean {
     const closedForMs = this.#peers.get(id)?.link.closedForMs ?? Number.POSITIVE_INFINITY;
     return closedForMs > RESTART_MS_MAX;
   }
 
-  /** Why nothing can be written to a member now; null: it can be. */
+  /** Why a member is unreachable, or null if its link is open. */
   troubleOf(id: MemberId): string | null {
     const peer = this.#peers.get(id);
     if (peer?.link.isOpen === true) return null;
@@ -174,8 +174,9 @@ export class PeerTransport {
   }
 
   /**
-   * Hands a batch of commands to the leader of `term`. `onRefused` is called, in a later turn, if that leader certainly did not
-   * take it in that term. @returns false if it cannot be sent now
+   * Forwards a batch of commands to the leader of `term`. `onRefused` is called in a later turn if that leader definitely did not accept
+   * it.
+   * @returns false if it cannot be sent now
    */
   forward(
     leader: MemberId,
@@ -186,7 +187,7 @@ export class PeerTransport {
     const peer = this.#peers.get(leader);
     if (peer === undefined || !peer.link.isOpen) return false;
     this.call(leader, PeerPath.forward, encodeForward(term, batch.entryData), (status) => {
-      // Anything but a plain refusal leaves the fate of the batch open: its waiters wait for their deadline.
+      // After any other failure the outcome is unknown, so the waiters wait until their deadline.
       const isCertainlyNotTaken =
         status.code === Status.FAILED_PRECONDITION ||
         (status.code !== Status.OK && !status.mayHaveReachedServer);
@@ -225,7 +226,7 @@ export class PeerTransport {
     });
   }
 
-  /** The way to a member with the headers it wants, for calls that are not unary; null if it is not a peer. */
+  /** The channel and headers for a streaming call to a member; null if it is not a peer. */
   callerTo(
     to: MemberId,
   ): { readonly caller: Caller; readonly metadata: Readonly<Record<string, string>> } | null {

@@ -3,12 +3,12 @@ import { PeerPath } from "./peer-protocol.ts";
 import type { PeerTraffics } from "./peer-traffic.ts";
 import type { PeerTransport } from "./peer-transport.ts";
 
-/** Between two questions to the same peer. Milliseconds. */
+/** Interval between pings to a peer. Milliseconds. */
 const ASKED_EVERY_MS = 5_000;
 
 const NOTHING = new Uint8Array(0);
 
-/** Measures how long each peer takes to answer a call that asks nothing. Followers say little to each other otherwise. */
+/** Measures the round-trip time to each peer with empty calls, because followers otherwise exchange few messages. */
 export class RoundTrips {
   readonly #links: Pick<PeerTransport, "connected" | "call">;
   readonly #traffic: PeerTraffics;
@@ -32,7 +32,7 @@ export class RoundTrips {
     for (const peer of this.#links.connected) {
       const startedMs = this.#clock.nowMs();
       this.#links.call(peer, PeerPath.ping, NOTHING, ({ code }) => {
-        // A peer of an earlier release does not know the call, and says so as quickly.
+        // An earlier release responds with UNIMPLEMENTED, which measures the same round trip.
         if (code !== Status.OK && code !== Status.UNIMPLEMENTED) return;
         const { roundTrips } = this.#traffic.of(peer);
         roundTrips.observe((this.#clock.nowMs() - startedMs) / 1_000);

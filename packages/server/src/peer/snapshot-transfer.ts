@@ -17,10 +17,7 @@ import { sealFrame } from "./peer-frame.ts";
 import { formatId, PeerPath } from "./peer-protocol.ts";
 import type { PeerTraffic, PeerTraffics } from "./peer-traffic.ts";
 
-/**
- * Records of a snapshot on their way to another member: for each, the length of the key (u32), the key as latin1, the
- * length of the value (u32), the value. Big-endian.
- */
+/** The wire format of a snapshot record: key length (u32), key (latin1), value length (u32), value. Big-endian. */
 
 /** A frame is closed once it holds this many bytes; one larger record still fits alone. */
 const FRAME_BYTES = 256 * 1024;
@@ -31,21 +28,21 @@ interface SnapshotReceiverOptions {
   readonly self: MemberId;
   readonly storage: MemberStorage;
   readonly logger: Logger;
-  /** Gives the message that came with a snapshot to the core. @returns whether it is to be installed */
+  /** Passes the snapshot's message to the Raft core. @returns whether the core accepted it */
   readonly offer: (message: Message) => boolean;
 }
 
-/** Who asked for a state to repair its own with. */
+/** The callbacks of a repair that is waiting for the leader's state. */
 export interface AwaitedState {
-  /** More of it has arrived. */
+  /** More records have arrived. */
   readonly onProgress: () => void;
-  /** It is here, or what kept it from arriving whole. Called once. */
+  /** Called once, with the complete state or the transfer error. */
   readonly onState: (state: StateInstall | Error) => void;
 }
 
 /**
- * Receives snapshots: the records go into a store beside the one in use; once all are there, the core is asked, and
- * {@link commit} puts them in place. A later snapshot replaces one that is not here whole yet.
+ * Receives snapshots into a separate store. A complete snapshot is offered to the Raft core, and {@link commit} installs it. A later
+ * snapshot replaces an incomplete one.
  */
 export class SnapshotReceiver {
   readonly #o: SnapshotReceiverOptions;
@@ -68,10 +65,7 @@ export class SnapshotReceiver {
     });
   }
 
-  /**
-   * Takes the next state that is sent by {@link acceptState}, or the error that kept it from arriving whole. The caller ends
-   * the wait with null.
-   */
+  /** Registers for the next state or error from {@link acceptState}. Null cancels the wait. */
   awaitState(awaited: AwaitedState | null): void {
     this.#awaited = awaited;
   }
@@ -103,7 +97,7 @@ export class SnapshotReceiver {
 }
 
 interface ReceptionPurpose {
-  /** The state in use is damaged: one at the same index is taken for it, too. */
+  /** The current state is damaged, so a snapshot at the same index is accepted too. */
   readonly isRepair: boolean;
   readonly onProgress?: () => void;
   readonly onReceived: (install: StateInstall, message: Message) => void;
@@ -118,7 +112,7 @@ class Reception implements ServerStreamHandler {
   readonly #purpose: ReceptionPurpose;
   #message: Message | null = null;
   #install: StateInstall | null = null;
-  /** What is done with the stream so far; each step begins when the one before it is done. */
+  /** Serializes the processing of the stream. */
   #work: Promise<void> = Promise.resolve();
   #isOver = false;
 
@@ -148,7 +142,7 @@ class Reception implements ServerStreamHandler {
     this.#then(async () => {
       if (this.#install === null || this.#message === null)
         throw new Error("the snapshot is empty");
-      // It must not be offered to the core: its records are gone.
+      // Its records were discarded, so it must not be offered to the core.
       if (!this.#install.isReceiving) throw new Error("a newer snapshot has replaced this one");
       this.#isOver = true;
       this.#stream.end(Status.OK);
@@ -218,11 +212,11 @@ interface SnapshotSenderOptions {
   readonly callerTo: (
     id: MemberId,
   ) => { readonly caller: Caller; readonly metadata: Record<string, string> } | null;
-  /** Called after the core was told how a transfer ended. */
+  /** Called after the outcome of a transfer was reported to the core. */
   readonly onReported: () => void;
 }
 
-/** Streams the whole state to members that the log no longer reaches; one stream a member. */
+/** Streams the whole state to members that are too far behind for the log, with one stream per member. */
 export class SnapshotSender {
   readonly #o: SnapshotSenderOptions;
   readonly #sending = new Set<MemberId>();
@@ -231,7 +225,7 @@ export class SnapshotSender {
     this.#o = options;
   }
 
-  /** Answers the core's wish to bring `to` up to date. The end is reported to the core, always: it sends nothing else until then. */
+  /** Handles the core's request for a snapshot. Always reports the outcome, because the core sends `to` nothing else until then. */
   send(to: MemberId, wish: Message): void {
     const report = (isStored: boolean): void => {
       this.#o.raft.reportSnapshot(to, isStored);
@@ -254,8 +248,8 @@ export class SnapshotSender {
   }
 
   /**
-   * Sends the state to a member that wants it in place of its own, though its log is good: the core has no part in it.
-   * @returns false, and sends nothing, if something is being sent to it already
+   * Sends the state to a member whose log is intact but whose state is damaged. Bypasses the Raft core.
+   * @returns false if a transfer to that member is already in progress
    */
   sendState(to: MemberId): boolean {
     if (this.#sending.has(to)) return false;
@@ -295,7 +289,7 @@ export class SnapshotSender {
     const snapshot = await this.#o.store.snapshot();
     try {
       const { raft } = this.#o;
-      // The state may be ahead of what the core had in mind: the mark says what is really in it.
+      // The state may be newer than the core requested, so the mark is taken from the snapshot.
       if (raft.role !== "leader" || snapshot.appliedIndex < raft.firstIndex - 1) return false;
       const mark = raft.snapshotMark(snapshot.appliedIndex);
       this.#o.logger.info("sending a snapshot", { peer: formatId(to), index: mark.index });
@@ -319,7 +313,7 @@ async function sendRecords(stream: SendingStream, snapshot: StateSnapshot): Prom
   }
 }
 
-/** A client stream with promises: waits while the other side is full. */
+/** A promise-based client stream with backpressure. */
 class SendingStream {
   readonly #stream: ClientStream;
   readonly #ended: Promise<void>;
@@ -339,7 +333,7 @@ class SendingStream {
       resolve = onResolve;
       reject = onReject;
     });
-    this.#ended.catch(() => {}); // looked at when something is sent, or at the end
+    this.#ended.catch(() => {}); // handled in `send` and `finish`
     this.#stream = caller.stream(
       path,
       { metadata },
@@ -370,7 +364,7 @@ class SendingStream {
   }
 }
 
-/** Cuts records into frames. */
+/** Encodes records as frames. */
 export function* encodeRecords(records: Iterable<StateRecord>): Generator<Uint8Array> {
   let parts: Uint8Array[] = [];
   let bytes = 0;
@@ -389,7 +383,7 @@ export function* encodeRecords(records: Iterable<StateRecord>): Generator<Uint8A
   if (parts.length > 0) yield Buffer.concat(parts, bytes);
 }
 
-/** Reads a frame. Values are views of it. @throws RangeError if it is cut short */
+/** Decodes a frame. Values are views of it. @throws RangeError if it is truncated */
 export function* decodeRecords(frame: Uint8Array): Generator<StateRecord> {
   const bytes = Buffer.from(frame.buffer, frame.byteOffset, frame.byteLength);
   let at = 0;

@@ -3,34 +3,34 @@ import type { Disk } from "./disk/disk.ts";
 import { DataDirectoryError } from "./disk/errors.ts";
 import { readSmallFile, writeSmallFile } from "./disk/small-file.ts";
 
-/** Two, so that rot in one of them takes nothing away. */
+/** Two copies, so that corruption of one loses nothing. */
 const BOOT_NAMES = ["boots-1", "boots-2"] as const;
 
 /**
- * Starts that a record remembers. A member that is refused is started again and again by whoever supervises it: none of these may make an
- * old copy look newer than what it is a copy of. Count.
+ * Earlier starts that a record lists. A supervisor restarts a rejected member repeatedly, and these restarts must not make an old copy look
+ * newer than its original. Count.
  */
 const STARTS_REMEMBERED = 1_000;
 
-/** A start of a directory, as others know it. */
+/** One start of a data directory, as recorded by peers. */
 export interface KnownBoot {
-  /** Drawn when the directory was made: one that is made anew is another one. */
+  /** Random id chosen when the directory was created. */
   readonly directory: bigint;
   /** Starts of this directory, this one included. Count. */
   readonly boots: number;
-  /** Drawn at this start: a copy of the directory can have as many starts, but not this. */
+  /** Random id of this start. A copy of the directory can have the same start count, but not the same nonce. */
   readonly nonce: bigint;
 }
 
-/** Which start of which directory a process is. */
+/** Identifies the data directory of this process, and the current start of it. */
 export interface BootRecord extends KnownBoot {
-  /** What was drawn at the starts before, the last one first: only one line of starts leads to what peers have seen. */
+  /** Nonces of the earlier starts, newest first. They prove that this start descends from the one that peers have seen. */
   readonly earlier: readonly bigint[];
 }
 
 /**
- * Counts a start, durably, before anything is said to anybody: what peers remember of it (member/introduction.ts) is how a directory
- * that was lost, or put back from an old copy, is told from the one that made promises.
+ * Records a start durably, before any message is sent. Peers remember it (member/introduction.ts), so they can detect a directory that was
+ * lost or restored from an old copy.
  */
 export async function recordBoot(
   disk: Disk,
@@ -52,7 +52,7 @@ export async function recordBoot(
   return record;
 }
 
-/** @throws DataDirectoryError if there is a file, and none that reads */
+/** @throws DataDirectoryError if a boot file exists and none is readable */
 async function newestBoot(disk: Disk, memberPath: string): Promise<BootRecord | null> {
   let newest: BootRecord | null = null;
   let damage: unknown = null;
@@ -70,7 +70,7 @@ async function newestBoot(disk: Disk, memberPath: string): Promise<BootRecord | 
   return newest;
 }
 
-/** In the form in which it is stored, and told to peers. */
+/** The form that is stored and sent to peers. */
 interface BootFields {
   readonly directory: string;
   readonly boots: number;
@@ -89,7 +89,7 @@ function bootOf(value: unknown): KnownBoot | null {
   return { directory: BigInt(`0x${directory}`), boots: Number(boots), nonce: BigInt(`0x${nonce}`) };
 }
 
-/** {@link BootFields} and the starts before. */
+/** {@link BootFields} and the earlier starts. */
 interface RecordFields extends BootFields {
   readonly earlier: readonly string[];
 }
@@ -112,13 +112,13 @@ function isHex(value: unknown): value is string {
   return typeof value === "string" && /^[0-9a-f]{1,16}$/.test(value);
 }
 
-/** Stored directories have it, so it stays. */
+/** Part of the disk format: do not rename. */
 const NAME = "acquaintances";
 
-/** The newest start of each other member that this one heard of. */
+/** The latest known start of each other member. */
 export type KnownBoots = ReadonlyMap<MemberId, KnownBoot>;
 
-/** Where {@link KnownBoots} outlive the process. */
+/** Persistent storage for {@link KnownBoots}. */
 export interface KnownPeersFile {
   read(): Promise<KnownBoots>;
   write(known: KnownBoots): Promise<void>;
@@ -127,7 +127,7 @@ export interface KnownPeersFile {
 export function knownPeersFile(disk: Disk, memberPath: string): KnownPeersFile {
   return {
     read: async () => {
-      // One that is damaged is written anew: the others remember, too.
+      // A damaged file is simply rewritten, because the other members have the same information.
       const text = await readSmallFile(disk, memberPath, NAME).catch((error: unknown) => {
         if (error instanceof DataDirectoryError) return null;
         throw error;

@@ -11,20 +11,20 @@ import {
 import { VoteFile } from "./log/vote-file.ts";
 import { type DatabaseHost, isCorruption, type LevelDatabase } from "./state/level-database.ts";
 
-/** The part of the directory that is ours. */
+/** The subdirectory that Conclave manages. */
 export const MEMBER = "member";
 export const LOCK = "lock";
-/** Where a restore makes a member before it takes its place. No server starts on a directory that holds this. */
+/** Where a restore builds a member before moving it into place. A server refuses a data directory that contains it. */
 export const UNFINISHED_RESTORE = "restoring";
 
-/** What may stand in `member/` before the identity was written: a first start that was cut short. */
+/** Files that an interrupted first start can leave in `member/` before the identity is written. */
 const BEFORE_IDENTITY = [LOCK, `${IDENTITY_NAME}.tmp`];
 
 /**
- * A data directory that is ours alone: `<path>/member/{identity, lock/, wal/, state/}`.
+ * An exclusively locked data directory: `<path>/member/{identity, lock/, wal/, state/}`.
  *
- * The lock is an empty LevelDB, held open as long as the directory is used: its lock is the system's (fcntl), so it ends with
- * the process however that dies, and works between containers. Node has no other way to it without a native addon.
+ * The lock is an empty LevelDB that stays open while the directory is in use. LevelDB takes an fcntl lock, which is released however the
+ * process exits and works across containers. Node cannot take such a lock without a native addon.
  */
 export class DataDirectory {
   readonly memberPath: string;
@@ -44,8 +44,8 @@ export class DataDirectory {
   }
 
   /**
-   * Takes possession of a directory, making it if need be. `placeLog` is given where the log is looked for, and sees to it that it is there.
-   * @throws DataDirectoryError if it is not ours to use; then nothing in it was changed.
+   * Locks a directory, creating it if necessary. `placeLog` receives the log's path, and can link it to another location.
+   * @throws DataDirectoryError if the directory cannot be used; its contents are then unchanged
    */
   static async claim(
     disk: Disk,
@@ -86,8 +86,8 @@ export class DataDirectory {
 }
 
 /**
- * What a damaged identity said is what we were told to be, if the vote file names the same cluster and member; its checksums were
- * not made for anybody else. Rejects with the damage if it does not.
+ * Rewrites a damaged identity from the settings, if the checksummed vote file names the same cluster and member. Otherwise rejects with the
+ * original error.
  */
 async function restoreIdentity(
   disk: Disk,
@@ -104,7 +104,7 @@ async function restoreIdentity(
   return wanted;
 }
 
-/** Whose data is in a directory, before anything else is known of it. Null: nobody's, or it does not exist. */
+/** Reads the identity of a data directory without locking it. Null if the directory is missing or has no identity. */
 export async function identityOf(disk: Disk, path: string): Promise<Identity | null> {
   try {
     const names = await disk.list(path);
@@ -117,8 +117,8 @@ export async function identityOf(disk: Disk, path: string): Promise<Identity | n
 }
 
 /**
- * Makes a directory and those above it, durably. Not `mkdir` with `recursive`: where a file system refuses with ENOENT (/proc),
- * Node tries for ever.
+ * Creates a directory and its parents durably. Avoids recursive `mkdir`, which Node retries forever on a file system that fails with ENOENT
+ * (/proc).
  */
 export async function makeDirectories(disk: Disk, path: string): Promise<void> {
   const parent = dirname(path);
@@ -133,10 +133,7 @@ export async function makeDirectories(disk: Disk, path: string): Promise<void> {
   await disk.syncDirectory(parent);
 }
 
-/**
- * Why {@link DataDirectory.claim} would refuse a directory, as far as can be seen from outside and without changing anything. Null: nothing
- * speaks against it.
- */
+/** Returns the error that {@link DataDirectory.claim} would throw, or null, as far as a check without changes can determine. */
 export async function findDirectoryProblem(
   disk: Disk,
   databases: DatabaseHost,
@@ -156,10 +153,10 @@ export async function findDirectoryProblem(
   }
 }
 
-/** What etcd and Bitnami's scripts that start it keep beside its data: certificates and notes. */
+/** Certificates and notes that etcd and Bitnami's startup scripts keep next to the data. */
 const NOTES = ["fixtures", "member_id", "new_member_envs"];
 
-/** Volumes come with marks of their own, too: `lost+found`, `.volume`, `.snapshot`. */
+/** Also ignores entries that volumes create, such as `lost+found`, `.volume` and `.snapshot`. */
 export const isNoData = (name: string): boolean =>
   name === "lost+found" || name.startsWith(".") || NOTES.includes(name);
 
@@ -188,14 +185,14 @@ async function ensureDirectory(disk: Disk, parent: string, name: string): Promis
   await disk.syncDirectory(parent);
 }
 
-/** What LevelDB keeps beside its lock is worth nothing here. LOCK itself stays: another process may be waiting for that very file. */
+/** Removes the disposable files of the lock database. LOCK stays, because another process may be waiting for that file. */
 async function clearLock(disk: Disk, lockPath: string): Promise<void> {
   for (const name of await disk.list(lockPath)) {
     if (name !== "LOCK") await disk.remove(`${lockPath}/${name}`);
   }
 }
 
-/** Opens the empty LevelDB at `lockPath`. @throws DataDirectoryError about `path`: it is in use, or cannot be locked */
+/** Opens the empty LevelDB at `lockPath`. @throws DataDirectoryError if `path` is in use or cannot be locked */
 export async function takeLock(
   disk: Disk,
   databases: DatabaseHost,
@@ -209,7 +206,7 @@ export async function takeLock(
       return databases.open(lockPath);
     });
   } catch (error) {
-    // LevelDB's errors name what they came of; the disk's are it.
+    // LevelDB wraps the underlying error in `cause`; the disk throws it directly.
     const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
     if (errorCode(cause) === "LEVEL_LOCKED") {
       throw new DataDirectoryError("LOCKED", `${path} is in use by another process`, { cause });

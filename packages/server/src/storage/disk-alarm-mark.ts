@@ -3,8 +3,8 @@ import type { Disk } from "./disk/disk.ts";
 const NAME = "disk-was-full";
 
 /**
- * Remembers over restarts that this member raised the NOSPACE alarm for its disk: only then may it take the alarm back when there is
- * room again. One for the quota is the operator's.
+ * Records across restarts that this member raised the NOSPACE alarm for its disk. Only such an alarm is cleared automatically; the operator
+ * clears an alarm for the quota.
  */
 export class DiskAlarmMark {
   readonly #disk: Disk;
@@ -27,7 +27,7 @@ export class DiskAlarmMark {
     return this.#isSet;
   }
 
-  /** A disk too full for an empty file costs the memory over a restart, and nothing else. */
+  /** If the disk is too full even for an empty file, the mark is lost at the next restart. */
   set(isSet: boolean): void {
     this.#isSet = isSet;
     this.#writing = this.#writing.then(() => this.#write(isSet)).catch(() => {});

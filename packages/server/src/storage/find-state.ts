@@ -12,14 +12,14 @@ import { LevelStore } from "./state/level-store.ts";
 import type { StateGenerations, StatePointer } from "./state/state-generations.ts";
 import type { DurableStateStore } from "./state/state-store.ts";
 
-/** The state that a directory holds. */
+/** The state found in a data directory. */
 export interface FoundState extends StateBeside {
   readonly pointer: StatePointer;
   /** Null if it is damaged. */
   readonly store: LevelStore | null;
 }
 
-/** The state is made before the log has its first segment: with a log, a missing state is damage. */
+/** The state is created before the first log segment, so a log without a state indicates damage. */
 export async function findState(
   disk: Disk,
   directory: DataDirectory,
@@ -49,7 +49,7 @@ export async function findState(
   }
 }
 
-/** The members as the state knows them, beside those who formed the cluster. */
+/** The initial members, with the additions and removals that the state records. */
 export async function membersOfState(
   store: DurableStateStore,
   founders: Iterable<MemberId>,
@@ -73,7 +73,7 @@ export async function membersOfState(
   return members;
 }
 
-/** @returns the pointer, or what is wrong with it */
+/** @returns the pointer, or a description of its damage */
 async function readPointer(
   disk: Disk,
   directory: DataDirectory,
@@ -92,7 +92,7 @@ async function readPointer(
   return first;
 }
 
-/** @throws StateCorruption naming file and offset, before LevelDB takes what is there for good and writes it anew */
+/** Runs before LevelDB opens the files, because it would rewrite damaged data as valid. @throws StateCorruption */
 async function checkSound(path: string, options: StorageOptions): Promise<void> {
   const { databases = levelDatabases } = options;
   const damage = await databases.findDamage(path);
@@ -105,7 +105,7 @@ export async function openState(path: string, options: StorageOptions): Promise<
   const { clock, onFatal, disk = nodeDisk, databases = levelDatabases } = options;
   try {
     const store = await LevelStore.open(path, { clock, onFatal, openDatabase: databases.open });
-    // LevelDB syncs what it writes, but not each name that it gives: neither its own in our directory nor that of CURRENT.
+    // LevelDB syncs file contents, but not every directory entry: neither its own directory nor CURRENT.
     await disk.syncDirectory(path);
     await disk.syncDirectory(dirname(path));
     return store;

@@ -4,8 +4,8 @@ import { DataDirectoryError, errorCode } from "./disk/errors.ts";
 import { IDENTITY_NAME } from "./identity.ts";
 
 /**
- * Tells whether a member's data is still where it was opened. A directory that was deleted or replaced takes writes to its open files, and
- * nothing of them is there after a restart. They are held open, because some file systems give a file that nobody holds another number.
+ * Detects that a data directory was deleted or replaced while in use. Writes to its open files still succeed, but are lost at the next
+ * restart. The files are kept open because some file systems change the inode number of a file that is not open.
  */
 export class HeldDirectory {
   readonly #files: ReadonlyMap<string, FileHandle>;
@@ -29,7 +29,7 @@ export class HeldDirectory {
     }
   }
 
-  /** @returns why the member must not go on; null: all is in its place, or the system does not say */
+  /** @returns why the member must stop; null if the files are in place or cannot be checked */
   async findLoss(): Promise<DataDirectoryError | null> {
     for (const [path, file] of this.#files) {
       const [held, found] = await Promise.all([file.stat(), stat(path)].map(orCode));

@@ -3,25 +3,25 @@ import type { Disk } from "./disk/disk.ts";
 import { DataDirectoryError } from "./disk/errors.ts";
 import { readSmallFile, writeSmallFile } from "./disk/small-file.ts";
 
-/** Layout of the data directory as a whole. */
+/** Version of the data directory's layout. */
 const DIRECTORY_FORMAT = 1;
 export const IDENTITY_NAME = "identity";
 
-/** A member as those know it who have not read its cluster's log. */
+/** A member as known without reading the cluster's log. */
 export interface KnownMember {
   readonly id: MemberId;
   readonly name: string;
   readonly peerUrls: readonly string[];
 }
 
-/** Whose data a directory holds. Written once, when it is made: later starts need not be told again. */
+/** The owner of a data directory. Written at creation, so later starts do not need these settings. */
 export interface Identity {
   readonly clusterId: bigint;
   readonly memberId: MemberId;
   readonly name: string;
-  /** Who formed the cluster: all that is known of its members before its log is read. */
+  /** The initial members: the only ones known before the log is read. */
   readonly members: readonly KnownMember[];
-  /** Of a member that was added: who the members were then. They may tell it of its removal before it has read the log. */
+  /** For an added member: the members at that time. They can report its removal before it has received the log. */
   readonly contacts?: readonly KnownMember[];
 }
 
@@ -67,7 +67,7 @@ function fieldsOf({ id, name, peerUrls }: KnownMember) {
   return { id: id.toString(16), name, peerUrls };
 }
 
-/** @throws DataDirectoryError if the directory belongs to somebody else. */
+/** @throws DataDirectoryError if the directory belongs to another cluster or member */
 export function checkIdentity(directory: string, found: Identity, wanted: Identity): void {
   if (found.clusterId !== wanted.clusterId) {
     const message = `${directory} contains data of cluster ${found.clusterId.toString(16)}, but the settings describe cluster ${wanted.clusterId.toString(16)}`;

@@ -6,9 +6,9 @@ import { checkDirectoryAccess, nodeDisk } from "./disk/node-disk.ts";
 import { parseSegmentName } from "./log/wal-format.ts";
 
 /**
- * Keeps the log in a directory of its own, on a faster disk say: `path`, where it is looked for, becomes a link to it. So whoever opens
- * the data directory later finds it, told or not.
- * @throws DataDirectoryError if the log is elsewhere, or something else is where it is wanted
+ * Places the log in a separate directory, for example on a faster disk. `path` becomes a symbolic link to it, so later commands find the
+ * log without the setting.
+ * @throws DataDirectoryError if the log is elsewhere, or `directory` contains other files
  */
 export async function placeLog(path: string, directory: string): Promise<void> {
   const wanted = resolve(directory);
@@ -33,7 +33,7 @@ export async function placeLog(path: string, directory: string): Promise<void> {
   await nodeDisk.syncDirectory(dirname(path));
 }
 
-/** Where the log is; null: nowhere yet. */
+/** The current location of the log, or null if there is none yet. */
 async function placeOf(path: string): Promise<string | null> {
   try {
     return resolve(dirname(path), await readlink(path));

@@ -21,50 +21,50 @@ import type { DatabaseHost } from "./state/level-database.ts";
 export interface StorageOptions {
   readonly identity: Identity;
   readonly clock: Clock;
-  /** Called once, when a write of the log or of the state failed. The process must end. */
+  /** Called once, when a write to the log or the state fails. The process must exit. */
   readonly onFatal: (error: StorageFailure) => void;
   /** Size of a log segment. Bytes. Default: the log's, and 1 MiB in memory. */
   readonly segmentBytes?: number;
-  /** When the log writes what was appended in a turn: see WalOptions. */
+  /** Schedules the log's flushes. See {@link WalOptions.schedule}. */
   readonly schedule?: (task: () => void) => void;
-  /** Given where the log is looked for: sees to it that it is there. Default: it is made there. */
+  /** Receives the log's path, and links it to another location. Default: the log is created at that path. */
   readonly placeLog?: (path: string) => Promise<void>;
-  /** Damage is refused though there are peers to repair it from: this is the last copy. Default false. */
+  /** Treats this as the only copy: damage is an error even if the member has peers. Default false. */
   readonly isLastCopy?: boolean;
-  /** Told in one line what was found damaged and is repaired. */
+  /** Receives a one-line description of each repair. */
   readonly onRepair?: (message: string) => void;
-  /** The disk under everything but LevelDB. Default: the real one. */
+  /** The disk for everything except LevelDB. Default: the real file system. */
   readonly disk?: Disk;
-  /** Draws 64 bits that nobody drew before: names of directories and of their starts. Default: the system's randomness. */
+  /** Returns a unique 64-bit id for a directory or a start. Default: the system's random source. */
   readonly drawId?: () => bigint;
   /** Where LevelDB's databases live. Default: the real file system. */
   readonly databases?: DatabaseHost;
 }
 
-/** What a member knew when it stopped: what raft restores, and how far the state is ahead of the floor. */
+/** The persisted state of a member: what Raft restores, and how far the state is ahead of the floor. */
 export interface RecoveredMember {
-  /** Null: it never took part in anything. */
+  /** Null if the member never took part in a term. */
   readonly hardState: HardState | null;
   /** Null: a new member; append a `reset` at index 0 with the first membership. */
   readonly floor: SnapshotMark | null;
   /** From floor + 1 on. */
   readonly entries: readonly Entry[];
-  /** What the state store holds. Not below the floor, and the log goes at least so far. */
+  /** The applied index of the state store. Between the floor and the last index of the log. */
   readonly appliedIndex: LogIndex;
-  /** Not null while entries up to here may be lost that were acknowledged: the member recovers them from its peers. */
+  /** Non-null while acknowledged entries up to this position may be lost. The member recovers them from its peers. */
   readonly lostTail: LogPosition | null;
   /** Bytes of a torn write that were cut from the end of the log. */
   readonly tornBytes: number;
 }
 
-/** What is known of the state when the log is opened beside it. */
+/** The facts about the state that are needed to open the log. */
 export interface StateBeside {
   readonly appliedIndex: LogIndex;
-  /** The snapshot that it began as; null: it grew from nothing. */
+  /** The snapshot from which the state was installed; null if it started empty. */
   readonly installed: SnapshotMark | null;
-  /** Why the state cannot be read; it then counts as empty. Null: it can. */
+  /** Why the state is unreadable, in which case it counts as empty; null if it is readable. */
   readonly damage: string | null;
-  /** The members as the state knows them; one that cannot be read knows who formed the cluster. */
+  /** The members according to the state, or the initial members if it is unreadable. */
   readonly members: ReadonlySet<MemberId>;
 }
 
@@ -72,13 +72,13 @@ export interface StateBeside {
 interface OpenedLog {
   readonly wal: Wal;
   readonly recovered: RecoveredMember;
-  /** False: the state is lost, or the log that is left does not reach so far: begin with an empty one. */
+  /** False if the state is lost or ahead of the remaining log, and must be replaced with an empty one. */
   readonly keepsState: boolean;
 }
 
 /**
- * Opens the log beside the state. If either is damaged, a member with peers begins anew with what is certain of it, and one
- * without refuses (docs/operate/repair.md).
+ * Opens the log and checks it against the state. If either is damaged, a member with peers keeps the reliable part, and a member without
+ * peers fails to start (docs/operate/repair.md).
  */
 export async function openLog(
   disk: Disk,
@@ -97,7 +97,7 @@ export async function openLog(
     return { wal: opened.wal, recovered: { ...recovered, appliedIndex }, keepsState: true };
   }
   if (floorIndex === 0) {
-    // The log goes back to the beginning: the state follows from it.
+    // The log starts at index 1, so the state can be rebuilt from it.
     return { wal: opened.wal, recovered: { ...recovered, appliedIndex: 0 }, keepsState: false };
   }
   await opened.wal.close();
@@ -116,7 +116,7 @@ export async function openLog(
   return { wal: again.wal, recovered: { ...again.recovered, appliedIndex: 0 }, keepsState: false };
 }
 
-/** For whoever reads why the directory cannot be opened. Offline, other members may still have what is lost. */
+/** The remedy for the error message. For an offline command, other members may still have the lost data. */
 function nextStepOf({ isLastCopy = false }: StorageOptions): string {
   const start = isLastCopy
     ? "if a majority of the other members is running, start this member, which then repairs itself; otherwise"
@@ -124,7 +124,7 @@ function nextStepOf({ isLastCopy = false }: StorageOptions): string {
   return `; ${start} keep this directory, and restore a backup into a new one with conclave snapshot restore`;
 }
 
-/** Whether what is lost can be had from others, as the state knows them: a member that is left alone has nobody. */
+/** Whether there are other members from which lost data can be recovered. */
 function hasPeers(
   { identity, isLastCopy = false }: StorageOptions,
   members: Iterable<MemberId>,
@@ -132,7 +132,7 @@ function hasPeers(
   return !isLastCopy && [...members].some((id) => id !== identity.memberId);
 }
 
-/** The members as the log knows them. */
+/** The membership according to the log. */
 export function membersOfLog({
   floor,
   entries,
@@ -150,19 +150,19 @@ function walOptions(options: StorageOptions, state: StateBeside): WalOptions {
     memberId,
     clock,
     onFatal,
-    // A state that is still as it was installed proves nothing about the log: its reset may not have been written yet.
+    // A freshly installed state proves nothing about the log, whose reset may not have been written yet.
     durableIndex: isAsInstalled(state) ? 0 : state.appliedIndex,
     ...(segmentBytes === undefined ? {} : { segmentBytes }),
     ...(schedule === undefined ? {} : { schedule }),
   };
 }
 
-/** @returns the snapshot that the state still is; null if it went on, or never was one */
+/** @returns the installed snapshot if no entry has been applied since; otherwise null */
 function isAsInstalled({ installed, appliedIndex }: StateBeside): SnapshotMark | null {
   return installed !== null && installed.index === appliedIndex ? installed : null;
 }
 
-/** Opens the log; one that is damaged begins anew first, if there are peers to have the rest from. */
+/** Opens the log. A damaged log is salvaged first, if there are peers to supply the rest. */
 async function openSoundLog(
   disk: Disk,
   path: string,
@@ -186,7 +186,7 @@ async function openSoundLog(
   }
 }
 
-/** A log whose state is lost: what it holds is of no use without, but what it acknowledged binds. */
+/** The replacement for a log whose state is lost. Its entries are useless without the state, but its acknowledgements still count. */
 function contentWithoutState({ floor, hardState, entries, lostTail }: WalRecovery): WalBatch {
   const { term = 0, vote = 0n } = hardState ?? {};
   const last = entries.at(-1) ?? floor ?? { term: 0, index: 0 };
@@ -198,7 +198,7 @@ function contentWithoutState({ floor, hardState, entries, lostTail }: WalRecover
   };
 }
 
-/** The process died between the install of a snapshot and the log's reset: the log catches up. */
+/** Updates the log after a crash between the installation of a snapshot and the log's reset. */
 async function finishInstall(
   wal: Wal,
   recovered: WalRecovery,
@@ -209,7 +209,7 @@ async function finishInstall(
   const first = entries[0];
   const same = first === undefined ? undefined : entries[mark.index - first.index];
   if (same?.term === mark.term) {
-    // The log agrees with the snapshot: others may count on what follows it here (CCF #5674).
+    // The log matches the snapshot, and other members may rely on the entries after it (CCF #5674).
     await new Promise<void>((resolve) => wal.append({ floor: mark }, resolve));
     const rest = entries.filter((entry) => entry.index > mark.index);
     return { ...recovered, floor: mark, entries: rest };

@@ -14,7 +14,7 @@ import { StateGenerations, type StatePointer } from "./state/state-generations.t
 import { StateInstall } from "./state/state-install.ts";
 import { type DurableStateStore, SwitchableStore, VolatileStore } from "./state/state-store.ts";
 
-/** What tells one directory, and one start of it, from another, here and at the peers. */
+/** Identifies this directory and start, and those of the peers. */
 interface DirectoryMemory {
   readonly boot: BootRecord;
   readonly knownPeers: KnownPeersFile;
@@ -30,7 +30,7 @@ export class MemberStorage {
   readonly #place: StoragePlace;
   #install: StateInstall | null = null;
   #isClosing = false;
-  /** Ends when the last install has begun, or failed to. */
+  /** Resolves when the latest install has started or failed to start. */
   #lastBegun: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -49,22 +49,22 @@ export class MemberStorage {
   }
 
   /**
-   * The index at which the state was another member's, if no comparison has confirmed it since: until then it is no second opinion
-   * on which state is right. Null: the state is this member's own work.
+   * The index at which the state was copied from another member, unless a comparison has confirmed it since. An unconfirmed copy does not
+   * count as independent evidence of the correct state. Null if the state is not such a copy.
    */
   get copiedAt(): LogIndex | null {
     return this.#place.copiedAt;
   }
 
-  /** The state that this member had at `index` was found right. Durable when it resolves. */
+  /** Records that this member's state at `index` was confirmed. Durable when it resolves. */
   confirmState(index: LogIndex): Promise<void> {
     return this.#place.confirm(index);
   }
 
   /**
-   * Begins to receive a snapshot in place of the state. One at a time: one that is still being received is dropped, one that
-   * is being put in place is waited for (etcd #18055). The state stays as it is, and may be written, until the commit.
-   * Rejects if the state holds as much as the snapshot by then; a damaged state is replaced by one that holds as much, too.
+   * Starts receiving a snapshot. An earlier install is aborted if it is still receiving, and awaited if it is being committed (etcd
+   * #18055). The current state stays writable until the commit. Rejects unless the snapshot is newer than the state; a repair also accepts
+   * the same index.
    */
   beginInstall(mark: SnapshotMark, isRepair = false): Promise<StateInstall> {
     const begun = this.#lastBegun.then(() => this.#beginInstall(mark, isRepair));
@@ -85,7 +85,7 @@ export class MemberStorage {
         await this.#place.adopt(mark);
         const before = this.#store.switchTo(store);
         await before.close();
-        // The install is done; what could not be removed now goes at the next boot.
+        // The install is complete. Anything that cannot be removed now is removed at the next start.
         await this.#place.removeOld().catch(() => {});
         this.#install = null;
       },
@@ -98,7 +98,7 @@ export class MemberStorage {
     return install;
   }
 
-  /** Makes everything appended and sealed durable, closes, and lets others have the directory. */
+  /** Makes all appended and sealed data durable, closes the files and unlocks the directory. */
   async close(): Promise<void> {
     this.#isClosing = true;
     await this.#install?.stop();
@@ -117,18 +117,18 @@ export interface StoragePlace {
   readonly copiedAt: LogIndex | null;
   /** See {@link MemberStorage.confirmState}. */
   confirm(index: LogIndex): Promise<void>;
-  /** An empty store beside the one in use. */
+  /** Opens an empty store next to the current one. */
   openIncoming(): Promise<DurableStateStore>;
-  /** The one step: from now on the incoming store is the state. */
+  /** Atomically makes the incoming store the current state. */
   adopt(mark: SnapshotMark): Promise<void>;
-  /** Removes what is not in use. */
+  /** Removes the stores that are not in use. */
   removeOld(): Promise<void>;
   release(): Promise<void>;
 }
 
 /**
- * Opens the data directory of a member, or makes it.
- * @throws DataDirectoryError with one line for a human; WalCorruption, StateCorruption if what it holds is damaged.
+ * Opens or creates the data directory of a member.
+ * @throws DataDirectoryError if it cannot be used; WalCorruption or StateCorruption if its contents are damaged
  */
 export async function openStorage(path: string, options: StorageOptions): Promise<MemberStorage> {
   const disk = options.disk ?? nodeDisk;
@@ -190,8 +190,8 @@ function drawId(): bigint {
 }
 
 /**
- * A member that lives in memory only: the same parts, without a file. It forgets its votes when it ends, so its peers have to tell its
- * next start from this one, as they do for a directory that was lost.
+ * Storage for an in-memory member. Its votes are lost on exit, so peers must be able to distinguish its next start from this one, as for a
+ * lost directory.
  */
 export async function openVolatileStorage(options: StorageOptions): Promise<MemberStorage> {
   const disk = options.disk ?? new MemoryDisk();
@@ -234,13 +234,13 @@ class VolatilePlace implements StoragePlace {
   async release(): Promise<void> {}
 }
 
-/** The state of a member with a directory: one database in use, and beside it perhaps the next. */
+/** The state in a data directory: the current database, and possibly an incoming one. */
 class DirectoryPlace implements StoragePlace {
   readonly #directory: DataDirectory;
   readonly #generations: StateGenerations;
   readonly #options: StorageOptions;
   #pointer: StatePointer;
-  /** Ends when the pointer was written last: one write at a time. */
+  /** Serializes writes of the pointer. */
   #written: Promise<void> = Promise.resolve();
 
   constructor(

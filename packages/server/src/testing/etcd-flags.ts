@@ -9,8 +9,8 @@ export interface EtcdFlag {
 }
 
 /**
- * Every flag of etcd 3.4.0 to 3.6.14, out of `etcdmain/config.go` and `embed/config.go` of each release: also those that it only ignores any
- * more. `--version` and `--help` are no settings.
+ * Every flag of etcd 3.4.0 to 3.6.14, including ignored ones, from `etcdmain/config.go` and `embed/config.go` of each release. Excludes
+ * `--version` and `--help`.
  */
 const TABLE: readonly (readonly [kind: EtcdFlagKind, releases: string, names: string])[] = [
   [
@@ -114,7 +114,7 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = TABLE.flatMap(([kind, releases, n
   names.split(/\s+/).map((name) => ({ name, kind, releases })),
 );
 
-/** Lines of etcd's configuration file that are no flags of that name, by the part they stand in; "" is none. */
+/** Keys of etcd's configuration file that have no flag of the same name, by section. */
 export const ETCD_FILE_LINES: Readonly<Record<string, string>> = {
   "client-transport-security":
     "allowed-cn allowed-hostname auto-tls cert-file client-cert-auth client-cert-file client-key-file key-file skip-client-san-verification trusted-ca-file",

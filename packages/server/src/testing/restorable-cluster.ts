@@ -33,7 +33,7 @@ export interface RestorableCluster {
   fence(): Promise<number>;
 }
 
-/** Starts such a cluster for the running test. With `certFile`, all its URLs use TLS. */
+/** Starts a cluster for the current test. With `certFile`, all its URLs use TLS. */
 export async function clusterOf(
   size: number,
   common: ServerOptions = {},

@@ -1,7 +1,7 @@
 import { runCommandLine } from "../cli/command.ts";
 import { startServer } from "../server.ts";
 
-/** Runs `conclave ARGS` in this process, to its end. */
+/** Runs `conclave ARGS` to completion in this process. */
 export async function runConclave(...args: readonly string[]) {
   let output = "";
   let errors = "";

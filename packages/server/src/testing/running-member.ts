@@ -5,14 +5,14 @@ import { onTestFinished } from "vitest";
 import type { ServerOptions } from "../config/options.ts";
 import { type RunningServer, startServer } from "../server.ts";
 
-/** Every port is a free one, nothing is written to a disk, elections are short. */
+/** Options for a member on free ports that writes nothing to disk. */
 export const IN_MEMORY = {
   dataDirectory: { inMemory: true },
   listenClientUrls: ["http://127.0.0.1:0"],
   listenPeerUrls: ["http://127.0.0.1:0"],
 } as const satisfies ServerOptions;
 
-/** How a call ended that was not answered. */
+/** A call that ended with an error status. */
 export class CallFailure extends Error {
   override readonly name = "CallFailure";
   readonly code: StatusCode;
@@ -23,7 +23,7 @@ export class CallFailure extends Error {
   }
 }
 
-/** A client of a member, for the test's time. */
+/** A client of a member, closed when the test ends. */
 export function clientOf(server: Pick<RunningServer, "clientUrls">) {
   const channel = createChannel({ endpoints: server.clientUrls });
   onTestFinished(() => channel.close());

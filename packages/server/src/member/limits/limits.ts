@@ -23,28 +23,28 @@ const SESSION_STREAMS: ReadonlySet<string> = new Set([
   Lease.LeaseKeepAlive.path,
   FailoverBind.path,
 ]);
-/** Methods that only give something up. */
+/** Methods that only delete or release something. */
 const RELEASES: ReadonlySet<string> = new Set(
   [KV.DeleteRange, Lease.LeaseRevoke, Lock.Unlock, Election.Resign].map(({ path }) => path),
 );
-/** Beyond the rate limit, deletes and releases have a rate of their own: so many times the limit, and at least the minimum. */
+/** Beyond the rate limit, deletes and releases have a separate rate: this multiple of the limit, and at least the minimum. */
 const RELEASE_RATE_FACTOR = 10;
 const RELEASES_PER_SECOND_MIN = 1_000;
 
 /**
- * A user's history counts against its limit once it is so many times the free space. The largest writer is therefore stopped first, and
- * late enough for the automatic compaction to have reached the stage that keeps one minute.
+ * A user's history counts against its limit once it exceeds this multiple of the free space. The largest writer is therefore stopped first,
+ * and only after automatic compaction has reached the stage that keeps one minute.
  */
 const HISTORY_TO_FREE_RATIO = 7;
 
 export type LimitsOptions = Pick<MemberOptions, "clock" | "defer" | "logger" | "quotaBytes">;
 
 /**
- * Enforces the limits of users. Requests are checked before they are proposed, so a refusal is no part of the log and members cannot
- * disagree about it. Each member counts its own requests in flight, but not those of the other members.
+ * Enforces the limits of users. Requests are checked before they are proposed, so refusals are not in the log and members cannot disagree
+ * about them. Each member counts only its own requests in flight.
  *
- * The `admit` methods for writes also check the space quota, after the user's limits: a user at its limit must not raise the alarm. They
- * return the waiter to propose with, or null after they have told `waiter` the refusal.
+ * The `admit` methods for writes check the space quota after the user's limits, because a user at its limit must not raise the alarm. They
+ * return the waiter to propose with, or null after rejecting `waiter`.
  */
 export class Limits {
   readonly #o: LimitsOptions;
@@ -52,9 +52,9 @@ export class Limits {
   readonly #quota: Quota;
   readonly #accountOptions: AccountOptions;
   #accounts = new Map<ByteString, Account>();
-  /** Of all users, because a limit may be set later. */
+  /** Tracked for all users, because a limit may be set later. */
   readonly #watchStreams = new Map<ByteString, Set<WatchStream>>();
-  /** The revision of the users that the accounts were made from. */
+  /** The auth revision from which the accounts were built. */
   #usersRevision = 0;
   #isCounting = false;
 
@@ -70,7 +70,7 @@ export class Limits {
     };
   }
 
-  /** Of the users that have limits, except those with the role root. */
+  /** The accounts of the users that have limits, except those with the root role. */
   get accounts(): ReadonlyMap<ByteString, Account> {
     if (this.#machine.users.revision !== this.#usersRevision) this.#updateAccounts();
     return this.#accounts;

@@ -5,11 +5,11 @@ const NAME = "ballast";
 const CHUNK_BYTES = 1024 * 1024;
 
 /**
- * A file that holds nothing but room. On a full disk it is removed, so that the member can start, and take the deletions and compactions
- * that make room again.
+ * A file that reserves disk space. It is removed when the disk is full, so that the member can start and process the deletions and
+ * compactions that free space.
  */
 export class Ballast {
-  /** What it holds when it is whole. */
+  /** The full size. */
   readonly sizeBytes: number;
   readonly #disk: Disk;
   readonly #directory: string;
@@ -38,7 +38,7 @@ export class Ballast {
     return this.#isWhole;
   }
 
-  /** Makes it whole. Rejects where the disk refuses; then there is none. */
+  /** Grows the file to its full size. If a write fails, removes the file and rejects. */
   async fill(): Promise<void> {
     const file = await this.#disk.open(this.#path, { create: !(await this.#isThere()) });
     try {
@@ -51,7 +51,7 @@ export class Ballast {
     }
   }
 
-  /** @returns whether that gave any room */
+  /** @returns whether there was a file to remove */
   async drop(): Promise<boolean> {
     this.#isWhole = false;
     if (!(await this.#isThere())) return false;
@@ -59,15 +59,15 @@ export class Ballast {
     return true;
   }
 
-  /** Ends a fill that is under way: the next one goes on with what there is. */
+  /** Interrupts a fill in progress. The next fill continues from the current size. */
   stop(): void {
     this.#isStopped = true;
   }
 
   async #fillFile(file: DiskFile): Promise<void> {
-    // Zeros take no room on a file system that compresses.
+    // Zeros would take no space on a compressing file system.
     const chunk = randomBytes(CHUNK_BYTES);
-    // Synced in steps, so that the appends of the log never wait behind one long flush.
+    // Sync in steps, so that log appends never wait behind one long flush.
     for (let at = await file.size(); at < this.sizeBytes; at += CHUNK_BYTES) {
       if (this.#isStopped) return;
       await file.write(at, [chunk.subarray(0, Math.min(CHUNK_BYTES, this.sizeBytes - at))]);

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 
-/** What `statfs` reports. Only recent versions of Node have `frsize`. */
+/** The result of `statfs`. Only recent versions of Node report `frsize`. */
 interface FileSystemFacts {
   readonly type: number;
   readonly bsize: number;
@@ -12,7 +12,7 @@ interface FileSystemFacts {
 export const FUSE_TYPE = 0x65735546;
 const STAT_TIMEOUT_MS = 5_000;
 
-/** By path. A member asks about its data directory and its log only. */
+/** Cached by path. A member queries only its data directory and its log. */
 const fuseBlockBytes = new Map<string, Promise<number>>();
 
 /**

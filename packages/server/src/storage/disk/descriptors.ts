@@ -4,7 +4,7 @@ import { promisify } from "node:util";
 export const openFile = promisify(fs.open);
 export const closeFile = promisify(fs.close);
 
-/** A write may take less than it was given (signals, a disk about to be full): it goes on until all is taken. */
+/** Repeats the write until all bytes are written. Short writes occur after a signal or on an almost full disk. */
 export async function writeFully(
   descriptor: number,
   bytes: Uint8Array,
@@ -15,7 +15,7 @@ export async function writeFully(
   }
 }
 
-/** As {@link writeFully}, on the caller's thread. */
+/** Synchronous version of {@link writeFully}. */
 export function writeFullyNow(descriptor: number, bytes: Uint8Array, offset: number): void {
   for (let done = 0; done < bytes.length; ) {
     const count = fs.writeSync(descriptor, bytes, done, bytes.length - done, offset + done);

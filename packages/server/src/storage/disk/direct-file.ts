@@ -4,32 +4,32 @@ import { closeFile, openFile, writeFully, writeFullyNow } from "./descriptors.ts
 import type { DiskFile } from "./disk.ts";
 import { errorCode } from "./errors.ts";
 
-/** Direct writes begin and end at multiples of this, as those of the page cache do. Bytes. */
+/** Alignment of direct writes, equal to that of the page cache. Bytes. */
 export const BLOCK_BYTES = 4096;
 /** A longer write goes through the page cache. Bytes. */
 export const DIRECT_BYTES_MAX = 1024 * 1024;
-/** ext4 and XFS, as statfs(2) names them. Other file systems refuse O_DIRECT, ignore it, or were not tested. */
+/** The statfs(2) types of ext4 and XFS. Other file systems refuse O_DIRECT, ignore it, or are untested. */
 export const FILE_SYSTEMS: readonly number[] = [0xef53, 0x58465342];
 
-/** A file whose durable writes block the caller if asked to. */
+/** A file that also supports synchronous durable writes. */
 type CachedFile = Required<DiskFile>;
 
 /**
- * A file of the log, written past the page cache (O_DIRECT in open(2)). Nobody reads a log until the next start, and the cache costs a small
- * write a quarter of its CPU. The disk gets the same blocks either way: the last one again, with more in it.
+ * A log file whose writes bypass the page cache (O_DIRECT in open(2)). The log is not read until the next start, and the cache accounts for
+ * a quarter of the CPU time of a small write. The disk receives the same blocks either way: each append rewrites the last block.
  *
- * A write that cannot be direct goes to the cached file. The kernel keeps both coherent, since one write follows the other.
+ * A write that cannot be direct goes to the cached file. The kernel keeps the two coherent, because writes never overlap.
  *
- * Requires: one write at a time, and only zeros behind each durable write.
+ * Requires: one write at a time, and only zeros after each durable write.
  */
 export class DirectFile implements DiskFile {
   readonly path: string;
   readonly #cached: CachedFile;
   readonly #descriptor: number;
   readonly #blocks = alignedBytes(DIRECT_BYTES_MAX + BLOCK_BYTES);
-  /** The bytes of the file's block before this offset are at the start of `#blocks`. Null: they are not known. */
+  /** `#blocks` starts with the part of the last block that precedes this offset. Null if those bytes are unknown. */
   #end: number | null = null;
-  /** The kernel wants another alignment, as for a device with larger sectors. */
+  /** The kernel requires another alignment, for example on a device with larger sectors. */
   #isRefused = false;
 
   constructor(cached: CachedFile, descriptor: number) {
@@ -38,7 +38,7 @@ export class DirectFile implements DiskFile {
     this.#descriptor = descriptor;
   }
 
-  /** @returns the cached file itself where there are no direct writes */
+  /** @returns the cached file itself if direct writes are unavailable */
   static async over(cached: CachedFile): Promise<DiskFile> {
     if (process.platform !== "linux") return cached;
     try {
@@ -46,7 +46,7 @@ export class DirectFile implements DiskFile {
       const { O_WRONLY, O_DSYNC, O_DIRECT } = constants;
       return new DirectFile(cached, await openFile(cached.path, O_WRONLY | O_DSYNC | O_DIRECT));
     } catch {
-      return cached; // a disk that fails says so at the first write
+      return cached; // a failing disk is reported at the first write
     }
   }
 
@@ -58,7 +58,7 @@ export class DirectFile implements DiskFile {
     return this.#cached.read(offset, length);
   }
 
-  /** Whole blocks are written directly: the zeros of a new segment would push what is read out of the cache. */
+  /** Writes whole blocks directly, so that the zeros of a new segment do not evict useful pages from the cache. */
   async write(offset: number, chunks: readonly Uint8Array[]): Promise<void> {
     this.#end = null;
     let position = offset;
@@ -106,7 +106,7 @@ export class DirectFile implements DiskFile {
     await this.#cached.close();
   }
 
-  /** The blocks that a write changes, as they are to be. Null: it cannot be direct. */
+  /** The new contents of the blocks that a write changes. Null if the write cannot be direct. */
   #blocksFor(offset: number, bytes: Uint8Array): Uint8Array | null {
     if (this.#isRefused || bytes.length > DIRECT_BYTES_MAX || !this.#knowsBefore(offset)) {
       return null;
@@ -123,7 +123,7 @@ export class DirectFile implements DiskFile {
     return offset === this.#end || offset % BLOCK_BYTES === 0;
   }
 
-  /** Keeps what the next write has to repeat. After a start that is known once a write reaches a new block. */
+  /** Keeps the partial block that the next write must repeat. After opening, it is unknown until a write reaches a new block. */
   #keepLastBlock(offset: number, bytes: Uint8Array): void {
     const end = offset + bytes.length;
     const start = blockStart(end);
@@ -131,7 +131,7 @@ export class DirectFile implements DiskFile {
     this.#end = start > offset || this.#knowsBefore(offset) ? end : null;
   }
 
-  /** EINVAL is the answer to a wrong alignment, before anything is written. Any other error is the disk's. */
+  /** EINVAL reports a wrong alignment before anything is written. Any other error is a disk failure. */
   #onFailure(error: unknown): void {
     if (errorCode(error) !== "EINVAL") throw error;
     this.#isRefused = true;
@@ -142,7 +142,7 @@ function blockStart(offset: number): number {
   return offset - (offset % BLOCK_BYTES);
 }
 
-/** V8 maps a buffer that may grow by whole pages. Node has no other way to ask for aligned memory. */
+/** V8 page-aligns resizable buffers. Node has no other way to allocate aligned memory. */
 function alignedBytes(sizeBytes: number): Uint8Array {
   const Growable = ArrayBuffer as new (
     sizeBytes: number,

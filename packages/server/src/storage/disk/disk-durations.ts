@@ -1,6 +1,6 @@
 import { exponentialBounds, Histogram } from "@conclave/base";
 
-/** Seconds that writes to a disk take, in the buckets that etcd has for them. */
+/** A histogram of disk write durations in seconds, with etcd's buckets. */
 export function diskDurations(): Histogram {
   return new Histogram(exponentialBounds(0.001, 2, 14));
 }

@@ -1,9 +1,9 @@
 import { assert, nextBelow, nextChance, type Prng } from "@conclave/base";
 
-/** The unit in which a disk keeps or loses what was not synced. */
+/** The unit in which a disk keeps or loses unsynced data. */
 export const SECTOR_BYTES = 512;
 
-/** Everything that changes a disk, as values, so that a run can be recorded and any prefix of it replayed. */
+/** A change to a disk as a value, so that a run can be recorded and any prefix of it replayed. */
 export type DiskOperation =
   | { readonly type: "create"; readonly path: string; readonly file: number }
   | {
@@ -20,8 +20,8 @@ export type DiskOperation =
   | { readonly type: "sync-directory"; readonly path: string };
 
 /**
- * What a power cut leaves of the work since the last sync. `torn-sectors` is `some` with sectors that are part old, part
- * new; `no-names` keeps every byte but no creation, rename or removal.
+ * Which unsynced changes survive a power failure. `torn-sectors` is like `some`, but sectors may be partially written. `no-names` keeps all
+ * data, but no creation, rename or removal.
  */
 export type CrashMode = "nothing" | "everything" | "some" | "torn-sectors" | "no-names";
 
@@ -66,7 +66,7 @@ class Content {
   }
 }
 
-/** One file: what is read from it, what of that is durable, and the difference. */
+/** One file: its visible content, its durable content, and the changes between the two. */
 class ImageFile {
   readonly content: Content;
   readonly durable: Content;
@@ -84,17 +84,17 @@ class ImageFile {
 }
 
 /**
- * The state of a disk that knows what is durable: the pure part of {@link MemoryDisk}. Files are numbered, so that an
- * open file survives its renaming and removal as it does on Unix.
+ * The state of a simulated disk, including which data is durable: the pure part of {@link MemoryDisk}. Files are numbered, so that an open
+ * file survives a rename or removal, as on Unix.
  */
 export class DiskImage {
   readonly #files = new Map<number, ImageFile>();
   readonly #names = new Map<string, number>();
   readonly #directories = new Set<string>(["/"]);
-  /** Names as they are after a power cut, before any change still in doubt. */
+  /** The names that are certain to survive a power failure. */
   #durableNames = new Map<string, number>();
   #unsyncedNames: NameChange[] = [];
-  /** Off for disks that live and die with the process: nobody asks what survives, and a removed file is gone at once. */
+  /** False for disks that never simulate a crash. A removed file is then freed immediately. */
   readonly #tracksDurability: boolean;
   #nextFile = 1;
 
@@ -102,7 +102,7 @@ export class DiskImage {
     this.#tracksDurability = options.tracksDurability;
   }
 
-  /** A number that no file here has had. */
+  /** An unused file number. */
   get nextFile(): number {
     return this.#nextFile;
   }
@@ -124,7 +124,7 @@ export class DiskImage {
     return names.filter((name) => !name.includes("/"));
   }
 
-  /** A view of the content as it reads now; valid until the next change. */
+  /** A view of the current content, valid until the next change. */
   contentOf(file: number): Uint8Array {
     return this.#file(file).content.view();
   }
@@ -144,7 +144,7 @@ export class DiskImage {
         this.#syncFile(operation.file);
         break;
       case "make-directory":
-        // Directories are made once, before anything is promised: losing them is not modelled.
+        // Directories are created once, before anything is acknowledged, so their loss is not modeled.
         this.#directories.add(operation.path);
         break;
       case "sync-directory":
@@ -154,14 +154,14 @@ export class DiskImage {
   }
 
   /**
-   * A sync of this file failed, as it does on Linux: what was to be synced is marked clean. It is read as long as the
-   * power is there, the next sync succeeds, and it is not on the disk.
+   * Simulates a failed sync on Linux, which marks the dirty pages clean. The data stays readable until a power failure and the next sync
+   * succeeds, but it never reaches the disk.
    */
   dropUnsynced(file: number): void {
     this.#file(file).unsynced.length = 0;
   }
 
-  /** The disk as it is found after a power cut. This image stays as it is. */
+  /** Returns the disk after a power failure. Does not modify this image. */
   afterCrash(mode: CrashMode, prng: Prng): DiskImage {
     assert(this.#tracksDurability, "this disk does not track durability");
     const survivor = new DiskImage({ tracksDurability: true });
@@ -256,7 +256,7 @@ function writeSomeSectors(
 ): void {
   const { file, offset } = change;
   const end = offset + change.bytes.length;
-  // The size is metadata of its own: it may have grown though no data arrived.
+  // The size is separate metadata, so it can grow even if no data was written.
   if (end > survivor.view().length && nextChance(prng, 0.5)) {
     survivor.change({ type: "truncate", file, sizeBytes: end });
   }

@@ -1,13 +1,13 @@
 /**
- * The few things the WAL asks of a file system. Everything that can fail or wait goes through here, so that a simulated
- * disk can lose un-synced bytes, tear writes and fail fsyncs under the code that ships.
+ * The file system operations that storage uses. All I/O goes through this interface, so that a simulated disk can lose unsynced data, tear
+ * writes and fail syncs under the production code.
  */
 export interface Disk {
   /** Names in a directory, unsorted. A missing directory is an error. */
   list(directory: string): Promise<readonly string[]>;
-  /** Opens for reading and writing, creating if asked to; fails if `create` and it exists. */
+  /** Opens a file for reading and writing. With `create`, creates it and fails if it exists. */
   open(path: string, options: OpenOptions): Promise<DiskFile>;
-  /** Creates one directory, mode 0700. Its parent must exist; that it exists already is an error. */
+  /** Creates one directory with mode 0700. Fails if it exists or its parent is missing. */
   makeDirectory(path: string): Promise<void>;
   /** Atomic; replaces a file that has the new name. */
   rename(from: string, to: string): Promise<void>;
@@ -18,7 +18,7 @@ export interface Disk {
 
 export interface OpenOptions {
   readonly create: boolean;
-  /** Only zeros lie behind each durable write, and writes come one at a time: a disk may then write whole blocks. Default false. */
+  /** Only zeros follow each durable write, and writes never overlap, so the disk may write whole blocks. Default false. */
   readonly isLog?: boolean;
 }
 
@@ -31,11 +31,11 @@ export interface DiskFile {
   write(offset: number, chunks: readonly Uint8Array[]): Promise<void>;
   /** fdatasync: bytes and size are durable when it returns. After a failure the file must not be used again. */
   sync(): Promise<void>;
-  /** What `write` and then `sync` do, in one go. Counts as a sync: after a failure the file must not be used again. */
+  /** Equivalent to `write` followed by `sync`. After a failure the file must not be used again. */
   writeDurably(offset: number, bytes: Uint8Array): Promise<void>;
   /**
-   * The same, done when it returns, at the price of blocking the caller: a round trip through a thread pool costs
-   * half as much as the disk's work. Absent where the disk cannot.
+   * Synchronous version of `writeDurably`, which avoids a round trip through the thread pool (half as costly as the write itself). Absent
+   * if unsupported.
    */
   writeDurablyNow?(offset: number, bytes: Uint8Array): void;
   truncate(sizeBytes: number): Promise<void>;

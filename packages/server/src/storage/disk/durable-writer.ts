@@ -1,32 +1,33 @@
 import type { Clock } from "@conclave/base";
 import type { DiskFile } from "./disk.ts";
 
-/** Up to here a write is made on the loop's own thread; for larger ones the loop has better things to do. Bytes. */
+/** The largest write that may block the event loop. Bytes. */
 const WRITE_NOW_BYTES_MAX = 64 * 1024;
 /**
- * When writes on the loop's own thread take longer on average, the next ones go to the thread pool. Milliseconds. A single one says little: on
- * a busy machine one in ten takes 3 ms or more, mostly for want of a processor, and the pool's threads want one, too.
+ * If synchronous writes take longer on average, the next ones use the thread pool. A single slow write means little: on a busy machine one
+ * in ten takes 3 ms or more, mostly waiting for a CPU, which pool threads need too. Milliseconds.
  */
 const WRITE_NOW_MS_MAX = 4;
-/** How much the last write counts in that average. */
+/** Weight of the latest write in that average. */
 const LAST_WRITE_SHARE = 1 / 16;
-/** So many, and twice as many each time that the disk is still slow after them. Count. */
+/** Writes that use the pool after a slow period. Doubles each time the disk is still slow afterwards. Count. */
 const POOL_WRITES_MIN = 64;
 const POOL_WRITES_MAX = 4_096;
-/** So many writes on the loop's own thread, and the disk counts as quick again. Count. */
+/** Fast synchronous writes that reset this backoff. Count. */
 const QUICK_WRITES_TO_FORGIVE = 64;
 
 /**
- * Two ways to make bytes durable, chosen by measurement (write of 400 bytes to a preallocated file, median): on the loop's own
- * thread 0.09 ms, through the thread pool 0.12 ms in one trip and 0.16 in two. So a small group on a quick disk is written at
- * once, but only one in a turn of the event loop: appends that come one by one would each wait for the disk otherwise,
- * when they could be one group (256 callers: 40 k appends a second instead of 200 k). A large group is better written beside the
- * next requests. A slow disk may stall the loop for a moment, then the pool has it for a while, and longer each time that it is slow again.
- * How quick the pool is does not count: on a busy machine its threads wait for a processor longer than for the disk.
+ * Chooses between synchronous and pooled durable writes by measuring the disk. The median 400-byte write to a preallocated file takes 0.09
+ * ms synchronously, 0.12 ms with one trip through the thread pool, and 0.16 ms with two.
+ *
+ * A small group on a fast disk is therefore written synchronously, but only once per turn of the event loop. Otherwise each append would
+ * wait for the disk instead of joining a group (256 callers: 40 k appends per second instead of 200 k). A large group uses the pool, and
+ * overlaps with the next requests. A slow disk may stall the loop briefly; writes then use the pool for an increasing period. The pool's
+ * speed is not measured, because on a busy machine its threads wait longer for a CPU than for the disk.
  */
 export class DurableWriter {
   readonly #clock: Clock;
-  /** Writes that go through the pool before the loop's own thread tries again. */
+  /** Pooled writes that remain before the next synchronous attempt. */
   #poolWritesLeft = 0;
   #poolWritesNext = POOL_WRITES_MIN;
   #quickWrites = 0;
@@ -38,7 +39,7 @@ export class DurableWriter {
     this.#clock = clock;
   }
 
-  /** Calls `done` when the bytes are durable or the write failed: within this call if it was made at once, else later. */
+  /** Calls `done` when the bytes are durable or the write has failed. For a synchronous write, that happens within this call. */
   write(
     file: DiskFile,
     offset: number,

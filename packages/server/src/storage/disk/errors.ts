@@ -1,18 +1,15 @@
-/** A write or sync failed before: nothing more is taken, because what reached the disk is unknown (fsync cannot be retried). */
+/** A write or sync failed. Further writes are refused, because the disk's contents are unknown and fsync cannot be retried. */
 export class StorageFailure extends Error {
   override readonly name = "StorageFailure";
 }
 
-/**
- * The log on disk contradicts itself. It is left exactly as it was found: the way out is the copy of another member
- * or a human, never a shorter log.
- */
+/** The log on disk is inconsistent. It is left unchanged and never silently truncated: repair needs a peer or an operator. */
 export class WalCorruption extends Error {
   override readonly name = "WalCorruption";
   readonly file: string;
-  /** Where in the file the first bad byte range begins. Bytes. */
+  /** Offset of the first damaged range in the file. Bytes. */
   readonly offset: number;
-  /** Entries after this index are missing or not to be trusted. */
+  /** Entries after this index are missing or unreliable. */
   readonly lastGoodIndex: number;
 
   constructor(file: string, offset: number, lastGoodIndex: number, reason: string) {
@@ -25,7 +22,7 @@ export class WalCorruption extends Error {
   }
 }
 
-/** The log is whole but not ours to read: of another cluster or member, or written by a newer version. */
+/** The log is intact, but belongs to another cluster or member, or was written by a newer version. */
 export class WalMismatch extends Error {
   override readonly name = "WalMismatch";
   readonly reason: "newer-format" | "other-member";
@@ -36,7 +33,7 @@ export class WalMismatch extends Error {
   }
 }
 
-/** The state store lost a write that it had promised to keep. It is left as it was found. */
+/** The state store lost a durable write. It is left unchanged. */
 export class StateCorruption extends Error {
   override readonly name = "StateCorruption";
 }
@@ -70,7 +67,7 @@ export class DataDirectoryError extends Error {
   }
 }
 
-/** The code that the system, or LevelDB, put on an error. */
+/** The `code` of a system error or LevelDB error. */
 export function errorCode(error: unknown): unknown {
   return error instanceof Error && "code" in error ? error.code : undefined;
 }

@@ -4,20 +4,20 @@ import { DiskImage, type DiskOperation } from "./disk-image.ts";
 export interface MemoryDiskOptions {
   /** The disk to start from. Default: an empty one. */
   readonly image?: DiskImage;
-  /** Whether the image remembers what is durable, at the cost of copies. Default false. */
+  /** Whether the image tracks which data is durable, at the cost of copies. Default false. */
   readonly tracksDurability?: boolean;
   /**
-   * Called before each change and each sync. May throw: then nothing happens on the disk and the caller sees the error,
-   * as with a full or broken medium. May answer a shorter `write`: then that is written, and the caller sees EIO.
+   * Called before each change and sync. If it throws, the operation has no effect and the caller receives the error. If it returns a
+   * shorter `write`, that is performed and the caller receives EIO.
    */
   readonly beforeOperation?: (operation: DiskOperation) => DiskOperation | undefined;
-  /** Called after each change and each sync: the record of a run. */
+  /** Called after each change and sync, to record a run. */
   readonly afterOperation?: (operation: DiskOperation) => void;
-  /** Bytes that a read answers; lets a test rot the medium. Default: as they are. */
+  /** Replaces the result of a read, so that a test can simulate corruption. */
   readonly onRead?: (path: string, offset: number, bytes: Uint8Array) => Uint8Array;
 }
 
-/** A disk in memory: for members without a directory, for tests, and, with its hooks, for every fault a disk can have. */
+/** An in-memory disk, for members without a data directory and for tests. Its hooks inject faults. */
 export class MemoryDisk implements Disk {
   readonly image: DiskImage;
   readonly #options: MemoryDiskOptions;
@@ -64,7 +64,7 @@ export class MemoryDisk implements Disk {
     this.perform({ type: "sync-directory", path });
   }
 
-  /** Runs an operation through the hooks. For the files of this disk. */
+  /** Runs an operation through the hooks. Used by the files of this disk. */
   perform(wanted: DiskOperation): void {
     const operation = this.#options.beforeOperation?.(wanted) ?? wanted;
     this.image.apply(operation);
@@ -100,7 +100,7 @@ class MemoryDiskFile implements DiskFile {
   async write(offset: number, chunks: readonly Uint8Array[]): Promise<void> {
     let position = offset;
     for (const chunk of chunks) {
-      // Not `slice`: on a Buffer it copies nothing, and the caller reuses its buffer.
+      // `slice` would not copy a Buffer, and the caller reuses its buffer.
       const bytes = new Uint8Array(chunk);
       this.#disk.perform({ type: "write", file: this.#file, offset: position, bytes });
       position += bytes.length;

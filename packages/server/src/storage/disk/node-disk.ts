@@ -13,8 +13,8 @@ const FILE_MODE = 0o600;
 const DIRECTORY_MODE = 0o700;
 
 /**
- * With O_DSYNC a write returns when it is durable: one system call, one trip through the thread pool, instead of two. Only
- * where it is known to reach the medium: elsewhere (macOS) libuv's fdatasync does more than the flag does.
+ * With O_DSYNC a write returns once it is durable, which saves one system call and one trip through the thread pool. Used only where it is
+ * known to reach the medium: on macOS, libuv's fdatasync gives a stronger guarantee.
  */
 const DURABLE_WRITE_FLAG = process.platform === "linux" ? fs.constants.O_DSYNC : undefined;
 
@@ -57,7 +57,7 @@ export const nodeDisk: Disk = {
   },
 };
 
-/** What is left on the file system that holds a path, or will hold it; of several, on the one with the least. */
+/** Free space on the file system that contains, or will contain, a path. For several paths, returns the smallest. */
 export async function diskSpaceOf(...paths: readonly string[]): Promise<SpaceLeft> {
   const spaces = await Promise.all(paths.map(spaceAt));
   return spaces.reduce((least, space) =>
@@ -82,10 +82,10 @@ async function spaceAt(path: string): Promise<SpaceLeft> {
 }
 
 class NodeDiskFile implements DiskFile {
-  /** As it was opened; a rename does not change it. */
+  /** The path at opening; not updated by a rename. */
   readonly path: string;
   readonly #descriptor: number;
-  /** A second descriptor of the same file, for durable writes. Null where there is no such thing. */
+  /** A second descriptor, opened with O_DSYNC. Null on platforms that do not use it. */
   readonly #durableDescriptor: number | null;
 
   constructor(path: string, descriptor: number, durableDescriptor: number | null) {
@@ -152,18 +152,18 @@ function readAt(descriptor: number, bytes: Uint8Array, at: number, offset: numbe
   });
 }
 
-/** A group's right to write is what Kubernetes gives a volume for `fsGroup`, and whoever is in that group is trusted with it. */
+/** Group write permission is allowed, because Kubernetes sets it on volumes for `fsGroup`. */
 const WRITABLE_BY_ALL = 0o002;
 
-/** What a directory's owner and mode have to be, in numbers as the system keeps them. */
+/** The owner and mode of a directory, as reported by `stat`. */
 interface DirectoryAccess {
   readonly uid: number;
   readonly mode: number;
 }
 
 /**
- * Why whoever may write into `directory` could change what this member voted, or acknowledged; null: nobody but its owner
- * may. `ownUid` is who we are, undefined where users have no numbers.
+ * Returns why other users could modify `directory`, and with it this member's votes and log; otherwise null. `ownUid` is undefined on
+ * platforms without user ids.
  */
 export function exposureOf(
   directory: string,
@@ -180,8 +180,8 @@ export function exposureOf(
 }
 
 /**
- * Rejects unless databases may be made in a directory, and by nobody but us. Above it anything is allowed: volumes come
- * with the modes that their operators gave them, and who puts another directory in this one's place has not our number.
+ * Rejects unless this user, and no other, can create databases in the directory. Parents are not checked: operators choose the modes of
+ * volumes, and a substituted directory would have another owner.
  * @throws DataDirectoryError EXPOSED
  */
 export async function checkDirectoryAccess(directory: string): Promise<void> {

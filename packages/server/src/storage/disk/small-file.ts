@@ -2,15 +2,15 @@ import { crc32 } from "node:zlib";
 import type { Disk } from "./disk.ts";
 import { DataDirectoryError } from "./errors.ts";
 
-/** A small file is read whole; larger is not ours. Bytes. */
+/** Small files are read in one call, up to this size. Bytes. */
 const SIZE_BYTES_MAX = 1024 * 1024;
 
-/** The last line of a file: the checksum of all before it. */
+/** The last line of a file: the checksum of the preceding text. */
 const CHECKSUM_LINE = /crc32 ([0-9a-f]{8})\n$/;
 
 /**
- * @returns null if there is no such file.
- * @throws DataDirectoryError if it is not what was written
+ * @returns null if the file does not exist
+ * @throws DataDirectoryError if the checksum does not match
  */
 export async function readSmallFile(
   disk: Disk,
@@ -30,7 +30,7 @@ export async function readSmallFile(
   }
 }
 
-/** Creates or replaces a file in one step: after a crash it has the old content or the new, whole. Durable on return. */
+/** Creates or replaces a file atomically and durably. After a crash it has either the old or the new content. */
 export async function writeSmallFile(
   disk: Disk,
   directory: string,
@@ -50,12 +50,12 @@ export async function writeSmallFile(
   await disk.syncDirectory(directory);
 }
 
-/** A small file's content as it is written. Requires: the text ends with its line. */
+/** Appends the checksum line. Requires: the text ends with a newline. */
 export function withChecksum(text: string): string {
   return `${text}crc32 ${crc32(text).toString(16).padStart(8, "0")}\n`;
 }
 
-/** @returns the text before the checksum, or null if the file is not exactly what {@link withChecksum} makes of it */
+/** @returns the text before the checksum, or null unless the file is exactly what {@link withChecksum} produces */
 function checkedText(bytes: Buffer): string | null {
   const file = bytes.toString("utf8");
   const text = file.replace(CHECKSUM_LINE, "");

@@ -3,7 +3,7 @@ import { errorCode } from "../disk/errors.ts";
 import { type LiveFiles, liveFiles, readLogRecords } from "./formats.ts";
 import { findTableDamage } from "./table-file.ts";
 
-/** A place in a database where it is not what was written. */
+/** The location of damage in a database. */
 export interface LevelDamage {
   readonly file: string;
   readonly offset: number;
@@ -13,7 +13,7 @@ type LiveFilesFound =
   | { readonly live: LiveFiles; readonly damage: null }
   | { readonly live: null; readonly damage: LevelDamage };
 
-/** What a database consists of, which has a CURRENT. What the medium refuses to read rejects. */
+/** Lists the live files of a database. Requires: CURRENT exists. Rejects on a read error. */
 export async function findLiveFiles(
   disk: Disk,
   directory: string,
@@ -51,10 +51,10 @@ function damagedAt(file: string, offset: number): LiveFilesFound {
 }
 
 /**
- * Reads every file that a closed database consists of and checks every checksum in it. LevelDB would only do so with
- * `paranoid_checks` and `verify_checksums`, which classic-level does not offer: as it is opened here, it reads a rotten block as it
- * stands, and leaves out, without a word, a stretch of its log that it cannot read. What it writes is in its doc/ folder.
- * @returns the first damage found, or null. What the medium refuses to read rejects.
+ * Verifies every checksum in the files of a closed database. LevelDB does so only with `paranoid_checks` and `verify_checksums`, which
+ * classic-level does not expose. Without them it returns corrupt blocks, and silently skips unreadable parts of its log. The formats are
+ * described in LevelDB's doc/ folder.
+ * @returns the first damage found, or null. Rejects on a read error.
  */
 export async function findLevelDamage(disk: Disk, directory: string): Promise<LevelDamage | null> {
   const names = await namesIn(disk, directory);
@@ -97,7 +97,7 @@ async function findInTables(
   const read = (nth: number): Promise<Buffer> | undefined => {
     const table = tables[nth];
     const reading = table && readTable(disk, directory, table.file);
-    reading?.catch(() => {}); // heard where it is awaited, if it still is
+    reading?.catch(() => {}); // handled where it is awaited
     return reading;
   };
   let next = read(0);

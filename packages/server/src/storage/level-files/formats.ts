@@ -1,12 +1,12 @@
 import { crc32c } from "@conclave/base";
 
-/** The checksum of `bytes[from, to)` as LevelDB stores it: masked, for it is computed over bytes that hold checksums. */
+/** The checksum of `bytes[from, to)`, masked as in LevelDB because the data can itself contain checksums. */
 export function maskedCrc32c(bytes: Uint8Array, from: number, to: number): number {
   const crc = crc32c(bytes, 0, from, to);
   return (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0;
 }
 
-/** LevelDB's log format (doc/log_format.md): blocks, each holding fragments of records. Its MANIFEST has it, too. */
+/** LevelDB's log format (doc/log_format.md), also used for the MANIFEST: blocks that contain fragments of records. */
 const BLOCK_BYTES = 32 * 1024;
 /** Checksum u32, length u16, type u8. */
 const HEADER_BYTES = 7;
@@ -14,24 +14,23 @@ const FULL = 1;
 const FIRST = 2;
 const LAST = 4;
 
-/** Where a file of records is no longer what was written. */
+/** The location of damage in a log file. */
 interface RecordDamage {
   readonly offset: number;
 }
 
-/** What a power cut may leave of the last write: less of it, or other bytes as well. LevelDB takes the second for damage in a MANIFEST. */
+/** How a power failure may affect the last write: truncate it, or also garble it. LevelDB treats a garbled MANIFEST as corrupt. */
 type LastWrite = "cut-short" | "garbled";
 
 interface LogRecords {
-  /** Whole, in order, up to the damage or the torn end. */
+  /** The complete records before the damage or the torn tail, in order. */
   readonly records: readonly Buffer[];
   readonly damage: RecordDamage | null;
 }
 
 /**
- * Reads a file of records more strictly than LevelDB does. That takes a fragment which claims to reach beyond the file for a write
- * that was cut short, and drops without a word what follows; here it is one only if no later record follows, and if it is not whole
- * but for its length.
+ * Reads a log file more strictly than LevelDB, which treats any fragment that extends beyond the file as a torn write and silently drops
+ * the rest. Here it counts as torn only if no later record follows, and if more than its length field is wrong.
  */
 export function readLogRecords(bytes: Buffer, lastWrite: LastWrite): LogRecords {
   const records: Buffer[] = [];
@@ -59,7 +58,7 @@ export function readLogRecords(bytes: Buffer, lastWrite: LastWrite): LogRecords 
   return { records, damage: null };
 }
 
-/** @returns null unless a good fragment begins there */
+/** @returns null unless a valid fragment starts at `at` */
 function fragmentEnd(bytes: Buffer, at: number, blockEnd: number): number | null {
   if (at + HEADER_BYTES > blockEnd) return null;
   const end = at + HEADER_BYTES + bytes.readUInt16LE(at + 4);
@@ -75,8 +74,8 @@ function isBegin(type: number | undefined): boolean {
 }
 
 /**
- * Whether what lies there may be a part of the last record, as a power cut left it: any of its pages may be missing, and later ones
- * be there. A record that begins behind it was written later, when this one was whole.
+ * Whether the bytes at `at` can be a last record torn by a power failure, which may lose any of its pages. If another record follows, this
+ * one was once complete.
  */
 function isTorn(bytes: Buffer, at: number, lastWrite: LastWrite): boolean {
   const isWholeButForItsLength =
@@ -97,7 +96,7 @@ function isZero(bytes: Buffer, from: number, to: number): boolean {
   return bytes.subarray(from, to).every((byte) => byte === 0);
 }
 
-/** Reads what LevelDB writes into its MANIFEST and its tables. Reading past the end throws RangeError. */
+/** Decodes the varints in LevelDB's MANIFEST and tables. Reading past the end throws RangeError. */
 export class VarintReader {
   readonly #bytes: Buffer;
   #at: number;
@@ -128,7 +127,7 @@ export class VarintReader {
     throw new RangeError("varint is too long");
   }
 
-  /** Bytes behind their length. */
+  /** Reads a length-prefixed byte string. */
   text(): Buffer {
     const length = this.number();
     const end = this.#at + length;
@@ -139,7 +138,7 @@ export class VarintReader {
   }
 }
 
-/** Sequence number and kind behind each key of the user. */
+/** The sequence number and type that follow each user key. */
 export const KEY_TRAILER_BYTES = 8;
 
 /** A table, as the MANIFEST describes it. */
@@ -150,7 +149,7 @@ interface LiveTable {
   readonly lastKey: Buffer;
 }
 
-/** What a database consists of, as its MANIFEST says. */
+/** The files of a database, according to its MANIFEST. */
 export interface LiveFiles {
   /** By number. */
   readonly tables: ReadonlyMap<number, LiveTable>;
@@ -158,7 +157,7 @@ export interface LiveFiles {
   readonly logNumber: number;
 }
 
-/** The sum of the edits in a MANIFEST (LevelDB's version_edit.cc). @throws RangeError if they are none */
+/** Applies the edits of a MANIFEST (LevelDB's version_edit.cc). @throws RangeError if they are malformed */
 export function liveFiles(edits: readonly Buffer[]): LiveFiles {
   const tables = new Map<number, LiveTable>();
   let logNumber = 0;

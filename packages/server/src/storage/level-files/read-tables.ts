@@ -3,7 +3,7 @@ import type { Disk } from "../disk/disk.ts";
 import { findLiveFiles, tableName } from "./find-damage.ts";
 import { TableCursor, TableUnreadable } from "./table-file.ts";
 
-/** A file of a database. Its content never changes; LevelDB removes it when newer ones hold all of it. */
+/** An immutable table file. LevelDB removes it once newer tables contain all of its data. */
 export interface TableOnDisk {
   readonly path: string;
   readonly sizeBytes: number;
@@ -11,7 +11,7 @@ export interface TableOnDisk {
   readonly lastKey: Uint8Array;
 }
 
-/** Called with a record in place: its key is `key[0, keyLength)`, its value `source[start, end)`. Both are overwritten after. */
+/** Receives a record without copying: the key is `key[0, keyLength)`, the value `source[start, end)`. Both buffers are reused. */
 export type RecordVisitor = (
   key: Uint8Array,
   keyLength: number,
@@ -21,12 +21,11 @@ export type RecordVisitor = (
 ) => void;
 
 /**
- * Visits the records of a database below a key, in order, past LevelDB: its binding makes a buffer for each value, which takes four
- * times as long as all else that is done with a record at a start. On which level a table is does not matter: of what was written
- * under a key the newest counts, and its number tells which that is.
+ * Visits the records below `end` in order, bypassing LevelDB. Its binding allocates a buffer per value, which takes four times as long as
+ * the rest of loading a record. Table levels are ignored: for each key, the highest sequence number wins.
  *
- * Requires: whatever was written is in the tables, and their keys are the UTF-8 of byte strings.
- * @throws TableUnreadable, perhaps after some visits, if a table is gone or of another form.
+ * Requires: all writes are in tables, and keys are UTF-8 encoded byte strings.
+ * @throws TableUnreadable, possibly after some visits, if a table is missing or has an unsupported format
  */
 export async function readTables(
   disk: Disk,
@@ -46,7 +45,7 @@ export async function liveTables(disk: Disk, directory: string): Promise<readonl
   });
 }
 
-/** As {@link readTables}, of tables that are known. Yields now and then, so that the caller may make a pause. */
+/** Like {@link readTables}, for a given list of tables. Yields periodically, so that the caller can pause. */
 export async function* visitTables(
   tables: readonly TableOnDisk[],
   end: string,
@@ -60,19 +59,19 @@ export async function* visitTables(
   }
 }
 
-/** Several tables read as one. */
+/** A merged view of several tables. */
 class TableMerge {
-  /** By first key, the next one last. */
+  /** Sorted by first key, descending. */
   readonly #waiting: TableOnDisk[];
-  /** That of the next table, ahead of the time when it is needed. */
+  /** The cursor of the next table, opened in advance. */
   #opening: Promise<TableCursor> | null = null;
-  /** At their next records, these in order: by key, and of one key the newest first. */
+  /** Sorted by current record: by key, then newest first. */
   readonly #cursors: TableCursor[] = [];
   readonly #end: Buffer;
   /** The last key that was visited, or found deleted. */
   #last: Buffer = Buffer.alloc(64);
   #lastLength = -1;
-  /** The key as it is visited. */
+  /** Buffer for the decoded key that the visitor receives. */
   #visited: Buffer = Buffer.alloc(64);
 
   constructor(tables: readonly TableOnDisk[], end: Buffer) {
@@ -81,7 +80,7 @@ class TableMerge {
     this.#openAhead();
   }
 
-  /** Yields whenever the disk was asked for more. */
+  /** Yields before each read from disk. */
   async *run(visit: RecordVisitor): AsyncGenerator<void> {
     for (;;) {
       const first = this.#cursors[0];
@@ -134,11 +133,11 @@ class TableMerge {
   #openAhead(): void {
     const next = this.#waiting.at(-1);
     this.#opening = next === undefined ? null : TableCursor.open(next.path, next.sizeBytes);
-    this.#opening?.catch(() => {}); // heard where it is awaited, if it still is
+    this.#opening?.catch(() => {}); // handled where it is awaited
   }
 
   /**
-   * Takes the first cursor's record, and the following ones while no other table can have their keys. Tables seldom overlap.
+   * Consumes the first cursor's record, and the following ones while no other table can contain their keys. Tables rarely overlap.
    * @returns false if the cursor needs its next window
    */
   #takeRun(first: TableCursor, visit: RecordVisitor): boolean {
@@ -164,7 +163,7 @@ class TableMerge {
   #take(cursor: TableCursor, visit: RecordVisitor): void {
     const { key, keyLength } = cursor;
     const order = compare(this.#last, this.#lastLength, key, keyLength);
-    if (order === 0) return; // a newer write under this key came before
+    if (order === 0) return; // a newer version of this key was already seen
     if (order > 0) throw new TableUnreadable("the keys of a LevelDB table are out of order");
     if (keyLength > this.#last.length) this.#last = Buffer.alloc(2 * keyLength);
     const last = this.#last;
@@ -174,7 +173,7 @@ class TableMerge {
     this.#visit(cursor, visit);
   }
 
-  /** LevelDB's key is the UTF-8 of a byte string: each byte above 0x7f became two. */
+  /** Decodes the key from UTF-8, in which each byte above 0x7f takes two bytes. */
   #visit({ key, keyLength, bytes, valueStart, valueEnd }: TableCursor, visit: RecordVisitor): void {
     if (keyLength > this.#visited.length) this.#visited = Buffer.alloc(2 * keyLength);
     const visited = this.#visited;
@@ -191,7 +190,7 @@ class TableMerge {
     visit(visited, length, bytes, valueStart, valueEnd);
   }
 
-  /** The first cursor has moved. */
+  /** Restores the order after the first cursor has advanced. */
   #putInOrder(): void {
     const cursors = this.#cursors;
     const moved = cursors[0]!;
@@ -208,7 +207,7 @@ function isBefore(a: TableCursor, b: TableCursor): boolean {
   return order === 0 ? a.sequence > b.sequence : order < 0;
 }
 
-/** As LevelDB compares: by bytes, then by length. By hand, for `Buffer.compare` costs more than keys of this size. */
+/** LevelDB's order: by bytes, then by length. For keys of this size, a loop is faster than calling `Buffer.compare`. */
 function compare(a: Uint8Array, aLength: number, b: Uint8Array, bLength: number): number {
   const length = Math.min(aLength, bLength);
   for (let i = 0; i < length; i += 1) {

@@ -2,8 +2,8 @@ import type { Disk } from "../disk/disk.ts";
 import { findLiveFiles } from "./find-damage.ts";
 
 /**
- * Removes the tables of a closed database that do not belong to it: those of a merge that found the disk full. LevelDB does so, too, but
- * only after it has written its log into a table.
+ * Removes the orphaned tables of a closed database, left by a compaction that ran out of space. LevelDB also does this, but only after it
+ * has written its log to a new table.
  */
 export async function removeLeftovers(disk: Disk, directory: string): Promise<void> {
   const names = await disk.list(directory).catch((): string[] => []);

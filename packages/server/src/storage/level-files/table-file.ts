@@ -3,7 +3,7 @@ import { type FileHandle, open } from "node:fs/promises";
 import { isMainThread } from "node:worker_threads";
 import { KEY_TRAILER_BYTES, maskedCrc32c, VarintReader } from "./formats.ts";
 
-/** Type u8 and checksum u32 behind each block. */
+/** Type u8 and checksum u32 after each block. */
 const TRAILER_BYTES = 5;
 const FOOTER_BYTES = 48;
 const MAGIC = Buffer.from("57fb808b247547db", "hex");
@@ -14,9 +14,8 @@ interface BlockHandle {
 }
 
 /**
- * Whether every byte of a table (LevelDB's table_format.md) is what was written: blocks with good checksums, without a gap, up to the
- * footer, which is told by its own form.
- * @returns the offset of the first that is not, or null
+ * Verifies every byte of a table (LevelDB's table_format.md): contiguous blocks with valid checksums, then a well-formed footer.
+ * @returns the offset of the first damage, or null
  */
 export function findTableDamage(bytes: Buffer): number | null {
   const footerAt = bytes.length - FOOTER_BYTES;
@@ -25,7 +24,7 @@ export function findTableDamage(bytes: Buffer): number | null {
   if (handles === null) return footerAt;
   const { metaIndex, index } = handles;
   if (endOf(index) !== footerAt || endOf(metaIndex) !== index.offset) return footerAt;
-  // The indexes first: they say where the others are.
+  // Check the indexes first, because they locate the other blocks.
   for (const block of [index, metaIndex]) if (!isGood(bytes, block)) return block.offset;
   const blocks = [...blocksNamedIn(bytes, index), ...blocksNamedIn(bytes, metaIndex)];
   let at = 0;
@@ -46,7 +45,7 @@ function isGood(bytes: Buffer, { offset, size }: BlockHandle): boolean {
   return maskedCrc32c(bytes, offset, end) === bytes.readUInt32LE(end);
 }
 
-/** @returns null if it is none */
+/** @returns null if the footer is invalid */
 function readFooter(bytes: Buffer, at: number) {
   const footer = bytes.subarray(at);
   const padded = footer.length - MAGIC.length;
@@ -62,7 +61,7 @@ function readFooter(bytes: Buffer, at: number) {
   }
 }
 
-/** The handles that are the values of an index block. Its checksum was good. */
+/** The block handles listed in an index block. Requires: its checksum is valid. */
 function blocksNamedIn(bytes: Buffer, { offset, size }: BlockHandle): BlockHandle[] {
   const block = bytes.subarray(offset, offset + size);
   const restarts = block.readUInt32LE(block.length - 4);
@@ -70,7 +69,7 @@ function blocksNamedIn(bytes: Buffer, { offset, size }: BlockHandle): BlockHandl
   const handles: BlockHandle[] = [];
   for (let at = 0; at < end; ) {
     const entry = new VarintReader(block, at);
-    entry.number(); // of the key, shared with the one before
+    entry.number(); // length of the prefix shared with the previous key
     const keyBytes = entry.number();
     const valueBytes = entry.number();
     const value = new VarintReader(block, entry.at + keyBytes);
@@ -80,27 +79,27 @@ function blocksNamedIn(bytes: Buffer, { offset, size }: BlockHandle): BlockHandl
   return handles;
 }
 
-/** Read at once, unless one block is larger. Bytes. */
+/** Size of one read, unless a single block is larger. Bytes. */
 const WINDOW_BYTES = 256 * 1024;
 
-/** A table is not there, or not of the form that is read here: LevelDB has to be asked. */
+/** A table is missing or has a format that this reader does not support. The caller falls back to LevelDB. */
 export class TableUnreadable extends Error {
   override readonly name = "TableUnreadable";
 }
 
-/** Some blocks of a table, one after another. */
+/** Consecutive blocks of a table. */
 interface TableWindow {
   readonly bytes: Buffer;
-  /** Where each begins in the table; the first is the first byte of the window. */
+  /** Offsets are relative to the table. The first block starts the window. */
   readonly blocks: readonly BlockHandle[];
 }
 
-/** A table of a database that LevelDB has open: it reads it a window at a time, the next one while the last is worked on. */
+/** Reads a table of an open database one window at a time, prefetching the next window. */
 class TableFile {
   readonly #file: FileHandle;
   readonly #blocks: readonly BlockHandle[];
   #nextBlock = 0;
-  /** Filled in turn. */
+  /** Two buffers, used alternately. */
   #buffers: Buffer[] = [];
   #ahead: Promise<TableWindow> | null = null;
 
@@ -151,7 +150,7 @@ class TableFile {
       block = this.#blocks[this.#nextBlock];
     }
     this.#ahead = this.#read(blocks, first.offset, endOf(blocks.at(-1) ?? first));
-    this.#ahead.catch(() => {}); // heard where it is awaited, if it still is
+    this.#ahead.catch(() => {}); // handled where it is awaited
   }
 
   async #read(blocks: readonly BlockHandle[], from: number, to: number): Promise<TableWindow> {
@@ -187,7 +186,7 @@ async function dataBlocks(file: FileHandle, sizeBytes: number): Promise<readonly
   return blocks;
 }
 
-/** A thread that does nothing else reads by itself: on a busy machine each way to the pool and back waits for the processor twice. */
+/** Worker threads read synchronously: on a busy machine, each trip through the thread pool waits twice for a CPU. */
 async function readExactly(
   file: FileHandle,
   target: Buffer,
@@ -215,14 +214,13 @@ const DELETION = 0;
 const VALUE = 1;
 
 /**
- * The records of a table in order: keys upwards, of each the newest write first (LevelDB's table_format.md, dbformat.h). Reused: what
- * it shows is that of the current record.
+ * Iterates over the records of a table by ascending key, newest version first (LevelDB's table_format.md, dbformat.h). The fields describe
+ * the current record.
  */
 export class TableCursor {
-  /** The user's key is the first {@link keyLength} bytes; what follows it is LevelDB's. */
+  /** The first {@link keyLength} bytes are the user key, followed by LevelDB's trailer. */
   key: Buffer = Buffer.alloc(64);
   keyLength = 0;
-  /** Number of the write. */
   sequence = 0;
   isDeletion = false;
   valueStart = 0;
@@ -238,19 +236,19 @@ export class TableCursor {
     this.#file = file;
   }
 
-  /** At the first record. @throws TableUnreadable */
+  /** Opens a cursor at the first record. @throws TableUnreadable */
   static async open(path: string, sizeBytes: number): Promise<TableCursor> {
     const cursor = new TableCursor(await TableFile.open(path, sizeBytes));
     if (await cursor.nextOfNextWindow()) return cursor;
     throw new TableUnreadable(`the LevelDB table ${path} is empty`);
   }
 
-  /** The bytes that hold the value, until the next step. */
+  /** The buffer that contains the value. Valid until the cursor advances. */
   get bytes(): Buffer {
     return this.#bytes;
   }
 
-  /** Steps to the next record of what was read. @returns false if there is none: {@link nextOfNextWindow} goes on */
+  /** Advances within the current window. @returns false at its end; continue with {@link nextOfNextWindow} */
   next(): boolean {
     if (this.#at === this.#blockEnd && !this.#enterBlock()) return false;
     const shared = this.#varint();
@@ -276,7 +274,7 @@ export class TableCursor {
     return true;
   }
 
-  /** Steps to the first record of what comes next. @returns false at the end of the table */
+  /** Advances to the first record of the next window. @returns false at the end of the table */
   async nextOfNextWindow(): Promise<boolean> {
     const window = await this.#file.next();
     if (window === null) return false;
@@ -308,7 +306,7 @@ export class TableCursor {
     return true;
   }
 
-  /** Eight bytes, little-endian: the kind, and seven of the write's number. */
+  /** Eight bytes, little-endian: the type, then a seven-byte sequence number. */
   #readTrailer(key: Buffer, at: number): void {
     const kind = key[at]!;
     if (kind !== VALUE && kind !== DELETION)

@@ -10,38 +10,38 @@ const TEMPORARY_NAME = `${VOTE_NAME}.tmp`;
 
 const MAGIC = Buffer.from("CNCLVOTE", "latin1");
 const VERSION = 1;
-/** A slot is one sector, and each has a page of its own: no write, torn or misdirected by less, touches both. Bytes. */
+/** A slot is one sector on its own page, so a torn or slightly misdirected write cannot damage both slots. Bytes. */
 const SLOT_BYTES = 512;
 const SLOT_STRIDE = 4096;
 const CRC_OFFSET = 72;
 
-/** What the log may not be the only one to know. */
+/** The data that must survive damage to the log. */
 export interface VoteRecord {
   readonly term: Term;
   readonly vote: MemberId;
-  /** Durable in the log when this was written. */
+  /** A commit index that was durable in the log when this record was written. */
   readonly commit: LogIndex;
-  /** Sequence of the newest segment then. */
+  /** Sequence number of the newest segment at that time. */
   readonly segment: number;
 }
 
 interface Slot extends VoteRecord {
-  /** Writes since the file was made. The slot it is in: the remainder by 2. */
+  /** Writes since the file was created. `count % 2` selects the slot. */
   readonly count: number;
 }
 
-/** What the file says at boot. */
+/** The contents of the file at startup. */
 export interface VoteReading {
-  /** Null: there is none, or none that reads. */
+  /** Null if the file is missing or unreadable. */
   readonly record: VoteRecord | null;
-  /** Both slots read, so the newer one is the newest that was ever durable. */
+  /** Both slots are valid, so the newer one is the latest record that was ever durable. */
   readonly isProven: boolean;
 }
 
 /**
- * A second copy of term and vote beside the log, in two slots that are written in turn: the one thing that peers cannot
- * give back to a member whose log is damaged. Written only when term or vote change and when a segment is begun; a
- * vote is durable when both copies are. The layout is in docs/reference/disk-format.md, "The vote file".
+ * A second copy of the term and vote, in two slots that are written alternately. They are the only data that peers cannot restore to a
+ * member with a damaged log. Written when the term or vote changes and when a segment is started. A vote is durable once both copies are.
+ * See docs/reference/disk-format.md, "The vote file".
  */
 export class VoteFile {
   readonly reading: VoteReading;
@@ -98,7 +98,7 @@ export class VoteFile {
     return this.#written?.term !== term || this.#written.vote !== vote;
   }
 
-  /** Makes the file, or brings it up to date: both slots read afterwards, and what they say is durable. */
+  /** Creates or updates the file. Ensures: both slots are valid and durable. */
   async settle(record: VoteRecord): Promise<void> {
     if (this.#file === null) {
       await this.#make(record);
@@ -108,16 +108,16 @@ export class VoteFile {
     const isSame =
       before !== null && !this.lacks({ ...record }) && before.segment === record.segment;
     if (isSame) {
-      // It may have been read from a page cache of which the disk knows nothing: written again, as the log's last group is.
+      // The record may have come from the page cache without having reached the disk. Rewrite it, like the log's last group.
       await this.#put({ ...before, count: this.#count });
       return;
     }
-    // Twice if a slot is not to be relied on: whichever it was, it is then written anew.
+    // If either slot is unreliable, write twice to replace both.
     if (before === null) await this.write(record);
     await this.write(record);
   }
 
-  /** Durable when it resolves. One at a time. */
+  /** Durable when it resolves. Calls must not overlap. */
   async write(record: VoteRecord): Promise<void> {
     this.#count += 1;
     await this.#put({ ...record, count: this.#count });
@@ -166,7 +166,7 @@ export class VoteFile {
   }
 }
 
-/** @returns null unless an undamaged slot stands there */
+/** @returns null unless the slot is valid */
 function decodeSlot(
   bytes: Buffer,
   at: number,
@@ -192,9 +192,9 @@ function decodeSlot(
 }
 
 /**
- * The newer of what log and vote file say. A file that is ahead was written beside a group that did not get durable: nobody was told
- * of that vote, and to have given it harms nobody.
- * @throws DataDirectoryError if they name two votes in one term: no order of writes leaves that behind
+ * Returns the newer of the states in the log and the vote file. The file is ahead if the accompanying group never became durable. That vote
+ * was never sent, so keeping it is harmless.
+ * @throws DataDirectoryError if they record different votes in one term, which no order of writes can produce
  */
 export function newerHardState(
   path: string,

@@ -10,15 +10,15 @@ import type {
   Term,
 } from "@conclave/raft";
 
-/** The layouts of docs/reference/disk-format.md that frame the records: segment names, segment headers, group headers. */
+/** Version of the formats in docs/reference/disk-format.md: segment names, segment headers and group headers. */
 export const FORMAT_VERSION = 2;
-/** A segment that does not begin the log anew reads the same in both versions. */
+/** A segment that does not replace the log is identical in both versions. */
 const FORMAT_VERSION_BEFORE = 1;
 export const SEGMENT_HEADER_BYTES = 64;
 export const GROUP_HEADER_BYTES = 40;
 /** Groups begin at multiples of this. */
 export const GROUP_ALIGNMENT = 8;
-/** The most one group may hold; its length is 32 bits wide, and a reader believes none beyond this. */
+/** Maximum size of a group's body. It must fit the 32-bit length field. */
 const GROUP_BODY_BYTES_MAX = 2 ** 30;
 
 const SEGMENT_MAGIC = Buffer.from("CNCLVWAL", "latin1");
@@ -26,14 +26,14 @@ const GROUP_MAGIC = 0x50475743;
 const SEGMENT_NAME = /^([0-9a-f]{16})-([0-9a-f]{16})\.wal$/;
 
 export interface SegmentHeader {
-  /** Set by whoever reads; written as the oldest version that can read the segment. */
+  /** Set when decoding. The encoder writes the oldest version that can represent the segment. */
   readonly formatVersion?: number;
-  /** The segments before this one are void: the log was damaged, and this one says all that is left of it. */
+  /** This segment replaces a damaged log, and all earlier segments are ignored. */
   readonly beginsAnew: boolean;
   readonly previousCrc: number;
   readonly clusterId: bigint;
   readonly memberId: MemberId;
-  /** 1 for the first segment ever, then one more for each. */
+  /** Starts at 1 and increases by one per segment. */
   readonly sequence: number;
   /** Last index and term of the log before this segment. */
   readonly tailIndex: LogIndex;
@@ -44,7 +44,7 @@ export interface GroupHeader {
   readonly bodyBytes: number;
   readonly offset: number;
   readonly previousCrc: number;
-  /** Last index and term of the log before this group: durable since before it was written. */
+  /** Last index and term of the log before this group. They were durable when the group was written. */
   readonly tailIndex: LogIndex;
   readonly tailTerm: Term;
   readonly headerCrc: number;
@@ -81,7 +81,7 @@ export function encodeSegmentHeader(header: SegmentHeader, target: Buffer): numb
   return seed;
 }
 
-/** @returns null unless the bytes are a whole and undamaged header, of whatever format version. */
+/** @returns null unless the bytes start with a complete, valid header of any format version */
 export function decodeSegmentHeader(
   bytes: Buffer,
 ): { readonly header: Required<SegmentHeader>; readonly seed: number } | null {
@@ -107,8 +107,8 @@ export function decodeSegmentHeader(
 }
 
 /**
- * Writes the header of the group whose body already stands in `target` after the place of the header.
- * Each byte of the body is read once for its CRC. @returns the body CRC, which the next group repeats.
+ * Writes the header of a group whose body is already in `target`. Reads the body once, for its CRC.
+ * @returns the body CRC, which the next group repeats
  */
 export function encodeGroupHeader(
   target: Buffer,
@@ -131,7 +131,7 @@ export function encodeGroupHeader(
   return bodyCrc;
 }
 
-/** @returns null unless an undamaged header of this segment stands at `at`, written for that place. */
+/** @returns null unless `at` holds a valid header that was written for this segment and offset */
 export function decodeGroupHeader(bytes: Buffer, at: number, seed: number): GroupHeader | null {
   if (at + GROUP_HEADER_BYTES > bytes.length) return null;
   if (bytes.readUInt32LE(at) !== GROUP_MAGIC) return null;
@@ -152,10 +152,10 @@ export function decodeGroupHeader(bytes: Buffer, at: number, seed: number): Grou
   };
 }
 
-/** The body that belongs to a header, or null if it is cut short or damaged. */
+/** The body that belongs to a header, or null if it is truncated or damaged. */
 export function groupBody(bytes: Buffer, header: GroupHeader): Buffer | null {
   const start = header.offset + GROUP_HEADER_BYTES;
-  // The length is believed only as far as there is file: garbage must not decide an allocation (etcd #14098).
+  // Check the length against the file size: garbage must not determine an allocation (etcd #14098).
   if (header.bodyBytes > bytes.length - start) return null;
   const body = bytes.subarray(start, start + header.bodyBytes);
   return crc32(body, header.headerCrc) === header.bodyCrc ? body : null;
@@ -187,7 +187,7 @@ function hex16(value: number): string {
   return value.toString(16).padStart(16, "0");
 }
 
-/** What the body of a group is made of (docs/reference/disk-format.md, "Body: records"). */
+/** A record in the body of a group (docs/reference/disk-format.md, "Body: records"). */
 export type WalRecord =
   | { readonly type: "hard-state"; readonly hardState: HardState }
   | { readonly type: "entries"; readonly firstIndex: LogIndex; readonly entries: readonly Entry[] }
@@ -211,7 +211,7 @@ const LOST_TAIL_BYTES = 16;
 const KIND_CODES = { command: 0, membership: 1 } as const;
 const KINDS: readonly Entry["kind"][] = ["command", "membership"];
 
-/** Thrown inside {@link decodeRecords} when bytes whose CRC is good do not read as records. */
+/** Thrown by {@link decodeRecords} when bytes with a valid CRC cannot be decoded. */
 export class UnknownRecord extends Error {
   override readonly name = "UnknownRecord";
 }
@@ -235,7 +235,7 @@ export function lostTailRecordBytes(): number {
   return RECORD_HEADER_BYTES + LOST_TAIL_BYTES;
 }
 
-/** Each writer answers the offset after what it wrote. */
+/** Each write function returns the offset after the record. */
 export function writeHardState(target: Buffer, start: number, hardState: HardState): number {
   const at = writeRecordHeader(target, start, HARD_STATE, HARD_STATE_BYTES);
   writeUint53(target, hardState.term, at);
@@ -285,7 +285,7 @@ export function writeMark(
   return at;
 }
 
-/** Null, written as a position that no entry has: the log is whole again. */
+/** Null means that the log is complete again. It is encoded as term 0, which no entry has. */
 export function writeLostTail(target: Buffer, start: number, lost: LogPosition | null): number {
   const at = writeRecordHeader(target, start, LOST_TAIL, LOST_TAIL_BYTES);
   writeUint53(target, lost?.term ?? 0, at);
@@ -294,8 +294,8 @@ export function writeLostTail(target: Buffer, start: number, lost: LogPosition |
 }
 
 /**
- * Reads a body whose CRC is good. The data of entries are views of it: the caller gives it away.
- * @throws UnknownRecord if it was written by a version that knows more than this one.
+ * Decodes a body with a valid CRC. Takes ownership of it, because entries keep views of it.
+ * @throws UnknownRecord if it was written by a newer version
  */
 export function decodeRecords(body: Buffer): WalRecord[] {
   const records: WalRecord[] = [];

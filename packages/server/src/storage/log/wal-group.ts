@@ -16,20 +16,20 @@ import {
   writeMark,
 } from "./wal-format.ts";
 
-/** One Ready's worth of what must become durable together. */
+/** The writes of one Ready, which must become durable together. */
 export interface WalBatch {
   readonly hardState?: HardState | null;
-  /** Consecutive; may begin at or below the last index: the old tail is void from there. */
+  /** Consecutive. May start at or below the last index, and then replace the tail from there. */
   readonly entries?: readonly Entry[];
   /** Replaces the whole log, before `entries`: an installed snapshot, or, at index 0, the first membership. */
   readonly reset?: SnapshotMark | null;
   /** Everything up to here is durable in the state store. */
   readonly floor?: SnapshotMark | null;
-  /** Entries up to here were lost, though they may have been acknowledged; null: the log holds them again. */
+  /** Entries up to here were lost, and may have been acknowledged. Null: the log is complete again. */
   readonly lostTail?: LogPosition | null;
 }
 
-/** The log as the last written group left it: what the next one continues. */
+/** The state of the log after the last written group. */
 export interface WalTail {
   readonly previousCrc: number;
   readonly index: LogIndex;
@@ -43,7 +43,7 @@ export interface EncodedGroup {
   /** Padded to the group alignment. A view of the encoder's buffer: valid until its next call. */
   readonly bytes: Buffer;
   readonly tail: WalTail;
-  /** Highest index of the entries in it, void ones included; 0 without entries. */
+  /** Highest index of its entries, including overwritten ones; 0 without entries. */
   readonly maxIndex: LogIndex;
 }
 
@@ -51,11 +51,11 @@ const BUFFER_BYTES = 256 * 1024;
 /** A buffer that had to grow beyond this is not kept. */
 const KEPT_BUFFER_BYTES_MAX = 8 * 1024 * 1024;
 
-/** Turns batches into the bytes of a group, in one buffer that is used again and again. */
+/** Encodes batches as a group, in a reused buffer. */
 export class GroupEncoder {
   #buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
 
-  /** For a group in the middle of a segment, at `offset` of the file. No batches: a seal. */
+  /** Encodes a group for `offset` in an existing segment. A group without batches is a seal. */
   encode(batches: readonly WalBatch[], tail: WalTail, offset: number, seed: number): EncodedGroup {
     const hardState = lastHardState(batches);
     const repeated = { floor: null, lostTail: null };
@@ -63,7 +63,7 @@ export class GroupEncoder {
     return this.#encodeGroup(0, batches, { tail, hardState, ...repeated, offset, seed });
   }
 
-  /** A new segment's header and first group, which repeats what is in force: hard state, floor, lost tail. */
+  /** Encodes the header and first group of a new segment. The group repeats the current hard state, floor and lost tail. */
   encodeSegment(
     batches: readonly WalBatch[],
     tail: WalTail,

@@ -28,17 +28,17 @@ import {
 export interface ReplayOptions {
   readonly clusterId: bigint;
   readonly memberId: MemberId;
-  /** The log was durable at least up to here, as another place knows: the applied index of the state store. */
+  /** The log is known to have been durable up to here, for example from the applied index of the state store. */
   readonly durableIndex: LogIndex;
-  /** A segment of this sequence was begun, as the vote file knows. 0: none is known of. */
+  /** The newest segment according to the vote file; 0 if unknown. */
   readonly newestSegment: number;
 }
 
-/** A segment as far as {@link Wal.release} needs to know it. */
+/** What {@link Wal.release} needs to know about a segment. */
 export interface SegmentSummary {
   readonly name: string;
   readonly sequence: number;
-  /** Highest index of any entry in it, void ones included; 0 if it has none. */
+  /** Highest index of its entries, including overwritten ones; 0 without entries. */
   maxIndex: LogIndex;
 }
 
@@ -55,7 +55,7 @@ export interface SegmentTail {
     readonly isSeal: boolean;
   } | null;
   readonly previousCrc: number;
-  /** Ends of the bytes after `endOffset` that are not zero: what a torn write left. Equal to `endOffset` if clean. */
+  /** End of the non-zero bytes that a torn write left after `endOffset`. Equals `endOffset` if there are none. */
   readonly dirtyEnd: number;
 }
 
@@ -66,24 +66,24 @@ export interface Replay {
   readonly entries: Entry[];
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
-  /** Not null while the log lacks entries that a damage took. */
+  /** Non-null while the log lacks entries that were lost to damage. */
   readonly lostTail: LogPosition | null;
   readonly segments: SegmentSummary[];
-  /** Segments from before the log began anew. */
+  /** Obsolete segments of a log that was replaced. */
   readonly voidNames: readonly string[];
   /** Null if there is no segment. */
   readonly tail: SegmentTail | null;
 }
 
-/** What there is to read of a log that is damaged. */
+/** The readable part of a damaged log. */
 export interface ReplayToDamage {
   readonly corruption: WalCorruption;
-  /** The log as the last good group before the damage left it: not always a beginning of the log as it was. */
+  /** The log after the last valid group before the damage. Not always a prefix of the original log. */
   readonly log: LogReplay;
 }
 
 /**
- * Reads and judges the whole log; changes nothing. The rules are those of docs/reference/disk-format.md, "Reading it back".
+ * Reads and validates the whole log without changing it. See docs/reference/disk-format.md, "Reading it back".
  * @throws WalCorruption, WalMismatch
  */
 export async function replayLog(
@@ -94,7 +94,7 @@ export async function replayLog(
   return replayInto(new LogReplay(), disk, directory, options);
 }
 
-/** The same for a log that {@link replayLog} refused. */
+/** Reads a log that {@link replayLog} rejected, up to the damage. */
 export async function replayToDamage(
   disk: Disk,
   directory: string,
@@ -143,7 +143,7 @@ export async function segmentNames(disk: Disk, directory: string): Promise<strin
   return names.sort();
 }
 
-/** Where in `names` the log begins: at the newest segment that begins it anew, or at the oldest there is. */
+/** Position in `names` of the log's first segment: the newest one that replaces the log, or else the oldest. */
 async function newestBeginning(
   disk: Disk,
   directory: string,
@@ -174,7 +174,7 @@ export async function readSegment(
   }
 }
 
-/** The log as it grows while records are read in the order in which they were written: the last write wins. */
+/** Rebuilds the log from its records, in write order. The last write wins. */
 export class LogReplay {
   hardState: HardState | null = null;
   floor: SnapshotMark | null = null;
@@ -184,15 +184,15 @@ export class LogReplay {
   lastIndex: LogIndex = 0;
   lastTerm: Term = 0;
   lostTail: LogPosition | null = null;
-  /** A group whose CRC is good says what cannot be, and a part of it may have been taken in. */
+  /** A group with a valid CRC is inconsistent with the log, and may have been partially applied. */
   isContradictory = false;
 
-  /** Index of the first entry there is, or would be. */
+  /** Index of the first entry, or of the next one if the log is empty. */
   get firstIndex(): LogIndex {
     return this.#firstIndex;
   }
 
-  /** The segments before were released: the log begins after this tail. */
+  /** Starts the log after this position, because the earlier segments were released. */
   beginAfter(tailIndex: LogIndex, tailTerm: Term): void {
     this.#firstIndex = tailIndex + 1;
     this.lastIndex = tailIndex;
@@ -236,7 +236,7 @@ export class LogReplay {
       const reason = `the log begins at index ${this.#firstIndex}, but the snapshot before it ends at index ${floorIndex}`;
       throw new WalCorruption(file, 0, floorIndex, reason);
     }
-    // Of a log that recovers it is known to lack what was durable.
+    // A recovering log is already known to lack durable entries.
     if (this.lostTail !== null) return;
     const known = Math.max(durableIndex, this.hardState?.commit ?? 0, floorIndex);
     if (this.lastIndex < known) {
@@ -304,7 +304,7 @@ class SegmentReader {
     }
   }
 
-  /** The segment before must be the one that this one was begun after, read to its end. */
+  /** Checks that this segment starts exactly where the previous one ends. */
   checkContinues(before: SegmentSummary | null, tail: SegmentTail | null): void {
     const { sequence, tailIndex, tailTerm, previousCrc } = this.header;
     const named = parseSegmentName(this.#name);
@@ -383,7 +383,7 @@ class SegmentReader {
 
   #decode(offset: number, body: Buffer): WalRecord[] {
     try {
-      // One copy for all entries of a group: a log in memory must not hold whole segments.
+      // One copy per group, so that entries in memory do not retain whole segments.
       return decodeRecords(Buffer.from(body));
     } catch (error) {
       if (!(error instanceof UnknownRecord)) throw error;
@@ -391,7 +391,7 @@ class SegmentReader {
     }
   }
 
-  /** Torn is what nobody can have relied on. Everything else that does not read is corruption. */
+  /** Only the last write can be torn, because it was never acknowledged. Any other unreadable data is corruption. */
   #judgeDamage(offset: number, isLast: boolean): void {
     if (!isLast)
       throw this.#corruption(offset, "a group of records is damaged, and a later segment exists");

@@ -23,21 +23,21 @@ import {
   segmentNames,
 } from "./wal-replay.ts";
 
-/** An end of the log of which only the term is known. */
+/** Index of a log position of which only the term is known. */
 const ANY_INDEX = Number.MAX_SAFE_INTEGER;
 
-/** What the rest of the member knows. */
+/** Information from outside the log. */
 export interface SalvagedBeside {
   /** The state holds what was committed up to here. */
   readonly appliedIndex: LogIndex;
-  /** Of a log that has to begin with nothing. */
+  /** Used if the replacement log has to start empty. */
   readonly membership: Membership;
 }
 
 /**
- * What a damaged log can still be relied on for: the content with which it begins anew. Why each part is safe is
- * docs/inside/why-repair-is-safe.md; what is not certain here is dropped, for the peers have it.
- * @throws DataDirectoryError if term and vote are not proven: nothing and nobody can replace them
+ * Returns the reliable part of a damaged log, as the contents of its replacement. Anything uncertain is dropped, because the peers have it.
+ * docs/inside/why-repair-is-safe.md explains why this is safe.
+ * @throws DataDirectoryError if the term and vote are uncertain, because they cannot be recovered from peers
  */
 export async function salvageLog(
   disk: Disk,
@@ -58,8 +58,8 @@ export async function salvageLog(
 }
 
 /**
- * The part of the log that stays. Above the commit index it may be what a later leader overwrote: so it stays only if the state
- * reaches no further than what is certain, and the state is received anew otherwise.
+ * The part of the log to keep. Entries above the commit index may have been overwritten by a later leader, so the log is kept only if the
+ * state does not extend beyond the known commit index. Otherwise the state is fetched again.
  */
 function keptOf(
   log: LogReplay,
@@ -78,7 +78,7 @@ function keptOf(
   return { reset: nothing, entries: [], hardState: { term, vote, commit: 0 } };
 }
 
-/** A position at or above all that this log acknowledged: its end if that is certain, else the end of its term. */
+/** An upper bound of the positions that this log acknowledged: its end if that is certain, otherwise the end of its term. */
 async function lostTailOf(
   disk: Disk,
   directory: string,
@@ -86,14 +86,14 @@ async function lostTailOf(
   { durableIndex }: ReplayOptions,
   record: VoteRecord,
 ): Promise<LogPosition | null> {
-  // No term, no leader: nothing was ever acknowledged.
+  // Without a term there was no leader, so nothing was acknowledged.
   if (record.term === 0) return null;
   const unknown = { term: record.term, index: ANY_INDEX };
   const name = (await segmentNames(disk, directory)).at(-1);
   if (name === undefined || log.lostTail !== null || log.isContradictory) return unknown;
   const end = endOf(await readSegment(disk, `${directory}/${name}`), record.segment);
   if (end === null) return unknown;
-  // Only groups behind the damage prove that the log did not go on in what is damaged.
+  // Only a group after the damage proves that the log did not continue in the damaged part.
   if (corruption.file === name && end.groupOffset <= corruption.offset) return unknown;
   const reaches = Math.max(durableIndex, record.commit, log.hardState?.commit ?? 0);
   if (end.position.index < reaches || end.position.term > record.term) return unknown;
@@ -101,8 +101,8 @@ async function lostTailOf(
 }
 
 /**
- * Where the log ended, from its newest segment alone: its last good group, if zeros follow it to the end.
- * @returns null if that is not certain, or if the log may have been recovering by then
+ * Finds the end of the log from its newest segment alone: the last valid group, if only zeros follow it.
+ * @returns null if the end is uncertain, or if the log may have been recovering at that time
  */
 function endOf(
   bytes: Buffer,
@@ -111,7 +111,7 @@ function endOf(
   const segment = decodeSegmentHeader(bytes);
   if (segment === null || segment.header.sequence < newestSegment) return null;
   const { seed, header } = segment;
-  // What was lost before this damage stands in the first group of each segment.
+  // A tail lost to earlier damage is recorded in the first group of each segment.
   const first = goodGroupAt(bytes, SEGMENT_HEADER_BYTES, seed);
   if (header.beginsAnew || first === null) return null;
   if (first.records.some(({ type }) => type === "lost-tail")) return null;

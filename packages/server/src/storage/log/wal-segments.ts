@@ -4,10 +4,10 @@ import type { Disk, DiskFile } from "../disk/disk.ts";
 import { type SegmentHeader, segmentName } from "./wal-format.ts";
 import type { Replay, SegmentSummary, SegmentTail } from "./wal-replay.ts";
 
-/** What the segments of a damaged log are renamed to. */
+/** Appended to the names of the segments of a damaged log. */
 export const DAMAGED_SUFFIX = ".damaged";
 
-/** A segment that is made but not in use yet has this name; a leftover is worthless. */
+/** Name of a preallocated segment that is not in use yet. A leftover can be deleted. */
 export const PREPARED_NAME = "prepared.tmp";
 
 const FILL_CHUNK_BYTES = 1024 * 1024;
@@ -23,11 +23,11 @@ interface CurrentSegment {
 export interface SegmentOptions {
   readonly clusterId: bigint;
   readonly memberId: MemberId;
-  /** Size to which a segment is filled ahead of use. Bytes. */
+  /** Preallocated size of a segment. Bytes. */
   readonly segmentBytes: number;
 }
 
-/** The files of the log: which one is appended to, the next one made ahead of need, old ones removed. */
+/** Manages the files of the log: tracks the current segment, preallocates the next one and removes old ones. */
 export class WalSegments {
   readonly #disk: Disk;
   readonly #directory: string;
@@ -35,7 +35,7 @@ export class WalSegments {
   readonly #summaries: SegmentSummary[];
   #current: CurrentSegment | null = null;
   #prepared: Promise<DiskFile> | null = null;
-  /** Ends when the removals asked for so far are done: they go one after another. */
+  /** Resolves when all requested removals are done. They run in sequence. */
   #releases: Promise<void> = Promise.resolve();
 
   constructor(
@@ -60,8 +60,8 @@ export class WalSegments {
   }
 
   /**
-   * Makes the directory fit to append to after it has been read and judged: drops a leftover, cuts the torn tail, writes
-   * the last group again (rule 5 of the format: its fsync may have failed unseen) and makes all of that durable.
+   * Prepares a validated log for appending: removes a leftover segment, zeroes the torn tail, rewrites the last group (rule 5 of the
+   * format: its fsync may have failed unnoticed) and syncs these changes.
    */
   async repair(replay: Replay): Promise<void> {
     const names = await this.#disk.list(this.#directory);
@@ -73,11 +73,11 @@ export class WalSegments {
       await repairTail(file, replay.tail);
       this.#current = { file, summary, seed: replay.tail.seed };
     }
-    // Also settles a rename that was still in doubt when the process before died.
+    // Also makes a rename durable that the previous process had not synced.
     await this.#disk.syncDirectory(this.#directory);
   }
 
-  /** Begins to make the next segment, unless that was done. Errors surface in {@link begin}. */
+  /** Starts preallocating the next segment, unless already started. Errors surface in {@link begin}. */
   prepareNext(): Promise<DiskFile> {
     if (this.#prepared === null) {
       this.#prepared = this.#makePrepared();
@@ -94,8 +94,8 @@ export class WalSegments {
   }
 
   /**
-   * Puts the prepared segment into use. `bytes` are its header and first group: they become durable before the file gets
-   * its name, so a named segment is never without a good header.
+   * Puts the prepared segment into use. `bytes` are its header and first group. They become durable before the rename, so a named segment
+   * always has a valid header.
    */
   async begin(header: SegmentHeader, seed: number, bytes: Uint8Array): Promise<void> {
     const file = await this.prepareNext();
@@ -128,7 +128,7 @@ export class WalSegments {
     this.#current = null;
   }
 
-  /** Segments that a damaged log left behind are kept for a human to look at: those of the last damage, no more. */
+  /** Keeps the segments of a damaged log for inspection, and deletes those of any earlier damage. */
   async #setAside(names: readonly string[], voidNames: readonly string[]): Promise<void> {
     if (voidNames.length === 0) return;
     for (const name of names) {
@@ -152,7 +152,7 @@ export class WalSegments {
 
   async #makePrepared(): Promise<DiskFile> {
     const file = await this.#disk.open(this.#path(PREPARED_NAME), { create: true, isLog: true });
-    // Synced in steps, so that the appends going on beside it never wait behind one long flush.
+    // Sync in steps, so that concurrent appends never wait behind one long flush.
     for (let at = 0; at < this.#options.segmentBytes; at += FILL_CHUNK_BYTES) {
       const chunkBytes = Math.min(FILL_CHUNK_BYTES, this.#options.segmentBytes - at);
       await file.write(at, [ZEROS.subarray(0, chunkBytes)]);
@@ -166,7 +166,7 @@ export class WalSegments {
   }
 }
 
-/** A segment that was made and never came into use. */
+/** Removes a preallocated segment that was never used. */
 export async function removePrepared(disk: Disk, directory: string): Promise<void> {
   const isThere = (await disk.list(directory)).includes(PREPARED_NAME);
   if (isThere) await disk.remove(`${directory}/${PREPARED_NAME}`);

@@ -30,23 +30,23 @@ export interface WalOptions {
   readonly clusterId: bigint;
   readonly memberId: MemberId;
   readonly clock: Clock;
-  /** Called once, when a write or sync failed. The process must end: nothing here is to be relied on any more. */
+  /** Called once, when a write or sync fails. The process must exit. */
   readonly onFatal: (error: StorageFailure) => void;
   /** Index up to which the log is known to have been durable, from the state store. Default 0. */
   readonly durableIndex?: LogIndex;
-  /** Size of a segment, filled ahead of use. Bytes. Default 32 MiB. */
+  /** Preallocated size of a segment. Bytes. Default 32 MiB. */
   readonly segmentBytes?: number;
-  /** Batches wait for the group after the next beyond this. Bytes. Default 4 MiB. */
+  /** Maximum size of a group; further batches wait for a later group. Bytes. Default 4 MiB. */
   readonly groupBytesMax?: number;
-  /** Bytes of batches not yet durable at which {@link Wal.isFull} asks the caller to hold back. Default 64 MiB. */
+  /** Size of the pending batches at which {@link Wal.isFull} becomes true. Bytes. Default 64 MiB. */
   readonly pendingBytesMax?: number;
-  /** Quiet time after which the tail is sealed. Milliseconds. Default 50. */
+  /** Idle time after which the tail is sealed. Milliseconds. Default 50. */
   readonly sealAfterIdleMs?: number;
-  /** Runs a task after what runs now. Default: a microtask, so that what one callback appends makes one group. A member passes the end of the turn. */
+  /** Schedules a flush. Default: a microtask, so that the appends of one callback form one group. A member uses the end of the turn. */
   readonly schedule?: (task: () => void) => void;
 }
 
-/** What the log says at boot. */
+/** The contents of the log at startup. */
 export interface WalRecovery {
   /** Null in a log that never held one. */
   readonly hardState: HardState | null;
@@ -54,7 +54,7 @@ export interface WalRecovery {
   readonly floor: SnapshotMark | null;
   /** Consecutive, from floor + 1. */
   readonly entries: readonly Entry[];
-  /** Not null while entries up to here may be lost that were acknowledged: see Restored.lostTail of raft. */
+  /** Non-null while acknowledged entries up to this position may be lost. See `Restored.lostTail` in the raft package. */
   readonly lostTail: LogPosition | null;
   /** Bytes of a torn write that were cut from the end. */
   readonly tornBytes: number;
@@ -77,7 +77,7 @@ function replayOptions(options: WalOptions, { reading }: VoteFile): ReplayOption
   return { clusterId, memberId, durableIndex: known, newestSegment };
 }
 
-/** The first segment of a log that begins anew, as `WalSegments.begin` takes it. */
+/** Encodes the first segment of a replacement log, as arguments for `WalSegments.begin`. */
 function encodeBeginning(
   place: { readonly clusterId: bigint; readonly memberId: MemberId; readonly sequence: number },
   content: WalBatch,
@@ -97,8 +97,8 @@ function encodeBeginning(
 }
 
 /**
- * The write-ahead log of one member, appended in groups: one durable write in flight, and what arrives meanwhile is the
- * next group. The format and its rules are docs/reference/disk-format.md.
+ * The write-ahead log of one member, with group commit: one durable write is in flight, and the batches that arrive meanwhile form the next
+ * group. See docs/reference/disk-format.md.
  */
 export class Wal {
   readonly #clock: Clock;
@@ -112,7 +112,7 @@ export class Wal {
   readonly #encoder = new GroupEncoder();
   readonly #writer: DurableWriter;
   readonly #votes: VoteFile;
-  /** The vote of the group in flight on its way to its other copy; null if the group has none. */
+  /** The write to the vote file that accompanies the group in flight; null if there is none. */
   #voting: Promise<void> | null = null;
 
   /** Batches not yet given to the disk, in order. */
@@ -125,21 +125,21 @@ export class Wal {
   #failure: StorageFailure | null = null;
   #isClosed = false;
 
-  /** The log as its last written group leaves it. */
+  /** The state of the log after the last written group. */
   #tail: WalTail;
   /** Where the next group goes in the current segment. */
   #offset: number;
-  /** The log as the last appended batch will leave it. */
+  /** The last index after all appended batches, durable or not. */
   #appendedIndex: LogIndex;
   #appendedFloor: LogIndex;
-  /** No doubt about the last group: it is a seal, or there is none. */
+  /** The last group is a seal, or there is no group. */
   #isSealed: boolean;
   #sealTimer: Timer | null = null;
   #lastWriteMs: number;
   #writeStartedMs = 0;
   /** Seconds that each group took to become durable. */
   readonly writeDurations = diskDurations();
-  /** Of groups, since the start. */
+  /** Total size of the groups written since startup. */
   bytesWritten = 0;
 
   private constructor(
@@ -176,8 +176,9 @@ export class Wal {
   }
 
   /**
-   * Reads, judges and repairs the log in `directory`, which exists, and makes it ready to append to.
-   * @throws WalCorruption, WalMismatch, DataDirectoryError, StorageFailure: nothing on the disk was changed but by the last.
+   * Reads, validates and repairs the log in an existing `directory`, and prepares it for appending.
+   * @throws WalCorruption, WalMismatch, DataDirectoryError: the disk is unchanged
+   * @throws StorageFailure
    */
   static async open(
     disk: Disk,
@@ -220,8 +221,8 @@ export class Wal {
   }
 
   /**
-   * Lets a log that {@link open} refused as corrupt begin anew with what of it is certain. The damaged segments are kept aside.
-   * @throws DataDirectoryError if that cannot be done without losing a vote
+   * Replaces a log that {@link open} rejected as corrupt with its reliable part. The damaged segments are kept.
+   * @throws DataDirectoryError if a vote could be lost
    */
   static async salvage(
     disk: Disk,
@@ -242,8 +243,8 @@ export class Wal {
   }
 
   /**
-   * Puts a new log in the place of what there is, in one step: until the new segment has its name, the old ones count.
-   * Requires: the log is not open, and `content` says all that it has to say: reset, hard state, lost tail.
+   * Replaces the log atomically: the old segments remain valid until the new segment is renamed into place.
+   * Requires: the log is not open, and `content` is complete (reset, hard state, lost tail).
    */
   static async beginAnew(
     disk: Disk,
@@ -279,23 +280,23 @@ export class Wal {
     return this.#segments.names;
   }
 
-  /** The disk does not keep up: take no new work until batches have become durable. */
+  /** Whether the disk is behind. The caller should accept no new work until batches have become durable. */
   get isFull(): boolean {
     return this.#pendingBytes >= this.#pendingBytesMax;
   }
 
   /**
-   * How long the disk has been at the group in flight; 0 if it is idle. A leader whose disk hangs must not go on being one
-   * because its heartbeats still leave. Milliseconds.
+   * How long the current write has been in flight; 0 if the disk is idle. Used to detect a leader whose disk hangs while it still sends
+   * heartbeats. Milliseconds.
    */
   get stalledMs(): number {
     return this.#inFlight === null ? 0 : this.#clock.nowMs() - this.#writeStartedMs;
   }
 
   /**
-   * Hands a batch over; the log owns its arrays until it is durable. `onDurable` is called in the order of the appends,
-   * never from within this call, and never if the disk fails. Taken even when {@link isFull}: order matters more.
-   * After a failed write nothing is taken any more, and nothing reported durable: the log has called `onFatal`.
+   * Queues a batch, and owns its arrays until it is durable. `onDurable` is called asynchronously, in append order. Batches are accepted
+   * even when {@link isFull}, to preserve order. After a failed write the log calls `onFatal`, ignores further batches and reports none as
+   * durable.
    */
   append(batch: WalBatch, onDurable: (() => void) | null): void {
     if (this.#failure !== null) return;
@@ -408,13 +409,13 @@ export class Wal {
     });
   }
 
-  /** Begins to write the other copy of a vote, beside the group that holds it. Null: the copy says the same already. */
+  /** Starts writing the vote file concurrently with the group. Null if the file is already up to date. */
   #vote(hardState: HardState | null, segment: number): Promise<void> | null {
     if (hardState === null || !this.#votes.lacks(hardState)) return null;
-    // The commit that stands in this group may speak of entries in this group, which may get lost beside it.
+    // The group's commit index may refer to entries in the same group, which could still be lost.
     const commit = Math.min(hardState.commit, this.#tail.index);
     const written = this.#votes.write({ ...hardState, commit, segment });
-    written.catch(() => {}); // looked at when the group is written
+    written.catch(() => {}); // handled when the group is written
     return written;
   }
 
@@ -468,7 +469,7 @@ export class Wal {
     this.#wakeIdleWaiters();
   }
 
-  /** Final: after a failed sync nobody knows what is on the disk, and a second one would lie. */
+  /** A failure is permanent: after a failed sync the disk's contents are unknown, and a second sync could falsely succeed. */
   #fail(cause: unknown): void {
     if (this.#failure !== null) return;
     this.#failure = new StorageFailure("the write-ahead log cannot be written", { cause });
@@ -479,11 +480,11 @@ export class Wal {
     this.#onFatal(this.#failure);
   }
 
-  /** One timer for any number of groups: it looks again when it finds that the log was not idle. */
+  /** Uses one timer for any number of groups, which is rearmed if the log was not idle. */
   #armSeal(): void {
     if (this.#isSealed || this.#isClosed || this.#sealTimer !== null) return;
     const quietMs = this.#clock.nowMs() - this.#lastWriteMs;
-    // At least 1 ms: a rest as small as a rounding error would not move the clock, and the timer would set itself for ever.
+    // At least 1 ms: a delay as small as a rounding error would not advance the clock, and the timer would rearm forever.
     const delayMs = Math.max(1, this.#sealAfterIdleMs - quietMs);
     this.#sealTimer = this.#clock.setTimer(delayMs, () => {
       this.#sealTimer = null;

@@ -10,7 +10,7 @@ import { TableUnreadable } from "../level-files/table-file.ts";
 import { loadLevel } from "./load-level.ts";
 import type { HeldTables } from "./state-store.ts";
 
-/** A chained batch: everything put into it lands atomically. Faster by far than a batch of an array (1.9 µs to 8 an operation). */
+/** An atomic chained batch. Much faster than an array batch (1.9 µs per operation instead of 8). */
 export interface LevelBatch {
   put(key: string, value: Uint8Array): unknown;
   del(key: string): unknown;
@@ -28,7 +28,7 @@ export interface LevelIterator {
   close(): Promise<void>;
 }
 
-/** What is used of LevelDB, and no more. */
+/** The subset of LevelDB's API that the store uses. */
 export interface LevelDatabase {
   getSync(
     key: string,
@@ -46,14 +46,14 @@ export interface LevelDatabase {
     readonly highWaterMarkBytes: number;
   }): LevelIterator;
   /**
-   * Visits all records below a key, in order, past LevelDB. Requires: nothing was written since the database was opened, for then
-   * what its log held is in tables. Absent where there are none.
-   * @returns false if LevelDB has to be asked after all; perhaps after some visits
+   * Visits all records below `end` in order, directly from the table files. Absent if the database has no such files.
+   * Requires: nothing was written since the database was opened, which moves the contents of its log into tables.
+   * @returns false, possibly after some visits, if the caller must fall back to an iterator
    */
   readTables?(end: string, visit: RecordVisitor): Promise<boolean>;
   /**
-   * The files that hold all that was written, kept until they are released, so that another thread can read them. Requires: nothing is
-   * written meanwhile. Null if they change too often. Absent where there are none.
+   * Flushes all data to tables and keeps them until they are released, so that another thread can read them. Null if they change too often.
+   * Absent if the database has no table files. Requires: no concurrent writes.
    */
   holdTables?(): Promise<HeldTables | null>;
   compactRange(from: string, to: string): Promise<void>;
@@ -62,20 +62,20 @@ export interface LevelDatabase {
 }
 
 const MIB = 1024 * 1024;
-/** No key comes so late. */
+/** Sorts after every key. */
 const BEYOND_KEYS = "\xff\xff\xff";
-/** Merges that end just then. Count. */
+/** An attempt fails if a compaction finishes during it. Count. */
 const HOLD_ATTEMPTS_MAX = 10;
 
 /**
- * Opens or creates a database. Keys are latin1 byte strings stored as their UTF-8: that keeps their order, costs one more
- * byte for each byte above 0x7f, and spares a buffer for each key in and out.
+ * Opens or creates a database. Keys are latin1 byte strings stored as UTF-8. This preserves their order and avoids a buffer per key, at the
+ * cost of an extra byte for each byte above 0x7f.
  *
- * Measured with 1 M puts of 16 B keys and 256 B values in synced batches of 4,000: write buffers of 4 to 32 MiB all take 1.7 to
- * 2.4 s and 75 to 113 MB. Beside a server under puts of 10,000 keys its thread takes 2.3 µs of CPU for each with write buffers of
- * 8 MiB, and 5.2 with 4. It writes a table block by block, each with a call of the system: with blocks of 32 KiB a record takes
- * 3.0 µs of CPU in all, with 4 KiB 3.6, on a disk; a read that is not cached takes 5.0 µs either way. Compression costs a tenth
- * there and makes each uncached read unpack a block on the loop's thread: off.
+ * The settings were measured with 1 M puts of 16 B keys and 256 B values, in synced batches of 4,000. Write buffers of 4 to 32 MiB all take
+ * 1.7 to 2.4 s and 75 to 113 MB. In a server under puts to 10,000 keys, LevelDB's thread uses 2.3 µs of CPU per put with 8 MiB, and 5.2 µs
+ * with 4 MiB. Tables are written with one system call per block: a record costs 3.0 µs of CPU with 32 KiB blocks and 3.6 µs with 4 KiB, and
+ * an uncached read takes 5.0 µs with both. Compression is off, because it adds a tenth to that cost and makes each uncached read decompress
+ * a block on the main thread.
  */
 export async function openLevel(directory: string): Promise<LevelDatabase> {
   const { Level } = await loadLevel();
@@ -89,14 +89,14 @@ export async function openLevel(directory: string): Promise<LevelDatabase> {
     maxFileSize: 8 * MIB,
   });
   await level.open();
-  // The package's types cover what browsers can do as well; in Node it is classic-level, which has the rest.
+  // The package's types cover only the API shared with browsers. In Node this is classic-level, which has the remaining methods.
   const database = level as unknown as LevelDatabase;
   database.readTables = (end, visit) => readHeldTables(database, directory, end, visit);
   database.holdTables = () => holdTables(database, directory);
   return database;
 }
 
-/** While there is an iterator, LevelDB removes no table that was in use when it was made: compactions may go on. */
+/** An open iterator keeps LevelDB from removing the tables that were live when it was created, so compactions can continue. */
 async function readHeldTables(
   database: LevelDatabase,
   directory: string,
@@ -115,7 +115,7 @@ async function readHeldTables(
   }
 }
 
-/** To compact a range LevelDB first writes what only its log holds to a table. */
+/** Compacting an empty range makes LevelDB flush its log to a table. */
 async function holdTables(database: LevelDatabase, directory: string): Promise<HeldTables | null> {
   await database.compactRange(BEYOND_KEYS, BEYOND_KEYS);
   const numbers = (tables: readonly TableOnDisk[]) => tables.map(({ path }) => path).join();
@@ -123,28 +123,28 @@ async function holdTables(database: LevelDatabase, directory: string): Promise<H
     const before = await liveTables(nodeDisk, directory);
     const hold = database.iterator({ gte: BEYOND_KEYS, fillCache: false, highWaterMarkBytes: 1 });
     const tables = await liveTables(nodeDisk, directory);
-    // The same before and after: these are the ones that the iterator keeps.
+    // If the list is unchanged, these are the tables that the iterator holds.
     if (numbers(before) === numbers(tables)) return { tables, release: () => hold.close() };
     await hold.close();
   }
   return null;
 }
 
-/** What is done with databases as a whole. LevelDB does its own I/O, past the `Disk`: a test gives it another medium here. */
+/** Operations on whole databases. LevelDB bypasses `Disk`, so tests substitute this interface instead. */
 export interface DatabaseHost {
-  /** Opens or creates one. */
+  /** Opens or creates a database. */
   open(path: string): Promise<LevelDatabase>;
-  /** Reads a closed one whole. @returns the first place where it is not what was written; null: there is none */
+  /** Verifies a closed database. @returns the location of the first damage, or null */
   findDamage(path: string): Promise<LevelDamage | null>;
-  /** Makes room in a closed one: see {@link removeLeftovers}. */
+  /** Frees space in a closed database. See {@link removeLeftovers}. */
   removeLeftovers(path: string): Promise<void>;
   remove(path: string): Promise<void>;
   rename(from: string, to: string): Promise<void>;
-  /** Rejects unless databases may be made in this directory, and by nobody else. */
+  /** Rejects unless this user, and no other, can create databases in the directory. */
   checkAccess(directory: string): Promise<void>;
 }
 
-/** Whether LevelDB found its files wrong, and not the system that it asked for them (rights, space, another process). */
+/** Whether LevelDB reported damaged files, as opposed to a system error (permissions, space, a lock). */
 export function isCorruption(error: unknown): boolean {
   const cause = error instanceof Error ? error.cause : undefined;
   const isMissing = /No such file|does not match|missing files/.test(textOf(cause));

@@ -6,23 +6,23 @@ import type { LevelDatabase, LevelView } from "./level-database.ts";
 import { RESERVED_KEYS, type StateSnapshot } from "./state-store.ts";
 import { isMilestone, isMilestoneBytes, type WriteChain } from "./write-chain.ts";
 
-/** A scan hands over at most so much at once: the loop gets a turn between two chunks. */
+/** Limits of one scan chunk. The event loop runs between chunks. */
 const CHUNK_RECORDS_MAX = 1000;
 const CHUNK_BYTES_MAX = 256 * 1024;
 
-/** No other record of the state comes before it. */
+/** Sorts before every other record of the state. */
 const APPLIED_KEY = Buffer.from(META.applied);
 
-/** What the database does not tell of its content itself. */
+/** Information about a snapshot that is not stored as an ordinary record. */
 export interface SnapshotFacts {
   readonly appliedIndex: LogIndex;
-  /** The applied record, which lies in the trace of the last write; null: there is none. */
+  /** The applied record from the trace of the last write, or null. */
   readonly applied: Uint8Array | null;
-  /** Nothing was written to the database since it was opened, nor will be while this is read. */
+  /** Nothing has been written since the database was opened, and nothing will be while the snapshot is read. */
   readonly isAsOpened: boolean;
 }
 
-/** LevelDB's content at the moment of construction, without the store's own records. */
+/** LevelDB's contents at the time of construction, without the store's internal records. */
 export class LevelSnapshot implements StateSnapshot {
   readonly #level: LevelDatabase;
   readonly #view: LevelView;
@@ -66,7 +66,7 @@ export class LevelSnapshot implements StateSnapshot {
       gte: from,
       lt: earlier(to, RESERVED_KEYS),
       snapshot: this.#view,
-      // One pass over everything would push out what is read again and again.
+      // A full scan would evict the frequently read blocks.
       fillCache: false,
       highWaterMarkBytes: CHUNK_BYTES_MAX,
     });
@@ -75,9 +75,9 @@ export class LevelSnapshot implements StateSnapshot {
       for (;;) {
         const records = await next;
         if (records.length === 0) return;
-        // LevelDB reads the next chunk on its own thread while this one is worked on.
+        // LevelDB reads the next chunk on its own thread while this one is processed.
         next = iterator.nextv(CHUNK_RECORDS_MAX);
-        next.catch(() => {}); // heard where it is awaited, if it still is
+        next.catch(() => {}); // handled where it is awaited
         for (const [key] of records) if (isMilestone(key)) this.#chain.onMilestoneRead(key);
         yield records.filter(([key]) => key !== META.applied && !isMilestone(key));
       }
@@ -95,7 +95,7 @@ function earlier(a: string, b: string): string {
   return a < b ? a : b;
 }
 
-/** The applied record as it was written before there were milestones. */
+/** Matches the applied record of the format that preceded milestones. */
 function isOldAppliedRecord(key: Uint8Array, keyLength: number): boolean {
   return keyLength === APPLIED_KEY.length && APPLIED_KEY.every((byte, at) => key[at] === byte);
 }

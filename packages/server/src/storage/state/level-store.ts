@@ -16,20 +16,20 @@ import { WriteChain } from "./write-chain.ts";
 
 export interface LevelStoreOptions {
   readonly clock: Clock;
-  /** Called once, when a write failed. The process must end. */
+  /** Called once, when a write fails. The process must exit. */
   readonly onFatal: (error: StorageFailure) => void;
-  /** Sealed writes go to disk when they amount to this. Bytes. Default 1 MiB. */
+  /** Sealed writes are flushed when they reach this size. Bytes. Default 1 MiB. */
   readonly flushBytes?: number;
   /** Sealed writes wait no longer than this. Milliseconds. Default 100. */
   readonly flushAfterMs?: number;
-  /** {@link DurableStateStore.isOverlayFull} begins here. Bytes. Default 16 MiB: more buys no throughput. */
+  /** Threshold for {@link DurableStateStore.isOverlayFull}. Bytes. Default 16 MiB; more does not improve throughput. */
   readonly overlayBytesMax?: number;
-  /** Opens the database. Default: the real one; a test puts faults in front of it. */
+  /** Opens the database. Tests override it to inject faults. */
   readonly openDatabase?: (directory: string) => Promise<LevelDatabase>;
 }
 
 const MIB = 1024 * 1024;
-/** What a record costs in the overlay besides its key and value. Bytes, measured roughly. */
+/** Approximate memory per overlay record, in addition to its key and value. Bytes. */
 const RECORD_OVERHEAD_BYTES = 96;
 
 interface DurableWaiter {
@@ -41,14 +41,12 @@ interface DurableWaiter {
 }
 
 /**
- * The state store on LevelDB. Writes gather in memory and go to disk as few, large, synced batches: one in flight, sealed
- * ones that come meanwhile are the next.
+ * The state store on LevelDB. Writes accumulate in memory and are flushed in large synced batches, one at a time.
  *
- * Every LevelDB write is synced on purpose. LevelDB does not sync a log file when it turns to the next one, and at
- * recovery it skips damaged stretches of its log and goes on behind them; so with unsynced writes a power cut may lose
- * a batch and keep a later one, whose applied index would then cover effects that are gone (the shape of etcd #13766). Synced one
- * after another they are a prefix, and at a few a second they cost nothing: the log has everything meanwhile. Should a
- * batch go missing all the same (rot), the chain of writes shows it (write-chain.ts).
+ * Every write is synced on purpose. LevelDB does not sync a log file when it switches to the next one, and its recovery skips damaged parts
+ * of the log. With unsynced writes, a power failure could lose one batch and keep a later one, whose applied index would cover missing
+ * effects (compare etcd #13766). Synced writes always form a prefix, and a few per second cost nothing, because the Raft log provides
+ * durability meanwhile. If corruption loses a batch anyway, write-chain.ts detects it.
  */
 export class LevelStore implements DurableStateStore {
   readonly #level: LevelDatabase;
@@ -59,28 +57,28 @@ export class LevelStore implements DurableStateStore {
   readonly #flushAfterMs: number;
   readonly #overlayBytesMax: number;
 
-  /** The batch being filled, as LevelDB will get it, and the same for reads. Sealed parts and the open one. */
+  /** The LevelDB batch being filled, and its overlay for reads. Both contain sealed and unsealed writes. */
   #batch: LevelBatch | null = null;
   #filling = new Overlay();
   #fillingBytes = 0;
-  /** The open batch holds something: `#batch` must not be written before its seal. */
+  /** `#batch` contains unsealed writes, and must not be written before the next seal. */
   #hasUnsealed = false;
   #writing: Overlay | null = null;
   #writingBytes = 0;
 
   #appliedIndex: LogIndex;
-  /** Applied index that the newest started write carries, and that the newest durable one does. */
+  /** Applied indexes of the latest started write and the latest durable write. */
   #startedIndex: LogIndex;
   #durableIndex: LogIndex;
   /** The applied record that belongs to `#durableIndex`; null: there is none yet. */
   #durableApplied: Uint8Array | null;
-  /** Writes that are durable, since ever. */
+  /** Number of durable writes since the database was created. */
   #durableWrites: number;
-  /** Those before it was opened. */
+  /** The same number when the database was opened. */
   readonly #openedWrites: number;
   readonly writeDurations = diskDurations();
   #wantsWrite = false;
-  /** Who needs LevelDB to stay as it is for a moment. Count. */
+  /** Callers that have temporarily suspended writes. Count. */
   #writesHeld = 0;
   #flushTimer: Timer | null = null;
   #durableWaiters: DurableWaiter[] = [];
@@ -106,7 +104,7 @@ export class LevelStore implements DurableStateStore {
 
   /**
    * Opens the database in a directory, creating it if missing.
-   * @throws StateCorruption if a write in the middle is gone; the error of LevelDB (code LEVEL_LOCKED: in use).
+   * @throws StateCorruption if an intermediate write is missing; otherwise LevelDB's error (LEVEL_LOCKED if it is in use)
    */
   static async open(directory: string, options: LevelStoreOptions): Promise<LevelStore> {
     const level = await (options.openDatabase ?? openLevel)(directory);
@@ -146,7 +144,7 @@ export class LevelStore implements DurableStateStore {
   put(key: string, value: Uint8Array): void {
     this.#filling.put(key, value);
     if (key === META.applied) {
-      // With every entry, and only the last one counts: a write keeps it in its trace.
+      // Updated by every entry, and only the last value matters, so it is stored in the write's trace.
       this.#hasUnsealed = true;
       return;
     }
@@ -191,7 +189,7 @@ export class LevelStore implements DurableStateStore {
     });
   }
 
-  /** No write begins until LevelDB has all in tables: what comes meanwhile gathers in memory, as during a write. */
+  /** Suspends writes until LevelDB has flushed everything to tables. New data accumulates in memory meanwhile. */
   async snapshotTables(): Promise<TableSnapshot | null> {
     if (this.#level.holdTables === undefined) return null;
     const applied = await this.#onceSealedIsDurable(() => {
@@ -246,13 +244,13 @@ export class LevelStore implements DurableStateStore {
     });
   }
 
-  /** Writes what is sealed, unless a write is under way (it follows then) or a batch is open (its seal does it). */
+  /** Writes the sealed data. If a write is in flight or a batch is open, the write starts after its completion or seal. */
   #maybeStartWrite(): void {
     if (this.#failure !== null || !this.#hasSealedWork) return;
     this.#wantsWrite = true;
     if (this.#writing !== null || this.#hasUnsealed || this.#writesHeld > 0) return;
     this.#wantsWrite = false;
-    // Left running, it would start a small write between two large ones: see WriteChain.
+    // Otherwise the timer would start a small write between two large ones. See WriteChain.
     this.#flushTimer?.cancel();
     this.#flushTimer = null;
     const appliedIndex = this.#appliedIndex;

@@ -7,8 +7,8 @@ const HEADER_BYTES = 8;
 type Change = readonly [key: string, value: string | null];
 
 /**
- * Databases on a `Disk`, so that a crash image holds them too. What LevelDB promises and no more: a batch that was written with
- * sync is there, one that was not yet may be, torn ones are dropped, and its name in the directory is nobody's care but the caller's.
+ * Databases on a `Disk`, so that crash images include them. They give only LevelDB's guarantees: synced batches survive, unsynced ones may
+ * survive, torn ones are dropped, and the caller must sync the directory entry.
  */
 export function memoryDatabases(disk: Disk): DatabaseHost {
   return {
@@ -110,7 +110,7 @@ function change(records: Map<string, Uint8Array>, changes: readonly Change[]): v
   }
 }
 
-/** @returns null if no whole batch stands there */
+/** @returns null unless a complete batch starts at `at` */
 function batchAt(bytes: Buffer, at: number): readonly Change[] | null {
   if (at + HEADER_BYTES > bytes.length) return null;
   const body = bytes.subarray(at + HEADER_BYTES, at + HEADER_BYTES + bytes.readUInt32LE(at));

@@ -1,18 +1,18 @@
 /**
- * Records that are not on disk yet, for reads in front of the database; null: deleted. Most are written once, each under a
- * key after all others (the records of revisions): those lie in order, and cost no hash, nor the tables that a map outgrows.
+ * Records that are not yet on disk, consulted before the database. Most are revision records, which are written once and in ascending key
+ * order. They are kept in sorted arrays, which avoids hashing and the growth of a map.
  */
 export class Overlay {
   readonly #keys: string[] = [];
   readonly #values: Uint8Array[] = [];
-  /** The rest. They win over those in order: they were written after them. */
+  /** All other records; null marks a deletion. They are newer than those in the arrays, and take precedence. */
   readonly #others = new Map<string, Uint8Array | null>();
   #lastKey = "";
   #lastOther = "";
-  /** The last key that was deleted; empty: there is none. */
+  /** The greatest deleted key, or empty. */
   lastDeletedKey = "";
 
-  /** The last of all keys; empty: there is none. */
+  /** The greatest key, or empty. */
   get lastKey(): string {
     if (this.#lastOther > this.#lastKey) return this.#lastOther;
     return this.#lastKey;
@@ -49,7 +49,7 @@ export class Overlay {
     if (key > this.#lastOther) this.#lastOther = key;
   }
 
-  /** The first place whose key is `key` or after it. */
+  /** Index of the first key that is at or after `key`. */
   #placeOf(key: string): number {
     let low = 0;
     let high = this.#keys.length;

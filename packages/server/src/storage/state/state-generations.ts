@@ -4,23 +4,23 @@ import { DataDirectoryError } from "../disk/errors.ts";
 import { readSmallFile, writeSmallFile } from "../disk/small-file.ts";
 import type { DatabaseHost } from "./level-database.ts";
 
-/** What a damaged database is renamed to. */
+/** Appended to the name of a damaged database. */
 const DAMAGED_SUFFIX = ".damaged";
 const POINTER_NAME = "current";
 const GENERATION_NAME = /^state-([1-9][0-9]*)$/;
 
-/** Which of the databases under `state/` is the state, and the snapshot it began as. */
+/** Identifies the current database under `state/`, and the snapshot from which it was installed. */
 export interface StatePointer {
   readonly generation: number;
   /** The snapshot that was installed as this generation; null for the first, which began empty. */
   readonly installed: SnapshotMark | null;
-  /** That snapshot is another member's word: no comparison of the members' states has confirmed it yet. Default false. */
+  /** The snapshot came from another member, and no state comparison has confirmed it yet. Default false. */
   readonly isUnconfirmed?: boolean;
 }
 
 /**
- * The state's databases: one in use, perhaps one that a snapshot is being received into. A small file names the one
- * in use; replacing that file is the one moment at which an install happens (etcd 3.6.5, LogCabin #174: old or new, never a mix).
+ * The databases of the state: the current one, and possibly one that is receiving a snapshot. A small file names the current one. Replacing
+ * that file installs a snapshot atomically (etcd 3.6.5, LogCabin #174).
  */
 export class StateGenerations {
   readonly #disk: Disk;
@@ -50,15 +50,15 @@ export class StateGenerations {
     return writeSmallFile(this.#disk, this.#directory, POINTER_NAME, encodePointer(pointer));
   }
 
-  /** The highest number that a database here has, 0 if there is none. */
+  /** The highest existing generation, or 0. */
   async newest(): Promise<number> {
     const names = await this.#disk.list(this.#directory);
     return Math.max(0, ...names.map((name) => Number(GENERATION_NAME.exec(name)?.[1] ?? 0)));
   }
 
   /**
-   * Points to a new, empty database in place of a damaged one, which is kept aside: one of them, the latest.
-   * @returns the number of the new one
+   * Switches from a damaged database to a new, empty one. Only the latest damaged database is kept.
+   * @returns the new generation
    */
   async replaceDamaged(damaged: number): Promise<number> {
     const generation = Math.max(damaged, await this.newest()) + 1;
@@ -73,7 +73,7 @@ export class StateGenerations {
     return generation;
   }
 
-  /** Removes every database but one: what a crash or an abandoned install left behind. */
+  /** Removes all other databases, which are left over from crashes or aborted installs. */
   async removeOthers(kept: number): Promise<void> {
     for (const name of await this.#disk.list(this.#directory)) {
       const generation = Number(GENERATION_NAME.exec(name)?.[1] ?? kept);

@@ -3,8 +3,8 @@ import type { SnapshotMark } from "@conclave/raft";
 import type { DurableStateStore } from "./state-store.ts";
 
 /**
- * A snapshot being received: its records go into a store of their own, and take the place of the state in one step. A
- * crash before that leaves the old state, and what was received is removed at the next boot.
+ * A snapshot being received. Its records go to a separate store, which replaces the state atomically. After an earlier crash the old state
+ * remains, and the received data is removed at the next start.
  */
 export class StateInstall {
   readonly mark: SnapshotMark;
@@ -28,28 +28,28 @@ export class StateInstall {
     this.#onAbort = ends.onAbort;
   }
 
-  /** The disk does not keep up: {@link whenBelowLimit} tells when to go on. */
+  /** Whether the disk is behind. {@link whenBelowLimit} signals when to continue. */
   get isFull(): boolean {
     return this.#store.isOverlayFull;
   }
 
-  /** Neither dropped nor being put in place. */
+  /** Not yet accepted, committed or aborted. */
   get isReceiving(): boolean {
     return this.#phase === "receiving";
   }
 
-  /** Consensus counts on it, or it is being put in place: nothing may take its place before. */
+  /** Accepted by Raft or being committed, so another install must not replace it. */
   get isDue(): boolean {
     return this.#phase === "accepted" || this.#phase === "committing";
   }
 
-  /** It is here whole, and consensus counts on it: a commit follows. */
+  /** Marks the snapshot as complete and accepted by Raft. A commit must follow. */
   accept(): void {
     assert(this.#phase === "receiving", "the install has ended");
     this.#phase = "accepted";
   }
 
-  /** Resolves when it is the state, or will never be. */
+  /** Resolves when the install is committed or aborted. */
   get ended(): Promise<void> {
     return this.#ended.promise;
   }
@@ -57,7 +57,7 @@ export class StateInstall {
   put(key: string, value: Uint8Array): void {
     assert(this.#phase === "receiving", "the install has ended");
     this.#store.put(key, value);
-    // Nothing reads a part of a snapshot, so each record may go to the disk as soon as there is room for it.
+    // A partial snapshot is never read, so each record may be flushed at any time.
     this.#store.seal(0);
   }
 
@@ -66,9 +66,9 @@ export class StateInstall {
   }
 
   /**
-   * Makes the received records the state. When it resolves they are, durably. What remains is the log: append `reset`
-   * with this mark, together with the Ready that asked for the install. A boot in between does that itself.
-   * If it rejects, `onFatal` was called: whether the old state or the new is in force, the next boot will tell.
+   * Durably makes the received records the state. The caller must then append a `reset` with this mark to the log, along with the Ready
+   * that requested the install; after a crash in between, startup does so. If this rejects, `onFatal` has been called, and the next start
+   * determines whether the old or the new state is current.
    */
   async commit(): Promise<void> {
     assert(this.#phase === "receiving" || this.#phase === "accepted", "the install has ended");
@@ -86,12 +86,12 @@ export class StateInstall {
     }
   }
 
-  /** Drops what was received. Does nothing once a commit has begun, or is due. */
+  /** Discards the received records. Does nothing once the install is accepted or being committed. */
   async abort(): Promise<void> {
     if (this.#phase === "receiving") await this.#drop();
   }
 
-  /** The member stops: what is due comes with the next start. */
+  /** Like {@link abort}, but also discards an accepted snapshot, which is received again after the restart. */
   async stop(): Promise<void> {
     if (this.#phase === "receiving" || this.#phase === "accepted") await this.#drop();
   }

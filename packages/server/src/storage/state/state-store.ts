@@ -4,38 +4,38 @@ import { MemoryStateStore, type StateStore } from "@conclave/state-machine";
 import { diskDurations } from "../disk/disk-durations.ts";
 import type { RecordVisitor, TableOnDisk } from "../level-files/read-tables.ts";
 
-/** Keys from here on are the store's own. */
+/** This key and all greater ones are reserved for the store. */
 export const RESERVED_KEYS = "\xff";
 
 /**
- * The state store as its owner, the raft driver, sees it: what the state machine writes between two seals lands
- * atomically, with the applied index it belongs to; later, all of it up to some index is durable.
+ * The state store as seen by the Raft driver. The writes between two seals are stored atomically with their applied index, and become
+ * durable later, in order.
  */
 export interface DurableStateStore extends StateStore {
   /** Applied index of the last seal. */
   readonly appliedIndex: LogIndex;
-  /** Applied index of what survives a power cut: the log may be released up to here. */
+  /** The applied index that survives a power failure. The log may be released up to here. */
   readonly durableIndex: LogIndex;
   /** Closes the open batch: it holds the effects of everything up to `appliedIndex`. May start a write; never waits. */
   seal(appliedIndex: LogIndex): void;
   /** Makes everything sealed so far durable. @returns the durable index, not below the applied index at the call. */
   sync(): Promise<LogIndex>;
-  /** What is not durable yet exceeds its limit: hold further entries back until {@link whenBelowLimit} calls. */
+  /** Whether pending writes exceed their limit. Apply no more entries until {@link whenBelowLimit} calls back. */
   readonly isOverlayFull: boolean;
   /** Memory held by writes that are not durable yet. Bytes, estimated. */
   readonly overlayBytes: number;
   /** Seconds that each write to the disk took. */
   readonly writeDurations: Histogram;
   /**
-   * Calls back once, never from within this call, when the overlay is below its limit.
-   * Requires: the open batch is sealed. It is not written before, and would keep the overlay full for ever.
+   * Calls back once, asynchronously, when the overlay is below its limit.
+   * Requires: the open batch is sealed. Otherwise it is never written, and the overlay stays full.
    */
   whenBelowLimit(callback: () => void): void;
-  /** The content at one point, not older than the last seal. Must be closed. */
+  /** A point-in-time view that includes the last seal. Must be closed. */
   snapshot(): Promise<StateSnapshot>;
-  /** As {@link snapshot}, in files that another thread can read. Null, or absent, if there are none. Must be released. */
+  /** Like {@link snapshot}, as files that another thread can read. Null or absent if unavailable. Must be released. */
   snapshotTables?(): Promise<TableSnapshot | null>;
-  /** Gives the space of deleted records back to the file system, in [from, to). May take long; writes go on beside it. */
+  /** Frees the disk space of deleted records in [from, to). May be slow; writes continue meanwhile. */
   compactRange(from: string, to: string): Promise<void>;
   /** Bytes on disk, estimated. */
   sizeBytes(): Promise<number>;
@@ -48,7 +48,7 @@ export interface HeldTables {
   release(): Promise<void>;
 }
 
-/** A consistent view of the store as LevelDB's files, beside the record that is not in them. */
+/** A consistent view of the store as LevelDB tables, plus the applied record, which they do not contain. */
 export interface TableSnapshot extends HeldTables {
   /** See META.applied; null: there is none yet. */
   readonly applied: Uint8Array | null;
@@ -61,8 +61,8 @@ export interface StateSnapshot {
   /** Records with keys in [from, to), in order, in chunks of bounded size; an absent end means to the last. */
   scan(from?: string, to?: string): AsyncIterable<readonly (readonly [string, Uint8Array])[]>;
   /**
-   * Visits all records in order, quicker than {@link scan} does. Absent where there is no quicker way.
-   * @returns false if there is none now: scan from the beginning then, for some may have been visited
+   * Visits all records in order, faster than {@link scan}. Absent if unsupported.
+   * @returns false, possibly after some visits, if the caller must scan from the beginning instead
    */
   visitAll?(visit: RecordVisitor): Promise<boolean>;
   close(): Promise<void>;
@@ -70,7 +70,7 @@ export interface StateSnapshot {
 
 const CHUNK_RECORDS_MAX = 1000;
 
-/** The state store of a member without a directory: "durable" is what is sealed, for as long as the process lives. */
+/** The state store of an in-memory member. Sealed data counts as durable. */
 export class VolatileStore implements DurableStateStore {
   readonly #records = new MemoryStateStore();
   #appliedIndex: LogIndex = 0;
@@ -166,7 +166,7 @@ class VolatileSnapshot implements StateSnapshot {
   async close(): Promise<void> {}
 }
 
-/** The store that the state machine keeps for life, whatever database an installed snapshot puts behind it. */
+/** A stable handle for the state machine, whose underlying store is replaced when a snapshot is installed. */
 export class SwitchableStore implements DurableStateStore {
   #store: DurableStateStore;
 
@@ -174,7 +174,7 @@ export class SwitchableStore implements DurableStateStore {
     this.#store = store;
   }
 
-  /** @returns the store that was behind it, for the caller to close. */
+  /** @returns the previous store, which the caller must close */
   switchTo(store: DurableStateStore): DurableStateStore {
     const before = this.#store;
     this.#store = store;

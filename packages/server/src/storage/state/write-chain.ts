@@ -12,15 +12,15 @@ const REVISION_TABLE_BYTE = TABLE.revision.charCodeAt(0);
 
 const MILESTONE_LENGTH_AT = 16;
 const MILESTONE_AT = 17;
-/** Before there were milestones a marker held the applied index alone, and the applied record was one like others. */
+/** In the format before milestones, a marker held only the applied index, and the applied record was an ordinary record. */
 const OLD_MARKER_BYTES = 8;
 
-/** What a write to LevelDB leaves of itself: the value of its marker or milestone. */
+/** The record that each LevelDB write adds about itself: the value of its marker or milestone. */
 interface WriteTrace {
   /** Number of the write, counted from 1. In the key. */
   readonly write: number;
   readonly appliedIndex: LogIndex;
-  /** The write whose marker is there, this one or an earlier one; 0: none. */
+  /** The number of the write whose marker currently exists; 0 if none. */
   readonly marker: number;
   /** Key of the last milestone before this write; null: none is kept. */
   readonly milestone: string | null;
@@ -37,8 +37,8 @@ function isRevision(key: string): boolean {
 }
 
 /**
- * A milestone must be the last key: that is how it is found. It lies directly behind the last revision, before all later ones.
- * @returns null if `lastKey` lies behind the table of revisions
+ * A milestone is found by being the last key. It sorts directly after the last revision, and before all later ones.
+ * @returns null if `lastKey` sorts after the revision table
  */
 function milestoneKey(lastKey: string, write: number): string | null {
   if (lastKey < TABLE.revision) return revisionKey(0, 0) + numberText(write);
@@ -46,12 +46,12 @@ function milestoneKey(lastKey: string, write: number): string | null {
   return lastKey.slice(0, REVISION_KEY_BYTES) + numberText(write);
 }
 
-/** Whether a key below {@link RESERVED_KEYS} is the store's own all the same. */
+/** Whether a key is a milestone, the only internal key below {@link RESERVED_KEYS}. */
 export function isMilestone(key: string): boolean {
   return key.length === MILESTONE_KEY_BYTES && key.startsWith(TABLE.revision);
 }
 
-/** The same of a key that is there as bytes. */
+/** Like {@link isMilestone}, for a key given as bytes. */
 export function isMilestoneBytes(key: Uint8Array, keyLength: number): boolean {
   return keyLength === MILESTONE_KEY_BYTES && key[0] === REVISION_TABLE_BYTE;
 }
@@ -68,7 +68,7 @@ function encodeTrace({ appliedIndex, marker, milestone, applied }: WriteTrace): 
   return bytes;
 }
 
-/** @throws StateCorruption if it is no marker */
+/** @throws StateCorruption if the marker is invalid */
 function markerTrace(
   level: LevelDatabase,
   directory: string,
@@ -83,7 +83,7 @@ function markerTrace(
   return trace;
 }
 
-/** @throws StateCorruption if it is no milestone */
+/** @throws StateCorruption if the milestone is invalid */
 function milestoneTrace(
   directory: string,
   [key, value]: readonly [string, Uint8Array],
@@ -122,9 +122,9 @@ function numberText(write: number): string {
   return write.toString(16).padStart(NUMBER_DIGITS, "0");
 }
 
-/** Writes from here on leave a milestone: it costs them less than a hundredth. Bytes. */
+/** Writes of at least this size add a milestone, which costs them less than 1%. Bytes. */
 const MILESTONE_WRITE_BYTES_MIN = 32 * 1024;
-/** Milestones in a chain, which a start follows. The next milestone retires them and begins a new chain. Count. */
+/** Maximum length of the milestone chain that is verified at startup. The next milestone retires it and starts a new one. Count. */
 export const MILESTONES_MAX = 256;
 
 const NO_WRITE: WriteTrace = {
@@ -135,7 +135,7 @@ const NO_WRITE: WriteTrace = {
   applied: null,
 };
 
-/** What a write says of itself when it is signed. */
+/** The description of a write that {@link WriteChain.sign} needs. */
 interface WriteSummary {
   readonly appliedIndex: LogIndex;
   /** The state's applied record; null: it has none. */
@@ -148,24 +148,24 @@ interface WriteSummary {
 }
 
 /**
- * Each write to LevelDB leaves a trace with its number, the applied index that it reaches, and the state's applied record. A trace
- * that is missing, or one too many, shows that a write in the middle was lost.
+ * Each LevelDB write adds a trace with its number, its applied index and the state's applied record. A missing or extra trace reveals that
+ * an intermediate write was lost.
  *
- * Every write deletes the marker that it finds: there is one at most, unless a write was lost. A small write leaves a new marker, under
- * a key of the store's own. A large write leaves a milestone, directly behind the last revision that it puts. So the tables of a busy
- * server cover nothing but revisions, one after the other, and LevelDB moves them down instead of merging them
- * (docs/inside/decisions.md). Each trace names the marker of its time and the milestone before it.
+ * Every write deletes the existing marker, so there is at most one unless a write was lost. A small write adds a new marker under a
+ * reserved key. A large write adds a milestone directly after its last revision. The tables of a busy server then cover only consecutive
+ * revisions, and LevelDB moves them down instead of merging them (docs/inside/decisions.md). Each trace names the current marker and the
+ * previous milestone.
  *
- * The loss of a small write that finds no marker would leave none behind. So that write leaves a milestone, and a marker in the name of
- * the write before it.
+ * Losing a small write that had no marker to delete would go unnoticed. Such a write therefore adds a milestone, and a marker on behalf of
+ * the previous write.
  */
 export class WriteChain {
   #newest: WriteTrace;
   /** Keys of the milestones in the chain, oldest first. */
   readonly #milestones: string[];
-  /** Keys of the milestones before the chain, oldest first. Bounded by the size of the database: two for a large write at most. */
+  /** Keys of the retired milestones, oldest first. Bounded by the size of the database: at most two per large write. */
   readonly #retired: string[] = [];
-  /** The last key that there is, markers' aside; empty: there is none. */
+  /** The greatest key, excluding markers, or empty. */
   #lastKey: string;
 
   private constructor(newest: WriteTrace, milestones: string[], lastKey: string) {
@@ -174,7 +174,7 @@ export class WriteChain {
     this.#lastKey = lastKey;
   }
 
-  /** @throws StateCorruption if a write is gone */
+  /** @throws StateCorruption if a write is missing */
   static async read(level: LevelDatabase, directory: string): Promise<WriteChain> {
     const [marker, second] = await firstRecords(level, { gte: MARKER_PREFIX }, 2);
     const [last] = await firstRecords(level, { gte: "", lt: RESERVED_KEYS, reverse: true }, 1);
@@ -199,17 +199,17 @@ export class WriteChain {
     return this.#newest.write;
   }
 
-  /** The applied index that it reaches. */
+  /** The applied index of that write. */
   get appliedIndex(): LogIndex {
     return this.#newest.appliedIndex;
   }
 
-  /** The applied record as of it. */
+  /** The applied record of that write. */
   get applied(): Uint8Array | null {
     return this.#newest.applied;
   }
 
-  /** Adds its trace to a batch, which is the next write then. */
+  /** Adds a trace to a batch, which must be the next write. */
   sign(batch: LevelBatch, summary: WriteSummary): void {
     const { appliedIndex, applied, lastKey, lastDeletedKey, sizeBytes } = summary;
     const before = this.#newest;
@@ -236,13 +236,13 @@ export class WriteChain {
     batch.put(milestone, encodeTrace(this.#newest));
   }
 
-  /** A reader of the database passed a milestone. Nothing names a retired milestone: after a start it is known this way only. */
+  /** Called when a scan passes a milestone. No trace names retired milestones, so after a restart they are found only this way. */
   onMilestoneRead(key: string): void {
     const isRetired = key < (this.#milestones[0] ?? "");
     if (isRetired && key > (this.#retired.at(-1) ?? "")) this.#retired.push(key);
   }
 
-  /** A deletion makes LevelDB rewrite a table. So milestones go with the revisions around them, whose tables it rewrites anyway. */
+  /** A deletion makes LevelDB rewrite a table, so milestones are deleted together with the surrounding revisions. */
   #deleteRetired(batch: LevelBatch, lastDeletedKey: string): void {
     const retired = this.#retired;
     let count = 0;

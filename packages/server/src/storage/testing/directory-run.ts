@@ -16,8 +16,8 @@ const DIRECTORY = "/data";
 const MEMBERS = [0xa1n, 0xa2n, 0xa3n].map((id) => ({ id, name: `${id}`, peerUrls: [] }));
 
 /**
- * The shipped storage on a simulated disk, databases included. Rejects as soon as a write fails. A repair fails, too: a power
- * cut is no damage.
+ * Opens the production storage, including its databases, on a simulated disk. Rejects if a write fails or a repair is attempted, because a
+ * power failure must not look like damage.
  */
 export function openDirectory(
   image: DiskImage,
@@ -49,7 +49,7 @@ function storageOptions(disk: MemoryDisk, clock: VirtualClock): Omit<StorageOpti
 export const stateKey = (index: number): string => `entry ${index}`;
 export const stateValue = (index: number): Buffer => Buffer.from(`what ${index} did`);
 
-/** What a run asked of the disk, and what it had been promised when the disk had done so much. */
+/** The disk operations of a run, and the batches that had been acknowledged at each. */
 export interface DirectoryTrace {
   readonly operations: readonly DiskOperation[];
   readonly model: WalModel;
@@ -61,8 +61,8 @@ export interface DirectoryTrace {
 }
 
 /**
- * A member's storage at work, as raft and its driver use it: entries, elections, overwritten tails, applying, cuts, received
- * snapshots, repairs of the state, restarts; several at once.
+ * Exercises storage as Raft and its driver do, with overlapping appends, elections, overwritten tails, applies, log truncations, snapshot
+ * installs, state repairs and restarts.
  */
 export class DirectoryRun {
   readonly #prng: Prng;
@@ -182,7 +182,7 @@ export class DirectoryRun {
         entry(first + nth, this.#term, `${first + nth}.`.repeat(1 + nextBelow(prng, 40))),
     );
     const isCommitting = nextChance(prng, 0.5);
-    // A later leader keeps what was committed: so only what stays is committed here.
+    // A later leader keeps committed entries, so commit only entries that are not being overwritten.
     if (isCommitting) this.#commit += nextBelow(prng, first - this.#commit);
     const hasState = isNewTerm || isCommitting;
     this.#append({
@@ -219,7 +219,7 @@ export class DirectoryRun {
     await this.#settle();
     const at = mark(this.#model.lastIndex + 1 + nextBelow(this.#prng, 8), this.#term);
     await this.#receive(at, false);
-    // From the commit on either may be found, the old log or the new state.
+    // Once the commit starts, recovery may find either the old log or the new state.
     this.#commit = at.index;
     const hardState = { term: this.#term, vote: BigInt(this.#term), commit: at.index };
     const install = this.#storage.beginInstall(at);
@@ -233,7 +233,7 @@ export class DirectoryRun {
     ).then(acknowledge);
   }
 
-  /** The leader's state in place of a damaged one that holds as much: the log stays. */
+  /** Replaces a damaged state with the leader's state at the same index, and keeps the log. */
   async #repair(): Promise<void> {
     await this.#settle();
     this.#apply();
@@ -244,7 +244,7 @@ export class DirectoryRun {
     await received.commit();
   }
 
-  /** A snapshot that stops half-way, or that a newer one takes the place of. */
+  /** A snapshot that is aborted halfway, or replaced by a newer one. */
   async #abandon(): Promise<void> {
     const at = mark(this.#model.lastIndex + 5, this.#term);
     await this.#receive(at, nextChance(this.#prng, 0.5));
@@ -269,7 +269,7 @@ export class DirectoryRun {
   }
 }
 
-/** What came of the damages of a test, by outcome; printed for whoever reads the run, and for the page of figures. */
+/** Prints the outcomes of a test's injected faults, for the test log and the published figures. */
 export function printCounts(
   kind: "images" | "flips" | "failures",
   what: string,

@@ -1,6 +1,6 @@
 /**
- * A process to be killed: opens the data directory it is given, appends entries to the log, applies each once it is durable,
- * and prints its index, until the end. `recovery-kill.test.ts` runs it.
+ * The process that `recovery-kill.test.ts` kills. It opens the given data directory and appends entries forever. When an entry is durable,
+ * it prints its index and applies it.
  */
 import { writeSync } from "node:fs";
 import { systemClock } from "@conclave/base";

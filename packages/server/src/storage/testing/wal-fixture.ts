@@ -56,7 +56,7 @@ export function appendDurably(wal: Wal, batch: WalBatch): Promise<void> {
 
 export type LogContent = Pick<WalRecovery, "hardState" | "floor" | "entries">;
 
-/** What a log holds after a number of batches, in the simplest words: the judge of what recovery may answer. */
+/** A simple model of the log's contents after each batch, against which recovery is checked. */
 export class WalModel {
   /** `contents[n]`: after n batches. */
   readonly contents: LogContent[] = [{ hardState: null, floor: null, entries: [] }];
@@ -89,7 +89,7 @@ export class WalModel {
   }
 }
 
-/** A batch that raft could ask for next: entries mostly, now and then an overwritten tail, a floor, a reset. */
+/** A random batch that Raft could append next: usually entries, sometimes an overwritten tail, a floor or a reset. */
 export function randomBatch(model: WalModel, prng: Prng): WalBatch {
   const { hardState, floor } = model.content;
   const term = hardState?.term ?? 1;
