@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 const root = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 
 const page = readFileSync(root("docs/reference/threats.md"), "utf8");
-const [proven = ""] = page.split("## Open today");
+const [proven = ""] = page.split("## Known limitations");
 const rows = proven.split("\n").filter((line) => /^\| (?!threat|---)/.test(line));
 
 /** `` `file`: "title"; "another" `` of each row, taken apart. */

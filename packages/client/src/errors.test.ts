@@ -14,7 +14,7 @@ function firstColumn(heading: string): string[] {
 }
 
 test("docs/reference/errors.md explains every code, and no other, in order", () => {
-  expect(firstColumn("Errors of the SDK")).toEqual([...ERROR_CODES]);
+  expect(firstColumn("SDK errors")).toEqual([...ERROR_CODES]);
   expect([...ERROR_CODES].sort()).toEqual([...ERROR_CODES]);
 });
 
@@ -23,7 +23,7 @@ test("docs/reference/errors.md explains every reason of a loss", () => {
   const union = /type LossReason =([^;]+);/.exec(source)?.[1] ?? "";
   const reasons = [...union.matchAll(/"([\w-]+)"/g)].map(([, reason]) => reason!);
   expect(reasons.length).toBeGreaterThan(0);
-  expect(firstColumn("Reasons of a loss").sort()).toEqual(reasons.sort());
+  expect(firstColumn("Loss reasons").sort()).toEqual(reasons.sort());
 });
 
 test.each([

@@ -44,16 +44,16 @@ function refused(): string {
 const former = Object.entries(formerFlags).map(([name, [now]]) => `\`--${name}\` is \`--${now}\``);
 
 test("docs/reference/flags.md has every flag (npx vitest run THIS_FILE -u writes it)", async () => {
-  const page = `# Flags of a member
+  const page = `# Server flags
 
-\`conclave serve\` has etcd's flags, and some of its own; \`conclave help flags\` prints them. The same settings can come from three places:
+\`conclave serve\` accepts etcd's flags and some additional ones; \`conclave help flags\` lists them. Settings can be given in three ways:
 
-- **Flags**: \`--name value\`, \`--name=value\`, also with one dash. A boolean flag takes no value, or \`=true\` or \`=false\`.
-- **Variables**: \`ETCD_DATA_DIR\` for \`--data-dir\`. A flag takes precedence over its variable. An empty variable is ignored.
-- **A configuration file** of etcd, in YAML or JSON: \`--config-file FILE\` or \`ETCD_CONFIG_FILE\`. It replaces all flags and variables. A duration without a
+- **Flags**: \`--name value\` or \`--name=value\`, with one or two dashes. A boolean flag stands alone, or takes \`=true\` or \`=false\`.
+- **Environment variables**: \`ETCD_DATA_DIR\` for \`--data-dir\`. A flag takes precedence over its variable. An empty variable is ignored.
+- **An etcd configuration file**, in YAML or JSON: \`--config-file FILE\` or \`ETCD_CONFIG_FILE\`. It replaces all flags and variables. A duration without a
   unit is in nanoseconds there, so write \`24h\`. A backup interval below one second without a unit is refused.
 
-Numbers may be written as in Go: \`0x10\`, \`1_000\`. Durations are \`5s\`, \`1h30m\` or \`100ms\`.
+Numbers and durations use Go's syntax, for example \`0x10\`, \`1_000\`, \`100ms\` and \`1h30m\`.
 
 ${(["Member", "Cluster", "Limits", "Observation"] as const).map(tableOf).join("\n")}
 ## etcd flags that have no effect
@@ -62,11 +62,11 @@ These flags are accepted, so existing start scripts keep working. Each one is lo
 
 ${withoutEffect()}
 
-Older names work: \`--experimental-NAME\` is \`--NAME\`, ${former.join(", ")}.
+Older flag names are also accepted: \`--experimental-NAME\` is \`--NAME\`, ${former.join(", ")}.
 
 ## etcd flags that are refused
 
-With one of these, a member would not behave as its start script intends: ${refused()}. An empty value is accepted, and so is \`--proxy=off\`.
+These flags request features that Conclave lacks, so a member refuses to start with them: ${refused()}. An empty value is accepted, and so is \`--proxy=off\`.
 `;
   await expect(page).toMatchFileSnapshot(PAGE);
 });

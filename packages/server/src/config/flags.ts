@@ -124,7 +124,10 @@ const peerUrl = d.listenPeerUrls[0];
 /** Every flag that is understood, in the order of the help. */
 export const flags: readonly Flag[] = [
   flag("Member", "name", "name", text, [d.name, "Human-readable name of this member."]),
-  flag("Member", "data-dir", "dataDirectory", text, ["conclave.data", "Data directory."]),
+  flag("Member", "data-dir", "dataDirectory", text, [
+    "conclave.data",
+    "Data directory; the default is NAME.conclave.data if --name is set.",
+  ]),
   flag("Member", "wal-dir", "walDirectory", emptyIsNone(text), [
     "within the data directory",
     "Directory of the write-ahead log, for example on a faster disk.",
@@ -263,7 +266,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Member", "snapshot-count", "snapshotCount", integer, [
     String(d.snapshotCount),
-    "Number of applied entries between snapshots.",
+    "Maximum number of applied entries between two compactions of the Raft log.",
   ]),
   flag("Cluster", "advertise-client-urls", "advertiseClientUrls", list, [
     clientUrl,
@@ -311,7 +314,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Member", "snapshot-schedule", "snapshotScheduleMs", duration, [
     "0",
-    "Interval of full backups to --snapshot-dir, such as 6h or 30m; 0 disables them.",
+    "Interval of full backups to --snapshot-dir, such as 6h or 30m; 0 is none, or 24h with --snapshot-increments.",
   ]),
   flag("Member", "snapshot-increments", "snapshotIncrementsMs", duration, [
     "0",
@@ -323,7 +326,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Member", "snapshot-keep", "snapshotKeep", integer, [
     String(d.snapshotKeep),
-    "Number of scheduled backups to keep.",
+    "Number of full backups to keep, each with its incremental backups.",
   ]),
   flag("Limits", "quota-backend-bytes", "quotaBackendBytes", integer, [
     "0",
@@ -347,11 +350,11 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Limits", "max-request-keys", "maxRequestKeys", integer, [
     String(d.maxRequestKeys),
-    "Maximum number of keys that one request deletes, and of keys on one lease.",
+    "Maximum number of keys that one request deletes, and of keys on one lease; also limits range comparisons.",
   ]),
   flag("Limits", "max-response-bytes", "maxResponseBytes", integer, [
     String(d.maxResponseBytes),
-    "Maximum size of the response to a range, a transaction or a delete in bytes.",
+    "Maximum size of the response to a range, put, delete or transaction, in bytes.",
   ]),
   flag("Limits", "max-buffer-bytes", "maxBufferBytes", integer, [
     String(d.maxBufferBytes),
@@ -407,7 +410,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Observation", "host-whitelist", "allowedHosts", list, [
     "any, for health and metrics",
-    "Host names accepted in HTTP requests, besides the advertised names; * accepts any.",
+    "Host names required in all HTTP requests, besides IP addresses, localhost and the advertised names; * accepts any.",
   ]),
   flag("Observation", "enable-grpc-gateway", "enableGrpcGateway", unlessFalse, [
     "true",

@@ -131,7 +131,7 @@ export interface ServerOptions {
   readonly maxRequestBytes?: number | undefined;
   /** Maximum number of keys that one request deletes, and of keys on one lease. Default 200,000. */
   readonly maxRequestKeys?: number | undefined;
-  /** Maximum size of the response to a range, a transaction or a delete, in bytes. Default 2^31 - 1, as in etcd. */
+  /** Maximum size of the response to a range, put, delete or transaction, in bytes. Default 2^31 - 1, as in etcd. */
   readonly maxResponseBytes?: number | undefined;
   /** Maximum size of a range that is sorted by value, and of one revision's events for a watcher, in bytes. Default 128 MiB. */
   readonly maxBufferBytes?: number | undefined;

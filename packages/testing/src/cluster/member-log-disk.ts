@@ -132,7 +132,7 @@ interface Stretch {
 
 /**
  * Damages a log where the format promises to notice: not in its very last group, nor in the fill between two groups, see
- * "What cannot be told apart" in docs/reference/disk-format.md. @returns whether there was such a place
+ * "Undetectable damage" in docs/reference/disk-format.md. @returns whether there was such a place
  */
 export function rotLog(image: DiskImage, directory: string, kind: RotKind, prng: Prng): boolean {
   const names = image.list(directory).filter((name) => name.endsWith(".wal"));

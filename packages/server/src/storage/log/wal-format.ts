@@ -187,7 +187,7 @@ function hex16(value: number): string {
   return value.toString(16).padStart(16, "0");
 }
 
-/** A record in the body of a group (docs/reference/disk-format.md, "Body: records"). */
+/** A record in the body of a group (docs/reference/disk-format.md, "Records"). */
 export type WalRecord =
   | { readonly type: "hard-state"; readonly hardState: HardState }
   | { readonly type: "entries"; readonly firstIndex: LogIndex; readonly entries: readonly Entry[] }
