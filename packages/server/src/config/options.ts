@@ -106,7 +106,7 @@ export interface ServerOptions {
   readonly forceNewCluster?: boolean | undefined;
   /** Maximum number of learners in the cluster. Default 1. */
   readonly maxLearners?: number | undefined;
-  /** Number of applied entries between snapshots. Default 10 000. */
+  /** Maximum number of applied entries between two compactions of the Raft log. Default 10 000. */
   readonly snapshotCount?: number | undefined;
   /** The interval between backups to `snapshotDirectory`, in milliseconds. Default: 0 (disabled), or one day if `snapshotIncrementsMs` is set. */
   readonly snapshotScheduleMs?: number | undefined;
