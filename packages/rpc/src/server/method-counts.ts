@@ -12,7 +12,7 @@ export class MethodCounts {
   bytesReceived = 0;
   bytesSent = 0;
   /** Calls that ended, by their status code. */
-  readonly ended = new Float64Array(Status.UNAUTHENTICATED + 1);
+  readonly ended: Float64Array = new Float64Array(Status.UNAUTHENTICATED + 1);
   /** Seconds from a call's start to its end. */
   readonly durations = new Histogram(DURATION_BOUNDS);
 
