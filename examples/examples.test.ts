@@ -16,7 +16,7 @@ import {
 
 const fileOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
-/** A program that runs examples, and how it is told to. */
+/** A JavaScript runtime, and the arguments with which it runs an example. */
 interface Runtime {
   readonly tool: Tool;
   readonly args: readonly string[];
@@ -28,12 +28,12 @@ const otherRuntimes: readonly Runtime[] = [
   { tool: deno, args: ["run", "--allow-all", "--node-modules-dir=manual"] },
 ];
 
-/** Runs an example as its README says, and returns what it printed. On its standard error it has `told` something, or nothing. */
+/** Runs an example as its README describes, and returns its output. Its standard error must match `warnings`. */
 async function run(
   example: string,
   endpoints: readonly string[] | null,
   { tool, args }: Runtime = node,
-  told = /^$/,
+  warnings = /^$/,
 ): Promise<string[]> {
   const env = { ...process.env, CONCLAVE_ENDPOINTS: endpoints?.join(",") ?? "" };
   const { code, stdout, stderr } = await runCommand(
@@ -41,7 +41,7 @@ async function run(
     [...args, fileOf(`${example}/main.mjs`)],
     { env, timeoutMs: 45_000 },
   );
-  expect({ code, stderr }, stdout).toEqual({ code: 0, stderr: expect.stringMatching(told) });
+  expect({ code, stderr }, stdout).toEqual({ code: 0, stderr: expect.stringMatching(warnings) });
   return stdout.trim().split("\n");
 }
 
@@ -51,7 +51,7 @@ function expectFleet(lines: readonly string[]): void {
   expect(lines).toContain(`${first} was killed`);
   expect(second).not.toBe(first);
   expect(secondFence! > firstFence!).toBe(true);
-  expect(lines.at(-1)).toMatch(/^the work goes on/);
+  expect(lines.at(-1)).toMatch(/^the work continues/);
 }
 
 function suite(endpoints: () => readonly string[] | null): void {
@@ -59,7 +59,7 @@ function suite(endpoints: () => readonly string[] | null): void {
     expectFleet(await run("leader-fleet", endpoints()));
   }, 60_000);
 
-  test.concurrent("a holder that was stopped for too long is refused by the resource, and by the store", async () => {
+  test.concurrent("a holder that was paused for too long is refused by the resource and by the store", async () => {
     const lines = await run("fenced-section", endpoints());
     const outcome = (start: string) => lines.find((line) => line.startsWith(start));
     expect(outcome("quick writes to the resource")).toMatch(/: accepted$/);
@@ -71,22 +71,22 @@ function suite(endpoints: () => readonly string[] | null): void {
 }
 
 const missing = missingOf([builtClient, conclaveServer]);
-describe.skipIf(missing !== "")(`examples on a server of their own${missing}`, () => {
+describe.skipIf(missing !== "")(`examples with an embedded server${missing}`, () => {
   suite(() => null);
 });
 
 test.skipIf(isQuick || missing !== "")(
-  `workers that are their own cluster replace a leader that lost its data${missing}`,
+  `workers that form their own cluster replace a leader that lost its data${missing}`,
   async () => {
     const lines = await run("worker-cluster", null, node, /"this member lost its data;/);
     const leaders = lines.flatMap((line) => /^(.*) leads/.exec(line)?.[1] ?? []);
     expect(new Set(leaders).size).toBeGreaterThan(1);
-    expect(lines.filter((line) => line === `${leaders[0]} takes part`)).toHaveLength(2);
+    expect(lines.filter((line) => line === `${leaders[0]} has joined`)).toHaveLength(2);
   },
   60_000,
 );
 
-test("the guide to workers shows the program that runs here", async () => {
+test("the guide to workers contains the example's program", async () => {
   const guide = await readFile(fileOf("../docs/guides/workers-as-cluster.md"), "utf8");
   expect(guide).toContain(await readFile(fileOf("worker-cluster/worker.mjs"), "utf8"));
 });

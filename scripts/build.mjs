@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * `node scripts/build.mjs [--install] [--types] [client] [server] [testing]`: builds the packages that are published, or those named,
- * where their sources changed. --install: installs dependencies first. --types: with declarations.
+ * `node scripts/build.mjs [--install] [--types] [client] [server] [testing]`: builds the named packages, or all published ones, if their
+ * sources have changed. --install installs dependencies first, and --types also generates declarations.
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -16,7 +16,7 @@ import { withLock } from "./lock.mjs";
 import { copyLevel } from "./prebuilt-level.mjs";
 import { sources } from "./sources.mjs";
 
-/** What bundles are made of. One fingerprint serves all three packages, for a build takes two seconds. */
+/** The inputs of the bundles. All three packages share one fingerprint, because a build takes only two seconds. */
 const SOURCES = [
   ...readdirSync(join(root, "packages")).flatMap((name) =>
     ["src", "package.json", "tsup.config.ts"].map((file) => `packages/${name}/${file}`),
@@ -51,7 +51,7 @@ function stampsOf(name) {
   return { code: join(dist, ".built"), types: join(dist, ".built-types") };
 }
 
-/** Declarations of all sources, one file each. tsup makes one of those that a package needs. */
+/** Writes a declaration file for every source file. tsup then bundles those that a package needs. */
 async function writeDeclarations() {
   const project = join(root, ".cache/tsconfig.json");
   const settings = {
@@ -128,11 +128,11 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
     const unknown = positionals.filter((name) => !PUBLISHED.includes(name));
     if (unknown.length > 0) {
       throw new CommandFailed(
-        `no package ${unknown.join(", ")}; there are ${PUBLISHED.join(", ")}`,
+        `unknown package ${unknown.join(", ")}; expected ${PUBLISHED.join(", ")}`,
       );
     }
     if (values.install) await install();
-    // In a clone the first `npx conclave` runs `prepare`, as an installation does: it needs a program, and no declarations.
+    // In a clone, the first `npx conclave` runs `prepare`, like an installation. It needs only the program, not the declarations.
     const hasTypes = values.types === true && process.env.npm_command !== "exec";
     await build(positionals.length > 0 ? positionals : PUBLISHED, { hasTypes });
   });

@@ -1,5 +1,5 @@
 // @ts-check
-/** What the scripts share: the root of the repository, child processes, and errors that a person can read. */
+/** Shared by the scripts: the repository root, child processes, and readable errors. */
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -10,7 +10,7 @@ export const root = fileURLToPath(new URL("..", import.meta.url));
 /** @param {string} path @returns {any} */
 export const readJson = (path) => JSON.parse(readFileSync(path, "utf8"));
 
-/** A command that failed; `output` is what it printed, where nobody has seen it yet. */
+/** A failed command. `output` is its output, if that has not been shown yet. */
 export class CommandFailed extends Error {
   /** @param {string} message @param {string} [output] */
   constructor(message, output = "") {
@@ -20,11 +20,11 @@ export class CommandFailed extends Error {
 }
 
 /**
- * Runs a command to its end.
+ * Runs a command and waits for it to exit.
  * @param {string} command
  * @param {readonly string[]} args
  * @param {{ cwd?: string, env?: NodeJS.ProcessEnv, isQuiet?: boolean }} [options] isQuiet: the output is returned, not shown
- * @returns {Promise<{ code: number, output: string }>} code: 1 for a command that a signal ended
+ * @returns {Promise<{ code: number, output: string }>} code: 1 if a signal terminated the command
  */
 export function run(command, args, { cwd = root, env = process.env, isQuiet = false } = {}) {
   return new Promise((resolve, reject) => {
@@ -42,7 +42,7 @@ export function run(command, args, { cwd = root, env = process.env, isQuiet = fa
 }
 
 /**
- * Runs the body of a script. A command that failed is told in a sentence, and the script exits with 1.
+ * Runs the body of a script. A failed command is reported without a stack trace, and the script exits with 1.
  * @param {() => Promise<void>} body
  */
 export async function main(body) {

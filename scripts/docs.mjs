@@ -57,7 +57,7 @@ await main(async () => {
   app.validate(project);
   await app.generateDocs(project, out);
   if (app.logger.hasErrors() || app.logger.hasWarnings()) {
-    throw new CommandFailed("TypeDoc reported problems: correct the docstrings that it names");
+    throw new CommandFailed("TypeDoc reported problems: correct the docstrings listed above");
   }
   console.log(`Open ${join(out, "index.html")}`);
 });

@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * `node scripts/entries.mjs [--write]`: what users can import. An entry stands once, in `exports` of its package, with its source as
- * "conclave-source"; the rest of the manifests follows from that. Without --write it fails where they differ.
+ * `node scripts/entries.mjs [--write]`: keeps the entry points in the manifests consistent. Each is declared once, in its package's `exports`,
+ * with its source as "conclave-source". The other fields are derived from it. Without --write, the script fails if a manifest is out of date.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -24,7 +24,7 @@ const targets = (file) => ({
 });
 
 /**
- * Sources below `packages` by the file that each is built into.
+ * Maps each output file to its source, relative to `packages`.
  * @param {string} folder of the package
  * @returns {Record<string, string>}
  */
@@ -52,7 +52,7 @@ export function withRelativeImports(file, text) {
   );
 }
 
-/** Each manifest as it has to be. @returns {Record<string, any>} */
+/** The expected contents of each manifest. @returns {Record<string, any>} */
 function manifests() {
   const rootManifest = readJson(join(root, "package.json"));
   rootManifest.exports = {};
@@ -84,7 +84,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
       const text = `${JSON.stringify(manifest, null, 2)}\n`;
       if (text === readFileSync(join(root, path), "utf8")) continue;
       if (!process.argv.includes("--write")) {
-        throw new CommandFailed(`${path} lacks an entry: node scripts/entries.mjs --write`);
+        throw new CommandFailed(`${path} is out of date: run node scripts/entries.mjs --write`);
       }
       writeFileSync(join(root, path), text);
     }

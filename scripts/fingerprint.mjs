@@ -1,14 +1,14 @@
 // @ts-check
-/** A step is skipped while the files that it reads are what they were when it last succeeded. */
+/** A step is skipped if its input files have not changed since it last succeeded. */
 import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { root } from "./commands.mjs";
 
 /**
- * One hash over names and contents of files and of all files below folders. Times of files are left out, for a clone and
- * a checkout change them.
- * @param {readonly string[]} paths relative to the root of the repository; what does not exist counts as such
+ * Hashes the names and contents of the given files, and of all files in the given folders. Modification times are ignored, because a
+ * clone or a checkout changes them.
+ * @param {readonly string[]} paths relative to the repository root; they need not exist
  * @param {string} [from] the root
  * @returns {string}
  */
@@ -23,7 +23,7 @@ export function fingerprintOf(paths, from = root) {
   return hash.digest("hex");
 }
 
-/** @param {string} path @returns {string[]} the file itself, or the files below a folder without those of tests */
+/** @param {string} path @returns {string[]} the file itself, or all files in the folder except tests */
 function filesAt(path) {
   try {
     return readdirSync(path, { recursive: true, withFileTypes: true })

@@ -23,8 +23,8 @@ describe("a step is repeated", () => {
   test.each([
     { why: "a source changed", path: "src/index.ts" },
     { why: "a source was added", path: "src/deep/er.ts" },
-    { why: "a file changed that is named alone", path: "package.json" },
-    { why: "something came that was not there", path: "not-there-yet" },
+    { why: "an individually listed file changed", path: "package.json" },
+    { why: "a missing path was created", path: "not-there-yet" },
   ])("when $why", ({ path }) => {
     const before = fingerprintOf(PATHS, root);
     write(path, "// changed");
@@ -42,7 +42,7 @@ describe("a step is repeated", () => {
 describe("a step is not repeated", () => {
   test.each([
     { why: "only a test changed", path: "src/index.test.ts", content: "2" },
-    { why: "what it does not read changed", path: "dist/index.js", content: "2" },
+    { why: "an unrelated file changed", path: "dist/index.js", content: "2" },
     { why: "a file was only touched", path: "src/index.ts", content: "1" },
   ])("when $why", ({ path, content }) => {
     const before = fingerprintOf(PATHS, root);

@@ -1,5 +1,5 @@
 // @ts-check
-/** Installs dependencies with the pnpm that package.json pins, if something changed since. */
+/** Installs dependencies with the pnpm version that package.json pins, if they have changed since the last installation. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { CommandFailed, readJson, root, run } from "./commands.mjs";
@@ -8,7 +8,7 @@ import { withLock } from "./lock.mjs";
 
 const STAMP = join(root, "node_modules/.conclave-installed");
 
-/** Everything that decides what ends up in node_modules. */
+/** Covers every file that determines the contents of node_modules. */
 function installFingerprint() {
   const packages = readdirSync(join(root, "packages")).map((name) => `packages/${name}`);
   const manifests = [".", "test", ...packages].map((name) => `${name}/package.json`);
@@ -16,8 +16,8 @@ function installFingerprint() {
 }
 
 /**
- * For a package manager that is started under another: npm hands its own settings down as variables, which do not concern that one.
- * CI: pnpm asks no question and does not redraw lines.
+ * The environment for a package manager that runs under npm, without the variables in which npm passes on its own settings.
+ * CI keeps pnpm from prompting and from redrawing lines.
  * @returns {NodeJS.ProcessEnv}
  */
 export function packageManagerEnvironment() {
@@ -27,7 +27,7 @@ export function packageManagerEnvironment() {
   return { ...Object.fromEntries(own), CI: "true" };
 }
 
-/** pnpm comes through npx, so that a machine with Node and git is enough. */
+/** pnpm is run through npx, so that only Node and git are required. */
 export async function install() {
   if (isStamped(STAMP, installFingerprint())) return;
   await withLock("install", async () => {

@@ -1,17 +1,17 @@
 // @ts-check
-/** One installation or build at a time, when several members are started from one clone at once. */
+/** Serializes installations and builds when several members are started from one clone at the same time. */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { root } from "./commands.mjs";
 
-/** How often a waiting process looks again. Milliseconds. */
+/** The polling interval of a waiting process. Milliseconds. */
 const RETRY_MS = 100;
 
 /**
- * Runs `body` while no other process holds the lock of that name. A lock whose owner is gone is
- * taken over. Two waiters that find the same dead owner in the same instant may both get in; they
- * would then build the same bytes from the same sources.
+ * Runs `body` while no other process holds the named lock. The lock of a dead process is taken
+ * over. Two waiters that find the same dead owner at the same time may both acquire it, which is
+ * harmless: they build the same output from the same sources.
  * @template T
  * @param {string} name
  * @param {() => Promise<T>} body

@@ -1,5 +1,5 @@
 // @ts-check
-/** `node scripts/run.mjs NAME [ARGUMENT …]`: runs one of the programs below, made of the sources as they are. */
+/** `node scripts/run.mjs NAME [ARGUMENT …]`: bundles one of the programs below from the current sources, and runs it. */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { build as buildPackages } from "./build.mjs";
@@ -8,9 +8,9 @@ import { install } from "./install.mjs";
 
 /**
  * @typedef {object} Program
- * @property {Record<string, string>} files what it is made of: `main` is started, the others lie beside it
- * @property {readonly string[]} [built] packages that it takes as users get them
- * @property {boolean} [isSimulation] bundled whole, without LevelDB and threads
+ * @property {Record<string, string>} files its entry points: `main` is started, and the others are written to the same folder
+ * @property {readonly string[]} [built] packages that it uses in their published form
+ * @property {boolean} [isSimulation] whether it is bundled with all dependencies, except LevelDB and threads
  */
 
 /** @type {Record<string, Program>} */
@@ -38,11 +38,13 @@ await main(async () => {
   const [name = "", ...args] = process.argv.slice(2);
   const program = PROGRAMS[name];
   if (program === undefined) {
-    throw new CommandFailed(`no program "${name}"; there are ${Object.keys(PROGRAMS).join(", ")}`);
+    throw new CommandFailed(
+      `unknown program "${name}"; expected ${Object.keys(PROGRAMS).join(", ")}`,
+    );
   }
   await install();
   if (program.built !== undefined) await buildPackages(program.built, { hasTypes: false });
-  // As deep in the repository as `test/bench` and its like, from where programs find its files.
+  // At the same depth as `test/bench`, because the programs locate repository files by relative paths.
   const folder = join(root, `test/dist-${name}-${process.pid}`);
   try {
     await bundle(program, folder);

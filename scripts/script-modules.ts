@@ -4,12 +4,12 @@ import type { Plugin as VitePlugin } from "vite";
 import { packages, sources } from "./sources.mjs";
 
 /**
- * Modules imported as `./module.ts?script` are the text of one script: the module with all that it imports. A worker can be
- * started from that text as it is, in either module format, from sources or a build, and through any bundler of our users,
- * none of which would find a file that is named at run time.
+ * Importing `./module.ts?script` yields the text of a script that bundles the module and its imports. A worker can be started from
+ * that text in either module format, from the sources or a build, and after a user's bundler has processed the package. A file
+ * that is located at run time would not work in all of these cases.
  */
 const SCRIPT = "?script";
-/** `./main.tsx?page` has the `script` and the `style` of a page for browsers, which a server keeps in memory. */
+/** Importing `./main.tsx?page` yields the `script` and `style` of a web page, which the server keeps in memory. */
 const PAGE = "?page";
 
 const isBundled = (path: string): boolean => path.endsWith(SCRIPT) || path.endsWith(PAGE);

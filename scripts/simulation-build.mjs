@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * LevelDB, threads and the console's page are no part of a simulated cluster: its disks are in memory, and it has one thread.
+ * Omits LevelDB, worker threads and the console's page. A simulated cluster has in-memory disks and runs in one thread.
  * @type {import("esbuild").Plugin}
  */
 const leftOut = {
@@ -17,7 +17,7 @@ const leftOut = {
 };
 
 /**
- * How a program that simulates clusters is made of the sources.
+ * The esbuild options for a program that simulates clusters.
  * @param {string} root of the repository
  * @param {readonly import("esbuild").Plugin[]} [plugins]
  * @returns {import("esbuild").BuildOptions}

@@ -11,9 +11,9 @@ import { CommandFailed, main, root, run } from "./commands.mjs";
 
 /** Seeds that one run of the simulation covers. Count. */
 const SIMULATED_SEEDS = 100;
-/** The simulation runs after every so many other jobs, which gives it about half of the time. Count. */
+/** The simulation runs once per this many other jobs, which gives it about half of the time. Count. */
 const JOBS_PER_SIMULATION = 2;
-/** Calls by which a test file takes a seed. */
+/** Matches the test files that use a seed. */
 const SEEDED = /\b(testSeeds?|chooseSeed)\(|\/cut-sweep\.ts"/;
 
 /** @typedef {(seed: number) => readonly string[]} Job the command that runs with CONCLAVE_SEED set */
@@ -34,7 +34,7 @@ function testFilesIn(folder) {
   });
 }
 
-/** The list starts at a place that depends on the seed, so that short soaks do not all run the same files. @param {number} seed */
+/** The list is rotated by the seed, so that short soaks do not all run the same files. @param {number} seed */
 function allJobs(seed) {
   const files = ["packages", "test"]
     .flatMap(testFilesIn)
@@ -55,9 +55,9 @@ function parseOptions() {
       },
     });
     const minutes = Number(values.minutes);
-    if (!(minutes > 0)) throw new Error(`--minutes must be above 0, got "${values.minutes}"`);
+    if (!(minutes > 0)) throw new Error(`--minutes must be positive; received "${values.minutes}"`);
     if (!/^\d+$/.test(values.from)) {
-      throw new Error(`--from must be a whole number, got "${values.from}"`);
+      throw new Error(`--from must be a non-negative integer; received "${values.from}"`);
     }
     return { minutes, from: Number(values.from), files: positionals };
   } catch (error) {

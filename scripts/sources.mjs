@@ -1,15 +1,15 @@
 // @ts-check
-/** Where the sources of our packages lie, for builds that find no links to them: npm makes none when it installs this repository from git. */
+/** Locates the sources of our packages for builds without workspace links, which npm does not create when it installs from git. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { readJson } from "./commands.mjs";
 
-// By `url`, which is the one that tsup fills in where it bundles its configuration into a file elsewhere.
+// Uses `import.meta.url`, the only property that tsup preserves when it bundles its configuration into another folder.
 export const packages = fileURLToPath(new URL("../packages", import.meta.url));
 
 /**
- * What each package exports, and the source of it below `packages`: `@conclave/wire/etcd-errors`, `wire/src/etcd-errors.ts`.
+ * Each export with its source, relative to `packages`: for example, `@conclave/wire/etcd-errors` and `wire/src/etcd-errors.ts`.
  * @type {readonly (readonly [name: string, file: string])[]}
  */
 export const sources = readdirSync(packages).flatMap((folder) => {

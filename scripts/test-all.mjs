@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * `npm run test:all [-- SUITE …]`: every test that there is, suite after suite, each within its time. A suite that takes longer is ended,
- * and counts as a failure. The last line is `N passed, N failed, N skipped`, summed over all suites.
+ * `npm run test:all [-- SUITE …]`: runs all suites in sequence. A suite that exceeds its time limit is killed, and counts as a failure.
+ * The last line is `N passed, N failed, N skipped`, summed over all suites.
  */
 import { spawn } from "node:child_process";
 import { CommandFailed, main, root } from "./commands.mjs";
@@ -9,7 +9,7 @@ import { CommandFailed, main, root } from "./commands.mjs";
 const vitest = (/** @type {string[]} */ ...args) => ["npx", "vitest", "run", ...args];
 const program = (/** @type {string} */ name) => ["node", "scripts/run.mjs", name];
 
-/** Name, most minutes on two cores, command. Together they stay below an hour. Minutes that a suite leaves go to the next. */
+/** Name, time limit on two cores, command. The limits add up to less than an hour. Unused time carries over to the next suite. */
 /** @type {readonly (readonly [name: string, minutes: number, command: readonly string[]])[]} */
 const SUITES = [
   ["quick", 8, ["npm", "test", "--silent"]],
@@ -18,10 +18,10 @@ const SUITES = [
   ["slow", 37, vitest("--mode", "slow")],
 ];
 
-/** @param {readonly string[]} command @param {number} minutes @returns {Promise<string>} what it printed, which is shown as well */
+/** @param {readonly string[]} command @param {number} minutes @returns {Promise<string>} its output, which is also shown */
 function runFor([command = "", ...args], minutes) {
   return new Promise((resolve, reject) => {
-    // A process group of its own, so that all it has started ends with it.
+    // A separate process group, so that its child processes can be killed with it.
     const child = spawn(command, args, {
       cwd: root,
       stdio: ["ignore", "pipe", "inherit"],
@@ -30,7 +30,7 @@ function runFor([command = "", ...args], minutes) {
     let output = "";
     const timer = setTimeout(() => {
       if (child.pid !== undefined) process.kill(-child.pid, "SIGKILL");
-      output += `\nended after ${minutes} minutes, the time that it has\n`;
+      output += `\ntimed out after ${minutes} minutes\n`;
     }, minutes * 60_000);
     child.stdout.on("data", (chunk) => {
       process.stdout.write(chunk);
@@ -49,7 +49,7 @@ await main(async () => {
   const names = SUITES.map(([name]) => name);
   const unknown = named.filter((name) => !names.includes(name));
   if (unknown.length > 0) {
-    throw new CommandFailed(`no suite ${unknown.join(", ")}; there are ${names.join(", ")}`);
+    throw new CommandFailed(`unknown suite ${unknown.join(", ")}; expected ${names.join(", ")}`);
   }
   const sum = { passed: 0, failed: 0, skipped: 0 };
   /** @type {string[]} */
@@ -65,13 +65,13 @@ await main(async () => {
     const [passed = 0, failed = 0, skipped = 0] = (found ?? []).slice(1).map(Number);
     sum.passed += passed;
     sum.skipped += skipped;
-    // A suite may fail for a reason that no test bears, such as a rule of format or the end of its time.
+    // A suite can fail without a failed test, for example because of a formatting error or a timeout.
     sum.failed += failed === 0 && /\nexit code \S+$/.test(output) ? 1 : failed;
     const seconds = Math.round((performance.now() - startedMs) / 1000);
     times.push(`${name}: ${seconds} s of ${minutes * 60}, ${failed} failed`);
     minutes = Math.max(0, minutes - Math.ceil(seconds / 60));
-    // A long log is often read from its end only.
-    times.push(...(output.match(/^(failed: |ended after ).*/gm) ?? []));
+    // Repeat the failures, because often only the end of a long log is read.
+    times.push(...(output.match(/^(failed: |timed out after \d+ minutes$).*/gm) ?? []));
   }
   console.log(`\n${times.join("\n")}`);
   console.log(`${sum.passed} passed, ${sum.failed} failed, ${sum.skipped} skipped`);

@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * A vitest reporter: names what was skipped or failed and why, and ends with `N passed, N failed, N skipped`, where a test that did not run at all,
- * because its file or suite failed, counts as one failure.
+ * A Vitest reporter that lists skipped and failed tests with their reasons, and ends with `N passed, N failed, N skipped`. A test that did not run
+ * because its file or suite failed counts as one failure.
  */
 
 export default class TestSummary {
@@ -35,7 +35,7 @@ export default class TestSummary {
     const failed = failures.length;
     if (failed > 0) process.exitCode = 1;
     const { passed, skipped } = count;
-    // When all else has been printed, for this line is the last one.
+    // Printed at exit, so that the summary is the last line.
     process.once("exit", () => {
       console.log(
         ["", ...lines, ...failures, `${passed} passed, ${failed} failed, ${skipped} skipped`].join(
@@ -48,16 +48,16 @@ export default class TestSummary {
 
 /** One line, which test-all.mjs repeats at its end. @param {string} name @param {{ message: string } | undefined} error */
 function failureOf(name, error) {
-  const reason = String(error?.message ?? "it did not finish");
+  const reason = String(error?.message ?? "the test did not finish");
   return `failed: ${name}: ${reason.replace(/\s+/g, " ").slice(0, 500)}`;
 }
 
-/** Of a test that ran out of its time vitest has a stack that says nothing. @param {import("vitest").TestError} error */
+/** The stack of a timeout does not include its message. @param {import("vitest").TestError} error */
 function textOf({ message, stack = "" }) {
   return stack.includes(message) ? stack : message;
 }
 
-/** Why a test was skipped, where its title does not say so. @param {import("vitest/node").TestCase} test */
+/** The reason for a skip, if the test gave one. @param {import("vitest/node").TestCase} test */
 function noteOf(test) {
   const result = test.result();
   return "note" in result && result.note !== undefined ? ` (${result.note})` : "";

@@ -5,21 +5,21 @@ import type { Options } from "tsup";
 import { scriptModules } from "./script-modules.ts";
 import { packages, sources } from "./sources.mjs";
 
-/** Declarations of all sources, which build.mjs has the compiler write before tsup runs. */
+/** The declaration files that build.mjs generates before it runs tsup. */
 const declarations = join(packages, "../.cache/declarations");
 
 /**
- * Node 20 and 22 define the symbols of `using` in their main realm only; code that runs in another one, as jest makes for each
- * file of tests, would have classes whose `[Symbol.dispose]` is a method named "undefined". esbuild's helpers for
- * `using` look for the same registered symbols.
+ * Node 20 and 22 define the `using` symbols only in the main realm. In another realm, such as the one that Jest creates for each
+ * test file, `[Symbol.dispose]` would define a method named "undefined". esbuild's `using` helpers look for the same registered
+ * symbols.
  */
 const DISPOSAL_SYMBOLS = `for (const name of ["dispose", "asyncDispose"])
   if (!Symbol[name]) Object.defineProperty(Symbol, name, { value: Symbol.for("Symbol." + name) });`;
 
 /**
- * The second line of a program, for a shell: its comment hides it from JavaScript. systemd believes no process but the main one that a
- * service is ready (`NotifyAccess=main`, its default), and Node cannot make the socket that systemd listens to. So Perl, which systems with
- * systemd have, opens it and becomes Node.
+ * Perl code for the shell line of a program, which a comment hides from JavaScript. By default (`NotifyAccess=main`), systemd accepts
+ * a readiness notification only from the main process, and Node cannot create the datagram socket for it. Perl, which is usually
+ * installed alongside systemd, opens the socket and then executes Node.
  */
 const CONNECTED_TO_SYSTEMD = [
   "eval q{use Socket; $^F = 99; my $path = $ENV{NOTIFY_SOCKET}; $path =~ s/^@/\\0/;",
@@ -32,7 +32,7 @@ const DETECT_NOHUP =
 const PROGRAM_START = `#!/usr/bin/env sh
 ":" /*; ${DETECT_NOHUP} test "$NOTIFY_SOCKET" && command -v perl >/dev/null && exec perl -e '${CONNECTED_TO_SYSTEMD}' node "$0" "$@"; exec node "$0" "$@" # */;`;
 
-/** Programs begin with a line that names Node. No line is added: the source map counts them. */
+/** Replaces the shebang line of a program. The number of lines must not change, or the source map would be wrong. */
 const programStart: NonNullable<Options["plugins"]>[number] = {
   name: "program-start",
   renderChunk: (code) => ({ code: code.replace(/^#!.*\n/, () => PROGRAM_START) }),
@@ -53,18 +53,18 @@ const joseWithoutClassFields: Plugin = {
 };
 
 export interface PublishedPackage {
-  /** What can be imported, by the name of the file it is built into: its source below `packages`. */
+  /** Maps the output file of each entry point to its source, relative to `packages`. */
   readonly entries: Readonly<Record<string, string>>;
-  /** Programs, which nobody imports. */
+  /** Executables, which cannot be imported. */
   readonly programs?: Readonly<Record<string, string>>;
-  /** Packages that stay imports; all other `@conclave/*` packages are bundled in, for they are not published. */
+  /** Packages that remain imports. All other `@conclave/*` packages are bundled, because they are not published. */
   readonly external?: RegExp;
   /** Dependencies that are ES modules only, which `require` cannot load on every Node we support. */
   readonly bundledForRequire?: readonly string[];
   readonly inject?: string[];
 }
 
-/** How a package that is published is built: as ES modules and for `require`, for Node 20, with one declaration file an entry. */
+/** The tsup configuration of a published package: ES modules and CommonJS for Node 20, with one declaration file per entry point. */
 export function published(options: PublishedPackage): Options[] {
   const { entries, programs = {}, external, bundledForRequire = [], inject = [] } = options;
   const isBundled = ([name]: readonly [string, string]) => external?.test(name) !== true;
@@ -77,7 +77,7 @@ export function published(options: PublishedPackage): Options[] {
     splitting: true,
     treeshake: false,
     removeNodeProtocol: false, // Deno needs the prefix `node:` outside node_modules
-    clean: false, // build.mjs empties dist; two configurations of one package would empty each other's
+    clean: false, // build.mjs empties dist; the configurations of a package would delete each other's output
     inject,
     external: external === undefined ? [] : [external],
     noExternal: bundled.map(([name]) => name),
@@ -89,7 +89,7 @@ export function published(options: PublishedPackage): Options[] {
     },
   };
   const types: Options = {
-    entry: mapValues(entries, sourceOf), // none is built, yet tsup wants some
+    entry: mapValues(entries, sourceOf), // required by tsup, although no code is built
     format: ["esm", "cjs"],
     clean: false,
     dts: {
@@ -113,7 +113,7 @@ export function published(options: PublishedPackage): Options[] {
       esbuildPlugins: [scriptModules, joseWithoutClassFields],
       noExternal: [...bundled.map(([name]) => name), ...bundledForRequire],
     },
-    // `npm start` runs the code and has no use for declarations.
+    // `npm start` does not need declarations.
     ...(process.env.CONCLAVE_BUILD_TYPES === "0" ? [] : [types]),
   ];
 }

@@ -1,4 +1,4 @@
-# From the folder of the repository: docker build -f examples/deploy/Dockerfile -t conclave .
+# From the repository root: docker build -f examples/deploy/Dockerfile -t conclave .
 FROM node:22-slim AS build
 WORKDIR /src
 COPY . .
@@ -14,5 +14,5 @@ VOLUME /data
 EXPOSE 2379 2380
 ENV ETCD_DATA_DIR=/data
 ENTRYPOINT ["/opt/conclave/node_modules/.bin/conclave"]
-# Whoever reaches these ports can read and write everything: publish them to those who may.
+# Without users or client certificates, any client that reaches these ports can read and write everything. Publish them only to trusted networks.
 CMD ["serve", "--listen-client-urls=http://0.0.0.0:2379", "--advertise-client-urls=http://127.0.0.1:2379"]

@@ -22,13 +22,13 @@ async function temporaryDirectory(onEnd: (remove: () => Promise<void>) => void):
   return directory;
 }
 
-test.skipIf(!systemdAnalyze.present)("systemd finds nothing wrong with the unit", async () => {
+test.skipIf(!systemdAnalyze.present)("systemd accepts the unit", async () => {
   const args = ["verify", pathOf("conclave.service")];
   expect(await runCommand(systemdAnalyze.path, args)).toMatchObject({ code: 0, stderr: "" });
 });
 
 describe.skipIf(!kubectl.present)(`kubectl${missingOf([kubectl])}`, () => {
-  /** Without a server it reads an object into Kubernetes' types, and leaves out what they do not have. */
+  /** Without a server, kubectl parses an object into Kubernetes' types, and drops unknown fields. */
   const readBack = async (object: unknown, change: readonly string[]) => {
     const input = JSON.stringify(object);
     const args = ["set", ...change, "--local", "-f", "-", "-o", "json"];
@@ -57,7 +57,7 @@ describe.skipIf(!kubectl.present)(`kubectl${missingOf([kubectl])}`, () => {
   );
 });
 
-/** Carries out the Dockerfile in an empty folder: what it calls / is that folder. */
+/** Executes the Dockerfile in an empty folder, which stands in for the image's root. */
 async function buildImage(machine: string): Promise<Image> {
   const dockerfile = await readFile(pathOf("Dockerfile"), "utf8");
   const inMachine = (text: string): string =>
@@ -70,10 +70,10 @@ async function buildImage(machine: string): Promise<Image> {
     });
     expect(code, output).toBe(0);
   };
-  await chmod(machine, 0o755); // users other than the one who runs this start what is in it
+  await chmod(machine, 0o755); // other users run the programs in it
   await mkdir(join(machine, "tmp"));
   await succeed(machine, `git clone --quiet ${pathToFileURL(root)} /src`);
-  // What was installed and built here is linked: the build makes anew what is outdated, or all of it where links fail.
+  // Hard-link the dependencies and the build output. The build redoes whatever is outdated, or everything if linking fails.
   const link =
     "cp -al --parents node_modules */node_modules packages/*/node_modules packages/*/dist";
   await run("sh", ["-c", `${link} '${machine}/src'`], { cwd: root, isQuiet: true });
@@ -94,9 +94,8 @@ async function buildImage(machine: string): Promise<Image> {
   return { root: machine, entryPoint: [entryPoint], env, workingDirectory: directory };
 }
 
-/** Containers have users of their own. */
-const missing =
-  process.getuid?.() === 0 ? sandbox().missing : "root: only root can be somebody else";
+/** Containers run as other users. */
+const missing = process.getuid?.() === 0 ? sandbox().missing : "root: switching users requires it";
 describe.skipIf(missing !== null)(`the image${missing === null ? "" : ` (${missing})`}`, () => {
   let image: Image;
   beforeAll(async () => {
@@ -114,7 +113,7 @@ describe.skipIf(missing !== null)(`the image${missing === null ? "" : ` (${missi
   };
 
   test(
-    "runs the three pods of the StatefulSet, which pass their probes and come back without their volumes",
+    "runs the three pods of the StatefulSet, which pass their probes and rejoin after losing their volumes",
     async () => {
       await job("pods", pathOf("statefulset.yaml"));
     },
@@ -122,7 +121,7 @@ describe.skipIf(missing !== null)(`the image${missing === null ? "" : ` (${missi
   );
 
   test(
-    "runs the static pod on a control plane with the certificates of kubeadm's names",
+    "runs the static pod on a control plane with kubeadm's certificate file names",
     async () => {
       const directory = await temporaryDirectory(onTestFinished);
       const certificates = join(directory, "etcd-0-1/certificates");
@@ -135,7 +134,7 @@ describe.skipIf(missing !== null)(`the image${missing === null ? "" : ` (${missi
   );
 
   test(
-    "has what the command of the systemd unit needs, which says when it is ready",
+    "runs the command of the systemd unit, which reports readiness",
     async () => {
       await job("unit", pathOf("conclave.service"));
     },
@@ -143,7 +142,7 @@ describe.skipIf(missing !== null)(`the image${missing === null ? "" : ` (${missi
   );
 
   test(
-    "runs workers that are their own cluster",
+    "runs workers that form their own cluster",
     async () => {
       const program = await readFile(pathOf("../worker-cluster/worker.mjs"), "utf8");
       const file = join(image.root, image.workingDirectory, "worker.mjs");

@@ -1,6 +1,6 @@
-# Conclave in the place of etcd on a control plane that kubeadm made: /etc/kubernetes/manifests/etcd.yaml, which the kubelet runs.
-# Replace 10.0.0.10 by the node's address and "node1" by its name, as in the manifest that was there. It uses the same certificates.
-# The data directory is another one: etcd's data stays as it is. Restore a snapshot of it there first.
+# Replaces etcd with Conclave on a kubeadm control plane. Save it as /etc/kubernetes/manifests/etcd.yaml, which the kubelet runs.
+# Replace 10.0.0.10 with the node's address and "node1" with its name, as in the original manifest. The certificates stay the same.
+# Conclave uses a separate data directory, and leaves etcd's data untouched. Restore an etcd snapshot into that directory first.
 apiVersion: v1
 kind: Pod
 metadata:
@@ -13,7 +13,7 @@ spec:
   hostNetwork: true
   priorityClassName: system-node-critical
   securityContext:
-    runAsUser: 0 # the certificates are root's
+    runAsUser: 0 # the certificates are owned by root
     seccompProfile: { type: RuntimeDefault }
   containers:
     - name: etcd

@@ -1,5 +1,5 @@
-# Alerts for members of Conclave, for `rule_files` of Prometheus. What to do at each:
-# docs/operate/monitoring.md. The name of the scrape job has to contain "conclave" or "etcd".
+# Prometheus alerting rules for Conclave; list this file under `rule_files`. docs/operate/monitoring.md describes
+# how to respond to each alert. The name of the scrape job must contain "conclave" or "etcd".
 groups:
   - name: conclave
     rules:
@@ -10,14 +10,14 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Member {{ $labels.instance }} does not answer.
+          summary: Member {{ $labels.instance }} is not responding.
       - alert: ConclaveNoMajority
         expr: sum by (job) (up{job=~".*(conclave|etcd).*"}) <= count by (job) (up{job=~".*(conclave|etcd).*"}) / 2
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: Only {{ $value }} members of {{ $labels.job }} answer, which is no majority. Writes have stopped.
+          summary: Only {{ $value }} members of {{ $labels.job }} are responding, which is not a majority. Writes have stopped.
       - alert: ConclaveNoLeader
         expr: etcd_server_has_leader{job=~".*(conclave|etcd).*"} == 0
         for: 1m
@@ -31,14 +31,14 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.job }} had {{ $value | humanize }} leaders in 15 minutes."
+          summary: "{{ $labels.job }} had {{ $value | humanize }} leader changes in 15 minutes."
       - alert: ConclavePeerSlow
         expr: histogram_quantile(0.99, rate(etcd_network_peer_round_trip_time_seconds_bucket{job=~".*(conclave|etcd).*"}[5m])) > 0.15
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: Member {{ $labels.To }} answers {{ $labels.instance }} after {{ $value | humanizeDuration }}.
+          summary: The p99 round-trip time from {{ $labels.instance }} to member {{ $labels.To }} is {{ $value | humanizeDuration }}.
 
       # Requests.
       - alert: ConclaveRequestsFail
@@ -51,7 +51,7 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the requests to {{ $labels.instance }} fail."
       - alert: ConclaveRequestsSlow
-        # Not those that are meant to wait, such as Lock and Campaign.
+        # Excludes requests that block by design, such as Lock and Campaign.
         expr: |
           histogram_quantile(0.99, sum by (job, instance, le) (
             rate(grpc_server_handling_seconds_bucket{job=~".*(conclave|etcd).*", grpc_service=~"etcdserverpb.(KV|Lease)", grpc_type="unary"}[5m])
@@ -60,7 +60,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: One request in a hundred to {{ $labels.instance }} takes {{ $value | humanizeDuration }}.
+          summary: The p99 request latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}.
 
       # The machine.
       - alert: ConclaveDiskSlow
@@ -69,23 +69,23 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} for a write to the log.
+          summary: The p99 log sync latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}.
       - alert: ConclaveEventLoopBlocked
         expr: histogram_quantile(0.99, rate(conclave_event_loop_delay_seconds_bucket{job=~".*(conclave|etcd).*"}[5m])) > 0.2
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: Member {{ $labels.instance }} stands still for {{ $value | humanizeDuration }} at a time.
+          summary: The p99 event loop delay of {{ $labels.instance }} is {{ $value | humanizeDuration }}.
       - alert: ConclaveOpenFilesHigh
         expr: process_open_fds{job=~".*(conclave|etcd).*"} / process_max_fds{job=~".*(conclave|etcd).*"} > 0.8
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of the files and connections open that it may open."
+          summary: "{{ $labels.instance }} is using {{ $value | humanizePercentage }} of its file descriptor limit."
 
-      # Room.
+      # Storage.
       - alert: ConclaveSpaceLow
         expr: etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*(conclave|etcd).*"} / etcd_server_quota_backend_bytes{job=~".*(conclave|etcd).*"} > 0.9
         for: 5m
@@ -107,7 +107,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} clients wait for the same lock."
+          summary: "{{ $value }} clients are waiting for the same lock."
       - alert: ConclaveLeasesNearEnd
         expr: |
           conclave_leases_near_end{job=~".*(conclave|etcd).*"} > 10
@@ -116,9 +116,9 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} leases have missed a renewal. Their locks are lost when they end."
+          summary: "{{ $value }} leases have missed a renewal. Their locks will be lost if they expire."
 
-      # What a member must not lose.
+      # Data integrity and security.
       - alert: ConclaveQuarantined
         expr: conclave_quarantined{job=~".*(conclave|etcd).*"} == 1
         for: 10m
@@ -131,20 +131,20 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The last backup by {{ $labels.instance }} is {{ $value | humanizeDuration }} old.
+          summary: The last backup of {{ $labels.instance }} is {{ $value | humanizeDuration }} old.
       - alert: ConclaveCertificateEnds
         expr: conclave_certificate_end_timestamp_seconds{job=~".*(conclave|etcd).*"} - time() < 7 * 24 * 3600
         labels:
           severity: warning
         annotations:
-          summary: The certificate that {{ $labels.instance }} shows to {{ $labels.to }} expires in {{ $value | humanizeDuration }}.
+          summary: The certificate that {{ $labels.instance }} presents to {{ $labels.to }} expires in {{ $value | humanizeDuration }}.
       - alert: ConclaveCertificateUnusable
         expr: conclave_certificate_unusable{job=~".*(conclave|etcd).*"} == 1
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: The new certificate files of {{ $labels.instance }} cannot be used. It goes on with the old certificate.
+          summary: The new certificate files of {{ $labels.instance }} cannot be used. It is still using the old certificate.
       - alert: ConclaveAuditLogFailing
         expr: conclave_audit_log_failing{job=~".*(conclave|etcd).*"} == 1
         labels:
@@ -158,4 +158,4 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Member {{ $labels.instance }} receives damaged messages, or messages of a process that is not a member.
+          summary: Member {{ $labels.instance }} is receiving corrupt messages, or messages from a process that is not a member.

@@ -9,7 +9,7 @@ spec:
   ports:
     - { name: client, port: 2379 }
 ---
-# The members find each other by name, before they are ready. The names stay, the addresses change with each start.
+# The members resolve each other's names before they are ready. The names are stable, but the addresses change at each start.
 apiVersion: v1
 kind: Service
 metadata:
@@ -22,7 +22,7 @@ spec:
     - { name: client, port: 2379 }
     - { name: peer, port: 2380 }
 ---
-# A drain takes one member at a time, and waits until it is ready again.
+# A node drain evicts one member at a time, and waits until it is ready again.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -46,7 +46,7 @@ spec:
     metadata:
       labels: { app: conclave }
     spec:
-      # SIGTERM hands the lead over first, and takes about a second.
+      # On SIGTERM a member transfers the leadership first, and stops in about a second.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -80,7 +80,7 @@ spec:
             - --host-whitelist=conclave,conclave.$(NAMESPACE),conclave.$(NAMESPACE).svc,conclave.$(NAMESPACE).svc.cluster.local,$(NAME).conclave-members.$(NAMESPACE).svc.cluster.local
             - --listen-peer-urls=http://0.0.0.0:2380
             - --initial-advertise-peer-urls=http://$(NAME).conclave-members:2380
-            # A member whose volume was lost comes back as a new one, without an operator.
+            # A member whose volume was lost rejoins automatically as a new member.
             - --rejoin-without-data
             - --initial-cluster=conclave-0=http://conclave-0.conclave-members:2380,conclave-1=http://conclave-1.conclave-members:2380,conclave-2=http://conclave-2.conclave-members:2380
           ports:

@@ -1,4 +1,4 @@
-/** Takes the lock, and writes to the resource when told to: without looking at the lock again, which is the mistake. */
+/** Acquires the lock, and writes to the resource on request. It deliberately does not check the lock again first. */
 import { once } from "node:events";
 import { connect } from "conclave/client";
 
@@ -11,7 +11,7 @@ const client = await connect(endpoints, {
 const lock = await client.locks.acquire("account/42", { label: name });
 process.send({ kind: "acquired", fence: lock.fence });
 
-await once(process, "message"); // "write", which comes late if this process was stopped meanwhile
+await once(process, "message"); // "write", which arrives late if this process was paused
 process.send({ kind: "write", fence: lock.fence, value: `written by ${name}` });
 
 const [{ accepted }] = await once(process, "message");

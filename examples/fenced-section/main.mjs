@@ -1,4 +1,4 @@
-/** One holder of a lock is stopped for longer than its lease; the fence keeps it from spoiling the next one's work. */
+/** Pauses a lock holder for longer than its lease. The fence keeps it from overwriting its successor's work. */
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
@@ -14,26 +14,26 @@ const { fence: slowFence } = await slow.next("acquired");
 console.log(`slow holds the lock, fence ${slowFence}`);
 
 slow.process.kill("SIGSTOP");
-console.log("slow is stopped, as by a long garbage collection or a sleeping laptop");
-slow.process.send("write"); // It will find this when it wakes up.
+console.log("slow is paused, as if by a long garbage collection");
+slow.process.send("write"); // It receives this message when it resumes.
 
 const quick = startHolder("quick");
 const { fence: quickFence } = await quick.next("acquired");
-console.log(`slow's lease ran out: quick holds the lock, fence ${quickFence}`);
+console.log(`slow's lease expired: quick holds the lock, fence ${quickFence}`);
 quick.process.send("write");
-await letItWrite("quick", quick);
+await forwardWrite("quick", quick);
 
 slow.process.kill("SIGCONT");
-console.log("slow wakes up, and goes on where it was");
-await letItWrite("slow", slow);
+console.log("slow resumes");
+await forwardWrite("slow", slow);
 
 console.log(`the resource holds: ${resource.value}`);
 if (resource.value !== "written by quick" || !(slowFence < quickFence)) process.exitCode = 1;
 await Promise.all([quick, slow].map((holder) => holder.end()));
 await cluster[Symbol.asyncDispose]();
 
-/** Passes a holder's write on to the resource, and tells what came of it. */
-async function letItWrite(name, holder) {
+/** Forwards a holder's write to the resource, and prints the result. */
+async function forwardWrite(name, holder) {
   const { fence, value } = await holder.next("write");
   const accepted = resource.write(fence, value);
   console.log(
@@ -50,7 +50,8 @@ function startHolder(name) {
     process: child,
     async next(kind) {
       const [message] = await once(child, "message");
-      if (message.kind !== kind) throw new Error(`${name} said ${message.kind}, not ${kind}`);
+      if (message.kind !== kind)
+        throw new Error(`expected ${kind} from ${name}, received ${message.kind}`);
       return message;
     },
     async end() {

@@ -1,6 +1,6 @@
 /**
- * What the lock protects: anything that can remember the largest fence it has seen, and compare it in the same step as it
- * writes. In SQL: `UPDATE account SET balance = ?, fence = ? WHERE id = ? AND fence <= ?`.
+ * The resource that the lock protects. It stores the highest fence that it has seen, and compares it atomically with each
+ * write. In SQL: `UPDATE account SET balance = ?, fence = ? WHERE id = ? AND fence <= ?`.
  */
 export class FencedResource {
   value = null;

@@ -1,4 +1,4 @@
-/** Starts three workers, watches whom they elect, kills the leader, and sees the next one take over. */
+/** Starts three workers, observes the election, kills the leader, and waits for the next one to take over. */
 import { fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { connect } from "conclave/client";
@@ -33,7 +33,7 @@ async function watchTheFleet() {
     .election("workers")
     .observe({ signal: AbortSignal.timeout(30_000) })) {
     if (leader === null) {
-      console.log("nobody leads");
+      console.log("no leader");
       continue;
     }
     const { name } = leader.json();
@@ -45,14 +45,14 @@ async function watchTheFleet() {
       console.log(`${name} was killed`);
     } else if (name !== first.name) {
       await untilItHasWorked(name);
-      if (!(leader.fence > first.fence)) throw new Error("a later leader needs a higher fence");
-      console.log(`the work goes on: fence ${leader.fence} is higher than ${first.fence}`);
+      if (!(leader.fence > first.fence)) throw new Error("the new leader's fence is not higher");
+      console.log(`the work continues: fence ${leader.fence} is higher than ${first.fence}`);
       return;
     }
   }
 }
 
-/** Waits until a worker has done something as leader. */
+/** Waits until the worker has completed a run as the leader. */
 async function untilItHasWorked(name) {
   const { items, revision } = await client.kv.getAll("last-run");
   if (items[0]?.json().by === name) return;
@@ -61,7 +61,7 @@ async function untilItHasWorked(name) {
   }
 }
 
-/** SIGTERM lets a worker resign and close its session, so that nothing of it is left in the queue. */
+/** On SIGTERM a worker resigns and closes its session, so that it leaves no key in the queue. */
 async function stopAll() {
   const ends = [...workers.values()]
     .filter((worker) => worker.exitCode === null && worker.signalCode === null)

@@ -1,4 +1,4 @@
-/** One worker: waits to be elected, works while it leads, and stops at once when it does not. */
+/** A worker that campaigns, works while it is the leader, and stops as soon as its term ends. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "conclave/client";
 
@@ -11,10 +11,10 @@ const client = await connect(endpoints, {
 const shutdown = new AbortController();
 process.once("SIGTERM", () => shutdown.abort());
 
-/** What only the leader does. It stops when the term's signal aborts. */
+/** The leader's work. It stops when the term's signal aborts. */
 async function work(term) {
   for (let run = 1; !term.signal.aborted; run += 1) {
-    // The write commits only while this term lasts: a leader that was paused cannot overwrite its successor's.
+    // The write commits only during this term, so a paused leader cannot overwrite its successor's data.
     await term.kv.put("last-run", JSON.stringify({ by: name, run, fence: term.fence }));
     await sleep(200, undefined, { signal: term.signal });
   }

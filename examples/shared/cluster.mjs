@@ -1,6 +1,6 @@
 /**
- * The cluster that an example runs on: the one at CONCLAVE_ENDPOINTS (addresses, comma-separated), or else a server in
- * this very process, in memory, that is gone with it.
+ * Returns the cluster for an example: the comma-separated addresses in CONCLAVE_ENDPOINTS, or else an in-memory server in
+ * this process.
  */
 export async function useCluster() {
   const given = process.env.CONCLAVE_ENDPOINTS;

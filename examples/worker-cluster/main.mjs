@@ -1,4 +1,4 @@
-/** Three workers on this machine elect a leader. It is killed and loses its data, another one leads, and the killed one comes back. */
+/** Three local workers elect a leader. The leader is killed and loses its data, another worker takes over, and the killed one rejoins. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:net";
@@ -14,8 +14,8 @@ const workers = new Map(names.map((name) => [name, start(name)]));
 const first = await leader();
 const [second] = await Promise.all([leader(), stop(first, "SIGKILL")]);
 workers.set(first, start(first)); // its data was in memory
-await said(new RegExp(`^(${first}) takes part`));
-// The two that are left are a majority: the one that came back votes.
+await nextMatch(new RegExp(`^(${first}) has joined`));
+// The remaining two form a majority, because the worker that rejoined is a voter again.
 await Promise.all([leader(), stop(second, "SIGTERM")]);
 await Promise.all(names.map((name) => stop(name, "SIGTERM")));
 
@@ -28,14 +28,14 @@ function start(name) {
 }
 
 function leader() {
-  return said(/^(.*) leads/);
+  return nextMatch(/^(.*) leads/);
 }
 
-/** The name in the first line from now on that has this form. */
-function said(form) {
+/** Resolves with the first group of the next output line that matches `pattern`. */
+function nextMatch(pattern) {
   return new Promise((resolve) => {
     for (const { lines } of workers.values()) {
-      lines.on("line", (line) => form.test(line) && resolve(form.exec(line)[1]));
+      lines.on("line", (line) => pattern.test(line) && resolve(pattern.exec(line)[1]));
     }
   });
 }
@@ -46,7 +46,7 @@ async function stop(name, signal) {
   const ended = once(worker, "exit");
   worker.kill(signal);
   await ended;
-  console.log(`${name} ended`);
+  console.log(`${name} exited`);
 }
 
 async function freeAddress() {

@@ -1,5 +1,5 @@
-# Three workers that are their own cluster: kubectl apply -f statefulset.yaml
-# The workers find each other by name, before they are ready.
+# Three workers that form their own cluster: kubectl apply -f statefulset.yaml
+# The workers resolve each other's names before they are ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -11,7 +11,7 @@ spec:
   ports:
     - { name: peer, port: 2380 }
 ---
-# A drain waits until the last worker that was moved takes part again.
+# A node drain evicts one worker at a time, and waits until it has rejoined.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -52,7 +52,7 @@ spec:
           ports:
             - { name: peer, containerPort: 2380 }
             - { name: health, containerPort: 8080 }
-          # An update replaces the next worker once this one has a vote again.
+          # An update replaces the next worker once this one is a voter again.
           readinessProbe:
             httpGet: { path: /readyz, port: health }
           livenessProbe:
@@ -65,6 +65,6 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /data }
       volumes:
-        # Lives as long as the pod. A worker that is moved begins without data.
+        # Deleted with the pod. A rescheduled worker starts without data.
         - name: data
           emptyDir: {}

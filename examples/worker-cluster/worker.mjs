@@ -25,7 +25,7 @@ server.failed.then((error) => {
   process.exit(1); // the supervisor restarts the worker
 });
 await server.ready; // a majority is running, and this member is a voter
-console.log(`${NAME} takes part`);
+console.log(`${NAME} has joined`);
 
 const shutdown = new AbortController();
 process.once("SIGTERM", () => shutdown.abort());

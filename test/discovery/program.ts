@@ -48,7 +48,7 @@ async function workers({ directory, program }: Told): Promise<void> {
     leader = await leaderSince(start);
     pods[lost] = await run(lost, `${lost}${suffix}`);
     pods[lost].publish();
-    await machines.line(new RegExp(`worker-${lost} takes part`), start);
+    await machines.line(new RegExp(`worker-${lost} has joined`), start);
   }
   // The two that are left are a majority only because the one that came back without its data votes.
   const start = machines.lines.length;
