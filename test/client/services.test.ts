@@ -273,6 +273,20 @@ describeEachServer(
       await expect(catalog.fetch("http://elsewhere/")).rejects.toThrow(TypeError);
     });
 
+    test.each<RequestInit>([{ method: "TRACE" }, { headers: { id: "a\nb" } }, { body: "x" }])(
+      "fetch rejects the invalid options %j without counting an instance as failed",
+      async (options) => {
+        const client = await clients.connect();
+        const preferred = await serve("preferred");
+        await client.services.register("catalog", { addr: preferred }, { drain: 0 });
+        const spare = { addr: await serve("spare"), weight: 0 };
+        await client.services.register("catalog", spare, { drain: 0 });
+        await using catalog = await client.services.use("catalog");
+        await expect(catalog.fetch("/", options)).rejects.toThrow(TypeError);
+        expect(catalog.pick().addr).toBe(preferred);
+      },
+    );
+
     test("a request that changes something is not sent twice: the error says that it may have been served", async () => {
       const client = await clients.connect();
       const requests: string[] = [];

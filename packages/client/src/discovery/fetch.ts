@@ -19,7 +19,7 @@ export interface FetchOptions extends RequestInit {
 /** Instances that one request is sent to. */
 const ATTEMPTS_MAX = 3;
 /** RFC 9110, 9.2.1: these methods change nothing, so they can be repeated. */
-const SAFE_METHODS: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS", "TRACE"]);
+const SAFE_METHODS: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS"]);
 /** Statuses which say that the instance cannot be reached or does not accept requests. */
 const UNAVAILABLE_STATUSES: ReadonlySet<number> = new Set([502, 503, 504]);
 /** Connection errors of Node's sockets and of undici: nothing was sent. */
@@ -134,6 +134,7 @@ class Attempts implements Disposable {
       const { endpoint } = ended.attempt;
       const at = this.#pending.indexOf(ended.attempt);
       this.#pending.splice(at, 1);
+      if ("error" in ended) checkRequest(this.#init);
       if ("response" in ended && !UNAVAILABLE_STATUSES.has(ended.response.status)) {
         this.#balancer.onSuccess(endpoint);
         for (const overtaken of this.#pending.slice(0, at))
@@ -170,6 +171,15 @@ class Attempts implements Disposable {
 function urlOf({ addr }: Endpoint, path: string): string {
   const base = addr.includes("://") ? addr.replace(/\/+$/, "") : `http://${addr}`;
   return base + path;
+}
+
+/**
+ * `fetch` rejects with a TypeError both for a network error and for invalid options. Only the former is the instance's failure.
+ * @throws TypeError for invalid options, such as a malformed header or the method TRACE
+ */
+function checkRequest({ body = null, ...init }: RequestInit): void {
+  const isStream = Symbol.asyncIterator in Object(body); // It may have been consumed.
+  new Request("http://localhost/", { ...init, body: isStream ? null : body, signal: null });
 }
 
 function wasSent(error: unknown): boolean {

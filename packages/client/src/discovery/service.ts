@@ -150,7 +150,8 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * fails, times out or responds later than a parallel attempt is reported as failing.
    *
    * @param path the request path, starting with a slash
-   * @throws TypeError if `path` does not start with a slash; ConclaveError NO_ENDPOINT, CANCELLED, TIMEOUT, or UNAVAILABLE with the last
+   * @throws TypeError if `path` does not start with a slash, or for options that `fetch` rejects;
+   * ConclaveError NO_ENDPOINT, CANCELLED, TIMEOUT, or UNAVAILABLE with the last
    * failure as `cause`. `outcome` indicates whether a request with side effects may have been processed.
    */
   fetch(path: string, options: FetchOptions = {}): Promise<Response> {
