@@ -128,15 +128,19 @@ export class Bindings {
     const attempts = { target, signal, failed: new Map(), report };
     const owner = { runtime: this.#runtime, closed: signal };
     this.#count += 1;
-    await supervise(owner, { signal, reporter: this.#reporter }, () =>
-      this.#attempt(network, attempts),
-    );
+    await supervise(owner, { signal, reporter: this.#reporter }, async () => {
+      // One step tries every endpoint, so that the backoff grows during an outage.
+      for (;;) {
+        const next = await this.#attempt(network, attempts);
+        if (next !== "next-endpoint") return next;
+      }
+    });
     report("no-lease");
     this.#count -= 1;
     if (this.#count === 0) this.#disconnect();
   }
 
-  async #attempt(network: BindingNetwork, attempts: Attempts): Promise<NextStep> {
+  async #attempt(network: BindingNetwork, attempts: Attempts): Promise<NextStep | "next-endpoint"> {
     const { target, signal, failed, report } = attempts;
     const { endpoints } = network;
     if (endpoints.every((each) => this.#proxies.has(each))) {
@@ -177,7 +181,7 @@ export class Bindings {
     failed.set(connection.endpoint, reason);
     if (wasBound) return "again";
     const isUntried = (each: string): boolean => !failed.has(each) && !this.#proxies.has(each);
-    if (!isRepeated && endpoints.some(isUntried)) return 0;
+    if (!isRepeated && endpoints.some(isUntried)) return "next-endpoint";
     const isOutage = [...failed.values()].includes("connecting");
     failed.clear();
     report(isOutage ? "connecting" : reason);
