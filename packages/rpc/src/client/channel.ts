@@ -118,7 +118,10 @@ export class Channel implements Caller, CallOwner {
 
   readonly #subchannelOwner = {
     onRoom: () => this.#dispatch(),
+    // All clients lose a server at the same moment. Those that have another one return to it gradually.
+    postponementMs: () => (this.#balancer.isServing ? this.#monitor.busyIntervalMs : 0),
     onTrouble: () => {
+      if (!this.#balancer.isServing) this.#balancer.hasten();
       this.#dispatch(); // a call may have waited for a better endpoint than the ones left
       this.#failWaiting();
     },
@@ -289,7 +292,9 @@ class Balancer {
   /** @returns null if no endpoint that may serve the call can take it now. */
   pick(options: CallOptions): ClientConnection | null {
     if (options.endpoint !== undefined) {
-      const connection = this.#find(options.endpoint)?.connection ?? null;
+      const subchannel = this.#find(options.endpoint);
+      subchannel?.hasten();
+      const connection = subchannel?.connection ?? null;
       return connection?.hasRoom === true ? connection : null;
     }
     let best: ClientConnection | null = null;
@@ -306,7 +311,17 @@ class Balancer {
       best = connection.hasRoom ? connection : null;
       if (rank === 0 && best !== null) break;
     }
+    if (bestRank > 0) this.hasten();
     return best;
+  }
+
+  /** Whether an endpoint is connected and not suspect. */
+  get isServing(): boolean {
+    return this.subchannels.some(({ connection, health }) => connection && !health.isSuspect);
+  }
+
+  hasten(): void {
+    for (const subchannel of this.subchannels) subchannel.hasten();
   }
 
   /** A call waits: connections that take none before they have proved to live are asked to. */

@@ -1,9 +1,9 @@
 import { Status, seededPrng, VirtualClock } from "@conclave/base";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { CallStatus, Failover, Prober } from "../grpc/call.ts";
 import { clockTurn } from "../http2/turn.ts";
 import { memoryDial } from "../in-memory.ts";
-import { createRpcServer } from "../server/server.ts";
+import { createRpcServer, type RpcServer } from "../server/server.ts";
 import { chat } from "../testing/raw-peer.ts";
 import { Channel } from "./channel.ts";
 
@@ -13,15 +13,23 @@ class Rig {
   readonly channel: Channel;
   readonly delaysMs: Record<string, number> = {};
   readonly probed: string[] = [];
+  readonly dialed: string[] = [];
+  readonly #servers = new Map<string, RpcServer>();
+  readonly #stopped = new Set<string>();
   intervalMs = 0;
 
   constructor(endpoints = ["a:1", "b:1", "c:1"]) {
     const { clock } = this;
     const atTurnEnd = clockTurn(clock);
-    const serverAt = (endpoint: string) =>
-      createRpcServer({ clock, atTurnEnd })
+    const serverAt = (endpoint: string) => {
+      this.dialed.push(endpoint);
+      if (this.#stopped.has(endpoint)) return null;
+      const server = createRpcServer({ clock, atTurnEnd })
         .unary("/t.S/Who", (call) => this.#after(endpoint, () => call.reply(Buffer.alloc(0))))
         .stream("/t.S/Chat", chat);
+      this.#servers.set(endpoint, server);
+      return server;
+    };
     const dial = memoryDial(serverAt, atTurnEnd);
     this.channel = new Channel({ endpoints, clock, atTurnEnd, prng: seededPrng(3), dial });
     this.channel.connect();
@@ -50,6 +58,13 @@ class Rig {
   subscribe(isSubscribed: () => boolean): void {
     const failover = { kind: "repeatable", probe: this.#probe, isSubscribed } as const;
     this.channel.stream("/t.S/Chat", { failover }, { onMessage: () => {}, onEnd: () => {} });
+  }
+
+  /** Stops a server, and returns the function that starts it again. */
+  stop(endpoint: string): () => void {
+    this.#stopped.add(endpoint);
+    this.#servers.get(endpoint)!.close();
+    return () => this.#stopped.delete(endpoint);
   }
 
   endpointsOfCalls(): (string | null)[] {
@@ -143,3 +158,50 @@ test.each([160, 300, 700, 2_000])(
     expect(probesIn12s(1)).toBe(15);
   },
 );
+
+describe("a lost connection to a server that asks for 8 s between probes", () => {
+  function afterProbes(intervalMs: number = 8_000): Rig {
+    const rig = new Rig();
+    rig.intervalMs = intervalMs;
+    rig.subscribe(() => true);
+    rig.clock.advance(1_000);
+    rig.dialed.length = 0;
+    return rig;
+  }
+
+  test("is reopened after 4 to 12 s, whereas one to an idle server is reopened immediately", () => {
+    const [busy, idle] = [afterProbes(), afterProbes(0)];
+    for (const rig of [busy, idle]) {
+      rig.stop("b:1")();
+      rig.clock.advance(3_999);
+    }
+    expect([busy.dialed, idle.dialed]).toEqual([[], ["b:1"]]);
+    busy.clock.advance(8_001);
+    expect(busy.dialed).toEqual(["b:1"]);
+  });
+
+  test("is reopened immediately when the last connection is lost", () => {
+    const rig = afterProbes();
+    rig.stop("b:1")();
+    rig.stop("c:1")();
+    rig.clock.advance(100);
+    rig.stop("a:1");
+    rig.clock.advance(1);
+    expect(rig.endpointsOfCalls()).toEqual(["b:1", "c:1"]);
+  });
+
+  test.each([{ endpoint: "b:1" }, { avoidEndpoint: "a:1" }])(
+    "is reopened for a call with %o, but no faster than the backoff allows",
+    (options) => {
+      const rig = afterProbes();
+      rig.stop("b:1");
+      rig.stop("c:1");
+      for (let ms = 0; ms < 1_000; ms += 10) {
+        rig.clock.advance(10);
+        rig.channel.unary("/t.S/Who", Buffer.alloc(0), options, () => {});
+      }
+      const count = rig.dialed.filter((endpoint) => endpoint === "b:1").length;
+      expect([4, 5]).toContain(count);
+    },
+  );
+});

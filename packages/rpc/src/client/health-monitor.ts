@@ -50,6 +50,11 @@ export class HealthMonitor {
     this.#subchannels = subchannels;
   }
 
+  /** The time between probes if the endpoints have many clients or are slow; otherwise 0. ms */
+  get busyIntervalMs(): number {
+    return this.#intervalMs > INTERVAL_MIN_MS ? this.#intervalMs : 0;
+  }
+
   /** A call has sent a request, or a stream was opened. */
   onRequest({ options: { failover } }: ClientCall): void {
     if (this.#isTicking || failover === undefined || this.#subchannels().length < 2) return;

@@ -1,4 +1,4 @@
-import type { Prng, Timer } from "@conclave/base";
+import { nextBelow, type Prng, type Timer } from "@conclave/base";
 import type { ConnectionContext } from "../http2/connection.ts";
 import type { ConnectionLimits } from "../http2/limits.ts";
 import type { ByteLink } from "../http2/link.ts";
@@ -46,6 +46,8 @@ interface SubchannelOwner {
   onRoom(): void;
   /** An attempt to connect failed, or a connection was lost. */
   onTrouble(): void;
+  /** The average time by which an attempt to reconnect is postponed; 0 if the connection is needed now. ms */
+  postponementMs(): number;
 }
 
 type State = "idle" | "connecting" | "ready" | "waiting" | "closed";
@@ -64,6 +66,8 @@ export class Subchannel {
   #failuresInRow = 0;
   #readyAtMs = 0;
   #failedAtMs = 0;
+  /** When the backoff ends, if the next attempt is postponed beyond that. Valid only while waiting. Monotonic ms. */
+  #postponedFromMs: number | null = null;
   #timer: Timer | null = null;
   #stopDialling: (() => void) | null = null;
   #limits: ConnectionLimits;
@@ -105,6 +109,13 @@ export class Subchannel {
     if (this.#state !== "waiting" || clock.nowMs() - this.#failedAtMs < backoff.initialMs) return;
     this.#stopTimers();
     this.#attempt();
+  }
+
+  /** Moves a postponed attempt back to the end of its backoff. */
+  hasten(): void {
+    if (this.#state !== "waiting" || this.#postponedFromMs === null) return;
+    this.#wait(Math.max(0, this.#postponedFromMs - this.#context.clock.nowMs()));
+    this.#postponedFromMs = null;
   }
 
   #attempt(): void {
@@ -169,23 +180,34 @@ export class Subchannel {
       return;
     }
     this.#failuresInRow = 0;
-    this.#attempt();
+    this.#attemptAfter(0);
     this.#owner.onTrouble();
   }
 
   #onFailed(reason: string): void {
     if (this.#state === "closed") return;
     const { backoff, clock, prng } = this.#context;
-    this.#stopTimers();
-    this.#state = "waiting";
     this.#failure = reason;
     this.#failedAtMs = clock.nowMs();
     this.#failuresInRow += 1;
-    this.#timer = clock.setTimer(backoffMs(backoff, this.#failuresInRow, prng), () => {
-      this.#timer = null;
-      this.#attempt();
-    });
+    this.#attemptAfter(backoffMs(backoff, this.#failuresInRow, prng));
     this.#owner.onTrouble();
+  }
+
+  #attemptAfter(delayMs: number): void {
+    const { clock, prng } = this.#context;
+    const averageMs = Math.floor(this.#owner.postponementMs());
+    const postponedMs = averageMs > 0 ? averageMs / 2 + nextBelow(prng, averageMs) : 0;
+    this.#postponedFromMs = postponedMs > delayMs ? clock.nowMs() + delayMs : null;
+    const waitMs = Math.max(delayMs, postponedMs);
+    if (waitMs === 0) this.#attempt();
+    else this.#wait(waitMs);
+  }
+
+  #wait(waitMs: number): void {
+    this.#stopTimers();
+    this.#state = "waiting";
+    this.#timer = this.#context.clock.setTimer(waitMs, () => this.#attempt());
   }
 
   #stopTimers(): void {
