@@ -1,4 +1,4 @@
-import { deferred, type Prng, seededPrng } from "@conclave/base";
+import { type Prng, seededPrng } from "@conclave/base";
 import type { Client, ConnectOptions, Duration } from "@conclave/client";
 import {
   type BegunHold,
@@ -20,6 +20,7 @@ import {
 } from "./cluster/index.ts";
 import { History } from "./history.ts";
 import { RecordedClient, recordHold, SimulatedProcess, StoreRecorder } from "./recorded-client.ts";
+import { TimeDriver } from "./time-driver.ts";
 
 // Captured now, because tests may install fake timers later.
 const afterTurn = setImmediate;
@@ -99,14 +100,11 @@ export class Simulation implements AsyncDisposable {
   readonly #cluster: Cluster;
   readonly #store: StoreRecorder;
   readonly #prng: Prng;
-  readonly #limitMs: number;
+  readonly #time: TimeDriver;
   readonly #processes = new Map<Client, SimulatedProcess>();
   readonly #crashed = new Set<Client>();
   /** Clients whose responses are dropped. */
   readonly #deaf = new Set<SimulatedProcess>();
-  /** Pending while a caller is advancing time. */
-  #passing: Promise<void> | null = null;
-  #giveUpMs = 0;
   #operator: Client | null = null;
 
   /** @internal */
@@ -117,7 +115,7 @@ export class Simulation implements AsyncDisposable {
     mustCount(isSize, "members", "an integer from 1 to 5", members);
     mustCount(Number.isSafeInteger(seed) && seed >= 0, "seed", "a non-negative integer", seed);
     this.seed = seed;
-    this.#limitMs = durationMs(options.limit ?? "10m", "limit");
+    const limitMs = durationMs(options.limit ?? "10m", "limit");
     const clusterOptions: ClusterOptions = {
       seed,
       size: members,
@@ -132,6 +130,7 @@ export class Simulation implements AsyncDisposable {
       onBooted: (_, node) => this.#store.follow(node),
     };
     this.#cluster = new Cluster(clusterOptions);
+    this.#time = new TimeDriver(this.#cluster, limitMs, replayOf(seed));
     this.#prng = seededPrng(seed + 1);
     this.history = new History(() => this.nowMs, replayOf(seed));
     this.#store = new StoreRecorder(this.history);
@@ -154,7 +153,7 @@ export class Simulation implements AsyncDisposable {
    * @throws any error thrown by `body`; Error if it exceeds the simulation's `limit`
    */
   run<Result>(body: () => Promise<Result>): Promise<Result> {
-    return this.#passUntil(body());
+    return this.#time.until(body());
   }
 
   /**
@@ -183,9 +182,9 @@ export class Simulation implements AsyncDisposable {
    */
   sleep(duration: Duration, client?: Client): Promise<void> {
     const delayMs = durationMs(duration, "duration");
-    this.#giveUpAfter(delayMs);
+    this.#time.allow(delayMs);
     const clock = client === undefined ? this.#cluster.clock : this.#processOf(client);
-    return this.#passUntil(new Promise((resolve) => clock.setTimer(delayMs, resolve)));
+    return this.#time.until(new Promise((resolve) => clock.setTimer(delayMs, resolve)));
   }
 
   /**
@@ -407,9 +406,9 @@ export class Simulation implements AsyncDisposable {
    */
   async expire(client: Client): Promise<void> {
     const { name } = this.#processOf(client);
-    const leaseId = await this.#passUntil(client.session.open());
+    const leaseId = await this.#time.until(client.session.open());
     this.history.note(`the lease of ${name} is revoked`);
-    await this.#passUntil(this.#asOperator().leases.revoke(leaseId));
+    await this.#time.until(this.#asOperator().leases.revoke(leaseId));
   }
 
   /**
@@ -438,7 +437,7 @@ export class Simulation implements AsyncDisposable {
       this.history.note(`compact at ${at}`);
       await operator.kv.compact(at);
     };
-    await this.#passUntil(work());
+    await this.#time.until(work());
   }
 
   /** The index of the current leader, or `null` if there is none. */
@@ -469,8 +468,8 @@ export class Simulation implements AsyncDisposable {
     const before = this.leader;
     if (before === null) return;
     this.history.note(`member ${before} transfers leadership`);
-    await this.#passUntil(this.#memberAt(before).node?.consensus.handOver() ?? Promise.resolve());
-    await this.#passUntil(Promise.resolve(), () => this.leader !== null);
+    await this.#time.until(this.#memberAt(before).node?.consensus.handOver() ?? Promise.resolve());
+    await this.#time.until(Promise.resolve(), () => this.leader !== null);
   }
 
   /** Simulates a power failure of a member. Data that it has not synced is lost. */
@@ -566,7 +565,7 @@ export class Simulation implements AsyncDisposable {
     const { consensus } = this.#memberAt(this.leader!).node!;
     consensus.proposeForwarded(encodeRestartEntry(revision), consensus.raft.term);
     const hasSkipped = () => members.every(({ node }) => node!.state.machine.revision >= revision);
-    await this.#passUntil(Promise.resolve(), hasSkipped);
+    await this.#time.until(Promise.resolve(), hasSkipped);
     this.heal();
   }
 
@@ -575,7 +574,7 @@ export class Simulation implements AsyncDisposable {
     const isReady = () =>
       this.leader !== null &&
       this.#cluster.members.every(({ isUp, node }) => !isUp || node?.consensus.raft.leader);
-    return this.#passUntil(Promise.resolve(), isReady as () => boolean);
+    return this.#time.until(Promise.resolve(), isReady as () => boolean);
   }
 
   /** Closes every client and stops the members. */
@@ -585,58 +584,8 @@ export class Simulation implements AsyncDisposable {
     this.#cluster.network.heal();
     const clients = [...this.#processes.keys()];
     const closed = Promise.all(clients.map((client) => client.close()));
-    await this.#passUntil(Promise.race([closed, this.#after(10_000)])).catch(() => {});
+    await this.#time.until(Promise.race([closed, this.#time.after(10_000)])).catch(() => {});
     for (const member of this.#cluster.members) if (member.isUp) member.crash();
-  }
-
-  #after(delayMs: number): Promise<void> {
-    return new Promise((resolve) => this.#cluster.clock.setTimer(delayMs, resolve));
-  }
-
-  /**
-   * Settles with `promise`, but not before `isToo` is true. Among concurrent callers, one advances time for all; when it finishes, another
-   * takes over.
-   */
-  async #passUntil<Result>(
-    promise: Promise<Result>,
-    isToo: () => boolean = () => true,
-  ): Promise<Result> {
-    let isSettled = false;
-    const settled = promise.then(
-      () => {},
-      () => {},
-    );
-    void settled.then(() => {
-      isSettled = true;
-    });
-    const isOver = () => isSettled && isToo();
-    while (!isOver()) {
-      if (this.#passing === null) await this.#letTimePass(isOver);
-      else await Promise.race([this.#passing, isSettled ? this.#after(POLL_MS) : settled]);
-    }
-    return promise;
-  }
-
-  async #letTimePass(isOver: () => boolean): Promise<void> {
-    const passed = deferred<void>();
-    this.#passing = passed.promise;
-    try {
-      this.#giveUpAfter(0);
-      const isDone = () => isOver() || this.nowMs > this.#giveUpMs;
-      await this.#cluster.run(Number.POSITIVE_INFINITY, NOBODY, isDone);
-      if (!isOver()) {
-        throw new Error(
-          `timed out after ${this.#limitMs} ms of virtual time; ${replayOf(this.seed)}`,
-        );
-      }
-    } finally {
-      this.#passing = null;
-      passed.resolve();
-    }
-  }
-
-  #giveUpAfter(delayMs: number): void {
-    this.#giveUpMs = Math.max(this.#giveUpMs, this.nowMs + delayMs + this.#limitMs);
   }
 
   #newClient(name: string, options: SimulatedClientOptions): Client {
@@ -700,10 +649,8 @@ export class Simulation implements AsyncDisposable {
 }
 
 /** The polling interval, in virtual time, for conditions that no promise signals. */
-const POLL_MS = 10;
 /** Revisions between two restores. */
 const RESTORE_REVISIONS = 1_000_000_000;
-const NOBODY = { onEvent: () => {} };
 
 function drawSeed(): number {
   const given = process.env.CONCLAVE_SEED ?? process.env.CONCLAVE_DEFAULT_SEED;
