@@ -174,6 +174,22 @@ describe("a living holder", () => {
     "a change of the leader": (sim) => sim.changeLeader(),
   };
 
+  test("backs off while no member accepts its binding", () =>
+    simulate({}, async (sim) => {
+      await holderOf(sim, { session: { fastFailover: true, ttl: "60s" } });
+      const dialer = sim.network.dialer.bind(sim.network);
+      let attempts = 0;
+      sim.network.dialer = (process, machine, to, host, isBinding) => {
+        if (isBinding) attempts += 1;
+        return dialer(process, machine, to, host, isBinding);
+      };
+      for (const member of [0, 1, 2]) sim.kill(member);
+      await sim.advance("20s");
+      // At most 14 rounds over three members. Without the backoff there are over 100 rounds.
+      expect(attempts).toBeGreaterThan(3);
+      expect(attempts).toBeLessThanOrEqual(42);
+    }));
+
   test.each(Object.entries(FAULTS))("keeps its lock through %s, and is bound again", (_, fault) =>
     simulate({}, async (sim) => {
       const { client, lock, name } = await holderOf(sim);
