@@ -47,7 +47,11 @@ describeEachServer(
         const job = name();
         await using holder = start("lock", job, "--", "sh", "-c", UNTIL_TOLD);
         await holder.waitForOutput(/runs/, START_MS);
-        const late = { code: 75, stdout: "", stderr: expect.stringContaining("not free in time") };
+        const late = {
+          code: 75,
+          stdout: "",
+          stderr: expect.stringContaining("timed out waiting for"),
+        };
         expect(await conclave("lock", "--no-wait", job, "--", "echo", "ran")).toMatchObject(late);
         expect(await conclave("lock", job, "--timeout", "0.3", "--", "echo", "ran")).toMatchObject(
           late,
@@ -72,7 +76,9 @@ describeEachServer(
         await conclave("del", "--prefix", `${job}/`);
         const ended = await holder.result(START_MS);
         expect(ended).toMatchObject({ code: 76, stdout: "runs\ntold\n" });
-        expect(ended.stderr).toContain(`lock "${job}" was lost: deleted; the command was ended`);
+        expect(ended.stderr).toContain(
+          `lock "${job}" was lost: deleted; the command was terminated`,
+        );
       },
       TEST_MS,
     );
@@ -122,9 +128,9 @@ describeEachServer(
         expect([one.code, two.code, one.stdout + two.stdout]).toEqual([0, 0, "attempt 2\n"]);
         const done = await run("0");
         expect(done).toMatchObject({ code: 0, stdout: "" });
-        expect(done.stderr).toMatch(/was done at 20\S+Z on \S+; conclave run-once --force/);
+        expect(done.stderr).toMatch(/already succeeded at 20\S+Z on \S+; use --force/);
         expect(await run("0", "--force")).toMatchObject({ code: 0, stdout: "attempt 1\n" });
-        const forgotten = `"${job}" is forgotten, and runs again\n`;
+        const forgotten = `Record of "${job}" deleted; it can run again\n`;
         expect(await conclave("run-once", "--forget", job)).toMatchObject({ stdout: forgotten });
         expect(await run("0")).toMatchObject({ code: 0, stdout: "attempt 1\n" });
       },

@@ -1,6 +1,6 @@
 /**
- * What `Buffer` means in this package's bundle (tsup.config.ts). The global one is a getter: each use of it costs 13 to 17 ns, and a put has
- * several. Sources go on saying `Buffer`, so that packages that must not import from Node need not.
+ * Replaces the global `Buffer` in this package's bundle (tsup.config.ts). The global is a getter that costs 13 to 17 ns per use, and a put has
+ * several uses. Sources keep using the global, because some packages must not import from Node.
  */
 import { Buffer as NodeBuffer } from "node:buffer";
 

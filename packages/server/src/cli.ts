@@ -11,5 +11,5 @@ if (isV8 && !isHeapGrowthSet(process.execArgv, process.env.NODE_OPTIONS)) {
   giveHeapRoom(processHeap(), systemClock({ keepsProcessAlive: false }));
 }
 const exitCode = await runCommandLine(processHost(), startServer, findStartProblems);
-// Not process.exitCode: whatever might still be open has had its chance to close.
+// Not process.exitCode: handles that are still open must not keep the process alive.
 process.exit(exitCode);

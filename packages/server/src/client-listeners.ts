@@ -27,23 +27,23 @@ import type { CatchUp } from "./member/catch-up.ts";
 import type { Member } from "./member/member.ts";
 import type { Logger } from "./observe/logger.ts";
 import type { MetricsRegistry } from "./observe/metrics.ts";
-import { sayingSeldom } from "./observe/seldom.ts";
+import { rateLimited } from "./observe/rate-limited.ts";
 
-/** How long calls in progress may take to end when the server stops. Milliseconds. */
+/** How long calls in progress may take to finish when the server stops. */
 const DRAIN_TIMEOUT_MS = 2_000;
 /** How long a stopping server waits for a client without calls to close its connection. Milliseconds. */
 const IDLE_TIMEOUT_MS = 250;
 /** With more connections, a stopping server does not wait for idle ones at all: the round trips would take seconds. Count. */
 const DRAINED_CONNECTIONS_MAX = 1_000;
 
-/** etcd's receive limit is its request limit and half a MiB: between the two lies "request is too large". */
+/** etcd's receive limit is its request limit plus half a MiB. Sizes in between get "request is too large". */
 const RECEIVE_OVERHEAD_BYTES = 512 * 1024;
 
 const REFUSALS_LOGGED_EVERY_MS = 10_000;
 
 export interface ClientListenersOptions {
   readonly config: ServerConfig;
-  /** Where clients are told to connect to. */
+  /** The advertised client URLs. */
   readonly clientUrls: readonly string[];
   readonly member: Member;
   readonly catchUp: CatchUp;
@@ -54,16 +54,16 @@ export interface ClientListenersOptions {
   readonly auditLog: AuditLog | null;
 }
 
-/** What clients, probes and Prometheus find at a member's URLs. */
+/** Serves the client, HTTP and metrics URLs of a member. */
 export class ClientListeners {
   readonly #api: RpcServer;
-  /** Speaks HTTP/2, and has none of the services that the other one has. */
+  /** Serves HTTP/2 on the metrics URLs. Has no gRPC services. */
   readonly #metrics: RpcServer;
-  /** Clients' HTTP where it has URLs of its own, over HTTP/2: without services, too. */
+  /** Serves HTTP/2 on the separate HTTP URLs, if any. Has no gRPC services. */
   readonly #web: RpcServer;
   readonly #guard: CallGuard;
   readonly #gate: StartupGate;
-  /** With the gateway. */
+  /** Includes the gateway, unlike `#probes`. */
   readonly #http: HttpService;
   readonly #probes: HttpService;
   readonly #console: ConsoleDoor;
@@ -94,13 +94,13 @@ export class ClientListeners {
     const settings = { version: emulatedVersion, clusterVersion, quotaBytes };
     registerMemberMetrics(metrics, member, settings);
     registerUserMetrics(metrics, member.limits);
-    const told = {
+    const httpOptions = {
       health: healthSourceOf(member, catchUp),
       version: emulatedVersion,
       clusterVersion,
       metrics,
       counts,
-      logger: sayingSeldom(logger, clock),
+      logger: rateLimited(logger, clock),
       hostNames,
       onRefused,
       isLimitedToHosts,
@@ -128,8 +128,8 @@ export class ClientListeners {
       answer: (request: WebRequest) => page.answer(request) || gateway.answer(request),
     };
     this.#console = page;
-    this.#http = new HttpService({ ...told, ...(enableGrpcGateway && { gateway: web }) });
-    this.#probes = new HttpService(told);
+    this.#http = new HttpService({ ...httpOptions, ...(enableGrpcGateway && { gateway: web }) });
+    this.#probes = new HttpService(httpOptions);
     this.#metrics = createRpcServer({ clock, atTurnEnd, onRefused });
     redirectClients(this.#metrics, "health and metrics", clientUrls);
     this.#web = createRpcServer({ clock, atTurnEnd, onRefused });
@@ -140,8 +140,8 @@ export class ClientListeners {
   }
 
   /**
-   * @param metrics listeners at which there are health and metrics only
-   * @param web listeners at which there is HTTP only, and no more at those of `client`
+   * @param metrics listeners that serve only health and metrics
+   * @param web listeners that serve only HTTP. If there are any, the `client` listeners serve only gRPC.
    */
   open(
     client: readonly Listener[],
@@ -151,7 +151,7 @@ export class ClientListeners {
     const serve = (http: HttpService) => (socket: Socket) => http.accept(socket);
     const webUrls = web.map(({ urlText }) => urlText);
     for (const [listeners, server, onHttp1] of [
-      [client, this.#api, web.length === 0 ? serve(this.#http) : sendWebElsewhere(webUrls)],
+      [client, this.#api, web.length === 0 ? serve(this.#http) : redirectHttp1(webUrls)],
       [metrics, this.#metrics, serve(this.#probes)],
       [web, this.#web, serve(this.#http)],
     ] as const) {
@@ -160,7 +160,7 @@ export class ClientListeners {
     }
   }
 
-  /** Streams never end by themselves: their clients go elsewhere, and calls in progress get their answers. */
+  /** Ends all streams, so that their clients move to another member, and lets unary calls in progress finish. */
   async endCalls(): Promise<void> {
     this.#gate.expire(Number.POSITIVE_INFINITY);
     if (this.#api.connectionCount > DRAINED_CONNECTIONS_MAX) this.#api.closeIdleConnections();
@@ -181,7 +181,7 @@ export class ClientListeners {
   }
 }
 
-/** Answers calls that `server` has no service for: their clients took its port for one of theirs. */
+/** Adds the client URLs to the error for unknown methods, for clients that connect to the wrong port. */
 export function redirectClients(
   server: RpcServer,
   purpose: string,
@@ -195,8 +195,8 @@ export function redirectClients(
   };
 }
 
-/** Whoever speaks HTTP/1 to a port for gRPC is told where that is served. */
-function sendWebElsewhere(webUrls: readonly string[]): (socket: Socket) => void {
+/** Responds to HTTP/1 requests on a gRPC-only port with the HTTP URLs. */
+function redirectHttp1(webUrls: readonly string[]): (socket: Socket) => void {
   const text = `this port serves gRPC only; HTTP is served at ${webUrls.join(" or ")}\n`;
   const heads = ["HTTP/1.1 404 Not Found", "content-type: text/plain", "connection: close"];
   const answer = [...heads, `content-length: ${text.length}`, "", text].join("\r\n");
@@ -213,7 +213,7 @@ function limitsOf(config: ServerConfig) {
   };
 }
 
-/** Tells now and then of clients that are turned away: they do not hear why. */
+/** Logs rejected connections at intervals, because their clients receive no reason. */
 function refusalLog(logger: Logger, clock: Clock): () => void {
   let loggedMs = Number.NEGATIVE_INFINITY;
   let count = 0;

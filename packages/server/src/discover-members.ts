@@ -5,16 +5,16 @@ import type { ServerConfig, SrvDiscovery } from "./config/options.ts";
 import { ConfigError, type EndpointUrl, parseEndpointUrl } from "./config/values.ts";
 import type { Logger } from "./observe/logger.ts";
 
-/** How long a member waits for records that name it and another one: they may be made while it starts. Milliseconds. */
+/** How long a member waits for records that list it and another member. They may be created while it starts. */
 const DISCOVERY_TIMEOUT_MS = 60_000;
-const ASK_AGAIN_MS = 500;
+const RETRY_MS = 500;
 const SETTING = "discoverySrv";
 
-/** The questions to DNS. */
+/** The DNS queries that discovery uses. */
 export interface Dns {
-  /** @returns the targets of a service; none if there are no records or no answer */
+  /** @returns the targets of a service; empty if there are no records or the query fails */
   members(service: string): Promise<readonly { readonly name: string; readonly port: number }[]>;
-  /** @returns none if the host has no address yet */
+  /** @returns an empty list if the host has no address yet */
   addresses(host: string): Promise<readonly string[]>;
 }
 
@@ -27,11 +27,10 @@ const systemDns: Dns = {
 };
 
 /**
- * The members of a new cluster, as etcd finds them: by the SRV records of `_etcd-server-ssl._tcp`, reached with https, and of
- * `_etcd-server._tcp`, reached with http. A member finds itself by the host and port that it advertises, or by their address.
- *
- * One that finds itself alone waits: its records are being made. If it went on, the others could form a second cluster without it.
- * @throws ConfigError that says what is missing
+ * Discovers the members of a new cluster as etcd does, from the SRV records `_etcd-server-ssl._tcp` (https) and `_etcd-server._tcp` (http). A
+ * member recognizes its own record by the host and port that it advertises, or by their address.
+ * A member that finds only itself waits for more records. Otherwise the others could form a second cluster without it.
+ * @throws ConfigError that describes what is missing
  */
 export async function discoverMembers(
   config: ServerConfig & { readonly discovery: SrvDiscovery },
@@ -51,7 +50,7 @@ export async function discoverMembers(
     if (clock.nowMs() >= deadlineMs) throw new ConfigError(SETTING, found);
     signal?.throwIfAborted();
     if (isFirst) logger.warn("waiting for DNS records of the members", { problem: found });
-    await new Promise<void>((resolve) => clock.setTimer(ASK_AGAIN_MS, resolve));
+    await new Promise<void>((resolve) => clock.setTimer(RETRY_MS, resolve));
   }
 }
 
@@ -76,7 +75,7 @@ async function membersNow(
   const all = urls.map(({ text }) => text).join();
   if (own === undefined) {
     const advertised = initialAdvertisePeerUrls.map(({ text }) => text).join();
-    return `names a domain whose records list ${all}, but this member advertises ${advertised}; make one of them equal`;
+    return `names a domain whose records list ${all}, but this member advertises ${advertised}; correct the records or the advertised URL`;
   }
   if (urls.length === 1) return `names a domain whose records list no member but this one, ${all}`;
   return urls
@@ -99,7 +98,7 @@ async function ownAmong(
   return urls.find((_, at) => places[at]?.some((place) => own.includes(place)));
 }
 
-/** What another member is called until it says its name: its host, without the domain where that is enough. */
+/** A provisional name for another member until it publishes its own: its host, without the domain if that is unique. */
 function nameOf(url: EndpointUrl, own: string, urls: readonly EndpointUrl[]): string {
   const labelOf = ({ host }: EndpointUrl): string => host.split(".")[0] ?? host;
   const label = labelOf(url);

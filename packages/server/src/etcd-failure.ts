@@ -1,6 +1,6 @@
 import type { EtcdError } from "@conclave/wire";
 
-/** An error of etcd's on its way through promises. */
+/** Wraps an etcd error, so that it can be thrown. */
 export class EtcdFailure extends Error {
   override readonly name = "EtcdFailure";
   readonly error: EtcdError;

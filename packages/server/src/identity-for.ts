@@ -9,8 +9,8 @@ import { nodeDisk } from "./storage/disk/node-disk.ts";
 import type { Identity, KnownMember } from "./storage/identity.ts";
 
 /**
- * Who this member is. A directory that has data knows: as in etcd, what is said of the cluster counts for a member without data, and start
- * scripts go on saying it.
+ * Determines this member's identity. As in etcd, a data directory takes precedence: the initial cluster settings apply only to a member
+ * without data, although start scripts keep passing them.
  */
 export async function identityFor(
   config: ServerConfig,
@@ -19,22 +19,25 @@ export async function identityFor(
 ): Promise<Identity> {
   const { logger } = services;
   const { storage, initialClusterState } = config;
-  const isToJoin = initialClusterState === "existing";
-  const isTold = isClusterNamed && !isToJoin;
-  const known = storage.kind === "directory" ? await identityIn(storage.path, isTold) : null;
+  const isJoining = initialClusterState === "existing";
+  const isConfigured = isClusterNamed && !isJoining;
+  const known = storage.kind === "directory" ? await identityIn(storage.path, isConfigured) : null;
   if (known === null) {
-    const told = await withMembers(config, services);
-    return isToJoin ? joinCluster(told, services) : toldIdentity(told);
+    const configured = await withMembers(config, services);
+    return isJoining ? joinCluster(configured, services) : configuredIdentity(configured);
   }
-  if (!isTold) return known;
+  if (!isConfigured) return known;
   const isListed = config.initialMembers.some(({ name }) => name === config.name);
   if (isListed || config.name !== known.name) {
-    const told = toldIdentity(config);
-    // Another one's directory, put here by mistake: opening it refuses.
-    if (told.name !== known.name || !isRelated(told, known)) return told;
-    if (known.clusterId === told.clusterId && known.memberId === told.memberId) return known;
-    // The same members under other ids: another token, or a restore, which makes new ones.
-    if (JSON.stringify(told.members.map(placeOf)) === JSON.stringify(known.members.map(placeOf))) {
+    const configured = configuredIdentity(config);
+    // Another member's directory, used by mistake. Opening it will fail.
+    if (configured.name !== known.name || !isRelated(configured, known)) return configured;
+    if (known.clusterId === configured.clusterId && known.memberId === configured.memberId)
+      return known;
+    // The same members with other IDs: the token has changed, or a restore has assigned new IDs.
+    if (
+      JSON.stringify(configured.members.map(placeOf)) === JSON.stringify(known.members.map(placeOf))
+    ) {
       if (config.initialClusterToken !== serverDefaults.initialClusterToken) {
         const setting = "initialClusterToken";
         logger.warn(
@@ -55,7 +58,7 @@ export async function identityFor(
   return known;
 }
 
-/** The settings with the members that they name, or that DNS does. */
+/** The configuration with the initial members, from the settings or from DNS. */
 async function withMembers(
   config: ServerConfig,
   { clock, logger, signal }: JoinServices,
@@ -72,21 +75,21 @@ async function withMembers(
 const placeOf = ({ name, peerUrls }: KnownMember) => [name, peerUrls];
 
 /**
- * Whether the flags can describe the cluster of the data, after changes of its token, members or addresses: they have the same names, or
- * an address in common. Flags that list only this member, as after `member update`, name no other cluster either.
+ * Whether the flags may describe the data's cluster after changes to its token, members or addresses: they have the same names, or an address
+ * in common. Flags that list only this member, as after `member update`, also qualify.
  */
-function isRelated(told: Identity, known: Identity): boolean {
+function isRelated(configured: Identity, known: Identity): boolean {
   const namesOf = ({ members }: Identity) => members.map(({ name }) => name).join();
   const urls = new Set(known.members.flatMap(({ peerUrls }) => peerUrls));
   return (
-    told.members.length === 1 ||
-    namesOf(told) === namesOf(known) ||
-    told.members.some(({ peerUrls }) => peerUrls.some((url) => urls.has(url)))
+    configured.members.length === 1 ||
+    namesOf(configured) === namesOf(known) ||
+    configured.members.some(({ peerUrls }) => peerUrls.some((url) => urls.has(url)))
   );
 }
 
-/** Of a member that forms a new cluster. */
-function toldIdentity(config: ServerConfig): Identity {
+/** The identity of a member that forms a new cluster. */
+function configuredIdentity(config: ServerConfig): Identity {
   const { clusterId, memberId, memberIds } = initialIds(config);
   const members = config.initialMembers.map(({ name, peerUrls }, at) => ({
     id: memberIds[at] ?? 0n,
@@ -96,11 +99,11 @@ function toldIdentity(config: ServerConfig): Identity {
   return { clusterId, memberId, name: config.name, members };
 }
 
-/** A damaged identity says nothing, but with the cluster named, opening the directory can tell whether that was it. */
-function identityIn(path: string, isTold: boolean): Promise<Identity | null> {
+/** A damaged identity file counts as missing if the cluster is configured, because opening the directory can then verify the identity. */
+function identityIn(path: string, isConfigured: boolean): Promise<Identity | null> {
   return identityOf(nodeDisk, path).catch((error: unknown) => {
     const isDamaged = error instanceof DataDirectoryError && error.code === "DAMAGED";
-    if (!isDamaged || !isTold) throw error;
+    if (!isDamaged || !isConfigured) throw error;
     return null;
   });
 }

@@ -63,6 +63,6 @@ describe("a member without data in a cluster that runs", () => {
     const members = [...founders, added];
     const description = { clusterId: clusterId + 1n, founders, members };
     const place = placeIn(description, flags("m3", ["m1", "m2", "m3"]));
-    expect(place).toContain("contradicts itself");
+    expect(place).toContain("response is inconsistent");
   });
 });

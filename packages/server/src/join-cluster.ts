@@ -15,12 +15,12 @@ import {
 } from "./peer/peer-protocol.ts";
 import type { Identity, KnownMember } from "./storage/identity.ts";
 
-/** How long a member that is to join waits for one that knows it. Milliseconds. */
+/** How long a joining member waits for a member that knows it. */
 const JOIN_TIMEOUT_MS = 20_000;
-const ASK_TIMEOUT_MS = 2_000;
-/** Two changes of the membership, each of which may wait for an election. Milliseconds. */
+const DESCRIBE_TIMEOUT_MS = 2_000;
+/** Allows for two membership changes, each of which may wait for an election. */
 const REPLACE_TIMEOUT_MS = 15_000;
-const ASK_AGAIN_MS = 250;
+const RETRY_MS = 250;
 const NO_BYTES = new Uint8Array(0);
 
 /** What {@link joinCluster} needs besides the settings. */
@@ -28,16 +28,16 @@ export interface JoinServices {
   readonly dial: Dial;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Ends the waiting for members that do not answer. */
+  /** Aborts the wait for unresponsive members. */
   readonly signal?: AbortSignal | undefined;
-  /** A member that this one may not be: its cluster refused this one as it. */
+  /** An ID that the cluster has rejected for this member, and that must not be used again. */
   readonly refused?: MemberId | undefined;
 }
 
 /**
- * Who a member without data is in a cluster that runs: the members named in `--initial-cluster` are asked over the peer
- * port. Those that lag behind may not know it yet, so they are asked for a while.
- * @throws ConfigError that says what does not fit
+ * Determines the identity of a member without data in a running cluster, by querying the members in `--initial-cluster` on their peer ports. A
+ * lagging member may not know the new one yet, so the queries are repeated for a while.
+ * @throws ConfigError that describes the mismatch
  */
 export async function joinCluster(config: ServerConfig, services: JoinServices): Promise<Identity> {
   const { clock, logger, signal } = services;
@@ -69,20 +69,26 @@ export async function joinCluster(config: ServerConfig, services: JoinServices):
       problem = place;
     }
     if (clock.nowMs() >= deadlineMs) throw new ConfigError("initialCluster", problem);
-    await new Promise<void>((resolve) => clock.setTimer(ASK_AGAIN_MS, resolve));
+    await new Promise<void>((resolve) => clock.setTimer(RETRY_MS, resolve));
   }
 }
 
-/** What the member at these URLs says of its cluster; null if it does not answer. */
+/** Requests the cluster description from the member at these URLs. Returns null if it does not respond. */
 async function describedBy(
   endpoints: readonly string[],
   services: JoinServices,
 ): Promise<ClusterDescription | null> {
-  const answer = await ask(endpoints, PeerPath.describeCluster, NO_BYTES, ASK_TIMEOUT_MS, services);
+  const answer = await callPeer(
+    endpoints,
+    PeerPath.describeCluster,
+    NO_BYTES,
+    DESCRIBE_TIMEOUT_MS,
+    services,
+  );
   return answer === null ? null : decodeClusterDescription(answer);
 }
 
-function ask(
+function callPeer(
   endpoints: readonly string[],
   path: string,
   request: Uint8Array,
@@ -99,9 +105,9 @@ function ask(
 }
 
 /**
- * The entry of a member that lost its data and comes back as a new one: one that was added for it and has not run. If there is none, the
- * asked member puts one in place of the lost member, provided that it leads.
- * @returns why there is none yet, to be tried again
+ * Finds the entry for a member that lost its data and returns as a new member: one that was added for it and has never run. If there is none,
+ * the queried member replaces the lost member with a new one, provided that it is the leader.
+ * @returns the entry, or the reason why there is none yet; the caller then retries
  */
 async function replacedIn(
   description: ClusterDescription,
@@ -122,7 +128,7 @@ async function replacedIn(
   }
   const peerUrls = own.peerUrls.map(({ text }) => text);
   const request = encodePeerJson({ clusterId, id: place?.id ?? null, peerUrls });
-  const answer = await ask(
+  const answer = await callPeer(
     endpoints,
     PeerPath.replaceMember,
     sealFrame(request),
@@ -132,16 +138,16 @@ async function replacedIn(
   const outcome = answer && decodeMembershipOutcome(answer);
   if (outcome?.kind === "changed") return { id: outcome.id, name: "", peerUrls };
   const reason = outcome?.kind === "refused" ? outcome.error.message : "no leader answers";
-  return `lists ${own.name}, which lost its data, and the others do not replace it: ${reason}`;
+  return `lists ${own.name}, which lost its data, and the other members cannot replace it: ${reason}`;
 }
 
-/** The member's own entry among the members of the cluster, or why it cannot join as it. */
+/** This member's entry among the members of the cluster, or the reason why it cannot join. */
 export function placeIn(
   { clusterId, founders, members }: ClusterDescription,
   { initialMembers, name }: Pick<ServerConfig, "initialMembers" | "name">,
 ): KnownMember | string {
   if (clusterIdOf(founders.map(({ id }) => id)) !== clusterId) {
-    return `names a member whose answer contradicts itself: its founding members do not give the cluster id ${idText(clusterId)}`;
+    return `names a member whose response is inconsistent: its founding members do not match the cluster id ${idText(clusterId)}`;
   }
   const unlisted = initialMembers.find((named) => !members.some((member) => isSame(named, member)));
   if (unlisted !== undefined) {
@@ -165,7 +171,7 @@ function isSame(named: InitialMember, member: KnownMember): boolean {
   return named.peerUrls.map(({ text }) => text).join() === [...member.peerUrls].sort().join();
 }
 
-/** Those who formed the cluster need not have told their name. */
+/** A founding member may have run without publishing its name. */
 function hasRun({ id, name }: KnownMember, founders: readonly KnownMember[]): boolean {
   return name !== "" || founders.some((founder) => founder.id === id);
 }

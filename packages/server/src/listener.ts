@@ -13,16 +13,16 @@ import type { TlsCertificate } from "./tls/tls-certificate.ts";
  */
 const BACKLOG_MAX = 65_535;
 
-/** What is done with connections, once it is known what they speak. */
+/** The handlers for connections, by protocol. */
 export interface ConnectionHandlers {
   readonly onHttp2: (socket: Socket, firstBytes: Buffer) => void;
   readonly onHttp1: (socket: Socket) => void;
 }
 
-/** Connections that come before the member is ready to serve them. Count. */
+/** Maximum number of connections held until the member is ready to serve them. */
 const EARLY_CONNECTIONS_MAX = 10_000;
 
-/** Sockets are kept alive by TCP, too: a client that lost power never says goodbye. */
+/** TCP keep-alive detects clients that disappear without closing, as after a power loss. */
 const SOCKET_OPTIONS = {
   noDelay: true,
   pauseOnConnect: true,
@@ -30,15 +30,15 @@ const SOCKET_OPTIONS = {
   keepAliveInitialDelay: 60_000,
 };
 
-/** Listens on one address. Connections wait, unread, until {@link serve} says what to do with them. */
+/** Listens on one address. Connections are held, unread, until {@link serve} is called. */
 export class Listener {
   readonly #url: EndpointUrl;
   readonly #clock: Clock;
   readonly #server: Server;
   readonly #certificate: TlsCertificate | null;
-  /** What the port serves TLS with now. */
+  /** The TLS options currently in use. */
   #tls: TlsOptions | null = null;
-  /** Tells protocols apart; does not listen itself. */
+  /** Detects the protocol of each connection. Does not listen itself. */
   #port: Server | null = null;
   #early: Socket[] = [];
 
@@ -47,16 +47,16 @@ export class Listener {
     this.#url = url;
     this.#clock = clock;
     this.#server = createServer(SOCKET_OPTIONS, (socket) => {
-      socket.on("error", () => {}); // 'close' follows, and that is where it is dealt with
-      if (this.#port !== null) void this.#decide(socket, this.#port);
+      socket.on("error", () => {}); // 'close' follows, and is handled
+      if (this.#port !== null) void this.#dispatch(socket, this.#port);
       else if (this.#early.length < EARLY_CONNECTIONS_MAX) this.#early.push(socket);
       else socket.destroy();
     });
   }
 
   /**
-   * @param certificate to serve TLS with; null for cleartext
-   * @throws the error of listen: EADDRINUSE, EACCES, EADDRNOTAVAIL
+   * @param certificate the certificate for TLS, or null for cleartext
+   * @throws the error from listen: EADDRINUSE, EACCES, EADDRNOTAVAIL
    */
   static async listen(
     url: EndpointUrl,
@@ -77,7 +77,7 @@ export class Listener {
     const { host, port } = this.#url;
     const address = isUnixSocket(this.#url)
       ? { path: socketFileOf(this.#url) }
-      : // As in Go, whatever the hosts file names first: clients that are told 127.0.0.1 have to find it.
+      : // As in Go, regardless of the hosts file, so that clients can connect to 127.0.0.1.
         { host: host === "localhost" ? "127.0.0.1" : host, port };
     return new Promise((resolve, reject) => {
       this.#server.once("error", reject);
@@ -93,7 +93,7 @@ export class Listener {
     return typeof address === "object" && address !== null ? address.port : this.#url.port;
   }
 
-  /** The URL with the port that listening really got. */
+  /** The URL with the port that was actually bound. */
   get urlText(): string {
     return withPort(this.#url, this.port);
   }
@@ -116,7 +116,7 @@ export class Listener {
     this.#port = port;
     const early = this.#early;
     this.#early = [];
-    for (const socket of early) void this.#decide(socket, port);
+    for (const socket of early) void this.#dispatch(socket, port);
   }
 
   #admits(socket: Socket): boolean {
@@ -132,7 +132,7 @@ export class Listener {
     return false;
   }
 
-  async #decide(socket: Socket, port: Server): Promise<void> {
+  async #dispatch(socket: Socket, port: Server): Promise<void> {
     if (this.#certificate !== null) {
       REMOTES.set(socket, socket.remoteAddress ?? "");
       this.#serveTls(port, await this.#certificate.latest());
@@ -148,7 +148,7 @@ export class Listener {
     this.#tls = tls;
   }
 
-  /** Takes no more connections; those there are belong to whoever serves them. */
+  /** Stops accepting connections. Those already handed over are closed by their handlers. */
   close(): void {
     this.#server.close();
     for (const socket of this.#early) socket.destroy();
@@ -156,7 +156,7 @@ export class Listener {
   }
 }
 
-/** Where TCP connections under TLS come from: a socket that Node closed because of its certificate has no address any more. */
+/** The remote addresses of TCP sockets under TLS. A socket that Node closed because of its certificate no longer has one. */
 const REMOTES = new WeakMap<Socket, string>();
 
 function remoteOf(socket: TLSSocket & { readonly _parent?: Socket }): string {
@@ -164,12 +164,12 @@ function remoteOf(socket: TLSSocket & { readonly _parent?: Socket }): string {
   return socket.remoteAddress ?? (beneath && REMOTES.get(beneath)) ?? "";
 }
 
-/** Node has what was wrong with a certificate at the socket, and OpenSSL's own words apart. Null: a probe that went away in between. */
+/** The reason for a failed handshake: Node's certificate error on the socket, or OpenSSL's reason. Null for a probe that just disconnected. */
 function tlsFailureOf(
   error: Error & { readonly reason?: string },
   socket: TLSSocket,
 ): string | null {
-  // By its types an error; it is the code of one.
+  // Declared as an Error, but actually an error code.
   const unauthorized: unknown = socket.authorizationError;
   if (typeof unauthorized === "string") return unauthorized;
   return errorCode(error) === "ECONNRESET" ? null : (error.reason ?? error.message);
@@ -177,7 +177,7 @@ function tlsFailureOf(
 
 const socketFileOf = ({ host, port }: EndpointUrl): string => `${host}:${port}`;
 
-/** Whether a process that died left the file of its socket behind. */
+/** Whether the socket file was left behind by a process that has died. */
 function isLeftOver(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ path });
@@ -189,7 +189,7 @@ function isLeftOver(path: string): Promise<boolean> {
   });
 }
 
-/** A URL's text, with the port filled in where it was left to the system. */
+/** The text of a URL, with port 0 replaced by the port that was bound. */
 export function withPort(url: EndpointUrl, port: number): string {
   return url.port === 0 ? url.text.replace(/:0$/, `:${port}`) : url.text;
 }

@@ -3,19 +3,19 @@ import type { ServerConfig } from "./config/options.ts";
 import { type EndpointUrl, isEncrypted } from "./config/values.ts";
 import { Listener } from "./listener.ts";
 import type { Logger } from "./observe/logger.ts";
-import { sayingSeldom } from "./observe/seldom.ts";
+import { rateLimited } from "./observe/rate-limited.ts";
 import { TlsCertificate } from "./tls/tls-certificate.ts";
 
-/** Where a member listens, by what is served there. */
+/** A member's listeners, grouped by purpose. */
 export class Listeners {
   readonly client: Listener[] = [];
   readonly peer: Listener[] = [];
   readonly metrics: Listener[] = [];
-  /** HTTP for clients, where it is apart from gRPC. */
+  /** HTTP for clients, if it is separate from gRPC. */
   readonly http: Listener[] = [];
   readonly clientCertificate: TlsCertificate | null;
   readonly peerCertificate: TlsCertificate | null;
-  /** Shown to members that this member connects to. */
+  /** Presented on outgoing peer connections. */
   readonly dialCertificate: TlsCertificate | null;
 
   private constructor(
@@ -28,10 +28,10 @@ export class Listeners {
     this.dialCertificate = dial ?? peer;
   }
 
-  /** @throws ConfigError for a certificate that cannot be used, or the error of listen; then nothing is left open */
+  /** @throws ConfigError for an unusable certificate, or the error from listen. Nothing is left open on failure. */
   static async open(config: ServerConfig, clock: Clock, logger: Logger): Promise<Listeners> {
     const { clientTls, peerTls, peerClientTls } = config;
-    const log = sayingSeldom(logger, clock);
+    const log = rateLimited(logger, clock);
     const listeners = new Listeners(
       clientTls && (await TlsCertificate.open(clientTls, log)),
       peerTls && (await TlsCertificate.open(peerTls, log)),
@@ -65,7 +65,7 @@ export class Listeners {
     return [...all].filter((each) => each !== null);
   }
 
-  /** Those that are closed already do not mind. */
+  /** Idempotent. */
   close(): void {
     for (const listener of [...this.client, ...this.peer, ...this.metrics, ...this.http]) {
       listener.close();

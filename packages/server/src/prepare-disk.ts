@@ -5,7 +5,7 @@ import { MEMBER } from "./storage/data-directory.ts";
 import { Ballast } from "./storage/disk/ballast.ts";
 import { diskSpaceOf, nodeDisk } from "./storage/disk/node-disk.ts";
 
-/** The log and LevelDB write as they are opened: a full disk gets room for that first. Null: the system does not say how full it is. */
+/** Makes room on a full disk, because the log and LevelDB write when they are opened. Returns null if the free space is unknown. */
 export async function prepareDisk(path: string, logger: Logger) {
   const space = await diskSpaceOf(path).catch(() => null);
   if (space === null) return null;

@@ -11,13 +11,13 @@ import type { Logger } from "./observe/logger.ts";
 import type { RunningServer } from "./running-server.ts";
 import { isNoData, MEMBER } from "./storage/data-directory.ts";
 
-/** After an attempt that failed. Milliseconds. */
-const AGAIN_MS = 1_000;
+/** Pause after a failed attempt to rejoin. */
+const RETRY_MS = 1_000;
 
 export type Joining = Pick<JoinServices, "signal" | "refused">;
 
 export interface RejoinableServer extends RunningServer {
-  /** This member, if it holds nothing and was never admitted by its peers; null: it has data, or takes part. */
+  /** This member's ID if it has no data and its peers never admitted it; otherwise null. */
   readonly refusedBlank: MemberId | null;
 }
 
@@ -28,9 +28,8 @@ type Start = (
 ) => Promise<RejoinableServer>;
 
 /**
- * A member that may have lost its data. The others remember it, and refuse a start that has forgotten what it voted for and
- * acknowledged. This one then gives up its old identity: the majority that is left puts a new member in its place, as which it starts
- * again, at the same addresses.
+ * A member that may have lost its data. Its peers reject it, because it has forgotten its votes and acknowledgements. It then gives up its old
+ * identity: the remaining majority replaces it with a new member, and it restarts as that member on the same addresses.
  */
 export class RejoiningServer implements RunningServer {
   readonly clientUrls: readonly string[];
@@ -45,7 +44,7 @@ export class RejoiningServer implements RunningServer {
   readonly #failed = deferred<Error>();
   readonly #closing = new AbortController();
   #server: RejoinableServer;
-  /** Ends when the last server that was started again runs, or is not wanted any more. */
+  /** Resolves when the latest restart has completed or was abandoned. */
   #restarted: Promise<void> = Promise.resolve();
 
   private constructor(
@@ -60,7 +59,7 @@ export class RejoiningServer implements RunningServer {
     this.peerUrls = peerUrls;
     this.metricsUrls = metricsUrls;
     this.clientHttpUrls = clientHttpUrls;
-    // With the ports that the first start got: that is where the others look for this member.
+    // Reuse the ports from the first start, because the other members connect to them.
     this.#options = {
       ...options,
       listenClientUrls: clientUrls,
@@ -111,7 +110,7 @@ export class RejoiningServer implements RunningServer {
         this.#restarted = this.#rejoin(refused);
         return;
       }
-      if (isForLostDirectory(error)) this.#logger.fatal(STOPS, { error });
+      if (isForLostDirectory(error)) this.#logger.fatal(FATAL_MESSAGE, { error });
       this.#failed.resolve(error);
     });
   }
@@ -128,7 +127,7 @@ export class RejoiningServer implements RunningServer {
       this.#failed.resolve(error as Error);
       return;
     }
-    // Members in memory may all have forgotten, and then form a new cluster; so every other attempt is a first start.
+    // In-memory members may all have lost their state, and then form a new cluster. So every second attempt is a first start.
     const states =
       this.#storage.kind === "memory" ? (["existing", "new"] as const) : ["existing" as const];
     for (let attempt = 0; !signal.aborted; attempt += 1) {
@@ -142,26 +141,26 @@ export class RejoiningServer implements RunningServer {
         if (signal.aborted) return;
         const problem = error instanceof Error ? error.message : String(error);
         this.#logger.warn("this member cannot rejoin its cluster yet; trying again", { problem });
-        await sleep(AGAIN_MS, undefined, { signal }).catch(() => {});
+        await sleep(RETRY_MS, undefined, { signal }).catch(() => {});
       }
     }
   }
 }
 
-/** The last line of a member that cannot go on. */
-export const STOPS = "fatal error; stopping this member";
+/** The last log message of a member that has failed. */
+export const FATAL_MESSAGE = "fatal error; stopping this member";
 
-/** Whether the others refuse a member because they know another directory of it. */
+/** Whether the peers reject this member because they know it with a different data directory. */
 export function isForLostDirectory(error: Error): boolean {
   return error instanceof MemberRejected && error.hasLostDirectory;
 }
 
-/** The same, or because they have replaced it since. */
+/** Like {@link isForLostDirectory}, but also true if the peers have already replaced the member. */
 function isForLostData(error: Error): boolean {
   return isForLostDirectory(error) || error instanceof MemberRemoved;
 }
 
-/** Requires: what is in the directory was made by a start that nobody admitted. */
+/** Requires: the directory's contents were created by a start that no peer admitted. */
 async function removeBlank({
   path,
   walPath,

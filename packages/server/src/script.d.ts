@@ -1,10 +1,10 @@
-/** A module bundled with all that it imports into the text of one script, by the `script` plugin of the build. */
+/** A module and its imports, bundled into the source text of one script by the build's `script` plugin. */
 declare module "*?script" {
   const source: string;
   export default source;
 }
 
-/** A page for browsers with all that it imports, by the same plugin. */
+/** A web page and its imports, bundled by the same plugin. */
 declare module "*?page" {
   export const script: string;
   export const style: string;

@@ -30,11 +30,11 @@ import {
 import { RoundTrips } from "./peer/round-trips.ts";
 import { prepareDisk } from "./prepare-disk.ts";
 import {
+  FATAL_MESSAGE,
   isForLostDirectory,
   type Joining,
   type RejoinableServer,
   RejoiningServer,
-  STOPS,
 } from "./rejoining-server.ts";
 import type { RunningServer } from "./running-server.ts";
 import { MEMBER } from "./storage/data-directory.ts";
@@ -141,7 +141,7 @@ async function startListening(
     location.kind === "memory"
       ? openVolatileStorage(storageOptions)
       : openStorage(location.path, { ...storageOptions, ...logPlaceOf(location.walPath) });
-  // What is appended while a log is opened never becomes durable once the disk has failed: nobody may wait for it.
+  // If the disk fails while the log is being opened, pending appends never become durable, so do not wait for them.
   const storage = await Promise.race([opening, failure.raised]);
   let held: HeldDirectory | null = null;
   try {
@@ -317,14 +317,14 @@ class Failure {
   /** Reports that the member was removed from the cluster, which is not a fault. */
   readonly reportRemoval: (error: Error) => void;
 
-  /** @param isReplaced whether a member that the others refuse for its lost data is replaced by a new one */
+  /** @param isReplaced whether a member that its peers reject for lost data is replaced by a new one */
   constructor(logger: Logger, isReplaced: boolean) {
     let resolve!: (error: Error) => void;
     this.happened = new Promise((onResolve) => {
       resolve = onResolve;
     });
     this.report = (error) => {
-      if (!isReplaced || !isForLostDirectory(error)) logger.fatal(STOPS, { error });
+      if (!isReplaced || !isForLostDirectory(error)) logger.fatal(FATAL_MESSAGE, { error });
       resolve(error);
     };
     this.reportRemoval = (error) => {
@@ -344,7 +344,7 @@ interface ServerParts {
   readonly failure: Failure;
   readonly auditLog: AuditLog | null;
   readonly backups: ScheduledBackups | null;
-  /** Null: in memory. */
+  /** Null for an in-memory member. */
   readonly held: HeldDirectory | null;
 }
 

@@ -1,12 +1,10 @@
-/**
- * A member in parts, for whoever gives it time, chance, disk and network of their own: `@conclave/testing`. No semver.
- */
+/** The parts of a member, for `@conclave/testing`, which supplies its own clock, randomness, disk and network. No semver. */
 export { registerServices } from "./api/services.ts";
 export { StartupGate } from "./api/startup-gate.ts";
 export type { ServerConfig } from "./config/options.ts";
 export { resolveServerConfig } from "./config/resolve.ts";
 export { CatchUp } from "./member/catch-up.ts";
-/** Declarations of `@conclave/testing` know it by this name. */
+/** The declarations of `@conclave/testing` use this name. */
 export { Member as MemberNode } from "./member/member.ts";
 export type { MembershipRequest } from "./member/membership-rules.ts";
 export { JOIN_WAIT_MS, JoinTimeout, MemberRemoved } from "./member/own-membership.ts";

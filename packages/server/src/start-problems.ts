@@ -12,42 +12,42 @@ import { nodeDisk } from "./storage/disk/node-disk.ts";
 import { levelDatabases } from "./storage/state/level-database.ts";
 import { readTlsFiles } from "./tls/read-tls-files.ts";
 
-/** Settings that say where to look. */
-type Place = keyof ServerOptions & keyof ServerConfig;
+/** Settings that hold listen URLs. */
+type ListenSetting = keyof ServerOptions & keyof ServerConfig;
 
 /**
- * What keeps a member from starting besides what is known already: files that cannot be used, addresses that are taken, a data directory of
- * somebody else. It is asked for after a start that failed, so that the next one does not fail for another reason.
- * @param options those that can be right
- * @param isSure whether these are all options; else what was left out may only be misspelled, and its default says nothing
+ * Finds further reasons why a member cannot start: unusable files, addresses in use, or another member's data directory. Called after a failed
+ * start, so that all problems are reported together.
+ * @param options the valid options
+ * @param isComplete whether all options were valid. If not, a missing option may just be misspelled, so its default is not checked.
  */
 export async function findStartProblems(
   config: ServerConfig,
   options: ServerOptions,
-  isSure: boolean,
+  isComplete: boolean,
 ): Promise<readonly Error[]> {
-  const isMeant = (setting: keyof ServerOptions): boolean =>
-    isSure || options[setting] !== undefined;
+  const shouldCheck = (setting: keyof ServerOptions): boolean =>
+    isComplete || options[setting] !== undefined;
   const urls = (
     [
       "listenClientUrls",
       "listenPeerUrls",
       "listenMetricsUrls",
       "listenClientHttpUrls",
-    ] satisfies Place[]
+    ] satisfies ListenSetting[]
   )
-    .filter(isMeant)
+    .filter(shouldCheck)
     .flatMap((setting) => config[setting]);
   const { clientTls, peerTls, peerClientTls, storage } = config;
   const { path, walPath } = storage.kind === "directory" ? storage : { path: null, walPath: null };
-  const looks = [
+  const checks = [
     ...[clientTls, peerTls, peerClientTls].map((tls) => tls && problemOf(readTlsFiles(tls))),
     ...urls.map((url) => problemOf(listenOnce(url))),
-    path !== null && isMeant("dataDirectory") ? directoryProblem(path) : null,
+    path !== null && shouldCheck("dataDirectory") ? directoryProblem(path) : null,
     walPath !== null ? writingProblem(resolve(walPath)) : null,
-    path !== null && isMeant("initialCluster") ? ownPlaceProblem(config, resolve(path)) : null,
+    path !== null && shouldCheck("initialCluster") ? ownPlaceProblem(config, resolve(path)) : null,
   ];
-  return (await Promise.all(looks)).filter((problem) => problem !== null);
+  return (await Promise.all(checks)).filter((problem) => problem !== null);
 }
 
 async function directoryProblem(path: string): Promise<Error | null> {
@@ -62,17 +62,17 @@ async function writingProblem(path: string): Promise<Error | null> {
   );
 }
 
-/** A member that has data knows its cluster from there. */
+/** A member with data reads its cluster from the data directory. */
 async function ownPlaceProblem(config: ServerConfig, path: string): Promise<Error | null> {
   const identity = await identityOf(nodeDisk, path).catch(() => null);
   if (identity !== null || config.discovery !== null) return null;
   return problemOf((async () => checkOwnPlace(config))());
 }
 
-/** The directory itself, or the one in which it would be made. */
+/** The directory itself, or its nearest existing ancestor. */
 async function existingPartOf(path: string): Promise<string> {
-  const isThere = (await problemOf(access(path))) === null;
-  return isThere || dirname(path) === path ? path : existingPartOf(dirname(path));
+  const exists = (await problemOf(access(path))) === null;
+  return exists || dirname(path) === path ? path : existingPartOf(dirname(path));
 }
 
 async function listenOnce(url: EndpointUrl): Promise<void> {

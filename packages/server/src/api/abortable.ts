@@ -4,9 +4,8 @@ import { DecodeError, type MethodDescriptor } from "@conclave/wire";
 import { EtcdFailure } from "../etcd-failure.ts";
 
 /**
- * Serves a unary method that may wait long: an async function that is told through its signal when nobody waits any
- * more. What it throws becomes the status; etcd's own errors come as UNKNOWN, because etcd's lock and election services
- * run on an in-process client and lose the code.
+ * Serves a long-running unary method with an async function, whose signal aborts when the call is cancelled. A thrown error becomes the
+ * status. etcd errors are sent as UNKNOWN, because etcd's lock and election services use an in-process client and lose the code.
  */
 export function serveAbortable<Request, Response, ResponseInit>(
   method: MethodDescriptor<Request, Response, never, ResponseInit>,

@@ -28,16 +28,16 @@ import { failWith } from "./answers.ts";
 import { HeldStream, IGNORING } from "./held-stream.ts";
 
 /**
- * Who may call a method, once users are asked for:
- * - "anybody": it tells nothing of keys, or says in its own answers who may not;
- * - "user": any user. Where the method is about keys, the right to them is checked at the moment in which they are read or written;
- * - "root": whoever has the role root.
+ * The access that a method requires when authentication is enabled:
+ * - "anybody": the method reveals nothing about keys, or checks access itself;
+ * - "user": any user. Permissions on keys are checked when the keys are read or written;
+ * - "root": a user with the root role.
  */
-type Need = "anybody" | "user" | "root";
+type RequiredAccess = "anybody" | "user" | "root";
 
-/** Of every method; whatever is not named is for root. */
-const NEEDS: ReadonlyMap<string, Need> = new Map<string, Need>([
-  // AuthStatus: clients ask it to learn whether they must sign in. etcd 3.7 answers anybody too.
+/** Methods that are not listed require root. */
+const REQUIRED_ACCESS: ReadonlyMap<string, RequiredAccess> = new Map<string, RequiredAccess>([
+  // Clients call AuthStatus to learn whether they must authenticate. etcd 3.7 also allows it for everyone.
   ...[Health.Check, Health.Watch, Auth.Authenticate, Auth.AuthStatus, Watch.Watch].map(
     ({ path }) => [path, "anybody"] as const,
   ),
@@ -62,16 +62,16 @@ const NEEDS: ReadonlyMap<string, Need> = new Map<string, Need>([
     Election.Resign,
     Cluster.MemberList,
     Maintenance.Status,
-    // To raise or end an alarm is root's.
+    // Activating or deactivating an alarm requires root.
     Maintenance.Alarm,
-    // Of oneself; others are root's.
+    // Users may query themselves. Querying others requires root.
     Auth.UserGet,
     Auth.RoleGet,
     Limits.GetLimits,
   ].map(({ path }) => [path, "user"] as const),
 ]);
 
-/** Services that answer with no codes of their own, as etcd's: see abortable.ts. */
+/** Methods that report every error as UNKNOWN, as in etcd. See abortable.ts. */
 const CODELESS: ReadonlySet<string> = new Set(
   [...Object.values(Lock), ...Object.values(Election)].map(({ path }) => path),
 );
@@ -82,7 +82,7 @@ export interface AccessOptions {
   readonly limits: Member["limits"];
 }
 
-/** Stands before every method: finds out who calls, and turns away who may not. It asks nobody until users are asked for. */
+/** Identifies the caller of every method and rejects unauthorized calls. Does nothing while authentication is disabled. */
 export class Access {
   readonly #o: AccessOptions;
 
@@ -90,10 +90,10 @@ export class Access {
     this.#o = options;
   }
 
-  /** Takes its place before all methods that are registered now, whatever way a call comes. */
+  /** Wraps all methods that are registered so far, for gRPC and the gateway alike. */
   guard(server: RpcServer): void {
     for (const [path, method] of [...server.methods]) {
-      const need = NEEDS.get(path) ?? "root";
+      const need = REQUIRED_ACCESS.get(path) ?? "root";
       if (need === "anybody") continue;
       server.methods.set(
         path,
@@ -104,10 +104,10 @@ export class Access {
     }
   }
 
-  #guardUnary(handler: UnaryHandler, need: Need): UnaryHandler {
+  #guardUnary(handler: UnaryHandler, need: RequiredAccess): UnaryHandler {
     const { users, callers, limits } = this.#o;
     const serve = (call: UnaryCall, message: Uint8Array, caller: Caller): void => {
-      // Before a refusal, too: the audit log tells who is refused.
+      // Also set for a rejected call, so that the audit log has the user.
       if (typeof caller === "string") call.user = caller;
       const refusal =
         this.#refusal(caller, need) ?? limits.admitRequest(call.user, call.path, message);
@@ -131,7 +131,7 @@ export class Access {
     };
   }
 
-  #guardStream(opener: StreamOpener, need: Need, isCodeless: boolean): StreamOpener {
+  #guardStream(opener: StreamOpener, need: RequiredAccess, isCodeless: boolean): StreamOpener {
     const { users, callers, limits } = this.#o;
     return (stream) => {
       if (!users.isEnabled) return opener(stream);
@@ -151,7 +151,7 @@ export class Access {
     };
   }
 
-  #refusal(caller: Caller, need: Need): EtcdError | null {
+  #refusal(caller: Caller, need: RequiredAccess): EtcdError | null {
     if (typeof caller !== "string") return caller;
     const { users } = this.#o;
     if (need === "root") {

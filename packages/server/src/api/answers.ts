@@ -14,12 +14,12 @@ import type { ProposalWaiter } from "../member/proposer.ts";
 import type { ReadWaiter } from "../member/read-gate.ts";
 import type { ReadDescription } from "../member/slow-requests.ts";
 
-/** Anything a call can be failed on. */
+/** A call that can be failed with a status. */
 interface Failable {
   fail(code: StatusCode, message: string): void;
 }
 
-/** Answers a call with one of etcd's errors: the code and text that its clients switch on. */
+/** Fails a call with one of etcd's errors, whose code and text clients depend on. */
 export function failWith(call: Failable, error: EtcdError): void {
   call.fail(error.code as StatusCode, error.message);
 }
@@ -35,10 +35,7 @@ export interface Unsent {
 
 type SendPending = (call: UnaryCall, unsent: Unsent) => void;
 
-/**
- * Answers a unary call with what became of its command: one object a call, no closure. `encode` is shared by all calls
- * of a method.
- */
+/** Responds to a unary call with the result of its command. Allocates one object per call and no closure: all calls of a method share `encode`. */
 export class CommandCall<Kind extends CommandResult["kind"]> implements ProposalWaiter {
   readonly #call: UnaryCall;
   readonly #kind: Kind;
@@ -82,7 +79,7 @@ function isOfKind<Kind extends CommandResult["kind"]>(
   return result.kind === kind;
 }
 
-/** What a request that reads keys names; others name none. */
+/** The key range of a read request. Requests that read no keys lack these fields. */
 interface KeyRange {
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;
@@ -120,7 +117,7 @@ export class ReadCall<Request> implements ReadWaiter {
   }
 }
 
-/** What a request may ask for at most: etcd's `--max-request-bytes` and `--max-txn-ops`. */
+/** Limits on a request: etcd's `--max-request-bytes` and `--max-txn-ops`. */
 export interface RequestLimits {
   /** Bytes of a command in the log. */
   readonly requestBytesMax: number;
@@ -129,8 +126,8 @@ export interface RequestLimits {
 }
 
 /**
- * Decodes a unary request and hands it on. Bytes that are no such message are answered as grpc-go does: INTERNAL.
- * `request` holds views of `body`, which is valid only until `serve` returns.
+ * Decodes a unary request and passes it to `serve`. A malformed message fails with INTERNAL, as in grpc-go. `request` holds views of `body`,
+ * which is valid only until `serve` returns.
  */
 export function decoding<Request>(
   codec: { decode(bytes: Uint8Array): Request },
@@ -159,9 +156,9 @@ export function checkCommandBytes(body: Uint8Array, limits: RequestLimits): Etcd
 }
 
 /**
- * Answers a call whose user may not do what `test` stands for. To be asked in the turn in which keys are read: rights may have changed since
- * the call came.
- * @returns whether that was so
+ * Fails a call if its user's permissions do not pass `test`. Call it in the same turn that reads the keys, because permissions may have
+ * changed since the call arrived.
+ * @returns whether the call was failed
  */
 export function answerIfForbidden(
   call: UnaryCall,
@@ -171,7 +168,7 @@ export function answerIfForbidden(
   return answerIfRefused(call, users.refusal(call.user, test));
 }
 
-/** Answers with the refusal, if there is one. @returns whether there was */
+/** Fails the call if `refusal` is not null. @returns whether the call was failed */
 export function answerIfRefused(call: UnaryCall, refusal: EtcdError | Refusal | null): boolean {
   if (refusal === null) return false;
   failWith(call, typeof refusal === "string" ? errorOfRefusal(refusal) : refusal);

@@ -37,7 +37,7 @@ interface Ranged {
   readonly rangeEnd?: Uint8Array;
 }
 
-/** How the log tells what a request was about. */
+/** Extracts the subjects of a request for the audit log. */
 type Describe = (body: Uint8Array) => readonly About[];
 
 function describing<Request>(
@@ -50,13 +50,13 @@ function describing<Request>(
 const nothing = () => [];
 const member = ({ ID }: { readonly ID: bigint }) => [`member ${ID.toString(16)}`];
 
-/** Every method that may change something, or that copies everything. */
+/** Every method that may change the state or copy all of it. */
 const WRITES: ReadonlyMap<string, Describe> = new Map([
   describing(KV.Put, (request) => [rangeOf(request)]),
   describing(KV.DeleteRange, (request) => [rangeOf(request)]),
   describing(KV.Txn, (request) => rangesOf(request, "writes")),
   describing(KV.Compact, nothing),
-  // Without an id the member chooses one, which its answer tells.
+  // Without an ID the member chooses one, which is then taken from the response.
   describing(Lease.LeaseGrant, ({ ID }) => (ID === 0n ? [] : [leaseName(ID)])),
   describing(Lease.LeaseRevoke, ({ ID }) => [leaseName(ID)]),
   describing(FailoverBind, ({ lease }) => [leaseName(lease)]),
@@ -92,7 +92,7 @@ const WRITES: ReadonlyMap<string, Describe> = new Map([
   describing(Auth.RoleRevokePermission, ({ role, ...range }) => [role, rangeOf(range)]),
 ]);
 
-/** What is told of reads that are refused. */
+/** Reads are logged only if they are denied. */
 const READS: ReadonlyMap<string, Describe> = new Map([
   describing(KV.Range, (request) => [rangeOf(request)]),
   describing(KV.RangeStream, (request) => [rangeOf(request)]),
@@ -108,7 +108,7 @@ const READS: ReadonlyMap<string, Describe> = new Map([
   ),
 ]);
 
-/** How a user is refused, whatever the code. */
+/** The messages of denied requests. The status code varies by service. */
 const REFUSALS: ReadonlySet<string> = new Set(
   [
     EtcdErrors.userEmpty,
@@ -119,7 +119,7 @@ const REFUSALS: ReadonlySet<string> = new Set(
   ].map(({ message }) => message),
 );
 
-/** Takes its place before all methods that are registered now, and writes down each write and each refusal. */
+/** Wraps all methods that are registered so far, and logs each write and each denied request. */
 export function auditMethods(server: RpcServer, log: AuditLog): void {
   for (const [path, method] of [...server.methods]) {
     const describe = WRITES.get(path) ?? READS.get(path) ?? nothing;
@@ -160,7 +160,7 @@ const [, allOfTxn] = describing(KV.Txn, (request) => [
   ...new Map(rangesOf(request, "all").map((range) => [JSON.stringify(range), range])).values(),
 ]);
 
-/** A request that cannot be read is about nothing. */
+/** A malformed request has no subjects. */
 function aboutOf(describe: Describe, message: Uint8Array): readonly About[] {
   try {
     return describe(message);
@@ -190,7 +190,7 @@ function auditStream(
   };
 }
 
-/** A call whose end is written down. */
+/** A call whose outcome is logged. */
 class Audited<Call extends Pick<UnaryCall, "path" | "metadata" | "peer" | "user" | "deadlineMs">> {
   protected readonly call: Call;
   readonly #log: AuditLog;
@@ -315,14 +315,14 @@ class AuditedStream extends Audited<ServerStream> implements ServerStream {
     if (this.path === Watch.Watch.path) {
       if (!rest?.length) this.#onWatchNotice(message);
     } else if (!this.#isAnswered) {
-      // A snapshot comes in thousands of answers.
+      // A snapshot has thousands of responses, but is logged once.
       this.#isAnswered = true;
       this.onAnswer(message);
     }
     return this.call.send(message, rest);
   }
 
-  /** A watch is refused in an answer, after which the stream goes on. */
+  /** A watch is denied in a response, and the stream continues. */
   #onWatchNotice(message: Uint8Array): void {
     const { canceled, cancelReason } = WatchResponse.decode(message);
     if (canceled) this.onFailure(cancelReason.slice(cancelReason.indexOf("etcdserver: ")));
@@ -357,10 +357,10 @@ class AuditedStream extends Audited<ServerStream> implements ServerStream {
   }
 }
 
-/** What every answer of etcd's begins with. */
+/** The tag of the header, with which every etcd response begins. */
 const HEADER_TAG = 0x0a;
 
-/** The revision in the header of an answer. A header is shorter than 128 bytes, so its length takes one. */
+/** The revision in a response's header. A header is shorter than 128 bytes, so its length takes one byte. */
 function revisionOf(message: Uint8Array): number {
   if (message[0] !== HEADER_TAG) return 0;
   return ResponseHeader.decode(message.subarray(2, 2 + message[1]!)).revision;

@@ -29,7 +29,7 @@ interface Headed {
   readonly header?: ResponseHeader;
 }
 
-/** The Auth service: users, roles, tokens. What a change does is the state machine's; passwords are hashed before they go there. */
+/** The Auth service: users, roles and tokens. The state machine applies the changes; passwords are hashed before they are proposed. */
 export function registerAuthService(
   server: RpcServer,
   guard: CallGuard,
@@ -37,7 +37,7 @@ export function registerAuthService(
 ): void {
   const service = new AuthService(server, guard, options);
   service.serveChanges();
-  service.serveQuestions();
+  service.serveQueries();
   service.serveLimits();
   service.serveSignIn();
 }
@@ -73,18 +73,18 @@ class AuthService {
       return { ...(await this.#withHash(request)), options };
     });
     this.#change(Auth.UserChangePassword, AuthChange.USER_CHANGE_PASSWORD, async (request) =>
-      // An empty password is none: nobody signs in by it.
+      // An empty password disables password authentication for the user.
       request.password === "" ? request : this.#withHash(request),
     );
   }
 
-  /** The password itself never leaves this member, nor does it come to a disk. */
+  /** The password itself never leaves this member and is never written to disk. */
   async #withHash<Request extends { readonly password: string }>(request: Request) {
     const hash = await this.#o.passwords.hash(request.password);
     return { ...request, password: "", hashedPassword: Buffer.from(hash).toString("base64") };
   }
 
-  /** Serves a change. @param prepare what is to be done before others may see the request */
+  /** Serves a method that changes the state. @param prepare transforms the request before it is replicated */
   #change<Request, RequestInit>(
     method: MethodDescriptor<Request, unknown, RequestInit, Headed>,
     change: AuthChange,
@@ -124,7 +124,7 @@ class AuthService {
         call.fail(Status.FAILED_PRECONDITION, problem);
       } else this.#propose(call, Limits.SetLimits, CommandKind.USER_LIMITS, body);
     });
-    this.#question(Limits.GetLimits, ({ user }, caller) => {
+    this.#query(Limits.GetLimits, ({ user }, caller) => {
       const name = utf8ByteString(user);
       if (caller !== name) this.#requireRoot(caller);
       if (this.#users.user(name) === null) throw new EtcdFailure(EtcdErrors.userNotFound);
@@ -135,22 +135,22 @@ class AuthService {
     });
   }
 
-  serveQuestions(): void {
+  serveQueries(): void {
     const users = this.#users;
-    this.#question(Auth.AuthStatus, () => ({
+    this.#query(Auth.AuthStatus, () => ({
       enabled: users.isEnabled,
       authRevision: users.revision,
     }));
-    this.#question(Auth.UserList, () => ({ users: users.userNames().map(textOf) }));
-    this.#question(Auth.RoleList, () => ({ roles: users.roleNames().map(textOf) }));
-    this.#question(Auth.UserGet, ({ name }, caller) => {
+    this.#query(Auth.UserList, () => ({ users: users.userNames().map(textOf) }));
+    this.#query(Auth.RoleList, () => ({ roles: users.roleNames().map(textOf) }));
+    this.#query(Auth.UserGet, ({ name }, caller) => {
       const key = utf8ByteString(name);
       if (caller !== key) this.#requireRoot(caller);
       const user = users.user(key);
       if (user === null) throw new EtcdFailure(EtcdErrors.userNotFound);
       return { roles: user.roles };
     });
-    this.#question(Auth.RoleGet, ({ role: name }, caller) => {
+    this.#query(Auth.RoleGet, ({ role: name }, caller) => {
       if (!users.user(caller)?.roles.includes(name)) this.#requireRoot(caller);
       const role = users.role(utf8ByteString(name));
       if (role === null) throw new EtcdFailure(EtcdErrors.roleNotFound);
@@ -164,8 +164,8 @@ class AuthService {
     if (refusal !== null) throw new EtcdFailure(errorOfRefusal(refusal));
   }
 
-  /** Serves a question, which is answered from a state that holds everything acknowledged before. */
-  #question<Request, ResponseInit extends Headed>(
+  /** Serves a query with a linearizable read. */
+  #query<Request, ResponseInit extends Headed>(
     method: MethodDescriptor<Request, unknown, unknown, ResponseInit>,
     answer: (request: Request, caller: ByteString) => Omit<ResponseInit, "header">,
   ): void {

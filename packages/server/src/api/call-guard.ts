@@ -10,28 +10,27 @@ import type { EtcdError } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { failWith } from "./answers.ts";
 
-/** What clients send that would rather have an error than the silence of a member without a leader (etcd 3.2). */
+/** Clients send this header to get an error, instead of waiting, from a member without a leader (etcd 3.2). */
 const HEADER = "hasleader";
 
-/** Of etcd's streams learners serve only Maintenance.Snapshot. */
+/** Maintenance.Snapshot is the only stream that etcd's learners serve. */
 const NOT_FOR_LEARNERS = EtcdErrors.notSupportedForLearner;
 
-/** Election timeouts without a leader after which streams that require one are cut. Count. */
-const PATIENCE_ELECTION_TIMEOUTS = 3;
+/** Number of election timeouts without a leader after which streams that require one are ended. */
+const LEADERLESS_TIMEOUTS_MAX = 3;
 
 export interface CallGuardOptions {
   readonly hasLeader: () => boolean;
-  /** Why this member answers nobody now, or null. */
+  /** The error with which this member currently rejects all requests, or null. */
   readonly refusal: () => EtcdError | null;
-  /** Whether this member is a learner until it is promoted. Etcd's answer little, so that clients go elsewhere. */
+  /** Whether this member is a learner. As in etcd, learners reject most requests, so that clients use another member. */
   readonly isLearner: () => boolean;
   readonly electionTimeoutMs: number;
 }
 
 /**
- * Stands before the services: nobody is answered by a member whose state is in doubt; learners refuse all but their status and
- * serializable ranges; calls that require a leader are refused while there is none, their streams end when it stays away, and all
- * streams end when the server stops.
+ * Runs before every service. A member whose state may be corrupt rejects all requests. Learners serve only their status and serializable
+ * ranges. Without a leader, calls that require one are rejected, and such streams end after a while. All streams end when the server stops.
  */
 export class CallGuard {
   readonly #o: CallGuardOptions;
@@ -42,7 +41,7 @@ export class CallGuard {
     this.#o = options;
   }
 
-  /** @param isForLearners learners serve it, or refuse by themselves what of it they do not */
+  /** @param isForLearners learners serve the method, or the handler rejects what they do not serve */
   guardUnary(handler: UnaryHandler, isForLearners = false): UnaryHandler {
     return (call, message) => {
       const refusal = this.#o.refusal();
@@ -53,7 +52,7 @@ export class CallGuard {
     };
   }
 
-  /** For what a member answers though its state is in doubt, or nobody leads; learners do not. */
+  /** For methods that are served even without a leader or with a suspect state, but not by learners. */
   exceptLearners(handler: UnaryHandler): UnaryHandler {
     return (call, message) => {
       if (this.#o.isLearner()) failWith(call, NOT_FOR_LEARNERS);
@@ -62,7 +61,7 @@ export class CallGuard {
   }
 
   /**
-   * @param isServedInDoubt it tells of this member, not of its state: a member that stands back answers it, too
+   * @param isServedInDoubt the stream describes this member and not its state, so it is served even if the state may be corrupt
    * @param isForLearners learners serve it
    */
   guardStream(opener: StreamOpener, isServedInDoubt = false, isForLearners = false): StreamOpener {
@@ -90,7 +89,7 @@ export class CallGuard {
     };
   }
 
-  /** Streams that are open. Count. */
+  /** The number of open streams. */
   get streamCount(): number {
     return this.#streams.size;
   }
@@ -100,7 +99,7 @@ export class CallGuard {
     for (const stream of [...this.#streams]) stream.cutOff(error);
   }
 
-  /** Ends the streams that tell of the state: it is in doubt. */
+  /** Ends the streams that depend on the state, because it may be corrupt. */
   refuseStreams(error: EtcdError): void {
     for (const stream of [...this.#streams]) if (!stream.isServedInDoubt) stream.cutOff(error);
   }
@@ -111,21 +110,21 @@ export class CallGuard {
       return;
     }
     this.#leaderlessSinceMs ??= nowMs;
-    const patienceMs = PATIENCE_ELECTION_TIMEOUTS * this.#o.electionTimeoutMs;
-    if (nowMs - this.#leaderlessSinceMs < patienceMs) return;
+    const leaderlessMsMax = LEADERLESS_TIMEOUTS_MAX * this.#o.electionTimeoutMs;
+    if (nowMs - this.#leaderlessSinceMs < leaderlessMsMax) return;
     for (const stream of [...this.#streams]) {
       if (stream.requiresLeader) stream.cutOff(EtcdErrors.noLeader);
     }
   }
 }
 
-/** A stream that can be ended from outside, and is forgotten when it ends otherwise. */
+/** A stream that the guard can end, and that unregisters itself when it ends. */
 class GuardedStream implements ServerStream {
   readonly #stream: ServerStream;
   readonly #onEnd: () => void;
   readonly requiresLeader: boolean;
   readonly isServedInDoubt: boolean;
-  /** Tells the service that nobody listens any more. */
+  /** Notifies the service that the stream was cancelled. */
   cancel: () => void = () => {};
 
   constructor(stream: ServerStream, isServedInDoubt: boolean, onEnd: () => void) {

@@ -25,7 +25,7 @@ import type { CallGuard } from "./call-guard.ts";
  */
 const MANY_STREAMS = 800;
 
-/** The Cluster service: who is a member, and changes of that. */
+/** The Cluster service, which lists and changes the members. */
 export function registerClusterService(server: RpcServer, member: Member, guard: CallGuard): void {
   registerList(server, member, guard);
   const change = (
@@ -48,7 +48,7 @@ export function registerClusterService(server: RpcServer, member: Member, guard:
   });
   const remove = decoding(MemberRemoveRequest, (call, { ID }) => {
     change(call, { type: "remove", id: ID }, () => {
-      // A member that was removed is not sent the entry that says so.
+      // A removed member does not receive the entry that removes it.
       const members = membersOf(member).filter((other) => other.ID !== ID);
       return MemberRemoveResponse.encode({ header: header(), members });
     });
@@ -85,7 +85,7 @@ function registerList(server: RpcServer, member: Member, guard: CallGuard): void
   server.unary(Cluster.MemberList.path, guard.exceptLearners(list));
 }
 
-/** As the state here tells them, by id. */
+/** The members according to the local state, sorted by ID. */
 function membersOf({ state: { machine } }: Member): MemberMessage[] {
   const members = [...machine.members()].map(([ID, { name, peerUrls, clientUrls, isLearner }]) => ({
     ID,

@@ -13,12 +13,12 @@ import type { Member } from "../member/member.ts";
 import { CommandCall, decoding, failWith, ReadCall } from "./answers.ts";
 import type { CallGuard } from "./call-guard.ts";
 
-/** Since this minor version etcd has the method. */
+/** The first minor version of etcd with this method. */
 const SINCE_MINOR = 5;
-/** Since this one its answers leave out the patch, and a cancellation of nothing succeeds. */
+/** From this minor version on, responses omit the patch, and cancelling succeeds even if there is no downgrade. */
 const LENIENT_SINCE_MINOR = 6;
 
-/** Maintenance.Downgrade: the cluster claims to be the next lower version of etcd, until that is cancelled. */
+/** Maintenance.Downgrade: the cluster reports the next lower etcd version until the downgrade is cancelled. */
 export function registerDowngradeCall(
   server: RpcServer,
   member: Member,
@@ -41,7 +41,7 @@ function serve(
 ): void {
   const { machine } = member.state;
   const target = machine.downgradeTarget;
-  // The answer has the version of before, as in etcd: there it changes some seconds later.
+  // The response has the previous version, as in etcd, where it changes a few seconds later.
   const before = clusterVersionOf(own, target);
   const isLenient = own.minor >= LENIENT_SINCE_MINOR;
   const answer = (): Uint8Array =>
@@ -63,10 +63,10 @@ function serve(
   const refusal = refusalOf(wanted, before, target);
   if (refusal !== null) failWith(call, refusal);
   else if (action === DowngradeAction.VALIDATE) call.reply(answer());
-  else propose(wanted); // of an unknown action the state machine says so
+  else propose(wanted); // The state machine rejects an unknown action.
 }
 
-/** "3.5", "3.5.0" and "3.5.9" are all "3.5.0"; empty: it is no version. */
+/** Normalizes "3.5", "3.5.0" and "3.5.9" to "3.5.0". Returns "" for an invalid version. */
 function clusterVersionIn(text: string): string {
   const [, majorAndMinor] = /^(\d{1,4}\.\d{1,4})(\.\d+([-+].*)?)?$/.exec(text) ?? [];
   return majorAndMinor === undefined ? "" : `${majorAndMinor}.0`;

@@ -88,7 +88,7 @@ async function proclaim(client: LocalClient, request: ProclaimRequest): Promise<
   return answer.header ?? client.header();
 }
 
-/** Giving up a leadership that is lost already is no error. */
+/** Resigning after leadership was lost is not an error. */
 async function resign(client: LocalClient, request: ResignRequest): Promise<ResponseHeader> {
   if (request.leader === null) throw new EtcdFailure(EtcdErrors.electionMissingLeaderKey);
   const answer = await client.txn({
@@ -104,7 +104,7 @@ async function leader(client: LocalClient, request: LeaderRequest): Promise<Lead
   return { kv, header };
 }
 
-/** Every leader and everything it proclaims, from now on, until the caller goes away. */
+/** Streams every leader and each value that it proclaims, until the call is cancelled. */
 async function observe(
   client: LocalClient,
   request: LeaderRequest,
@@ -117,7 +117,7 @@ async function observe(
     const { kv, header } = await currentLeader(client, prefix);
     const startRevision = header.revision + 1;
     if (kv === null) {
-      // Nobody leads: the next leader is the first to put a key.
+      // There is no leader. The first candidate to put a key becomes the next one.
       for await (const change of client.watch({ ...range, startRevision }, signal)) {
         if (change.kv !== null) break;
       }

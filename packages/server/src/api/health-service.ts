@@ -11,9 +11,9 @@ import { decoding } from "./answers.ts";
 import type { CallGuard } from "./call-guard.ts";
 
 /**
- * grpc.health.v1 for the whole server (service ""), as etcd has it: serving while its state is not in doubt. Without a leader
- * it still answers serializable reads. Other services are not known: Check says NOT_FOUND, Watch says so and goes on, as
- * the protocol wants.
+ * grpc.health.v1 for the whole server (service ""), as in etcd. The status is SERVING unless the state may be corrupt; a member without a
+ * leader still serves serializable reads. For any other service, Check fails with NOT_FOUND and Watch reports SERVICE_UNKNOWN and stays open,
+ * as the protocol requires.
  */
 export class HealthService {
   readonly #isServing: () => boolean;
@@ -39,11 +39,11 @@ export class HealthService {
     );
   }
 
-  /** Tells the watches what changed. */
+  /** Sends status changes to the watches. */
   onTick(): void {
     if (this.#watches.size === 0) return;
     const status = this.#status();
-    for (const watch of this.#watches) watch.tell(status);
+    for (const watch of this.#watches) watch.notify(status);
   }
 
   #status(): ServingStatus {
@@ -51,12 +51,12 @@ export class HealthService {
   }
 }
 
-/** One Health.Watch: the status now, then every change of it. */
+/** One Health.Watch stream: the current status, then every change. */
 class HealthWatch implements ServerStreamHandler {
   readonly #stream: ServerStream;
   readonly #onEnd: () => void;
   #service: string | null = null;
-  #told: ServingStatus | null = null;
+  #lastSent: ServingStatus | null = null;
 
   constructor(stream: ServerStream, onEnd: () => void) {
     this.#stream = stream;
@@ -73,15 +73,15 @@ class HealthWatch implements ServerStreamHandler {
     }
   }
 
-  tell(serverStatus: ServingStatus): void {
+  notify(serverStatus: ServingStatus): void {
     if (this.#service === null) return;
     const status = this.#service === "" ? serverStatus : ServingStatus.SERVICE_UNKNOWN;
-    if (status === this.#told || !this.#stream.writable) return;
-    this.#told = status;
+    if (status === this.#lastSent || !this.#stream.writable) return;
+    this.#lastSent = status;
     this.#stream.send(HealthCheckResponse.encode({ status }));
   }
 
-  /** A client says no more after its one request, and wants to hear. */
+  /** The client half-closes after its request, and keeps reading. */
   onHalfClose(): void {}
 
   onCancel(): void {

@@ -18,12 +18,12 @@ export class HeldStream implements ServerStreamHandler {
     void opening.then((handler) => {
       stream.resume();
       this.#handler = handler;
-      for (const tell of this.#held) tell(handler);
+      for (const dispatch of this.#held) dispatch(handler);
       this.#held = [];
     });
   }
 
-  #tell(event: (handler: ServerStreamHandler) => void): void {
+  #dispatch(event: (handler: ServerStreamHandler) => void): void {
     if (this.#handler === null) this.#held.push(event);
     else event(this.#handler);
   }
@@ -38,14 +38,14 @@ export class HeldStream implements ServerStreamHandler {
   }
 
   onHalfClose(): void {
-    this.#tell((handler) => handler.onHalfClose());
+    this.#dispatch((handler) => handler.onHalfClose());
   }
 
   onCancel(): void {
-    this.#tell((handler) => handler.onCancel());
+    this.#dispatch((handler) => handler.onCancel());
   }
 
   onDrain(): void {
-    this.#tell((handler) => handler.onDrain());
+    this.#dispatch((handler) => handler.onDrain());
   }
 }

@@ -33,7 +33,7 @@ export class KvReads {
   readonly answerRange = (call: UnaryCall, request: RangeRequest): void => {
     const unsent = call.hasRoom ? this.#range(call, request) : undefined;
     if (unsent === null) return;
-    // The request may be a view of bytes that are gone after this turn.
+    // The request may be a view of a buffer that is reused after this turn.
     const body = RangeRequest.encode(request);
     const owned = RangeRequest.decode(body);
     const isStream = call.path === KV.RangeStream.path;
@@ -95,7 +95,7 @@ export class KvReads {
 
   #txn(call: UnaryCall, request: TxnRequestView): Unsent | null {
     const { machine } = this.#state;
-    // It has no put, and so no lease.
+    // A read-only transaction has no puts, so no lease needs checking.
     if (answerIfForbidden(call, machine.users, (rights) => rights.mayRunTxn(request, () => [])))
       return null;
     const result = machine.readOnlyTxn(request);

@@ -46,8 +46,8 @@ import { leaseFull, type SizeLimits } from "./size-limits.ts";
 import { DELETE_RANGE, PUT, TXN, type WriteQueue } from "./write-queue.ts";
 
 /**
- * The KV service: decode, validate, hand to the member, encode. Semantics are the state machine's. Access has identified the caller
- * before this.
+ * The KV service: decodes and validates requests, passes them to the member, and encodes responses. The state machine implements the
+ * semantics, and Access has already identified the caller.
  */
 export function registerKvService(
   server: RpcServer,

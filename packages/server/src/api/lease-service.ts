@@ -29,7 +29,7 @@ import type { CallGuard } from "./call-guard.ts";
 import { answerInTurn } from "./long-response.ts";
 import { CHEAP_COST_MAX, LEASE_REVOKE, type WriteQueue } from "./write-queue.ts";
 
-/** Keep-alives of one stream waiting for their answer before the client has to wait. Count. */
+/** Maximum number of pending keep-alives on one stream before the stream is paused. */
 const KEEP_ALIVES_PENDING_MAX = 1_024;
 
 /** Registers a unary method behind the guard. */
@@ -99,8 +99,8 @@ function registerQueries(register: Register, member: Member): void {
         const keyCount = wantsKeys ? member.state.machine.costs.ofRevoke(ID) : 0;
         answerListing(member, call, keyCount, () => {
           const { machine } = member.state;
-          const mayTell = (rights: Rights) => rights.mayReadAll(machine.keysOnLease(ID));
-          if (wantsKeys && answerIfForbidden(call, machine.users, mayTell)) return;
+          const mayList = (rights: Rights) => rights.mayReadAll(machine.keysOnLease(ID));
+          if (wantsKeys && answerIfForbidden(call, machine.users, mayList)) return;
           const lease = machine.lease(ID);
           const keys = wantsKeys && lease !== null ? lease.keys() : [];
           const header = member.state.header(member.state.machine.revision);
@@ -115,10 +115,10 @@ function registerQueries(register: Register, member: Member): void {
       answerListing(member, call, member.state.machine.leaseCount, () => {
         const { machine } = member.state;
         const ids = machine.leaseIds();
-        // Whoever knows the id of a lease can keep it, or end it.
-        const mayTell = (rights: Rights) =>
+        // A lease's ID is enough to renew or revoke it.
+        const mayList = (rights: Rights) =>
           ids.every((id) => rights.mayReadAll(machine.keysOnLease(id)));
-        if (answerIfForbidden(call, machine.users, mayTell)) return;
+        if (answerIfForbidden(call, machine.users, mayList)) return;
         const leases = ids.map((ID) => ({ ID }));
         const header = member.state.header(member.state.machine.revision);
         call.reply(LeaseLeasesResponse.encode({ header, leases }));
@@ -134,7 +134,7 @@ interface PendingKeepAlive {
   ttlSeconds: number | null;
 }
 
-/** One keep-alive stream: many leases, answered in the order they were asked for. */
+/** One keep-alive stream, for any number of leases. Responses are sent in request order. */
 class KeepAliveCall implements ServerStreamHandler {
   readonly #stream: ServerStream;
   readonly #member: Member;
@@ -175,7 +175,7 @@ class KeepAliveCall implements ServerStreamHandler {
       ttlSeconds: null,
     };
     this.#pending.push(keepAlive);
-    this.#holdBack();
+    this.#applyBackpressure();
     this.#member.leases.renew(id, (ttlSeconds, error) => {
       if (ttlSeconds === null) this.#fail(error ?? EtcdErrors.timeout);
       else {
@@ -208,11 +208,11 @@ class KeepAliveCall implements ServerStreamHandler {
       answered += 1;
     }
     this.#pending = this.#pending.slice(answered);
-    this.#holdBack();
+    this.#applyBackpressure();
     if (this.#isHalfClosed && this.#pending.length === 0) this.#end(Status.OK, "");
   }
 
-  #holdBack(): void {
+  #applyBackpressure(): void {
     const isFull = this.#pending.length >= KEEP_ALIVES_PENDING_MAX;
     if (isFull === this.#isPaused) return;
     this.#isPaused = isFull;

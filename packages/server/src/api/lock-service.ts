@@ -7,8 +7,8 @@ import { type LocalClient, toText } from "./member-client.ts";
 import { joinQueue, leaseOrNew, waitInQueue } from "./queue.ts";
 
 /**
- * The v3lock service (etcd 3.2): a lock is the lowest create revision under `<name>/`, the same queue that Go's
- * `concurrency.Mutex` and `etcdctl lock` stand in. Errors travel as UNKNOWN, as etcd's do.
+ * The v3lock service (etcd 3.2): the holder is the key with the lowest create revision under `<name>/`. Go's `concurrency.Mutex` and `etcdctl
+ * lock` use the same queue. As in etcd, errors are sent as UNKNOWN.
  */
 export function registerLockService(
   server: RpcServer,

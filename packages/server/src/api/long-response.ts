@@ -37,10 +37,10 @@ export class LongResponse implements LongRead {
   readonly #o: LongResponseOptions;
   readonly #method: string;
   #unsent: Unsent | null = null;
-  /** Lets compactions remove what is read; null: they may. */
+  /** Allows compaction of the revisions being read; null if none are held. */
   #release: (() => void) | null = null;
   #isSending = false;
-  /** Of the last piece, which may still wait for the client. */
+  /** Size of the last piece, which may still be queued for the client. */
   #pieceBytes = 0;
 
   constructor(options: LongResponseOptions) {

@@ -23,15 +23,15 @@ import type { CallGuard } from "./call-guard.ts";
 import { registerDowngradeCall } from "./downgrade-call.ts";
 import { registerSnapshotCall } from "./snapshot-call.ts";
 
-/** What is told of this member, beside what it knows of itself. */
+/** The settings that Status reports. */
 export interface MaintenanceOptions {
-  /** The etcd that it claims to be. */
+  /** The emulated etcd version. */
   readonly version: EtcdVersion;
-  /** Infinity: none. */
+  /** Infinity if there is no quota. */
   readonly quotaBytes: number;
 }
 
-/** The Maintenance service, but for what changes the cluster. */
+/** The Maintenance service. */
 export function registerMaintenanceService(
   server: RpcServer,
   member: Member,
@@ -80,7 +80,7 @@ export function registerMaintenanceService(
   registerSnapshotCall(server, member, guard);
 }
 
-/** Answers with what a promise brings; null: it has answered itself. */
+/** Responds with the result of `encode`, which returns null if it has responded itself. */
 async function answerLater(
   call: UnaryCall,
   encode: () => Promise<Uint8Array | null>,

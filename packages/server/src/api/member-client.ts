@@ -35,19 +35,19 @@ import type { ProposalWaiter } from "../member/proposer.ts";
 import type { MemberState } from "../member/state.ts";
 import { checkCommandBytes, type RequestLimits } from "./answers.ts";
 
-/** What happened to a watched key. */
+/** A change to a watched key. */
 interface KeyChange {
   readonly modRevision: number;
-  /** As it was put; null: it was deleted. */
+  /** The new pair, or null if the key was deleted. */
   readonly kv: KeyValue | null;
 }
 
 /**
- * This member's own store as a client sees it, with promises: the lock and election services live on it, as etcd's
- * do on an in-process client. Rejects with EtcdFailure.
+ * A promise-based client for this member's own store. The lock and election services use it, as etcd's use an in-process client. Rejects with
+ * EtcdFailure.
  */
 export interface LocalClient {
-  /** The same store, as a user sees it. */
+  /** A client with the permissions of a user. */
   as(user: ByteString): LocalClient;
   header(): ResponseHeader;
   /** Linearizable. */
@@ -85,10 +85,10 @@ export function prefixEnd(prefix: string): string {
   return "\0";
 }
 
-/** Changes held for a slow lock or election service before it is made to re-read. Count. */
+/** Maximum number of changes buffered for the lock or election service before its watch fails. */
 const CHANGES_HELD_MAX = 1_024;
 
-/** {@link LocalClient} on this very member. What it asks for is held to the same limits as what comes by the KV service. */
+/** The {@link LocalClient} of this member. Its requests have the same limits as those of the KV service. */
 export class MemberClient implements LocalClient {
   readonly #user: ByteString;
   readonly #member: Member;
@@ -96,7 +96,7 @@ export class MemberClient implements LocalClient {
   readonly #consensus: Consensus;
   readonly #limits: RequestLimits;
 
-  /** @param user for whom it asks, where users are asked for */
+  /** @param user the user whose permissions apply if authentication is enabled */
   constructor(member: Member, limits: RequestLimits, user = "" as ByteString) {
     this.#user = user;
     this.#member = member;
@@ -105,7 +105,6 @@ export class MemberClient implements LocalClient {
     this.#limits = limits;
   }
 
-  /** The same, for a user. */
   as(user: ByteString): MemberClient {
     return new MemberClient(this.#member, this.#limits, user);
   }
@@ -180,7 +179,8 @@ export class MemberClient implements LocalClient {
   async txn(init: TxnRequestInit): Promise<TxnResponse> {
     const body = TxnRequest.encode(init);
     const request = TxnRequestView.decode(body);
-    if (isTxnReadOnly(request)) throw new TypeError("a transaction that only reads is a range");
+    if (isTxnReadOnly(request))
+      throw new TypeError("the transaction must contain a write; use range() to read");
     this.#require(checkCommandBytes(body, this.#limits));
     const submit = (waiter: ProposalWaiter): void => {
       const admitted = this.#member.limits.admitTxn(request, body.length, waiter);
@@ -245,7 +245,7 @@ export class MemberClient implements LocalClient {
     });
   }
 
-  /** @throws EtcdFailure when the revision was compacted, or more changes wait than are held */
+  /** @throws EtcdFailure if the revision was compacted, or the buffer of changes overflows */
   async *watch(range: LocalRange, signal: AbortSignal): AsyncGenerator<KeyChange> {
     const { key, rangeEnd = new Uint8Array(0), startRevision } = range;
     this.#requireRead({ key, rangeEnd });
@@ -262,7 +262,7 @@ export class MemberClient implements LocalClient {
         const change = buffer.take();
         if (change === null) await buffer.arrival();
         else {
-          // The user may have lost the right since the watch began.
+          // The user may have lost the permission since the watch began.
           this.#requireRead({ key, rangeEnd });
           yield change;
         }
@@ -275,7 +275,7 @@ export class MemberClient implements LocalClient {
   }
 }
 
-/** Changes between the hub, which does not wait, and a loop that does. */
+/** Buffers changes between the watch hub, which cannot wait, and an async consumer. */
 class ChangeBuffer {
   #changes: KeyChange[] = [];
   #failure: EtcdError | null = null;
@@ -285,7 +285,7 @@ class ChangeBuffer {
     for (const { kv, type } of response.events) {
       if (kv === null) continue;
       const isDeleted = type === EventType.DELETE;
-      // The bytes are the hub's, and shared with others.
+      // The hub shares these bytes with other watchers.
       const copy = { ...kv, key: Uint8Array.from(kv.key), value: Uint8Array.from(kv.value) };
       this.#changes.push({ modRevision: kv.modRevision, kv: isDeleted ? null : copy });
     }
@@ -295,7 +295,7 @@ class ChangeBuffer {
     return true;
   }
 
-  /** @returns null if nothing is there now */
+  /** @returns null if the buffer is empty */
   take(): KeyChange | null {
     const change = this.#changes.shift();
     if (change === undefined && this.#failure !== null) throw new EtcdFailure(this.#failure);

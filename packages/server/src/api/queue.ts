@@ -18,8 +18,8 @@ interface QueueEntry {
 }
 
 /**
- * Creates the entry `<prefix><lease in hex>`, as Go prints it with its sign, or finds it: the same lease twice is the same place (etcd's lock is
- * re-entrant by lease).
+ * Creates the entry `<prefix><lease in hex>`, signed as Go prints it, or finds the existing one. A lease has one place in the queue, because
+ * etcd's lock is re-entrant by lease.
  */
 export async function joinQueue(
   client: LocalClient,
@@ -42,7 +42,7 @@ export async function joinQueue(
   return { key, createRevision, lease: place.lease, existed: existing !== undefined };
 }
 
-/** This entry only: another of the same lease, which came later, has the same key. */
+/** Deletes only this entry. A later entry of the same lease has the same key. */
 async function leaveQueue(client: LocalClient, entry: QueueEntry): Promise<void> {
   const { key, createRevision } = entry;
   const isThisEntry = {
@@ -87,20 +87,18 @@ async function waitForTurn(
   }
 }
 
-/** What a caller without a lease gets: one of this many seconds, as in etcd, which nobody renews. */
+/** As in etcd, a caller without a lease gets one with this TTL, which is never renewed. */
 const ORPHAN_LEASE_TTL_SECONDS = 60;
 
-/**
- * The lease whose entry is in the queue: keys are named by it, so callers without one must not share the name "0".
- */
+/** Grants a lease if the caller has none. Keys are named after the lease, so such callers would otherwise share the name "0". */
 export function leaseOrNew(client: LocalClient, lease: bigint): Promise<bigint> {
   return lease === 0n ? client.grantLease(ORPHAN_LEASE_TTL_SECONDS) : Promise.resolve(lease);
 }
 
 /**
- * Waits until the entry is first and proves that it is still there. A caller that goes away meanwhile leaves nothing
- * behind that others would wait for.
- * @returns the header of the proof: at its revision the entry was first, which it need not be any more
+ * Waits until the entry is first, and verifies that it still exists. If the caller cancels, the entry is removed so that it blocks no other
+ * waiter.
+ * @returns the header of the verifying read: the entry was first at that revision, but may be gone by now
  * @throws EtcdFailure with `lostError` if the entry is gone
  */
 export async function waitInQueue(
@@ -116,7 +114,7 @@ export async function waitInQueue(
     if (!entry.existed) signal.throwIfAborted();
     return header;
   } catch (error) {
-    // An entry that was there before may be held by another call, unless it was seen to wait.
+    // An entry that already existed may be held by another call, unless it was seen waiting.
     const isOurs = !entry.existed || error === signal.reason;
     const isAtLimit =
       error instanceof EtcdFailure && error.message.startsWith(LIMIT_EXCEEDED.watches);
@@ -125,7 +123,7 @@ export async function waitInQueue(
   }
 }
 
-/** The turn has come only if the own key is still there: its lease may have died in the queue (etcd 11456). */
+/** The caller holds the lock only if its key still exists: its lease may have expired in the queue (etcd issue 11456). */
 async function requireOwnKey(
   client: LocalClient,
   entry: QueueEntry,

@@ -20,7 +20,7 @@ import { MemberClient } from "./member-client.ts";
 import { registerWatchService } from "./watch-service.ts";
 import { WriteQueue } from "./write-queue.ts";
 
-/** Registers everything that clients can call on a member. @returns what can end their streams */
+/** Registers all client services of a member. @returns the guard, which can end their streams */
 export function registerServices(
   server: RpcServer,
   member: Member,
@@ -67,7 +67,7 @@ export function registerServices(
   health.register(server, guard);
   member.onTick(() => health.onTick());
   registerAuthService(server, guard, { member, passwords, signIn });
-  // Last: no method may be without it.
+  // Must come last, so that it wraps every method.
   new Access({ users: member.state.machine.users, callers, limits: member.limits }).guard(server);
   if (auditLog !== null) auditMethods(server, auditLog);
   return guard;

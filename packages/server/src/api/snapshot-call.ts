@@ -8,15 +8,15 @@ import type { Member } from "../member/member.ts";
 import type { CallGuard } from "./call-guard.ts";
 import { IGNORING } from "./held-stream.ts";
 
-/** As etcd's. Bytes. */
+/** The same size as in etcd. */
 const BLOB_BYTES = 32 * 1024;
 const BLOB_TAG = 0x1a;
-/** Snapshots that are sent at once; each keeps the disk and a good part of a core busy. Count. */
+/** Maximum number of concurrent snapshots. Each keeps the disk and much of a core busy. */
 const SNAPSHOTS_MAX = 4;
-/** What changes while a snapshot is sent takes space until its end: a client that takes nothing for so long is left. Milliseconds. */
+/** Changes made during a snapshot take space until it ends, so it is aborted if the client reads nothing for this long. */
 const BLOCKED_MS_MAX = 5 * 60_000;
 
-/** Maintenance.Snapshot: the state in etcd's file format, in pieces, each of them made when the client has room for it. */
+/** Maintenance.Snapshot: streams the state in etcd's file format. Each piece is produced when the client can receive it. */
 export function registerSnapshotCall(server: RpcServer, member: Member, guard: CallGuard): void {
   let running = 0;
   const opener = (stream: ServerStream): ServerStreamHandler => {
@@ -35,7 +35,7 @@ export function registerSnapshotCall(server: RpcServer, member: Member, guard: C
   server.stream(Maintenance.Snapshot.path, guard.guardStream(opener, false, true));
 }
 
-/** A SnapshotResponse up to its last field, the blob, which is sent as it is: copies would take a good part of all the work. */
+/** Encodes a SnapshotResponse up to its last field, the blob, which is sent separately because copying it is expensive. */
 function headOf({ length }: Uint8Array, remainingBytes: number): Uint8Array {
   const varint = [(length & 0x7f) | 0x80, ((length >>> 7) & 0x7f) | 0x80, length >>> 14];
   return Buffer.concat([
@@ -45,14 +45,14 @@ function headOf({ length }: Uint8Array, remainingBytes: number): Uint8Array {
 }
 
 class SnapshotCall implements ServerStreamHandler {
-  /** Resolves when nothing is held for it any more. */
+  /** Resolves when all resources of the call are released. */
   readonly done: Promise<void>;
   readonly #stream: ServerStream;
   readonly #member: Member;
-  /** Where the backup ends that the client has; null: it wants everything. */
-  readonly #asked = deferred<BackupEnd | null>();
+  /** The end of the client's previous backup, or null for a full snapshot. */
+  readonly #since = deferred<BackupEnd | null>();
   #isOver = false;
-  #goOn: (() => void) | null = null;
+  #resume: (() => void) | null = null;
 
   constructor(stream: ServerStream, member: Member) {
     this.#stream = stream;
@@ -63,29 +63,29 @@ class SnapshotCall implements ServerStreamHandler {
   onMessage(message: Uint8Array): void {
     try {
       const { since } = SnapshotRequest.decode(message);
-      this.#asked.resolve(since === null ? null : backupEndOf(since));
+      this.#since.resolve(since === null ? null : backupEndOf(since));
     } catch {
-      this.#asked.resolve(null); // as for etcd, which reads nothing of it
+      this.#since.resolve(null); // etcd does not read the request either.
     }
   }
 
   onHalfClose(): void {
-    this.#asked.resolve(null);
+    this.#since.resolve(null);
   }
 
   onCancel(): void {
     this.#isOver = true;
-    this.#asked.resolve(null);
-    this.#goOn?.();
+    this.#since.resolve(null);
+    this.#resume?.();
   }
 
   onDrain(): void {
-    this.#goOn?.();
+    this.#resume?.();
   }
 
   async #serve(): Promise<void> {
     try {
-      const since = await this.#asked.promise;
+      const since = await this.#since.promise;
       if (this.#isOver) return;
       const backup = await beginBackup(this.#member, since);
       try {
@@ -107,22 +107,22 @@ class SnapshotCall implements ServerStreamHandler {
         const blob = piece.subarray(at, at + BLOB_BYTES);
         remainingBytes = Math.max(0, remainingBytes - blob.length);
         const hasRoom = this.#stream.send(headOf(blob, remainingBytes), blob);
-        if (!hasRoom) await this.#room();
+        if (!hasRoom) await this.#waitForDrain();
         if (this.#isOver) return;
       }
       keepLast(this.#stream.queuedBytes);
     }
   }
 
-  /** Resolves when the client has taken in enough, or is gone. */
-  async #room(): Promise<void> {
+  /** Resolves when the stream has drained or is cancelled. */
+  async #waitForDrain(): Promise<void> {
     if (this.#isOver) return;
     let timer: Timer | undefined;
     await new Promise<void>((resolve, reject) => {
-      this.#goOn = resolve;
+      this.#resume = resolve;
       const giveUp = () => reject(new Error("the client stopped reading"));
       timer = this.#member.clock.setTimer(BLOCKED_MS_MAX, giveUp);
     }).finally(() => timer?.cancel());
-    this.#goOn = null;
+    this.#resume = null;
   }
 }

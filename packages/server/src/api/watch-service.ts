@@ -18,7 +18,7 @@ import type { Caller, Callers } from "../auth/callers.ts";
 import type { Member } from "../member/member.ts";
 import type { CallGuard } from "./call-guard.ts";
 
-/** The Watch service: one hub stream for each call; what watchers get is the hub's affair. */
+/** The Watch service. Each call opens one stream of the watch hub, which delivers the events. */
 export function registerWatchService(
   server: RpcServer,
   member: Member,
@@ -36,16 +36,16 @@ export function registerWatchService(
   );
   const { users, watchHub } = member.state.machine;
   users.observeLosses(() => {
-    // What was written before is still for everybody.
+    // Deliver the events that were written before the permission was revoked.
     watchHub.flush();
-    for (const call of calls) call.onRightsTaken();
+    for (const call of calls) call.onPermissionsRevoked();
   });
   let rules = "";
   member.onTick(() => {
     const now = `${users.isEnabled} ${users.revision}`;
     if (now === rules) return;
     rules = now;
-    for (const call of calls) call.onNewRules();
+    for (const call of calls) call.onAuthChanged();
   });
 }
 
@@ -55,7 +55,7 @@ class WatchCall implements ServerStreamHandler {
   readonly #member: Member;
   readonly #callers: Callers;
   readonly #onEnd: () => void;
-  /** Who was found to call, and the revision of the user's password then. */
+  /** The authenticated user, and the revision of its password at that time. */
   #known: { readonly user: ByteString; readonly since: number | null } | null = null;
 
   constructor(stream: ServerStream, member: Member, callers: Callers, onEnd: () => void) {
@@ -81,7 +81,7 @@ class WatchCall implements ServerStreamHandler {
       return;
     }
     this.#serve(request, message);
-    // A client that asks faster than it reads waits: its requests stay in its own window.
+    // Backpressure for a client that sends requests faster than it reads responses.
     if (!this.#watches.isWritable) this.#stream.pause();
   }
 
@@ -93,7 +93,7 @@ class WatchCall implements ServerStreamHandler {
     else if (progressRequest !== null) this.#watches.requestProgress();
   }
 
-  /** While a damaged log recovers the state may be behind what was told before: "from now on" would begin too early. */
+  /** While a damaged log recovers, the state may be behind earlier responses, so a watch from the current revision would start too early. */
   #create(request: WatchCreateRequest, id: number | bigint): void {
     if (!this.#member.consensus.raft.isRecovering) this.#createFor(request, id);
     else {
@@ -102,7 +102,7 @@ class WatchCall implements ServerStreamHandler {
     }
   }
 
-  /** Who may not watch the keys is told so in the answer, as by etcd: the other watches of the stream go on. */
+  /** As in etcd, a denied watch is reported in a response, and the stream's other watches continue. */
   #createFor(request: WatchCreateRequest, id: number | bigint): void {
     if (this.#watches.isClosed) return;
     const { users } = this.#member.state.machine;
@@ -131,7 +131,7 @@ class WatchCall implements ServerStreamHandler {
     });
   }
 
-  /** A stream may outlive its token. Its user has to prove more only after a new password. */
+  /** A stream may outlive its token. Its user is authenticated again only after a password change. */
   #identify(): Caller | Promise<Caller> {
     const { users } = this.#member.state.machine;
     const known = this.#known;
@@ -152,15 +152,15 @@ class WatchCall implements ServerStreamHandler {
     return refusal === null ? null : errorOfRefusal(refusal);
   }
 
-  /** Ends what a known user may not watch any more, before anything else is written. */
-  onRightsTaken(): void {
+  /** Ends the watches that the user no longer has permission for, before anything else is written. */
+  onPermissionsRevoked(): void {
     if (this.#known !== null) this.#endForbidden(this.#known.user);
   }
 
-  /** Finds what {@link onRightsTaken} does not: users are asked for now, or another state was loaded. */
-  onNewRules(): void {
+  /** Handles the cases that {@link onPermissionsRevoked} misses: authentication was enabled, or a snapshot was loaded. */
+  onAuthChanged(): void {
     if (this.#watches.isClosed || this.#watches.watcherCount === 0) return;
-    // Who watches already has proved who it is: a new password ends no watch.
+    // The user is already authenticated. A password change does not end existing watches.
     const caller = this.#known?.user ?? this.#identify();
     if (caller instanceof Promise) void caller.then((known) => this.#endForbidden(known));
     else this.#endForbidden(caller);
@@ -174,7 +174,7 @@ class WatchCall implements ServerStreamHandler {
     });
   }
 
-  /** A client that says no more may still want to hear. */
+  /** A client that has half-closed keeps receiving events. */
   onHalfClose(): void {}
 
   onCancel(): void {
@@ -197,12 +197,12 @@ const GO_NAMES: Readonly<Partial<Record<number, string>>> = {
   [Status.RESOURCE_EXHAUSTED]: "ResourceExhausted",
 };
 
-/** etcd's reasons for a refused watch are errors of grpc-go, printed. */
+/** etcd's cancel reason for a denied watch is a formatted grpc-go error. */
 function goTextOf({ code, message }: EtcdError): string {
   return `rpc error: code = ${GO_NAMES[code] ?? "Unavailable"} desc = ${message}`;
 }
 
-/** The bytes of a request are gone after the turn in which it came. */
+/** The bytes of a request are valid only during the turn in which it arrives. */
 function copyOf(request: WatchCreateRequest): WatchCreateRequest {
   return WatchCreateRequest.decode(WatchCreateRequest.encode(request));
 }

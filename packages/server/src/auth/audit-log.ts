@@ -3,15 +3,15 @@ import type { Clock } from "@conclave/base";
 import { ConfigError } from "../config/values.ts";
 import type { Logger } from "../observe/logger.ts";
 
-/** What waits for the disk before lines are left out. Characters. */
+/** Maximum size of the buffered lines, beyond which entries are dropped. Characters. */
 const WAITING_MAX = 64 * 1024 * 1024;
-/** Between two attempts while the file cannot be written. Milliseconds. */
+/** Pause between attempts while the file cannot be written. */
 const RETRY_MS = 1_000;
 const NEWLINE = 0x0a;
 
-/** Who did what, or was refused. Never a value, a password or a token. */
+/** A write or a denied request. Never contains a value, a password or a token. */
 export interface AuditEntry {
-  /** Null: nobody said who, or it was not believed. */
+  /** Null if the caller is anonymous or its credentials were rejected. */
   readonly user: string | null;
   /** The name that came with a wrong password. */
   readonly claimed?: string;
@@ -19,29 +19,29 @@ export interface AuditEntry {
   readonly from: string;
   /** Such as "KV.Put". */
   readonly method: string;
-  /** What it was about: keys, ranges as [from, to), or names. */
+  /** The subjects of the request: keys, ranges as [from, to), or names. */
   readonly about: readonly (string | readonly [string, string])[];
-  /** Of the store, after a write. */
+  /** The store's revision after a write. */
   readonly revision?: number;
-  /** Why it was refused. */
+  /** The reason for a denial. */
   readonly refused?: string;
 }
 
 /**
- * Appends one line of JSON for each entry to a file. The file is opened for each batch of lines, so it may be moved or removed at any time.
- * While it cannot be written, lines wait.
+ * Appends one line of JSON per entry to a file. The file is reopened for each batch, so it may be moved or removed at any time. Lines are
+ * buffered while it cannot be written.
  */
 export class AuditLog {
   readonly #path: string;
   readonly #clock: Clock;
   readonly #logger: Logger;
   #lines = "";
-  /** Taken from the lines, and not in the file yet. */
+  /** Lines that are being written. */
   #batch: Uint8Array = new Uint8Array(0);
   #leftOut = 0;
   #writing: Promise<void> | null = null;
   #isFailing = false;
-  /** A full disk cuts a line short, in this process or in an earlier one. */
+  /** A full disk may have truncated a line, in this process or in an earlier one. */
   #mayEndInCutLine = true;
   #isClosed = false;
   #retry: () => void = () => {};
@@ -80,7 +80,7 @@ export class AuditLog {
     this.#writing ??= this.#writeAll();
   }
 
-  /** Resolves when what waits is written, or cannot be. */
+  /** Resolves when the buffered lines are written, or a last attempt has failed. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#retry();

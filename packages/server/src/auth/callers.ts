@@ -18,8 +18,8 @@ export interface Credentials {
 export type Caller = ByteString | EtcdError;
 
 /**
- * A source of JSON Web Tokens. Both methods return the token's user, null if the token is rejected,
- * or undefined if they cannot tell, in which case the next source is tried.
+ * A source of JSON Web Tokens. Both methods return the token's user, null if the token is rejected, or undefined if the source does not
+ * recognize it, in which case the next source is tried.
  */
 interface TokenSource {
   cachedUserOf(token: string): ByteString | null | undefined;

@@ -27,8 +27,8 @@ export function parseProviderDocument(bytes: Uint8Array): ProviderDocument {
     json = Object(JSON.parse(text));
   } catch {
     // The parser's message quotes the text, which may be a private key that was named by mistake.
-    const got = text.trim() === "" ? "an empty document" : "text that is not valid JSON";
-    throw new KeySetError(`${expected}, got ${got}`);
+    const received = text.trim() === "" ? "an empty document" : "text that is not valid JSON";
+    throw new KeySetError(`${expected}; received ${received}`);
   }
   const { keys, kty, jwks_uri: jwksUri, issuer } = json;
   if (Array.isArray(keys)) return { kind: "keys", jwks: keys };
@@ -36,7 +36,9 @@ export function parseProviderDocument(bytes: Uint8Array): ProviderDocument {
   if (typeof jwksUri === "string" && typeof issuer === "string") {
     return { kind: "discovery", jwksUri, issuer };
   }
-  throw new KeySetError(`${expected}, got JSON without "keys", "kty", or "jwks_uri" and "issuer"`);
+  throw new KeySetError(
+    `${expected}; received JSON without "keys", "kty", or "jwks_uri" and "issuer"`,
+  );
 }
 
 export interface KeySet {

@@ -176,9 +176,9 @@ const ED448 = generateKeyPairSync("ed448").publicKey.export({ format: "jwk" });
 
 test.each([
   [null, "ENOENT"],
-  ["", "got an empty document"],
-  ["<html>", "got text that is not valid JSON"],
-  ["null", 'got JSON without "keys"'],
+  ["", "received an empty document"],
+  ["<html>", "received text that is not valid JSON"],
+  ["null", 'received JSON without "keys"'],
   ['{"keys":[]}', "no usable signing key"],
   ['{"kty":"oct","k":"c2VjcmV0","kid":"k"}', 'key "k" is ignored'],
   [JSON.stringify(ED448), "ed448 keys are not supported"],

@@ -2,7 +2,7 @@ import { type ByteString, type Clock, utf8ByteString } from "@conclave/base";
 import type { UserDirectory } from "@conclave/state-machine";
 import type { ProviderSettings } from "../config/auth-settings.ts";
 import type { Logger } from "../observe/logger.ts";
-import { sayingSeldom } from "../observe/seldom.ts";
+import { rateLimited } from "../observe/rate-limited.ts";
 import { type Claims, TokenVerifier } from "./json-web-token.ts";
 import { importKeySet } from "./key-set.ts";
 import { readKeySet } from "./read-key-set.ts";
@@ -40,7 +40,7 @@ export class ProviderTokens {
     this.#settings = settings;
     this.#users = users;
     this.#clock = clock;
-    this.#logger = sayingSeldom(logger, clock);
+    this.#logger = rateLimited(logger, clock);
     if (settings.audience === null) {
       logger.warn(
         "--auth-jwks has no audience, so tokens that the provider issued for any other application are accepted; add audience=NAME",

@@ -24,10 +24,10 @@ export const certsCommand: Usage = {
 const AUTHORITY = "ca";
 const AUTHORITY_DAYS = 3_650;
 const DAYS = 365;
-/** Who connects from the same machine finds these. */
+/** Added to every certificate, for clients on the same machine. */
 const LOOPBACK = ["localhost", "127.0.0.1", "::1"];
 
-/** @returns the code to exit with */
+/** @returns the exit code */
 export async function runCertsCommand(host: ProcessHost, args: readonly string[]): Promise<number> {
   const [directory = "", ...names] = args;
   const isName = (arg: string): boolean => /^(?!ca(=|$))[^-=/\\][^=/\\]*(=.+)?$/.test(arg);
@@ -67,7 +67,7 @@ export async function runCertsCommand(host: ProcessHost, args: readonly string[]
   }
 }
 
-/** The one that is there: members that trust it take those that come later, too. */
+/** Reuses an existing CA, so that members which trust it also accept certificates issued later. */
 async function authorityIn(directory: string, host: ProcessHost): Promise<IssuedCertificate> {
   const path = join(directory, AUTHORITY);
   const [cert, key] = await Promise.all([`${path}.crt`, `${path}.key`].map(contentOf));
@@ -78,7 +78,7 @@ async function authorityIn(directory: string, host: ProcessHost): Promise<Issued
       `${path}.crt and ${path}.key are not a PEM certificate and its unencrypted key; ${remedy}`,
     );
   }
-  // The other one may be kept elsewhere: another authority would be trusted by nobody.
+  // The missing file may be stored elsewhere. No member would trust a new CA.
   const [held, missing] = cert != null ? [".crt", ".key"] : [".key", ".crt"];
   if ((cert ?? key) != null)
     throw new Error(`${path}${held} exists, but ${path}${missing} is missing; ${remedy}`);
@@ -98,7 +98,7 @@ function isPair({ cert, key }: IssuedCertificate): boolean {
   }
 }
 
-/** Null: there is no such file. */
+/** Returns null if the file does not exist. */
 function contentOf(path: string): Promise<string | null> {
   return readFile(path, "utf8").catch((error: unknown) => {
     if (errorCode(error) === "ENOENT") return null;

@@ -239,20 +239,20 @@ export interface ClientArguments {
   readonly connection: ConnectOptions;
   readonly words: readonly string[];
   readonly isPrefix: boolean;
-  /** Of a user's keys; empty: none was given. */
+  /** The prefix of a user's keys; empty if none was given. */
   readonly prefix: string;
   readonly hasNoPassword: boolean;
   /** The limits of a user that are to change. */
   readonly limits: Partial<UserLimits>;
   readonly isValueOnly: boolean;
   readonly isListening: boolean;
-  /** A saved file to go on from; empty: none. */
+  /** The snapshot that an incremental one continues from; empty if none. */
   readonly since: string;
-  /** What is to run, and its arguments; empty: nothing. */
+  /** The command to run and its arguments; empty if none. */
   readonly command: readonly string[];
-  /** For the turn to come. Null: as long as it takes; 0: now or not at all. */
+  /** Maximum wait for the lock. Null means no limit, and 0 means no waiting. */
   readonly waitMs: number | null;
-  /** How long a command has to end after what it runs under was lost. */
+  /** Time that the command has to exit after the lock is lost. */
   readonly graceMs: number;
   readonly isFastFailover: boolean;
   readonly isForced: boolean;
@@ -276,9 +276,9 @@ export function parseClientArguments(
   };
   const names = [...CONNECTION, ...command.options];
   const options = Object.fromEntries(names.map((option) => [option, OPTIONS[option]]));
-  // A user's prefix is a value. For keys it says what the word after it is, as for etcdctl.
+  // For `user`, --prefix takes a value. For the key commands it is a switch, as in etcdctl.
   if (name === "user") options.prefix = { type: "string" };
-  const { ownArgs, command: toRun } = separated(name, args, options);
+  const { ownArgs, command: toRun } = splitOffCommand(name, args, options);
   const { values, positionals: words } = parseOptions(ownArgs, options, command);
   const given = values as Given;
   const { actions } = command;
@@ -295,11 +295,12 @@ export function parseClientArguments(
   const memberProblem = name === "member" ? problemOfMember(words, given) : null;
   if (memberProblem !== null) refuse(memberProblem);
   const { "write-out": format = "simple" } = given;
-  if (format !== "simple" && format !== "json") refuse(`-w must be simple or json, got ${format}`);
+  if (format !== "simple" && format !== "json")
+    refuse(`-w must be simple or json; received ${format}`);
   const ttlMs = given.ttl === undefined ? undefined : parseTimeMs(given.ttl);
   if (ttlMs !== undefined && !(ttlMs > 0 && ttlMs % 1_000 === 0)) {
     refuse(
-      `--ttl must be a whole number of seconds, such as 10, 10s or 5m, got ${JSON.stringify(given.ttl)}`,
+      `--ttl must be a whole number of seconds, such as 10, 10s or 5m; received ${JSON.stringify(given.ttl)}`,
     );
   }
   const timeOf = (option: "timeout" | "grace" | RegisterTime): number | null => {
@@ -307,15 +308,17 @@ export function parseClientArguments(
     if (text === undefined) return null;
     const ms = parseTimeMs(text);
     if (ms >= 0) return ms;
-    return refuse(`--${option} must be seconds or a time such as 5m, got ${JSON.stringify(text)}`);
+    return refuse(
+      `--${option} must be seconds or a time such as 5m; received ${JSON.stringify(text)}`,
+    );
   };
-  const isUrgent = given["no-wait"] === true;
-  if (isUrgent && given.timeout !== undefined) refuse("use --timeout or --no-wait, not both");
-  const waitMs = isUrgent ? 0 : timeOf("timeout");
+  const isNoWait = given["no-wait"] === true;
+  if (isNoWait && given.timeout !== undefined) refuse("use --timeout or --no-wait, not both");
+  const waitMs = isNoWait ? 0 : timeOf("timeout");
   const graceMs = timeOf("grace");
   const session = sessionFor(ttlMs, graceMs);
   if (session === null) refuse("--grace must be less than two thirds of --ttl");
-  // As from `-- $COMMAND` with a variable that is empty: the lock would be held for ever.
+  // This is what `-- $COMMAND` gives if the variable is empty. The lock would be held forever.
   const isHolder = name === "lock" || name === "elect" || name === "register";
   if (isHolder && toRun.length === 0 && args.at(-1) === "--")
     refuse("a command is missing after --");
@@ -330,8 +333,8 @@ export function parseClientArguments(
     cert: given.cert ?? environment.ETCDCTL_CERT,
     key: given.key ?? environment.ETCDCTL_KEY,
   });
-  const isAnybodyTrusted = given["insecure-skip-tls-verify"] === true;
-  // As for etcdctl: whoever gives certificates wants TLS, also where the address does not say so.
+  const skipsVerification = given["insecure-skip-tls-verify"] === true;
+  // As in etcdctl, certificates imply TLS for addresses without a scheme.
   const scheme = tls.tls === undefined ? "" : "https://";
   const isFastFailover = given["fast-failover"] === true;
   // With a command, the watchdog releases instead: see client-release.ts.
@@ -346,7 +349,7 @@ export function parseClientArguments(
       ...(given.namespace !== undefined && { namespace: given.namespace }),
       ...authOf(given.user ?? environment.ETCDCTL_USER, environment.ETCDCTL_PASSWORD),
       ...tls,
-      ...(isAnybodyTrusted && { tls: { ...tls.tls, rejectUnauthorized: false } }),
+      ...(skipsVerification && { tls: { ...tls.tls, rejectUnauthorized: false } }),
     },
     words,
     isPrefix: given.prefix === true,
@@ -393,15 +396,15 @@ function problemOfMember([action, name = ""]: readonly string[], given: Given): 
     : null;
 }
 
-/** Of the SDK's sessions: their time, and how long before its end the work under them is told to stop. */
+/** The SDK's default session TTL, and the part of it by which a loss is reported before the lease expires. */
 const TTL_DEFAULT_MS = 10_000;
 const MARGIN_PART = 0.3;
 const MARGIN_PART_MAX = 2 / 3;
 
 /**
- * A session that tells of its loss early enough for the grace to pass before another gets the lock: a command that is killed at its end
- * never runs beside its successor.
- * @returns null if there is no room for the grace
+ * Session options that report a loss at least `graceMs` before another client can acquire the lock, so that a command that is killed after the
+ * grace period never overlaps with its successor.
+ * @returns null if the TTL is too short for the grace period
  */
 function sessionFor(
   ttl: number | undefined,
@@ -434,7 +437,7 @@ function parseTimeMs(text: string): number {
  * Separates our arguments from the command to run, which has options of its own. The command follows
  * `--`. For `lock` and `run-once` it may also start at the first positional argument after the name.
  */
-function separated(
+function splitOffCommand(
   name: ClientCommandName,
   args: readonly string[],
   options: Options,
@@ -458,10 +461,10 @@ function separated(
 }
 
 /** @throws UsageError without a password */
-function authOf(user = "", passwordApart?: string): Pick<ConnectOptions, "auth"> {
+function authOf(user = "", separatePassword?: string): Pick<ConnectOptions, "auth"> {
   if (user === "") return {};
   const [username = "", ...rest] = user.split(":");
-  const password = passwordApart ?? (rest.length > 0 ? rest.join(":") : undefined);
+  const password = separatePassword ?? (rest.length > 0 ? rest.join(":") : undefined);
   if (password !== undefined) return { auth: { username, password } };
   throw new UsageError("--user requires a password: write NAME:PASSWORD, or set ETCDCTL_PASSWORD");
 }

@@ -182,9 +182,9 @@ describe("the commands of a client", () => {
     [
       "user limit hog --max-bytes lots",
       2,
-      '--max-bytes must be a size such as 500MB or 1GiB, or none, got "lots"',
+      '--max-bytes must be a size such as 500MB or 1GiB, or none; received "lots"',
     ],
-    ["user limit hog --max-leases 0", 2, "--max-leases must be a positive whole number"],
+    ["user limit hog --max-leases 0", 2, "--max-leases must be a positive integer"],
     ["user passwd hog --max-rate 5", 2, "use conclave user limit hog"],
     ["user limit nobody --max-rate 5", 1, 'user name not found: "nobody"'],
   ])("%s is refused", async (line, code, problem) => {
@@ -218,7 +218,7 @@ describe("the commands of a client", () => {
       codes.push((await conclave(["run-once", "migrate", ...node, attempt])).code);
     }
     expect(codes).toEqual([3, 0, 0]);
-    const forgotten = printed('"migrate" is forgotten, and runs again\n');
+    const forgotten = printed('Record of "migrate" deleted; it can run again\n');
     expect(await conclave(["run-once", "--forget", "migrate"])).toEqual(forgotten);
   });
 
@@ -228,7 +228,10 @@ describe("the commands of a client", () => {
       late = await conclave(["lock", "busy", "--no-wait", "--", "no-such-command"]);
       stop();
     });
-    expect(late).toMatchObject({ code: 75, errors: expect.stringContaining("not free in time") });
+    expect(late).toMatchObject({
+      code: 75,
+      errors: expect.stringContaining("timed out waiting for"),
+    });
   });
 
   test("a command waits for a server that is away as long as --timeout says; without, it says what to do", async () => {
@@ -237,7 +240,7 @@ describe("the commands of a client", () => {
     await Promise.all(gone.map((each) => each.close()));
     const at = ["--endpoints", `127.0.0.1:${port}`];
     const refused = (where = port) => `no server answers: 127.0.0.1:${where}: connection refused; `;
-    const remedy = "start the server, or give its address by --endpoints or ETCDCTL_ENDPOINTS";
+    const remedy = "start the server, or set its address with --endpoints or ETCDCTL_ENDPOINTS";
     const command = ["job", "--", process.execPath, "-e", "process.exit(7)"];
     let back: Promise<RunningServer> | null = null;
     const [plain, impatient, late, stopped, patient] = await Promise.all([
@@ -373,16 +376,16 @@ describe("the commands of a client", () => {
     },
     {
       args: ["lock", "--ttl", "1500ms", "a"],
-      problem: '--ttl must be a whole number of seconds, such as 10, 10s or 5m, got "1500ms"',
+      problem: '--ttl must be a whole number of seconds, such as 10, 10s or 5m; received "1500ms"',
     },
     {
       args: ["lock", "--timeout", "1e99", "a"],
-      problem: '--timeout must be seconds or a time such as 5m, got "1e99"',
+      problem: '--timeout must be seconds or a time such as 5m; received "1e99"',
     },
-    { args: ["status", "-w", "yaml"], problem: "-w must be simple or json, got yaml" },
+    { args: ["status", "-w", "yaml"], problem: "-w must be simple or json; received yaml" },
     {
       args: ["lock", "--ttl", "soon", "a"],
-      problem: '--ttl must be a whole number of seconds, such as 10, 10s or 5m, got "soon"',
+      problem: '--ttl must be a whole number of seconds, such as 10, 10s or 5m; received "soon"',
     },
   ])("conclave $args is refused: $problem", async ({ args, problem }) => {
     const { code, output, errors } = await conclave(args);

@@ -35,8 +35,8 @@ import { ProgressLine } from "./progress-line.ts";
 import { inCommands } from "./texts.ts";
 import { UsageError } from "./usage.ts";
 
-/** What a command works with: `stop` aborts on the first SIGTERM or Ctrl-C. */
-interface Work {
+/** The context of a command. `stop` aborts on the first SIGTERM or Ctrl-C. */
+interface CommandContext {
   readonly client: Client;
   readonly args: ClientArguments;
   readonly stop: AbortSignal;
@@ -69,7 +69,7 @@ export async function runClientCommand(
 ): Promise<number> {
   const stop = new AbortController();
   if (HANDLING_SIGNALS.includes(name)) host.onStopSignal((signal) => stop.abort(signal));
-  const print: Work["print"] = (...lines) => {
+  const print: CommandContext["print"] = (...lines) => {
     host.printLine(Buffer.concat(lines.flatMap((line) => [Buffer.from(line), NEWLINE])));
     return host.flush();
   };
@@ -103,7 +103,7 @@ export async function runClientCommand(
 }
 
 const COMMANDS: Readonly<
-  Record<Exclude<ClientCommandName, "status">, (work: Work) => Promise<number>>
+  Record<Exclude<ClientCommandName, "status">, (work: CommandContext) => Promise<number>>
 > = {
   async put({ client, args, print }) {
     const [key = "", value = await readValue()] = args.words;
@@ -137,7 +137,7 @@ const COMMANDS: Readonly<
     await using lock = await acquireInTime(client, args, stop);
     if (lock === null) throw notInTimeError(name);
     await print(lock.key);
-    await endOf(lock.signal, stop);
+    await anyAborted(lock.signal, stop);
     lock.assert();
     return exitCodes.stopped;
   },
@@ -155,7 +155,7 @@ const COMMANDS: Readonly<
     await using term = await campaignInTime(client, args, stop);
     if (term === null) throw notInTimeError(name);
     await print(term.key, value);
-    await endOf(term.signal, stop);
+    await anyAborted(term.signal, stop);
     term.assert();
     return exitCodes.stopped;
   },
@@ -267,7 +267,7 @@ async function readValue(): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-/** @throws UsageError if an increment cannot go on from it */
+/** @throws UsageError if an incremental snapshot cannot continue from the file */
 function endOfFile(path: string, nextPath: string): BackupEnd {
   if (resolve(path) === resolve(nextPath)) {
     throw new UsageError(
@@ -292,8 +292,8 @@ const targetOf = ({ words: [key = ""], isPrefix }: ClientArguments) =>
 
 const linesOf = ({ key, value }: KeyValue) => [key, value];
 
-/** Resolves when one of them has aborted. */
-function endOf(...signals: readonly AbortSignal[]): Promise<unknown> {
+/** Resolves when any of the signals has aborted. */
+function anyAborted(...signals: readonly AbortSignal[]): Promise<unknown> {
   return new Promise((resolve) => {
     const either = AbortSignal.any([...signals]);
     if (either.aborted) resolve(undefined);

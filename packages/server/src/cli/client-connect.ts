@@ -4,10 +4,10 @@ import { type Client, ConclaveError, connect } from "@conclave/client";
 import type { ClientArguments } from "./client-arguments.ts";
 import type { ProcessHost } from "./process-host.ts";
 
-/** Between two attempts to connect, each of which tries for some seconds, ms. */
+/** Pause between connection attempts, each of which takes up to a few seconds. */
 const PAUSE_MS = 250;
 
-/** No server answers; the message says where, why, and what to do. */
+/** No server is reachable. The message has the endpoints, the cause and the remedy. */
 class NoServerError extends ConclaveError {
   constructor(problem: string, remedy: string, cause: unknown) {
     super("UNAVAILABLE", "not-applied", `${problem}; ${remedy}`, { cause });
@@ -15,8 +15,8 @@ class NoServerError extends ConclaveError {
 }
 
 /**
- * Connects. A command that may wait for its turn waits for the server as well, both within `--timeout`.
- * @returns the client, and the arguments with the time that is left
+ * Connects to the cluster. `--timeout` covers both the wait for the server and the wait for the lock.
+ * @returns the client, and the arguments with the remaining time
  */
 export async function connectInTime(
   args: ClientArguments,
@@ -30,7 +30,7 @@ export async function connectInTime(
   stop.addEventListener("abort", end, { once: true });
   const timer = waitMs ? systemClock().setTimer(waitMs, end) : undefined;
   let problem = `no server answers at ${endpoints.join(", ")}`;
-  let isTold = false;
+  let hasWarned = false;
   try {
     for (;;) {
       try {
@@ -40,15 +40,15 @@ export async function connectInTime(
         return { client, args: { ...args, waitMs: leftMs } };
       } catch (error) {
         if (!giveUp.signal.aborted) {
-          if (!isAway(error)) throw error;
+          if (!isUnreachable(error)) throw error;
           problem = `no server answers: ${reasonOf(error)}`;
         }
         if (!waitMs || giveUp.signal.aborted) {
           throw new NoServerError(problem, remedyFor(args), error);
         }
       }
-      if (!isTold) host.printError(`conclave: ${problem}; waiting for it until --timeout\n`);
-      isTold = true;
+      if (!hasWarned) host.printError(`conclave: ${problem}; waiting for it until --timeout\n`);
+      hasWarned = true;
       await sleep(PAUSE_MS, undefined, { signal: giveUp.signal }).catch(() => {});
     }
   } finally {
@@ -57,20 +57,20 @@ export async function connectInTime(
   }
 }
 
-/** A certificate that is refused will be refused later, too. */
-const isAway = (error: unknown): error is ConclaveError =>
+/** A rejected certificate is not retried, because it would be rejected again. */
+const isUnreachable = (error: unknown): error is ConclaveError =>
   error instanceof ConclaveError &&
   ["UNAVAILABLE", "TIMEOUT"].includes(error.code) &&
   !error.message.includes("certificate");
 
-/** Without the method that was called, and in words. */
+/** Removes the method name from a message, and spells out system error codes. */
 const reasonOf = ({ message }: ConclaveError): string =>
   message
     .replace(/^\w+\/\w+: /, "")
     .replaceAll(/connect ECONNREFUSED [^\s;]+/g, "connection refused")
-    .replaceAll(/getaddrinfo ENOTFOUND [^\s;]+/g, "there is no such host");
+    .replaceAll(/getaddrinfo ENOTFOUND [^\s;]+/g, "no such host");
 
 function remedyFor({ command, waitMs }: ClientArguments): string {
-  const remedy = "start the server, or give its address by --endpoints or ETCDCTL_ENDPOINTS";
+  const remedy = "start the server, or set its address with --endpoints or ETCDCTL_ENDPOINTS";
   return command.length > 0 && waitMs === null ? `${remedy}; --timeout 60s waits for it` : remedy;
 }

@@ -9,17 +9,17 @@ import { exitCodes } from "./exit.ts";
 import type { ProcessHost } from "./process-host.ts";
 import { inCommands } from "./texts.ts";
 
-/** It was not our turn within `--timeout`, or at once with `--no-wait`. */
+/** The lock was not acquired within `--timeout`, or immediately with `--no-wait`. */
 export class NotInTimeError extends Error {
   override readonly name = "NotInTimeError";
 }
 
 export function notInTimeError(name: string): NotInTimeError {
   const remedy = `conclave why ${name} shows the holder`;
-  return new NotInTimeError(`"${name}" was not free in time; ${remedy}`);
+  return new NotInTimeError(`timed out waiting for "${name}"; ${remedy}`);
 }
 
-/** The lock that was asked for; null if it was not to be had in time. */
+/** Acquires the lock. Returns null on timeout. */
 export async function acquireInTime(
   { locks }: Client,
   { words: [name = ""], waitMs }: ClientArguments,
@@ -29,7 +29,7 @@ export async function acquireInTime(
   return inTime(waitMs, signal, (limits) => locks.acquire(name, limits));
 }
 
-/** The term that was campaigned for; null if it was not to be won in time. */
+/** Campaigns for leadership. Returns null on timeout. */
 export async function campaignInTime(
   client: Client,
   { words: [name = "", value = ""], waitMs }: ClientArguments,
@@ -37,37 +37,37 @@ export async function campaignInTime(
 ): Promise<Term | null> {
   const election = client.election(name, { value });
   if (waitMs === 0 && (await election.leader({ signal })) !== null) return null;
-  // Of those who found nobody leading at the same time, one wins at once.
-  const timeout = waitMs === 0 ? NOW_MS : waitMs;
+  // Several candidates may find no leader at the same time. Only one wins immediately.
+  const timeout = waitMs === 0 ? NO_WAIT_TIMEOUT_MS : waitMs;
   return inTime(timeout, signal, (limits) => election.campaign(limits));
 }
 
-/** How long a campaign without waiting may take, ms: it is a few calls. */
-const NOW_MS = 2_000;
+/** Time limit for a campaign with `--no-wait`, which takes a few requests. */
+const NO_WAIT_TIMEOUT_MS = 2_000;
 
-/** Between two attempts while the cluster is away. Milliseconds. */
-const AGAIN_MS = 250;
-const AWAY: readonly string[] = ["UNAVAILABLE", "NO_LEADER", "TIMEOUT"];
+/** Pause between attempts while the cluster is unavailable. */
+const RETRY_PAUSE_MS = 250;
+const OUTAGE_CODES: readonly string[] = ["UNAVAILABLE", "NO_LEADER", "TIMEOUT"];
 
-/** Waits for a turn. An outage that outlasts the session costs the place in the line: then it lines up again. */
+/** Waits for a lock or for leadership. If an outage outlasts the session, the queue position is lost and the request is made again. */
 async function inTime<Held>(
   waitMs: number | null,
   signal: AbortSignal,
   ask: (limits: { signal: AbortSignal; timeout?: number }) => Promise<Held>,
 ): Promise<Held | null> {
   const untilMs = performance.now() + (waitMs ?? Number.POSITIVE_INFINITY);
-  for (let isAgain = false; ; isAgain = true) {
+  for (let isRetry = false; ; isRetry = true) {
     const timeout = Math.ceil(untilMs - performance.now());
     if (timeout <= 0) return null;
     try {
       return await ask(waitMs === null ? { signal } : { signal, timeout });
     } catch (error) {
       const code = error instanceof ConclaveError ? error.code : "";
-      const isOutage = code === "SESSION_LOST" || (isAgain && AWAY.includes(code));
+      const isOutage = code === "SESSION_LOST" || (isRetry && OUTAGE_CODES.includes(code));
       if (!isOutage && code === "TIMEOUT") return null;
       if (!isOutage) throw error;
     }
-    await sleep(AGAIN_MS);
+    await sleep(RETRY_PAUSE_MS);
   }
 }
 
@@ -95,24 +95,24 @@ async function runHolding(
     const end = await runCommand(args.command, hold, options);
     return codeOf(end, host);
   } catch (error) {
-    if (signals.first !== null) return signals.exitCode; // Success would say that the command has run.
+    if (signals.first !== null) return signals.exitCode; // Exit code 0 would imply that the command has run.
     throw error;
   }
 }
 
 function codeOf({ code, loss }: CommandEnd, host: ProcessHost): number {
   if (loss === null) return code;
-  host.printError(`conclave: ${inCommands(loss.message)}; the command was ended\n`);
+  host.printError(`conclave: ${inCommands(loss.message)}; the command was terminated\n`);
   return runExitCodes.lost;
 }
 
-/** What is remembered of a command that succeeded. */
+/** The stored record of a successful run. */
 interface PastRun {
   readonly host: string;
   readonly at: string;
 }
 
-/** Ends {@link Client.once} when the command did not succeed: then nothing is remembered. */
+/** Makes {@link Client.once} fail, so that no record is stored for a command that did not succeed. */
 class CommandFailure extends Error {
   readonly end: CommandEnd;
 
@@ -130,14 +130,14 @@ export async function runOnce(
 ): Promise<number> {
   const [name = ""] = args.words;
   using signals = new ForwardedSignals(host);
-  // Ends the waiting, and not a command: that gets the signals itself.
+  // Aborts only the wait. A running command receives the signals itself.
   const giveUp = new AbortController();
   const stopWaiting = () => giveUp.abort(signals.signal.reason);
   signals.signal.addEventListener("abort", stopWaiting, { once: true });
   const waiting =
     args.waitMs === null
       ? undefined
-      : systemClock().setTimer(Math.max(args.waitMs, NOW_MS), () =>
+      : systemClock().setTimer(Math.max(args.waitMs, NO_WAIT_TIMEOUT_MS), () =>
           giveUp.abort(notInTimeError(name)),
         );
   let hasRun = false;
@@ -156,7 +156,7 @@ export async function runOnce(
     if (end.loss === null && end.code === 0)
       return { host: hostname(), at: host.now().toISOString() };
     const failure = new CommandFailure(end);
-    // It did not fail by itself, so who waits goes on with it; here it is not begun again.
+    // The command was interrupted and did not fail by itself. A waiter takes over; this process does not restart it.
     if (end.loss !== null || signals.first !== null) giveUp.abort(failure);
     throw failure;
   };
@@ -164,8 +164,10 @@ export async function runOnce(
     if (args.isForced) await client.forgetOnce(name);
     const past = await client.once(name, run, { signal: giveUp.signal });
     if (!hasRun) {
-      const remedy = `conclave run-once --force runs it again`;
-      host.printError(`conclave: "${name}" was done at ${past.at} on ${past.host}; ${remedy}\n`);
+      const remedy = "use --force to run it again";
+      host.printError(
+        `conclave: "${name}" already succeeded at ${past.at} on ${past.host}; ${remedy}\n`,
+      );
     }
     return exitCodes.stopped;
   } catch (error) {
@@ -185,6 +187,6 @@ export async function forgetRun(
   print: (line: string) => Promise<void>,
 ): Promise<number> {
   const wasKnown = await client.forgetOnce(name);
-  await print(wasKnown ? `"${name}" is forgotten, and runs again` : `"${name}" has not run`);
+  await print(wasKnown ? `Record of "${name}" deleted; it can run again` : `"${name}" has not run`);
   return exitCodes.stopped;
 }

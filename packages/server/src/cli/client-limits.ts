@@ -23,8 +23,10 @@ export function parseLimits(
     const isSize = limit === "storedBytes";
     const value = isSize ? parseSize(text) : Number(text);
     if (Number.isSafeInteger(value) && value > 0) return [[limit, value]];
-    const expected = isSize ? "a size such as 500MB or 1GiB" : "a positive whole number";
-    throw new UsageError(`--${option} must be ${expected}, or none, got ${JSON.stringify(text)}`);
+    const expected = isSize ? "a size such as 500MB or 1GiB" : "a positive integer";
+    throw new UsageError(
+      `--${option} must be ${expected}, or none; received ${JSON.stringify(text)}`,
+    );
   });
   return Object.fromEntries(entries);
 }

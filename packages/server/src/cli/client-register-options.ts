@@ -89,9 +89,11 @@ export function registerArgumentsOf(
   }
   const { zone, weight = "1", meta, "when-unhealthy": whenUnhealthy = "remove" } = given;
   if (!/^\d+(\.\d+)?$/.test(weight))
-    refuse(`--weight must be a number of 0 or more, got ${JSON.stringify(weight)}`);
+    refuse(`--weight must be a number of 0 or more; received ${JSON.stringify(weight)}`);
   if (whenUnhealthy !== "remove" && whenUnhealthy !== "mark") {
-    return refuse(`--when-unhealthy must be remove or mark, got ${JSON.stringify(whenUnhealthy)}`);
+    return refuse(
+      `--when-unhealthy must be remove or mark; received ${JSON.stringify(whenUnhealthy)}`,
+    );
   }
   // As from an unset variable. An empty command would always pass.
   if (given["check-command"]?.trim() === "") refuse("--check-command is empty");
@@ -100,7 +102,7 @@ export function registerArgumentsOf(
   const entries = meta?.map((text) => {
     const [, name, value] =
       /^([^=]+)=(.*)$/s.exec(text) ??
-      refuse(`--meta must be NAME=VALUE, got ${JSON.stringify(text)}`);
+      refuse(`--meta must be NAME=VALUE; received ${JSON.stringify(text)}`);
     return [name, value];
   });
   const { "publish-as": name, "traefik-root": root, coredns, "coredns-path": path } = given;

@@ -105,7 +105,7 @@ function checksOf(given: RegisterArguments["checks"], addr: string): readonly Ch
   const address = parseAddress(addr);
   if (address === null) {
     throw new UsageError(
-      `ADDRESS must be HOST:PORT or a URL, such as 10.0.0.5:8080, got ${JSON.stringify(addr)}`,
+      `ADDRESS must be HOST:PORT or a URL, such as 10.0.0.5:8080; received ${JSON.stringify(addr)}`,
     );
   }
   const checks: Check[] = [];
@@ -115,7 +115,7 @@ function checksOf(given: RegisterArguments["checks"], addr: string): readonly Ch
     const url = http.startsWith("/") ? `${scheme}://${address.authority}${http}` : http;
     if (!/^https?:\/\//.test(url) || !URL.canParse(url)) {
       throw new UsageError(
-        `--check-http must be a path such as /health, or an HTTP URL, got ${JSON.stringify(http)}`,
+        `--check-http must be a path such as /health, or an HTTP URL; received ${JSON.stringify(http)}`,
       );
     }
     checks.push(httpCheck(new URL(url)));

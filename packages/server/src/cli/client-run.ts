@@ -21,7 +21,7 @@ import type { Release } from "./watchdog-release.ts";
 export const runExitCodes = {
   /** The wait timed out: EX_TEMPFAIL of sysexits.h. */
   notInTime: 75,
-  /** The lock or the leadership was lost, and the command was ended. */
+  /** The lock or the leadership was lost, and the command was terminated. */
   lost: 76,
   notExecutable: 126,
   notFound: 127,
@@ -31,7 +31,7 @@ export const runExitCodes = {
 export interface CommandEnd {
   /** The exit code as a shell reports it. */
   readonly code: number;
-  /** Why the command was ended; null if it ended by itself. */
+  /** Why the command was terminated; null if it ended by itself. */
   readonly loss: Error | null;
 }
 

@@ -6,7 +6,7 @@ import { UsageError } from "./usage.ts";
 
 type Users = Client["users"];
 
-/** Whoever has this role may do everything. */
+/** The role with full access. */
 const ROOT = "root";
 
 const SAVE_IT = "Save the password now: the cluster keeps only a hash of it.";
@@ -15,7 +15,7 @@ const newPassword = (): string => randomBytes(18).toString("base64url");
 
 /**
  * Adds a user, and a role of the same name that may read and write the keys below a prefix.
- * @returns what to connect with
+ * @returns the lines to print, with the credentials
  */
 export async function addUser(
   client: Client,
@@ -61,17 +61,17 @@ export async function addUser(
     ...facts,
     "",
     `TypeScript       connect(${address}, { ${namespace}${auth} })`,
-    `a command line   --user ${name}:${password}`,
+    `Command line     --user ${name}:${password}`,
     "",
     SAVE_IT,
   ];
 }
 
-/** A role that an earlier user of that name left is taken over, if it gives the same keys. */
+/** Reuses the role of an earlier user of that name if it covers the same keys. */
 async function provideRole(users: Users, name: string, prefix: string, keys: string) {
   if ((await users.listRoles()).includes(name)) {
     if (prefixOf(await users.permissionsOf(name)) === keys) return;
-    const problem = `role ${JSON.stringify(name)} already exists, with other rights`;
+    const problem = `role ${JSON.stringify(name)} already exists, with different permissions`;
     const remedy = `choose another name, or delete the role: etcdctl role delete ${name}`;
     throw new ConclaveError("FAILED_PRECONDITION", "not-applied", `${problem}; ${remedy}`);
   }
@@ -84,7 +84,7 @@ async function provideRole(users: Users, name: string, prefix: string, keys: str
   }
 }
 
-/** What a role permits to read and write, if that is all keys below one prefix and nothing else; else null. */
+/** The prefix, if the role's only permission is read and write access to one prefix; otherwise null. */
 function prefixOf([permission, ...others]: readonly Permission[]): string | null {
   if (permission?.kind !== "readwrite" || others.length > 0) return null;
   const { key, rangeEnd } = permission;
@@ -93,28 +93,28 @@ function prefixOf([permission, ...others]: readonly Permission[]): string | null
   return end.equals(rangeEnd) ? Buffer.from(key).toString() : null;
 }
 
-/** Deletes a user, and the role that {@link addUser} made for it, unless another user has that role. */
+/** Deletes a user, and the role that {@link addUser} created for it unless another user has that role. */
 export async function deleteUser({ users }: Client, name: string): Promise<readonly string[]> {
   const hadRole = (await users.rolesOf(name)).includes(name);
   await users.remove(name);
   const deleted = `User ${name} deleted`;
   if (!hadRole || name === ROOT) return [deleted];
   const isOwn = prefixOf(await users.permissionsOf(name)) !== null;
-  if (!isOwn || (await hasAnyone(users, name))) {
-    return [`${deleted}; role ${name} is kept: it has other rights or other users`];
+  if (!isOwn || (await isGrantedToAnyUser(users, name))) {
+    return [`${deleted}; role ${name} is kept: it has other permissions or other users`];
   }
   await users.removeRole(name);
   return [`${deleted}, with its role`];
 }
 
-async function hasAnyone(users: Users, role: string): Promise<boolean> {
+async function isGrantedToAnyUser(users: Users, role: string): Promise<boolean> {
   for (const user of await users.list()) {
     if ((await users.rolesOf(user)).includes(role)) return true;
   }
   return false;
 }
 
-/** Gives a user a new password. @returns what to tell */
+/** Generates a new password for a user. @returns the lines to print */
 export async function renewPassword({ users }: Client, name: string): Promise<readonly string[]> {
   const password = newPassword();
   await users.changePassword(name, password);

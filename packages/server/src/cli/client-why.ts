@@ -1,13 +1,13 @@
 import { type Client, ConclaveError, type QueuedLock } from "@conclave/client";
 
-/** Of those who wait, how many are shown. Count. */
+/** Maximum number of waiters shown. */
 const WAITING_MAX = 20;
-/** Names below other prefixes that are shown. Count. */
+/** Maximum number of matches in other namespaces shown. */
 const ELSEWHERE_MAX = 5;
-/** Of a candidate's value that is shown. Characters. */
+/** Maximum length of a candidate's value in the output. Characters. */
 const VALUE_MAX = 80;
 
-/** Who holds the lock or leads the election of a name, since when, and who waits for it: what an operator asks first. */
+/** Describes the holders and waiters of a lock or an election. */
 export async function explainName(client: Client, name: string): Promise<readonly string[]> {
   const below = `${name}/`;
   const [{ held, pending }, candidates, { items }] = await Promise.all([
@@ -26,7 +26,7 @@ export async function explainName(client: Client, name: string): Promise<readonl
     lines.push(
       holder.mode === "delay"
         ? `"${holder.name}" is blocked by its lock delay: its last holder lost its session`
-        : `"${holder.name}" is held by ${whoIs(holder, texts)}`,
+        : `"${holder.name}" is held by ${ownerText(holder, texts)}`,
       ...sinceOf(holder, "  requested"),
       `  fence ${holder.fence.revision}${permitsOf(holder)}`,
       `  lease ${holder.leaseId.toString(16)} ${left}`,
@@ -35,7 +35,9 @@ export async function explainName(client: Client, name: string): Promise<readonl
   }
   if (pending.length > 0) lines.push(`${pending.length} waiting:`);
   for (const [at, waiting] of pending.slice(0, WAITING_MAX).entries()) {
-    lines.push(`  ${at + 1}. ${[whoIs(waiting, texts), ...sinceOf(waiting, "since")].join(", ")}`);
+    lines.push(
+      `  ${at + 1}. ${[ownerText(waiting, texts), ...sinceOf(waiting, "since")].join(", ")}`,
+    );
   }
   if (pending.length > WAITING_MAX) lines.push(`  … and ${pending.length - WAITING_MAX} more`);
   const [data] = items.filter(({ leaseId }) => leaseId === 0n);
@@ -47,10 +49,10 @@ export async function explainName(client: Client, name: string): Promise<readonl
   return lines;
 }
 
-/** The same name below the namespaces of other clients, with what to type. */
+/** Finds the same name in other namespaces, and suggests the command that shows it. */
 async function foundElsewhere(client: Client, name: string): Promise<readonly string[]> {
   const { held } = await client.locks.query("").catch((error: unknown) => {
-    // Who may read only some keys has asked about those.
+    // A user with access to only some keys cannot search the others.
     if (error instanceof ConclaveError && error.code === "PERMISSION_DENIED") return { held: [] };
     throw error;
   });
@@ -62,8 +64,8 @@ async function foundElsewhere(client: Client, name: string): Promise<readonly st
     .map((prefix) => `"${prefix}${name}" is held: conclave why --namespace ${prefix} ${name}`);
 }
 
-/** Entries of the SDK say who made them; candidates say what they like, and other clients often nothing. */
-function whoIs({ owner, key }: QueuedLock, texts: ReadonlyMap<string, string>): string {
+/** The SDK's lock entries identify their owner. A candidate has an arbitrary value, and other clients often store none. */
+function ownerText({ owner, key }: QueuedLock, texts: ReadonlyMap<string, string>): string {
   if (owner?.host != null && owner.pid !== null) {
     const who = owner.label === null ? owner.host : `${owner.label}@${owner.host}`;
     return `${who} (pid ${owner.pid})`;
@@ -72,7 +74,7 @@ function whoIs({ owner, key }: QueuedLock, texts: ReadonlyMap<string, string>): 
   return text === "" ? "an unnamed etcd client" : shownValue(text);
 }
 
-/** JSON as it is, other text in quotes. */
+/** Prints JSON unquoted, and other text in quotes. */
 function shownValue(text: string): string {
   try {
     const value: unknown = JSON.parse(text);
@@ -83,7 +85,7 @@ function shownValue(text: string): string {
 
 function sinceOf({ since }: QueuedLock, what: string): readonly string[] {
   if (since === null) return [];
-  return [`${what} ${since.toISOString()} (${spoken(Date.now() - since.getTime())} ago)`];
+  return [`${what} ${since.toISOString()} (${durationText(Date.now() - since.getTime())} ago)`];
 }
 
 function permitsOf({ permits, of, mode }: QueuedLock): string {
@@ -91,7 +93,7 @@ function permitsOf({ permits, of, mode }: QueuedLock): string {
   return mode === "shared" ? ", shared" : "";
 }
 
-function spoken(ms: number): string {
+function durationText(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1_000));
   if (seconds < 120) return `${seconds} s`;
   return seconds < 7_200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3_600)} h`;

@@ -193,7 +193,7 @@ describe("serve", () => {
     const running = runCommandLine(host, startsFine().start);
     await turn();
     expect(logOf(host)[0]).toMatchObject({
-      msg: expect.stringMatching(/^conclave \d+\.\d+\.\d+ starts$/),
+      msg: expect.stringMatching(/^starting conclave \d+\.\d+\.\d+$/),
       name: "m1",
       dataDirectory: "/x/y",
       clientUrls: ["http://127.0.0.1:2379"],
@@ -232,7 +232,7 @@ describe("serve", () => {
       expect.stringContaining("starts"),
       "--max-wals is ignored: files that are no longer needed are deleted automatically",
       "ready to serve clients",
-      "this process printed something",
+      "unexpected output from Node.js or a library",
       "stopping",
       "stopped",
     ]);
@@ -298,7 +298,7 @@ describe("serve", () => {
     { args: "--nam x", line: "conclave: --nam is not a flag; did you mean --name?" },
     {
       args: "--election-timeout 300",
-      line: "conclave: --election-timeout must be at least 5 times the heartbeat interval of 100 ms, got 300 ms",
+      line: "conclave: --election-timeout must be at least 5 times the heartbeat interval of 100 ms; received 300 ms",
     },
     {
       args: "--listen-client-urls http://0.0.0.0:2379",
@@ -324,11 +324,11 @@ describe("serve", () => {
     const host = new FakeProcess(`serve ${flags}`, { ETCD_MAX_TXN_OPS: "7", ETCD_PRE_VOTE: "so" });
     expect(await runCommandLine(host, neverStarts, found)).toBe(2);
     expect(logOf(host).map(({ level, msg }) => `${level} ${msg}`)).toEqual([
-      'fatal cannot start: ETCD_PRE_VOTE must be true or false, got "so"',
+      'fatal cannot start: ETCD_PRE_VOTE must be true or false; received "so"',
       "fatal cannot start: --nam is not a flag; did you mean --name?",
-      "fatal cannot start: --listen-peer-urls must contain an IP address or localhost, got http://a:1",
-      "fatal cannot start: --election-timeout must be at least 5 times the heartbeat interval of 100 ms, got 300 ms",
-      "fatal cannot start: --snapshot-keep must be at least 1, got 0",
+      "fatal cannot start: --listen-peer-urls must contain an IP address or localhost; received http://a:1",
+      "fatal cannot start: --election-timeout must be at least 5 times the heartbeat interval of 100 ms; received 300 ms",
+      "fatal cannot start: --snapshot-keep must be at least 1; received 0",
       "fatal cannot start: cannot listen on 127.0.0.1:2379: address already in use; stop the other process, or choose another port",
     ]);
   });

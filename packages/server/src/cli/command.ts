@@ -54,7 +54,7 @@ async function dispatch(
 ): Promise<number> {
   if (command === "serve") {
     host.printError(
-      `conclave: there is no ${rest[0]}; etcd's own works with Conclave members, and so does any TCP proxy\n`,
+      `conclave: ${rest[0]} is not supported; use etcd ${rest[0]} or any TCP proxy in front of the members\n`,
     );
     return exitCodes.refused;
   }
@@ -73,8 +73,8 @@ async function dispatch(
 }
 
 /**
- * Options of a client may stand before its command, as for etcdctl: `conclave --endpoints=127.0.0.1:2379 get greeting`. Flags of a member
- * need no command, as for etcd: `conclave --name m1`.
+ * As in etcdctl, client options may precede the command: `conclave --endpoints=127.0.0.1:2379 get greeting`. As in etcd, a member's flags need
+ * no command: `conclave --name m1`.
  */
 function withCommandFirst(args: readonly string[]): readonly string[] {
   const [, flag = ""] = /^--?([^=]{3,})/.exec(args[0] ?? "") ?? [];
@@ -85,7 +85,7 @@ function withCommandFirst(args: readonly string[]): readonly string[] {
   return at <= 0 ? args : [args[at]!, ...args.slice(0, at), ...args.slice(at + 1)];
 }
 
-/** Commands of the program `etcd`, besides starting a member. */
+/** Subcommands of the `etcd` program that do not start a member. */
 const isProxyOfEtcd = (word = ""): boolean => ["gateway", "grpc-proxy"].includes(word);
 
 /** Their later arguments are values or a command: `--help` among those must not exit with 0. */

@@ -143,8 +143,8 @@ test("a line that cannot be is named as the file has it, with all others", async
   const path = await fileWith("heartbeat-interval: fast\npre-vote: maybe\nproxy: readonly\n");
   const { problems } = await readConfigFile(path);
   expect(problems.map(({ message }) => message.replace(path, "FILE"))).toEqual([
-    'heartbeat-interval in FILE must be a whole number, got "fast"',
-    'pre-vote in FILE must be true or false, got "maybe"',
+    'heartbeat-interval in FILE must be an integer; received "fast"',
+    'pre-vote in FILE must be true or false; received "maybe"',
     "proxy in FILE is not supported by Conclave: use a TCP proxy",
   ]);
 });

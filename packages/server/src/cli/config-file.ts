@@ -9,7 +9,7 @@ import {
 import { flagsByName } from "../config/flags.ts";
 import { ConfigError } from "../config/values.ts";
 
-/** Parts of etcd's file, and the flags that their lines stand for. What is not listed has the part's prefix before it. */
+/** Sections of etcd's file, and the flags for their keys. A key that is not listed gets the section's prefix. */
 const SECTIONS: Readonly<
   Record<string, { readonly prefix: string; readonly flags: Readonly<Record<string, string>> }>
 > = {
@@ -31,7 +31,7 @@ const SECTIONS: Readonly<
   "socket-options": { prefix: "socket-", flags: {} },
   "discovery-config": { prefix: "discovery-", flags: {} },
 };
-/** Lines whose flag has another name. */
+/** Keys whose flag has a different name. */
 const RENAMED: Readonly<Record<string, string>> = {
   "experimental-snapshot-catch-up-entries": "experimental-snapshot-catchup-entries",
 };
@@ -42,7 +42,7 @@ const MILLISECOND_NS = 1_000_000;
 const SECOND_NS = 1_000_000_000;
 
 /**
- * A configuration file of etcd, YAML or JSON, as the settings that it stands for.
+ * Reads the settings from an etcd configuration file in YAML or JSON.
  * @throws ConfigError if it cannot be read
  */
 export async function readConfigFile(path: string): Promise<ReadSettings> {
@@ -59,10 +59,10 @@ export async function readConfigFile(path: string): Promise<ReadSettings> {
         problems.push(new ConfigError(label, hint));
         return;
       }
-      // etcd starts with such a line.
+      // Only a warning, because etcd accepts such a value.
       if (value < MILLISECOND_NS) warnings.push(`${label} ${hint}`);
     }
-    // etcd reads past them, so files have them; but a name that was mistyped should be heard of.
+    // etcd ignores unknown keys, so existing files have them. The warning reveals typos.
     if (isSetting(name)) assignments.push({ name, value: text, label });
     else warnings.push(`${label} is ignored: no setting has that name`);
   };
@@ -74,7 +74,7 @@ export async function readConfigFile(path: string): Promise<ReadSettings> {
   return readAssignments(assignments, { warnings, problems });
 }
 
-/** Sections of a section count as if they were none: only `discovery-config` has them. */
+/** Nested sections are flattened. Only `discovery-config` has them. */
 function addSection(
   section: (typeof SECTIONS)[string],
   value: unknown,
@@ -99,7 +99,7 @@ async function settingsIn(path: string): Promise<object> {
     decoded(bytes) ?? refuse("cannot be read: it is not UTF-8; save it in that encoding");
   let settings: unknown;
   try {
-    settings = parse(text, { uniqueKeys: false }); // as for etcd, the last line of a name counts
+    settings = parse(text, { uniqueKeys: false }); // as in etcd, the last duplicate wins
   } catch (error) {
     return refuse(`cannot be read: ${String((error as Error).message).split("\n")[0]}`);
   }
@@ -109,7 +109,7 @@ async function settingsIn(path: string): Promise<object> {
   return settings ?? {};
 }
 
-/** As YAML has it, UTF-16 is told by the mark at its beginning. Null: in another encoding. */
+/** Decodes UTF-8, or UTF-16 with a byte order mark, as YAML specifies. Returns null for other encodings. */
 function decoded(bytes: Uint8Array): string | null {
   const encoding =
     bytes[0] === 0xff && bytes[1] === 0xfe
@@ -119,20 +119,20 @@ function decoded(bytes: Uint8Array): string | null {
         : "utf-8";
   try {
     const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    // Web pages have spaces that do not break, and examples are copied from there.
+    // Examples copied from web pages contain non-breaking spaces.
     return text.includes("\0") ? null : text.replaceAll("\u00a0", " ");
   } catch {
     return null;
   }
 }
 
-/** What a flag would get. Null: the line sets nothing. */
+/** Converts a value to flag syntax. Returns null if the key sets nothing. */
 function textOf(name: string, value: unknown): string | null {
   if (value === null || value === "") return null;
   const flag = flagsByName.get(name.replace(/^experimental-/, ""));
-  // etcd's file has durations in nanoseconds, its flags as 5s.
+  // etcd's file has durations in nanoseconds, while its flags have units.
   if (typeof value === "number" && flag?.isDuration) return `${value}ns`;
-  // etcd's YAML is of version 1.1.
+  // etcd reads YAML 1.1, which has these booleans.
   if (typeof value === "string" && flag?.isSwitch) {
     return value.replace(/^(yes|on)$/i, "true").replace(/^(no|off)$/i, "false");
   }

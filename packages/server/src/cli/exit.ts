@@ -3,12 +3,12 @@ import { flagForSetting } from "../config/command-line.ts";
 import { ConfigError } from "../config/values.ts";
 import { UsageError } from "./usage.ts";
 
-/** How the process ends. */
+/** Exit codes of the process. */
 export const exitCodes = {
   stopped: 0,
-  /** Something went wrong while running. */
+  /** A runtime failure. */
   failed: 1,
-  /** Asked for something that cannot be: a bad flag, a taken port, a directory of somebody else. */
+  /** An invalid request, such as a bad flag, a port in use, or another member's data directory. */
   refused: 2,
 } as const;
 
@@ -39,7 +39,7 @@ const dataDirectoryRefusals = new Set([
 ]);
 
 /**
- * What to tell about an error that kept the server from starting, and the code to exit with.
+ * The message and the exit code for an error that prevented the server from starting.
  * @param labels how settings were spelled on the command line
  */
 export function refusalOf(
@@ -67,7 +67,7 @@ export function refusalOf(
   return { exitCode: exitCodes.failed, message: oneLine(`${error.name}: ${withCauses(error)}`) };
 }
 
-/** The lines that tell of several errors, each once. */
+/** The messages for several errors, without duplicates. */
 export function refusalsOf(
   errors: readonly unknown[],
   labels: ReadonlyMap<string, string>,
@@ -80,7 +80,7 @@ export function refusalsOf(
   return [...new Set(each.map((error) => refusalOf(error, labels).message))];
 }
 
-/** What went wrong, and what that came of: of a disk, its own word. */
+/** The message followed by those of its causes, such as the system's error for a disk. */
 function withCauses({ message, cause }: Error): string {
   return cause instanceof Error ? `${message}: ${withCauses(cause)}` : message;
 }

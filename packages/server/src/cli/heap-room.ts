@@ -2,35 +2,35 @@ import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 import type { Clock } from "@conclave/base";
 
 /**
- * What a small heap may take on between two full collections. V8 gives it 8 MiB, and counts buffers: under load, with a heap of
- * 10 MiB, it went through all of it five times a second, for an eighth of the CPU of a put. Bytes.
+ * How much a small heap may grow between full collections. V8 allows 8 MiB, including buffers. Under load, a 10 MiB heap was then collected
+ * five times per second, which took an eighth of the CPU time of a put.
  */
 export const HEAP_ROOM_BYTES = 32 * 1024 * 1024;
-/** V8 gives a large heap a tenth of itself, as long as collections take less than 3 % of the time. */
+/** V8 lets a large heap grow by a tenth, as long as collections take less than 3% of the time. */
 const GROWING_PERCENT_MIN = 50;
 const GROWING_PERCENT_MAX = 400;
-/** Steps, so that it is seldom set. */
+/** The percentage is rounded to this step, so that it rarely changes. */
 const PERCENT_STEP = 50;
-/** How often the heap is looked at. Milliseconds. */
-const LOOK_MS = 1_000;
+/** Interval between checks of the heap size. */
+const CHECK_INTERVAL_MS = 1_000;
 
 /** The heap of V8, without its young generation. */
 export interface Heap {
   usedBytes(): number;
-  /** By how much of itself it grows before the next full collection. */
+  /** Sets how much the heap may grow before the next full collection. */
   setGrowingPercent(percent: number): void;
 }
 
-/** Looks after the room of the heap for as long as the process lives. */
+/** Adjusts the heap's growth limit for the lifetime of the process. */
 export function giveHeapRoom(heap: Heap, clock: Clock): void {
   let before = 0;
-  const look = (): void => {
+  const check = (): void => {
     const percent = growingPercentOf(heap.usedBytes());
     if (percent !== before) heap.setGrowingPercent(percent);
     before = percent;
-    clock.setTimer(LOOK_MS, look);
+    clock.setTimer(CHECK_INTERVAL_MS, check);
   };
-  look();
+  check();
 }
 
 function growingPercentOf(usedBytes: number): number {
@@ -38,14 +38,14 @@ function growingPercentOf(usedBytes: number): number {
   return Math.max(GROWING_PERCENT_MIN, Math.min(percent, GROWING_PERCENT_MAX));
 }
 
-/** What is read only is no part of it, nor what is collected apart. */
+/** The read-only space and the young generation do not count. */
 const OTHER_SPACES: ReadonlySet<string> = new Set([
   "read_only_space",
   "new_space",
   "new_large_object_space",
 ]);
 
-/** The heap of this process. V8 reads the flag whenever it sets itself the next limit. */
+/** The heap of this process. V8 reads the flag whenever it computes the next limit. */
 export function processHeap(): Heap {
   return {
     usedBytes: () => {
@@ -59,7 +59,7 @@ export function processHeap(): Heap {
   };
 }
 
-/** Whether whoever started the process has decided about the growth of its heap. */
+/** Whether the user has set the heap's growth with a Node flag. */
 export function isHeapGrowthSet(
   nodeFlags: readonly string[],
   nodeOptions: string | undefined,

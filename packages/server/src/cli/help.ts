@@ -105,7 +105,7 @@ export function commandHelpText(name: string, args: readonly string[]): string |
 
 /** The output of `conclave help flags`: every flag of `serve` with its default. */
 export function flagsText(): string {
-  const groups: readonly Flag["group"][] = ["Member", "Cluster", "Limits", "Observation"];
+  const groups: readonly Flag["group"][] = ["Member", "Cluster", "Limits", "Logging and HTTP"];
   const linesOf = ({ name, defaultText, usage }: Flag): string[] => [
     `  --${name} (${defaultText})`,
     `      ${usage}`,

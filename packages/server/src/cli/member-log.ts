@@ -12,13 +12,13 @@ import {
 import { limitingRepeats } from "../observe/repeats.ts";
 import type { ProcessHost } from "./process-host.ts";
 
-/** What a log needs of its process. */
+/** The parts of the process that a log needs. */
 export type LogHost = Pick<
   ProcessHost,
   "environment" | "isTerminal" | "printLine" | "printError" | "now"
 >;
 
-/** What the journal takes from the beginning of a line (sd-daemon(3)). */
+/** The priority prefixes that the journal reads from the start of a line (sd-daemon(3)). */
 const PRIORITIES: Readonly<Record<LogLevel, number>> = {
   debug: 7,
   info: 6,
@@ -28,11 +28,11 @@ const PRIORITIES: Readonly<Record<LogLevel, number>> = {
   fatal: 2,
 };
 
-/** The log of a member as its settings want it, and what its process says otherwise, in the same format. */
+/** A member's log as configured. Other messages of the process use the same format. */
 export class MemberLog {
   readonly logger: Logger;
-  /** For what is told at every level. */
-  readonly insistent: Logger;
+  /** Logs warnings regardless of the log level. */
+  readonly unfiltered: Logger;
   readonly #host: LogHost;
   readonly #format: LogFormat;
   readonly #areStreamsLogged: boolean;
@@ -49,7 +49,7 @@ export class MemberLog {
     this.#format = format;
     this.#areStreamsLogged = !logOutputs.every(isFileOutput);
     this.logger = limitingRepeats(createLogger({ ...options, level: logLevel }), clock);
-    this.insistent = createLogger({ ...options, level: "warn" });
+    this.unfiltered = createLogger({ ...options, level: "warn" });
   }
 
   /** @throws ConfigError if a file cannot be written */
@@ -72,12 +72,12 @@ export class MemberLog {
     return new MemberLog(host, clock, config, formatOf(host, config), write);
   }
 
-  /** Whether people read what this process prints: nothing of it is a JSON log. */
+  /** Whether the process may print plain text, because no JSON log goes to its standard streams. */
   get isText(): boolean {
     return this.#format === "console" || !this.#areStreamsLogged;
   }
 
-  /** Says why the process ends, in the log and, wherever the log goes, on standard error. */
+  /** Reports why the member cannot start, both in the log and on standard error. */
   refuse(reasons: readonly string[]): void {
     for (const reason of reasons) {
       if (!this.isText || !this.#areStreamsLogged) this.logger.fatal(`cannot start: ${reason}`);
@@ -86,13 +86,13 @@ export class MemberLog {
   }
 }
 
-/** What systemd runs writes to the journal when it writes to standard error. */
+/** Under systemd, standard error goes to the journal. */
 function journalWriter(host: LogHost): LoggerOptions["write"] {
   const isJournal = host.environment.JOURNAL_STREAM !== undefined;
   return (line, level) => host.printError(isJournal ? `<${PRIORITIES[level]}>${line}` : line);
 }
 
-/** For a reason to refuse that comes before a log. */
+/** The configured log format, or the default for this output. */
 export function formatOf(
   { isTerminal }: LogHost,
   { logFormat, logOutputs }: Pick<ServerConfig, "logFormat" | "logOutputs">,

@@ -37,7 +37,7 @@ export function isOfflineCommand(name: string): name is OfflineCommandName {
   return Object.hasOwn(offlineCommands, name);
 }
 
-/** @returns the code to exit with */
+/** @returns the exit code */
 export async function runOfflineCommand(
   host: ProcessHost,
   name: OfflineCommandName,
@@ -116,12 +116,12 @@ async function recover(directory: string, line: ProgressLine): Promise<string> {
   await prepareDisk(directory, silentLogger);
   const member = await OfflineMember.open(directory, { onProgress: line.onProgress });
   try {
-    await checkGone(member);
+    await checkOthersStopped(member);
     const { others } = member;
     const { name, revision, keys, isIncomplete } = reportOf(member);
     await goAlone(member, directory);
     const removed = [...others.values()].map(
-      (other) => `${other.name || "a member never started"} at ${other.peerUrls.join()}`,
+      (other) => `${other.name || "an unstarted member"} at ${other.peerUrls.join()}`,
     );
     return [
       `${name} is now a cluster of one member, with ${keys} keys up to revision ${revision}.`,
@@ -130,23 +130,23 @@ async function recover(directory: string, line: ProgressLine): Promise<string> {
         : "Later writes that only the removed members had are lost.",
       `The next revision is ${member.machine.revision + 1}. Each recovery skips revisions, so that no fencing token is issued twice.`,
       `Removed: ${removed.join("; ") || "none"}.`,
-      "Start this member as before. The removed members cannot rejoin with their old data: empty their data directories and add them as new members, each when the one before is ready.",
+      "Start this member as before. The removed members cannot rejoin with their old data: empty their data directories and add them as new members, one at a time.",
     ].join("\n");
   } finally {
     await member.close();
   }
 }
 
-/** Two clusters would grow out of one if the others went on. @throws DataDirectoryError if one of them answers */
-async function checkGone({ others }: OfflineMember): Promise<void> {
+/** Recovery would split the cluster in two if other members still ran. @throws DataDirectoryError if one accepts a connection */
+async function checkOthersStopped({ others }: OfflineMember): Promise<void> {
   const answers = [...others.values()].map(async ({ name, peerUrls }) => {
-    // One that has just been started listens, and says nothing yet.
-    const isThere = (await Promise.all(peerUrls.map(listens))).includes(true);
-    return isThere ? `${name} at ${peerUrls.join()}` : null;
+    // A member that has just started listens, but does not respond yet.
+    const isListening = (await Promise.all(peerUrls.map(listens))).includes(true);
+    return isListening ? `${name} at ${peerUrls.join()}` : null;
   });
   const running = (await Promise.all(answers)).filter((answer) => answer !== null);
   if (running.length === 0) return;
-  const message = `other members still run: ${running.join(" and ")}; if they and this member are a majority, start this member instead; otherwise stop them first`;
+  const message = `other members are still running: ${running.join(" and ")}; if they and this member are a majority, start this member instead; otherwise stop them first`;
   throw new DataDirectoryError("LOCKED", message);
 }
 

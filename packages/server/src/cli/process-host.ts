@@ -4,11 +4,11 @@ import { basename } from "node:path";
 import { isatty } from "node:tty";
 import { Output } from "./output.ts";
 
-/** The process as the command line sees it. */
+/** The interface between the command line and the process. */
 export interface ProcessHost {
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Whether a person reads the log. */
+  /** Whether standard error is a terminal. */
   readonly isTerminal: boolean;
   printLine(text: string | Uint8Array): void;
   printError(text: string): void;
@@ -19,11 +19,11 @@ export interface ProcessHost {
   nowMs(): number;
   /** Calls back on every SIGTERM and SIGINT. */
   onStopSignal(callback: (signal: string) => void): void;
-  /** Calls back on an exception that nobody caught: the state of the process is unknown then. */
+  /** Calls back on an uncaught exception, after which the state of the process is unknown. */
   onUncaughtError(callback: (error: unknown) => void): void;
-  /** Takes what anybody else in this process would print: warnings of Node, and what libraries write. */
+  /** Intercepts all other output of this process: Node's warnings, and output from libraries. */
   onStrayOutput(callback: (text: string) => void): void;
-  /** Tells systemd, where it asked for it (`Type=notify`), that the start is complete. */
+  /** Notifies systemd that startup is complete, if the service has `Type=notify`. */
   tellServiceManager(onProblem: (problem: string) => void): void;
   /** Ends the process at once. */
   exit(code: number): void;
@@ -31,7 +31,7 @@ export interface ProcessHost {
 
 /** The real process. */
 export function processHost(): ProcessHost {
-  // Node would open its debugger, through which every user of the machine could run code in here.
+  // By default Node starts its debugger, which would let any local user run code in this process.
   process.on("SIGUSR1", () => {});
   if (isHangupIgnored(process.env)) process.on("SIGHUP", () => {});
   // On exit, Node restores the settings of a terminal, and aborts if the terminal was closed.
@@ -80,7 +80,7 @@ export function processHost(): ProcessHost {
       if (socket === undefined) return;
       // Opened by the first lines of the program: see scripts/tsup-preset.ts.
       if (opened !== undefined && isWritten(Number(opened), "READY=1")) return;
-      // Started as `node cli.js`. systemd's own command is another process, to which it listens with `NotifyAccess=all`.
+      // Started as `node cli.js`. systemd-notify is a separate process, so this requires `NotifyAccess=all`.
       const args = ["--ready", `--pid=${process.pid}`];
       execFile("systemd-notify", args, (error) => {
         if (error !== null) onProblem(error.message);
@@ -98,7 +98,7 @@ export function isHangupIgnored(environment: ProcessHost["environment"]): boolea
   return environment.CONCLAVE_NOHUP === "1" || basename(environment._ ?? "") === "nohup";
 }
 
-/** Under the name `etcd`, which a link can give it, the program starts a member, as etcd does. */
+/** If invoked as `etcd`, for example through a link, the program starts a member. */
 export function argumentsOf([, program = "", ...args]: readonly string[]): readonly string[] {
   return basename(program) === "etcd" ? ["serve", ...args] : args;
 }

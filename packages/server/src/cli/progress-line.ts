@@ -1,31 +1,31 @@
 import type { ProcessHost } from "./process-host.ts";
 
-/** Work that is shorter needs no line. Milliseconds. */
+/** No progress is shown for operations shorter than this. */
 const QUIET_MS = 1_000;
 const INTERVAL_MS = 200;
-/** To the beginning of the line, and away with what stands there. */
+/** Moves to the start of the line and erases it. */
 const CLEAR = "\r\x1b[K";
 
-/** Tells on the terminal how far long work is, in one line that goes when it is done. Says nothing where no person reads. */
+/** Shows the progress of a long operation in one line, which is erased at the end. Prints nothing except on a terminal. */
 export class ProgressLine implements Disposable {
   readonly #host: ProcessHost | null;
   #what: string;
   #nextMs: number;
   #isShown = false;
 
-  /** @param host null: nobody wants to know */
+  /** @param host null disables the output */
   constructor(host: ProcessHost | null, what: string) {
     this.#host = host?.isTerminal === true ? host : null;
     this.#what = what;
     this.#nextMs = (host?.nowMs() ?? 0) + QUIET_MS;
   }
 
-  /** Goes on with another part of the work. */
-  turnTo(what: string): void {
+  /** Changes the label for the next phase. */
+  setLabel(what: string): void {
     this.#what = what;
   }
 
-  /** @param ofBytes 0: nobody knows */
+  /** @param ofBytes the total, or 0 if it is unknown */
   readonly onProgress = (doneBytes: number, ofBytes = 0): void => {
     const host = this.#host;
     if (host === null || host.nowMs() < this.#nextMs) return;
@@ -36,7 +36,7 @@ export class ProgressLine implements Disposable {
     host.printError(`${CLEAR}${this.#what}: ${far}`);
   };
 
-  /** Before anything else is printed. */
+  /** Must be called before anything else is printed. */
   clear(): void {
     if (this.#isShown) this.#host?.printError(CLEAR);
     this.#isShown = false;

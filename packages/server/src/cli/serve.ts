@@ -14,14 +14,14 @@ import { readyText } from "./texts.ts";
 
 /** A member that runs in this process. */
 export interface StoppableServer {
-  /** With the ports that listening really got. */
+  /** With the ports that were actually bound. */
   readonly clientUrls: readonly string[];
   readonly peerUrls: readonly string[];
-  /** Resolves once it serves. */
+  /** Resolves when the member serves clients. */
   readonly ready: Promise<void>;
-  /** Resolves with the reason if it cannot go on by itself. */
+  /** Resolves with the cause if the member has to stop. */
   readonly failed: Promise<Error>;
-  /** Hands leadership over, flushes and stops. */
+  /** Transfers leadership, flushes and stops. */
   close(): Promise<void>;
 }
 
@@ -34,7 +34,7 @@ export type StartServer = (
 export type FindStartProblems = (
   config: ServerConfig,
   options: ServerOptions,
-  isSure: boolean,
+  isComplete: boolean,
 ) => Promise<readonly Error[]>;
 
 /** `conclave serve`. */
@@ -44,12 +44,12 @@ export async function serve(
   start: StartServer,
   findStartProblems: FindStartProblems,
 ): Promise<ExitCode> {
-  let isStoppingAtOnce: (signal: string) => void = () => {};
-  const stopSignal = firstStopSignal(host, (signal) => isStoppingAtOnce(signal));
+  let onSecondSignal: (signal: string) => void = () => {};
+  const stopSignal = firstStopSignal(host, (signal) => onSecondSignal(signal));
   const settings = await settingsFrom(host, args);
   const resolution = resolveAsFarAsPossible(settings.options);
   const { log, problems } = openLog(host, resolution);
-  isStoppingAtOnce = (signal) =>
+  onSecondSignal = (signal) =>
     log.logger.warn("received a second signal; stopping at once", { signal });
   const refuse = (errors: readonly unknown[]): ExitCode => {
     log.refuse(refusalsOf(errors, settings.labels));
@@ -71,11 +71,11 @@ export async function serve(
   }
 }
 
-/** As in etcd, a configuration file stands for all flags and variables. */
+/** As in etcd, a configuration file replaces all flags and variables. */
 async function settingsFrom(host: ProcessHost, args: readonly string[]): Promise<ReadSettings> {
   const file = configFileOf(args, host.environment);
   if (file === null) return readCommandLine(args, host.environment);
-  const { readConfigFile } = await import("./config-file.ts"); // with a parser that few need
+  const { readConfigFile } = await import("./config-file.ts"); // The YAML parser is rarely needed.
   try {
     const settings = await readConfigFile(file);
     const ignored = args.filter((arg) => /^--?(?!config-file)[a-z]/.test(arg));
@@ -99,7 +99,7 @@ function openLog(host: ProcessHost, { config }: Resolution) {
   }
 }
 
-/** Starts, tells that it is ready, and stops on the first signal; the second ends the process. */
+/** Starts the member, reports readiness, and stops it on the first signal. A second signal ends the process. */
 async function run(
   host: ProcessHost,
   start: StartServer,
@@ -111,21 +111,23 @@ async function run(
   const { logger } = log;
   const { storage, name } = config;
   const dataDirectory = storage.kind === "directory" ? resolve(storage.path) : null;
-  logger.info(`conclave ${version} starts`, {
+  logger.info(`starting conclave ${version}`, {
     name,
     dataDirectory,
     clientUrls: config.listenClientUrls.map(({ text }) => text),
     peerUrls: config.listenPeerUrls.map(({ text }) => text),
     settings: settingsShown(options),
   });
-  // What was asked for and is not done is told at every level.
-  for (const warning of warnings) log.insistent.warn(warning);
+  // Ignored settings are reported at every log level.
+  for (const warning of warnings) log.unfiltered.warn(warning);
   host.onUncaughtError((error) => {
     const cause = error instanceof Error ? error : new Error(String(error));
     logger.fatal("unexpected error; stopping at once", { error: cause });
     host.exit(exitCodes.failed);
   });
-  host.onStrayOutput((text) => logger.warn("this process printed something", { text }));
+  host.onStrayOutput((text) =>
+    logger.warn("unexpected output from Node.js or a library", { text }),
+  );
   const server = await start(options, { logger });
   const { clientUrls, peerUrls } = server;
   void server.ready.then(() => {
@@ -138,7 +140,7 @@ async function run(
     );
   });
   const end = await Promise.race([stopSignal, server.failed]);
-  // Nothing is flushed or handed over: what cannot be written must not be answered for either.
+  // After a failure nothing is flushed or transferred: writes that cannot be stored must not be acknowledged.
   const isRemoved = end instanceof Error && end.name === "MemberRemoved";
   if (end instanceof Error && !isRemoved) return exitCodes.failed;
   logger.info("stopping", { reason: isRemoved ? "removed from the cluster" : end });
@@ -147,10 +149,7 @@ async function run(
   return exitCodes.stopped;
 }
 
-/**
- * One Ctrl-C reaches a server under `npm start` twice: from the terminal, and passed on by npm a
- * millisecond later. Signals this close together are one wish to stop. Milliseconds.
- */
+/** Under `npm start`, one Ctrl-C arrives twice: from the terminal, and a millisecond later from npm. Signals within this interval count as one. */
 const SAME_SIGNAL_MS = 250;
 
 function firstStopSignal(host: ProcessHost, onSecond: (signal: string) => void): Promise<string> {

@@ -16,7 +16,7 @@ export function settingsShown(options: ServerOptions): readonly string[] {
   });
 }
 
-/** Some defaults are told in words. */
+/** Some defaults are descriptions, which do not parse. */
 function defaultOf(read: () => unknown): unknown {
   try {
     return read();
@@ -26,7 +26,7 @@ function defaultOf(read: () => unknown): unknown {
   }
 }
 
-/** Passwords, and what URLs carry besides an address. */
+/** Masks passwords, and the credentials and queries of URLs. */
 function withoutSecrets(name: string, text: string): string {
   if (/password|-user$/.test(name)) return "***";
   return text

@@ -22,7 +22,7 @@ export const snapshotCommands = {
     rows: [["-w, --write-out FORMAT", "simple (default), json or table"], SKIP_HASH_CHECK],
   },
   restore: {
-    usage: "snapshot restore [flags] FILE",
+    usage: "snapshot restore [OPTIONS] FILE",
     summary: "Create a data directory for a new cluster from a snapshot",
     rows: [
       ["--data-dir DIR", "data directory to create"],
@@ -45,13 +45,13 @@ type SnapshotCommandName = keyof typeof snapshotCommands;
 const isSnapshotCommand = (name: string | undefined): name is SnapshotCommandName =>
   name === "status" || name === "restore";
 
-/** @returns the command that works on a file; null for `snapshot save`, which asks a cluster */
+/** @returns the subcommand if it works on a file; null for `snapshot save`, which needs a cluster */
 export function snapshotCommandOf(args: readonly string[]): SnapshotCommandName | null {
   const name = args.find((arg) => arg === "save" || isSnapshotCommand(arg));
   return isSnapshotCommand(name) ? name : null;
 }
 
-/** @returns the code to exit with */
+/** @returns the exit code */
 export async function runSnapshotCommand(
   host: ProcessHost,
   name: SnapshotCommandName,
@@ -76,7 +76,8 @@ async function status(host: ProcessHost, args: readonly string[]): Promise<strin
   const { values, positionals } = parseOptions(args, options, snapshotCommands.status);
   const { "write-out": form = "simple", "skip-hash-check": skipsChecksum = false } = values;
   const write = forms[form];
-  if (write === undefined) throw new UsageError(`-w must be simple, json or table, got ${form}`);
+  if (write === undefined)
+    throw new UsageError(`-w must be simple, json or table; received ${form}`);
   using line = new ProgressLine(form === "json" ? null : host, "checking the snapshot");
   const fileOptions = { skipsChecksum, upToRevision: null, onProgress: line.onProgress };
   return await withFile("status", positionals, fileOptions, (file) =>
@@ -86,7 +87,7 @@ async function status(host: ProcessHost, args: readonly string[]): Promise<strin
 
 type Form = (survey: SnapshotSurvey, file: BackupChain) => string;
 
-/** Those of `etcdutl snapshot status`. */
+/** The output formats of `etcdutl snapshot status`. */
 const forms: Readonly<Record<string, Form>> = {
   simple: (survey, file) =>
     cellsOf(survey, file)
@@ -155,7 +156,7 @@ async function restore(host: ProcessHost, args: readonly string[]): Promise<stri
   return await withFile("restore", positionals, fileOptions, async (file) => {
     const survey = surveySnapshot(file);
     if (upToRevision !== null) checkHas(survey, upToRevision);
-    line.turnTo(`writing ${path}`);
+    line.setLabel(`writing ${path}`);
     const isAddressTold =
       (values["initial-cluster"] ?? values["initial-advertise-peer-urls"]) !== undefined;
     const settings = { config, path, walPath, revisionsSkipped, dropsLeases, isAddressTold };
@@ -179,7 +180,7 @@ async function restore(host: ProcessHost, args: readonly string[]): Promise<stri
   });
 }
 
-/** What is in the file and not in the directory. */
+/** Warnings about contents of the file that were not restored as they were. */
 function* warningsOf(survey: SnapshotSurvey, dropsLeases: boolean): Generator<string> {
   const { alarms, unknownBuckets, lostLeases } = survey;
   if (lostLeases.size > 0 && !dropsLeases) {
@@ -191,7 +192,7 @@ function* warningsOf(survey: SnapshotSurvey, dropsLeases: boolean): Generator<st
   }
 }
 
-/** @throws SnapshotDamage unless the survey got to just this revision */
+/** @throws SnapshotDamage unless the survey ended at exactly this revision */
 function checkHas({ revision, compactRevision }: SnapshotSurvey, wanted: number): void {
   if (revision === wanted) return;
   if (wanted === 0)
@@ -207,7 +208,7 @@ function countIn(text: string | undefined, rule: string): number | null {
   if (text === undefined) return null;
   const count = Number(text);
   if (/^\d+$/.test(text) && count <= 2 ** 50) return count;
-  throw new UsageError(`${rule}, got ${JSON.stringify(text)}`);
+  throw new UsageError(`${rule}; received ${JSON.stringify(text)}`);
 }
 
 async function withFile<T>(

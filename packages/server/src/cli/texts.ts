@@ -18,15 +18,15 @@ export interface ReadyFacts {
   readonly dataDirectory: string | null;
   readonly clientUrls: readonly string[];
   readonly peerUrls: readonly string[];
-  /** Whether the client URLs have the console. */
+  /** Whether the client URLs serve the console. */
   readonly hasConsole: boolean;
 }
 
-/** What a person who just started a member wants to know, and three things to try. */
+/** The startup banner for a terminal: the member's addresses, and commands to try. */
 export function readyText(facts: ReadyFacts): string {
   const { name, dataDirectory, clientUrls, peerUrls, hasConsole } = facts;
   const url = clientUrls[0] ?? "";
-  // A browser finds this machine under a name, not under "every address".
+  // A browser cannot connect to a wildcard address.
   const page = clientUrls.find((each) => /^https?:/.test(each));
   const pageUrl = page?.replace(/\/\/(0\.0\.0\.0|\[::\])(?=:)/, "//localhost");
   const endpoints = url === "http://127.0.0.1:2379" ? "" : ` --endpoints=${url}`;

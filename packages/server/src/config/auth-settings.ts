@@ -1,34 +1,37 @@
 import { checkSetting, parseGoDuration } from "./values.ts";
 
-/** Tokens that are signed, so that whoever has the key can check them. */
+/** Settings for signed tokens, which can be verified with the key alone. */
 export interface SignedTokenSettings {
-  /** As RFC 7518 names it, such as "RS256". */
+  /** The algorithm name from RFC 7518, such as "RS256". */
   readonly method: string;
-  /** Null: tokens are only checked. */
+  /** If null, tokens are verified but not issued. */
   readonly privateKeyFile: string | null;
   readonly publicKeyFile: string | null;
   readonly ttlMs: number;
 }
 
-/** Tokens that users get for their password. */
+/** Settings for the tokens that are issued after password authentication. */
 export type TokenSettings =
   | { readonly kind: "simple"; readonly ttlMs: number }
   | ({ readonly kind: "jwt" } & SignedTokenSettings);
 
-/** etcd's. Milliseconds. */
+/** etcd's default. */
 const SIGNED_TTL_MS_DEFAULT = 300_000;
 
 const METHOD = /^((HS|RS|PS|ES)(256|384|512)|EdDSA)$/;
 
 /**
- * Reads etcd's `--auth-token`: "simple", or "jwt" with options behind it, such as
- * `jwt,sign-method=RS256,priv-key=FILE,pub-key=FILE,ttl=10m`.
+ * Parses etcd's `--auth-token`: "simple", or "jwt" followed by options, such as `jwt,sign-method=RS256,priv-key=FILE,pub-key=FILE,ttl=10m`.
  * @throws ConfigError
  */
 export function parseTokenSettings(text: string, simpleTtlMs: number): TokenSettings {
   const [kind, ...parts] = text.split(",");
   if (kind === "simple") return { kind, ttlMs: simpleTtlMs };
-  checkSetting(kind === "jwt", "authToken", `must be simple or jwt, got ${JSON.stringify(kind)}`);
+  checkSetting(
+    kind === "jwt",
+    "authToken",
+    `must be simple or jwt; received ${JSON.stringify(kind)}`,
+  );
   const options = optionsOf(parts, "authToken", ["sign-method", "priv-key", "pub-key", "ttl"]);
   const method = options.get("sign-method");
   checkSetting(
@@ -46,7 +49,7 @@ export function parseTokenSettings(text: string, simpleTtlMs: number): TokenSett
   checkSetting(
     ttlMs !== undefined && ttlMs > 0,
     "authToken",
-    `must have a duration such as 10m as its ttl, got ${ttl}`,
+    `must have a duration such as 10m as its ttl; received ${ttl}`,
   );
   return {
     kind,
@@ -92,13 +95,13 @@ export function parseProviderSettings(text: string): ProviderSettings {
   const [source = "", ...parts] = text.split(",");
   checkSetting(source !== "", "authJwks", "must begin with a file or a URL");
   const isSafe = !source.startsWith("http:") || isSafeKeyUrl(source);
-  checkSetting(isSafe, "authJwks", `must be https, or on this machine: ${source}`);
+  checkSetting(isSafe, "authJwks", `must be an https URL or a loopback URL: ${source}`);
   const options = optionsOf(parts, "authJwks", PROVIDER_OPTIONS);
   const unverified = options.get("allow-unverified-email") ?? "false";
   checkSetting(
     unverified === "true" || unverified === "false",
     "authJwks",
-    `must have true or false as allow-unverified-email, got ${JSON.stringify(unverified)}`,
+    `must have true or false as allow-unverified-email; received ${JSON.stringify(unverified)}`,
   );
   return {
     source,
@@ -111,7 +114,7 @@ export function parseProviderSettings(text: string): ProviderSettings {
   };
 }
 
-/** Reads `name=value` texts, each name once. @throws ConfigError */
+/** Parses `name=value` pairs. Each name may occur once. @throws ConfigError */
 export function optionsOf(
   parts: readonly string[],
   setting: string,

@@ -3,7 +3,7 @@ import type { ServerOptions } from "./options.ts";
 import { checkSetting } from "./values.ts";
 
 const KINDS = {
-  text: ["text", (value: unknown) => typeof value === "string"],
+  text: ["a string", (value: unknown) => typeof value === "string"],
   texts: [
     "an array of strings",
     (value: unknown) => Array.isArray(value) && value.every((each) => typeof each === "string"),
@@ -16,7 +16,7 @@ const KINDS = {
   ],
 } as const;
 
-/** Of every setting; null where whoever reads it checks it. */
+/** The type of every setting; null if it is checked where it is read. */
 const KIND_OF: Readonly<Record<keyof ServerOptions, keyof typeof KINDS | null>> = {
   name: "text",
   dataDirectory: "place",
@@ -97,22 +97,22 @@ const KIND_OF: Readonly<Record<keyof ServerOptions, keyof typeof KINDS | null>> 
 };
 
 /**
- * For programs without types. A setting that does not exist is told of in a process warning, and no error: what a program
- * passes may hold more than is meant for the server.
- * @throws ConfigError for a setting of the wrong kind
+ * Checks the types of settings, for JavaScript callers. An unknown setting causes a process warning and not an error, because the object may
+ * hold more than the server's options.
+ * @throws ConfigError for a setting of the wrong type
  */
 export function checkKinds(options: ServerOptions): void {
   for (const [setting, value] of Object.entries(options)) {
     const kind = KIND_OF[setting as keyof ServerOptions];
-    if (kind === undefined) tellOfUnknown(setting);
-    // Without a path, data would be kept in memory; everything else that is null has its default.
+    if (kind === undefined) warnOfUnknown(setting);
+    // Null selects the default, except for the data directory, where it would keep the data in memory.
     if (kind == null || value === undefined || (value === null && kind !== "place")) continue;
     const [expected, isRight] = KINDS[kind];
-    checkSetting(isRight(value), setting, `must be ${expected}, got ${JSON.stringify(value)}`);
+    checkSetting(isRight(value), setting, `must be ${expected}; received ${JSON.stringify(value)}`);
   }
 }
 
-function tellOfUnknown(setting: string): void {
+function warnOfUnknown(setting: string): void {
   const nearest = nearestOf(setting, Object.keys(KIND_OF));
   const remedy = nearest === undefined ? "" : `; did you mean "${nearest}"?`;
   const message = `unknown server setting "${setting}" was ignored${remedy}`;

@@ -80,21 +80,21 @@ describe("flags", () => {
     { args: ["--"], message: '"--" is not a flag; flags start with -- and take --flag=value' },
     {
       args: ["--heartbeat-interval", "fast"],
-      message: '--heartbeat-interval must be a whole number, got "fast"',
+      message: '--heartbeat-interval must be an integer; received "fast"',
     },
-    { args: ["--max-txn-ops", "1e3"], message: '--max-txn-ops must be a whole number, got "1e3"' },
-    { args: ["--pre-vote=maybe"], message: '--pre-vote must be true or false, got "maybe"' },
+    { args: ["--max-txn-ops", "1e3"], message: '--max-txn-ops must be an integer; received "1e3"' },
+    { args: ["--pre-vote=maybe"], message: '--pre-vote must be true or false; received "maybe"' },
     {
       args: ["--grpc-keepalive-timeout", "20"],
-      message: '--grpc-keepalive-timeout must be a duration such as 5s or 1h30m, got "20"',
+      message: '--grpc-keepalive-timeout must be a duration such as 5s or 1h30m; received "20"',
     },
     {
       args: ["--log-level", "loud"],
-      message: '--log-level must be one of debug, info, warn, error, panic, fatal, got "loud"',
+      message: '--log-level must be one of debug, info, warn, error, panic, fatal; received "loud"',
     },
     {
       args: ["--initial-cluster-state", "old"],
-      message: '--initial-cluster-state must be one of new, existing, got "old"',
+      message: '--initial-cluster-state must be one of new, existing; received "old"',
     },
     // etcd: "--advertise-client-urls is required when --listen-client-urls is set explicitly".
     {
@@ -123,7 +123,7 @@ describe("environment", () => {
 
   test("a bad value is reported under the variable's name", () => {
     expect(messageOf([], { ETCD_MAX_TXN_OPS: "x" })).toBe(
-      'ETCD_MAX_TXN_OPS must be a whole number, got "x"',
+      'ETCD_MAX_TXN_OPS must be an integer; received "x"',
     );
   });
 
@@ -219,7 +219,7 @@ describe("etcd's flags that are not there", () => {
     expect(messageOf(args, { ETCD_ROOT_PASSWORD: "secret" })).toBe(
       "ETCD_ROOT_PASSWORD is not supported: start the member without it, then run `conclave user add root` and `conclave auth enable`; " +
         "--proxy is not supported by Conclave: use a TCP proxy; --nam is not a flag; did you mean --name?; " +
-        '--discovery is not supported by Conclave: name the members with --initial-cluster, or use --discovery-srv; --max-txn-ops must be a whole number, got "many"',
+        '--discovery is not supported by Conclave: name the members with --initial-cluster, or use --discovery-srv; --max-txn-ops must be an integer; received "many"',
     );
   });
 
@@ -253,7 +253,7 @@ describe("values as people have them", () => {
       maxTxnOps: 7,
     });
     expect(messageOf([], { ETCD_DATA_DIR: "/var/lib/conclave # fast disk" })).toBe(
-      "ETCD_DATA_DIR must not contain a comment: environment files have them on lines of their own",
+      "ETCD_DATA_DIR must not contain a comment: in an environment file, put comments on separate lines",
     );
   });
 
@@ -275,7 +275,7 @@ describe("values as people have them", () => {
   });
 
   test.each(["08", "1.5", "1e3", "_1", "0x", " 5", ""])("%j is no whole number", (text) => {
-    expect(messageOf([`--quota-backend-bytes=${text}`])).toContain("must be a whole number");
+    expect(messageOf([`--quota-backend-bytes=${text}`])).toContain("must be an integer");
   });
 
   test.each([

@@ -9,12 +9,12 @@ import {
 import type { ServerOptions } from "./options.ts";
 import { ConfigError } from "./values.ts";
 
-/** What flags and environment ask for. */
+/** The settings from flags and environment variables. */
 export interface CommandLine {
   readonly options: ServerOptions;
-  /** How each setting was spelled: `--data-dir` or `ETCD_DATA_DIR`. For errors that show only once all is known. */
+  /** How each setting was spelled, such as `--data-dir` or `ETCD_DATA_DIR`, for errors from later validation. */
   readonly labels: ReadonlyMap<string, string>;
-  /** Things asked for that are not done, but do no harm. One line each. */
+  /** One line for each setting that is ignored or deprecated. */
   readonly warnings: readonly string[];
 }
 
@@ -29,15 +29,15 @@ export interface Assignment {
   readonly label: string;
 }
 
-/** {@link CommandLine} of what can be read, and what cannot. */
+/** The valid settings, and the errors for the invalid ones. */
 export interface ReadSettings extends CommandLine {
   readonly problems: readonly ConfigError[];
 }
 
 /**
- * Reads etcd's flags (`--flag value`, `--flag=value`, also with one dash) and its `ETCD_*` variables,
- * which flags override. Values are parsed here; that they fit together is for `resolveServerConfig`.
- * @throws ConfigError that names each flag or variable that cannot be, as it was spelled
+ * Reads etcd's flags (`--flag value`, `--flag=value`, also with one dash) and its `ETCD_*` variables, which flags override. Values are parsed
+ * here, and `resolveServerConfig` checks that they are consistent.
+ * @throws ConfigError that names each invalid flag or variable as it was spelled
  */
 export function parseCommandLine(args: readonly string[], environment: Environment): CommandLine {
   const { problems, ...commandLine } = readCommandLine(args, environment);
@@ -45,7 +45,7 @@ export function parseCommandLine(args: readonly string[], environment: Environme
   return commandLine;
 }
 
-/** As {@link parseCommandLine}, and goes on after what cannot be. */
+/** Like {@link parseCommandLine}, but returns the errors instead of throwing. */
 export function readCommandLine(args: readonly string[], environment: Environment): ReadSettings {
   const problems: ConfigError[] = [];
   const warnings: string[] = [];
@@ -56,7 +56,7 @@ export function readCommandLine(args: readonly string[], environment: Environmen
   return readAssignments(assignments, { warnings, problems });
 }
 
-/** What settings ask for, wherever they are written. Later ones win. */
+/** Converts assignments from any source to options. Later ones take precedence. */
 export function readAssignments(
   assignments: readonly Assignment[],
   known: { readonly warnings: readonly string[]; readonly problems: readonly ConfigError[] },
@@ -92,8 +92,8 @@ export function configFileOf(args: readonly string[], environment: Environment):
 }
 
 /**
- * As in etcd, a certificate is only for URLs with https. Unlike there, whoever wants clients to show theirs is not served in cleartext
- * to everybody: `resolveServerConfig` refuses that.
+ * As in etcd, a certificate is ignored without an https URL. Unlike etcd, a member that requires client certificates never falls back to
+ * cleartext: `resolveServerConfig` rejects that configuration.
  */
 function withoutUnusedCertificates(options: ServerOptions, warnings: string[]): ServerOptions {
   const { certFile, keyFile, ...rest } = options;
@@ -145,14 +145,14 @@ function flagAssignments(args: readonly string[], problems: ConfigError[]): Assi
 function takesNoArgument(name: string, next: string | undefined): boolean {
   const isSwitch = (each: string): boolean | undefined =>
     flagsByName.get(each)?.isSwitch ?? isForeignSwitch(each);
-  // Nobody knows all that etcd ever tried out, nor all that can be mistyped; a value does not start with a dash.
+  // For an unknown flag, experimental or mistyped, assume that a value does not start with a dash.
   return (
-    isSwitch(name) ?? isSwitch(settledName(name)) ?? (next === undefined || next.startsWith("-"))
+    isSwitch(name) ?? isSwitch(stableName(name)) ?? (next === undefined || next.startsWith("-"))
   );
 }
 
-/** What etcd calls an experiment since it is none any more. */
-function settledName(name: string): string {
+/** The name of an experimental etcd flag after it became stable. */
+function stableName(name: string): string {
   return name.startsWith(EXPERIMENTAL_PREFIX) ? name.slice(EXPERIMENTAL_PREFIX.length) : name;
 }
 
@@ -163,12 +163,12 @@ function environmentAssignments(
 ): Assignment[] {
   const assignments: Assignment[] = [];
   for (const [key, value] of Object.entries(environment)) {
-    // The first line of an environment file may begin with the mark of its encoding.
+    // The first line of an environment file may begin with a byte order mark.
     const variable = key.replace(/^\uFEFF/, "");
     if (!variable.startsWith("ETCD_") || value === undefined || value === "") continue;
     const name = variable.slice("ETCD_".length).toLowerCase().replaceAll("_", "-");
     // Kubernetes sets such variables for a service named etcd: ETCD_SERVICE_HOST, ETCD_PORT, …
-    if (UNGUARDED.test(variable)) {
+    if (ROOT_PASSWORD.test(variable)) {
       if (environment[BITNAMI_SCRIPTS] === undefined) {
         assignments.push({ name, value, label: variable });
       }
@@ -176,7 +176,7 @@ function environmentAssignments(
       warnings.push(`${variable} is ignored: no setting has that name`);
     } else if (/\s#/.test(value)) {
       const problem =
-        "must not contain a comment: environment files have them on lines of their own";
+        "must not contain a comment: in an environment file, put comments on separate lines";
       problems.push(new ConfigError(variable, problem));
     } else assignments.push({ name, value: unquoted(value), label: variable });
   }
@@ -193,20 +193,20 @@ export function isSetting(name: string): boolean {
 }
 
 /**
- * Charts set a password so. Whoever does wants nobody else to read and write. Only Bitnami's scripts, which mark themselves in the
- * environment, add the user by themselves once the member runs.
+ * Helm charts set a root password this way. Ignoring it would leave the cluster open to everyone. Only Bitnami's scripts, which identify
+ * themselves in the environment, add the user themselves once the member runs.
  */
-const UNGUARDED = /^ETCD_ROOT_PASSWORD(_FILE)?$/;
+const ROOT_PASSWORD = /^ETCD_ROOT_PASSWORD(_FILE)?$/;
 const BITNAMI_SCRIPTS = "BITNAMI_ROOT_DIR";
 
-/** `docker --env-file` passes quotes on, spaces at the end, and the carriage return of files that were saved on Windows. */
+/** `docker --env-file` keeps quotes, trailing spaces, and the carriage returns of files saved on Windows. */
 function unquoted(value: string): string {
   const [, , inner] = /^(["'])(.*)\1$/s.exec(value.trim()) ?? [];
   return inner ?? value.trim();
 }
 
 function readAssignment({ name, value, label }: Assignment, warnings: string[]): ServerOptions {
-  if (UNGUARDED.test(label)) {
+  if (ROOT_PASSWORD.test(label)) {
     throw new ConfigError(
       label,
       "is not supported: start the member without it, then run `conclave user add root` and `conclave auth enable`",
@@ -222,22 +222,22 @@ function readAssignment({ name, value, label }: Assignment, warnings: string[]):
     warnings.push(`${label} is an old name; use --${newName}=${newValue}`);
     return readFlag(flagsByName.get(newName)!, newValue, label);
   }
-  const settled = settledName(name);
-  const foreign = foreignFlags.get(name) ?? foreignFlags.get(settled);
+  const stable = stableName(name);
+  const foreign = foreignFlags.get(name) ?? foreignFlags.get(stable);
   if (foreign !== undefined) {
     const { inertValues, isSwitch, reason } = foreign;
     if (inertValues !== "any" && !inertValues.includes(value)) {
       throw new ConfigError(label, `is not supported by Conclave${reason}`);
     }
-    const asksForNothing = inertValues !== "any" || (isSwitch && isOff(value));
-    if (!asksForNothing) warnings.push(`${label} is ignored: ${reason}`);
+    const isInert = inertValues !== "any" || (isSwitch && isOff(value));
+    if (!isInert) warnings.push(`${label} is ignored: ${reason}`);
     return {};
   }
-  if (settled === name) throw unknownFlag(name);
-  const settledFlag = flagsByName.get(settled);
-  if (settledFlag !== undefined) {
-    warnings.push(`${label} is an old name; use --${settled}`);
-    return readFlag(settledFlag, value, label);
+  if (stable === name) throw unknownFlag(name);
+  const stableFlag = flagsByName.get(stable);
+  if (stableFlag !== undefined) {
+    warnings.push(`${label} is an old name; use --${stable}`);
+    return readFlag(stableFlag, value, label);
   }
   warnings.push(`${label} is ignored: Conclave does not support it`);
   return {};
@@ -255,15 +255,15 @@ function readFlag(flag: Flag, value: string, label: string): ServerOptions {
 }
 
 /**
- * As in etcd, nobody guesses: someone who listens elsewhere than on loopback most likely has clients elsewhere, to whom the
- * default URL would mean their own machine. Clients on this machine find the member where it listens, so there it is no guess.
+ * As in etcd, the advertised URL is not guessed. A member that listens beyond loopback probably has remote clients, for which the default URL
+ * would mean their own machine. On loopback, the listen URL is always correct.
  */
 function isAdvertisedUrlMissing({ listenClientUrls, advertiseClientUrls }: ServerOptions): boolean {
   return (
     listenClientUrls !== undefined &&
     advertiseClientUrls === undefined &&
     !listenClientUrls.every(isLoopbackUrl) &&
-    listenClientUrls.every((url) => url.includes("://")) // else it is no URL, which is the better thing to say
+    listenClientUrls.every((url) => url.includes("://")) // otherwise the invalid URL is the more useful error
   );
 }
 

@@ -55,7 +55,7 @@ test("docs/reference/flags.md has every flag (npx vitest run THIS_FILE -u writes
 
 Numbers and durations use Go's syntax, for example \`0x10\`, \`1_000\`, \`100ms\` and \`1h30m\`.
 
-${(["Member", "Cluster", "Limits", "Observation"] as const).map(tableOf).join("\n")}
+${(["Member", "Cluster", "Limits", "Logging and HTTP"] as const).map(tableOf).join("\n")}
 ## etcd flags that have no effect
 
 These flags are accepted, so existing start scripts keep working. Each one is logged as ignored.

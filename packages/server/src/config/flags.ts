@@ -6,15 +6,15 @@ import { ConfigError, parseGoDuration, parseGoInteger } from "./values.ts";
 export interface Flag {
   readonly name: string;
   readonly setting: keyof ServerOptions;
-  readonly group: "Member" | "Cluster" | "Limits" | "Observation";
-  /** Shown in the help; what applies if the flag is left out. */
+  readonly group: "Member" | "Cluster" | "Limits" | "Logging and HTTP";
+  /** The default, as shown in the help. */
   readonly defaultText: string;
   readonly usage: string;
   /** As in Go: a switch stands alone or as --flag=value, and never takes the next argument. */
   readonly isSwitch: boolean;
   /** The value is a duration: etcd's configuration file has it in nanoseconds. */
   readonly isDuration: boolean;
-  /** The setting with the value that the text stands for. @throws ConfigError */
+  /** Parses the flag's value into its setting. @throws ConfigError */
   readonly read: (text: string) => ServerOptions;
 }
 
@@ -44,7 +44,7 @@ function text(value: string): string {
   return value;
 }
 
-/** Names or URLs with commas between them; none at all if empty. */
+/** A comma-separated list, which may be empty. */
 function list(value: string): string[] {
   const parts = value.split(",").map((part) => part.trim());
   return parts.filter((part) => part !== "");
@@ -53,7 +53,7 @@ function list(value: string): string[] {
 function integer(value: string, setting: string): number {
   const number = parseGoInteger(value);
   if (number !== undefined) return number;
-  throw new ConfigError(setting, `must be a whole number, got ${JSON.stringify(value)}`);
+  throw new ConfigError(setting, `must be an integer; received ${JSON.stringify(value)}`);
 }
 
 function duration(value: string, setting: string): number {
@@ -61,11 +61,11 @@ function duration(value: string, setting: string): number {
   if (durationMs !== undefined) return durationMs;
   throw new ConfigError(
     setting,
-    `must be a duration such as 5s or 1h30m, got ${JSON.stringify(value)}`,
+    `must be a duration such as 5s or 1h30m; received ${JSON.stringify(value)}`,
   );
 }
 
-/** For a flag that was once ignored, whatever its value: what cannot be read goes on having no effect. */
+/** For a flag that earlier releases ignored: an invalid value is still ignored. */
 function durationOnceIgnored(value: string): number | undefined {
   return parseGoDuration(value);
 }
@@ -74,10 +74,10 @@ function durationOnceIgnored(value: string): number | undefined {
 function boolean(value: string, setting: string): boolean {
   if (/^(1|t|T|TRUE|true|True)$/.test(value)) return true;
   if (/^(0|f|F|FALSE|false|False)$/.test(value)) return false;
-  throw new ConfigError(setting, `must be true or false, got ${JSON.stringify(value)}`);
+  throw new ConfigError(setting, `must be true or false; received ${JSON.stringify(value)}`);
 }
 
-/** For a switch that once took any value, and had no effect. */
+/** For a switch that earlier releases ignored: any value is still accepted. */
 function unlessFalse(value: string): boolean {
   return !/^(0|f|F|FALSE|false|False)$/.test(value);
 }
@@ -87,12 +87,12 @@ function oneOf<T extends string>(isValid: (value: string) => value is T, all: re
     if (isValid(value)) return value;
     throw new ConfigError(
       setting,
-      `must be one of ${all.join(", ")}, got ${JSON.stringify(value)}`,
+      `must be one of ${all.join(", ")}; received ${JSON.stringify(value)}`,
     );
   };
 }
 
-/** An empty value is as good as none. */
+/** Treats an empty value as unset. */
 function emptyIsNone<T>(parse: (value: string, setting: string) => T) {
   return (value: string, setting: string): T | undefined =>
     value === "" ? undefined : parse(value, setting);
@@ -112,7 +112,7 @@ const tlsVersion = oneOf(
   ["TLS1.2", "TLS1.3"],
 );
 const oneLogLevel = oneOf(isLogLevel, logLevels);
-/** As zap reads it. */
+/** Accepts the spellings of zap, etcd's logger. */
 const logLevel = (value: string, setting: string) =>
   oneLogLevel(value.toLowerCase().replace("dpanic", "panic"), setting);
 const logFormat = oneOf(isLogFormat, logFormats);
@@ -121,7 +121,7 @@ const d = serverDefaults;
 const clientUrl = d.listenClientUrls[0];
 const peerUrl = d.listenPeerUrls[0];
 
-/** Every flag that is understood, in the order of the help. */
+/** All supported flags, in the order of the help. */
 export const flags: readonly Flag[] = [
   flag("Member", "name", "name", text, [d.name, "Human-readable name of this member."]),
   flag("Member", "data-dir", "dataDirectory", text, [
@@ -189,11 +189,11 @@ export const flags: readonly Flag[] = [
     "Private key of that certificate, PEM.",
   ]),
   flag("Member", "peer-client-cert-file", "peerClientCertFile", emptyIsNone(text), [
-    "the certificate for members",
+    "--peer-cert-file",
     "Client certificate for connections to other members, PEM.",
   ]),
   flag("Member", "peer-client-key-file", "peerClientKeyFile", emptyIsNone(text), [
-    "the key for members",
+    "--peer-key-file",
     "Private key of that certificate, PEM.",
   ]),
   flag("Member", "peer-trusted-ca-file", "peerTrustedCaFile", emptyIsNone(text), [
@@ -380,47 +380,50 @@ export const flags: readonly Flag[] = [
     "10m",
     "Idle time after which a watch that requested progress notifications receives one.",
   ]),
-  flag("Observation", "log-level", "logLevel", emptyIsNone(logLevel), [
+  flag("Logging and HTTP", "log-level", "logLevel", emptyIsNone(logLevel), [
     d.logLevel,
     `${logLevels.join(", ")}.`,
   ]),
-  flag("Observation", "log-format", "logFormat", emptyIsNone(logFormat), [
+  flag("Logging and HTTP", "log-format", "logFormat", emptyIsNone(logFormat), [
     "console on a terminal, json otherwise",
     `${logFormats.join(" or ")}.`,
   ]),
-  flag("Observation", "log-outputs", "logOutputs", list, [
+  flag("Logging and HTTP", "log-outputs", "logOutputs", list, [
     "stderr",
     "Where the log goes, comma-separated: stderr, stdout, systemd/journal, or files.",
   ]),
-  flag("Observation", "enable-log-rotation", "logRotation", boolean, [
+  flag("Logging and HTTP", "enable-log-rotation", "logRotation", boolean, [
     "false",
     "Rotate the log file when it is full; requires a file in --log-outputs.",
   ]),
-  flag("Observation", "log-rotation-config-json", "logRotationConfig", emptyIsNone(text), [
+  flag("Logging and HTTP", "log-rotation-config-json", "logRotationConfig", emptyIsNone(text), [
     d.logRotationConfig,
     "Maximum size of a log file (MB), and maximum age (days) and number of old files; 0 is no limit.",
   ]),
-  flag("Observation", "warning-apply-duration", "warningApplyDurationMs", durationOnceIgnored, [
-    "100ms",
-    "Time after which a request is logged as slow.",
-  ]),
-  flag("Observation", "audit-log", "auditLog", emptyIsNone(text), [
+  flag(
+    "Logging and HTTP",
+    "warning-apply-duration",
+    "warningApplyDurationMs",
+    durationOnceIgnored,
+    ["100ms", "Time after which a request is logged as slow."],
+  ),
+  flag("Logging and HTTP", "audit-log", "auditLog", emptyIsNone(text), [
     "none",
     "File that records each write and each refusal: user, address and request.",
   ]),
-  flag("Observation", "host-whitelist", "allowedHosts", list, [
+  flag("Logging and HTTP", "host-whitelist", "allowedHosts", list, [
     "any, for health and metrics",
     "Host names required in all HTTP requests, besides IP addresses, localhost and the advertised names; * accepts any.",
   ]),
-  flag("Observation", "enable-grpc-gateway", "enableGrpcGateway", unlessFalse, [
+  flag("Logging and HTTP", "enable-grpc-gateway", "enableGrpcGateway", unlessFalse, [
     "true",
     "Serve the HTTP API (JSON and text) in addition to gRPC.",
   ]),
-  flag("Observation", "cors", "corsOrigins", list, [
+  flag("Logging and HTTP", "cors", "corsOrigins", list, [
     "same origin only",
     "Origins of web pages that may use the HTTP API, comma-separated; * accepts any.",
   ]),
-  flag("Observation", "emulate-version", "emulateVersion", text, [
+  flag("Logging and HTTP", "emulate-version", "emulateVersion", text, [
     d.emulateVersion,
     "The etcd version reported to clients.",
   ]),

@@ -1,12 +1,12 @@
 /**
- * Flags of etcd that Conclave does not have. Start scripts carry them along, so each is either harmless, and ignored with a line that says
- * why it has no effect, or would promise something that is not there, and refused by name.
+ * etcd flags that Conclave does not implement, but that existing start scripts pass. A harmless flag is ignored with a warning that gives the
+ * reason. A flag that would promise missing behavior is rejected.
  */
 
 /** How a flag takes its value; see `Flag.isSwitch`. */
 export interface ForeignFlag {
   readonly isSwitch: boolean;
-  /** Values that ask for nothing, such as a switch that is off. "any": the flag never mattered here. */
+  /** Values that have no effect, such as a switch that is off. "any" means that the flag is always ignored. */
   readonly inertValues: readonly string[] | "any";
   /** Completes "--name is ignored: "; or, for a flag that is refused, "--name is not supported by Conclave" with the remedy. */
   readonly reason: string;
@@ -21,7 +21,7 @@ const DISCOVERY = "discovery services are not used";
 const GONE = "etcd ignores it, too";
 const LIST_MEMBERS = ": name the members with --initial-cluster, or use --discovery-srv";
 
-/** Why each is ignored. Switches stand alone or as --flag=value. */
+/** Ignored flags by reason. Switches stand alone or as --flag=value. */
 const ignored: readonly {
   readonly reason: string;
   readonly switches?: readonly string[];
@@ -53,7 +53,7 @@ const ignored: readonly {
     switches: ["unsafe-no-fsync"],
   },
   {
-    reason: "Node cannot lock its memory; switch swap off instead",
+    reason: "Node cannot lock its memory; disable swap instead",
     switches: ["memory-mlock"],
   },
   {
@@ -182,7 +182,7 @@ const ignored: readonly {
   },
 ];
 
-/** Whoever sets one wants a member that is somewhere else, or something else: values that ask for nothing are accepted. */
+/** Flags that select a different cluster or mode, and so cannot be ignored, with the values that have no effect and are accepted. */
 const refused: Readonly<Record<string, readonly string[]>> = {
   "config-file": [],
   discovery: [],
@@ -213,10 +213,10 @@ export const foreignFlags: ReadonlyMap<string, ForeignFlag> = new Map<string, Fo
   }),
 ]);
 
-/** etcd named flags so while they were being tried out; the bare name came later. */
+/** etcd's prefix for a flag that is not yet stable. */
 export const EXPERIMENTAL_PREFIX = "experimental-";
 
-/** Flags of etcd 3.4 that say what a newer one says, with the value that they stand for; null: they ask for nothing. */
+/** Flags of etcd 3.4 that were replaced, with the new flag and a conversion of the value. Null means that the value has no effect. */
 export const formerFlags: Readonly<
   Record<string, readonly [name: string, read: (value: string) => string | null]>
 > = {
@@ -224,7 +224,7 @@ export const formerFlags: Readonly<
   debug: ["log-level", (value) => (/^(1|t|true)$/i.test(value) ? "debug" : null)],
 };
 
-/** Whether a flag stands alone, as far as etcd has it. Undefined: it has none of that name. */
+/** Whether an etcd flag is a switch. Undefined if etcd has no such flag. */
 export function isForeignSwitch(name: string): boolean | undefined {
   return name === "debug" || (name in formerFlags ? false : foreignFlags.get(name)?.isSwitch);
 }

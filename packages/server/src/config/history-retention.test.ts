@@ -43,13 +43,13 @@ describe("--auto-compaction-retention", () => {
 
   test.each(["-1", "-1h", "1d", "soon", "1.5", "99999999999999999999"])("%s is refused", (text) => {
     expect(() => historyRetentionOf({ autoCompactionRetention: text })).toThrow(
-      `autoCompactionRetention must be a number or a duration such as 8h or 30m, got "${text}"`,
+      `autoCompactionRetention must be a number or a duration such as 8h or 30m; received "${text}"`,
     );
   });
 
   test("a mode that does not exist is refused", () => {
     expect(() => retention("--auto-compaction-mode=size")).toThrow(
-      '--auto-compaction-mode must be one of periodic, revision, got "size"',
+      '--auto-compaction-mode must be one of periodic, revision; received "size"',
     );
   });
 });

@@ -4,20 +4,20 @@ import { checkSetting, parseGoDuration } from "./values.ts";
 const HOUR_MS = 3_600_000;
 const NANOSECONDS_PER_MS = 1e6;
 
-/** As etcd reads both settings: a number alone counts hours or revisions, and zero is zero in every unit. */
+/** Follows etcd: a number without a unit means hours or revisions, and zero in any unit disables compaction. */
 export function historyRetentionOf(options: ServerOptions): HistoryRetention {
   const { autoCompactionMode: mode = "periodic", autoCompactionRetention: text = "" } = options;
   checkSetting(
     mode === "periodic" || mode === "revision",
     "autoCompactionMode",
-    `must be periodic or revision, got ${JSON.stringify(mode)}`,
+    `must be periodic or revision; received ${JSON.stringify(mode)}`,
   );
   if (text === "") return { kind: "room" };
   const amount = mode === "revision" ? revisionsIn(text) : millisecondsIn(text);
   checkSetting(
     amount !== undefined && Number.isSafeInteger(amount),
     "autoCompactionRetention",
-    `must be a number or a duration such as 8h or 30m, got ${JSON.stringify(text)}`,
+    `must be a number or a duration such as 8h or 30m; received ${JSON.stringify(text)}`,
   );
   if (amount === 0) return { kind: "everything" };
   return mode === "revision" ? { kind: "revisions", count: amount } : { kind: "time", ms: amount };
@@ -27,7 +27,7 @@ function millisecondsIn(text: string): number | undefined {
   return isCount(text) ? Number(text) * HOUR_MS : parseGoDuration(text);
 }
 
-/** etcd takes a duration here, too, and its nanoseconds for revisions: in effect it compacts nothing. */
+/** etcd also accepts a duration here, and uses its nanoseconds as the count. In effect it compacts nothing. */
 function revisionsIn(text: string): number | undefined {
   if (isCount(text)) return Number(text);
   const ms = parseGoDuration(text);

@@ -21,7 +21,11 @@ export function parseInitialCluster(text: string): InitialMember[] {
   for (const part of text.split(",").map((piece) => piece.trim())) {
     if (part === "") continue;
     const equals = part.indexOf("=");
-    checkSetting(equals > 0, SETTING, `must have the form name=url,…, got ${JSON.stringify(part)}`);
+    checkSetting(
+      equals > 0,
+      SETTING,
+      `must have the form name=url,…; received ${JSON.stringify(part)}`,
+    );
     const name = part.slice(0, equals);
     const url = parseEndpointUrl(part.slice(equals + 1), SETTING);
     checkSetting(!nameByUrl.has(url.text), SETTING, `names ${url.text} twice`);
@@ -35,8 +39,8 @@ export function parseInitialCluster(text: string): InitialMember[] {
 }
 
 /**
- * Checks that a member without data finds itself in the cluster it is to form or to join, under the very URLs it advertises: its id is
- * hashed from them, and the others will look for it there. One that has data may have moved since.
+ * Checks that a member without data is listed in the initial cluster with exactly the URLs that it advertises. Its ID is hashed from them, and
+ * the other members connect to them. A member with data may have moved since.
  * @throws ConfigError
  */
 export function checkOwnPlace({
@@ -72,9 +76,8 @@ function textsOf(urls: readonly EndpointUrl[]): string {
 }
 
 /**
- * The id etcd gives a member of a bootstrapped cluster: the first eight bytes of SHA-1 over its sorted
- * peer URLs, written one after the other, and the cluster's token. Every member computes the ids of
- * all from the same flags, without talking to anyone.
+ * The ID that etcd gives a member of a new cluster: the first eight bytes of the SHA-1 of its sorted peer URLs and the cluster token,
+ * concatenated. Every member computes all IDs from the same flags, without communication.
  */
 export function memberIdOf(peerUrls: readonly string[], clusterToken: string): bigint {
   return sha1Prefix(Buffer.from([...peerUrls].sort().join("") + clusterToken, "utf8"));

@@ -13,7 +13,7 @@ type LogSettings = Pick<
   "logLevel" | "logFormat" | "logOutputs" | "logRotation" | "warningApplyDurationMs"
 >;
 
-/** What is logged, how, and where. @throws ConfigError */
+/** Resolves the log settings. @throws ConfigError */
 export function logOf(options: ServerOptions): LogSettings {
   const logLevel = options.logLevel ?? serverDefaults.logLevel;
   checkSetting(isLogLevel(logLevel), "logLevel", `must be one of ${logLevels.join(", ")}`);
@@ -36,7 +36,7 @@ export function logOf(options: ServerOptions): LogSettings {
   };
 }
 
-/** As in etcd, "default" is standard error. None twice. */
+/** As in etcd, "default" means standard error. Duplicates are removed. */
 function outputsOf({ logOutputs = [] }: ServerOptions): readonly string[] {
   const outputs = new Set(logOutputs.map((output) => (output === "default" ? "stderr" : output)));
   if (outputs.size === 0) return ["stderr"];
@@ -51,7 +51,7 @@ function outputsOf({ logOutputs = [] }: ServerOptions): readonly string[] {
 const MB = 1024 * 1024;
 const DAY_MS = 86_400_000;
 
-/** As etcd's library reads it: names in any case; 0 is no limit, but for the size, where it is 100 MB. */
+/** Follows etcd's rotation library: names are case-insensitive, and 0 means no limit, or 100 MB for the size. */
 function rotationOf(options: ServerOptions, outputs: readonly string[]): LogRotation | null {
   const { logRotation = false, logRotationConfig = serverDefaults.logRotationConfig } = options;
   if (!logRotation) return null;
@@ -72,7 +72,7 @@ function rotationOf(options: ServerOptions, outputs: readonly string[]): LogRota
   const limit = (name: string, none: number): number => {
     const value = config.get(name) ?? 0;
     const isLimit = typeof value === "number" && Number.isInteger(value) && value >= 0;
-    checkSetting(isLimit, setting, `must have a whole number as ${name}`);
+    checkSetting(isLimit, setting, `must have a non-negative integer as ${name}`);
     return value === 0 ? none : value;
   };
   const flag = (name: string): boolean => {

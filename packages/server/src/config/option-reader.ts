@@ -1,24 +1,24 @@
 import type { ServerOptions } from "./options.ts";
 import { ConfigError } from "./values.ts";
 
-/** Reads options part by part, and goes on after one that cannot be right: whoever set it learns of all the others at once. */
+/** Reads options in groups and continues after an invalid one, so that all errors are reported together. */
 export class OptionReader {
   readonly problems: ConfigError[] = [];
-  /** Without those that were refused. */
+  /** The options without the rejected ones. */
   #options: ServerOptions;
 
   constructor(options: ServerOptions) {
     this.#options = options;
   }
 
-  /** Those that can be right, as far as they were read. */
+  /** The options that have not been rejected so far. */
   get options(): ServerOptions {
     return this.#options;
   }
 
   /**
-   * @param part reads what belongs together. It is repeated without the option that it refuses.
-   * @param fallback what goes on if it refuses because an option is missing
+   * @param part reads related options. If it rejects one, it is called again without that option.
+   * @param fallback the result if it fails because an option is missing
    */
   read<T>(part: (options: ServerOptions) => T, fallback: T): T {
     for (;;) {
@@ -27,7 +27,7 @@ export class OptionReader {
       } catch (error) {
         if (!(error instanceof ConfigError)) throw error;
         const { setting } = error;
-        // A second complaint about a setting may only come of its being left out.
+        // A second error for a setting may only be the result of its removal.
         if (this.problems.every((known) => known.setting !== setting)) this.problems.push(error);
         const { [setting as keyof ServerOptions]: refused, ...rest } = this.#options;
         if (refused === undefined) return fallback;

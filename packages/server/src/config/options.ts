@@ -230,24 +230,24 @@ export interface ServerConfig {
   readonly name: string;
   readonly storage: StorageLocation;
   readonly listenClientUrls: readonly EndpointUrl[];
-  /** Null if this member has no certificate for the others. */
+  /** Null if this member has no peer certificate. */
   readonly peerTls: TlsSettings | null;
   /** The settings for outgoing peer connections, or null to use those for incoming ones. */
   readonly peerClientTls: TlsSettings | null;
   /** Health and metrics only. */
   readonly listenMetricsUrls: readonly EndpointUrl[];
-  /** Null if neither a client URL nor one for metrics is `https`. */
+  /** Null if no client or metrics URL is `https`. */
   readonly clientTls: TlsSettings | null;
-  /** HTTP alone; empty: it is served at the client URLs. */
+  /** HTTP only. If empty, the client URLs serve HTTP. */
   readonly listenClientHttpUrls: readonly EndpointUrl[];
-  /** Port 0 stands for the port that listening will get. */
+  /** Port 0 stands for the port that the listener binds. */
   readonly advertiseClientUrls: readonly EndpointUrl[];
   readonly listenPeerUrls: readonly EndpointUrl[];
   readonly initialAdvertisePeerUrls: readonly EndpointUrl[];
   /** Sorted by name; contains this member, at the URLs it advertises. */
   readonly initialMembers: readonly InitialMember[];
   readonly initialClusterState: "new" | "existing";
-  /** Null: `initialMembers` are the members. */
+  /** If null, `initialMembers` lists the members. */
   readonly discovery: SrvDiscovery | null;
   readonly rejoinWithoutData: boolean;
   readonly initialClusterToken: string;
@@ -272,7 +272,7 @@ export interface ServerConfig {
   readonly grpcKeepaliveMinTimeMs: number;
   /** Infinity if the server never pings. */
   readonly grpcKeepaliveIntervalMs: number;
-  /** Infinity if it waits for ever. */
+  /** Infinity if there is no limit. */
   readonly grpcKeepaliveTimeoutMs: number;
   readonly watchProgressNotifyIntervalMs: number;
   readonly allowedHosts: readonly string[];
@@ -287,7 +287,7 @@ export interface ServerConfig {
   readonly logLevel: LogLevel;
   readonly logFormat: LogFormat | null;
   readonly logOutputs: readonly string[];
-  /** Null: files grow for ever. */
+  /** Null if log files are not rotated. */
   readonly logRotation: LogRotation | null;
   readonly warningApplyDurationMs: number;
 }
@@ -300,7 +300,7 @@ export interface LogRotation {
   readonly filesMax: number;
   /** Whether rotated files are named in local time rather than UTC. */
   readonly isLocalTime: boolean;
-  /** With gzip. */
+  /** Whether rotated files are compressed with gzip. */
   readonly isCompressed: boolean;
 }
 

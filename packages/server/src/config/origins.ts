@@ -1,8 +1,8 @@
 import { checkSetting } from "./values.ts";
 
 /**
- * Origins as browsers write them: in lower case, without the default port, without a slash at the end.
- * @throws ConfigError for what no browser sends
+ * Normalizes origins to the form that browsers send: lower case, without the default port or a trailing slash.
+ * @throws ConfigError for a value that no browser sends
  */
 export function parseOrigins(texts: readonly string[]): readonly string[] {
   return texts.map(parseOrigin);

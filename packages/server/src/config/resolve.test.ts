@@ -149,53 +149,57 @@ describe("refused:", () => {
     { options: { dataDirectory: "" }, message: "dataDirectory must not be empty" },
     {
       options: untyped({ dataDirectory: null }),
-      message: "dataDirectory must be a path or { inMemory: true }, got null",
+      message: "dataDirectory must be a path or { inMemory: true }; received null",
     },
     {
       options: untyped({ listenClientUrls: "http://127.0.0.1:2379" }),
-      message: 'listenClientUrls must be an array of strings, got "http://127.0.0.1:2379"',
+      message: 'listenClientUrls must be an array of strings; received "http://127.0.0.1:2379"',
     },
-    { options: untyped({ preVote: "no" }), message: 'preVote must be true or false, got "no"' },
+    {
+      options: untyped({ preVote: "no" }),
+      message: 'preVote must be true or false; received "no"',
+    },
     { options: { listenClientUrls: [] }, message: "listenClientUrls must name at least one URL" },
     {
       options: { listenClientUrls: ["127.0.0.1:2379"] },
-      message: 'listenClientUrls must be URLs with scheme http or https, got "127.0.0.1:2379"',
+      message: 'listenClientUrls must be URLs with scheme http or https; received "127.0.0.1:2379"',
     },
     {
       options: { listenClientUrls: ["ftp://127.0.0.1:2379"] },
       message:
-        'listenClientUrls must be URLs with scheme http or https, got "ftp://127.0.0.1:2379"',
+        'listenClientUrls must be URLs with scheme http or https; received "ftp://127.0.0.1:2379"',
     },
     {
       options: { listenClientUrls: ["http://127.0.0.1"] },
-      message: 'listenClientUrls must have the form http://host:port, got "http://127.0.0.1"',
+      message: 'listenClientUrls must have the form http://host:port; received "http://127.0.0.1"',
     },
     {
       options: { listenClientUrls: ["http://127.0.0.1:65536"] },
-      message: 'listenClientUrls must have the form http://host:port, got "http://127.0.0.1:65536"',
+      message:
+        'listenClientUrls must have the form http://host:port; received "http://127.0.0.1:65536"',
     },
     {
       options: { listenClientUrls: ["http://:2379"] },
-      message: 'listenClientUrls must have the form http://host:port, got "http://:2379"',
+      message: 'listenClientUrls must have the form http://host:port; received "http://:2379"',
     },
     {
       options: { listenClientUrls: ["http://[::1:2379"] },
-      message: 'listenClientUrls must have the form http://host:port, got "http://[::1:2379"',
+      message: 'listenClientUrls must have the form http://host:port; received "http://[::1:2379"',
     },
     {
       options: { listenClientUrls: ["http://user@127.0.0.1:2379"] },
       message:
-        'listenClientUrls must have the form http://host:port, got "http://user@127.0.0.1:2379"',
+        'listenClientUrls must have the form http://host:port; received "http://user@127.0.0.1:2379"',
     },
     {
       options: { listenClientUrls: ["http://127.0.0.1:2379/"] },
-      message: 'listenClientUrls must not contain a path, got "http://127.0.0.1:2379/"',
+      message: 'listenClientUrls must not contain a path; received "http://127.0.0.1:2379/"',
     },
     // etcd: "expected IP in URL for binding".
     {
       options: { listenClientUrls: ["http://example.com:2379"] },
       message:
-        "listenClientUrls must contain an IP address or localhost, got http://example.com:2379",
+        "listenClientUrls must contain an IP address or localhost; received http://example.com:2379",
     },
     {
       options: { listenPeerUrls: ["https://127.0.0.1:2380"] },
@@ -227,54 +231,54 @@ describe("refused:", () => {
     },
     {
       options: { initialCluster: "http://127.0.0.1:2380" },
-      message: 'initialCluster must have the form name=url,…, got "http://127.0.0.1:2380"',
+      message: 'initialCluster must have the form name=url,…; received "http://127.0.0.1:2380"',
     },
     { options: { initialCluster: " , " }, message: "initialCluster must name at least one member" },
     {
       options: { electionTimeoutMs: 499 },
       message:
-        "electionTimeoutMs must be at least 5 times the heartbeat interval of 100 ms, got 499 ms",
+        "electionTimeoutMs must be at least 5 times the heartbeat interval of 100 ms; received 499 ms",
     },
     {
       options: { electionTimeoutMs: 50_001 },
-      message: "electionTimeoutMs must be at most 50000 ms, got 50001",
+      message: "electionTimeoutMs must be at most 50000 ms; received 50001",
     },
     {
       options: { heartbeatIntervalMs: 0 },
-      message: "heartbeatIntervalMs must be at least 1, got 0",
+      message: "heartbeatIntervalMs must be at least 1; received 0",
     },
     {
       options: { heartbeatIntervalMs: 0.5 },
-      message: "heartbeatIntervalMs must be a whole number, got 0.5",
+      message: "heartbeatIntervalMs must be an integer; received 0.5",
     },
-    { options: { maxTxnOps: 0 }, message: "maxTxnOps must be at least 1, got 0" },
+    { options: { maxTxnOps: 0 }, message: "maxTxnOps must be at least 1; received 0" },
     {
       options: { maxRequestBytes: Number.NaN },
-      message: "maxRequestBytes must be a whole number, got NaN",
+      message: "maxRequestBytes must be an integer; received NaN",
     },
     {
       options: { maxConcurrentStreams: 2 ** 32 },
-      message: "maxConcurrentStreams must be at most 4294967295, got 4294967296",
+      message: "maxConcurrentStreams must be at most 4294967295; received 4294967296",
     },
     {
       options: { watchProgressNotifyIntervalMs: 99 },
-      message: "watchProgressNotifyIntervalMs must be at least 100, got 99",
+      message: "watchProgressNotifyIntervalMs must be at least 100; received 99",
     },
     {
       options: { emulateVersion: "3.6" },
-      message: 'emulateVersion must have the form major.minor.patch, got "3.6"',
+      message: 'emulateVersion must have the form major.minor.patch; received "3.6"',
     },
     {
       options: { emulateVersion: "3.6.0-rc.1" },
-      message: 'emulateVersion must have the form major.minor.patch, got "3.6.0-rc.1"',
+      message: 'emulateVersion must have the form major.minor.patch; received "3.6.0-rc.1"',
     },
     {
       options: { emulateVersion: "2.3.8" },
-      message: 'emulateVersion must be a version from 3.4 to 3.6, got "2.3.8"',
+      message: 'emulateVersion must be a version from 3.4 to 3.6; received "2.3.8"',
     },
     {
       options: { emulateVersion: "3.7.0" },
-      message: 'emulateVersion must be a version from 3.4 to 3.6, got "3.7.0"',
+      message: 'emulateVersion must be a version from 3.4 to 3.6; received "3.7.0"',
     },
     {
       options: { authToken: "jwt,priv-key=k" },

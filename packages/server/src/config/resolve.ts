@@ -25,18 +25,18 @@ import {
   parseListenUrls,
 } from "./values.ts";
 
-/** etcd refuses longer election timeouts; so long without a leader is an outage. */
+/** etcd rejects longer election timeouts. */
 const ELECTION_TIMEOUT_MS_MAX = 50_000;
-/** etcd's ratio: fewer heartbeats in a timeout, and one lost packet costs an election. */
+/** etcd's ratio. With fewer heartbeats per timeout, one lost packet could cause an election. */
 const HEARTBEATS_PER_ELECTION_MIN = 5;
 /** A message must fit a frame of the log and one buffer in memory with room to spare. */
 const REQUEST_BYTES_MAX = 512 * 1024 ** 2;
-/** More often is busywork; etcd has the same floor. */
+/** etcd has the same minimum. */
 const PROGRESS_INTERVAL_MS_MIN = 100;
 
 /**
- * Validates options and fills in defaults. Looks at nothing but its argument.
- * @throws ConfigError naming each setting that cannot be right, and what is wrong with it
+ * Validates options and fills in defaults. Depends only on its argument.
+ * @throws ConfigError that names each invalid setting and its problem
  */
 export function resolveServerConfig(options: ServerOptions = {}): ServerConfig {
   const { config, problems } = resolveAsFarAsPossible(options);
@@ -44,11 +44,11 @@ export function resolveServerConfig(options: ServerOptions = {}): ServerConfig {
   return config;
 }
 
-/** What options come to, although some of them may be wrong. */
+/** The result of resolving options, some of which may be invalid. */
 export interface Resolution {
-  /** With defaults in place of the options that cannot be right. */
+  /** With defaults in place of the invalid options. */
   readonly config: ServerConfig;
-  /** Those that can be right. */
+  /** The valid options. */
   readonly options: ServerOptions;
   readonly problems: readonly ConfigError[];
 }
@@ -66,7 +66,7 @@ export function resolveAsFarAsPossible(options: ServerOptions): Resolution {
     ...reader.read((some) => clusterOf(some, name, peerUrls), clusterOf({}, name, peerUrls)),
     ...reader.read(consensusOf, consensusOf({})),
     ...reader.read(limitsOf, limitsOf({})),
-    ...reader.read(observationOf, observationOf({})),
+    ...reader.read(httpSettingsOf, httpSettingsOf({})),
     ...reader.read(logOf, logOf({})),
     ...reader.read(authOf, authOf({})),
     backupSchedule: reader.read(backupScheduleOf, null),
@@ -85,9 +85,9 @@ function nameOf({ name = serverDefaults.name }: ServerOptions): string {
   return name;
 }
 
-/** Of full backups, when increments are wanted and nothing else is said. Milliseconds. */
+/** The default interval of full backups if only incremental backups are configured. */
 const FULL_BACKUP_INTERVAL_MS = 24 * 3_600_000;
-/** Longer than a timer can wait otherwise. Milliseconds. */
+/** Stays below the maximum delay of a timer. */
 const BACKUP_INTERVAL_MS_MAX = 20 * 24 * 3_600_000;
 
 function backupScheduleOf(options: ServerOptions): BackupSchedule | null {
@@ -158,7 +158,7 @@ function addressesOf(reader: OptionReader): Addresses {
       const texts = options[setting] ?? fallback;
       const urls =
         texts.length === 0 && fallback.length === 0 ? [] : parseListenUrls(texts, setting);
-      for (const [taken, problem] of others) checkApart(taken, urls, setting, problem);
+      for (const [taken, problem] of others) checkDistinct(taken, urls, setting, problem);
       return urls;
     }, []);
   const { listenClientUrls: clientDefault, listenPeerUrls: peerDefault } = serverDefaults;
@@ -193,14 +193,14 @@ function addressesOf(reader: OptionReader): Addresses {
   };
 }
 
-/** Clients elsewhere cannot use a socket of this machine. */
+/** Remote clients cannot use a Unix socket. */
 function reachable(urls: readonly EndpointUrl[]): readonly EndpointUrl[] {
   const remote = urls.filter((url) => !isUnixSocket(url));
   return remote.length > 0 ? remote : urls;
 }
 
-/** No address serves two purposes. Port 0 is another one each time. */
-function checkApart(
+/** Checks that no address serves two purposes. Port 0 never conflicts. */
+function checkDistinct(
   taken: readonly EndpointUrl[],
   urls: readonly EndpointUrl[],
   setting: string,
@@ -247,7 +247,7 @@ function clusterOf(
   checkSetting(
     initialClusterState === "new" || initialClusterState === "existing",
     "initialClusterState",
-    `must be new or existing, got ${JSON.stringify(initialClusterState)}`,
+    `must be new or existing; received ${JSON.stringify(initialClusterState)}`,
   );
   return {
     initialMembers,
@@ -277,7 +277,7 @@ function discoveryOf({
     checkSetting(
       /^[\w.-]*$/.test(value),
       setting,
-      `must be a DNS name, got ${JSON.stringify(value)}`,
+      `must be a DNS name; received ${JSON.stringify(value)}`,
     );
   }
   return { domain, suffix: name === "" ? "" : `-${name}` };
@@ -295,12 +295,12 @@ function consensusOf(options: ServerOptions): Consensus {
     electionTimeoutMs >= HEARTBEATS_PER_ELECTION_MIN * heartbeatIntervalMs,
     "electionTimeoutMs",
     `must be at least ${HEARTBEATS_PER_ELECTION_MIN} times the heartbeat interval of ` +
-      `${heartbeatIntervalMs} ms, got ${electionTimeoutMs} ms`,
+      `${heartbeatIntervalMs} ms; received ${electionTimeoutMs} ms`,
   );
   checkSetting(
     electionTimeoutMs <= ELECTION_TIMEOUT_MS_MAX,
     "electionTimeoutMs",
-    `must be at most ${ELECTION_TIMEOUT_MS_MAX} ms, got ${electionTimeoutMs}`,
+    `must be at most ${ELECTION_TIMEOUT_MS_MAX} ms; received ${electionTimeoutMs}`,
   );
   return {
     heartbeatIntervalMs,
@@ -310,7 +310,7 @@ function consensusOf(options: ServerOptions): Consensus {
   };
 }
 
-/** etcd takes its default for these, and generated files have 0 where nothing was chosen. */
+/** For these settings etcd treats 0 as the default, and generated files contain 0 for unset values. */
 const ZERO_IS_DEFAULT: ReadonlySet<IntegerSetting> = new Set<IntegerSetting>([
   "snapshotCount",
   "maxConcurrentStreams",
@@ -367,18 +367,18 @@ function authOf(
   return {
     tokens: parseTokenSettings(text, 1_000 * ttlSeconds),
     identityProvider: options.authJwks ? parseProviderSettings(options.authJwks) : null,
-    // As in etcd, a cost that bcrypt does not have is none.
+    // As in etcd, a cost outside bcrypt's range selects the default.
     bcryptCost: bcryptCost >= 4 && bcryptCost <= 31 ? bcryptCost : serverDefaults.bcryptCost,
     auditLogFile: options.auditLog || null,
   };
 }
 
-type Observation = Pick<
+type HttpSettings = Pick<
   ServerConfig,
   "allowedHosts" | "corsOrigins" | "emulatedVersion" | "enableGrpcGateway"
 >;
 
-function observationOf(options: ServerOptions): Observation {
+function httpSettingsOf(options: ServerOptions): HttpSettings {
   return {
     allowedHosts: options.allowedHosts ?? [],
     enableGrpcGateway: options.enableGrpcGateway ?? true,
@@ -401,13 +401,13 @@ function integerOf(
 ): number {
   const given = options[setting] === 0 && ZERO_IS_DEFAULT.has(setting) ? null : options[setting];
   const value = given ?? serverDefaults[setting];
-  checkSetting(Number.isSafeInteger(value), setting, `must be a whole number, got ${value}`);
-  checkSetting(value >= min, setting, `must be at least ${min}, got ${value}`);
-  checkSetting(value <= max, setting, `must be at most ${max}, got ${value}`);
+  checkSetting(Number.isSafeInteger(value), setting, `must be an integer; received ${value}`);
+  checkSetting(value >= min, setting, `must be at least ${min}; received ${value}`);
+  checkSetting(value <= max, setting, `must be at most ${max}; received ${value}`);
   return value;
 }
 
-/** For durations where 0 turns the whole thing off. */
+/** For durations where 0 disables the feature. */
 function zeroIsNever(durationMs: number): number {
   return durationMs === 0 ? Infinity : durationMs;
 }

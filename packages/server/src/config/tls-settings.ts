@@ -3,7 +3,7 @@ import type { ServerOptions, TlsSettings, TlsVersion } from "./options.ts";
 import type { EndpointUrl } from "./values.ts";
 import { checkSetting, isEncrypted } from "./values.ts";
 
-/** What the settings are called; TLS for clients and for members has the same ones. */
+/** The option names of the TLS settings, which are the same for clients and for members. */
 export const TLS_SETTINGS = {
   clients: {
     cert: "certFile",
@@ -45,7 +45,7 @@ export function clientTlsOf(
   const { certFile, keyFile, trustedCaFile } = options;
   const encryptedForClients = clientUrls.find(isEncrypted);
   const encrypted = encryptedForClients ?? metricsUrls.find(isEncrypted);
-  // Whoever gives them wants TLS, and would not have it.
+  // These files show that the operator expects TLS, so they must not go unused.
   const unused =
     encryptedForClients === undefined
       ? (trustedCaFile ?? (encrypted === undefined ? (certFile ?? keyFile) : undefined))
@@ -59,7 +59,7 @@ export function clientTlsOf(
   return encrypted === undefined ? null : settingsFor("clients", options, encrypted);
 }
 
-/** A member without https shows its certificate, too, where it connects to others that have it: they move one after the other. */
+/** A member without an https URL still presents its certificate to members that have one, so that a cluster can migrate one member at a time. */
 export function peerTlsOf(
   options: ServerOptions,
   listenPeerUrls: readonly EndpointUrl[],
@@ -72,14 +72,14 @@ export function peerTlsOf(
   return settingsFor("peers", options, encrypted);
 }
 
-/** Null: a member shows the same certificate to all others. */
+/** Returns null if outgoing peer connections use the member's peer certificate. */
 export function peerClientTlsOf(options: ServerOptions): TlsSettings | null {
   const { peerClientCertFile, peerClientKeyFile } = options;
   if ((peerClientCertFile ?? peerClientKeyFile) === undefined) return null;
   return settingsFor("dialled-peers", options, undefined);
 }
 
-/** Who may come can only be told of certificates that somebody vouches for. */
+/** Restrictions on certificates are meaningless without a CA to verify them. */
 function checkAuthority(to: TlsSettings["to"], options: ServerOptions): void {
   const { ca, auth, crl, names, hostnames } = TLS_SETTINGS[to];
   if (options[ca] !== undefined) return;
@@ -87,9 +87,9 @@ function checkAuthority(to: TlsSettings["to"], options: ServerOptions): void {
     const value = options[setting];
     return Array.isArray(value) ? value.length > 0 : value !== undefined && value !== false;
   };
-  const needy = [auth, crl, names, hostnames].find(isSet);
-  if (needy !== undefined)
-    checkSetting(false, needy, "requires CA certificates to check client certificates against");
+  const dependent = [auth, crl, names, hostnames].find(isSet);
+  if (dependent !== undefined)
+    checkSetting(false, dependent, "requires CA certificates to check client certificates against");
 }
 
 function settingsFor(
@@ -108,7 +108,7 @@ function settingsFor(
   checkSetting(isAutomatic || keyFile !== undefined, key, reason);
   return {
     to,
-    // As in etcd, who makes its certificate by itself cannot ask others for one.
+    // As in etcd, a member with a self-signed certificate cannot require certificates from others.
     own: isAutomatic ? null : { certFile: certFile ?? "", keyFile: keyFile ?? "" },
     trustedCaFile: options[ca] ?? null,
     crlFile: options[crl] ?? null,
@@ -135,7 +135,7 @@ function protocolOf({ tlsMinVersion, tlsMaxVersion, cipherSuites = [] }: ServerO
   checkSetting(
     maxVersion === null || minVersion <= maxVersion,
     "tlsMaxVersion",
-    `must not be older than the minimum version ${tlsMinVersion}, got ${tlsMaxVersion}`,
+    `must not be older than the minimum version ${tlsMinVersion}; received ${tlsMaxVersion}`,
   );
   // As in etcd: the suites of TLS 1.3 cannot be chosen.
   checkSetting(
@@ -153,14 +153,14 @@ function versionOf(setting: keyof ServerOptions, text: string | undefined): TlsV
   checkSetting(
     version !== undefined,
     setting,
-    `must be TLS1.2 or TLS1.3, got ${JSON.stringify(text)}`,
+    `must be TLS1.2 or TLS1.3; received ${JSON.stringify(text)}`,
   );
   return version;
 }
 
 /**
- * `TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256`, as Go and etcd have it, is OpenSSL's `ECDHE-RSA-AES128-GCM-SHA256`. Suites of TLS 1.3, which have
- * no `WITH`, are called the same by both.
+ * Converts a Go name such as `TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256` to OpenSSL's `ECDHE-RSA-AES128-GCM-SHA256`. TLS 1.3 suites, which have no
+ * `WITH`, have the same name in both.
  */
 function cipherOf(suite: string): string {
   const given = suite.trim();

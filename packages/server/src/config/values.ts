@@ -8,7 +8,7 @@ export class ConfigError extends Error {
   override readonly name = "ConfigError";
   readonly setting: string;
   readonly problem: string;
-  /** What else cannot be right. The message has it, too. */
+  /** Further invalid settings. The message includes them. */
   readonly others: readonly ConfigError[];
 
   constructor(setting: string, problem: string, others: readonly ConfigError[] = []) {
@@ -18,13 +18,13 @@ export class ConfigError extends Error {
     this.others = others;
   }
 
-  /** All in one: who has to correct settings learns of each at once, not of one a start. Requires: at least one. */
+  /** Combines errors, so that all invalid settings are reported in one start. Requires: at least one. */
   static of([first, ...others]: readonly ConfigError[]): ConfigError {
     return new ConfigError(first!.setting, first!.problem, [...first!.others, ...others]);
   }
 }
 
-/** Throws {@link ConfigError} unless `condition` holds; `problem` reads on after the setting's name. */
+/** Throws {@link ConfigError} unless `condition` holds. In the message, `problem` follows the setting's name. */
 export function checkSetting(
   condition: boolean,
   setting: string,
@@ -35,7 +35,7 @@ export function checkSetting(
 
 /** Where a member listens or can be reached: a scheme, a host and a port, never a path. */
 export interface EndpointUrl {
-  /** Only clients on this machine connect with "unix" and, over TLS, "unixs". */
+  /** "unix" and, with TLS, "unixs" are only for local clients. */
   readonly scheme: "http" | "https" | "unix" | "unixs";
   /** Without the brackets of an IPv6 address. Host and port together name the file of a Unix socket, as in etcd. */
   readonly host: string;
@@ -63,7 +63,7 @@ export function parseEndpointUrl(text: string, setting: string): EndpointUrl {
       scheme === "https" ||
       ((scheme === "unix" || scheme === "unixs") && mayBeUnix),
     setting,
-    `must be URLs with scheme http or https, got ${JSON.stringify(text)}`,
+    `must be URLs with scheme http or https; received ${JSON.stringify(text)}`,
   );
   const [, , bracketed = "", portText = "", path = ""] = pattern.exec(text) ?? [];
   const host = bracketed.replace(/^\[|\]$/g, "");
@@ -72,13 +72,13 @@ export function parseEndpointUrl(text: string, setting: string): EndpointUrl {
   checkSetting(
     isHostValid && portText !== "" && port <= 65_535,
     setting,
-    `must have the form ${scheme}://host:port, got ${JSON.stringify(text)}`,
+    `must have the form ${scheme}://host:port; received ${JSON.stringify(text)}`,
   );
-  checkSetting(path === "", setting, `must not contain a path, got ${JSON.stringify(text)}`);
+  checkSetting(path === "", setting, `must not contain a path; received ${JSON.stringify(text)}`);
   return { scheme, host, port, text };
 }
 
-/** Whether a text is a URL under which a member can be dialled. */
+/** Whether `text` is a URL at which a member can be reached. */
 export function isPeerUrl(text: string): boolean {
   try {
     return parseEndpointUrl(text, "peerUrls").port !== 0;
@@ -89,7 +89,7 @@ export function isPeerUrl(text: string): boolean {
 }
 
 /**
- * Several URLs, at least one. Start scripts name one twice where two addresses of a machine are the same.
+ * Parses one or more URLs and removes duplicates, which start scripts produce when two addresses of a machine are the same.
  * @throws ConfigError naming `setting`
  */
 export function parseEndpointUrls(texts: readonly string[], setting: string): EndpointUrl[] {
@@ -100,8 +100,8 @@ export function parseEndpointUrls(texts: readonly string[], setting: string): En
 }
 
 /**
- * URLs to listen on. The host must be an IP address or localhost, as in etcd: a name may resolve to
- * an address of somebody else. @throws ConfigError naming `setting`
+ * Parses URLs to listen on. As in etcd, the host must be an IP address or localhost, because a name may resolve to another machine.
+ * @throws ConfigError naming `setting`
  */
 export function parseListenUrls(texts: readonly string[], setting: string): EndpointUrl[] {
   const urls = parseEndpointUrls(texts, setting);
@@ -109,16 +109,13 @@ export function parseListenUrls(texts: readonly string[], setting: string): Endp
     checkSetting(
       isUnixSocket(url) || url.host === "localhost" || isIP(url.host) !== 0,
       setting,
-      `must contain an IP address or localhost, got ${url.text}`,
+      `must contain an IP address or localhost; received ${url.text}`,
     );
   }
   return urls;
 }
 
-/**
- * What to advertise for a listening URL if nothing was said: the URL itself, with loopback in place of
- * an address that means "every interface", which nobody can connect to.
- */
+/** The default advertised URL for a listen URL: the same URL, with loopback in place of a wildcard address. */
 export function defaultAdvertisedUrl(listening: EndpointUrl): EndpointUrl {
   if (isUnixSocket(listening)) return listening;
   const isWildcard = listening.host === "0.0.0.0" || /^[0:]*$/.test(listening.host);
@@ -140,8 +137,8 @@ const MS_PER_UNIT: Readonly<Record<string, number>> = {
 };
 
 /**
- * Reads a duration as Go writes it, which is what etcd's flags take: "5s", "1h30m", "1.5s", "0".
- * @returns milliseconds, parts of one rounded up; undefined if it is no duration
+ * Parses a duration in Go's syntax, which etcd's flags use: "5s", "1h30m", "1.5s", "0".
+ * @returns milliseconds, rounded up; undefined if the text is invalid
  */
 export function parseGoDuration(text: string): number | undefined {
   if (/^[+-]?0$/.test(text)) return 0;
@@ -154,8 +151,8 @@ export function parseGoDuration(text: string): number | undefined {
 }
 
 /**
- * Reads a whole number as Go's flags do: decimal, or by its prefix 0x10, 0b10, 0o10 and 010, with _ between digits.
- * @returns undefined if it is none
+ * Parses an integer as Go's flags do: decimal, or with a prefix as in 0x10, 0b10, 0o10 and 010, with optional _ between digits.
+ * @returns undefined if the text is invalid
  */
 export function parseGoInteger(text: string): number | undefined {
   const plain = text.replace(/(?<=[\da-fxbo])_(?=[\da-f])/gi, "");
@@ -189,21 +186,18 @@ export function parseEtcdVersion(text: string, setting: string): EtcdVersion {
   checkSetting(
     parts !== null,
     setting,
-    `must have the form major.minor.patch, got ${JSON.stringify(text)}`,
+    `must have the form major.minor.patch; received ${JSON.stringify(text)}`,
   );
   const [major = 0, minor = 0, patch = 0] = parts.slice(1).map(Number);
   checkSetting(
     major === 3 && minor >= MINOR_MIN && minor <= MINOR_MAX,
     setting,
-    `must be a version from 3.${MINOR_MIN} to 3.${MINOR_MAX}, got ${JSON.stringify(text)}`,
+    `must be a version from 3.${MINOR_MIN} to 3.${MINOR_MAX}; received ${JSON.stringify(text)}`,
   );
   return { text, major, minor, patch };
 }
 
-/**
- * The version that a member says its cluster has, for example "3.6.0": its own without the patch, or a lower one that the cluster goes
- * down to.
- */
+/** The cluster version that a member reports, such as "3.6.0": its own version without the patch, or the target of a downgrade. */
 export function clusterVersionOf({ major, minor }: EtcdVersion, downgradeTarget: string): string {
   const [, targetMinor = minor] = downgradeTarget.split(".").map(Number);
   return `${major}.${Math.min(minor, targetMinor)}.0`;

@@ -11,7 +11,7 @@ import {
 import { KV } from "@conclave/wire";
 import { ask } from "../gateway/direct-client.ts";
 import { CallFailed, JSON_HEADERS } from "../gateway/errors.ts";
-import { answerBy, checkNames, say, type TextRequest } from "../gateway/text-request.ts";
+import { checkNames, respond, respondAsync, type TextRequest } from "../gateway/text-request.ts";
 
 interface TargetGroup {
   readonly targets: readonly string[];
@@ -28,10 +28,10 @@ const LABEL = "__meta_conclave";
 export function answerPrometheus(text: TextRequest): void {
   const { request, query, cors } = text;
   if (request.method !== "GET" && request.method !== "HEAD") {
-    say(text, 405, "Method Not Allowed\n", [["allow", "GET, HEAD"]]);
+    respond(text, 405, "Method Not Allowed\n", [["allow", "GET, HEAD"]]);
     return;
   }
-  answerBy(text, async () => {
+  respondAsync(text, async () => {
     checkNames(query, ["service", "namespace"]);
     const services = new Set(query.getAll("service"));
     if (services.size === 0) throw invalid("a service is missing: add ?service=NAME");

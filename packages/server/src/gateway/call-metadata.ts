@@ -2,7 +2,7 @@ import type { Metadata } from "@conclave/rpc";
 
 const PREFIX = "grpc-metadata-";
 
-/** What a service is told of an HTTP request's headers: credentials, and those that are meant for it (`Grpc-Metadata-Hasleader`). */
+/** The gRPC metadata of an HTTP request: its credentials, and headers with the gateway's prefix, such as `Grpc-Metadata-Hasleader`. */
 export class CallMetadata implements Metadata {
   readonly #headers: Metadata;
 

@@ -7,12 +7,12 @@ import {
   WatchRequest,
   WatchResponse,
 } from "@conclave/wire";
-import { CallFailed, clientIsGone } from "./errors.ts";
+import { CallFailed, clientDisconnected } from "./errors.ts";
 
-/** Calls a method of gRPC's, by its path, on behalf of an HTTP request. */
+/** Calls a gRPC method, identified by its path, on behalf of an HTTP request. */
 export type OpenCall = (path: string, caller: DirectCaller) => DirectCall;
 
-/** Makes a unary call, and gives it up with the request. Rejects with CallFailed. */
+/** Makes a unary call, which is cancelled together with the request. Rejects with CallFailed. */
 export function ask<Request, Response, RequestInit>(
   request: Pick<WebRequest, "onCancel">,
   open: OpenCall,
@@ -38,7 +38,7 @@ export function ask<Request, Response, RequestInit>(
     });
     request.onCancel = () => {
       call.cancel();
-      reject(clientIsGone());
+      reject(clientDisconnected());
     };
     call.request(method.request.encode(message));
     call.requestsEnd();
@@ -46,7 +46,7 @@ export function ask<Request, Response, RequestInit>(
 }
 
 export interface Watcher {
-  /** @returns whether there is room for more; `drained` of the watch says when there is again */
+  /** @returns false if the watcher is full; it calls `drained` when it can accept more */
   onResponse(response: WatchResponse): boolean;
   onEnd(error: CallFailed): void;
   readonly writable: boolean;
@@ -55,8 +55,8 @@ export interface Watcher {
 /** A stream of watches. */
 export interface OpenWatch {
   create(request: WatchCreateRequestInit): void;
-  /** Asks up to which revision everything has been told. The answer comes once that is the newest one. */
-  askProgress(): void;
+  /** Requests a progress notification, which is sent once the watch has caught up. */
+  requestProgress(): void;
   cancel(): void;
   drained(): void;
 }
@@ -76,7 +76,7 @@ export function openWatch(open: OpenCall, watcher: Watcher): OpenWatch {
   });
   return {
     create: (createRequest) => call.request(WatchRequest.encode({ createRequest })),
-    askProgress: () => call.request(WatchRequest.encode({ progressRequest: {} })),
+    requestProgress: () => call.request(WatchRequest.encode({ progressRequest: {} })),
     cancel: () => call.cancel(),
     drained: () => call.drained(),
   };
@@ -84,7 +84,7 @@ export function openWatch(open: OpenCall, watcher: Watcher): OpenWatch {
 
 const NOTHING = new Uint8Array(0);
 
-/** Why a watch was refused. Errors of the services come in the words of gRPC's client for Go. */
+/** The error of a rejected watch. Its cancel reason is formatted like a grpc-go error. */
 export function refusalOf({ cancelReason }: WatchResponse): CallFailed {
   const [, name = "", text = cancelReason] =
     /^rpc error: code = (\w+) desc = (.*)$/s.exec(cancelReason) ?? [];

@@ -2,7 +2,7 @@ import { STATUS_CODES } from "node:http";
 import { Status, type StatusCode } from "@conclave/base";
 import type { WebRequest } from "@conclave/rpc";
 
-/** As grpc-gateway maps them. What is not named is 500. */
+/** The same mapping as in grpc-gateway. Other codes map to 500. */
 const HTTP_STATUS: Readonly<Partial<Record<StatusCode, number>>> = {
   [Status.OK]: 200,
   [Status.CANCELLED]: 499,
@@ -20,7 +20,7 @@ const HTTP_STATUS: Readonly<Partial<Record<StatusCode, number>>> = {
   [Status.UNAUTHENTICATED]: 401,
 };
 
-/** A call that a service refused, or that could not be made. */
+/** A call that a service rejected, or that could not be made. */
 export class CallFailed extends Error {
   override readonly name = "CallFailed";
   readonly code: StatusCode;
@@ -31,8 +31,8 @@ export class CallFailed extends Error {
   }
 }
 
-export function clientIsGone(): CallFailed {
-  return new CallFailed(Status.CANCELLED, "the client is gone");
+export function clientDisconnected(): CallFailed {
+  return new CallFailed(Status.CANCELLED, "the client disconnected");
 }
 
 export type Headers = readonly (readonly [string, string])[];
@@ -48,10 +48,10 @@ export const TEXT_HEADERS: Headers = [
   ["x-content-type-options", "nosniff"],
 ];
 
-/** Has a proxy pass on each part as it comes: by default nginx keeps an answer until it has several KiB of it. */
+/** Disables buffering in a proxy. By default, nginx holds back a response until it has several KiB. */
 export const UNBUFFERED: Headers = [["x-accel-buffering", "no"]];
 
-/** Of Server-Sent Events. */
+/** The headers of a Server-Sent Events stream. */
 export const EVENT_HEADERS: Headers = [
   ["content-type", "text/event-stream"],
   ["cache-control", "no-store"],
@@ -63,12 +63,12 @@ export function httpStatusOf(code: StatusCode): number {
   return HTTP_STATUS[code] ?? 500;
 }
 
-/** Both the names of etcd up to 3.5 and those of 3.6: clients look for either. */
+/** An error body with the field names of both etcd 3.5 and 3.6, because clients look for either. */
 export function errorText(code: StatusCode, message: string): string {
   return `${JSON.stringify({ error: message, code, message, details: [] })}\n`;
 }
 
-/** The same for the last line of a stream. */
+/** Like {@link errorText}, for the last line of a stream. */
 export function streamErrorText(code: StatusCode, message: string): string {
   const httpCode = httpStatusOf(code);
   const error = {
@@ -89,7 +89,7 @@ export function headersOfError(code: StatusCode, headers: Headers): Headers {
   return code === Status.UNAUTHENTICATED ? [...headers, ["www-authenticate", CHALLENGE]] : headers;
 }
 
-/** Answers with an error instead of a message. */
+/** Responds with an error. */
 export function refuse(
   request: WebRequest,
   code: StatusCode,

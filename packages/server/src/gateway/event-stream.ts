@@ -7,33 +7,33 @@ import { aheadText, newestRevision } from "./newest-revision.ts";
 import {
   checkNames,
   prefixRange,
+  respond,
+  respondWithError,
   revisionOf,
-  say,
-  sayFailure,
   type TextRequest,
 } from "./text-request.ts";
 
-/** Proxies close what is quiet for a minute, some for half of it. */
+/** Proxies close idle connections after 60 seconds, some after 30. */
 const HEARTBEAT_MS = 15_000;
-const COMPACTED = "older changes are compacted; read again";
+const COMPACTED = "older changes were compacted; read the keys again";
 
 /** `/v3/text/watch?prefix=…`, or `?key=…`. */
 export function answerEvents(text: TextRequest, clock: Clock): void {
   if (text.request.method !== "GET") {
-    say(text, 405, "Method Not Allowed\n", [["allow", "GET"]]);
+    respond(text, 405, "Method Not Allowed\n", [["allow", "GET"]]);
     return;
   }
   try {
     new EventStream(text, clock);
   } catch (error) {
     if (!(error instanceof CallFailed)) throw error;
-    sayFailure(text, error);
+    respondWithError(text, error);
   }
 }
 
 /**
- * A watch as Server-Sent Events. The id is a revision up to which everything has been told, so a browser that connects
- * again, and says it in `Last-Event-ID`, misses nothing.
+ * A watch as Server-Sent Events. An event's ID is a revision up to which all changes have been sent, so a browser that reconnects with
+ * `Last-Event-ID` misses nothing.
  * @throws CallFailed
  */
 class EventStream implements Watcher {
@@ -47,7 +47,7 @@ class EventStream implements Watcher {
   #heartbeat: Timer | null = null;
   #isBegun = false;
   #isOver = false;
-  /** Whether the watch begins in the past: then the answer to its creation is ahead of what was told. */
+  /** Whether the watch starts in the past. The revision of its creation response is then ahead of the events sent. */
   #isBehind = false;
 
   constructor(text: TextRequest, clock: Clock) {
@@ -64,18 +64,18 @@ class EventStream implements Watcher {
       this.#watch.drained();
     };
     this.#create(after === 0 ? 0 : after + 1);
-    this.#beat();
+    this.#scheduleHeartbeat();
   }
 
   /** Keeps proxies from closing a quiet stream, and lets the id advance, so that a compaction does not overtake it. */
-  #beat(): void {
+  #scheduleHeartbeat(): void {
     if (this.#isOver) return;
     this.#heartbeat = this.#clock.setTimer(HEARTBEAT_MS, () => {
       if (this.#isBegun && this.writable) {
         this.writable = this.#write(":\n\n");
-        this.#watch.askProgress();
+        this.#watch.requestProgress();
       }
-      this.#beat();
+      this.#scheduleHeartbeat();
     });
   }
 
@@ -93,7 +93,7 @@ class EventStream implements Watcher {
   onResponse(response: WatchResponse): boolean {
     if (response.canceled && response.compactRevision === 0) {
       this.onEnd(refusalOf(response));
-      queueMicrotask(() => this.#watch.cancel()); // not while it is being told something
+      queueMicrotask(() => this.#watch.cancel()); // not from within the watch's own callback
       return true;
     }
     this.writable = this.#write(this.#textOf(response));
@@ -101,13 +101,13 @@ class EventStream implements Watcher {
     return this.writable;
   }
 
-  /** The stream ends behind the event: a browser connects again, from the id that came with it. */
+  /** Detects a store that is behind the client. The stream then ends after an event whose ID the browser reconnects with. */
   async #checkAfter(): Promise<void> {
     const newest = await newestRevision(this.#text.open, this.#range.key).catch(() => null);
     if (this.#isOver || (newest !== null && newest >= this.#after)) return;
     if (newest !== null) {
-      const told = JSON.stringify({ revision: newest, reason: aheadText(newest) });
-      this.#write(`id: ${newest}\nevent: compacted\ndata: ${told}\n\n`);
+      const payload = JSON.stringify({ revision: newest, reason: aheadText(newest) });
+      this.#write(`id: ${newest}\nevent: compacted\ndata: ${payload}\n\n`);
     }
     this.#stop();
     this.#text.request.end();
@@ -122,10 +122,10 @@ class EventStream implements Watcher {
 
   #textOf({ header, created, canceled, compactRevision, events }: WatchResponse): string {
     if (canceled) {
-      // What is left of the history follows; what is gone has to be read anew.
+      // Continue with the remaining history. The client has to reread the keys for the compacted part.
       queueMicrotask(() => this.#create(compactRevision));
-      const told = JSON.stringify({ revision: compactRevision, reason: COMPACTED });
-      return `event: compacted\ndata: ${told}\n\n`;
+      const payload = JSON.stringify({ revision: compactRevision, reason: COMPACTED });
+      return `event: compacted\ndata: ${payload}\n\n`;
     }
     if (events.length > 0)
       return events.map((event, at) => eventText(event, events[at + 1])).join("");
@@ -144,7 +144,7 @@ class EventStream implements Watcher {
     // An EventSource gives up after any status but 200, and reconnects after the end of a stream.
     const isEventSource = this.#text.request.headers.get("accept")?.includes("text/event-stream");
     if (!this.#isBegun && !(isEventSource && isTemporary(error))) {
-      sayFailure(this.#text, error);
+      respondWithError(this.#text, error);
       return;
     }
     this.#write(`event: ended\ndata: ${JSON.stringify({ reason: error.message })}\n\n`);
@@ -172,7 +172,7 @@ function rangeOf(query: URLSearchParams): { key: Uint8Array; rangeEnd?: Uint8Arr
   throw new CallFailed(Status.INVALID_ARGUMENT, problem);
 }
 
-/** Only the last event of a revision brings its id: a client that has seen the others alone is told them again. */
+/** Only the last event of a revision has an ID, so a client that disconnects in between receives the whole revision again. */
 function eventText({ type, kv }: Event, next: Event | undefined): string {
   const { key, value, modRevision: revision } = kv!;
   const id = next?.kv?.modRevision === revision ? "" : `id: ${revision}\n`;

@@ -4,13 +4,13 @@ import { bytesOfJson, JsonError, parseJson, ValueSplitter } from "@conclave/wire
 import { CallFailed, type Headers } from "./errors.ts";
 import type { Route } from "./routes.ts";
 
-/** A request on its way to a method, and back. */
+/** The context for translating one HTTP request to a gRPC call and back. */
 export interface ExchangeOptions {
   readonly request: WebRequest;
   readonly route: Route;
-  /** Of the answer. */
+  /** The response headers. */
   readonly headers: Headers;
-  /** Of the body, or of one value in a stream of them. */
+  /** Maximum size of the body, or of one value in a stream. */
   readonly jsonBytesMax: number;
   readonly call: (caller: DirectCaller) => DirectCall;
 }
@@ -26,7 +26,7 @@ export function messageOf(route: Route, text: string): Buffer {
 }
 
 /**
- * The message at the start of a body. What follows it is not looked at, as in etcd.
+ * Parses the first message in a body. As in etcd, the rest is ignored.
  * @throws CallFailed
  */
 export function firstMessage(route: Route, text: string): Buffer {
@@ -43,7 +43,7 @@ export function tooLarge(bytesMax: number): CallFailed {
   return new CallFailed(Status.RESOURCE_EXHAUSTED, `JSON larger than max (${bytesMax} bytes)`);
 }
 
-/** An answer that came in two parts. */
+/** Joins a response that was sent in two parts. */
 export function joined(message: Uint8Array, rest: Uint8Array | undefined): Uint8Array {
   return rest === undefined ? message : Buffer.concat([message, rest]);
 }

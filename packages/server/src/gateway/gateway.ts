@@ -23,16 +23,16 @@ import { queryOf, type TextRequest } from "./text-request.ts";
 import { UnaryExchange } from "./unary-exchange.ts";
 
 export interface GatewayOptions {
-  /** Whose methods are called: with their guards, limits and deadlines. */
+  /** The server whose methods are called, with their guards, limits and deadlines. */
   readonly server: RpcServer;
   readonly clock: Clock;
-  /** Of etcd, as it is claimed. */
+  /** The emulated etcd version. */
   readonly version: string;
-  /** Names that web pages may find it by, besides localhost and any address. */
+  /** Host names that web pages may use, besides localhost and IP addresses. */
   readonly hostNames: readonly string[];
-  /** Whether programs, too, have to use one of them. */
+  /** Whether clients other than browsers must also use one of these names. */
   readonly isLimitedToHosts: boolean;
-  /** Of web pages that may use it. */
+  /** The origins of web pages that may use the API. */
   readonly origins: readonly string[];
   /** Loads the handler of `/discovery/prometheus`, which needs the formats of the SDK. */
   readonly loadDiscovery: () => Promise<(text: TextRequest) => void>;
@@ -45,13 +45,13 @@ const NOT_LOADED = "The files of this member were replaced while it was running;
 const OPEN_API = "/openapi.json";
 
 /**
- * What the HTTP API serves below `/v3`: the methods of gRPC in JSON, as etcd's gateway does, and keys as text. All of it enters the
- * services by the door of gRPC.
+ * The HTTP API below `/v3`: the gRPC methods in JSON, as in etcd's gateway, and keys as text. Every request goes through the same handlers as
+ * a gRPC call.
  */
 export class Gateway {
   readonly #o: GatewayOptions;
   readonly #sites: SiteCheck;
-  /** Made when somebody asks for it. */
+  /** The OpenAPI document, generated on first use. */
   #description: string | null = null;
 
   constructor(options: GatewayOptions) {
@@ -60,7 +60,7 @@ export class Gateway {
     this.#sites = new SiteCheck(hosts, options.isLimitedToHosts, options.origins);
   }
 
-  /** @returns false if the path is none of the gateway's; then the request is untouched */
+  /** @returns false, without touching the request, if the gateway does not serve its path */
   answer(request: WebRequest): boolean {
     const isOurs = request.path.startsWith("/v3") || request.path.startsWith(DISCOVERY);
     if (!isOurs && request.path !== OPEN_API) return false;
@@ -125,7 +125,7 @@ export class Gateway {
       request,
       route,
       headers,
-      // Base64 takes a third more than the bytes; the rest is for names and space.
+      // Base64 adds a third. The rest allows for field names and whitespace.
       jsonBytesMax: 2 * this.#o.server.limits.messageBytesMax,
       call: (caller) => open(route.path, caller),
     };
@@ -152,7 +152,7 @@ function refuseText(request: WebRequest, status: number, body: string, headers: 
 }
 
 /**
- * The bytes of a key in a path: as they are, or as %XX.
+ * Decodes the key in a path, whose bytes may be percent-encoded.
  * @throws CallFailed
  */
 function bytesOfPath(path: string): Buffer {

@@ -2,9 +2,9 @@ import { KV } from "@conclave/wire";
 import { ask, type OpenCall } from "./direct-client.ts";
 
 /**
- * The cluster's revision. A client may know one that its member has yet to reach; one that is beyond this is of a store that was wiped, or
- * restored from an older backup.
- * @param key that the client may read
+ * Reads the cluster's revision. A client may know a revision that its member has not reached yet, but one beyond the cluster's means that the
+ * store was wiped or restored from an older backup.
+ * @param key a key that the client may read
  * @throws CallFailed
  */
 export async function newestRevision(open: OpenCall, key: Uint8Array): Promise<number> {
@@ -13,5 +13,5 @@ export async function newestRevision(open: OpenCall, key: Uint8Array): Promise<n
 }
 
 export function aheadText(newest: number): string {
-  return `the store is at revision ${newest}, earlier than the requested revision: it was wiped or restored; read again`;
+  return `the store is at revision ${newest}, earlier than the requested revision: it was wiped or restored; read the keys again`;
 }

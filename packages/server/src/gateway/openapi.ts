@@ -4,7 +4,7 @@ import { type Route, routes } from "./routes.ts";
 type Json = string | number | boolean | readonly Json[] | { readonly [name: string]: Json };
 type JsonObject = { readonly [name: string]: Json };
 
-/** The HTTP API as OpenAPI describes it. Paths and messages come from the protos. */
+/** The OpenAPI document of the HTTP API. Paths and messages come from the protos. */
 export function openApi(version: string): string {
   const described = [...routes].filter(([path]) => path.startsWith("/v3/"));
   const paths = described.map(([path, route]) => [path, { post: operationOf(path, route) }]);
@@ -16,7 +16,7 @@ export function openApi(version: string): string {
   return JSON.stringify({
     openapi: "3.0.3",
     info: { title: "Conclave", version, description: DESCRIPTION },
-    // Without users nobody has to sign in.
+    // Credentials are optional while authentication is disabled.
     security: [{}, { password: [] }, { token: [] }],
     paths: { ...Object.fromEntries(paths), ...TEXT_PATHS },
     components: {
@@ -61,7 +61,7 @@ function operationOf(path: string, { request, response, requests, answers }: Rou
     },
     responses: {
       "200": {
-        description: isOne ? "The answer." : "One line for each response, as it arrives.",
+        description: isOne ? "The response." : "One line for each response, as it arrives.",
         content: { "application/json": { schema } },
       },
       default: {
@@ -81,7 +81,7 @@ function lastName(fullName: string): string {
   return fullName.slice(fullName.lastIndexOf(".") + 1);
 }
 
-/** A message, and all that it holds. */
+/** Adds a message and all messages that it refers to. */
 function collect(name: string, found: Set<string>): void {
   if (found.has(name)) return;
   found.add(name);
@@ -100,7 +100,7 @@ function fieldSchema(field: FieldSchema): JsonObject {
   const value = valueSchema(field);
   const schema: JsonObject = field.repeated ? { type: "array", items: value } : value;
   if (field.comment === undefined) return schema;
-  // Beside a reference nothing else counts.
+  // OpenAPI 3.0 ignores the siblings of a $ref.
   const isReference = "$ref" in schema;
   return { ...(isReference ? { allOf: [schema] } : schema), description: field.comment };
 }
@@ -175,7 +175,7 @@ const TEXT_PATHS: JsonObject = {
         flag("all", "Confirms that an empty prefix deletes every key."),
         ...CONDITIONS,
       ],
-      responses: text("How many keys were deleted."),
+      responses: text("The number of deleted keys."),
     },
   },
   "/v3/text/watch": {

@@ -1,6 +1,6 @@
 import type { BodyReader, WebRequest } from "@conclave/rpc";
 
-/** Reads a whole body, or none of it if it is too large. One of the two is called, once. */
+/** Reads a whole body, or discards it if it is too large. Calls exactly one of the callbacks. */
 export function readWholeBody(
   request: WebRequest,
   bytesMax: number,

@@ -11,7 +11,7 @@ import {
 } from "@conclave/wire";
 import { type JsonType, jsonType } from "@conclave/wire/json";
 
-/** Where etcd's gateway has its methods, below `/v3/`. All of them take POST. */
+/** The paths of etcd's gateway below `/v3/`. All of them take POST. */
 const METHODS: Readonly<Record<string, AnyMethod>> = {
   "kv/range": KV.Range,
   "kv/put": KV.Put,
@@ -66,9 +66,9 @@ const METHODS: Readonly<Record<string, AnyMethod>> = {
   "election/resign": Election.Resign,
 };
 
-/** What a path of the gateway leads to. */
+/** The method behind a path of the gateway. */
 export interface Route {
-  /** Of the method over gRPC. */
+  /** The gRPC path of the method. */
   readonly path: string;
   readonly request: JsonType;
   readonly response: JsonType;
@@ -77,7 +77,7 @@ export interface Route {
   readonly answers: "one" | "many";
 }
 
-/** Clients of etcd 3.3 and 3.2 know the same methods below their own prefixes. */
+/** Clients of etcd 3.3 and 3.2 use the same methods with other prefixes. */
 const PREFIXES = ["/v3/", "/v3beta/", "/v3alpha/"];
 
 export const routes: ReadonlyMap<string, Route> = new Map(

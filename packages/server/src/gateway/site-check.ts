@@ -22,9 +22,9 @@ export interface SiteRefusal {
 }
 
 /**
- * Keeps web pages of others out of the API, which whoever reaches the port may use. A browser sends its user's requests to localhost for
- * any page, but says which page it is for: `Origin` comes with all that changes something, `Sec-Fetch-Site` with the rest. A program sends
- * neither and is served whatever name it found the server by.
+ * Keeps web pages of other sites from using the API, which is open to anyone who can reach the port. A browser sends requests to localhost for
+ * any page, but identifies the page: with `Origin` on requests that can change something, and with `Sec-Fetch-Site` on the others. Other
+ * clients send neither, and are served under any host name.
  */
 export class SiteCheck {
   readonly #hosts: HostCheck;
@@ -32,8 +32,8 @@ export class SiteCheck {
   readonly #origins: ReadonlySet<string>;
 
   /**
-   * @param isLimitedToHosts whether programs, too, have to use a name of `hosts`
-   * @param origins of pages that may use the API, such as `https://console.example`; "*": all
+   * @param isLimitedToHosts whether clients other than browsers must also use a name in `hosts`
+   * @param origins of pages that may use the API, such as `https://console.example`; "*" allows all
    */
   constructor(hosts: HostCheck, isLimitedToHosts: boolean, origins: Iterable<string>) {
     this.#hosts = hosts;
@@ -45,7 +45,7 @@ export class SiteCheck {
     return origin !== undefined && (this.#origins.has("*") || this.#origins.has(origin));
   }
 
-  /** What lets a listed page read the answer. */
+  /** The CORS headers that let a page of a listed origin read the response. */
   corsOf({ headers }: WebRequest): Headers {
     const origin = headers.get("origin");
     if (!this.#isListed(origin)) return [];
@@ -57,7 +57,7 @@ export class SiteCheck {
     const isKnownHost = this.#hosts.allows(host);
     if (this.#isLimitedToHosts && !isKnownHost) return misdirected(host);
     if (this.#isListed(origin)) return null;
-    // The page of a name that was made to resolve to this machine asks as if it were ours.
+    // After DNS rebinding, the attacker's page appears to have the same origin.
     const isRead = method === "GET" || method === "HEAD";
     const mayBePage = isRead ? mayBeReadByPage(headers) : origin !== undefined;
     if (mayBePage && !isKnownHost) return misdirected(host);
@@ -65,15 +65,15 @@ export class SiteCheck {
     const isOwnPage = site === undefined || site === "same-origin" || site === "none";
     if (isOwnPage && (origin === undefined || hostOf(origin) === host?.toLowerCase())) return null;
     if (origin !== undefined && isOwnPage)
-      return { status: 403, text: elsewhereText(origin, host) };
-    return { status: 403, text: foreignText(origin) };
+      return { status: 403, text: hostMismatchText(origin, host) };
+    return { status: 403, text: crossSiteText(origin) };
   }
 }
 
 /**
- * Whether a page may have sent a GET: a browser names the origin of a POST, but not of a GET of the same site. Over plain HTTP a
- * page can hide the other signs, but not `Accept-Encoding` (Fetch standard, "forbidden request-header"). That asks for compression, except
- * with a `Range`.
+ * Whether a web page may have sent a GET. A browser sends `Origin` with a POST, but not with a same-origin GET. Over plain HTTP a page can
+ * suppress the other signs, but not `Accept-Encoding` (Fetch standard, "forbidden request-header"), which requests compression unless there is
+ * a `Range`.
  */
 function mayBeReadByPage(headers: WebRequest["headers"]): boolean {
   const encoding = headers.get("accept-encoding") ?? "identity";
@@ -89,13 +89,13 @@ function misdirected(host: string | undefined): SiteRefusal {
   return { status: 421, text: misdirectedText(host ?? "") };
 }
 
-/** `http://localhost:2379` without its scheme: one port speaks one. */
+/** An origin without its scheme, which can be ignored because a port serves only one. */
 function hostOf(origin: string): string {
   return origin.replace(/^https?:\/\//, "").toLowerCase();
 }
 
-/** A page that calls itself ours, or does not say: the usual cause is a proxy that asks in its own words. */
-function elsewhereText(origin: string, host: string | undefined): string {
+/** For an origin that differs from the host although the request is not marked as cross-site. The usual cause is a proxy that rewrites `Host`. */
+function hostMismatchText(origin: string, host: string | undefined): string {
   return [
     `A page of ${JSON.stringify(origin)} may not use this server, which was addressed as ${JSON.stringify(host ?? "")}.`,
     "If there is a proxy, configure it to forward the Host header (nginx: proxy_set_header Host $http_host).",
@@ -104,7 +104,7 @@ function elsewhereText(origin: string, host: string | undefined): string {
   ].join("\n");
 }
 
-function foreignText(origin: string | undefined): string {
+function crossSiteText(origin: string | undefined): string {
   const page =
     origin === undefined ? "A page of another site" : `A page of ${JSON.stringify(origin)}`;
   return `${page} may not use this server. To allow it, list its origin (--cors).\n`;

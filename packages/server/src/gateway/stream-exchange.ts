@@ -8,11 +8,11 @@ const NO_OBJECT = new CallFailed(
   Status.INVALID_ARGUMENT,
   "the body must contain only JSON objects",
 );
-const CUT_OFF = new CallFailed(Status.INVALID_ARGUMENT, "the body ends within a JSON object");
+const TRUNCATED = new CallFailed(Status.INVALID_ARGUMENT, "the body ends within a JSON object");
 
 /**
- * JSON objects in, one or any number, and a line for each answer. The status is decided by the first answer: a refusal before it has the
- * status of an error, one behind it is the last line.
+ * A streaming call: one or more JSON objects in, and one line per response out. An error before the first response sets the HTTP status. A
+ * later error is sent as the last line.
  */
 export class StreamExchange implements BodyReader, DirectCaller {
   writable = true;
@@ -20,8 +20,8 @@ export class StreamExchange implements BodyReader, DirectCaller {
   readonly #values: ValueSplitter;
   readonly #call: DirectCall;
   #requests = 0;
-  /** What was wrong behind requests that were whole: said when they are answered. */
-  #lastWord: CallFailed | null = null;
+  /** An error in the body after complete requests. It is reported after their responses. */
+  #trailingError: CallFailed | null = null;
   #isBegun = false;
   #isOver = false;
 
@@ -45,12 +45,12 @@ export class StreamExchange implements BodyReader, DirectCaller {
   onBody(chunk: Buffer): void {
     if (this.#isOver) return;
     this.#orFail(() => {
-      for (const text of this.#split(chunk)) this.#ask(text);
+      for (const text of this.#split(chunk)) this.#sendRequest(text);
       if (this.#takesMore && this.#values.isStray) throw NO_OBJECT;
     });
   }
 
-  /** What follows the request of a method that takes one is not looked at, as in etcd. */
+  /** As in etcd, anything after the request of a single-request method is ignored. */
   get #takesMore(): boolean {
     return this.#o.route.requests === "many" || this.#requests === 0;
   }
@@ -74,7 +74,7 @@ export class StreamExchange implements BodyReader, DirectCaller {
     }
   }
 
-  #ask(text: string): void {
+  #sendRequest(text: string): void {
     if (this.#isOver || !this.#takesMore) return;
     const message = messageOf(this.#o.route, text);
     this.#requests += 1;
@@ -85,10 +85,10 @@ export class StreamExchange implements BodyReader, DirectCaller {
     if (this.#isOver) return;
     this.#orFail(() => {
       if (this.#takesMore && this.#values.isInside) {
-        if (this.#requests === 0) throw CUT_OFF;
-        this.#lastWord = CUT_OFF;
+        if (this.#requests === 0) throw TRUNCATED;
+        this.#trailingError = TRUNCATED;
       }
-      if (this.#o.route.requests === "one" && this.#requests === 0) this.#ask("");
+      if (this.#o.route.requests === "one" && this.#requests === 0) this.#sendRequest("");
       this.#call.requestsEnd();
     });
   }
@@ -100,7 +100,7 @@ export class StreamExchange implements BodyReader, DirectCaller {
     return this.writable;
   }
 
-  /** Only unary answers come in pieces. */
+  /** Only unary responses are sent in pieces. */
   onPiece(): boolean {
     return true;
   }
@@ -108,7 +108,8 @@ export class StreamExchange implements BodyReader, DirectCaller {
   onEnd(code: StatusCode, message: string): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    if (code === Status.OK && this.#lastWord !== null) ({ code, message } = this.#lastWord);
+    if (code === Status.OK && this.#trailingError !== null)
+      ({ code, message } = this.#trailingError);
     const { request } = this.#o;
     this.#begin(httpStatusOf(code), code);
     if (code !== Status.OK) request.write(Buffer.from(streamErrorText(code, message)));

@@ -86,7 +86,7 @@ describe("a key", () => {
     });
     expect((await ask("PUT", "l?lease=5", "1")).status).toBe(404);
     expect((await ask("PUT", "l?lease=694d77aa", "1")).text).toBe(
-      'lease must be a decimal number, got "694d77aa" (etcdctl prints lease IDs in hexadecimal)\n',
+      'lease must be a decimal number; received "694d77aa" (etcdctl prints lease IDs in hexadecimal)\n',
     );
     expect((await ask("PUT", "l", Buffer.alloc(3_000_000))).status).toBe(413);
     expect((await ask("PUT", "l", Buffer.alloc(1_600_000))).status).toBe(413);
@@ -96,10 +96,10 @@ describe("a key", () => {
 
 describe("a parameter", () => {
   test.each([
-    ["DELETE", "p/?prefix=yes", 'prefix must be true or false, got "yes"'],
+    ["DELETE", "p/?prefix=yes", 'prefix must be true or false; received "yes"'],
     ["DELETE", "?prefix", "an empty prefix deletes every key: to do that, add &all=true"],
     ["DELETE", "?prefix&all=0", "an empty prefix deletes every key: to do that, add &all=true"],
-    ["GET", "p/?prefix&wait", "wait is for one key: the changes of a prefix are at "],
+    ["GET", "p/?prefix&wait", "wait requires a single key; to watch a prefix, use "],
     ["GET", "p/?perfix", 'unknown parameter "perfix"; this request takes prefix, wait'],
     ["PUT", "p?prefix", 'unknown parameter "prefix"; this request takes lease'],
     ["GET", "p?wait=%FF", "parameters must be UTF-8"],
@@ -170,7 +170,7 @@ async function* events(query: string, lastEventId?: string): AsyncGenerator<Serv
 }
 
 const compactedAt = (revision: number): string =>
-  JSON.stringify({ revision, reason: "older changes are compacted; read again" });
+  JSON.stringify({ revision, reason: "older changes were compacted; read the keys again" });
 
 describe("a watch as Server-Sent Events", () => {
   test("from a revision that the store has yet to reach says that everything must be read again", async () => {

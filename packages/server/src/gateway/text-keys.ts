@@ -1,22 +1,22 @@
 import { Status } from "@conclave/base";
 import { type CompareInit, CompareResult, CompareTarget, type KeyValue, KV } from "@conclave/wire";
 import { ask, openWatch, refusalOf } from "./direct-client.ts";
-import { CallFailed, clientIsGone, TEXT_HEADERS } from "./errors.ts";
+import { CallFailed, clientDisconnected, TEXT_HEADERS } from "./errors.ts";
 import { aheadText, newestRevision } from "./newest-revision.ts";
 import { readWholeBody } from "./read-body.ts";
 import {
-  answerBy,
   checkNames,
   isOn,
   prefixRange,
+  respond,
+  respondAsync,
   revisionOf,
-  say,
   type TextRequest,
 } from "./text-request.ts";
 
 /**
- * `/v3/text/keys/<key>`: the value is the body, as it is, and its revision the ETag.
- * @param bytesMax of a value
+ * `/v3/text/keys/<key>`: the body is the raw value, and the ETag is its revision.
+ * @param bytesMax the maximum size of a value
  */
 export function answerKey(text: TextRequest, key: Buffer, bytesMax: number): void {
   const { request, query } = text;
@@ -24,43 +24,43 @@ export function answerKey(text: TextRequest, key: Buffer, bytesMax: number): voi
     case "HEAD":
     case "GET":
       checkNames(query, ["prefix", "wait"]);
-      answerBy(text, () => (isOn(query, "prefix") ? list(text, key) : get(text, key)));
+      respondAsync(text, () => (isOn(query, "prefix") ? list(text, key) : get(text, key)));
       return;
     case "PUT": {
       checkNames(query, ["lease"]);
-      const onWhole = (value: Buffer) => answerBy(text, () => put(text, key, value));
-      const onTooLarge = () => say(text, 413, `value larger than max (${bytesMax} bytes)\n`);
+      const onWhole = (value: Buffer) => respondAsync(text, () => put(text, key, value));
+      const onTooLarge = () => respond(text, 413, `value larger than max (${bytesMax} bytes)\n`);
       readWholeBody(request, bytesMax, onWhole, onTooLarge);
       return;
     }
     case "DELETE":
       checkNames(query, ["prefix", "all"]);
-      answerBy(text, () => remove(text, key));
+      respondAsync(text, () => remove(text, key));
       return;
     default:
-      say(text, 405, "Method Not Allowed\n", [["allow", "GET, HEAD, PUT, DELETE"]]);
+      respond(text, 405, "Method Not Allowed\n", [["allow", "GET, HEAD, PUT, DELETE"]]);
   }
 }
 
 async function get(text: TextRequest, key: Buffer): Promise<void> {
   const wait = text.query.get("wait");
   if (wait !== null) {
-    sayPair(text, await nextChange(text, key, revisionOf(wait)));
+    respondWithPair(text, await nextChange(text, key, revisionOf(wait)));
     return;
   }
   const { header, kvs } = await ask(text.request, text.open, KV.Range, { key });
-  if (kvs[0] !== undefined) sayPair(text, kvs[0]);
-  else sayNone(text, header!.revision);
+  if (kvs[0] !== undefined) respondWithPair(text, kvs[0]);
+  else respondNotFound(text, header!.revision);
 }
 
-function sayPair(text: TextRequest, { version, value, modRevision }: KeyValue): void {
-  if (version > 0) say(text, 200, Buffer.from(value), [etag(modRevision)]);
-  else sayNone(text, modRevision);
+function respondWithPair(text: TextRequest, { version, value, modRevision }: KeyValue): void {
+  if (version > 0) respond(text, 200, Buffer.from(value), [etag(modRevision)]);
+  else respondNotFound(text, modRevision);
 }
 
 /** @param revision from which a client may wait for the key without a gap */
-function sayNone(text: TextRequest, revision: number): void {
-  say(text, 404, "The key does not exist.\n", [etag(revision)]);
+function respondNotFound(text: TextRequest, revision: number): void {
+  respond(text, 404, "The key does not exist.\n", [etag(revision)]);
 }
 
 /** Waits for a change after a revision, or for the next one if that is 0. A pair that was deleted has version 0. */
@@ -78,14 +78,14 @@ async function nextChange(text: TextRequest, key: Buffer, after: number): Promis
             }, reject);
           }
           if (last) resolve(last);
-          else if (response.compactRevision > 0) reject(FORGOTTEN);
+          else if (response.compactRevision > 0) reject(COMPACTED);
           else if (response.canceled) reject(refusalOf(response));
           return true;
         },
         onEnd: reject,
       });
       end = () => watch.cancel();
-      text.request.onCancel = () => reject(clientIsGone());
+      text.request.onCancel = () => reject(clientDisconnected());
       watch.create({ key, startRevision: after === 0 ? 0 : after + 1 });
     });
   } finally {
@@ -93,12 +93,12 @@ async function nextChange(text: TextRequest, key: Buffer, after: number): Promis
   }
 }
 
-const FORGOTTEN = new CallFailed(
+const COMPACTED = new CallFailed(
   Status.OUT_OF_RANGE,
   "the history since that revision was compacted: read the key again",
 );
 
-const NO_WAIT = "wait is for one key: the changes of a prefix are at /v3/text/watch?prefix=…";
+const NO_WAIT = "wait requires a single key; to watch a prefix, use /v3/text/watch?prefix=…";
 
 /** A line for each pair: the key, a tab, the value. */
 async function list(text: TextRequest, prefix: Buffer): Promise<void> {
@@ -133,7 +133,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "\r": "\\r",
 };
 
-/** One line stays one, as `mysql --batch` has it. */
+/** Escapes tabs and line breaks as `mysql --batch` does. */
 function inLine(bytes: Uint8Array): string {
   const text = Buffer.from(bytes).toString("utf8");
   return text.replace(/[\\\t\n\r]/g, (character) => ESCAPES[character]!);
@@ -143,13 +143,13 @@ async function put(text: TextRequest, key: Buffer, value: Buffer): Promise<void>
   const lease = leaseOf(text.query.get("lease"));
   const txn = { compare: conditionOf(text, key), success: [{ requestPut: { key, value, lease } }] };
   const { header, succeeded } = await ask(text.request, text.open, KV.Txn, txn);
-  if (succeeded) say(text, 200, `${header!.revision}\n`, [etag(header!.revision)]);
-  else say(text, 412, NOT_AS_ASKED);
+  if (succeeded) respond(text, 200, `${header!.revision}\n`, [etag(header!.revision)]);
+  else respond(text, 412, PRECONDITION_FAILED);
 }
 
 const EMPTY_PREFIX = "an empty prefix deletes every key: to do that, add &all=true";
 
-/** Answers with how many keys it has deleted. */
+/** Responds with the number of deleted keys. */
 async function remove(text: TextRequest, key: Buffer): Promise<void> {
   const isPrefix = isOn(text.query, "prefix");
   const isAll = isOn(text.query, "all");
@@ -160,13 +160,13 @@ async function remove(text: TextRequest, key: Buffer): Promise<void> {
   const range = isPrefix ? prefixRange(key) : { key };
   const txn = { compare: conditionOf(text, key), success: [{ requestDeleteRange: range }] };
   const { responses, succeeded } = await ask(text.request, text.open, KV.Txn, txn);
-  if (succeeded) say(text, 200, `${responses[0]?.responseDeleteRange?.deleted ?? 0}\n`);
-  else say(text, 412, NOT_AS_ASKED);
+  if (succeeded) respond(text, 200, `${responses[0]?.responseDeleteRange?.deleted ?? 0}\n`);
+  else respond(text, 412, PRECONDITION_FAILED);
 }
 
-const NOT_AS_ASKED = "The condition failed: the key has another revision.\n";
+const PRECONDITION_FAILED = "The condition failed: the key has a different revision.\n";
 
-/** `If-Match: "7"`: only if that is its revision still. `If-None-Match: *`: only if there is no such key. */
+/** `If-Match: "7"` requires that revision. `If-None-Match: *` requires that the key does not exist. */
 function conditionOf({ request: { headers } }: TextRequest, key: Buffer): CompareInit[] {
   const compare = { key, target: CompareTarget.MOD, result: CompareResult.EQUAL };
   if (headers.get("if-none-match") === "*") return [{ ...compare, modRevision: 0 }];
@@ -177,7 +177,7 @@ function conditionOf({ request: { headers } }: TextRequest, key: Buffer): Compar
 function leaseOf(text: string | null): bigint {
   if (text === null) return 0n;
   if (/^-?\d{1,18}$|^\d{19}$/.test(text)) return BigInt.asIntN(64, BigInt(text));
-  const problem = `lease must be a decimal number, got ${JSON.stringify(text)}`;
+  const problem = `lease must be a decimal number; received ${JSON.stringify(text)}`;
   throw new CallFailed(
     Status.INVALID_ARGUMENT,
     `${problem} (etcdctl prints lease IDs in hexadecimal)`,

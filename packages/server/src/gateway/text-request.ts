@@ -6,16 +6,16 @@ import { prefixEnd, toBytes, toText } from "../api/member-client.ts";
 import type { OpenCall } from "./direct-client.ts";
 import { CallFailed, type Headers, headersOfError, httpStatusOf, TEXT_HEADERS } from "./errors.ts";
 
-/** A request of somebody who reads the answer as it is. */
+/** A request to one of the plain-text endpoints. */
 export interface TextRequest {
   readonly request: WebRequest;
   readonly open: OpenCall;
   readonly query: URLSearchParams;
-  /** That let a listed page read the answer. */
+  /** The CORS headers for the response. */
   readonly cors: Headers;
 }
 
-export function say(
+export function respond(
   { request, cors }: TextRequest,
   status: number,
   body: string | Buffer,
@@ -24,27 +24,27 @@ export function say(
   request.answer({ status, headers: [...TEXT_HEADERS, ...cors, ...headers], body });
 }
 
-/** Answers with what becomes of the work, if that is a refusal. */
-export function answerBy(text: TextRequest, work: () => Promise<void>): void {
+/** Runs `work`, and responds with the error if it rejects with CallFailed. */
+export function respondAsync(text: TextRequest, work: () => Promise<void>): void {
   work().catch((error: unknown) => {
     if (!(error instanceof CallFailed)) throw error; // a bug: an unhandled rejection ends the process
-    sayFailure(text, error);
+    respondWithError(text, error);
   });
 }
 
-/** Who said no name is asked for it, as a browser needs to be. etcd's own status for that stays in JSON. */
-export function sayFailure(text: TextRequest, { code, message }: CallFailed): void {
+/** An anonymous caller gets 401, so that a browser prompts for credentials. The JSON API keeps etcd's status. */
+export function respondWithError(text: TextRequest, { code, message }: CallFailed): void {
   const isAnonymous = message === EtcdErrors.userEmpty.message;
-  const told = isAnonymous ? Status.UNAUTHENTICATED : code;
+  const effectiveCode = isAnonymous ? Status.UNAUTHENTICATED : code;
   const isTooLarge = message === EtcdErrors.requestTooLarge.message;
-  const status = isTooLarge ? 413 : httpStatusOf(told);
-  say(text, status, `${message}\n`, headersOfError(told, []));
+  const status = isTooLarge ? 413 : httpStatusOf(effectiveCode);
+  respond(text, status, `${message}\n`, headersOfError(effectiveCode, []));
 }
 
 /**
- * The parameters of a URL.
- * @param text as it came: bytes as latin1
- * @throws CallFailed for what is no UTF-8: parameters are text
+ * Parses the query of a URL.
+ * @param text the raw bytes as latin1
+ * @throws CallFailed if the query is not UTF-8
  */
 export function queryOf(text: string): URLSearchParams {
   const bytes = Buffer.from(text, "latin1");
@@ -59,7 +59,7 @@ export function queryOf(text: string): URLSearchParams {
   return new URLSearchParams(bytes.toString());
 }
 
-/** @throws CallFailed for a parameter that the request does not have: a typing error would change what it means */
+/** @throws CallFailed for an unknown parameter, because a typo would change the meaning of the request */
 export function checkNames(query: URLSearchParams, known: readonly string[]): void {
   for (const name of query.keys()) {
     if (known.includes(name)) continue;
@@ -82,18 +82,21 @@ export function isOn(query: URLSearchParams, name: string): boolean {
   const value = query.get(name);
   if (value === null) return false;
   if (Object.hasOwn(SWITCH, value)) return SWITCH[value]!;
-  const problem = `${name} must be true or false, got ${JSON.stringify(value)}`;
+  const problem = `${name} must be true or false; received ${JSON.stringify(value)}`;
   throw new CallFailed(Status.INVALID_ARGUMENT, problem);
 }
 
-/** Digits, with the quotes of an ETag or without. */
+/** Parses a revision, with or without the quotes of an ETag. */
 export function revisionOf(text: string): number {
   const revision = Number(text.replace(/^"(.*)"$/, "$1"));
   if (Number.isSafeInteger(revision) && revision >= 0) return revision;
-  throw new CallFailed(Status.INVALID_ARGUMENT, `not a revision: ${JSON.stringify(text)}`);
+  throw new CallFailed(
+    Status.INVALID_ARGUMENT,
+    `a revision must be a non-negative integer; received ${JSON.stringify(text)}`,
+  );
 }
 
-/** All keys that start so; of an empty prefix: all keys. */
+/** The range of all keys with a prefix. An empty prefix selects all keys. */
 export function prefixRange(prefix: Buffer): {
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;

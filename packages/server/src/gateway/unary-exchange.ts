@@ -11,18 +11,18 @@ export class UnaryExchange implements DirectCaller {
   readonly #o: ExchangeOptions;
   #call: DirectCall | null = null;
   #isAnswered = false;
-  /** Of an answer that is too long to be held. */
+  /** Converts a response that is too large to buffer. */
   #pieces: PiecewiseJson | null = null;
 
   constructor(options: ExchangeOptions) {
     this.#o = options;
     const { request, jsonBytesMax } = options;
     request.onCancel = () => this.#call?.cancel();
-    const onWhole = (body: Buffer) => this.#ask(body.toString("utf8"));
+    const onWhole = (body: Buffer) => this.#sendRequest(body.toString("utf8"));
     readWholeBody(request, jsonBytesMax, onWhole, () => this.#refuse(tooLarge(jsonBytesMax)));
   }
 
-  #ask(text: string): void {
+  #sendRequest(text: string): void {
     try {
       const message = firstMessage(this.#o.route, text);
       this.#call = this.#o.call(this);

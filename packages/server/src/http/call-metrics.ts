@@ -15,7 +15,7 @@ import type { LabelledReading, MetricsRegistry } from "../observe/metrics.ts";
 
 const SERVICES = [KV, Watch, Lease, Cluster, Maintenance, Auth, Lock, Election, Health];
 
-/** As `go-grpc-prometheus` names them, whose metrics etcd's are. */
+/** The labels of `go-grpc-prometheus`, which etcd uses. */
 const LABELS = ["grpc_type", "grpc_service", "grpc_method"];
 
 const CODES = Object.values(Status).map((code) => [code, codeName(code)] as const);
@@ -26,7 +26,7 @@ interface CountedMethod {
   readonly counts: MethodCounts;
 }
 
-/** What `/metrics` says of the calls to a server, over gRPC and as JSON. Each method has its series from the start: a rate needs a zero. */
+/** Metrics of gRPC and gateway calls. Every method has its series from the start, because `rate()` needs an initial zero. */
 export function registerCallMetrics(registry: MetricsRegistry, server: RpcServer): void {
   const methods = countedMethods(server);
   const counter = (name: string, help: string, read: (counts: MethodCounts) => number): void => {
@@ -87,7 +87,7 @@ export function registerCallMetrics(registry: MetricsRegistry, server: RpcServer
   registerLongCalls(registry, server);
 }
 
-/** Some calls are one piece of work, for which etcd has a metric of its own. */
+/** etcd has separate metrics for some long-running calls. */
 function registerLongCalls(registry: MetricsRegistry, { methods }: RpcServer): void {
   const duration = (name: string, { path }: { readonly path: string }, help: string): void => {
     const counts = methods.get(path)?.counts;

@@ -4,10 +4,10 @@ import type { CatchUp } from "../member/catch-up.ts";
 import type { Member } from "../member/member.ts";
 import type { HttpCounts } from "./http-counts.ts";
 
-/** What a handler is told about a request. There is no body: all endpoints here are read with GET. */
-export interface HttpQuestion {
+/** The request as a handler sees it. There is no body, because these endpoints are read with GET. */
+export interface HttpQuery {
   readonly query: URLSearchParams;
-  /** Aborts when the client is gone or has waited long enough. */
+  /** Aborts when the client disconnects or the request times out. */
   readonly signal: AbortSignal;
 }
 
@@ -18,7 +18,7 @@ export interface HttpAnswer {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** Plain text that no browser may take for anything else. */
+/** A plain-text response that browsers may not interpret as anything else. */
 export function textAnswer(
   status: number,
   body: string,
@@ -39,31 +39,30 @@ export function alarmNameOf(alarm: AlarmType): AlarmName {
   return alarm === AlarmType.NOSPACE ? "NOSPACE" : "CORRUPT";
 }
 
-/** What the health endpoints ask of the member they speak for. */
+/** The state of a member that the health endpoints report. */
 export interface HealthSource {
-  /** Whether this member knows who leads. */
+  /** Whether this member knows the leader. */
   hasLeader(): boolean;
   isLearner(): boolean;
   /** Alarms raised anywhere in the cluster. */
   activeAlarms(): readonly AlarmName[];
-  /** Proves that this member can answer a read that a quorum stands behind. Rejects with the reason. */
+  /** Checks that this member can serve a linearizable read. Rejects with the reason. */
   linearizableRead(signal: AbortSignal): Promise<void>;
-  /** Proves that this member can read its own store. Rejects with the reason. */
+  /** Checks that this member can read its own store. Rejects with the reason. */
   serializableRead(signal: AbortSignal): Promise<void>;
 }
 
 /**
- * `/health`: alarms, then leader, then a read, and the first that fails is the reason. Bodies, codes and
- * reasons as etcd 3.6: 200 `{"health":"true","reason":""}` or 503. `?serializable=true` asks about this
- * member alone; `?exclude=NOSPACE` (repeatable) overlooks an alarm.
+ * `/health` checks alarms, then the leader, then a read, and reports the first failure. Bodies, codes and reasons are those of etcd 3.6: 200
+ * `{"health":"true","reason":""}` or 503. `?serializable=true` checks only this member, and `?exclude=NOSPACE` (repeatable) ignores an alarm.
  */
 export async function answerHealth(
   source: HealthSource,
-  question: HttpQuestion,
+  request: HttpQuery,
   counts: HttpCounts,
 ): Promise<HttpAnswer> {
-  const isSerializable = question.query.get("serializable") === "true";
-  const reason = await failureReason(source, question, isSerializable);
+  const isSerializable = request.query.get("serializable") === "true";
+  const reason = await failureReason(source, request, isSerializable);
   counts.onHealth(reason === null);
   if (reason === null)
     return { status: 200, contentType: "text/plain; charset=utf-8", body: healthBody("") };
@@ -72,7 +71,7 @@ export async function answerHealth(
 
 async function failureReason(
   source: HealthSource,
-  { query, signal }: HttpQuestion,
+  { query, signal }: HttpQuery,
   isSerializable: boolean,
 ): Promise<string | null> {
   const excluded = query.getAll("exclude");
@@ -92,7 +91,7 @@ function healthBody(reason: string): string {
   return JSON.stringify({ health: reason === "" ? "true" : "false", reason });
 }
 
-/** One named check: resolves, or rejects with what is wrong. */
+/** A named check, which rejects with the reason if it fails. */
 type Check = (source: HealthSource, signal: AbortSignal) => Promise<void>;
 
 /** Checks in the order in which a verbose answer lists them. */
@@ -108,19 +107,19 @@ const checks: Readonly<Record<string, Check>> = {
 };
 
 /**
- * Which checks stand behind a probe. `/livez`: restarting this process might help; it must not hang on
- * the other members. `/readyz`: send traffic here. NOSPACE fails neither, since reads still work.
+ * The checks of each probe. A failure of `/livez` means that a restart may help, so it must not depend on other members. `/readyz` means that
+ * the member can take traffic. NOSPACE fails neither, because reads still work.
  */
 const probes: Readonly<Record<string, readonly string[]>> = {
   livez: ["serializable_read"],
   readyz: ["data_corruption", "serializable_read", "linearizable_read", "non_learner"],
 };
 
-/** Some checks that are asked for together. */
+/** A set of checks that one path runs. */
 export interface Probe {
   readonly type: string;
   readonly checks: readonly string[];
-  /** Asked for by its own path: then no check can be left out. */
+  /** Whether the path names a single check, which then cannot be excluded. */
   readonly isSingle: boolean;
 }
 
@@ -136,19 +135,19 @@ export const probePaths: ReadonlyMap<string, Probe> = new Map(
 );
 
 /**
- * Runs the checks of a probe. 200 `ok`, with one `[+]name ok` line for each check if `?verbose`; 503 with
- * the lines of all if one failed. `?exclude=name` (repeatable) leaves a check out; a name that does not
- * exist is no error, so that one probe fits servers of several versions.
+ * Runs the checks of a probe. Responds with 200 `ok`, preceded by a `[+]name ok` line per check if `?verbose`, or with 503 and all the lines
+ * if one failed. `?exclude=name` (repeatable) skips a check. An unknown name is not an error, so that one probe configuration fits several
+ * server versions.
  */
 export async function answerProbe(
   source: HealthSource,
   { type, checks: names, isSingle }: Probe,
-  { query, signal }: HttpQuestion,
+  { query, signal }: HttpQuery,
   counts: HttpCounts,
 ): Promise<HttpAnswer> {
   const excluded = isSingle ? [] : query.getAll("exclude");
   const asked = names.filter((name) => !excluded.includes(name));
-  // Side by side: a check that takes all the time there is leaves the others theirs.
+  // The checks run concurrently, so that one that times out does not fail the others.
   const failures = await Promise.all(
     asked.map((name) => failureOf(withinTime(checks[name]!(source, signal), signal))),
   );
@@ -164,7 +163,7 @@ export async function answerProbe(
   return textAnswer(200, query.has("verbose") ? `${lines}ok\n` : "ok\n");
 }
 
-/** What is wrong; null: nothing. */
+/** The reason why a check failed, or null if it passed. */
 async function failureOf(check: Promise<void>): Promise<string | null> {
   try {
     await check;
@@ -174,10 +173,10 @@ async function failureOf(check: Promise<void>): Promise<string | null> {
   }
 }
 
-/** etcd's words, which are Go's. */
+/** etcd's message, which comes from Go. */
 const DEADLINE = "context deadline exceeded";
 
-/** Waits no longer than the client does: a probe that hangs tells less than one that fails. */
+/** Rejects when the signal aborts. A probe that fails is more informative than one that hangs. */
 async function withinTime(check: Promise<void>, signal: AbortSignal): Promise<void> {
   if (signal.aborted) throw new Error(DEADLINE);
   let onAbort = () => {};
@@ -196,20 +195,20 @@ function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** What the health endpoints want to know, from the member itself. */
+/** The {@link HealthSource} of a member. */
 export function healthSourceOf(member: Member, catchUp: CatchUp): HealthSource {
   const { state, consensus, membership } = member;
   const isFor = (id: bigint): boolean => id === member.id || id === WHOLE_CLUSTER;
   return {
     hasLeader: () => consensus.raft.leader !== 0n,
     isLearner: () => consensus.raft.role === "learner",
-    // A member that stands back with its own damage leaves the others healthy.
+    // Another member's corruption alarm does not make this member unhealthy.
     activeAlarms: () =>
       state.machine
         .alarms()
         .filter(({ alarm, memberID }) => alarm !== AlarmType.CORRUPT || isFor(memberID))
         .map(({ alarm }) => alarmNameOf(alarm)),
-    // As in etcd, a member is healthy once the others can find it and it serves calls.
+    // As in etcd, a member is healthy once it has published its URLs and serves calls.
     linearizableRead: async () => {
       await membership.published;
       await catchUp.done;

@@ -1,7 +1,7 @@
 import { Histogram } from "@conclave/base";
 import type { LabelledReading, MetricsRegistry } from "../observe/metrics.ts";
 
-/** Others are counted together: clients may call a method what they want. */
+/** Other methods share one label, because clients can send arbitrary method names. */
 const METHODS: ReadonlySet<string> = new Set(["GET", "HEAD", "POST", "PUT", "DELETE", "OPTIONS"]);
 /** `prometheus.ExponentialBuckets(0.0005, 2, 13)` of etcd. Seconds. */
 const DURATION_BOUNDS = Array.from({ length: 13 }, (_, power) => 0.0005 * 2 ** power);
@@ -12,7 +12,7 @@ class CheckCounts {
   hasPassedLast = false;
 }
 
-/** What was asked over plain HTTP, and what health checks said. */
+/** Counts of plain HTTP requests and of health check results. */
 export class HttpCounts {
   readonly health = new CheckCounts();
   /** By probe, such as `readyz`, and the name of the check. */
@@ -46,7 +46,7 @@ export class HttpCounts {
     durations.observe(durationMs / 1_000);
   }
 
-  /** Under the names that etcd has for them; `etcd_http_…` counted its API of version 2. */
+  /** Uses etcd's metric names. In etcd, `etcd_http_…` counted requests to the v2 API. */
   register(registry: MetricsRegistry): void {
     const counter = (name: string, help: string, read: () => number): void => {
       registry.add({ name, type: "counter", help }, read);

@@ -9,7 +9,7 @@ import {
   answerProbe,
   type HealthSource,
   type HttpAnswer,
-  type HttpQuestion,
+  type HttpQuery,
   probePaths,
   textAnswer,
 } from "./health.ts";
@@ -18,11 +18,11 @@ import { ArrivingBodies, Http1Request } from "./http1-request.ts";
 import { UnreadOutput } from "./unread-output.ts";
 import { WebSocketRequest } from "./web-socket-request.ts";
 
-/** How much a client of the HTTP/1 side may take. */
+/** Limits for HTTP/1 clients. */
 interface HttpLimits {
-  /** Milliseconds for a request's headers to arrive whole. */
+  /** Time limit for receiving a request's headers. */
   readonly headersTimeoutMs: number;
-  /** Milliseconds for a whole request to arrive, unless it is a stream of them. */
+  /** Time limit for receiving a whole request, unless it is a stream. */
   readonly requestTimeoutMs: number;
   /** Milliseconds a health check may wait for a read before it counts as failed. */
   readonly answerTimeoutMs: number;
@@ -30,7 +30,7 @@ interface HttpLimits {
   readonly idleTimeoutMs: number;
   /** Bytes of all headers of a request. */
   readonly headerBytesMax: number;
-  /** Connections at once; more are closed on arrival. */
+  /** Maximum number of connections. Further ones are closed immediately. */
   readonly connectionsMax: number;
 }
 
@@ -46,40 +46,40 @@ export const defaultHttpLimits: HttpLimits = {
 export interface HttpServiceOptions {
   readonly health: HealthSource;
   readonly version: EtcdVersion;
-  /** For example "3.6.0". Null: the cluster has not agreed on one, for no leader's term began. */
+  /** For example "3.6.0". Null until the cluster has a leader. */
   readonly clusterVersion: () => string | null;
   readonly metrics: MetricsRegistry;
-  /** Shared by the services of one server. Default: nobody is told. */
+  /** Shared by the services of one server. By default the counts are not exported. */
   readonly counts?: HttpCounts;
   readonly logger: Logger;
-  /** Names that plain HTTP answers to, besides localhost and any address: those advertised, say. */
+  /** Host names accepted in plain HTTP requests, such as the advertised ones, besides localhost and IP addresses. */
   readonly hostNames: readonly string[];
-  /** Whether health, version and metrics are told to those names only. Default: they are told to everybody. */
+  /** Whether health, version and metrics also require one of these names. Default false. */
   readonly isLimitedToHosts?: boolean;
   readonly limits?: HttpLimits;
-  /** What is asked first. Default: nothing. */
+  /** Receives each request first. Default: none. */
   readonly gateway?: HttpGateway;
-  /** Called for each connection that is closed as it comes, because there are too many. */
+  /** Called for each connection that is closed because of `connectionsMax`. */
   readonly onRefused?: () => void;
 }
 
-/** Serves paths of its own. */
+/** A handler for additional paths. */
 export interface HttpGateway {
-  /** @returns false if the path is none of its own; then the request is untouched */
+  /** @returns false, without touching the request, if the handler does not serve its path */
   answer(request: WebRequest): boolean;
 }
 
 interface Endpoint {
-  /** Whether it is answered whatever the method: etcd's `/metrics` is. Others want GET. */
+  /** Whether any method is accepted, as for etcd's `/metrics`. Other endpoints require GET. */
   readonly takesAnyMethod?: boolean;
-  answer(question: HttpQuestion): HttpAnswer | Promise<HttpAnswer>;
+  answer(request: HttpQuery): HttpAnswer | Promise<HttpAnswer>;
 }
 
-const NOBODY: PeerAddress = { remoteAddress: "", remotePort: 0, certificateName: null };
+const UNKNOWN_PEER: PeerAddress = { remoteAddress: "", remotePort: 0, certificateName: null };
 
 /**
- * What a client port serves beside gRPC: health, probes, version, metrics and the gateway. It does not listen: whoever
- * owns the port looks at the first bytes and hands over sockets that do not speak HTTP/2.
+ * Everything that a client port serves besides gRPC: health, probes, version, metrics and the gateway. It does not listen itself. The listener
+ * inspects the first bytes and passes on the sockets that do not use HTTP/2.
  */
 export class HttpService {
   readonly #server: Server;
@@ -108,31 +108,31 @@ export class HttpService {
     this.#arriving = new ArrivingBodies(this.#limits.requestTimeoutMs);
     this.#server = createServer({
       headersTimeout: this.#limits.headersTimeoutMs,
-      requestTimeout: 0, // a stream may send requests for as long as it likes; other bodies are watched over here
+      requestTimeout: 0, // Streams have no time limit. ArrivingBodies enforces it for other requests.
       keepAliveTimeout: this.#limits.idleTimeoutMs,
       maxHeaderSize: this.#limits.headerBytesMax,
-      // How often node looks for headers that take too long.
+      // How often Node checks the headers timeout.
       connectionsCheckingInterval: Math.min(1_000, this.#limits.headersTimeoutMs),
     });
     const serve = (request: IncomingMessage, response: ServerResponse): void => {
-      const peer = this.#sockets.get(request.socket) ?? NOBODY;
+      const peer = this.#sockets.get(request.socket) ?? UNKNOWN_PEER;
       this.onWebRequest(new Http1Request(request, response, peer, this.#arriving, this.#unread));
     };
     this.#server.on("request", serve);
-    // A client that asks before it sends a body is told to go on by whoever reads that.
+    // `100 Continue` is sent by the handler that reads the body.
     this.#server.on("checkContinue", serve);
     this.#server.on("upgrade", (request: IncomingMessage, socket: Socket, head: Buffer) => {
-      const peer = this.#sockets.get(socket) ?? NOBODY;
-      if (WebSocketRequest.isMeant(request)) {
+      const peer = this.#sockets.get(socket) ?? UNKNOWN_PEER;
+      if (WebSocketRequest.isRequested(request)) {
         this.onWebRequest(new WebSocketRequest(request, socket, head, peer, this.#unread));
       } else this.#serveWithoutUpgrade(request, socket, head);
     });
     this.#server.timeout = this.#limits.idleTimeoutMs;
-    // Node starts to watch over slow headers when it begins to listen, which this server never does.
+    // Node starts to enforce the headers timeout on this event, but this server never listens.
     this.#server.emit("listening");
   }
 
-  /** Node hands over whoever asks for another protocol, such as `curl --http2`. It goes on in the one that it has (RFC 9110 7.8). */
+  /** Node emits "upgrade" for any protocol, as requested by `curl --http2`. Such a connection continues with HTTP/1.1 (RFC 9110 7.8). */
   #serveWithoutUpgrade({ method, url, rawHeaders }: IncomingMessage, socket: Socket, head: Buffer) {
     let lines = `${method} ${url} HTTP/1.1\r\n`;
     for (let at = 0; at < rawHeaders.length; at += 2) {
@@ -158,12 +158,12 @@ export class HttpService {
     if (received !== undefined && received.length > 0) socket.unshift(received);
   }
 
-  /** Connections open now. */
+  /** The number of open connections. */
   get connectionCount(): number {
     return this.#sockets.size;
   }
 
-  /** Ends each connection once its answer has left. Resolves when there is none. */
+  /** Closes each connection after its current response. Resolves when all are closed. */
   async drain(): Promise<void> {
     this.#server.keepAliveTimeout = 1;
     this.#server.closeIdleConnections();
@@ -171,7 +171,7 @@ export class HttpService {
     await Promise.all([...this.#sockets.keys()].map(closed));
   }
 
-  /** Ends all connections and takes no more. */
+  /** Closes all connections and accepts no more. */
   close(): void {
     this.#isClosed = true;
     this.#arriving.close();
@@ -179,14 +179,14 @@ export class HttpService {
     for (const socket of this.#sockets.keys()) socket.destroy();
   }
 
-  /** Answers a request, whichever version of HTTP it came over. */
+  /** Handles a request over any HTTP version. */
   readonly onWebRequest = (request: WebRequest): void => {
     if (this.#gateway?.answer(request) !== true) void this.#answer(request);
   };
 
   async #answer(request: WebRequest): Promise<void> {
     const startedMs = performance.now();
-    const waiting = new Wait(this.#limits.answerTimeoutMs);
+    const waiting = new ResponseTimeout(this.#limits.answerTimeoutMs);
     request.onCancel = () => waiting.end();
     const { status, contentType, headers, body } = await this.#findAnswer(request, waiting.signal);
     waiting.end();
@@ -232,8 +232,8 @@ export class HttpService {
   }
 }
 
-/** The time that an answer may take. A timer holds its signal: that of `AbortSignal.timeout` may be collected before. */
-class Wait {
+/** The time limit of a response. The timer keeps the signal alive, whereas `AbortSignal.timeout` may be garbage-collected early. */
+class ResponseTimeout {
   readonly #ended = new AbortController();
   readonly #timer: NodeJS.Timeout;
 
@@ -254,12 +254,12 @@ class Wait {
 function endpointsOf(options: HttpServiceOptions, counts: HttpCounts): Map<string, Endpoint> {
   const { health, version, metrics } = options;
   const endpoints = new Map<string, Endpoint>([
-    ["/health", { answer: (question) => answerHealth(health, question, counts) }],
+    ["/health", { answer: (request) => answerHealth(health, request, counts) }],
     ["/version", { answer: () => answerVersion(version, options.clusterVersion()) }],
     ["/metrics", { takesAnyMethod: true, answer: () => answerMetrics(metrics) }],
   ]);
   for (const [path, probe] of probePaths) {
-    endpoints.set(path, { answer: (question) => answerProbe(health, probe, question, counts) });
+    endpoints.set(path, { answer: (request) => answerProbe(health, probe, request, counts) });
   }
   return endpoints;
 }
@@ -276,21 +276,21 @@ function splitOnce(text: string, separator: string): [string, string] {
 }
 
 /**
- * DNS rebinding (CVE-2018-1099): a web page whose own name is made to resolve to this machine could read
- * and write here with the browser's help. Such a request names the attacker's host, so plain HTTP
- * tells only names it knows more than how the member does. An address cannot be rebound, and loopback is where it all starts.
+ * Protects against DNS rebinding (CVE-2018-1099): a web page whose host name resolves to this machine could read and write keys through the
+ * browser. Such a request has the attacker's host name, so unknown names get only health, version and metrics. IP addresses and localhost
+ * cannot be rebound, and are always allowed.
  */
 export class HostCheck {
   readonly #names: ReadonlySet<string>;
   readonly #isAnyAllowed: boolean;
 
-  /** @param names hosts, without port; "*" switches the check off */
+  /** @param names hosts without a port; "*" disables the check */
   constructor(names: Iterable<string>) {
     this.#names = new Set(["localhost", ...[...names].map((name) => name.toLowerCase())]);
     this.#isAnyAllowed = this.#names.has("*");
   }
 
-  /** @param header the Host header as received; HTTP/1.0 may have none, and no browser speaks that */
+  /** @param header the Host header. HTTP/1.0 may omit it, but browsers never do. */
   allows(header: string | undefined): boolean {
     if (this.#isAnyAllowed || header === undefined) return true;
     const host = hostOf(header);
@@ -305,7 +305,7 @@ function hostOf(header: string): string {
   return header.replace(/:\d*$/, "").replace(/\.$/, "").toLowerCase();
 }
 
-/** What a refused client reads. It names the flag, since it may be an operator's own. */
+/** The response for a rejected host name. It names the flags, because the client may be legitimate. */
 export function misdirectedText(header: string): string {
   return [
     `This server does not accept requests for the host name ${JSON.stringify(header)}.`,
@@ -315,12 +315,12 @@ export function misdirectedText(header: string): string {
   ].join("\n");
 }
 
-/** Since this minor version `/version` tells the version of the storage too. */
+/** From this minor version on, `/version` includes the storage version. */
 const STORAGE_SINCE_MINOR = 6;
 
 /**
- * `/version` as etcd words it. Clients pick API paths and features by it, so until the cluster has
- * agreed on a version it says so, in etcd's words.
+ * `/version` in etcd's format. Clients choose API paths and features by it, so it reports "not_decided", as etcd does, until the cluster has
+ * agreed on a version.
  */
 function answerVersion(version: EtcdVersion, cluster: string | null): HttpAnswer {
   const versions = {

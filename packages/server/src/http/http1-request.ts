@@ -10,7 +10,7 @@ import type {
 } from "@conclave/rpc";
 import type { UnreadOutput } from "./unread-output.ts";
 
-/** A request over HTTP/1, as the same thing that one over HTTP/2 is. */
+/** Adapts an HTTP/1 request to the interface that HTTP/2 requests have. */
 export class Http1Request implements WebRequest, Metadata {
   onCancel: (() => void) | null = null;
   readonly peer: PeerAddress;
@@ -32,7 +32,7 @@ export class Http1Request implements WebRequest, Metadata {
     this.#response = response;
     this.#arriving = arriving;
     this.peer = peer;
-    // A watch may be silent for days, but a client that takes nothing of what waits for it is left.
+    // A watch may be idle for days, so only a client that does not read its pending output is disconnected.
     response.on("timeout", (socket: Socket) => {
       if (response.writableLength > 0) socket.destroy();
     });
@@ -97,7 +97,7 @@ export class Http1Request implements WebRequest, Metadata {
 
   begin({ status, headers }: WebHead): void {
     if (this.#response.destroyed) return;
-    // A body that is not read to its end leaves no place for another request.
+    // The connection cannot be reused if the body is not read to its end.
     const isLast = !(this.#isBodyRead && this.#request.complete) && this.#hasBody;
     const fields = isLast ? [...headers, ["connection", "close"] as const] : headers;
     this.#response.writeHead(status, fields.flat());
@@ -128,14 +128,14 @@ export class Http1Request implements WebRequest, Metadata {
   }
 }
 
-/** Bodies under way, of which none may take too long: a client could keep what it has sent in memory. */
+/** Enforces a time limit on request bodies. Without it, a client could keep a partial body in memory indefinitely. */
 export class ArrivingBodies {
   readonly #requests = new Set<IncomingMessage>();
-  /** Those that were under way at the last look. */
+  /** The requests that were incomplete at the previous check. */
   #seen = new Set<IncomingMessage>();
   readonly #timer: NodeJS.Timeout;
 
-  /** @param timeoutMs at least; at most twice as long */
+  /** @param timeoutMs a request is ended after one to two times this period */
   constructor(timeoutMs: number) {
     this.#timer = setInterval(() => this.#endLate(), timeoutMs).unref();
   }

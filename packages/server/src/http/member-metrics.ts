@@ -11,7 +11,7 @@ interface MemberMetric extends MetricDescription {
   readonly read: (member: Member) => Reading;
 }
 
-/** Numbers that the member keeps anyway. Names and types are etcd's where etcd has the metric. */
+/** Values that the member tracks anyway. Metrics that etcd also has use its names and types. */
 const METRICS: readonly MemberMetric[] = [
   // Consensus.
   {
@@ -272,7 +272,7 @@ const METRICS: readonly MemberMetric[] = [
   },
 ];
 
-/** Each has two names: `etcd_mvcc_…`, and the older one with `debugging` that dashboards still ask for. */
+/** Each has two names: `etcd_mvcc_…`, and the older one with `debugging` that dashboards still use. */
 const OPERATIONS = [
   ["range", "Ranges read", "ranges"],
   ["put", "Keys put", "puts"],
@@ -280,16 +280,16 @@ const OPERATIONS = [
   ["txn", "Transactions run", "txns"],
 ] as const;
 
-/** What a member was told when it was started. */
+/** The settings that the metrics report. */
 export interface MemberSettings {
   readonly version: EtcdVersion;
-  /** For example "3.6.0"; null: not agreed yet. */
+  /** For example "3.6.0". Null until the cluster has agreed on one. */
   readonly clusterVersion: () => string | null;
-  /** Infinity: none. */
+  /** Infinity if there is no quota. */
   readonly quotaBytes: number;
 }
 
-/** What `/metrics` says of a member. */
+/** Registers the metrics of a member. */
 export function registerMemberMetrics(
   registry: MetricsRegistry,
   member: Member,
@@ -323,7 +323,7 @@ function registerSizes(
   const gauge = (name: string, help: string, read: () => number): void => {
     registry.add({ name, type: "gauge", help }, read);
   };
-  // etcd's alerts compare the first two with the quota. Space of deleted data on the disk is freed by itself, and no reason for them.
+  // etcd's alerts compare the first two with the quota. Disk space of deleted data is reclaimed automatically, and must not trigger them.
   const limited = "Size of all revisions in the store, in bytes. The quota applies to this size.";
   for (const name of [
     "etcd_mvcc_db_total_size_in_bytes",
@@ -342,7 +342,7 @@ function registerSizes(
   gauge("etcd_server_quota_backend_bytes", quota, () => quotaBytes);
 }
 
-/** Texts, which are labels of a 1. */
+/** Info metrics: the value is always 1, and a label holds the text. */
 function registerFacts(
   registry: MetricsRegistry,
   member: Member,

@@ -5,21 +5,21 @@ import { claimOf, isDelayValue, queueOf, whichWait } from "@conclave/wire";
 import type { Member } from "../member/member.ts";
 import type { MetricsRegistry } from "../observe/metrics.ts";
 
-/** How long the survey keeps the event loop at a time. Milliseconds. */
+/** How long the survey may block the event loop at a time. */
 const SLICE_MS = 2;
-/** Between two surveys lies at least so many times what the last one took. Count. */
+/** The pause between surveys is at least this multiple of the time that the last one took. */
 const REST_RATIO = 20;
-/** Entries of queues that are looked at. Count. Those behind them are left out, as memory is held for each. */
+/** Maximum number of queue entries examined, because each takes memory. Further ones are not counted. */
 const ENTRIES_MAX = 200_000;
-/** Holders renew when a third of the time is over, and again at two thirds. */
+/** Holders renew after a third of the TTL, and again after two thirds. */
 const NEAR_END_PART = 1 / 3;
 
 interface Ownership {
   readonly held: number;
   readonly waiting: number;
-  /** In the longest queue. */
+  /** The number of waiters in the longest queue. */
   readonly waitingMax: number;
-  /** Null: this member does not lead, so it does not know. */
+  /** Null unless this member is the leader. */
   readonly leasesNearEnd: number | null;
 }
 
@@ -27,8 +27,8 @@ const ALONE = { held: 1, waiting: 0 };
 const NOTHING: Ownership = { held: 0, waiting: 0, waitingMax: 0, leasesNearEnd: null };
 
 /**
- * Counts locks, elections and leases near their end by going over all leases. Nothing is kept of them otherwise: that would cost each put,
- * and this costs only those who ask. Works in slices, and gives up what others may need more: one core, for long.
+ * Counts locks, elections and leases close to expiry by scanning all leases. Maintaining counters would slow every put, whereas a scan costs
+ * only when metrics are scraped. It runs in slices with pauses, so that it never occupies the event loop for long.
  */
 export class OwnershipSurvey {
   readonly #member: Member;
@@ -46,7 +46,7 @@ export class OwnershipSurvey {
     return this.#ownership;
   }
 
-  /** Looks again, unless it did so a moment ago. */
+  /** Repeats the survey, unless the last one was too recent. */
   async refresh(): Promise<void> {
     if (performance.now() < this.#nextMs) return;
     this.#workedMs = 0;
@@ -79,7 +79,7 @@ export class OwnershipSurvey {
     const isLeading = leases.isTimekeeper;
     const found = { held: 0, waiting: 0, waitingMax: 0 };
     for (const keys of queues.values()) {
-      const { held, waiting } = keys.length === 1 ? ALONE : await this.#standing(keys);
+      const { held, waiting } = keys.length === 1 ? ALONE : await this.#countQueue(keys);
       found.held += held;
       found.waiting += waiting;
       found.waitingMax = Math.max(found.waitingMax, waiting);
@@ -87,8 +87,8 @@ export class OwnershipSurvey {
     return { ...found, leasesNearEnd: isLeading ? (leasesNearEnd ?? 0) : null };
   }
 
-  /** How many entries of a queue hold, and how many wait: what each asks for stands in its value. */
-  async #standing(keys: readonly ByteString[]): Promise<typeof ALONE> {
+  /** Counts the holders and waiters of a queue. Each entry's value holds its claim. */
+  async #countQueue(keys: readonly ByteString[]): Promise<typeof ALONE> {
     const places: { readonly createRevision: number; readonly value: string }[] = [];
     for (const key of keys) {
       const pair = this.#member.state.machine.pairOf(key);
@@ -99,7 +99,7 @@ export class OwnershipSurvey {
       }
       if (performance.now() > this.#sliceEndMs) await this.#pause();
     }
-    // A lock-delay stands beside its holder, at the same revision, and counts for itself only when the holder is gone.
+    // A lock-delay entry has the same revision as its holder, and counts only after the holder is gone.
     const holders = new Set(
       places.filter(({ value }) => !isDelayValue(value)).map((place) => place.createRevision),
     );
@@ -118,7 +118,7 @@ export class OwnershipSurvey {
     this.#beginSlice();
   }
 
-  /** @throws Error while a snapshot takes the place of the state: what was found before is told again */
+  /** @throws Error while a snapshot replaces the state; the previous result is then reported again */
   #checkState(): void {
     if (!this.#member.state.machine.isLoaded) throw new Error("the state is being replaced");
   }
@@ -132,7 +132,7 @@ export class OwnershipSurvey {
   }
 }
 
-/** What `/metrics` says of locks and leases. */
+/** Registers the metrics of locks and leases. */
 export function registerOwnershipMetrics(registry: MetricsRegistry, member: Member): void {
   const survey = new OwnershipSurvey(member);
   registry.beforeScrape(() => survey.refresh());

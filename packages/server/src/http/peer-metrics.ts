@@ -3,7 +3,7 @@ import type { LabelledReading, MetricsRegistry, Reading } from "../observe/metri
 import { formatId } from "../peer/peer-protocol.ts";
 import type { PeerTraffic } from "../peer/peer-traffic.ts";
 
-/** Names, types and labels as etcd has them: `To` and `From` are a peer's id. */
+/** The names, types and labels are etcd's. `To` and `From` are a peer's ID. */
 const METRICS: readonly (readonly [
   name: string,
   type: "counter" | "gauge" | "histogram",
@@ -62,7 +62,7 @@ const METRICS: readonly (readonly [
   ],
 ];
 
-/** What `/metrics` says of a member's connections to the others. */
+/** Registers the metrics of a member's peer connections. */
 export function registerPeerMetrics(registry: MetricsRegistry, { id, peers }: Member): void {
   const others = (): (readonly [bigint, PeerTraffic])[] => [...peers.traffic.all()];
   for (const [name, type, label, help, read] of METRICS) {

@@ -1,14 +1,14 @@
 import { readdir, readFile } from "node:fs/promises";
 import type { MetricsRegistry } from "../observe/metrics.ts";
 
-/** What only Linux tells; null elsewhere. */
+/** Values that are only available on Linux; null elsewhere. */
 interface ProcFacts {
   readonly openFiles: number | null;
   readonly openFilesMax: number | null;
   readonly virtualBytes: number | null;
 }
 
-/** What every client library of Prometheus says of its process. */
+/** Registers the standard process metrics of Prometheus client libraries. */
 export function registerProcessMetrics(registry: MetricsRegistry): void {
   let facts: ProcFacts = { openFiles: null, openFilesMax: null, virtualBytes: null };
   registry.beforeScrape(async () => {

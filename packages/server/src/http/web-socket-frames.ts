@@ -1,4 +1,4 @@
-/** Of a frame (RFC 6455 5.2). */
+/** Frame opcodes (RFC 6455 5.2). */
 export const Opcode = {
   CONTINUATION: 0,
   TEXT: 1,
@@ -8,26 +8,26 @@ export const Opcode = {
   PONG: 10,
 } as const;
 
-/** What is longer is no control frame (RFC 6455 5.5). Bytes. */
+/** Maximum payload of a control frame (RFC 6455 5.5). */
 const CONTROL_BYTES_MAX = 125;
 
 export interface FrameReceiver {
-  /** A part of a message. The bytes are the receiver's. */
+  /** A part of a message. The receiver owns the bytes. */
   onPart(part: Buffer): void;
   onMessageEnd(): void;
   onControl(opcode: number, payload: Buffer): void;
 }
 
-/** The peer does not speak as it has to. */
+/** The peer violated the WebSocket protocol. */
 export class FrameError extends Error {
   override readonly name = "FrameError";
 }
 
-/** Reads what a client sends. Messages are handed on as they come: none is held, whatever length it claims. */
+/** Parses a client's frames. Messages are passed on as they arrive and are never buffered, whatever length they declare. */
 export class FrameReader {
   readonly #receiver: FrameReceiver;
   #rest: Buffer = Buffer.alloc(0);
-  /** Of the frame under way; null between two. */
+  /** The current frame; null between frames. */
   #frame: { readonly isLast: boolean; readonly mask: Buffer } | null = null;
   #bytesLeft = 0;
   #maskAt = 0;
@@ -39,11 +39,11 @@ export class FrameReader {
   /** @throws FrameError */
   read(chunk: Buffer): void {
     this.#rest = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
-    while (this.#frame === null ? this.#begin() : this.#goOn(this.#frame));
+    while (this.#frame === null ? this.#readHeader() : this.#readPayload(this.#frame));
   }
 
-  /** @returns false if the head of the next frame is not whole */
-  #begin(): boolean {
+  /** @returns false if the header of the next frame is incomplete */
+  #readHeader(): boolean {
     const bytes = this.#rest;
     if (bytes.length < 2) return false;
     const [first, second] = [bytes[0]!, bytes[1]!];
@@ -74,8 +74,8 @@ export class FrameReader {
     return true;
   }
 
-  /** @returns false if more of the frame has to come */
-  #goOn({ isLast, mask }: { readonly isLast: boolean; readonly mask: Buffer }): boolean {
+  /** @returns false if the frame is incomplete */
+  #readPayload({ isLast, mask }: { readonly isLast: boolean; readonly mask: Buffer }): boolean {
     const part = this.#rest.subarray(0, this.#bytesLeft);
     this.#rest = this.#rest.subarray(part.length);
     this.#bytesLeft -= part.length;
@@ -101,7 +101,7 @@ function unmasked(bytes: Buffer, mask: Buffer, maskAt: number): Buffer {
   return plain;
 }
 
-/** A frame as a server sends it: not masked. Without `isLast` the message goes on in the next. */
+/** Encodes an unmasked server frame. Unless `isLast`, the message continues in the next frame. */
 export function frameOf(opcode: number, payload: Buffer, isLast = true): Buffer {
   const { length } = payload;
   const head = Buffer.alloc(length < 126 ? 2 : length < 2 ** 16 ? 4 : 10);

@@ -24,8 +24,8 @@ const LINE_END = 0x0a;
 const [NORMAL_CLOSURE, PROTOCOL_ERROR] = [1_000, 1_002];
 
 /**
- * A POST whose body and answer are the messages of a WebSocket, as etcd's gateway has it: a browser can send on one stream and hear on it.
- * Each line of the answer is a message. What is refused before its body is read never becomes a WebSocket.
+ * Presents a WebSocket as a POST, as etcd's gateway does, so that a browser can use bidirectional streams. Incoming messages form the body,
+ * and each line of the response is one message. A request that is rejected before its body is read is never upgraded.
  */
 export class WebSocketRequest implements WebRequest, Metadata, FrameReceiver {
   readonly method = "POST";
@@ -41,7 +41,7 @@ export class WebSocketRequest implements WebRequest, Metadata, FrameReceiver {
   #isAccepted = false;
   #isInMessage = false;
 
-  /** @param head what came behind the request already */
+  /** @param head the bytes already received after the request's headers */
   constructor(
     request: IncomingMessage,
     socket: Socket,
@@ -54,7 +54,7 @@ export class WebSocketRequest implements WebRequest, Metadata, FrameReceiver {
     this.#socket = socket;
     this.peer = peer;
     socket.on("timeout", () => {
-      if (socket.writableLength > 0) socket.destroy(); // a client that takes nothing in
+      if (socket.writableLength > 0) socket.destroy(); // The client is not reading.
     });
     socket.on("error", () => {}); // 'close' follows
     socket.on("close", () => this.#cancel());
@@ -62,7 +62,7 @@ export class WebSocketRequest implements WebRequest, Metadata, FrameReceiver {
     if (head.length > 0) socket.unshift(head);
   }
 
-  static isMeant({ headers }: IncomingMessage): boolean {
+  static isRequested({ headers }: IncomingMessage): boolean {
     return (
       headers.upgrade?.toLowerCase() === "websocket" && headers["sec-websocket-key"] !== undefined
     );
@@ -86,7 +86,7 @@ export class WebSocketRequest implements WebRequest, Metadata, FrameReceiver {
     return this;
   }
 
-  /** A browser cannot set headers here: it names its token as a protocol, `["Bearer", token]`. */
+  /** A browser cannot set headers on a WebSocket, so it passes its token as subprotocols: `["Bearer", token]`. */
   get(name: string): string | undefined {
     const value = this.#request.headers[name];
     if (value !== undefined) return Array.isArray(value) ? value.join(", ") : value;
@@ -137,7 +137,7 @@ export class WebSocketRequest implements WebRequest, Metadata, FrameReceiver {
     this.#reader?.onBody(part);
   }
 
-  /** One message is the whole body of a method that takes one. */
+  /** For a single-request method, one message is the whole body. */
   onMessageEnd(): void {
     if (this.#isStream) return;
     const reader = this.#reader;
@@ -178,7 +178,7 @@ export class WebSocketRequest implements WebRequest, Metadata, FrameReceiver {
     this.#socket.end(body);
   }
 
-  /** A WebSocket has no status: the first message says what is wrong. */
+  /** A WebSocket has no status. An error is reported in the first message. */
   begin(_head: WebHead): void {
     this.#accept();
   }

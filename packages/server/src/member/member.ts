@@ -1,7 +1,7 @@
 import type { Clock } from "@conclave/base";
 import type { MemberId, Raft } from "@conclave/raft";
 import type { RpcServer } from "@conclave/rpc";
-import { sayingSeldom } from "../observe/seldom.ts";
+import { rateLimited } from "../observe/rate-limited.ts";
 import { registerPeerService } from "../peer/peer-service.ts";
 import type { KnownBoots } from "../storage/boot-record.ts";
 import { Consensus, restoreRaft } from "./consensus.ts";
@@ -49,7 +49,7 @@ export class Member {
     const { logger, clock } = options;
     const slowRequests = new SlowRequests(logger, options.slowRequestMs ?? 100);
     const state = new MemberState(options, raft, slowRequests);
-    const peers = new Peers(options, raft, state, known, sayingSeldom(logger, clock));
+    const peers = new Peers(options, raft, state, known, rateLimited(logger, clock));
     const consensus = new Consensus(options, raft, state, peers, slowRequests);
     const leases = new Leases(options, state, consensus, peers);
     const health = new Health(options, state, consensus, peers);

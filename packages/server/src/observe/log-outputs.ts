@@ -15,7 +15,7 @@ import { basename, dirname, extname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
 
-/** Names that are no files. */
+/** Outputs that are not files. */
 export const JOURNAL_OUTPUT = "systemd/journal";
 const STREAMS = ["stderr", "stdout", JOURNAL_OUTPUT];
 
@@ -30,14 +30,14 @@ interface Rotation {
   readonly isCompressed: boolean;
 }
 
-/** The owner writes, the group reads: what ships logs elsewhere is in it. */
+/** Writable by the owner, and readable by the group for log shippers. */
 const MODE = 0o640;
-/** `member-2026-12-22T11-45-14.000.log.gz`, as etcd's library names them. */
+/** The timestamp in `member-2026-12-22T11-45-14.000.log.gz`, as etcd's library names rotated files. */
 const TIME = /^-(\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3})$/;
 
 /**
- * A log file. Lines are written before the call returns, so that the last words of a process are in it; a disk that is full or gone is no
- * reason to stop serving.
+ * A log file. Lines are written synchronously, so that the last ones survive a crash. Write errors are ignored, because a full or missing disk
+ * must not stop the member.
  */
 export class LogFile {
   readonly #path: string;
@@ -46,7 +46,7 @@ export class LogFile {
   #descriptor: number;
   #sizeBytes: number;
 
-  /** @throws the error of the file system */
+  /** @throws the file system's error */
   constructor(path: string, rotation: Rotation | null, now: () => Date) {
     this.#path = path.replace(/^file:\/\//, "");
     this.#rotation = rotation;
@@ -62,11 +62,11 @@ export class LogFile {
     try {
       this.#sizeBytes += writeSync(this.#descriptor, bytes);
     } catch {
-      // There is nobody left to tell.
+      // There is nowhere to report it.
     }
   }
 
-  /** Puts the file aside under the time of this moment, and begins a new one. Where that fails, the old one goes on until it is full again. */
+  /** Renames the file with the current time, and opens a new one. If that fails, the old file is used until it has grown by the limit again. */
   #rotate(): void {
     this.#sizeBytes = 0;
     try {

@@ -36,9 +36,9 @@ export interface LoggerOptions {
   /** Less severe lines are dropped. */
   readonly level: LogLevel;
   readonly format: LogFormat;
-  /** Takes one line with its newline. It must not throw: a full disk is no reason to stop serving. */
+  /** Receives one line with its newline. Must not throw, because a full disk must not stop the member. */
   readonly write: (line: string, level: LogLevel) => void;
-  /** The wall clock, for people to read only. */
+  /** The wall clock, used only for timestamps. */
   readonly now: () => Date;
 }
 
@@ -117,7 +117,7 @@ class StructuredLogger implements Logger {
 function jsonLine(level: LogLevel, time: string, message: string, fields: LogFields): string {
   const record: Record<string, unknown> = { level, ts: time, msg: cut(message) };
   for (const [name, value] of Object.entries(fields)) {
-    // A field may not pass itself off as the line's level or time.
+    // A field must not overwrite the line's level, time or message.
     if (value !== undefined) record[name in record ? `field.${name}` : name] = jsonValue(value);
   }
   return escapeControls(JSON.stringify(record));
@@ -152,7 +152,7 @@ function quoteIfNeeded(text: string): string {
   return /^[^\s"=]+$/.test(text) ? cut(text) : JSON.stringify(cut(text));
 }
 
-/** An error with the chain of its causes; the stack only for a bug, where nothing else tells. */
+/** Formats an error with its causes. The stack is included only for bugs, where it is the only clue. */
 function errorText(error: Error): string {
   const isBug = error.name === "InvariantViolation" || error.name === "TypeError";
   const own = isBug && error.stack !== undefined ? error.stack : `${error.name}: ${error.message}`;

@@ -1,12 +1,12 @@
 import { assert, Histogram } from "@conclave/base";
 
 /**
- * Numbers for operators, in Prometheus' text format. Whoever does the work counts in fields of its own; nothing here is on the way of a
- * request. All is read when somebody asks.
+ * Metrics in Prometheus's text format. Components count in their own fields, and the registry reads them on each scrape, so nothing here is on
+ * the request path.
  */
 
 export interface MetricDescription {
-  /** As Prometheus wants it: letters, digits and underscores, ending in a unit or `_total`. */
+  /** Letters, digits and underscores, ending in a unit or `_total`, as Prometheus requires. */
   readonly name: string;
   readonly type: "counter" | "gauge" | "histogram";
   readonly help: string;
@@ -18,12 +18,12 @@ export interface FamilyDescription extends MetricDescription {
 
 export type Reading = number | Histogram;
 
-/** The values of a family's labels, in their order, and what is read for them. */
+/** The label values of one series, in the family's order, and its reading. */
 export type LabelledReading = readonly [values: readonly string[], reading: Reading];
 
-/** Different label values under one name. What is beyond is left out: a server that takes thousands from its clients stops its Prometheus. */
+/** Maximum number of series per metric. Further ones are omitted, because unbounded label values can overload Prometheus. */
 export const SERIES_MAX = 1_000;
-/** A scrape waits no longer for what takes time to find out: a disk that hangs must not hide the metrics that tell so. Milliseconds. */
+/** Maximum wait for slow readings. A disk that hangs must not hide the metrics that show it. */
 const REFRESH_MS_MAX = 1_000;
 
 const LEFT_OUT: MetricDescription = {
@@ -46,7 +46,7 @@ export class MetricsRegistry {
     this.add(LEFT_OUT, () => this.#leftOut);
   }
 
-  /** @param read called at each scrape; null: there is nothing to tell now */
+  /** @param read called on each scrape; null omits the value */
   add(description: MetricDescription, read: () => Reading | null): void {
     this.addFamily({ ...description, labels: [] }, () => {
       const reading = read();
@@ -54,17 +54,17 @@ export class MetricsRegistry {
     });
   }
 
-  /** A metric that is read several times, told apart by labels. */
+  /** Adds a metric with several series, distinguished by labels. */
   addFamily(description: FamilyDescription, read: () => Iterable<LabelledReading>): void {
     const { name } = description;
-    assert(/^[a-z][a-z0-9_]*$/.test(name), `${name} is no metric name`);
+    assert(/^[a-z][a-z0-9_]*$/.test(name), `invalid metric name: ${name}`);
     assert(!this.#families.has(name), `${name} is registered twice`);
     this.#families.set(name, { ...description, read });
   }
 
   /**
-   * Runs before each scrape, for what takes time to find out; one at a time. If it fails, or takes too long, what was found out last is
-   * told again.
+   * Registers a slow reading that runs before each scrape, but never concurrently with itself. If it fails or takes too long, the previous
+   * values are reported.
    */
   beforeScrape(refresh: () => Promise<void>): void {
     let running: Promise<void> | null = null;
@@ -83,7 +83,7 @@ export class MetricsRegistry {
     await this.#refresh();
     const families = [...this.#families.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
     this.#leftOut = 0;
-    // Last, as it counts what the others leave out.
+    // Rendered last, because it counts the series that the others omit.
     const texts = new Map(families.map((family) => [family.name, this.#render(family)]));
     texts.set(LEFT_OUT.name, this.#render(this.#families.get(LEFT_OUT.name)!));
     return [...texts.values()].join("");
@@ -120,7 +120,7 @@ export class MetricsRegistry {
 }
 
 function labelText(name: string, labels: readonly string[], values: readonly string[]): string {
-  assert(labels.length === values.length, `${name}: wrong labels`);
+  assert(labels.length === values.length, `${name} must have one value per label`);
   return labels.map((label, at) => `${label}="${escapeLabelValue(values[at]!)}"`).join(",");
 }
 

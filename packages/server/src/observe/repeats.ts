@@ -1,22 +1,22 @@
 import type { Clock } from "@conclave/base";
 import type { LogFields, Logger, LogLevel } from "./logger.ts";
 
-/** Lines with one message in a second. Count. */
+/** Maximum number of lines per second with the same message. */
 export const REPEATS_MAX = 5;
 const PERIOD_MS = 1_000;
 
 type Level = Exclude<LogLevel, "panic" | "fatal" | "debug">;
 
 /**
- * The last resort against a log that fills a disk: whatever goes wrong ten times a second is said five times, then only counted. What varies
- * is in the fields of a line, so its message tells what happened. At level debug all is wanted.
+ * The last defense against a log that fills the disk: beyond {@link REPEATS_MAX} per second, lines with the same message are only counted. The
+ * message identifies the event, because variable data is in the fields. Debug and fatal lines are never suppressed.
  */
 export function limitingRepeats(logger: Logger, clock: Clock): Logger {
-  const said = new Map<string, number>();
+  const counts = new Map<string, number>();
   let isPeriodOpen = false;
   const endPeriod = (): void => {
     isPeriodOpen = false;
-    for (const [key, count] of said) {
+    for (const [key, count] of counts) {
       const [level, message] = [key.slice(0, key.indexOf(" ")), key.slice(key.indexOf(" ") + 1)];
       if (count > REPEATS_MAX) {
         logger[level as Level](`${message}: similar messages suppressed`, {
@@ -24,24 +24,24 @@ export function limitingRepeats(logger: Logger, clock: Clock): Logger {
         });
       }
     }
-    said.clear();
+    counts.clear();
   };
   const limited = (inner: Logger): Logger => {
-    const sayer =
+    const methodFor =
       (level: Level) =>
       (message: string, fields?: LogFields): void => {
         if (!isPeriodOpen) clock.setTimer(PERIOD_MS, endPeriod);
         isPeriodOpen = true;
         const key = `${level} ${message}`;
-        const count = (said.get(key) ?? 0) + 1;
-        said.set(key, count);
+        const count = (counts.get(key) ?? 0) + 1;
+        counts.set(key, count);
         if (count <= REPEATS_MAX) inner[level](message, fields);
       };
     return {
       debug: (message, fields) => inner.debug(message, fields),
-      info: sayer("info"),
-      warn: sayer("warn"),
-      error: sayer("error"),
+      info: methodFor("info"),
+      warn: methodFor("warn"),
+      error: methodFor("error"),
       fatal: (message, fields) => inner.fatal(message, fields),
       with: (fields) => limited(inner.with(fields)),
       isEnabled: (level) => inner.isEnabled(level),

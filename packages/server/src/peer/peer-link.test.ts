@@ -10,7 +10,7 @@ import {
 } from "@conclave/rpc";
 import { expect, test } from "vitest";
 import { createLogger } from "../observe/logger.ts";
-import { sayingSeldom } from "../observe/seldom.ts";
+import { rateLimited } from "../observe/rate-limited.ts";
 import { PEER_LINK_LIMITS } from "./peer-connections.ts";
 import { openFrame } from "./peer-frame.ts";
 import { PeerLink } from "./peer-link.ts";
@@ -66,7 +66,7 @@ function linkTo(limits: { readonly streamHighWaterBytes?: number } = {}) {
     identity: {},
     traffic: new PeerTraffic(),
     clock,
-    logger: sayingSeldom(
+    logger: rateLimited(
       createLogger({
         level: "warn",
         format: "json",

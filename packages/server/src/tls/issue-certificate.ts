@@ -96,7 +96,7 @@ async function create(
 function signingKeyOf(key: KeyObject): Promise<webcrypto.CryptoKey> {
   const type = key.asymmetricKeyType;
   if (type !== "ec" && type !== "rsa") {
-    throw new Error(`the CA's key must be an ECDSA or RSA key, got ${type}`);
+    throw new Error(`the CA's key must be an ECDSA or RSA key; received ${type}`);
   }
   const jwk = key.export({ format: "jwk" });
   const algorithm =

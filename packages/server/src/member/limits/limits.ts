@@ -12,7 +12,7 @@ import {
   type TxnRequest,
   TxnRequestView,
 } from "@conclave/wire";
-import { sayingSeldom } from "../../observe/seldom.ts";
+import { rateLimited } from "../../observe/rate-limited.ts";
 import type { Quota } from "../alarms.ts";
 import type { MemberOptions } from "../member-options.ts";
 import type { ProposalWaiter } from "../proposer.ts";
@@ -64,7 +64,7 @@ export class Limits {
     this.#quota = quota;
     this.#accountOptions = {
       clock: options.clock,
-      logger: sayingSeldom(options.logger, options.clock),
+      logger: rateLimited(options.logger, options.clock),
       leaseCountOf: (user) => machine.leaseCountOf(user),
       watchCountOf: (user) => this.#watchCountOf(user),
     };

@@ -1,14 +1,14 @@
 import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import { createLogger } from "./logger.ts";
-import { sayingSeldom } from "./seldom.ts";
+import { rateLimited } from "./rate-limited.ts";
 
 test("what goes on happening is said at once, and then once a minute with how often it happened", () => {
   const clock = new VirtualClock();
   const lines: string[] = [];
   const write = (line: string): number => lines.push(line.slice(13).trim());
   const plain = createLogger({ level: "info", format: "console", write, now: () => new Date(0) });
-  const logger = sayingSeldom(plain, clock);
+  const logger = rateLimited(plain, clock);
   for (let nth = 0; nth < 1_210; nth += 1) {
     logger.warn("refused", { peer: 1n });
     if (nth === 0) logger.warn("refused", { peer: 2n });
