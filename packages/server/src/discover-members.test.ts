@@ -31,24 +31,24 @@ async function found(config: ReturnType<typeof discovering>, dns: Dns): Promise<
   return members.map(({ name, peerUrls }) => `${name}=${peerUrls[0]?.text}`).join();
 }
 
-describe("SRV records of etcd's names", () => {
+describe("SRV records with etcd's names", () => {
   const records = { "_etcd-server._tcp.example.com": ["infra0", "infra1"].map(target) };
 
-  test("name the members, and this one by the URL that it advertises", async () => {
+  test("list the members, and identify this one by its advertised URL", async () => {
     const config = discovering("http://infra1.example.com:2380", "mine");
     expect(await found(config, dnsWith(records))).toBe(
       "infra0=http://infra0.example.com:2380,mine=http://infra1.example.com:2380",
     );
   });
 
-  test("name this member if it advertises the address behind a record", async () => {
+  test("identify this member if it advertises the address of a record", async () => {
     const dns = dnsWith(records, { "infra1.example.com": "10.0.1.11" });
     expect(await found(discovering("http://10.0.1.11:2380", "mine"), dns)).toContain(
       "mine=http://infra1.example.com:2380",
     );
   });
 
-  test("of the service with TLS give URLs with https, and a name tells clusters apart", async () => {
+  test("give https URLs for the TLS service, and a suffix distinguishes clusters", async () => {
     const dns = dnsWith({
       "_etcd-server-ssl-blue._tcp.example.com": ["infra0", "infra1"].map(target),
     });
@@ -59,7 +59,7 @@ describe("SRV records of etcd's names", () => {
   });
 });
 
-describe("a member that cannot find its cluster in DNS waits for a minute, and then says", () => {
+describe("a member that cannot find its cluster in DNS waits for a minute, and then reports", () => {
   test.each([
     {
       why: "that there are no records",
@@ -68,7 +68,7 @@ describe("a member that cannot find its cluster in DNS waits for a minute, and t
         "without SRV records for _etcd-server-ssl._tcp.example.com or _etcd-server._tcp.example.com",
     },
     {
-      why: "that no record is its own",
+      why: "that no record matches it",
       hosts: ["infra0"],
       problem:
         "records list http://infra0.example.com:2380, but this member advertises http://infra1.example.com:2380",

@@ -5,7 +5,7 @@ import type { KnownMember } from "./storage/identity.ts";
 
 const urlOf = (name: string) => `http://${name}:2380`;
 
-/** What the flags of a member with this cluster say. */
+/** The settings of a member with this initial cluster. */
 function flags(name: string, names: readonly string[]) {
   return resolveServerConfig({
     name,
@@ -25,8 +25,8 @@ const founders: readonly KnownMember[] = ["m1", "m2"].map((name, at) => ({
 }));
 const added: KnownMember = { id: 77n, name: "", peerUrls: [urlOf("m3")] };
 
-describe("a member without data in a cluster that runs", () => {
-  test("is the one that was added with its peer URLs and has not run yet", () => {
+describe("a member without data in a running cluster", () => {
+  test("joins as the member that was added with its peer URLs and has not run yet", () => {
     const members = [...founders, added];
     const place = placeIn({ clusterId, founders, members }, flags("m3", ["m1", "m2", "m3"]));
     expect(place).toEqual(added);
@@ -34,12 +34,12 @@ describe("a member without data in a cluster that runs", () => {
 
   test.each([
     {
-      why: "that nobody added",
+      why: "that was never added",
       members: founders,
       problem: "but the cluster has no such member; add it first",
     },
     {
-      why: "that names too few",
+      why: "that lists too few members",
       members: [...founders, { ...added, id: 78n, peerUrls: [urlOf("m4")] }, added],
       problem: "the member at http://m4:2380 is missing",
     },
@@ -53,13 +53,13 @@ describe("a member without data in a cluster that runs", () => {
     expect(place).toContain(problem);
   });
 
-  test("that is one of those who formed the cluster is refused, even if it never told its name", () => {
+  test("is refused if it is a founding member, even if it never published its name", () => {
     const nameless = founders.map((founder) => ({ ...founder, name: "" }));
     const description = { clusterId, founders: nameless, members: nameless };
     expect(placeIn(description, flags("m2", ["m1", "m2"]))).toContain("already ran");
   });
 
-  test("is told of a cluster only by its own: the id follows from those who formed it", () => {
+  test("rejects a description whose cluster ID does not follow from the founding members", () => {
     const members = [...founders, added];
     const description = { clusterId: clusterId + 1n, founders, members };
     const place = placeIn(description, flags("m3", ["m1", "m2", "m3"]));

@@ -19,7 +19,7 @@ import { TlsCertificate } from "./tls/tls-certificate.ts";
 const url = { scheme: "http", host: "127.0.0.1", port: 0, text: "http://127.0.0.1:0" } as const;
 const HTTP2_PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 
-/** Everything a socket brings until it has brought `bytes` of them. */
+/** Reads from a socket until `bytes` bytes have arrived. */
 async function received(socket: Socket, bytes: number): Promise<string> {
   let text = "";
   while (text.length < bytes) text += String((await once(socket, "data"))[0]);
@@ -35,7 +35,7 @@ async function connection(listener: Listener): Promise<Socket> {
 test.each([
   { when: "before", isEarly: true },
   { when: "after", isEarly: false },
-])("what a client sends $when the member is ready arrives whole", async ({ isEarly }) => {
+])("data that a client sends $when the member is ready arrives completely", async ({ isEarly }) => {
   const listener = await Listener.listen(url, systemClock());
   const http1 = deferred<string>();
   const http2 = deferred<string>();
@@ -59,7 +59,7 @@ test.each([
   listener.close();
 });
 
-test("a socket file that a killed member left behind does not keep the next one out", async () => {
+test("a socket file left by a killed member does not prevent the next start", async () => {
   const directory = await mkdtemp(join(tmpdir(), "conclave-listener-"));
   onTestFinished(() => rm(directory, { recursive: true, force: true }));
   const host = join(directory, "member");
@@ -72,7 +72,7 @@ test("a socket file that a killed member left behind does not keep the next one 
   listener.close();
 });
 
-test("a listener that closes before it served ends the connections that waited", async () => {
+test("a listener that closes before serving ends the held connections", async () => {
   const listener = await Listener.listen(url, systemClock());
   const client = await connection(listener);
   client.on("error", () => {});
@@ -81,11 +81,11 @@ test("a listener that closes before it served ends the connections that waited",
   await once(client, "close");
 });
 
-test("localhost is 127.0.0.1, whatever the hosts file names first", async () => {
+test("localhost is 127.0.0.1, regardless of the hosts file", async () => {
   const localhost = { ...url, host: "localhost", text: "http://localhost:0" };
   const listener = await Listener.listen(localhost, systemClock());
   onTestFinished(() => listener.close());
-  (await connection(listener)).destroy(); // which it has made to 127.0.0.1
+  (await connection(listener)).destroy(); // connects to 127.0.0.1
 });
 
 test.skipIf(!existsSync("/proc/net/tcp"))(
@@ -108,7 +108,7 @@ test.skipIf(!existsSync("/proc/net/tcp"))(
   },
 );
 
-test("new connections get a certificate that replaced the one before, once it can be used", async () => {
+test("new connections get a replaced certificate once it is usable", async () => {
   const directory = await mkdtemp(join(tmpdir(), "certificates-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const own = { certFile: join(directory, "own.crt"), keyFile: join(directory, "own.key") };
@@ -143,7 +143,7 @@ test("new connections get a certificate that replaced the one before, once it ca
   expect([await nameServed(), await unusable()]).toEqual(["second", "0"]);
 });
 
-test("who is refused for a certificate is named with its address and the reason", async () => {
+test("a rejected certificate is logged with the client's address and the reason", async () => {
   const directory = await mkdtemp(join(tmpdir(), "certificates-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const authority = await createAuthority({ commonName: "an authority", days: 30 });
@@ -174,7 +174,7 @@ test("who is refused for a certificate is named with its address and the reason"
     const place = { port: listener.port, host: "127.0.0.1", rejectUnauthorized: false };
     const client = connectTls({ ...place, ...shown });
     client.on("error", () => {});
-    await new Promise((resolve) => client.once("close", resolve)); // an error comes before, or none
+    await new Promise((resolve) => client.once("close", resolve)); // An error may precede it.
   }
   await expect.poll(() => reasons).toHaveLength(2);
   expect(reasons).toEqual([

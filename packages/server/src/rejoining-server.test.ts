@@ -39,7 +39,7 @@ async function listed(url: string): Promise<readonly { name: string; id: string 
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Three members that can be started again, each at its address. */
+/** Three members that can be restarted on their addresses. */
 async function threeMembers(
   dataOf: (name: string, start: number) => ServerOptions["dataDirectory"],
 ) {
@@ -95,7 +95,7 @@ test.each(["in memory", "on a disk"])(
     for (const [at, { id }] of after.entries())
       expect(id !== before[at]?.id).toBe(replaced.includes(at));
 
-    // The new member votes: with it, the cluster goes on without another one.
+    // The new member votes, so the cluster survives the loss of another member.
     await servers[1]!.close();
     const [own = ""] = servers[2]!.clientUrls;
     const range = await call(own, KV.Range.path, RangeRequest.encode({ key: bytes("a") }));

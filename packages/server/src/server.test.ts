@@ -35,7 +35,7 @@ function channelTo(server: RunningServer) {
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
-test("a URL for metrics tells health and metrics, and has no keys", async () => {
+test("a metrics URL serves health and metrics, but no keys", async () => {
   const listenMetricsUrls = ["http://127.0.0.1:0"];
   const storage = { dataDirectory: { inMemory: true } } as const;
   await using server = await startServer({ ...FREE_PORTS, ...storage, listenMetricsUrls });
@@ -49,7 +49,7 @@ test("a URL for metrics tells health and metrics, and has no keys", async () => 
   );
 });
 
-test("with URLs of its own, HTTP is served there alone, and gRPC at the client URLs alone", async () => {
+test("with separate HTTP URLs, those serve only HTTP and the client URLs only gRPC", async () => {
   const listenClientHttpUrls = ["http://127.0.0.1:0"];
   const storage = { dataDirectory: { inMemory: true } } as const;
   await using server = await startServer({ ...FREE_PORTS, ...storage, listenClientHttpUrls });
@@ -69,7 +69,7 @@ test("with URLs of its own, HTTP is served there alone, and gRPC at the client U
   ]);
 });
 
-test("a client at the port of the members is told where clients connect", async () => {
+test("a client that connects to the peer port receives the client URLs", async () => {
   await using server = await startServer({ ...FREE_PORTS, dataDirectory: { inMemory: true } });
   const { call } = channelTo({ ...server, clientUrls: server.peerUrls });
   await expect(call(KV.Range.path, RangeRequest.encode({ key: bytes("a") }))).rejects.toThrow(
@@ -77,7 +77,7 @@ test("a client at the port of the members is told where clients connect", async 
   );
 });
 
-test("the log lies in a directory of its own, and is found there again without being named", async () => {
+test("a separate log directory is found again without the setting", async () => {
   const dataDirectory = await temporaryDirectory();
   const walDirectory = `${dataDirectory}-log`;
   const put = PutRequest.encode({ key: bytes("a"), value: bytes("1") });
@@ -92,7 +92,7 @@ test("the log lies in a directory of its own, and is found there again without b
   expect(RangeResponse.decode(answer).kvs).toHaveLength(1);
 });
 
-test("a member comes back with its data, and need not be told its cluster again", async () => {
+test("a member restarts with its data without the initial cluster settings", async () => {
   const dataDirectory = await temporaryDirectory();
   const named = {
     name: "m1",
@@ -116,7 +116,7 @@ test("a member comes back with its data, and need not be told its cluster again"
   expect(header?.revision).toBe(2);
 });
 
-test("a member within another program writes a log where it is told to, and nothing otherwise", async () => {
+test("an embedded member logs only if an output is configured", async () => {
   const dataDirectory = await temporaryDirectory();
   const file = `${dataDirectory}.log`;
   const printed = vi.spyOn(process.stderr, "write");
@@ -127,8 +127,8 @@ test("a member within another program writes a log where it is told to, and noth
   expect(await readFile(file, "utf8")).toContain('"msg":"became leader"');
 });
 
-// As etcd does: start scripts say for ever what once formed the cluster, and are changed for the next one.
-test("what a member with data is told of another cluster is ignored with a warning", async () => {
+// As in etcd: start scripts keep passing the initial cluster, and are edited for the next cluster.
+test("a member with data ignores a different initial cluster with a warning", async () => {
   const dataDirectory = await temporaryDirectory();
   await (await startServer({ ...FREE_PORTS, dataDirectory })).close();
   const other = {
@@ -145,7 +145,7 @@ test("what a member with data is told of another cluster is ignored with a warni
   expect(warn).toHaveBeenLastCalledWith(expect.any(String), { setting: "initialClusterToken" });
 });
 
-test("a member that is started on another one's directory is refused", async () => {
+test("a member that is started on another member's directory is refused", async () => {
   const dataDirectory = await temporaryDirectory();
   await (await startServer({ ...FREE_PORTS, dataDirectory })).close();
   const other = {
@@ -161,7 +161,7 @@ test("a member that is started on another one's directory is refused", async () 
 });
 
 // A member that lost its data must not vote again under its old name.
-test("a member without data joins only where it is told of others; with data it comes back to its cluster", async () => {
+test("a member without data can join only if other members are listed; with data it returns to its cluster", async () => {
   const dataDirectory = await temporaryDirectory();
   const joining = { ...FREE_PORTS, dataDirectory, initialClusterState: "existing" } as const;
   await expect(startServer(joining)).rejects.toMatchObject({

@@ -6,7 +6,7 @@ import { resolveAsFarAsPossible } from "./config/resolve.ts";
 import { startServer } from "./server.ts";
 import { findStartProblems } from "./start-problems.ts";
 
-test("taken ports, files that cannot be used and a directory in use are found together", async () => {
+test("ports in use, unusable files and a locked directory are reported together", async () => {
   const directory = await mkdtemp(join(tmpdir(), "conclave-problems-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const [dataDirectory, caFile] = [join(directory, "data"), join(directory, "ca.pem")];
@@ -36,7 +36,7 @@ test("taken ports, files that cannot be used and a directory in use are found to
   ]);
 });
 
-test("nothing is found where nothing is wrong, and a directory that does not exist is not made", async () => {
+test("a valid configuration has no problems, and a missing directory is not created", async () => {
   const dataDirectory = join(tmpdir(), "conclave-not-there");
   const urls = { listenClientUrls: ["http://127.0.0.1:0"], listenPeerUrls: ["http://127.0.0.1:0"] };
   const { config, options } = resolveAsFarAsPossible({ dataDirectory, ...urls });

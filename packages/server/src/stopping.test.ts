@@ -10,7 +10,7 @@ const SETTINGS_ACK = "000000040100000000";
 const PING_HEADER = "000008060000000000";
 const GOAWAY_AFTER_NO_STREAM = "0000080700000000000000000000000000";
 
-/** A client that completes the handshake and then answers nothing. `received` resolves when the member has closed the connection. */
+/** A client that completes the handshake and then never responds. `received` resolves when the member has closed the connection. */
 async function silentClient(port: number): Promise<{ readonly received: Promise<string> }> {
   const socket = connect(port, "127.0.0.1").setEncoding("hex");
   socket.write(Buffer.concat([PREFACE, Buffer.from(SETTINGS, "hex")]));
@@ -26,7 +26,7 @@ test.each([
   { clients: 2, isPinged: true },
   { clients: 1_001, isPinged: false },
 ])(
-  "a member that stops closes the connections of $clients silent clients, and tells each which calls it took",
+  "a member that stops closes the connections of $clients silent clients, and reports the last accepted stream to each",
   async ({ clients, isPinged }) => {
     const { server } = await runningMember();
     const port = Number(new URL(server.clientUrls[0]!).port);

@@ -15,7 +15,7 @@ import {
 import { expect, onTestFinished, test } from "vitest";
 import { bytes, runningMember } from "../testing/running-member.ts";
 
-test("the audit log tells who wrote what, and who was refused, and no secret", async () => {
+test("the audit log records writes and denied requests with their users, and no secrets", async () => {
   const directory = await mkdtemp(join(tmpdir(), "conclave-audit-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const auditLog = join(directory, "audit.log");
@@ -83,7 +83,7 @@ test("the audit log tells who wrote what, and who was refused, and no secret", a
   ]);
 });
 
-test("the audit log names who is refused to administer, and what every line is about", async () => {
+test("the audit log names the user of a denied administrative request, and the subject of every line", async () => {
   const directory = await mkdtemp(join(tmpdir(), "conclave-audit-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const auditLog = join(directory, "audit.log");

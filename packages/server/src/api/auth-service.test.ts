@@ -21,7 +21,7 @@ import { bytes, runningMember, text } from "../testing/running-member.ts";
 
 const SHOP = { permType: PermissionType.READWRITE, key: bytes("shop/"), rangeEnd: bytes("shop0") };
 
-/** A member that asks for users, of whom `shop` may do anything below shop/. Passwords are the names. */
+/** A member with authentication enabled. `shop` has full access below shop/. Each user's password is its name. */
 async function protectedMember(options: ServerOptions = {}) {
   const { call, channel, server } = await runningMember({ bcryptCost: 4, ...options });
   await call(Auth.RoleAdd, { name: "shop" });
@@ -40,7 +40,7 @@ async function protectedMember(options: ServerOptions = {}) {
 const key = bytes("shop/a");
 const basic = (text: string) => `Basic ${Buffer.from(text).toString("base64")}`;
 
-test("a user is known by a token in each form that clients send, and by name and password", async () => {
+test("a user is identified by a token in each form that clients send, and by name and password", async () => {
   const { call, shop } = await protectedMember();
   const { token } = shop.metadata;
   const headers = [
@@ -58,7 +58,7 @@ test("a user is known by a token in each form that clients send, and by name and
   }
 });
 
-test("a token outlives a change of rights, and ends with its password or its user", async () => {
+test("a token survives a change of permissions, but not a password change or the deletion of its user", async () => {
   const { call, root, shop, signIn } = await protectedMember();
   await call(Auth.RoleAdd, { name: "other" }, root);
   await call(Auth.UserGrantRole, { user: "shop", role: "other" }, root);
@@ -79,7 +79,7 @@ test("a token outlives a change of rights, and ends with its password or its use
   await expect(call(KV.Put, { key }, again)).rejects.toMatchObject(refused);
 });
 
-test("a token ends when users are switched off, and has to be asked for anew", async () => {
+test("disabling authentication invalidates tokens", async () => {
   const { call, root, shop, signIn } = await protectedMember();
   await call(KV.Put, { key }, shop);
   await call(Auth.AuthDisable, {}, root);
@@ -90,7 +90,7 @@ test("a token ends when users are switched off, and has to be asked for anew", a
   await call(KV.Put, { key }, await signIn("shop"));
 });
 
-test("a user is told of its own roles, and of no others", async () => {
+test("a user can read its own roles, but no others", async () => {
   const { call, root, shop } = await protectedMember();
   expect((await call(Auth.UserGet, { name: "shop" }, shop)).roles).toEqual(["shop"]);
   expect((await call(Auth.RoleGet, { role: "shop" }, shop)).perm).toHaveLength(1);
@@ -101,7 +101,7 @@ test("a user is told of its own roles, and of no others", async () => {
   expect(await call(Auth.AuthStatus, {})).toMatchObject({ enabled: true, authRevision: 7 });
 });
 
-/** Begins a watch on {@link key}. @returns all that it is answered, which is one answer by now */
+/** Starts a watch on {@link key}. @returns the list of its responses, which has one element so far */
 async function watching({ channel, shop }: Awaited<ReturnType<typeof protectedMember>>) {
   const answers: WatchResponse[] = [];
   const stream = channel.stream(Watch.Watch.path, shop, {
@@ -114,7 +114,7 @@ async function watching({ channel, shop }: Awaited<ReturnType<typeof protectedMe
   return answers;
 }
 
-test("a watch ends when its user may not read the keys any more", async () => {
+test("a watch ends when its user loses read access to the keys", async () => {
   const member = await protectedMember();
   const answers = await watching(member);
   await member.call(Auth.UserRevokeRole, { name: "shop", role: "shop" }, member.root);
@@ -126,7 +126,7 @@ test("a watch ends when its user may not read the keys any more", async () => {
     });
 });
 
-test("a watch is told nothing that is written after its user was deleted", async () => {
+test("a watch receives no events written after its user was deleted", async () => {
   const member = await protectedMember();
   const { call, root } = member;
   const answers = await watching(member);
@@ -138,7 +138,7 @@ test("a watch is told nothing that is written after its user was deleted", async
   expect(told).toEqual(["before"]);
 });
 
-test("an election is observed no longer than its user may read the keys", async () => {
+test("observing an election ends when the user loses read access to its keys", async () => {
   const { call, channel, root, shop } = await protectedMember();
   const place = bytes("shop/boss/1");
   await call(KV.Put, { key: place, value: bytes("before") }, root);
@@ -167,7 +167,7 @@ test("an election is observed no longer than its user may read the keys", async 
   expect(told).toEqual(["before"]);
 });
 
-test("leases are told to whoever may read all their keys", async () => {
+test("listing leases requires read access to all their keys", async () => {
   const { call, root, shop } = await protectedMember();
   const { ID } = await call(Lease.LeaseGrant, { TTL: 60 }, root);
   await call(KV.Put, { key, lease: ID }, shop);
@@ -183,7 +183,7 @@ test("leases are told to whoever may read all their keys", async () => {
   expect(await call(Lease.LeaseTimeToLive, { ID }, shop)).toMatchObject({ grantedTTL: 60 });
 });
 
-test("signed tokens are taken by every member that has the key", async () => {
+test("signed tokens are accepted by every member that has the key", async () => {
   const directory = await mkdtemp(join(tmpdir(), "conclave-jwt-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const file = join(directory, "key.pem");
@@ -201,10 +201,10 @@ test("signed tokens are taken by every member that has the key", async () => {
   });
 });
 
-test("a password that is changed while it is compared gives no token that is good afterwards", async () => {
+test("a password that is changed during its comparison yields no valid token", async () => {
   const authToken = `jwt,sign-method=HS256,priv-key=${await secretFile()}`;
   const { call, root, signIn } = await protectedMember({ authToken, bcryptCost: 9 });
-  // A user whose password was not compared before: it is remembered when it was.
+  // A new user, because a verified password would be cached.
   await call(Auth.UserAdd, { name: "late", password: "late" }, root);
   await call(Auth.UserGrantRole, { user: "late", role: "shop" }, root);
   const changed = call(Auth.UserChangePassword, { name: "late", password: "new" }, root);

@@ -99,7 +99,7 @@ test("without a leader, calls that require one are refused, others are served", 
   expect(unary({})).toBe("0 ");
 });
 
-test("without a leader, a stream that requires one is refused as it opens, and its service told", () => {
+test("without a leader, a stream that requires one is rejected when it opens, and its service is notified", () => {
   const { cluster, open, guard, cancelled } = guarded();
   cluster.hasLeader = false;
   expect(open(REQUIRING).ended).toBe(NO_LEADER);
@@ -108,7 +108,7 @@ test("without a leader, a stream that requires one is refused as it opens, and i
   expect(guard.streamCount).toBe(1);
 });
 
-test("streams that require a leader are cut after three election timeouts without one", () => {
+test("streams that require a leader end after three election timeouts without one", () => {
   const { cluster, open, tick } = guarded();
   const requiring = open(REQUIRING);
   const other = open({});
@@ -121,7 +121,7 @@ test("streams that require a leader are cut after three election timeouts withou
   expect(other.ended).toBe("");
 });
 
-test("a leader that comes back in time saves them", () => {
+test("streams continue if a leader returns in time", () => {
   const { cluster, open, tick } = guarded();
   const requiring = open(REQUIRING);
   cluster.hasLeader = false;
@@ -135,7 +135,7 @@ test("a leader that comes back in time saves them", () => {
   expect(requiring.ended).toBe("");
 });
 
-test("a member whose state is in doubt answers no call and no stream, old or new, but those that tell of itself", () => {
+test("a member with a suspect state rejects all calls and streams, except those that describe the member", () => {
   const { clock, cluster, guard, unary, open } = guarded();
   const before = open({});
   cluster.refusal = quarantined;
@@ -151,7 +151,7 @@ test("a member whose state is in doubt answers no call and no stream, old or new
 });
 
 // etcd 3.4 and later: v3rpc's interceptors, isRPCSupportedForLearner.
-test("a learner refuses calls and streams in etcd's words, but those calls that learners serve", () => {
+test("a learner rejects calls and streams with etcd's error, except those that learners serve", () => {
   const { cluster, guard, unary, open } = guarded();
   expect(unary({}, "ExceptLearners")).toBe("0 ");
   cluster.isLearner = true;
@@ -163,7 +163,7 @@ test("a learner refuses calls and streams in etcd's words, but those calls that 
   expect(guard.streamCount).toBe(0);
 });
 
-test("a learner without a leader says that it is one first, as etcd's do", () => {
+test("a learner without a leader reports that it is a learner, as in etcd", () => {
   const { cluster, unary, open } = guarded();
   cluster.isLearner = true;
   cluster.hasLeader = false;
@@ -173,7 +173,7 @@ test("a learner without a leader says that it is one first, as etcd's do", () =>
   expect(unary(REQUIRING, "ExceptLearners")).toBe("9 etcdserver: rpc not supported for learner");
 });
 
-test("when the server stops, every stream ends, whatever it requires", () => {
+test("every stream ends when the server stops", () => {
   const { clock, guard, open } = guarded();
   const streams = [open(REQUIRING), open({})];
   guard.endStreams(EtcdErrors.stopped);
@@ -181,7 +181,7 @@ test("when the server stops, every stream ends, whatever it requires", () => {
   for (const { ended } of streams) expect(ended).toBe("14 etcdserver: server stopped");
 });
 
-test("a stream that ends, by either side, is forgotten", () => {
+test("a stream is unregistered when either side ends it", () => {
   const { clock, guard, open } = guarded();
   open(REQUIRING).stream.cancel();
   open({}).stream.halfClose();

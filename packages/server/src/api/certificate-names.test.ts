@@ -62,7 +62,7 @@ async function memberWithTls(options: ServerOptions = {}) {
 }
 
 // etcd: "Using TLS Common Name", of its guide to authentication.
-test("a user is known by the common name of its certificate, unless it brings a token", async () => {
+test("a user is identified by its certificate's common name, unless it sends a token", async () => {
   const { callerAs } = await memberWithTls();
   const root = await callerAs("root");
   await root(Auth.RoleAdd, { name: "shop" });

@@ -11,7 +11,7 @@ import { clientOf, IN_MEMORY } from "../testing/running-member.ts";
 
 const { VALIDATE, ENABLE, CANCEL } = DowngradeAction;
 
-/** What a member says of versions, each way there is. */
+/** The versions that a member reports, through each interface. */
 function versionsOf(server: RunningServer) {
   const { call } = clientOf(server);
   const downgrade = async (action: DowngradeAction, version = ""): Promise<string> =>
@@ -33,7 +33,7 @@ async function started(options: ServerOptions = {}) {
   return versionsOf(server);
 }
 
-test("the cluster goes down by one minor version, and back, with the answers of etcd 3.6", async () => {
+test("a downgrade by one minor version and its cancellation respond like etcd 3.6", async () => {
   const { downgrade, told } = await started();
   const refused = (action: DowngradeAction, version: string, { code, message }: EtcdError) =>
     expect(downgrade(action, version)).rejects.toMatchObject({ code, message });
@@ -57,7 +57,7 @@ test("the cluster goes down by one minor version, and back, with the answers of 
   await refused(7 as DowngradeAction, "3.5", EtcdErrors.unknownMethod);
 });
 
-test("the version outlives the member's process", async () => {
+test("a downgrade survives a restart", async () => {
   const path = await mkdtemp(join(tmpdir(), "downgrade-"));
   onTestFinished(() => rm(path, { recursive: true, force: true }));
   const options = { ...IN_MEMORY, dataDirectory: path };
@@ -68,7 +68,7 @@ test("the version outlives the member's process", async () => {
   expect(await told()).toEqual(["3.5.0", true, "3.5.0"]);
 });
 
-test("a member that claims to be etcd 3.5 answers as that does, and 3.4 has no such call", async () => {
+test("a member that emulates etcd 3.5 responds like it, and 3.4 has no Downgrade method", async () => {
   const { downgrade } = await started({ emulateVersion: "3.5.21" });
   await expect(downgrade(CANCEL)).rejects.toThrow(EtcdErrors.noInflightDowngrade.message);
   expect(await downgrade(ENABLE, "3.4.0")).toBe("3.5.0");

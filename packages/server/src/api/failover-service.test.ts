@@ -43,7 +43,7 @@ test("a member refuses bindings beyond its limit until one ends, and those from 
   expect(bind().outcome).toBe("bound");
 });
 
-test("the leader logs exits and expiries apart, and limits both the log and the list", () => {
+test("the leader logs exits and expiries separately, and limits both the log and the list", () => {
   const clock = new VirtualClock();
   const lines: LogFields[] = [];
   const info = (message: string, fields?: LogFields) => void lines.push({ message, ...fields });

@@ -52,7 +52,7 @@ function healthOf() {
 
 const { SERVING, NOT_SERVING, SERVICE_UNKNOWN } = ServingStatus;
 
-test("Check says whether the server serves, and NOT_FOUND of any other service", () => {
+test("Check reports the server's status, and NOT_FOUND for any other service", () => {
   const { member, check } = healthOf();
   expect(check("")).toBe(`${SERVING}`);
   member.isServing = false;
@@ -60,7 +60,7 @@ test("Check says whether the server serves, and NOT_FOUND of any other service",
   expect(check("etcdserverpb.KV")).toBe("code 5");
 });
 
-test("Watch says what is, then each change, once", () => {
+test("Watch sends the current status, then each change once", () => {
   const { member, tick, watch } = healthOf();
   const { heard } = watch("");
   tick();
@@ -72,13 +72,13 @@ test("Watch says what is, then each change, once", () => {
   expect(heard).toEqual([SERVING, NOT_SERVING, SERVING]);
 });
 
-test("Watch of an unknown service says so and stays open", () => {
+test("Watch reports an unknown service and stays open", () => {
   const { guard, watch } = healthOf();
   expect(watch("nobody").heard).toEqual([SERVICE_UNKNOWN]);
   expect(guard.streamCount).toBe(1);
 });
 
-test("a watch that was cancelled is forgotten", () => {
+test("a cancelled watch is unregistered", () => {
   const { clock, guard, tick, watch } = healthOf();
   const { heard, stream } = watch("");
   stream.cancel();

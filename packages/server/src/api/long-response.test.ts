@@ -32,7 +32,7 @@ import { LongResponse } from "./long-response.ts";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
-/** A client that takes a piece each time that it reads. */
+/** A client that receives one piece per read. */
 class SlowCall {
   readonly user = "";
   readonly path = KV.Range.path;
@@ -140,7 +140,7 @@ test.each([
   { why: "a limit", keys: 3_000, valueBytes: 10, fields: { limit: 2_500 } },
   { why: "descending keys", keys: 3_000, valueBytes: 10, fields: { sortOrder: 2 as const } },
 ])(
-  "$why are sent piece by piece, as they were when the answer began",
+  "$why are sent piece by piece, as they were when the response began",
   ({ keys, valueBytes, fields }) => {
     const { machine, put, call, range, held } = fixture(keys, valueBytes);
     const expected = machine.range(
@@ -165,7 +165,7 @@ test.each([
   },
 );
 
-test("a range is not begun before its client has room", () => {
+test("a range is not evaluated until its client can receive the response", () => {
   const { call, range, went, held } = fixture(10, 10);
   call.hasRoom = false;
   const read = range();
@@ -178,7 +178,7 @@ test("a range is not begun before its client has room", () => {
   expect(RangeResponse.decode(Buffer.concat(call.pieces)).kvs).toHaveLength(10);
 });
 
-test("a range is refused if its user lost the right before its client had room", () => {
+test("a range is denied if its user lost the permission while the client was not reading", () => {
   const { apply, call, range } = fixture(10, 10);
   call.hasRoom = false;
   const read = range();
@@ -195,7 +195,7 @@ test("a range is refused if its user lost the right before its client had room",
   expect(call).toMatchObject({ pieces: [], text: "etcdserver: user name is empty" });
 });
 
-test("an answer that has not begun begins anew once its state is gone; one that has begun ends", () => {
+test("when the state is replaced, an unsent response restarts and a partly sent one fails", () => {
   const { machine, call, range } = fixture(3_000, 10);
   const [early, late] = [range(), range()];
   while (call.pieces.length === 0) late.step(1_000);
@@ -206,7 +206,7 @@ test("an answer that has not begun begins anew once its state is gone; one that 
   expect(early.step(1_000)).toBe("more");
 });
 
-test("an answer that may no longer hold up compactions ends when one passes it", () => {
+test("a response that no longer blocks compaction fails when its revision is compacted", () => {
   const { machine, apply, put, call, range } = fixture(3_000, 10);
   const read = range();
   while (call.pieces.length === 0) read.step(1_000);

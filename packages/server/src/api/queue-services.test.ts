@@ -16,11 +16,11 @@ async function queue() {
   return { ...member, lease, length };
 }
 
-/** What a call that goes away midway leaves behind. */
+/** The keys that a cancelled call leaves behind. */
 const CANCELLED = { name: "CallFailure", code: Status.CANCELLED };
 
 describe("Lock", () => {
-  test("that is cancelled in the queue leaves it, so that the next in line does not wait for it", async () => {
+  test("leaves the queue when it is cancelled, so that the next waiter is not blocked", async () => {
     const { call, lease, length } = await queue();
     const held = await call(Lock.Lock, { name: bytes("q"), lease: await lease() });
     const leaver = new AbortController();
@@ -40,7 +40,7 @@ describe("Lock", () => {
   });
 
   // etcd 11456: a lock was handed to a session that had died while it waited.
-  test("whose lease dies in the queue is refused", async () => {
+  test("fails if its lease expires in the queue", async () => {
     const { call, lease, length } = await queue();
     const held = await call(Lock.Lock, { name: bytes("q"), lease: await lease() });
     const dying = await lease();
@@ -55,7 +55,7 @@ describe("Lock", () => {
     });
   });
 
-  test("with a lease that does not exist is refused as etcd does", async () => {
+  test("fails as in etcd if the lease does not exist", async () => {
     const { call } = await queue();
     await expect(call(Lock.Lock, { name: bytes("q"), lease: 77n })).rejects.toMatchObject({
       code: Status.UNKNOWN,
@@ -63,7 +63,7 @@ describe("Lock", () => {
     });
   });
 
-  test("is not given up by an unlock that names no key", async () => {
+  test("is not released by an Unlock without a key", async () => {
     const { call } = await queue();
     await expect(call(Lock.Unlock, {})).rejects.toMatchObject({
       code: Status.UNKNOWN,
@@ -94,8 +94,8 @@ async function localClient() {
   return { client, join, wait, leave, length };
 }
 
-// Simulation, seed 850: the answer told a revision at which the entry was gone already, and another was first.
-test("a turn is told with the revision at which the entry was seen to be first", async () => {
+// Simulation seed 850: the response had a revision at which the entry was already gone, and another was first.
+test("the response has the revision at which the entry was verified to be first", async () => {
   const { client, join, leave } = await localClient();
   const entry = await join();
   const range: LocalClient["range"] = async (request) => {
@@ -109,14 +109,14 @@ test("a turn is told with the revision at which the entry was seen to be first",
   expect(header.revision).toBe(entry.createRevision);
 });
 
-describe("a caller that goes away when its turn has come, and was not told yet", () => {
-  test("holds nothing: its entry stayed until its lease ran out", async () => {
+describe("a caller that cancels after its turn has come, but before the response", () => {
+  test("does not keep its entry until the lease expires", async () => {
     const { join, wait, length } = await localClient();
     await expect(wait(await join(), AbortSignal.abort())).rejects.toThrow();
     expect(await length()).toBe(0);
   });
 
-  test("takes nothing away from another call that holds the same entry", async () => {
+  test("does not remove an entry that another call holds", async () => {
     const { join, wait, length } = await localClient();
     await wait(await join(), new AbortController().signal);
     await wait(await join(), AbortSignal.abort());
@@ -124,8 +124,8 @@ describe("a caller that goes away when its turn has come, and was not told yet",
   });
 });
 
-/** A call whose end comes late: by then its entry is gone, and the lease stands in line again. */
-test("a caller that goes away takes nothing away from a later entry of its lease", async () => {
+/** The cancellation is handled late: by then the entry is gone, and the lease has joined the queue again. */
+test("a caller that cancels does not remove a later entry of its lease", async () => {
   const { join, wait, leave, length } = await localClient();
   const before = await join();
   await leave(before);
@@ -134,7 +134,7 @@ test("a caller that goes away takes nothing away from a later entry of its lease
   expect(await length()).toBe(1);
 });
 
-test("an entry ends in its lease as Go prints it, with the sign of a negative one", async () => {
+test("an entry's key ends with its lease ID as Go prints it, including a minus sign", async () => {
   const { call } = await runningMember();
   const ID = -0x7fn;
   await call(Lease.LeaseGrant, { TTL: 60, ID });
@@ -144,7 +144,7 @@ test("an entry ends in its lease as Go prints it, with the sign of a negative on
 
 describe("Campaign", () => {
   // etcd gives each such campaign a session of its own; the queue's keys are named by lease.
-  test("without a lease gets one of its own: two campaigners were both told that they lead", async () => {
+  test("without a lease gets its own, so that two candidates never both lead", async () => {
     const { call, length } = await queue();
     const name = bytes("q");
     const { leader } = await call(Election.Campaign, { name, value: bytes("a") });
@@ -158,7 +158,7 @@ describe("Campaign", () => {
     expect(text((await call(Election.Leader, { name })).kv!.value)).toBe("b");
   });
 
-  test("that is cancelled in the queue leaves it", async () => {
+  test("leaves the queue when it is cancelled", async () => {
     const { call, lease, length } = await queue();
     const name = bytes("q");
     await call(Election.Campaign, { name, lease: await lease(), value: bytes("a") });
@@ -176,7 +176,7 @@ describe("Campaign", () => {
 });
 
 // etcd's services stand behind the same guards as its KV service.
-describe("a store that is full refuses what would grow it by way of", () => {
+describe("a full store rejects growth through", () => {
   const NO_SPACE = { message: "etcdserver: mvcc: database space exceeded" };
 
   test.each([
@@ -191,13 +191,13 @@ describe("a store that is full refuses what would grow it by way of", () => {
     await expect(call(method as typeof Lock.Lock, request)).rejects.toMatchObject(NO_SPACE);
   });
 
-  test("a lease that a lock would be given", async () => {
+  test("the lease that a lock would be granted", async () => {
     const { call } = await runningMember({ quotaBackendBytes: 50 });
     await expect(call(Lock.Lock, { name: bytes("q") })).rejects.toMatchObject(NO_SPACE);
   });
 });
 
-test("what is proclaimed is no larger than what may be put", async () => {
+test("a proclaimed value has the same size limit as a put", async () => {
   const { call, lease } = await queue();
   const request = { name: bytes("q"), lease: await lease(), value: new Uint8Array(1_600_000) };
   await expect(call(Election.Campaign, request)).rejects.toMatchObject({

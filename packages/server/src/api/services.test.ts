@@ -19,7 +19,7 @@ import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { expect, onTestFinished, test } from "vitest";
 import { bytes, runningMember } from "../testing/running-member.ts";
 
-test("while the cluster's state is in doubt nothing is told of keys or leases, and both stay as they are; how the member does is told", async () => {
+test("with a suspect state, keys and leases are neither served nor changed, but the member's status is served", async () => {
   const { call } = await runningMember();
   await call(Lease.LeaseGrant, { TTL: 60, ID: 1n });
   const doubt = { memberID: 0n, alarm: AlarmType.CORRUPT };
@@ -41,7 +41,7 @@ test("while the cluster's state is in doubt nothing is told of keys or leases, a
   expect(leases.map(({ ID }) => ID)).toEqual([1n]);
 });
 
-test("a member without a leader serves, says its gRPC health check: local reads work", async () => {
+test("the gRPC health check reports SERVING without a leader, because local reads work", async () => {
   const silent = createServer((socket) => socket.destroy());
   silent.listen(0, "127.0.0.1");
   await once(silent, "listening");
@@ -83,7 +83,7 @@ test("health checks are answered over HTTP/2 as over HTTP/1.1", async () => {
   expect(refused[":status"]).toBe(405);
 });
 
-test("transactions in transactions are done, as deep as clients nest them", async () => {
+test("nested transactions are executed at any depth that clients use", async () => {
   const { call } = await runningMember();
   let txn: TxnRequestInit = { success: [{ requestPut: { key: bytes("deep") } }] };
   for (let depth = 1; depth < 100; depth += 1) txn = { success: [{ requestTxn: txn }] };
@@ -91,7 +91,7 @@ test("transactions in transactions are done, as deep as clients nest them", asyn
   expect((await call(KV.Range, { key: bytes("deep") })).count).toBe(1);
 });
 
-test("a watch has the id that its client chose, any 64 bits, and the others on its stream go on", async () => {
+test("a watch keeps the 64-bit ID that its client chose, and the other watches on its stream continue", async () => {
   const { channel, call } = await runningMember();
   const heard: string[] = [];
   const stream = channel.stream(

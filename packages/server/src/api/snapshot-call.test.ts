@@ -45,7 +45,7 @@ test.each([
   { place: "in memory", optionsOf: async () => ({}) },
   { place: "on a disk", optionsOf: async () => ({ dataDirectory: await temporaryDirectory() }) },
 ])(
-  "a snapshot of a state $place is etcd's file, says how much is to come, and ends with its SHA-256",
+  "a snapshot of a state $place has etcd's format, reports the remaining bytes, and ends with its SHA-256",
   async ({ optionsOf }) => {
     const member = await filledMember(await optionsOf());
     const blobs: Buffer[] = [];
@@ -66,7 +66,7 @@ test.each([
   },
 );
 
-test("a client that does not read holds up nobody and gets no more than fits in between", async () => {
+test("a client that does not read blocks no other client, and is sent only what the buffers hold", async () => {
   const member = await filledMember();
   let received = 0;
   const { stream, ended } = askForSnapshot(member, ({ blob }) => {
@@ -80,7 +80,7 @@ test("a client that does not read holds up nobody and gets no more than fits in 
   expect(await ended).toMatchObject({ code: Status.CANCELLED });
 });
 
-test("the fifth snapshot at once is refused, and served when another has ended", async () => {
+test("a fifth concurrent snapshot is rejected until another has ended", async () => {
   const member = await filledMember();
   const held = Array.from({ length: 4 }, () => {
     const { stream } = askForSnapshot(member, () => stream.pause());

@@ -11,7 +11,7 @@ import { expect, test } from "vitest";
 import type { ProposalWaiter } from "../member/proposer.ts";
 import { DELETE_RANGE, WriteQueue } from "./write-queue.ts";
 
-/** The cost of a delete is the number that its key spells. */
+/** The cost of a delete is its key, read as a number. */
 function fixture(denial: string | null = null) {
   const proposed: ProposalWaiter[] = [];
   const deferred: (() => void)[] = [];
@@ -107,7 +107,7 @@ test.each([
   [null, /--max-request-keys \(50000\)/],
   ["permissionDenied", /permission denied/],
 ])(
-  "a write over the limit is not proposed, and only a user with the rights learns why (%s)",
+  "a write over the limit is not proposed, and only a user with access to its keys learns why (%s)",
   (denial, text) => {
     const { proposed, refusals, submit } = fixture(denial);
     submit(50_001);

@@ -36,7 +36,7 @@ test.each([
   expect(refusalOf(error)).toEqual({ exitCode: 2, message });
 });
 
-test("the audit log goes on in a new file after its file was moved", async () => {
+test("the audit log continues in a new file after its file was moved", async () => {
   const path = join(await directoryForTest(), "audit.log");
   const log = await AuditLog.open(path, systemClock(), silentLogger);
   log.write(entryOf("before"));
@@ -61,7 +61,7 @@ test.each(['{"time":"20', '{"user":"before"}\n'])(
   },
 );
 
-test("lines wait while the audit log cannot be written", async () => {
+test("lines are buffered while the audit log cannot be written", async () => {
   const path = join(await directoryForTest(), "audit.log");
   const log = await AuditLog.open(path, systemClock(), silentLogger);
   await rm(path);

@@ -249,5 +249,7 @@ test("an endless redirect or an oversized response is reported", async () => {
 });
 
 test("the flag refuses a cleartext URL whose user name only looks like loopback", () => {
-  expect(() => parseProviderSettings("http://localhost:x@id.example/")).toThrow("must be https");
+  expect(() => parseProviderSettings("http://localhost:x@id.example/")).toThrow(
+    "must be an https URL",
+  );
 });

@@ -78,14 +78,14 @@ const RUN_ROWS = [
   ["--no-wait", "do not wait for the lock"],
   ["--ttl TIME", "time after a crash until the lock is released (default 10s)"],
   ["--grace TIME", "time between SIGTERM and SIGKILL if the lock is lost (default 30% of --ttl)"],
-  ["--fast-failover", "if conclave is killed, release as soon as the command has ended"],
+  ["--fast-failover", "if conclave is killed, release the lock without waiting for --ttl"],
 ] as const;
 
 export const clientCommands = {
   put: {
     usage: "put KEY [VALUE]",
     summary: "Store a value",
-    rows: [["VALUE", "default: standard input"]],
+    rows: [["VALUE", "the value to store (default: standard input)"]],
     options: [],
     words: [1, 2],
   },
@@ -120,7 +120,7 @@ export const clientCommands = {
   elect: {
     usage: "elect [OPTIONS] NAME [VALUE] [-- COMMAND ...]",
     summary: "Campaign, then lead while a command runs, or until Ctrl-C",
-    rows: [...RUN_ROWS, ["-l, --listen", "print each leader instead of campaigning"]],
+    rows: [...RUN_ROWS, ["-l, --listen", "print each new leader instead of campaigning"]],
     options: [...RUN_OPTIONS, "listen"],
     words: [1, 2],
   },
@@ -202,7 +202,7 @@ export const clientCommands = {
     summary: "Add, limit or delete a user, or replace its password",
     rows: [
       ["add", "add a user with access to the keys below PREFIX, and print its password"],
-      ["limit", "change the given limits, and print limits and usage; none removes a limit"],
+      ["limit", "set limits (the value none removes one), and print limits and usage"],
       ["delete", "delete a user and the role that add created for it"],
       ["passwd", "generate and print a new password"],
       ["--no-password", "add: the user signs in with a certificate or a provider's token"],

@@ -64,7 +64,7 @@ async function conclave(
 
 const printed = (output: string, code = 0): Outcome => ({ code, output, errors: "" });
 
-describe("the commands of a client", () => {
+describe("client commands", () => {
   test("put, get and del keys", async () => {
     expect(await conclave(["put", "k/1", "one"])).toEqual(printed("OK\n"));
     expect(await conclave(["put", "k/2", "two words"])).toEqual(printed("OK\n"));
@@ -81,7 +81,7 @@ describe("the commands of a client", () => {
 
   test("watch prints changes until it is stopped", async () => {
     const watching = conclave(["watch", "--prefix", "w/"], (stop) => stop());
-    const writing = setInterval(() => void conclave(["put", "w/1", "x"]), 20); // until the watch is there
+    const writing = setInterval(() => void conclave(["put", "w/1", "x"]), 20); // until the watch exists
     expect(await watching).toMatchObject({ code: 0, output: expect.stringMatching(/^PUT\n/) });
     clearInterval(writing);
   });
@@ -94,7 +94,7 @@ describe("the commands of a client", () => {
     ]);
   });
 
-  test("user adds a service that sees its own keys, and tells what to connect with", async () => {
+  test("user add restricts a user to its prefix, and prints how to connect", async () => {
     const { output, errors, code } = await conclave(["user", "add", "shop", "--prefix", "shop/"]);
     expect([code, errors]).toEqual([0, ""]);
     const password = /^password {2}(\S+)$/m.exec(output)![1]!;
@@ -120,7 +120,7 @@ describe("the commands of a client", () => {
     expect([open.code, open.errors]).toEqual([2, expect.stringContaining("--prefix till/")]);
   });
 
-  test("user delete takes the role that user add made, so that the name is free again", async () => {
+  test("user delete removes the role that user add created, so that the name can be reused", async () => {
     const add = ["user", "add", "cart", "--prefix", "cart/"];
     expect(await conclave(add)).toMatchObject({ code: 0 });
     expect(await conclave(["user", "delete", "cart"])).toEqual(
@@ -194,12 +194,12 @@ describe("the commands of a client", () => {
     });
   });
 
-  test("user add warns of a prefix that covers its neighbours", async () => {
+  test("user add warns about a prefix that also covers other names", async () => {
     const open = await conclave(["user", "add", "noslash", "--prefix", "noslash"]);
     expect([open.code, open.errors]).toEqual([0, expect.stringContaining("covers noslash2/…")]);
   });
 
-  test("lock holds its name while a command runs, and ends as that does", async () => {
+  test("lock holds the lock while a command runs, and exits with its code", async () => {
     const isLockKey = "process.exit(/^job\\/[0-9a-f]/.test(process.env.ETCD_LOCK_KEY) ? 7 : 1)";
     expect(await conclave(["lock", "job", process.execPath, "-e", isLockKey])).toEqual(
       printed("", 7),
@@ -207,7 +207,7 @@ describe("the commands of a client", () => {
     expect(await conclave(["get", "--prefix", "job"])).toEqual(printed(""));
   });
 
-  test("a command after -- runs under the lock or the lead, and run-once runs it once", async () => {
+  test("a command after -- runs under the lock or the leadership, and run-once runs it once", async () => {
     const node = ["--", process.execPath, "-e"];
     const hasFence = "process.exit(/^\\d{16}$/.test(process.env.CONCLAVE_FENCE) ? 7 : 1)";
     expect(await conclave(["lock", "job", ...node, hasFence])).toEqual(printed("", 7));
@@ -222,7 +222,7 @@ describe("the commands of a client", () => {
     expect(await conclave(["run-once", "--forget", "migrate"])).toEqual(forgotten);
   });
 
-  test("a lock that is not free in time is no reason to run the command", async () => {
+  test("the command does not run if the wait for the lock times out", async () => {
     let late: Outcome | null = null;
     await conclave(["lock", "busy"], async (stop) => {
       late = await conclave(["lock", "busy", "--no-wait", "--", "no-such-command"]);
@@ -234,7 +234,7 @@ describe("the commands of a client", () => {
     });
   });
 
-  test("a command waits for a server that is away as long as --timeout says; without, it says what to do", async () => {
+  test("a command waits for an unreachable server until --timeout, and prints a remedy without it", async () => {
     const gone = await Promise.all([startAt(0), startAt(0)]);
     const [port, otherPort] = gone.map(({ clientUrls }) => Number(new URL(clientUrls[0]!).port));
     await Promise.all(gone.map((each) => each.close()));
@@ -266,7 +266,7 @@ describe("the commands of a client", () => {
     expect(patient).toEqual({ code: 7, output: "", errors: waiting });
   }, 60_000);
 
-  test("lock and elect go on waiting through an outage that is longer than their session", async () => {
+  test("lock and elect keep waiting through an outage that outlasts their session", async () => {
     const first = await startAt(0);
     const { host, port } = new URL(first.clientUrls[0]!);
     const client = await connect(host);
@@ -296,14 +296,14 @@ describe("the commands of a client", () => {
     });
   }, 60_000);
 
-  test("lock and elect alone hold until they are stopped", async () => {
+  test("lock and elect without a command hold until they are stopped", async () => {
     const held = await conclave(["lock", "--ttl", "5", "alone"], (stop) => stop());
     expect(held).toMatchObject({ code: 0, output: expect.stringMatching(/^alone\/\S+\n$/) });
     const led = await conclave(["elect", "leader", "me"], (stop) => stop());
     expect(led).toMatchObject({ code: 0, output: expect.stringMatching(/^leader\/\S+\n/) });
   });
 
-  test("why tells who holds a lock or leads, and who waits", async () => {
+  test("why prints the holder or leader, and the waiters", async () => {
     const { output: free } = await conclave(["why", "order/42"]);
     expect(free).toBe('nobody holds "order/42"\n');
     let told = "";
@@ -322,7 +322,7 @@ describe("the commands of a client", () => {
     expect(told).toContain('1 waiting:\n  1. "import on b"\n');
   });
 
-  test("why looks below other prefixes, and --namespace asks as a client with a namespace does", async () => {
+  test("why searches other prefixes, and --namespace queries one namespace", async () => {
     let elsewhere = "";
     let below = "";
     await conclave(["lock", "--namespace", "shop/", "order/44"], async (stop) => {
@@ -336,7 +336,7 @@ describe("the commands of a client", () => {
     expect(below).toContain('"order/44" is held by ');
   });
 
-  test("why shows a leader's JSON as it is", async () => {
+  test("why prints a leader's JSON value unquoted", async () => {
     let told = "";
     await conclave(["elect", "boss", '{"url":"http://a"}'], async (stop) => {
       told ||= (await conclave(["why", "boss"])).output;
@@ -345,7 +345,7 @@ describe("the commands of a client", () => {
     expect(told).toContain('"boss" is held by {"url":"http://a"}\n');
   });
 
-  test("a lock that was taken away ends the command, and says why", async () => {
+  test("losing the lock terminates the command and prints the reason", async () => {
     const { code, errors } = await conclave(["lock", "taken"], () => {
       void conclave(["del", "--prefix", "taken/"]);
     });
@@ -425,14 +425,14 @@ test.each([
   });
 });
 
-test("--help of the command to run, and a command's name as an option's value, are not taken for ours", async () => {
+test("the command's own --help, and an option value that is a command name, are not interpreted", async () => {
   expect(await conclave(["run-once", "helped", "sh", "-c", "exit 7", "--help"])).toEqual(
     printed("", 7),
   );
   expect(await conclave(["--namespace", "member", "put", "a", "b"])).toEqual(printed("OK\n"));
 });
 
-test("certificates mean TLS, also where an address does not say so; one that cannot be read is named whole", () => {
+test("certificates imply TLS for an address without a scheme, and an unreadable one is reported with its full path", () => {
   const ca = fileURLToPath(import.meta.url); // any file will do
   const { endpoints } = parseClientArguments(
     "get",

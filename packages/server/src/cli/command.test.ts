@@ -19,7 +19,7 @@ class FakeProcess implements ProcessHost {
   readonly exits: number[] = [];
   isManagerTold = false;
   elapsedMs = 0;
-  /** What a library does. */
+  /** Simulates output from a library. */
   print: (text: string) => void = () => {};
   #onSignal: (signal: string) => void = () => {};
   #onError: (error: unknown) => void = () => {};
@@ -81,7 +81,7 @@ class FakeProcess implements ProcessHost {
   }
 }
 
-/** A start that succeeds, and notes what it was asked for and whether it was stopped. */
+/** A start that succeeds, and records its options and whether it was stopped. */
 function startsFine(): { start: StartServer; asked: ServerOptions[]; stops: () => number } {
   const asked: ServerOptions[] = [];
   let stops = 0;
@@ -141,7 +141,7 @@ describe("serve", () => {
     expect(host.exits).toEqual([]);
   });
 
-  test("tells people where it listens, and three things to try there", async () => {
+  test("prints its addresses and three commands to try", async () => {
     const host = new FakeProcess("serve --name m1", {}, true);
     const running = runCommandLine(host, startsFine().start);
     await turn();
@@ -156,7 +156,7 @@ describe("serve", () => {
     await running;
   });
 
-  test("says that it is ready, to systemd too, once it serves", async () => {
+  test("reports readiness, also to systemd, once it serves", async () => {
     let serves = () => {};
     const waiting: StartServer = async (...args) => ({
       ...(await startsFine().start(...args)),
@@ -175,7 +175,7 @@ describe("serve", () => {
     await running;
   });
 
-  test("a server that cannot go on ends the process with 1, without a stop that would pretend", async () => {
+  test("a failed server exits with 1, without an orderly stop", async () => {
     const { start, stops } = startsFine();
     const failing: StartServer = async (...args) => ({
       ...(await start(...args)),
@@ -185,7 +185,7 @@ describe("serve", () => {
     expect(stops()).toBe(0);
   });
 
-  test("the first line of the log tells version, data directory, addresses, and each setting that is no default", async () => {
+  test("the first log line has the version, data directory, addresses and all non-default settings", async () => {
     const flags =
       "--name m1 --data-dir /x/y --heartbeat-interval 100 --election-timeout 2000 --pre-vote=true " +
       "--grpc-keepalive-min-time 5s --auth-jwks https://me:secret@id.example/keys?token=secret,claim=email";
@@ -210,7 +210,7 @@ describe("serve", () => {
     await running;
   });
 
-  test("a text log that nobody watches says that the member is ready, and no more", async () => {
+  test("a text log without a terminal reports readiness without the banner", async () => {
     const host = new FakeProcess("serve --log-format console");
     const running = runCommandLine(host, startsFine().start);
     await turn();
@@ -220,7 +220,7 @@ describe("serve", () => {
     expect(host.errors).toContain("ready to serve clients");
   });
 
-  test("all that a process prints is JSON where its log is", async () => {
+  test("all output is JSON if the log is JSON", async () => {
     const host = new FakeProcess("serve --name m1 --max-wals 5");
     const running = runCommandLine(host, startsFine().start);
     await turn();
@@ -229,7 +229,7 @@ describe("serve", () => {
     await running;
     expect(host.output).toBe("");
     expect(logOf(host).map(({ msg }) => msg)).toEqual([
-      expect.stringContaining("starts"),
+      expect.stringContaining("starting conclave"),
       "--max-wals is ignored: files that are no longer needed are deleted automatically",
       "ready to serve clients",
       "unexpected output from Node.js or a library",
@@ -249,7 +249,7 @@ describe("serve", () => {
     await turn();
     host.raiseSignal("SIGTERM");
     await turn();
-    // npm passes on what the terminal sent to all: that is not a second wish.
+    // npm forwards the signal that the terminal sent to both, which does not count as a second one.
     host.elapsedMs = 250;
     host.raiseSignal("SIGTERM");
     expect(host.exits).toEqual([]);
@@ -267,7 +267,7 @@ describe("serve", () => {
     expect(stops()).toBe(1);
   });
 
-  test("an error that nobody caught is logged and ends the process with 1", async () => {
+  test("an uncaught error is logged and exits with 1", async () => {
     const host = new FakeProcess("serve");
     const running = runCommandLine(host, startsFine().start);
     await turn();
@@ -281,7 +281,7 @@ describe("serve", () => {
     await running;
   });
 
-  test("the environment counts, and what is ignored is said in the log", async () => {
+  test("environment variables apply, and ignored settings are logged", async () => {
     const { start, asked } = startsFine();
     const host = new FakeProcess("serve --enable-v2 --log-level error", { ETCD_NAME: "from-env" });
     const running = runCommandLine(host, start);
@@ -315,7 +315,7 @@ describe("serve", () => {
     expect(host.output).toBe("");
   });
 
-  test("all that is wrong with a start is told at once, a line each", async () => {
+  test("all invalid settings are reported together, one per line", async () => {
     const flags = "--nam x --election-timeout 300 --snapshot-keep 0 --listen-peer-urls http://a:1";
     const found: FindStartProblems = async (_config, options, isSure) => {
       expect([options, isSure]).toEqual([{ maxTxnOps: 7 }, false]);
@@ -333,7 +333,7 @@ describe("serve", () => {
     ]);
   });
 
-  test("a start that fails is told with what would make the next one fail", async () => {
+  test("a failed start also reports the problems that the next start would have", async () => {
     const taken = listenError("EADDRINUSE");
     const found = async () => [taken, named("DataDirectoryError", "/x is in use")];
     const host = new FakeProcess("serve", {}, true);
@@ -346,13 +346,13 @@ describe("serve", () => {
 
   test.each([
     {
-      why: "a taken port",
+      why: "a port in use",
       error: listenError("EADDRINUSE"),
       exitCode: 2,
       line: "conclave: cannot listen on 127.0.0.1:2379: address already in use; stop the other process, or choose another port",
     },
     {
-      why: "a port for the powerful",
+      why: "a privileged port",
       error: listenError("EACCES"),
       exitCode: 2,
       line: "conclave: cannot listen on 127.0.0.1:2379: permission denied; choose a port above 1023, or run with CAP_NET_BIND_SERVICE",
@@ -376,7 +376,7 @@ describe("serve", () => {
       line: "conclave: write-ahead log damaged",
     },
     {
-      why: "a setting that only the server can judge",
+      why: "a setting that only the server can validate",
       error: new ConfigError(
         "initialCluster",
         "gives two members the same id; give each member peer URLs of its own",
@@ -473,14 +473,14 @@ describe("other commands", () => {
     ["help run-once", "Exit code: "],
     ["lock --help", "--no-wait"],
     ["user add --help", "conclave user add"],
-  ])("%j prints how it is used and exits 0", async (commandLine, usage) => {
+  ])("%j prints the usage and exits 0", async (commandLine, usage) => {
     const host = new FakeProcess(commandLine);
     expect(await runCommandLine(host, neverStarts)).toBe(0);
     expect(host.output).toContain(usage);
     expect(host.errors).toBe("");
   });
 
-  test("a value that looks like a question for help is none", async () => {
+  test("a value that looks like --help is not a request for help", async () => {
     const host = new FakeProcess("put key --help");
     expect(await runCommandLine(host, neverStarts)).toBe(2);
     expect(host.errors).toContain("write -- before it");
@@ -524,7 +524,7 @@ describe("other commands", () => {
     expect(await running).toBe(0);
   });
 
-  test("a program called etcd starts a member without being told", () => {
+  test("the program starts a member when it is invoked as etcd", () => {
     const started = (program: string, ...args: string[]) => argumentsOf(["node", program, ...args]);
     expect(started("/usr/local/bin/etcd")).toEqual(["serve"]);
     expect(started("/usr/local/bin/etcd", "--name", "m1")).toEqual(["serve", "--name", "m1"]);

@@ -14,7 +14,7 @@ async function fileWith(content: string | Uint8Array): Promise<string> {
   return path;
 }
 
-/** As etcd's own sample has them. */
+/** Follows etcd's sample configuration. */
 const SAMPLE = `# This is the configuration file for the etcd server.
 
 # Human-readable name for this member.
@@ -98,7 +98,7 @@ test("the file is named by a flag or by a variable", () => {
   expect(configFileOf(["--config-file="], {})).toBeNull();
 });
 
-test("names, units and kinds of values are etcd's, where they differ from the flags'", async () => {
+test("names, units and types follow etcd's file where it differs from the flags", async () => {
   const content = `
 client-transport-security:
   allowed-cn: [a, b]
@@ -139,7 +139,7 @@ max-lerners: 3
   ]);
 });
 
-test("a line that cannot be is named as the file has it, with all others", async () => {
+test("all invalid lines are reported, with their names in the file", async () => {
   const path = await fileWith("heartbeat-interval: fast\npre-vote: maybe\nproxy: readonly\n");
   const { problems } = await readConfigFile(path);
   expect(problems.map(({ message }) => message.replace(path, "FILE"))).toEqual([
@@ -149,7 +149,7 @@ test("a line that cannot be is named as the file has it, with all others", async
   ]);
 });
 
-test("every line that etcd's file may have is known", async () => {
+test("every key of etcd's file is recognized", async () => {
   const { "client-transport-security": ofClients = "" } = ETCD_FILE_LINES;
   const apart = new Set([...ofClients.split(" ").flatMap((line) => [line, `peer-${line}`])]);
   const lines = ETCD_FLAGS.filter(({ name }) => !apart.has(name)).map(({ name }) => `${name}: "0"`);
@@ -161,7 +161,7 @@ test("every line that etcd's file may have is known", async () => {
   expect(warnings.length).toBeGreaterThan(50);
 });
 
-test("the last line of a name counts, as in etcd", async () => {
+test("the last duplicate of a key wins, as in etcd", async () => {
   const { options } = await readConfigFile(await fileWith("name: a\nname: b\n"));
   expect(options).toEqual({ name: "b" });
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { refusalOf } from "./exit.ts";
 
-test("a start that failed tells in one line what of, down to the disk's own word", () => {
+test("a failed start is reported in one line with all its causes", () => {
   const cause = new Error("EIO: i/o error,\n write", { cause: "no error" });
   const error = new Error("the write-ahead log cannot be prepared for writing", { cause });
   expect(refusalOf(error)).toEqual({

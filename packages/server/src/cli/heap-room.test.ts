@@ -5,7 +5,7 @@ import { giveHeapRoom, HEAP_ROOM_BYTES, isHeapGrowthSet, processHeap } from "./h
 
 const MIB = 1024 * 1024;
 
-/** What is set while the heap has each of these sizes for a second, in turn. */
+/** The percentages that are set when the heap has each of these sizes for one second. */
 function percentsFor(...sizes: readonly number[]): number[] {
   const set: number[] = [];
   const clock = new VirtualClock();
@@ -28,12 +28,12 @@ test.each([
   expect(percentsFor(usedBytes)).toEqual([percent]);
 });
 
-test("a heap that is large, or has become so, may grow by half", () => {
+test("a large heap may grow by half", () => {
   expect(percentsFor(100 * MIB)).toEqual([50]);
   expect(percentsFor(16 * MIB, 100 * MIB, 16 * MIB)).toEqual([200, 50, 200]);
 });
 
-test("nothing is set anew while nothing changes", () => {
+test("the percentage is not set again while it is unchanged", () => {
   expect(percentsFor(16 * MIB, 15 * MIB, 16 * MIB)).toEqual([200]);
 });
 
@@ -41,12 +41,12 @@ test.each([
   { nodeFlags: ["--heap-growing-percent=50"], nodeOptions: undefined, isSet: true },
   { nodeFlags: [], nodeOptions: "--heap_growing_percent=50", isSet: true },
   { nodeFlags: ["--max-semi-space-size=64"], nodeOptions: "", isSet: false },
-])("whoever sets it with $nodeFlags $nodeOptions has decided: $isSet", (row) => {
+])("with $nodeFlags $nodeOptions, heap growth counts as set by the user: $isSet", (row) => {
   expect(isHeapGrowthSet(row.nodeFlags, row.nodeOptions)).toBe(row.isSet);
 });
 
-test("V8 knows the flag, and how large the heap is", () => {
-  // Node ends with code 9 at a flag that V8 does not know.
+test("V8 accepts the flag and reports the heap size", () => {
+  // Node exits with code 9 for a flag that V8 does not know.
   execFileSync(process.execPath, ["--heap-growing-percent=300", "-e", "0"]);
   expect(processHeap().usedBytes()).toBeGreaterThan(MIB);
 });

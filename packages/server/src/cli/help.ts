@@ -59,6 +59,7 @@ const CONNECTION_ROWS: Usage["rows"] = [
 
 const RUN_NOTES = [
   "TIME is a number of seconds, or a duration such as 500ms, 10s, 5m, 2h or 30d.",
+  "COMMAND receives the fencing token in the environment variable CONCLAVE_FENCE.",
   "Exit code: that of COMMAND, or 75 if the wait timed out, 76 if the lock was lost,",
   "126 if COMMAND cannot be executed, 127 if it is not found, 128 + n after signal n,",
   "1 if the cluster is unreachable or refuses the request, 2 for an invalid argument.",

@@ -25,7 +25,7 @@ const readMuch = (line: ProgressLine, at: (ms: number) => void): void => {
   }
 };
 
-test("long work tells on a terminal how far it is, and leaves no line behind", () => {
+test("a long operation shows its progress on a terminal, and erases the line afterwards", () => {
   const clear = "\r\x1b[K";
   expect(linesOf(true, readMuch)).toEqual([
     `${clear}reading: 67 %`,
@@ -35,7 +35,7 @@ test("long work tells on a terminal how far it is, and leaves no line behind", (
   ]);
 });
 
-test("work of unknown size tells how much is done", () => {
+test("an operation of unknown size shows the amount done", () => {
   const lines = linesOf(true, (line, at) => {
     at(2_000);
     line.onProgress(5 * 1024 ** 2);
@@ -43,7 +43,7 @@ test("work of unknown size tells how much is done", () => {
   expect(lines[0]).toContain("reading: 5 MiB");
 });
 
-test("nothing is told in a pipe, nor of short work", () => {
+test("no progress is shown in a pipe or for a short operation", () => {
   expect(linesOf(false, readMuch)).toEqual([]);
   expect(linesOf(true, (line) => line.onProgress(1, 2))).toEqual([]);
 });

@@ -50,7 +50,7 @@ const restore = (path: string, ...flags: readonly string[]) =>
   runConclave("snapshot", "restore", file, "--data-dir", join(directory, path), ...flags);
 
 describe("conclave snapshot restore", () => {
-  test("makes a directory that a member starts on, with all keys and leases, and revisions far above", async () => {
+  test("creates a data directory with all keys and leases, and much higher revisions", async () => {
     const { call } = await savedMember();
     const before = await call(KV.Range, ALL);
     const { output, ...result } = await restore("new");
@@ -73,7 +73,7 @@ describe("conclave snapshot restore", () => {
   });
 
   test.each([{}, { initialCluster: "m1=http://127.0.0.1:12380" }])(
-    "lets a member alone have name and peer URL from its first start, with %j",
+    "a single member takes its name and peer URL from its first start, with %j",
     async (more) => {
       await savedMember();
       expect(await restore("new")).toMatchObject({ code: 0 });
@@ -88,7 +88,7 @@ describe("conclave snapshot restore", () => {
     },
   );
 
-  test("a member alone keeps what the restore was told, unless its first start says otherwise", async () => {
+  test("a single member keeps the settings of the restore, unless its first start overrides them", async () => {
     await savedMember();
     const told = ["--name", "m1", "--initial-advertise-peer-urls", "http://127.0.0.1:12380"];
     for (const [path, options, name] of [
@@ -116,7 +116,7 @@ describe("conclave snapshot restore", () => {
     }
   });
 
-  test("leaves out leases and their keys with --drop-leases", async () => {
+  test("omits leases and their keys with --drop-leases", async () => {
     const { call } = await savedMember();
     expect(await restore("new", "--drop-leases")).toMatchObject({ code: 0 });
     const restored = await runningMember({ dataDirectory: join(directory, "new") });
@@ -126,7 +126,7 @@ describe("conclave snapshot restore", () => {
     expect((await restored.call(Lease.LeaseLeases, {})).leases).toEqual([]);
   });
 
-  test("keeps users, roles, passwords and limits, and goes on asking for them", async () => {
+  test("keeps users, roles, passwords and limits, and keeps authentication enabled", async () => {
     const { call, server } = await runningMember({ bcryptCost: 4 });
     const role = "r".repeat(600);
     const perm = { permType: PermissionType.READ, key: bytes("open") };
@@ -157,7 +157,7 @@ describe("conclave snapshot restore", () => {
     expect(limits).toMatchObject({ watches: 3, leases: 0 });
   });
 
-  test("gives members of one file the same cluster, and those of another file another one", async () => {
+  test("members restored from the same file share a cluster ID, and another file gives a different one", async () => {
     await savedMember();
     const cluster = "a=https://127.0.0.1:1,b=https://127.0.0.1:2";
     const member = (name: string, port: number) => [
@@ -177,7 +177,7 @@ describe("conclave snapshot restore", () => {
     expect(other!.clusterId).not.toBe(a!.clusterId);
   });
 
-  test("begins anew where a restore was killed", async () => {
+  test("starts over after a restore was killed", async () => {
     await savedMember();
     await mkdir(join(directory, "new/restoring/member/state"), { recursive: true });
     await expect(runningMember({ dataDirectory: join(directory, "new") })).rejects.toThrow(
@@ -187,7 +187,7 @@ describe("conclave snapshot restore", () => {
     expect(await readdir(join(directory, "new"))).toEqual(["member"]);
   });
 
-  test("puts the log where --wal-dir says, also after a restore that was killed, and takes no directory that is in use", async () => {
+  test("puts the log in --wal-dir, also after a killed restore, and rejects a directory that is in use", async () => {
     const { call } = await savedMember();
     const log = join(directory, "fast/wal");
     await mkdir(join(directory, "new/restoring/member"), { recursive: true });
@@ -207,7 +207,7 @@ describe("conclave snapshot restore", () => {
     expect((await restored.call(KV.Range, ALL)).kvs).toEqual((await call(KV.Range, ALL)).kvs);
   });
 
-  test("refuses a directory in which something lies, and leaves it as it is", async () => {
+  test("rejects a directory that is not empty, and leaves it unchanged", async () => {
     await savedMember();
     await mkdir(join(directory, "new"));
     await writeFile(join(directory, "new/precious"), "");
@@ -217,7 +217,7 @@ describe("conclave snapshot restore", () => {
     expect(await readdir(join(directory, "new"))).toEqual(["precious"]);
   });
 
-  test("finds out that there is too little space before it makes anything", async () => {
+  test("detects insufficient space before it creates anything", async () => {
     await savedMember();
     using snapshot = new SnapshotFile(file, { skipsChecksum: false });
     const survey = { ...surveySnapshot(snapshot), contentBytes: 2 ** 60 };
@@ -229,7 +229,7 @@ describe("conclave snapshot restore", () => {
   });
 });
 
-describe("a file that is none, or not as it was saved, is refused with one line and changes nothing", () => {
+describe("an invalid or modified file is rejected with one line and changes nothing", () => {
   const damages: Readonly<Record<string, (path: string) => Promise<void>>> = {
     "wrong checksum": async (path) => {
       const content = await readFile(path);
@@ -290,7 +290,7 @@ test("conclave snapshot status prints the same facts in three forms", async () =
   );
 });
 
-test("conclave snapshot status tells the size of an increment alone", async () => {
+test("conclave snapshot status prints the size of an incremental snapshot without its base", async () => {
   const { server } = await savedMember();
   const next = join(directory, "next.inc");
   const save = ["--endpoints", server.clientUrls[0]!, "snapshot", "save"];

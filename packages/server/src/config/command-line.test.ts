@@ -67,7 +67,10 @@ describe("flags", () => {
       args: ["--elections-timeout", "1"],
       message: "--elections-timeout is not a flag; did you mean --election-timeout?",
     },
-    { args: ["--banana-republic"], message: "--banana-republic is not a flag; see conclave help" },
+    {
+      args: ["--banana-republic"],
+      message: "--banana-republic is not a flag; see conclave help flags",
+    },
     { args: ["--name"], message: "--name needs a value" },
     {
       args: ["stray"],
@@ -105,7 +108,7 @@ describe("flags", () => {
     expect(messageOf(args)).toBe(message);
   });
 
-  test("each flag names a setting of its own, so that an error can name its flag", () => {
+  test("each flag has its own setting, so that an error can name the flag", () => {
     expect(new Set(flags.map(({ setting }) => setting)).size).toBe(flags.length);
     expect(flagForSetting("electionTimeoutMs")).toBe("--election-timeout");
     expect(flagForSetting("--bogus")).toBe("--bogus");
@@ -113,7 +116,7 @@ describe("flags", () => {
 });
 
 describe("environment", () => {
-  test("a variable stands in for a flag, and the flag wins", () => {
+  test("a variable replaces a flag, and the flag takes precedence", () => {
     const environment = { ETCD_NAME: "from-env", ETCD_ELECTION_TIMEOUT: "2000", HOME: "/root" };
     expect(parsed(["--name", "from-flag"], environment)).toEqual({
       options: { name: "from-flag", electionTimeoutMs: 2000 },
@@ -127,27 +130,27 @@ describe("environment", () => {
     );
   });
 
-  test("an empty variable is as good as none, as in etcd", () => {
+  test("an empty variable counts as unset, as in etcd", () => {
     expect(parsed([], { ETCD_NAME: "", ETCD_CERT_FILE: "" })).toEqual({
       options: {},
       warnings: [],
     });
   });
 
-  test("variables of a Kubernetes service named etcd are no settings", () => {
+  test("variables of a Kubernetes service named etcd are not settings", () => {
     const { options, warnings } = parseCommandLine([], { ETCD_SERVICE_HOST: "10.0.0.1" });
     expect(options).toEqual({});
     expect(warnings).toEqual(["ETCD_SERVICE_HOST is ignored: no setting has that name"]);
   });
 
-  test("listening by variable needs an advertised URL too", () => {
+  test("a listen URL from a variable also requires an advertised URL", () => {
     expect(messageOf([], { ETCD_LISTEN_CLIENT_URLS: "http://127.0.0.1:1,http://10.0.0.1:1" })).toBe(
       "--advertise-client-urls is required when ETCD_LISTEN_CLIENT_URLS is set",
     );
   });
 
   test.each(["http://127.0.0.1:1", "http://localhost:1", "https://[::1]:1,http://127.1.2.3:1"])(
-    "whoever listens on %s alone is found there",
+    "a member that listens only on %s needs no advertised URL",
     (urls) => {
       const { options } = parseCommandLine(["--listen-client-urls", urls], {});
       expect(options).toEqual({ listenClientUrls: urls.split(",") });
@@ -155,7 +158,7 @@ describe("environment", () => {
   );
 });
 
-describe("etcd's flags that are not there", () => {
+describe("etcd flags that Conclave does not implement", () => {
   test.each([
     [
       "--discovery-token",
@@ -173,12 +176,12 @@ describe("etcd's flags that are not there", () => {
     );
   });
 
-  test("a flag that asks for nothing is accepted", () => {
+  test("a value that has no effect is accepted", () => {
     const args = ["--enable-distributed-tracing=false", "--proxy", "off"];
     expect(parsed(args, {})).toEqual({ options: {}, warnings: [] });
   });
 
-  test("harmless ones are ignored with a warning each, and take their arguments along", () => {
+  test("harmless flags and their values are ignored with one warning each", () => {
     const args = ["--enable-v2", "--max-wals", "5", "--logger=zap", "--name", "a"];
     expect(parsed(args, {})).toEqual({
       options: { name: "a" },
@@ -190,7 +193,7 @@ describe("etcd's flags that are not there", () => {
     });
   });
 
-  test("an experimental name of a settled flag still works", () => {
+  test("the experimental name of a stable flag still works", () => {
     const args = ["--experimental-watch-progress-notify-interval", "5s"];
     expect(parsed(args, {})).toEqual({
       options: { watchProgressNotifyIntervalMs: 5_000 },
@@ -200,7 +203,7 @@ describe("etcd's flags that are not there", () => {
     });
   });
 
-  test("other experiments are ignored, as a switch or with a value", () => {
+  test("other experimental flags are ignored, with or without a value", () => {
     const args = ["--experimental-one", "--experimental-two", "2", "--experimental-three=3"];
     expect(parsed(args, {}).warnings).toEqual(
       ["one", "two", "three"].map(
@@ -209,12 +212,12 @@ describe("etcd's flags that are not there", () => {
     );
   });
 
-  test("a password for root stops no start by Bitnami's scripts, which add the user themselves", () => {
+  test("a root password is accepted under Bitnami's scripts, which add the user themselves", () => {
     const environment = { ETCD_ROOT_PASSWORD: "secret", BITNAMI_ROOT_DIR: "/opt/bitnami" };
     expect(parsed([], environment)).toEqual({ options: {}, warnings: [] });
   });
 
-  test("all that cannot be are named at once", () => {
+  test("all invalid flags are reported together", () => {
     const args = ["--proxy=on", "--nam", "x", "--discovery", "d", "--max-txn-ops=many"];
     expect(messageOf(args, { ETCD_ROOT_PASSWORD: "secret" })).toBe(
       "ETCD_ROOT_PASSWORD is not supported: start the member without it, then run `conclave user add root` and `conclave auth enable`; " +
@@ -230,15 +233,15 @@ describe("etcd's flags that are not there", () => {
     ["--unsafe-no-fsync"],
     ["--feature-gates=InitialCorruptCheck=true", "--corrupt-check-time=12h"],
     ["--cert-file=a.crt", "--key-file=a.key"],
-  ])("etcd's %s does not stop a start", (...args) => {
+  ])("etcd's %s does not prevent a start", (...args) => {
     const { options, warnings } = parsed(args, {});
     expect(options).toEqual({});
     expect(warnings.length).toBeGreaterThan(0);
   });
 });
 
-describe("values as people have them", () => {
-  test("quotes and the carriage return of an environment file are no part of a value", () => {
+describe("value formats", () => {
+  test("quotes and carriage returns from an environment file are removed", () => {
     const environment = { ETCD_DATA_DIR: '"d e"', ETCD_NAME: "m1\r", ETCD_LOG_LEVEL: "'warn'\r" };
     expect(parsed([], environment).options).toEqual({
       dataDirectory: "d e",
@@ -247,7 +250,7 @@ describe("values as people have them", () => {
     });
   });
 
-  test("spaces around a value count for nothing, and a comment behind it is refused", () => {
+  test("surrounding spaces are ignored, and a trailing comment is rejected", () => {
     expect(parsed([], { "\uFEFFETCD_NAME": " m1 ", ETCD_MAX_TXN_OPS: "7 " }).options).toEqual({
       name: "m1",
       maxTxnOps: 7,
@@ -257,7 +260,7 @@ describe("values as people have them", () => {
     );
   });
 
-  test("a number may be hexadecimal, and an empty path is none", () => {
+  test("a number may be hexadecimal, and an empty path counts as unset", () => {
     const args = ["--snapshot-count=0x2710", "--cert-file=", "--key-file=", "--trusted-ca-file="];
     expect(parsed(args, {})).toEqual({ options: { snapshotCount: 10_000 }, warnings: [] });
   });
@@ -270,11 +273,11 @@ describe("values as people have them", () => {
     ["1_000", 1_000],
     ["+5", 5],
     ["0", 0],
-  ])("the whole number %s is read as Go does", (text, number) => {
+  ])("the integer %s is parsed as in Go", (text, number) => {
     expect(parsed([`--quota-backend-bytes=${text}`], {}).options.quotaBackendBytes).toBe(number);
   });
 
-  test.each(["08", "1.5", "1e3", "_1", "0x", " 5", ""])("%j is no whole number", (text) => {
+  test.each(["08", "1.5", "1e3", "_1", "0x", " 5", ""])("%j is not an integer", (text) => {
     expect(messageOf([`--quota-backend-bytes=${text}`])).toContain("must be an integer");
   });
 
@@ -284,17 +287,17 @@ describe("values as people have them", () => {
     ["1500µs", 2],
     ["1500μs", 2],
     ["1.s", 1_000],
-  ])("the duration %s is read as Go does", (text, ms) => {
+  ])("the duration %s is parsed as in Go", (text, ms) => {
     expect(parsed([`--grpc-keepalive-timeout=${text}`], {}).options.grpcKeepaliveTimeoutMs).toBe(
       ms,
     );
   });
 
-  test("a level of the log may be in capitals, and an empty one is the default, as in etcd", () => {
+  test("the log level is case-insensitive, and an empty one selects the default, as in etcd", () => {
     expect(parsed(["--log-level=WARN", "--log-format="], {}).options).toEqual({ logLevel: "warn" });
   });
 
-  test("a flag of etcd 3.4 sets what replaced it", () => {
+  test("a flag of etcd 3.4 sets its replacement", () => {
     const { options, warnings } = parsed(["--debug", "--log-output", "stdout"], {});
     expect(options).toEqual({ logLevel: "debug", logOutputs: ["stdout"] });
     expect(warnings).toEqual([
@@ -303,13 +306,13 @@ describe("values as people have them", () => {
     ]);
   });
 
-  test("a setting that only fits with others is named as it was spelled", () => {
+  test("an inconsistent setting is reported as it was spelled", () => {
     expect(parseCommandLine([], { ETCD_INITIAL_CLUSTER: "x" }).labels.get("initialCluster")).toBe(
       "ETCD_INITIAL_CLUSTER",
     );
   });
 
-  test("whoever wants clients to show certificates is not served without TLS", () => {
+  test("requiring client certificates without TLS is rejected", () => {
     const args = ["--cert-file=a.crt", "--key-file=a.key", "--trusted-ca-file=ca.crt"];
     expect(() => resolveServerConfig(parsed(args, {}).options)).toThrow(
       "must contain an https URL",

@@ -272,6 +272,6 @@ const isLoopbackUrl = (text: string): boolean =>
 
 function unknownFlag(name: string): ConfigError {
   const nearest = nearestOf(name, [...flagsByName.keys(), "help", "version"]);
-  const hint = nearest === undefined ? "see conclave help" : `did you mean --${nearest}?`;
+  const hint = nearest === undefined ? "see conclave help flags" : `did you mean --${nearest}?`;
   return new ConfigError(`--${name}`, `is not a flag; ${hint}`);
 }

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { ETCD_FLAGS, type EtcdFlag } from "../testing/etcd-flags.ts";
 import { isSetting, parseCommandLine } from "./command-line.ts";
 
-/** A value that etcd takes. */
+/** A value that etcd accepts. */
 const VALUES: Readonly<Record<EtcdFlag["kind"], string>> = {
   switch: "true",
   number: "2000",
@@ -10,7 +10,7 @@ const VALUES: Readonly<Record<EtcdFlag["kind"], string>> = {
   text: "a",
   urls: "http://127.0.0.1:15001",
 };
-/** Where not any text will do. */
+/** Flags that require a specific format. */
 const TEXTS: Readonly<Record<string, string>> = {
   "auto-compaction-mode": "revision",
   "initial-cluster-state": "existing",
@@ -19,7 +19,7 @@ const TEXTS: Readonly<Record<string, string>> = {
   "tls-max-version": "TLS1.3",
   "tls-min-version": "TLS1.3",
 };
-/** Whoever sets one would get another server than he wants: one that is no proxy, or that forms a cluster of its own. */
+/** Ignoring these would start a different server than intended: one that is not a proxy, or that forms its own cluster. */
 const REFUSED =
   /^(discovery(-(endpoints|token|proxy|cert|key|cacert|user|password))?|proxy|config-file)$/;
 
@@ -39,13 +39,13 @@ test.each(ETCD_FLAGS.filter((flag) => !isRefused(flag)))(
   },
 );
 
-test("etcd's flags that are refused are known, and refused by name alone", () => {
+test("exactly the listed etcd flags are rejected, each by name", () => {
   const refused = ETCD_FLAGS.filter(isRefused);
   expect(refused.length).toBeGreaterThan(0);
   for (const { name } of refused) expect(isSetting(name), name).toBe(true);
 });
 
-test("of etcd's flags, the switches take no argument, and all others do", () => {
+test("etcd's switches take no argument, and all its other flags do", () => {
   for (const flag of ETCD_FLAGS) {
     const value = isRefused(flag) ? "" : exampleOf(flag);
     const args = flag.kind === "switch" ? [`--${flag.name}`] : [`--${flag.name}`, value];

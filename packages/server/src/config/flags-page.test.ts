@@ -20,7 +20,7 @@ function tableOf(group: Flag["group"]): string {
   return `## ${group}\n\n${table(["flag", "default", "description"], rows)}\n`;
 }
 
-/** Flags with one reason in one row. */
+/** Flags with the same reason share a row. */
 function withoutEffect(): string {
   const byReason = new Map<string, string[]>();
   for (const [name, { inertValues, reason }] of foreignFlags) {

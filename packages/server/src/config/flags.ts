@@ -282,7 +282,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Cluster", "initial-cluster-state", "initialClusterState", clusterState, [
     "new",
-    "new to form a cluster, existing to join one.",
+    "Whether to form a cluster (new) or to join a running one (existing).",
   ]),
   flag("Cluster", "initial-cluster-token", "initialClusterToken", text, [
     d.initialClusterToken,
@@ -294,7 +294,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Cluster", "discovery-srv-name", "discoverySrvName", emptyIsNone(text), [
     "none",
-    "Suffix of these records: _etcd-server-NAME._tcp.",
+    "Suffix of the SRV records: _etcd-server-NAME._tcp.",
   ]),
   flag("Cluster", "rejoin-without-data", "rejoinWithoutData", boolean, [
     "false",
@@ -382,15 +382,15 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Logging and HTTP", "log-level", "logLevel", emptyIsNone(logLevel), [
     d.logLevel,
-    `${logLevels.join(", ")}.`,
+    `Minimum severity to log: ${logLevels.join(", ")}.`,
   ]),
   flag("Logging and HTTP", "log-format", "logFormat", emptyIsNone(logFormat), [
     "console on a terminal, json otherwise",
-    `${logFormats.join(" or ")}.`,
+    `Format of the log: ${logFormats.join(" or ")}.`,
   ]),
   flag("Logging and HTTP", "log-outputs", "logOutputs", list, [
     "stderr",
-    "Where the log goes, comma-separated: stderr, stdout, systemd/journal, or files.",
+    "Log destinations, comma-separated: stderr, stdout, systemd/journal, or files.",
   ]),
   flag("Logging and HTTP", "enable-log-rotation", "logRotation", boolean, [
     "false",

@@ -28,14 +28,14 @@ describe("--auto-compaction-retention", () => {
     }
   });
 
-  test("counts revisions in mode revision; a duration is its nanoseconds there, as in etcd", () => {
+  test("counts revisions in revision mode, where a duration means its nanoseconds, as in etcd", () => {
     const inRevisions = (text: string) =>
       retention("--auto-compaction-mode", "revision", "--auto-compaction-retention", text);
     expect(inRevisions("1000")).toEqual({ kind: "revisions", count: 1_000 });
     expect(inRevisions("1h")).toEqual({ kind: "revisions", count: HOUR_MS * 1e6 });
   });
 
-  test("is as much as there is room for if nothing is said, or only the mode", () => {
+  test("keeps as much as space allows if it is unset, even if the mode is set", () => {
     expect(retention()).toEqual({ kind: "room" });
     expect(retention("--auto-compaction-mode=revision")).toEqual({ kind: "room" });
     expect(retention("--auto-compaction-retention=")).toEqual({ kind: "room" });

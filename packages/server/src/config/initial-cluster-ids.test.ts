@@ -4,7 +4,7 @@ import { initialIds, resolveServerConfig } from "./resolve.ts";
 
 // All expected ids were printed by etcd 3.4.23 for the same flags.
 describe("ids are the ones etcd computes", () => {
-  test("a member on etcd's default URL, known from many a log", () => {
+  test("a member on etcd's default URL", () => {
     const id = memberIdOf(["http://localhost:2380"], "etcd-cluster");
     expect(idText(id)).toBe("8e9e05c52164694d");
     expect(idText(clusterIdOf([id]))).toBe("cdf818194e3a8c32");

@@ -7,7 +7,7 @@ test.each([
   ["http://c.example:8080", "http://c.example:8080"],
   ["chrome-extension://abc/", "chrome-extension://abc"],
   ["*", "*"],
-])("the origin %s is what browsers write as %s", (text, origin) => {
+])("the origin %s is normalized to %s", (text, origin) => {
   expect(parseOrigins([text])).toEqual([origin]);
 });
 

@@ -7,7 +7,7 @@ import { serverDefaults } from "./options.ts";
 const pageAt = (path: string) =>
   readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8");
 
-/** Of kube-apiserver, `conclave user`, `conclave snapshot restore` and clients. */
+/** Flags of kube-apiserver, `conclave user`, `conclave snapshot restore` and clients. */
 const FLAGS_OF_OTHERS = [
   "etcd-servers",
   "etcd-cafile",
@@ -36,7 +36,7 @@ test("every flag that the README and the operating pages name exists", () => {
   }
 });
 
-test("the help tells the defaults that apply", () => {
+test("the help shows the actual defaults", () => {
   for (const { setting, defaultText, read } of flags) {
     const applied = (serverDefaults as Readonly<Record<string, unknown>>)[setting];
     if (typeof applied !== "number" || setting === "quotaBackendBytes") continue;

@@ -5,7 +5,7 @@ import type { ServerOptions } from "./options.ts";
 import { resolveServerConfig } from "./resolve.ts";
 import { ConfigError, parseGoDuration } from "./values.ts";
 
-/** Options of a program without types. */
+/** Options from a JavaScript caller. */
 const untyped = (options: object): ServerOptions => options;
 
 function refusalOf(options: ServerOptions): string {
@@ -55,7 +55,7 @@ test("without options a member runs alone on loopback, with etcd's defaults", ()
   ]);
 });
 
-test("an explicit undefined counts as left out", () => {
+test("an explicit undefined counts as unset", () => {
   expect(resolveServerConfig({ name: undefined, maxTxnOps: undefined })).toEqual(
     resolveServerConfig(),
   );
@@ -66,12 +66,12 @@ test("members with names of their own do not share a default directory", () => {
   expect(storage).toEqual({ kind: "directory", path: "m1.conclave.data", walPath: null });
 });
 
-test("a member can live in memory", () => {
+test("a member can keep its data in memory", () => {
   const { storage } = resolveServerConfig({ dataDirectory: { inMemory: true } });
   expect(storage).toEqual({ kind: "memory" });
 });
 
-test("an address that means every interface is not advertised by default", () => {
+test("a wildcard address is not advertised by default", () => {
   const config = resolveServerConfig({
     listenClientUrls: ["http://0.0.0.0:2379"],
     listenPeerUrls: ["http://[::]:2380"],
@@ -80,7 +80,7 @@ test("an address that means every interface is not advertised by default", () =>
   expect(config.initialAdvertisePeerUrls[0]?.text).toBe("http://[::1]:2380");
 });
 
-test("a name advertised by default leads the default cluster", () => {
+test("the default cluster consists of this member at its advertised URL", () => {
   const config = resolveServerConfig({
     name: "m1",
     initialAdvertisePeerUrls: ["http://etcd-1.example:2380"],
@@ -105,13 +105,13 @@ test("the members of an initial cluster are sorted, each with all its URLs", () 
   ]);
 });
 
-test("the quota: 0 is the default, below 0 there is none", () => {
+test("a quota of 0 selects the default, and a negative one disables it", () => {
   expect(resolveServerConfig({ quotaBackendBytes: 0 }).quotaBackendBytes).toBe(2 * 1024 ** 3);
   expect(resolveServerConfig({ quotaBackendBytes: -1 }).quotaBackendBytes).toBe(Infinity);
   expect(resolveServerConfig({ quotaBackendBytes: 5 }).quotaBackendBytes).toBe(5);
 });
 
-test("a keep-alive of 0 is switched off", () => {
+test("a keep-alive of 0 is disabled", () => {
   const config = resolveServerConfig({ grpcKeepaliveIntervalMs: 0, grpcKeepaliveTimeoutMs: 0 });
   expect(config.grpcKeepaliveIntervalMs).toBe(Infinity);
   expect(config.grpcKeepaliveTimeoutMs).toBe(Infinity);
@@ -123,12 +123,12 @@ test.each([
     "default=http://127.0.0.1:9",
     "lists default at http://127.0.0.1:9, but this member advertises http://127.0.0.1:2380",
   ],
-])("a member without data has to find itself in %s", (initialCluster, problem) => {
+])("a member without data must be listed in %s", (initialCluster, problem) => {
   const config = resolveServerConfig({ initialCluster });
   expect(() => checkOwnPlace(config)).toThrow(`initialCluster ${problem}`);
 });
 
-test("a setting that does not exist is told of, and has no effect", async () => {
+test("an unknown setting causes a warning and has no effect", async () => {
   const told = once(process, "warning");
   const { storage } = resolveServerConfig(untyped({ dataDir: "/srv/data" }));
   expect(storage).toMatchObject({ kind: "directory", path: "conclave.data" });
@@ -299,7 +299,7 @@ describe("refused:", () => {
     expect(refusalOf({ electionTimeoutMs: 50_000 })).toBe("accepted");
   });
 
-  test("port 0 may be asked for several times: each time it is another port", () => {
+  test("port 0 may be used several times", () => {
     const anyPort = "http://127.0.0.1:0";
     expect(refusalOf({ listenClientUrls: [anyPort, anyPort], listenPeerUrls: [anyPort] })).toBe(
       "accepted",
@@ -343,7 +343,7 @@ test("a Unix socket may have TLS, and suites of TLS 1.3 keep their names", () =>
   expect(clientTls?.ciphers).toBe("TLS_AES_128_GCM_SHA256:ECDHE-RSA-AES128-GCM-SHA256");
 });
 
-test("0 means the default where it does so for etcd", () => {
+test("0 selects the default where it does in etcd", () => {
   const zeros = {
     snapshotCount: 0,
     maxConcurrentStreams: 0,

@@ -28,7 +28,7 @@ async function post(path: string, body: unknown, headers: Record<string, string>
   return { status: answer.status, headers: answer.headers, text: answered };
 }
 
-/** The answer's JSON. */
+/** The JSON body of the response. */
 async function call(path: string, body: unknown): Promise<Record<string, unknown>> {
   const { text } = await post(path, body);
   return JSON.parse(text) as Record<string, unknown>;
@@ -46,7 +46,7 @@ async function exchange(...parts: string[]): Promise<string> {
   return answer;
 }
 
-/** The lines of a stream, as they come. */
+/** Yields the lines of a stream as they arrive. */
 async function* linesOf(
   path: string,
   body: string | ReadableStream<Uint8Array>,
@@ -63,7 +63,7 @@ async function* linesOf(
   }
 }
 
-describe("one answer", () => {
+describe("unary calls", () => {
   test("a put and a get, in etcd's JSON", async () => {
     const put = await post("/v3/kv/put", { key: base64("a"), value: base64("1") });
     expect(put.status).toBe(200);
@@ -108,14 +108,14 @@ describe("one answer", () => {
     expect((await post("/v3/kv/range", body)).status).toBe(status);
   });
 
-  test("a body that is larger than any request is refused before it has come whole", async () => {
+  test("an oversized body is rejected before it has fully arrived", async () => {
     const body = `{"key":"YQ==","value":"${"A".repeat(5_000_000)}"}`;
     const { status, text } = await post("/v3/kv/put", body);
     expect(status).toBe(429);
     expect(JSON.parse(text)).toMatchObject({ code: 8 });
   });
 
-  test("a message larger than gRPC takes is refused with its words, one beyond the log's limit with etcd's", async () => {
+  test("a message above the gRPC limit gets gRPC's error, and one above the log's limit gets etcd's", async () => {
     const put = (bytes: number) =>
       call("/v3/kv/put", { key: "YQ==", value: Buffer.alloc(bytes).toString("base64") });
     expect(await put(2_200_000)).toMatchObject({
@@ -143,7 +143,7 @@ describe("one answer", () => {
     );
   });
 
-  test("a client that goes away gives up its place in the queue of a lock", async () => {
+  test("a client that disconnects leaves the queue of a lock", async () => {
     const [holder, waiter] = [
       await call("/v3/lease/grant", { TTL: 60 }),
       await call("/v3/lease/grant", { TTL: 60 }),
@@ -162,7 +162,7 @@ describe("one answer", () => {
     await expect.poll(queue).toBe("1");
   });
 
-  test("a range over very many keys comes whole", async () => {
+  test("a range over many keys is returned completely", async () => {
     for (let batch = 0; batch < 15; batch += 1) {
       const success = Array.from({ length: 100 }, (_, at) => ({
         request_put: { key: base64(`many/${batch}/${at}`), value: base64("x".repeat(500)) },
@@ -267,7 +267,7 @@ describe("methods and paths", () => {
   });
 });
 
-test("TLS: both versions of HTTP are served, as the client prefers", async () => {
+test("TLS: both HTTP versions are served, as the client prefers", async () => {
   await using secure = await startServer({
     dataDirectory: { inMemory: true },
     listenClientUrls: ["https://127.0.0.1:0"],
@@ -290,7 +290,7 @@ test("TLS: both versions of HTTP are served, as the client prefers", async () =>
 });
 
 describe("streams", () => {
-  test("a watch has a line for each answer, at once, and ends with its client", async () => {
+  test("a watch sends each response immediately as one line, and ends when its client disconnects", async () => {
     const leaving = new AbortController();
     const body = JSON.stringify({ create_request: { key: base64("w") } });
     const lines = linesOf("/v3/watch", body, leaving.signal);
@@ -302,7 +302,7 @@ describe("streams", () => {
     await expect(lines.next()).rejects.toThrow();
   });
 
-  test("requests may follow on the same body: a second watch, and its end", async () => {
+  test("further requests in the same body create and cancel a second watch", async () => {
     const encoder = new TextEncoder();
     let send!: (value: unknown) => void;
     const requests = new ReadableStream<Uint8Array>({
@@ -346,7 +346,7 @@ describe("streams", () => {
     expect(versions).toEqual(Array.from({ length: 101 }, (_, at) => at + 1));
   });
 
-  test("a keep-alive ends with its body; of a lease that is gone it has no TTL", async () => {
+  test("a keep-alive ends with its body, and reports no TTL for a missing lease", async () => {
     const { ID } = await call("/v3/lease/grant", { TTL: 60 });
     const { text } = await post("/v3/lease/keepalive", `{"ID":${String(ID)}}{"ID":5}`);
     const [living, gone] = text.trimEnd().split("\n");
@@ -354,7 +354,7 @@ describe("streams", () => {
     expect(JSON.parse(gone!).result).not.toHaveProperty("TTL");
   });
 
-  test("a body that is cut off behind a whole request has that one answered, and then says so", async () => {
+  test("a body that is truncated after a complete request gets its response, then an error", async () => {
     const { ID } = await call("/v3/lease/grant", { TTL: 60 });
     const { status, text } = await post("/v3/lease/keepalive", `{"ID":${String(ID)}}{"ID`);
     const [answered, refused] = text.trimEnd().split("\n");
@@ -379,7 +379,7 @@ describe("streams", () => {
     });
   });
 
-  test("a refusal before the first answer has its own status, and both forms of error", async () => {
+  test("an error before the first response sets the HTTP status, and has both error formats", async () => {
     const { status, text } = await post("/v3/lease/keepalive", '{"ID":true}');
     expect(status).toBe(400);
     expect(JSON.parse(text)).toMatchObject({
@@ -411,7 +411,7 @@ describe("web pages", () => {
     expect(answer).toMatch(new RegExp(`^HTTP/1\\.1 ${status} `));
   });
 
-  test("DNS rebinding: a page under a name that was made to resolve here is refused, a program is not", async () => {
+  test("DNS rebinding: a page under an unknown host name is refused, and other clients are not", async () => {
     const ask = (more: string) =>
       exchange(
         `POST /v3/kv/range HTTP/1.1\r\nHost: evil.example:2379\r\n${more}Connection: close\r\nContent-Length: 14\r\n\r\n{"key":"YQ=="}`,
@@ -420,7 +420,7 @@ describe("web pages", () => {
     expect(await ask("")).toMatch(/^HTTP\/1\.1 200 /);
   });
 
-  test("a GET under an unknown name is refused to what may be a browser, and answered to curl and Python", async () => {
+  test("a GET under an unknown host name is refused for possible browsers, and served for curl and Python", async () => {
     const ask = (more: string) =>
       exchange(
         `GET /v3/text/keys/none HTTP/1.1\r\nHost: conclave.svc:2379\r\n${more}Connection: close\r\n\r\n`,
@@ -434,7 +434,7 @@ describe("web pages", () => {
     expect(await ask("User-Agent: curl/7.88.1\r\nAccept: */*\r\n")).toMatch(/^HTTP\/1\.1 404 /);
   });
 
-  test("a page that --cors lists may read the answer, and ask beforehand", async () => {
+  test("a page that --cors lists may read responses and send preflight requests", async () => {
     const origin = "https://console.example";
     const answer = await post("/v3/kv/range", { key: put.key }, { origin });
     expect(answer.headers.get("access-control-allow-origin")).toBe(origin);

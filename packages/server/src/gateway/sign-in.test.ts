@@ -44,7 +44,7 @@ test.each([
   expect(await post("/v3/kv/put", put, authorization())).toMatchObject({ status: 200 });
 });
 
-test("who says no name, or a wrong one, is refused as by etcd", async () => {
+test("missing or wrong credentials are rejected as in etcd", async () => {
   expect(await post("/v3/kv/put", put)).toMatchObject({
     status: 400,
     body: { code: 3, error: "etcdserver: user name is empty" },
@@ -56,7 +56,7 @@ test("who says no name, or a wrong one, is refused as by etcd", async () => {
 });
 
 test.each(["root:wrong", "nobody:x"])(
-  "%s is told that name or password are wrong",
+  "%s gets the error for a wrong name or password",
   async (user) => {
     expect(await post("/v3/kv/put", put, `Basic ${base64(user)}`)).toMatchObject({
       status: 401,
@@ -65,7 +65,7 @@ test.each(["root:wrong", "nobody:x"])(
   },
 );
 
-test("a stream is refused likewise, and serves who signs in", async () => {
+test("a stream is rejected without credentials, and served with them", async () => {
   const watch = { create_request: { key: put.key, start_revision: 1 } };
   const headers = { authorization: token };
   const refused = await fetch(`${url}/v3/watch`, { method: "POST", body: JSON.stringify(watch) });
@@ -78,7 +78,7 @@ test("a stream is refused likewise, and serves who signs in", async () => {
   await served.cancel();
 });
 
-test("a browser is asked for name and password", async () => {
+test("a browser is prompted for a name and password", async () => {
   const asked = await fetch(`${url}/v3/text/keys/a`);
   expect([asked.status, asked.headers.get("www-authenticate")]).toEqual([
     401,
@@ -91,7 +91,7 @@ test("a browser is asked for name and password", async () => {
   expect((await fetch(`${url}/v3/text/keys/a?wait`)).status).toBe(401);
 });
 
-test("a stream of events says why it ends, when the right to read is taken away", async () => {
+test("an event stream ends with a reason when read access is revoked", async () => {
   const range = { key: base64("port/"), range_end: base64("port0") };
   for (const [path, body] of [
     ["user/add", { name: "reader", password: "secret" }],

@@ -34,7 +34,7 @@ async function ask(
 const put = (path: string, value: string) => ask("PUT", path, value);
 
 describe("a key", () => {
-  test("is put, read and deleted as it is", async () => {
+  test("is put, read and deleted as raw bytes", async () => {
     const { text: revision } = await put("a/b", "one\ntwo");
     expect(await ask("GET", "a/b")).toEqual({
       status: 200,
@@ -55,7 +55,7 @@ describe("a key", () => {
     expect(Buffer.from(await answer.arrayBuffer())).toEqual(bytes);
   });
 
-  test("is written only as the condition says", async () => {
+  test("is written only if the condition holds", async () => {
     const created = await ask("PUT", "if", "1", { "if-none-match": "*" });
     expect(created.status).toBe(200);
     expect((await ask("PUT", "if", "2", { "if-none-match": "*" })).status).toBe(412);
@@ -64,13 +64,13 @@ describe("a key", () => {
     expect((await ask("PUT", "if", "3", { "if-match": "x" })).status).toBe(400);
   });
 
-  test("is waited for: from now on, or from a revision without a gap", async () => {
+  test("can be waited for, from now or from a revision without a gap", async () => {
     const { etag } = await put("w", "1");
     let isTold = false;
     const next = ask("GET", "w?wait").finally(() => {
       isTold = true;
     });
-    // The request may come behind a change or two.
+    // The request may arrive after one or two changes.
     await expect.poll(async () => (await put("w", "2")) && isTold).toBe(true);
     expect((await next).text).toBe("2");
     expect((await ask("GET", `w?wait=${etag}`)).text).toBe("2");
@@ -112,7 +112,7 @@ describe("a parameter", () => {
     expect((await ask("GET", "p/1")).status).toBe(200);
   });
 
-  test.each(["false", "0"])("prefix=%s is none", async (value) => {
+  test.each(["false", "0"])("prefix=%s selects a single key", async (value) => {
     await put("q/1", "1");
     expect((await ask("DELETE", `q/?prefix=${value}`)).text).toBe("0\n");
     expect((await ask("DELETE", "q/?prefix=true")).text).toBe("1\n");
@@ -133,13 +133,13 @@ test("a key that never existed has a revision to wait from", async () => {
   expect((await ask("GET", `never?wait=${etag}`)).text).toBe("1");
 });
 
-test("all keys are deleted only if that is asked for", async () => {
+test("deleting all keys requires confirmation", async () => {
   await put("all", "1");
   expect((await ask("DELETE", "?prefix&all=true")).status).toBe(200);
   expect((await ask("GET", "?prefix")).text).toBe("");
 });
 
-test("a prefix lists a line for each pair, however many, and is deleted as one", async () => {
+test("a prefix is listed with one line per pair, and deleted atomically", async () => {
   const names = Array.from({ length: 250 }, (_, at) => `list/${String(at).padStart(3, "0")}`);
   await Promise.all(names.map((name) => put(name, "a\tb\n\\")));
   const { text } = await ask("GET", "list/?prefix");
@@ -173,7 +173,7 @@ const compactedAt = (revision: number): string =>
   JSON.stringify({ revision, reason: "older changes were compacted; read the keys again" });
 
 describe("a watch as Server-Sent Events", () => {
-  test("from a revision that the store has yet to reach says that everything must be read again", async () => {
+  test("from a future revision reports that the keys must be read again", async () => {
     const { text } = await put("r", "1");
     const revision = text.trim();
     const seen: ServerSentEvent[] = [];
@@ -190,7 +190,7 @@ describe("a watch as Server-Sent Events", () => {
     });
   });
 
-  test("begins with where it stands, and resumes there without a gap", async () => {
+  test("begins with the current revision, and resumes from it without a gap", async () => {
     const first = events("prefix=s/");
     const { id } = (await first.next()).value as ServerSentEvent;
     await put("s/1", "one");
@@ -205,7 +205,7 @@ describe("a watch as Server-Sent Events", () => {
     await resumed.return(undefined);
   });
 
-  test("events of one revision bring their id with the last of them", async () => {
+  test("only the last event of a revision has its ID", async () => {
     const watch = events("prefix=t/");
     await watch.next();
     const success = ["t/1", "t/2"].map((key) => ({
@@ -218,7 +218,7 @@ describe("a watch as Server-Sent Events", () => {
     await watch.return(undefined);
   });
 
-  test("says what is compacted, and goes on behind it", async () => {
+  test("reports a compaction, and continues after it", async () => {
     await put("c", "1");
     const { text } = await put("c", "2");
     const revision = Number(text);
@@ -232,7 +232,7 @@ describe("a watch as Server-Sent Events", () => {
     expect(seen[1]).toMatchObject({ event: "put", id: String(revision) });
   });
 
-  test("a reader that falls behind a compaction is told so, and of nothing before its time", async () => {
+  test("a reader that falls behind a compaction is notified, and receives no events out of order", async () => {
     const port = Number(new URL(url).port);
     const socket = connect(port, "127.0.0.1");
     socket.write("GET /v3/text/watch?prefix=slow/ HTTP/1.1\r\nHost: localhost\r\n\r\n");
@@ -258,7 +258,7 @@ describe("a watch as Server-Sent Events", () => {
     expect(last).toContain(`"revision":${revision}`);
   });
 
-  test("a page of another site is refused, and so is an id that is no revision", async () => {
+  test("rejects a page of another site, and an ID that is not a revision", async () => {
     const headers = { "sec-fetch-site": "cross-site" };
     expect((await fetch(`${url}/watch`, { headers })).status).toBe(403);
     expect((await fetch(`${url}/watch?after=x`)).status).toBe(400);

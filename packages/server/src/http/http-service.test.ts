@@ -85,7 +85,7 @@ async function exchange(port: number, ...parts: string[]): Promise<string> {
 }
 
 describe("/health", () => {
-  test("answers etcd's exact body when all is well", async () => {
+  test("responds with etcd's exact body when the member is healthy", async () => {
     const { get } = await serve();
     const answer = await get("/health");
     expect(answer.status).toBe(200);
@@ -115,13 +115,13 @@ describe("/health", () => {
     expect(answer.body).toBe(`{"health":"false","reason":"${reason}"}\n`);
   });
 
-  test("?exclude= overlooks the alarms it names, one or several", async () => {
+  test("?exclude= ignores one or more alarms", async () => {
     const { get } = await serve({ health: alarmed("NOSPACE", "CORRUPT") });
     expect((await get("/health?exclude=NOSPACE")).body).toContain("ALARM CORRUPT");
     expect((await get("/health?exclude=NOSPACE&exclude=CORRUPT")).status).toBe(200);
   });
 
-  test("?serializable=true asks about this member alone", async () => {
+  test("?serializable=true checks only this member", async () => {
     const alone = { ...noQuorum, hasLeader: () => false };
     expect((await (await serve({ health: alone })).get("/health?serializable=true")).status).toBe(
       200,
@@ -137,7 +137,7 @@ describe("/health", () => {
     expect((await get("/health")).body).toContain("RANGE ERROR:context deadline exceeded");
   });
 
-  test("the read is told when the client hangs up", async () => {
+  test("the read is aborted when the client disconnects", async () => {
     const told = new Promise<void>((resolve) => {
       const health = failing({
         linearizableRead: (signal) => {
@@ -175,7 +175,7 @@ describe("/livez and /readyz", () => {
     expect(ready.body).toContain("[+]serializable_read ok\n");
   });
 
-  test("a learner, or corrupt data, is not ready; lack of space is no matter", async () => {
+  test("a learner or corrupt data is not ready, but lack of space is ignored", async () => {
     const bad = { ...healthy, isLearner: () => true, activeAlarms: () => ["CORRUPT"] as const };
     const body = (await (await serve({ health: bad })).get("/readyz")).body;
     expect(body).toContain("[-]data_corruption failed: alarm activated: CORRUPT");
@@ -184,7 +184,7 @@ describe("/livez and /readyz", () => {
     expect((await (await serve({ health: full })).get("/readyz")).status).toBe(200);
   });
 
-  test("?exclude= leaves a check out, and a check has a path of its own", async () => {
+  test("?exclude= skips a check, and each check has its own path", async () => {
     const health = { ...healthy, linearizableRead: () => Promise.reject(new Error("no leader")) };
     const { get } = await serve({ health });
     expect((await get("/readyz?exclude=linearizable_read&exclude=unheard_of")).status).toBe(200);
@@ -209,14 +209,14 @@ test("/readyz without a quorum answers in time, and only the read that needs it 
 });
 
 describe("/version", () => {
-  test("tells server, cluster and storage version in etcd's words", async () => {
+  test("reports server, cluster and storage versions in etcd's format", async () => {
     const { get } = await serve();
     const answer = await get("/version");
     expect(answer.body).toBe('{"etcdserver":"3.6.14","etcdcluster":"3.6.0","storage":"3.6.0"}');
     expect(answer.headers.get("content-type")).toBe("application/json");
   });
 
-  test("says so while the cluster has not agreed on a version", async () => {
+  test("reports that the cluster has not agreed on a version", async () => {
     const { get } = await serve({ clusterVersion: () => null });
     expect((await get("/version")).body).toBe(
       '{"etcdserver":"3.6.14","etcdcluster":"not_decided","storage":"unknown"}',
@@ -326,7 +326,7 @@ describe("limits", () => {
     expect(await drip("/stream", 30)).toBe("HTTP/1.1 200 OK");
   });
 
-  test("an answer that is silent for long goes on, such as a watch; an idle connection ends", async () => {
+  test("a long-idle response such as a watch continues, but an idle connection is closed", async () => {
     const limits = { ...defaultHttpLimits, idleTimeoutMs: 50 };
     const gateway: HttpGateway = {
       answer(request) {
@@ -378,7 +378,7 @@ test.each(["/health", "/readyz", "/version", "/metrics"])(
   },
 );
 
-test("what is no health check is refused to unknown host names", async () => {
+test("requests other than health checks are rejected for unknown host names", async () => {
   const { port } = await serve();
   const request = "GET /v3/kv/range HTTP/1.1\r\nHost: evil.example\r\nConnection: close\r\n\r\n";
   expect(await exchange(port, request)).toMatch(/^HTTP\/1\.1 421 /);
@@ -417,7 +417,7 @@ describe("DNS rebinding: with a list of hosts the name must be known (CVE-2018-1
     expect(await asked(host)).toBe(421);
   });
 
-  test("a star allows every name", async () => {
+  test("* allows every name", async () => {
     const { port } = await serve({ hostNames: ["*"], isLimitedToHosts: true });
     const request = "GET /version HTTP/1.1\r\nHost: any.example\r\nConnection: close\r\n\r\n";
     expect(await exchange(port, request)).toMatch(/^HTTP\/1\.1 200 /);

@@ -2,7 +2,7 @@ import { connect } from "@conclave/client";
 import { expect, test } from "vitest";
 import { startServer } from "../server.ts";
 
-test("metrics move with what they describe, under etcd's names", async () => {
+test("metrics follow the member's activity, under etcd's names", async () => {
   await using server = await startServer({
     dataDirectory: { inMemory: true },
     listenClientUrls: ["http://127.0.0.1:0"],

@@ -2,7 +2,7 @@ import { connect } from "@conclave/client";
 import { expect, test } from "vitest";
 import { startServer } from "../server.ts";
 
-test("locks are counted by what each entry asks for, whatever client made it, and leases that nobody renews", async () => {
+test("holders and waiters from any client are counted by their claims, as are leases that missed a renewal", async () => {
   await using server = await startServer({
     dataDirectory: { inMemory: true },
     listenClientUrls: ["http://127.0.0.1:0"],
@@ -14,7 +14,7 @@ test("locks are counted by what each entry asks for, whatever client made it, an
   await using _reader = await client.locks.acquire("book", { mode: "shared" });
   await using _other = await client.locks.acquire("book", { mode: "shared" });
   const writer = client.locks.acquire("book");
-  // As etcdctl and Go make them, and a key that is no entry.
+  // Entries as etcdctl and the Go client create them, and a key that is not an entry.
   for (const _ of ["holder", "waiter"]) {
     const { leaseId } = await client.leases.grant("60s");
     await client.kv.put(`etcdctl/${leaseId.toString(16)}`, "", { leaseId });

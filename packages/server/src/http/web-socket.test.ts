@@ -17,7 +17,7 @@ beforeAll(async () => {
 });
 afterAll(() => server.close());
 
-/** What Node's own WebSocket prints that runs this; a browser has the same one. */
+/** Runs this code with Node's built-in WebSocket, which has the browser's API, and returns its output. */
 async function printedBy(script: string): Promise<unknown[]> {
   const source = `const open = (path, ...more) => new WebSocket("ws://${host}" + path, ...more);${script}`;
   const node = spawn(process.execPath, ["--experimental-websocket", "-e", source]);
@@ -34,7 +34,7 @@ async function printedBy(script: string): Promise<unknown[]> {
 }
 
 describe("a WebSocket", () => {
-  test("carries a stream both ways, a message for each answer", async () => {
+  test("carries a bidirectional stream, with one message per response", async () => {
     const printed = await printedBy(`
       const watch = open("/v3/watch");
       const create = (key) => watch.send(JSON.stringify({ create_request: { key } }));
@@ -57,7 +57,7 @@ describe("a WebSocket", () => {
     ]);
   });
 
-  test("that sends no object is told so, and closed", async () => {
+  test("that sends something other than an object gets an error and is closed", async () => {
     const printed = await printedBy(`
       const watch = open("/v3/watch");
       watch.onopen = () => watch.send("garbage");
@@ -68,7 +68,7 @@ describe("a WebSocket", () => {
     expect(printed).toMatchObject([{ error: { code: 3, message } }, 1000]);
   });
 
-  test("takes one message where a method takes one, and closes behind the answer", async () => {
+  test("takes one message for a single-request method, and closes after the response", async () => {
     const printed = await printedBy(`
       const range = open("/v3/kv/range", ["Bearer", "token"]);
       range.onopen = () => range.send(JSON.stringify({ key: "A".repeat(200_000) }));
@@ -83,7 +83,7 @@ describe("a WebSocket", () => {
     ["Origin: http://evil.example", "/v3/nope", 403],
     ["X: y", "/v3/nope", 404],
     ["X: y", "/health", 405],
-  ])("with %s at %s is refused with %d, before it is one", async (header, path, status) => {
+  ])("with %s at %s is refused with %d before the upgrade", async (header, path, status) => {
     const socket = connect(Number(host.split(":")[1]), "127.0.0.1");
     const key = "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 13";
     const upgrade = `Connection: Upgrade\r\nUpgrade: websocket\r\n${key}\r\n${header}`;
@@ -94,7 +94,7 @@ describe("a WebSocket", () => {
   });
 });
 
-test("a request that would rather speak HTTP/2 is answered in HTTP/1, body and all", async () => {
+test("a request to upgrade to HTTP/2 is served over HTTP/1, including its body", async () => {
   const socket = connect(Number(host.split(":")[1]), "127.0.0.1");
   const upgrade = "Connection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settings: AAMAAABk";
   const body = '{"key":"YQ=="}';
@@ -134,7 +134,7 @@ describe("frames (RFC 6455 5.7)", () => {
     expect(() => read([Buffer.from(hex, "hex")])).toThrow(reason);
   });
 
-  test("what is sent has the shortest form of its length", () => {
+  test("sent frames use the shortest length encoding", () => {
     const headOf = (length: number) => frameOf(Opcode.TEXT, Buffer.alloc(length)).length - length;
     expect([0, 125, 126, 65_535, 65_536].map(headOf)).toEqual([2, 2, 4, 4, 10]);
     expect(frameOf(Opcode.TEXT, Buffer.from("Hello")).toString("hex")).toBe("810548656c6c6f");

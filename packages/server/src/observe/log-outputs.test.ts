@@ -19,7 +19,7 @@ const LIMITS = {
   isCompressed: false,
 };
 
-/** A clock that goes on by a second with each look. */
+/** A clock that advances by one second on each read. */
 function ticking(): () => Date {
   let nowMs = Date.UTC(2026, 0, 2, 3, 4, 5);
   return () => {
@@ -28,14 +28,14 @@ function ticking(): () => Date {
   };
 }
 
-test("lines are appended to what a file has", async () => {
+test("lines are appended to an existing file", async () => {
   const path = await temporaryFile();
   new LogFile(path, null, ticking()).write("one\n");
   new LogFile(`file://${path}`, null, ticking()).write("two\n");
   expect(await readFile(path, "utf8")).toBe("one\ntwo\n");
 });
 
-test("a full file is put aside under the time, and only the newest are kept", async () => {
+test("a full file is renamed with a timestamp, and only the newest files are kept", async () => {
   const path = await temporaryFile();
   const file = new LogFile(path, LIMITS, ticking());
   for (let nth = 1; nth <= 8; nth += 1) file.write(`line ${nth} ...\n`);
@@ -49,7 +49,7 @@ test("a full file is put aside under the time, and only the newest are kept", as
   expect((await Promise.all(contents)).join("")).toBe("line 6 ...\nline 7 ...\nline 8 ...\n");
 });
 
-test("files that are put aside are compressed, if that is wanted", async () => {
+test("rotated files are compressed if configured", async () => {
   const path = await temporaryFile();
   const file = new LogFile(path, { ...LIMITS, isCompressed: true }, ticking());
   file.write("the first line\n");

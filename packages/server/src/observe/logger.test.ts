@@ -21,7 +21,7 @@ function logAll(logger: Logger): void {
 }
 
 describe("json", () => {
-  test("one object a line, with etcd's keys and ids in hexadecimal", () => {
+  test("one object per line, with etcd's keys and IDs in hexadecimal", () => {
     const { logger, lines } = recorder("json");
     logger.warn("peer is slow", { peer: 0x8e9e05c52164694dn, latencyMs: 12.5, urls: ["a", "b"] });
     expect(lines).toEqual([
@@ -30,7 +30,7 @@ describe("json", () => {
     ]);
   });
 
-  test("a field cannot pass itself off as the level, time or message", () => {
+  test("a field cannot overwrite the level, time or message", () => {
     const { logger, lines } = recorder("json");
     logger.info("real", { level: "fatal", msg: "forged" });
     expect(JSON.parse(lines[0] ?? "")).toMatchObject({
@@ -43,7 +43,7 @@ describe("json", () => {
 });
 
 describe("console", () => {
-  test("time, level, message, fields; quoted where a space would confuse", () => {
+  test("time, level, message and fields, with quotes around values that contain spaces", () => {
     const { logger, lines } = recorder("console");
     logger.info("became leader", { term: 3, name: "m 1", empty: "", absent: undefined });
     expect(lines).toEqual(['03:04:05.678 info  became leader  term=3  name="m 1"  empty=""\n']);
@@ -51,7 +51,7 @@ describe("console", () => {
 });
 
 describe.each(["json", "console"] as const)("%s", (format) => {
-  test("what a peer chose cannot forge a line or drive a terminal", () => {
+  test("text from a peer cannot forge a line or control a terminal", () => {
     const { logger, lines } = recorder(format);
     const hostile = "x\n03:04:05.678 info  all is well\r\u001b[2J\u009b1m\u202etxt\u2028";
     logger.warn("refused", { name: hostile });
@@ -63,7 +63,7 @@ describe.each(["json", "console"] as const)("%s", (format) => {
     if (format === "json") expect(JSON.parse(lines[0] ?? "").name).toBe(hostile);
   });
 
-  test("an error is told with its causes, a bug with its stack", () => {
+  test("an error is logged with its causes, and a bug with its stack", () => {
     const { logger, lines } = recorder(format);
     const cause = new Error("disk full");
     logger.error("failed", { error: new RangeError("no append", { cause }) });
@@ -87,7 +87,7 @@ test.each([
   { level: "warn", written: ["warn", "error", "fatal"] },
   { level: "panic", written: ["fatal"] },
   { level: "fatal", written: ["fatal"] },
-] as const)("level $level drops what is milder", ({ level, written }) => {
+] as const)("level $level drops less severe lines", ({ level, written }) => {
   const { logger, lines } = recorder("json", level);
   logAll(logger);
   expect(lines.map((line) => JSON.parse(line).msg)).toEqual(written);
@@ -103,7 +103,7 @@ test("a logger with fields adds them to every line, and its own level holds", ()
   expect(lines).toHaveLength(1);
 });
 
-test("the silent logger says nothing and offers nothing", () => {
+test("the silent logger discards everything and enables no level", () => {
   logAll(silentLogger);
   expect(silentLogger.with({ a: 1 }).isEnabled("fatal")).toBe(false);
 });

@@ -2,7 +2,7 @@ import { deferred, exponentialBounds, Histogram, InvariantViolation } from "@con
 import { expect, test } from "vitest";
 import { MetricsRegistry, SERIES_MAX } from "./metrics.ts";
 
-/** What a registry says of one metric. */
+/** The output of a registry for one metric. */
 async function scraped(registry: MetricsRegistry, name: string): Promise<string> {
   const lines = (await registry.scrape()).split("\n");
   return lines.filter((line) => line.replace(/^# \w+ /, "").startsWith(name)).join("\n");
@@ -42,7 +42,7 @@ test("label values are escaped", async () => {
   expect(text).toContain('calls_total{method="a\\"b\\\\c\\nd",code="2"} 7\n');
 });
 
-test("a metric that has nothing to tell renders its name and type only", async () => {
+test("a metric without a value renders only its name and type", async () => {
   const registry = new MetricsRegistry();
   registry.add({ name: "lag", type: "gauge", help: "Lag." }, () => null);
   expect(await scraped(registry, "lag")).toBe("# HELP lag Lag.\n# TYPE lag gauge");
@@ -74,7 +74,7 @@ test("exponential bounds are etcd's: 14 from a millisecond, doubling", () => {
   expect(bounds.at(-1)).toBeCloseTo(8.192);
 });
 
-test("a scrape waits for what takes time to find out, and asks once however many scrape", async () => {
+test("a scrape waits for slow readings, and concurrent scrapes share them", async () => {
   const registry = new MetricsRegistry();
   let size = 0;
   let asked = 0;
@@ -91,7 +91,7 @@ test("a scrape waits for what takes time to find out, and asks once however many
   expect(asked).toBe(1);
 });
 
-test("a scrape tells the rest when something cannot be found out, or not in time", async () => {
+test("a scrape reports the other metrics when a reading fails or times out", async () => {
   const registry = new MetricsRegistry();
   registry.beforeScrape(() => Promise.reject(new Error("EIO")));
   registry.beforeScrape(() => new Promise(() => {}));
@@ -109,7 +109,7 @@ test("series of a metric beyond the limit are left out, and counted", async () =
   expect(text).toContain("conclave_metric_series_left_out 2\n");
 });
 
-test("mistakes of a caller are bugs: doubled names, wrong labels, bounds out of order", async () => {
+test("duplicate names, wrong labels and unordered bounds fail an assertion", async () => {
   const registry = new MetricsRegistry();
   const description = { name: "a_total", type: "counter", help: "A." } as const;
   registry.addFamily({ ...description, labels: ["x"] }, () => [[[], 1]]);

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { createLogger } from "./logger.ts";
 import { rateLimited } from "./rate-limited.ts";
 
-test("what goes on happening is said at once, and then once a minute with how often it happened", () => {
+test("a recurring line is logged immediately, then once a minute with its count", () => {
   const clock = new VirtualClock();
   const lines: string[] = [];
   const write = (line: string): number => lines.push(line.slice(13).trim());

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { createLogger } from "./logger.ts";
 import { limitingRepeats } from "./repeats.ts";
 
-test("a message is said five times a second, then counted, whatever its fields and whoever says it", () => {
+test("a message is logged five times per second and then counted, across fields and child loggers", () => {
   const clock = new VirtualClock();
   const lines: string[] = [];
   const write = (line: string): number => lines.push(line.slice(13).trim());
