@@ -1,4 +1,6 @@
-import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { execFileSync } from "node:child_process";
+import { readdirSync, rmSync } from "node:fs";
+import { mkdtemp, open, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -60,4 +62,23 @@ test("rotated files are compressed if configured", async () => {
     return join(path, "..", names[0]!);
   }, 10_000);
   expect(gunzipSync(await readFile(compressed)).toString()).toBe("the first line\n");
+});
+
+// An unhandled rejection would end the member, and fails this test run.
+test("a rotated file may be deleted while it is being compressed", async () => {
+  const path = await temporaryFile();
+  const file = new LogFile(path, { ...LIMITS, isCompressed: true }, ticking());
+  file.write("the first line\n");
+  file.write("the second line\n");
+  // The file is opened on a later tick. A pipe in its place keeps the compression in progress.
+  const rotated = join(path, "..", readdirSync(join(path, "..")).sort()[0]!);
+  rmSync(rotated);
+  execFileSync("mkfifo", [rotated]);
+  const pipe = await open(rotated, "w");
+  await rm(rotated);
+  await pipe.write("the first line\n");
+  await pipe.close();
+  await vi.waitFor(async () => {
+    expect(gunzipSync(await readFile(`${rotated}.gz`)).toString()).toBe("the first line\n");
+  }, 10_000);
 });

@@ -114,8 +114,9 @@ export class LogFile {
 /** A file that cannot be compressed stays as it is. */
 async function compress(path: string): Promise<void> {
   const target = createWriteStream(`${path}.gz`, { mode: MODE });
-  await pipeline(createReadStream(path), createGzip(), target).then(
-    () => unlink(path),
-    () => unlink(`${path}.gz`).catch(() => {}),
+  const redundant = await pipeline(createReadStream(path), createGzip(), target).then(
+    () => path,
+    () => `${path}.gz`,
   );
+  await unlink(redundant).catch(() => {}); // A later rotation or an operator may have deleted it.
 }
