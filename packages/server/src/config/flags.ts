@@ -189,11 +189,11 @@ export const flags: readonly Flag[] = [
     "Private key of that certificate, PEM.",
   ]),
   flag("Member", "peer-client-cert-file", "peerClientCertFile", emptyIsNone(text), [
-    "--peer-cert-file",
+    "same as --peer-cert-file",
     "Client certificate for connections to other members, PEM.",
   ]),
   flag("Member", "peer-client-key-file", "peerClientKeyFile", emptyIsNone(text), [
-    "--peer-key-file",
+    "same as --peer-key-file",
     "Private key of that certificate, PEM.",
   ]),
   flag("Member", "peer-trusted-ca-file", "peerTrustedCaFile", emptyIsNone(text), [
