@@ -109,7 +109,7 @@ describe("client commands", () => {
       expect(await conclave(["put", "shop/1", "x", ...asShop])).toEqual(printed("OK\n"));
       expect((await conclave(["put", "bank/1", "x", ...asShop])).errors).toContain("denied");
       expect((await conclave(["put", "shop/1", "x"])).errors).toContain(
-        "user name is empty; the cluster has users: connect with --user NAME:PASSWORD",
+        "user name is empty; authentication is enabled: connect with --user NAME:PASSWORD",
       );
     } finally {
       expect(await conclave(["auth", "disable", ...asRoot])).toMatchObject({ code: 0 });
