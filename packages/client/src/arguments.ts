@@ -1,10 +1,10 @@
 import { nearestOf } from "@conclave/base";
-// There, for whoever checks fences has nothing else of the SDK.
+// Defined there because the fencing entry must not import the rest of the SDK.
 import { complaint, isPromise, must, shown } from "./fencing/must.ts";
 
 export { isPromise, must, shown };
 
-/** As {@link must}, for an argument that has to be a number. @throws RangeError for another number */
+/** Like {@link must}, for a numeric argument. @throws RangeError if it is a number, but an invalid one */
 export function mustCount(isRight: boolean, name: string, expected: string, given: unknown): void {
   if (isRight) return;
   if (typeof given === "number") throw new RangeError(complaint(name, expected, given));
@@ -12,8 +12,8 @@ export function mustCount(isRight: boolean, name: string, expected: string, give
 }
 
 /**
- * @param written what to write for each part. Default: the part
- * @throws TypeError for what has no JSON, and for a promise in it, which JSON would write as `{}`
+ * @param written replaces each part of the value before it is serialized. Default: no replacement
+ * @throws TypeError if the value cannot be serialized, or contains a promise, which JSON would write as `{}`
  */
 export function jsonText(
   given: unknown,
@@ -29,7 +29,7 @@ export function jsonText(
       return written(part);
     });
   } catch (cause) {
-    // A promise in it, a bigint, or a circle.
+    // The value contains a promise, a bigint or a cycle.
     const [why] = String((cause as Error).message).split("\n");
     throw new TypeError(`${name} must be ${expected}: ${why}`, { cause });
   }
@@ -37,29 +37,26 @@ export function jsonText(
   return text;
 }
 
-/** Whether `text` was made of a value: `String` gives everything a text, such as "[object Object]". */
+/** Whether `text` really represents `given`. `String` converts anything, with results such as "[object Object]". */
 export function isOfValue(text: unknown, given: unknown): boolean {
   const textOfNone = given === undefined ? "undefined" : Object.prototype.toString.call(given);
   return typeof given !== "function" && (text === given || text !== textOfNone);
 }
 
-/**
- * Has a promise refuse to be taken for what it promises: without its `await`, "[object Promise]" or `{}` would be stored, or
- * NaN counted.
- */
+/** Makes a promise throw if it is used as a value. Otherwise a missing `await` would store "[object Promise]" or `{}`, or compute NaN. */
 export function toBeAwaited<T>(promise: Promise<T>): Promise<T> {
   return Object.defineProperties(promise, REFUSALS);
 }
 
 const refusal: PropertyDescriptor = {
   value(this: Promise<unknown>) {
-    this.catch(() => {}); // Nobody else will hear of it.
+    this.catch(() => {}); // The promise will never be awaited.
     throw new TypeError("a promise was used as a value; an `await` is missing");
   },
 };
 const REFUSALS: PropertyDescriptorMap = { [Symbol.toPrimitive]: refusal, toJSON: refusal };
 
-/** What an option has to be. Null is no signal and no function for many libraries, and for those who come from them. */
+/** The types of options. Null is accepted for signals and functions, because many libraries use it for "none". */
 const KINDS = {
   signal: [
     "an AbortSignal",
@@ -70,24 +67,21 @@ const KINDS = {
   bigint: ["a bigint", (given: unknown) => typeof given === "bigint"],
 } as const;
 
-/**
- * A kind; some texts of which it has to be one; options of its own; or 0 for what is checked where it is used, or where
- * everything goes.
- */
+/** A type, a list of allowed strings, a table of nested options, or 0 for an option that is unchecked or checked where it is used. */
 type Rule = 0 | keyof typeof KINDS | readonly string[] | RuleTable;
 
 export interface RuleTable {
   readonly [name: string]: Rule;
 }
 
-/** A rule for each option that there is. */
+/** A rule for every option. */
 export type Rules<Options> = { readonly [Name in keyof Required<Options>]: Rule };
 
 /**
- * Checks options by name and kind. One that does not exist is told of in a process warning, and no error: what a program
- * passes may hold more than is meant for us. Every call passes here, so what an error says is made only for an error.
- * @param of the option that these belong to
- * @throws TypeError or RangeError for a value of the wrong kind
+ * Validates the names and types of options. An unknown option causes a process warning rather than an error, because a program may pass
+ * an object with fields of its own. This runs for every call, so messages are built only on failure.
+ * @param of the name of the parent option, for nested options
+ * @throws TypeError or RangeError for a value of the wrong type
  */
 export function checkOptions(options: unknown, rules: RuleTable, of = ""): void {
   if (typeof options !== "object" || options === null) {
@@ -114,7 +108,7 @@ function isRight(given: unknown, rule: Exclude<Rule, 0>): boolean {
   return Array.isArray(rule) && rule.includes(given);
 }
 
-/** Returns if it has options of its own, and these are right. */
+/** Throws for an invalid value. Returns only if `rule` is a table of nested options, and they are valid. */
 function refuse(given: unknown, rule: Exclude<Rule, 0>, name: string): void {
   if (rule === "number") mustCount(false, name, KINDS[rule][0], given);
   else if (typeof rule === "string") must(false, name, KINDS[rule][0], given);
@@ -124,9 +118,9 @@ function refuse(given: unknown, rule: Exclude<Rule, 0>, name: string): void {
 
 const pathOf = (name: string, of: string): string => (of === "" ? name : `${of}.${name}`);
 
-/** Options that do not exist, and are named when somebody passes some for the first time. Count. */
+/** The most unknown options that are reported for one rule table. Count. */
 const TOLD_AT_ONCE_MAX = 5;
-/** What was told of. A program may make the same mistake with ten thousand names, so it is the kind of mistake that counts. */
+/** The warnings issued so far. They are keyed by the kind of mistake, because a program may repeat it with thousands of names. */
 const told = new Set<string>();
 
 function isFirstOf(kind: string): boolean {
@@ -149,8 +143,8 @@ function warn(message: string): void {
 }
 
 /**
- * The name of a lock, an election and their like.
- * @throws TypeError for what is no text, as a variable that was never set. A number stands for its digits
+ * Validates the name of a lock, an election or similar. An integer is converted to a string.
+ * @throws TypeError for an empty string or any other value, such as an unset variable
  */
 export function nameOf(given: unknown, what = "name"): string {
   const name = Number.isSafeInteger(given) ? String(given) : given;
@@ -158,7 +152,7 @@ export function nameOf(given: unknown, what = "name"): string {
   return wellFormed(name, what);
 }
 
-/** @throws TypeError for a lone surrogate: UTF-8 would store it as U+FFFD, so that different texts become the same */
+/** @throws TypeError for a lone surrogate: UTF-8 would store it as U+FFFD, so that different strings would collide */
 export function wellFormed(text: string, name: string): string {
   // Node 20 has the method, which our `lib` does not declare. It takes constant time for Latin-1 text.
   if ((text as string & { isWellFormed(): boolean }).isWellFormed()) return text;

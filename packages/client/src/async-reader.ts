@@ -3,8 +3,8 @@ import { type Deferred, deferred } from "@conclave/base";
 const DONE = { done: true, value: undefined } as const;
 
 /**
- * One reader of something that goes on, however slow its loop is. What it has not taken lies with whoever made it: events in a queue,
- * changes merged into one, or no more than the latest value.
+ * An async iterator for one reader, which may be slow. The producer owns the unread data, and decides whether to queue it, merge it, or
+ * keep only the latest value.
  */
 export class AsyncReader<T> implements AsyncIterableIterator<T, undefined> {
   readonly #take: () => IteratorYieldResult<T> | null;
@@ -13,15 +13,15 @@ export class AsyncReader<T> implements AsyncIterableIterator<T, undefined> {
   #over: { readonly error: unknown } | null = null;
 
   /**
-   * @param take the next thing that it has not taken, or null
-   * @param onLeft is called when it wants no more: from then on there is nothing to take
+   * @param take returns the next unread item, or null
+   * @param onLeft is called when the reader stops; `take` must return null from then on
    */
   constructor(take: () => IteratorYieldResult<T> | null, onLeft: () => void) {
     this.#take = take;
     this.#onLeft = onLeft;
   }
 
-  /** There is something to take. */
+  /** Call when an item becomes available. */
   wake(): void {
     while (this.#waiting.length > 0) {
       const taken = this.#take();
@@ -30,7 +30,7 @@ export class AsyncReader<T> implements AsyncIterableIterator<T, undefined> {
     }
   }
 
-  /** No more comes; what is there can still be taken. Then it rejects once with `error`, unless that is null. */
+  /** Ends the iteration after the unread items. It then rejects once with `error`, unless that is null. */
   end(error: unknown): void {
     if (this.#over !== null) return;
     this.#over = { error };
@@ -63,12 +63,9 @@ export class AsyncReader<T> implements AsyncIterableIterator<T, undefined> {
   }
 }
 
-/**
- * A value that changes, and those who follow it. Each reader starts with the value now; one that is slow skips what was
- * superseded before it looked.
- */
+/** A changing value and its readers. Each reader starts with the current value, and a slow one skips intermediate values. */
 export class Latest<T> {
-  /** Each is told of a change. */
+  /** Each reader, with the callback that notifies it of a change. */
   readonly #readers = new Map<AsyncReader<T>, () => void>();
   #make: () => T;
   #made: { readonly value: T } | null;
@@ -88,7 +85,7 @@ export class Latest<T> {
     if (!Object.is(value, this.value)) this.setLazily(() => value);
   }
 
-  /** Sets what `make` returns, which is called when somebody looks, and not for values that are superseded before. */
+  /** Sets the value lazily: `make` is called on the first read, and not at all if the value is superseded before then. */
   setLazily(make: () => T): void {
     if (this.#over !== null) return;
     this.#make = make;
@@ -96,7 +93,7 @@ export class Latest<T> {
     for (const onNews of this.#readers.values()) onNews();
   }
 
-  /** Ends all readers, those to come too; with `error` they reject once, unless it is null. */
+  /** Ends all current and future readers. They reject once with `error`, unless it is null. */
   end(error: unknown): void {
     if (this.#over !== null) return;
     this.#over = { error };

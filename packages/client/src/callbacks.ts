@@ -39,7 +39,7 @@ export class Callbacks {
     };
   }
 
-  /** Calls those that are there now, unless an earlier one removes them. */
+  /** Calls the current callbacks, except those that an earlier one removes. */
   callAll(): void {
     const links: Link[] = [];
     for (let link = this.#head.next; link !== this.#head; link = link.next) links.push(link);

@@ -4,15 +4,15 @@ import { Hold } from "./ownership/hold.ts";
 import { isDevelopment } from "./ownership/warnings.ts";
 import type { BegunHold, Runtime } from "./runtime.ts";
 
-/** A hold is taken away within so long, or when it is released, ms. */
+/** A selected hold is revoked within this time, or at its release if that comes first, ms. */
 const TAKEN_WITHIN_MS = 1_000;
 
 let hasWarned = false;
 
 /**
- * A runtime that takes some holds away, for a team to see whether its code survives that: `lose-locks:1%` is one of a hundred.
- * Their keys are deleted at the server, as an administrator would, so others can get the lock. Not in production.
- * @throws TypeError for another text
+ * Returns a runtime that revokes a percentage of all holds, such as `lose-locks:1%`, to test that an application survives the loss. Their
+ * keys are deleted on the server, so others can acquire the lock. It has no effect in production.
+ * @throws TypeError for an invalid setting
  */
 export function withChaos(runtime: Runtime, asked: string): Runtime {
   const [, percent] = /^lose-locks:(\d+(?:\.\d+)?)%$/.exec(asked) ?? [];
@@ -34,7 +34,7 @@ export function withChaos(runtime: Runtime, asked: string): Runtime {
   return { ...runtime, onHold };
 }
 
-/** Also of a hold that is released before its time has come, so that short ones are lost as often as long ones. */
+/** A hold that is released early is revoked just before its release, so that short holds are lost as often as long ones. */
 function takeAway(hold: Hold, { clock }: Runtime, afterMs: number): void {
   let taking: Promise<void> | null = null;
   const take = async () => {

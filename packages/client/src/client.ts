@@ -400,7 +400,7 @@ export class Client implements AsyncDisposable {
     try {
       await this.#context.transport.call(KV.Range, request, "read", { signal });
     } catch (error) {
-      // A refusal is a response too.
+      // A rejection also proves that the member is reachable.
       const isBadKey = error instanceof ConclaveError && error.code === "INVALID_ARGUMENT";
       if (!isBadKey && !isKind(error, "denied")) throw error;
     }

@@ -26,7 +26,7 @@ export class OwnershipSignal implements Disposable {
     this.#check = check;
   }
 
-  /** One that aborts with the first of `sources`, and passes each read on to them. Dispose of it when the work is over. */
+  /** Creates a signal that aborts with the first of `sources`, and checks them on each read. Dispose of it when the work is over. */
   static following(...sources: readonly AbortSignal[]): OwnershipSignal {
     const follower = new OwnershipSignal(() => sources.some((source) => source.aborted));
     for (const source of sources) {

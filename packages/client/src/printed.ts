@@ -8,11 +8,10 @@ type Inspect = (shown: unknown, options: InspectOptions) => string;
 const INSPECT = Symbol.for("nodejs.util.inspect.custom");
 
 /**
- * Has an object, or all that have this prototype, printed as people want to see it, by `JSON.stringify` and `console.log`.
- * Declared types know nothing of it: programs make objects of these types for their tests.
- * JSON has no bigints: there they are their digits.
- * @param json what JSON is to hold. Default: all fields, bytes as text
- * @param seen what `console.log` is to show, by the names that a program knows. Default: the same, or all fields, bytes as bytes
+ * Customizes how `JSON.stringify` and `console.log` print an object, or all objects with this prototype. The methods are not part of the
+ * declared types, because programs create objects of these types in their tests. In JSON, bigints become decimal strings.
+ * @param json the form for JSON. Default: all fields, with bytes as strings
+ * @param seen the form for `console.log`, with the real property names. Default: `json`, or else all fields, with bytes marked as such
  */
 export function printed<T extends object>(it: T, json?: (it: T) => object, seen = json): T {
   const jsonOf = json ?? ((all: T) => fieldsOf(all, shownBytes));
@@ -42,11 +41,11 @@ const hidden = (value: unknown): PropertyDescriptor => ({
   configurable: true,
 });
 
-/** Text, or what is none as it is. */
+/** Decodes valid UTF-8 to a string, and returns anything else as a Buffer. */
 export const shownBytes = (bytes: Uint8Array): string | Buffer =>
   isUtf8(bytes) ? textOf(bytes) : Buffer.from(bytes);
 
-/** The same, so that nobody takes it for a text. */
+/** Like {@link shownBytes}, but marked so that it is not mistaken for a string. */
 function seenBytes(bytes: Uint8Array): object {
   const shown = shownBytes(bytes);
   if (typeof shown !== "string") return shown;

@@ -10,7 +10,7 @@ import type { Runtime } from "./runtime.ts";
  * - `outage`: the cluster is briefly unreachable or overloaded; the same request can succeed later
  * - `fault`: a member or a proxy misbehaved; another one may not
  * - `lost`: a session, a hold or a revision is gone; starting over can succeed
- * - `denied`: the credentials or permissions are wrong until somebody changes them
+ * - `denied`: the credentials or permissions are wrong until they are changed
  * - `refused`: the current state of the store does not allow the request
  * - `invalid`: the request can never succeed
  * - `stopped`: the caller cancelled it, or closed what it runs on

@@ -2,12 +2,12 @@ import { type Clock, nextUint64, type Prng, seededPrng, systemClock } from "@con
 import type { ChannelOptions, Dial } from "@conclave/rpc";
 import { beforeContinuations } from "./stall-guard.ts";
 
-/** A hold, as far as whoever records a run needs to know it. */
+/** The part of a hold that a simulation records. */
 export interface BegunHold {
   readonly names: readonly string[];
   readonly fence: { readonly revision: number };
   readonly signal: AbortSignal;
-  /** Aborts when it is over. */
+  /** Aborts when the hold has ended. */
   readonly lost: AbortSignal;
 }
 
@@ -16,21 +16,21 @@ export type BindingNetwork = Pick<ChannelOptions, "endpoints" | "atTurnEnd"> & {
   readonly dial: Dial;
 };
 
-/** Where time and chance come from. Tests put a virtual clock and a seeded generator here. */
+/** The source of time and randomness. Tests supply a virtual clock and a seeded generator. */
 export interface Runtime {
   readonly clock: Clock;
   /**
-   * What this machine takes the time of day for: ms since 1970. It differs between machines and jumps, so it tells which moment of a
-   * timetable has come, and nothing else. Default: `Date.now`.
+   * The wall clock, in ms since 1970. It differs between machines and can jump, so it is used for schedules, due times and timestamps, but
+   * never for ownership. Default: `Date.now`.
    */
   readonly wallMs?: () => number;
   readonly prng: Prng;
   /**
-   * Calls `look` before code goes on after an await, whenever the time has come that it returned, until told to stop. Simulated
-   * time has no use for it.
+   * Calls `look` before code resumes from an `await`, whenever the time that it last returned has been reached. Returns a function that
+   * stops the calls.
    */
   readonly beforeContinuations?: (look: () => number) => () => void;
-  /** Told of every hold as it begins, by which a simulated run knows who held what and when. */
+  /** Called when a hold begins, so that a simulation can record it. */
   readonly onHold?: (hold: BegunHold) => void;
   /** Default: sockets to the client's endpoints. @internal */
   readonly bindingNetwork?: BindingNetwork;
@@ -43,18 +43,18 @@ export function systemRuntime(): Runtime {
   return { clock, prng: seededPrng((high! & 0x1f_ffff) * 2 ** 32 + low!), beforeContinuations };
 }
 
-/** The time of day, as {@link Runtime.wallMs} has it. */
+/** Reads {@link Runtime.wallMs}. */
 export function wallNowMs({ wallMs = Date.now }: Runtime): number {
   return wallMs();
 }
 
-/** A lease id that no one else will pick: 63 random bits, never 0 (0 asks the server to choose). */
+/** A unique lease id: 63 random bits, and never 0, which asks the server to choose. */
 export function drawLeaseId(prng: Prng): bigint {
   const id = nextUint64(prng) & 0x7fff_ffff_ffff_ffffn;
   return id === 0n ? 1n : id;
 }
 
-/** Names one attempt to own something, so that a lost answer can be settled by looking for it. 64 random bits, hex. */
+/** Identifies one attempt, so that its outcome can be looked up after a lost response. 64 random bits, in hex. */
 export function drawNonce(prng: Prng): string {
   return nextUint64(prng).toString(16).padStart(16, "0");
 }

@@ -85,7 +85,7 @@ class Search<State, Input, Output> {
   readonly #bits: Uint32Array;
   /** Assigns a number to each state, to keep configuration keys short. */
   readonly #stateNumbers = new Map<string, number>();
-  /** Configurations (operations placed, state) that lead nowhere, or are being tried. */
+  /** Configurations (operations placed, state) that are dead ends, or are being explored. */
   readonly #tried = new Set<string>();
   #state: State;
 
@@ -116,7 +116,7 @@ class Search<State, Input, Output> {
     }
   }
 
-  /** Puts the operation next in the order, if it can be there and that was not tried. */
+  /** Places the operation next in the order, if the model allows it and that configuration is new. */
   #place(entry: Entry<Input, Output>): boolean {
     const { input, output } = entry.operation;
     const stateBefore = this.#state;
@@ -198,7 +198,7 @@ function lift<Input, Output>(call: Entry<Input, Output>): void {
   if (call.answer !== null) unlink(call.answer);
 }
 
-/** In the reverse order of {@link lift}: each entry still knows its neighbours. */
+/** Undoes {@link lift}, in reverse order. Each entry still points to its neighbours. */
 function putBack<Input, Output>(call: Entry<Input, Output>): void {
   if (call.answer !== null) link(call.answer);
   link(call);

@@ -15,7 +15,7 @@ import type { History, WatchRecord } from "./history.ts";
 
 type ClientParts = ConstructorParameters<typeof Client>;
 
-/** A client whose watches write down what they deliver. */
+/** A client whose watches record the events that they deliver. */
 export class RecordedClient extends Client {
   readonly #name: string;
   readonly #history: History;
@@ -39,7 +39,7 @@ export class RecordedClient extends Client {
       delivered: [],
       waitingSinceMs: null,
     };
-    // Without the other half of the changes there is nothing to compare with.
+    // A filtered watch cannot be compared with the full list of changes.
     if (options.only === undefined) history.watches.push(record);
     watch.started().then(
       (revision) => {
@@ -77,7 +77,7 @@ function coverOf(namespace: Namespace, target: Target): (key: string) => boolean
   };
 }
 
-/** Writes down when a hold begins and ends, and why. */
+/** Records when a hold begins and ends, and why. */
 export function recordHold(history: History, client: string, hold: BegunHold): void {
   const { names } = hold;
   const fence = hold.fence.revision;
@@ -105,16 +105,16 @@ export function recordHold(history: History, client: string, hold: BegunHold): v
   );
 }
 
-/** The time of day when a simulation begins, unless a machine is told another one. */
+/** The default wall-clock time at which a simulation starts. */
 const EPOCH_MS = Date.UTC(2026, 0, 1);
 
 /**
- * The process that a simulated client lives in. While it is stopped no timer of it fires and no message reaches it;
- * then everything comes late, in the order in which it was due. Its clock goes on, as a monotonic clock does.
+ * The process of a simulated client. While it is paused, its timers and messages are held; they are delivered in order when it resumes.
+ * Its clock keeps running, as a monotonic clock does.
  */
 export class SimulatedProcess implements Clock {
   readonly name: string;
-  /** The time of day at the beginning, by the clock of its machine. Ms since 1970. */
+  /** Its machine's wall-clock time at the start of the simulation. Ms since 1970. */
   #epochMs = EPOCH_MS;
   readonly #clock: Clock;
   readonly #network: Network;
@@ -134,7 +134,7 @@ export class SimulatedProcess implements Clock {
     return this.#clock.nowMs();
   }
 
-  /** The time of day on its machine. */
+  /** Its machine's wall-clock time. */
   get wallMs(): number {
     return this.#epochMs + this.#clock.nowMs();
   }
@@ -169,7 +169,7 @@ export class SimulatedProcess implements Clock {
     this.#network.goOn(this.name);
   }
 
-  /** As `Runtime.beforeContinuations`: the first to run after a stop. */
+  /** Implements `Runtime.beforeContinuations`: the checks run first after a pause. */
   readonly beforeContinuations = (check: () => void): (() => void) => {
     this.#checks.add(check);
     return () => this.#checks.delete(check);
@@ -182,7 +182,7 @@ export class SimulatedProcess implements Clock {
 
 const EVERYTHING = Uint8Array.of(0);
 
-/** Writes down every change of the store once, whichever member shows it first. */
+/** Records each change to the store once, from whichever member applies it first. */
 export class StoreRecorder {
   readonly #history: History;
   #lastRevision = 1;
@@ -191,7 +191,7 @@ export class StoreRecorder {
     this.#history = history;
   }
 
-  /** The store begins anew, and so does what watches are compared with: the same revisions stand for other changes now. */
+  /** Call after a wipe. Revisions are then reused for other changes, so the recorded changes and watches are cleared. */
   reset(): void {
     this.#lastRevision = 1;
     this.#history.changes.length = 0;

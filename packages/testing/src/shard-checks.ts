@@ -13,7 +13,7 @@ function ownershipsOf(keys: ShardKeys, history: Recorded): Map<string, HoldRecor
 }
 
 /**
- * No shard of the group had two owners at the same time, and its fence increased with every owner. As in
+ * Checks that no shard of the group had two owners at the same time, and that its fence increased with every owner. As in
  * {@link mutualExclusion}, the time in which a process is paused does not count. A group that never had an owner fails the check.
  *
  * @example
@@ -46,8 +46,8 @@ export function exclusiveShards(name: string): Check {
 }
 
 /**
- * Right now, all `shards` of the group are owned, and they are spread over `workers` clients whose counts differ by at most
- * one. A paused process owns nothing. Use it after the faults have ended, for workers of equal weight.
+ * Checks that all `shards` of the group are currently owned, and spread over `workers` clients whose counts differ by at most one. A
+ * paused process owns nothing. Use it after the faults have ended, for workers of equal weight.
  *
  * @example
  * ```ts

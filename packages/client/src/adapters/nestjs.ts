@@ -74,7 +74,7 @@ function methodDecorator(change: (method: Method) => Method): MarkMethod {
     if (result === method) return method;
     Object.defineProperty(result, "name", { value: method.name });
     startsByMethod.set(result, startsByMethod.get(method) ?? []);
-    // Routes, guards and their like, which decorators below this one have set on the method.
+    // Copy the metadata (routes, guards and so on) that decorators below this one have set on the method.
     const { getOwnMetadataKeys, getOwnMetadata, defineMetadata } = Reflect as unknown as Metadata;
     for (const key of getOwnMetadataKeys?.(method) ?? []) {
       defineMetadata(key, getOwnMetadata(key, method), result);
@@ -282,11 +282,11 @@ interface InstanceWrapper {
   isDependencyTreeStatic(): boolean;
 }
 
-/** As Nest declares it. */
+/** Matches Nest's declaration. */
 interface DynamicModule {
   module: typeof ConclaveModule;
   global: boolean;
-  // biome-ignore lint/suspicious/noExplicitAny: what Nest takes is declared by Nest, which is not there for those who do not use it
+  // biome-ignore lint/suspicious/noExplicitAny: the exact type is Nest's, and Nest is an optional dependency
   imports: any[];
   // biome-ignore lint/suspicious/noExplicitAny: as above
   providers: any[];
@@ -317,7 +317,7 @@ const GRACE_DEFAULT: Duration = "10s";
  * await app.close();
  * ```
  */
-// biome-ignore lint/complexity/noStaticOnlyClass: a module is a class for Nest
+// biome-ignore lint/complexity/noStaticOnlyClass: Nest requires a module to be a class
 export class ConclaveModule {
   /** Registers the module with static options. @throws the errors of `connect`, when the application starts */
   static forRoot(options: ConclaveModuleOptions): Promise<DynamicModule> {
@@ -390,7 +390,7 @@ class ClientLife {
   readonly #options: ConclaveModuleOptions;
   readonly #discovery: Discovery;
   readonly #started: Started[] = [];
-  /** What the decorated methods have left of the grace period. */
+  /** The remaining grace period. */
   #graceMs: number;
 
   constructor(client: Client, options: ConclaveModuleOptions, discovery: Discovery) {

@@ -15,7 +15,7 @@ export interface NodeCronOptions {
   readonly keep?: Duration;
 }
 
-/** As node-cron declares it. */
+/** Matches node-cron's declaration. */
 interface RunCoordinator {
   shouldRun(key: string, ttlMs: number): Promise<boolean>;
 }

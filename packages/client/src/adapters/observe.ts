@@ -1,7 +1,7 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { ObservedAdd, ObservedHold, ObservedJob, ObservedWait } from "../diagnostics.ts";
 
-/** Waits, holds and jobs of all clients of this process. What a method returns is called at the end, with the same object. */
+/** Observes the waits, holds and jobs of all clients in this process. The function that a method returns is called at the end. */
 export interface Observer {
   onWait(wait: ObservedWait): () => void;
   onHold(hold: ObservedHold): () => void;
@@ -9,7 +9,7 @@ export interface Observer {
   onAdd?(add: ObservedAdd): void;
 }
 
-/** Tells an observer of each wait, hold and job from now on. Returns the way to stop. */
+/** Subscribes an observer. Returns a function that unsubscribes it. */
 export function observe({ onWait, onHold, onJob, onAdd }: Observer): () => void {
   const stops = [
     pair("conclave.wait", (wait) => onWait(wait as ObservedWait)),

@@ -129,7 +129,7 @@ export function traceConclave(options: TraceOptions = {}): () => void {
       };
       const parent = kind === "once" ? context.active() : ROOT_CONTEXT;
       const spanKind = kind === "queue" ? SpanKind.CONSUMER : SpanKind.INTERNAL;
-      // The name of a `once` job usually contains an id, and span names must be few.
+      // The name of a `once` job usually contains an id, and span names must have low cardinality.
       const spanName = `conclave.job ${kind === "once" ? kind : name}`;
       const span = tracer.startSpan(
         spanName,

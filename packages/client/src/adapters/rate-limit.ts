@@ -29,7 +29,7 @@ interface Usage {
   readonly resetMs: number;
 }
 
-/** What a `keyGenerator` returns: often the number of a user, or a header that is missing. */
+/** The result of a `keyGenerator`, which is often a numeric user id, or undefined for a missing header. */
 type Key = string | number | undefined;
 
 /** Refused requests of one key, until the time at which they were told to retry. */
@@ -122,7 +122,7 @@ const usageOf = (
 ): Usage =>
   allowed ? { hits: rate - remaining, resetMs: per } : { hits: rate + 1, resetMs: retryAfter };
 
-/** As express-rate-limit declares it. */
+/** Matches the declaration of express-rate-limit. */
 interface ExpressStore {
   init(options: object): void;
   readonly prefix: string;
@@ -178,7 +178,7 @@ export function expressRateLimitStore(
 
 type FastifyCallback = (error: Error | null, result?: { current: number; ttl: number }) => void;
 
-/** As `@fastify/rate-limit` declares it. */
+/** Matches the declaration of `@fastify/rate-limit`. */
 interface FastifyStore {
   incr(key: string, callback: FastifyCallback, timeWindow: number, max: number): void;
   read(key: string, callback: FastifyCallback, timeWindow: number, max: number): void;
@@ -261,7 +261,7 @@ function answer(usage: Promise<Usage>, callback: FastifyCallback): void {
   );
 }
 
-/** As `@nestjs/throttler` declares it. */
+/** Matches the declaration of `@nestjs/throttler`. */
 interface NestStorage {
   increment(
     key: string,
@@ -294,7 +294,7 @@ export function nestThrottlerStorage(
 ): NestStorage {
   const { name = "nest", ...more } = options;
   const seconds = (ms: number) => Math.ceil(ms / 1_000);
-  /** `peek` rejects in an outage whatever `unavailable` says. */
+  /** `peek` rejects during an outage, regardless of `unavailable`. */
   const onFailure = (error: unknown): Pick<RatePermission, "allowed" | "retryAfter"> => {
     if (!isOutage(error) || (more.unavailable ?? "throw") === "throw") throw error;
     return { allowed: more.unavailable === "allow", retryAfter: 1_000 };

@@ -57,7 +57,7 @@ export class RedlockStore {
   }
 
   /**
-   * Creates the keys on `leaseId` if all resources are free, and, unless `isFirst`, nobody waits for them.
+   * Creates the keys on `leaseId` if all resources are free and, unless `isFirst`, have no waiters.
    * @returns the fence, or null
    */
   async create(names: string[], leaseId: bigint, isFirst: boolean): Promise<number | null> {

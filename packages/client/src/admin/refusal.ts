@@ -2,7 +2,7 @@ import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { must } from "../arguments.ts";
 import { ConclaveError } from "../errors.ts";
 
-/** What a request named. */
+/** The user, role or member that a request refers to. */
 interface Named {
   readonly user?: string;
   readonly role?: string;
@@ -13,7 +13,7 @@ const ROOT = 'call users.add("root", …), addRole("root") and grantRole("root",
 const noMember = ({ member }: Named) =>
   `${member}n, in hex ${member?.toString(16)}; members() lists the ids`;
 
-/** What to do about a refusal, for which the server has a few words and no names. */
+/** Remedies by error message. The server's messages are terse, and do not name the user, role or member. */
 const REMEDIES = new Map<string, string | ((named: Named) => string)>([
   [EtcdErrors.userNotFound.message, ({ user }) => `"${user}"; list() returns the existing users`],
   [
@@ -58,7 +58,7 @@ const REMEDIES = new Map<string, string | ((named: Named) => string)>([
   ],
 ]);
 
-/** Settles as `calling` does; a refusal says what it is about, and what to do. */
+/** Settles as `calling` does, but adds the subject and a remedy to known errors. */
 export async function withRemedy<Result>(
   calling: Promise<Result>,
   named: Named = {},
@@ -76,7 +76,7 @@ export async function withRemedy<Result>(
   }
 }
 
-/** @throws TypeError for what is no id; `etcdctl` shows ids in hex */
+/** @throws TypeError unless `id` is a bigint. `etcdctl` prints ids in hex, so a hex string gets a hint */
 export function checkMemberId(id: unknown, name = "id"): void {
   const isHex = typeof id === "string" && /^[0-9a-f]{1,16}$/.test(id);
   const remedy = isHex ? `; for an id printed by etcdctl, use BigInt("0x${id}")` : "";

@@ -8,14 +8,14 @@ import type { MessageHandler } from "../transport/message-stream.ts";
 import type { Transport } from "../transport/transport.ts";
 import { mayRetry } from "../transport/transport.ts";
 
-/** Chunks that wait for the reader before the server is asked to stop. Count; etcd's chunks have 32 KiB. */
+/** Chunks that are buffered before the stream is paused. Count; etcd's chunks are 32 KiB. */
 const CHUNKS_HELD_MAX = 16;
-/** The disk gets so much at once: where a member writes its log to the same one, it would have to wait for hundreds of megabytes. Bytes. */
+/** The file is synced after this many bytes. One large sync would stall a member that writes its log to the same disk. */
 const SYNC_BYTES = 4 * 1024 * 1024;
-/** A snapshot ends with the SHA-256 of all before it. Bytes. */
+/** A snapshot ends with the SHA-256 of the preceding bytes. */
 const CHECKSUM_BYTES = 32;
 
-/** The bytes of a member's store, as they arrive. One that fails before its first byte is asked for once more. */
+/** Streams a snapshot of a member's store. A stream that fails before its first byte is retried once. */
 export async function* readSnapshotBytes(
   transport: Transport,
   signal: AbortSignal | undefined,
@@ -53,9 +53,9 @@ async function* readStream(
     },
     onEnd: end,
     onDone: () => end(null),
-    onNewToken: () => {}, // Another stream would begin anew.
+    onNewToken: () => {}, // A new stream would start from the beginning.
   };
-  // A store without a quorum is to be saved all the more.
+  // A backup matters most when the cluster has lost its quorum.
   const stream = transport.stream(Maintenance.Snapshot, handler, { needsLeader: false });
   const stopListening = onAbort(signal, () => end(endedBy(signal!, "not-applied")));
   stream.send(since === undefined ? {} : { since });
@@ -83,7 +83,7 @@ async function* readStream(
   }
 }
 
-/** Writes the bytes of a snapshot beside `path`, checks them, and moves them there. @returns how many */
+/** Writes a snapshot to a temporary file, verifies its checksum, and renames it to `path`. @returns its size in bytes */
 export async function saveSnapshotBytes(
   bytes: AsyncIterable<Uint8Array>,
   path: string,
@@ -96,7 +96,7 @@ export async function saveSnapshotBytes(
     return sizeBytes;
   } catch (error) {
     await rm(partPath, { force: true });
-    // What the system says of a write names no file.
+    // The error of a failed write does not include the path.
     if (error instanceof Error && "syscall" in error && !error.message.includes(path)) {
       error.message += ` '${path}'`;
     }
@@ -109,9 +109,9 @@ async function writeChecked(
   path: string,
   onProgress?: (writtenBytes: number) => void,
 ): Promise<number> {
-  await using file = await open(path, "w", 0o600); // All keys are in it.
+  await using file = await open(path, "w", 0o600); // The file contains all keys.
   const hash = createHash("sha256");
-  /** What may be the checksum: the last bytes so far. */
+  /** The last bytes received, which may turn out to be the checksum. */
   let tail: Uint8Array = new Uint8Array(0);
   let [sizeBytes, syncedBytes] = [0, 0];
   for await (const chunk of bytes) {

@@ -196,7 +196,7 @@ class KeyBarrier implements Barrier {
   }
 }
 
-/** A user without the right to {@link OWN_PREFIX} can still hold a barrier, without a ticket. */
+/** A user without permission for {@link OWN_PREFIX} can still hold a barrier, without a ticket. */
 function nullIfDenied(error: unknown): null {
   if (isKind(error, "denied")) return null;
   throw error;

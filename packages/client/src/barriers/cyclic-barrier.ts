@@ -126,7 +126,7 @@ export interface CyclicBarrier {
 }
 
 const RULES: Rules<ArriveOptions> = { ...CALL_RULES, session: 0 };
-/** Parties that the message of a timeout names. Count. */
+/** The most parties listed in the message of a timeout. Count. */
 const NAMED_MAX = 20;
 
 export class NamedCyclicBarrier implements CyclicBarrier {

@@ -22,7 +22,7 @@ export const roundsKey = (name: string): string => `${queuePrefix(name)}rounds`;
 
 /** The most recent finished rounds, oldest first. */
 export class Rounds {
-  /** Of the key that they were read from; 0 if it does not exist. */
+  /** The mod revision of the rounds key; 0 if it does not exist. */
   readonly modRevision: number;
   readonly #kept: readonly Round[];
 
@@ -47,7 +47,7 @@ export class Rounds {
     return JSON.stringify(this.#kept);
   }
 
-  /** Of the last round; 0 before the first. */
+  /** The generation of the last round; 0 before the first. */
   get generation(): number {
     return this.#kept.at(-1)?.generation ?? 0;
   }

@@ -4,33 +4,33 @@ import type { Runtime } from "../runtime.ts";
 import type { Endpoint } from "./endpoint.ts";
 import type { BalanceTerms } from "./options.ts";
 
-/** A reported endpoint is left alone for this long, ms; twice as long each time, up to the limit. */
+/** How long a failing endpoint is ejected, ms. The time doubles with each ejection, up to the maximum. */
 const EJECT_MIN_MS = 1_000;
 const EJECT_MAX_MS = 30_000;
-/** What one outcome weighs in the average of recent failures. */
+/** The weight of one result in the moving average of failures. */
 const FAILURE_EWMA_PART = 0.2;
-/** An endpoint that always fails looks to p2c as if it had this many times the calls under way. */
+/** For p2c, an endpoint that always fails counts as having about this many times its calls in flight. */
 const FAILURE_COST = 10;
 
-/** What this process has seen of one endpoint. */
+/** This process's statistics of one endpoint. */
 interface Track {
   endpoint: Endpoint;
   inFlight: number;
-  /** Recent failures: 0 none, 1 nothing else. */
+  /** The moving average of failures, from 0 to 1. */
   failures: number;
-  /** Ejections in a row. */
+  /** Consecutive ejections. */
   ejections: number;
   /** Monotonic ms. */
   ejectedUntilMs: number;
-  /** Where it stands: null once it is gone. */
+  /** Null once the endpoint has been removed. */
   group: Group | null;
-  /** Its place in the group. */
+  /** Its index in the group's `members`. */
   at: number;
 }
 
 /**
- * Endpoints that are as good as each other. A choice looks at groups, however many endpoints they have: a few for p2c, which takes
- * weights into account between two endpoints; for the others, one for each weight that there is.
+ * Endpoints that are equally preferable. The cost of a pick depends on the number of groups, not of endpoints. p2c needs only a few
+ * groups, because it applies weights when it compares two endpoints; the other policies need a group for each distinct weight.
  */
 interface Group {
   readonly id: string;
@@ -40,25 +40,25 @@ interface Group {
   readonly isNear: boolean;
   readonly weight: number;
   readonly members: Track[];
-  /** Of smooth weighted round-robin: how much it has to its credit. */
+  /** The current weight in smooth weighted round-robin. */
   credit: number;
-  /** Of round-robin: the member whose turn is next. */
+  /** The index of the next member in round-robin. */
   next: number;
 }
 
-/** Of a group, those that were not tried. */
+/** A group, and the number of its members that have not been tried. */
 interface Choice {
   readonly group: Group;
   readonly count: number;
 }
 
-/** Chooses among the endpoints of one service. Holds as many tracks as there are endpoints. */
+/** Chooses among the endpoints of one service. */
 export class Balancer {
   readonly #runtime: Runtime;
   readonly #terms: BalanceTerms;
   readonly #tracks = new Map<string, Track>();
   readonly #groups = new Map<string, Group>();
-  /** When endpoints that were left alone may be taken again. One that succeeded meanwhile is there in vain. */
+  /** The ends of ejections. An entry is obsolete if its endpoint has succeeded since. */
   readonly #ejected = new Heap<{ readonly track: Track; readonly untilMs: number }>(
     (a, b) => a.untilMs < b.untilMs,
   );
@@ -68,7 +68,7 @@ export class Balancer {
     this.#terms = terms;
   }
 
-  /** Takes over what has changed. What was seen of those that stay is kept. */
+  /** Applies changes to the set of endpoints. Endpoints that remain keep their statistics. */
   apply({ puts, deletes }: Pick<MirrorBatch<Endpoint>, "puts" | "deletes">): void {
     for (const key of deletes) {
       const track = this.#tracks.get(key);
@@ -84,8 +84,8 @@ export class Balancer {
   }
 
   /**
-   * An endpoint, preferring those that are up and were not reported, in the preferred zone. Null if there is none.
-   * @param avoid keys that were tried already; null too if there is no other
+   * Picks an endpoint, preferring those that are up, not ejected, and in the preferred zone. Null if there is none.
+   * @param avoid the keys of endpoints that were already tried, and are never picked
    */
   pick(avoid: ReadonlySet<string> = new Set()): Endpoint | null {
     this.#readmit();
@@ -94,12 +94,12 @@ export class Balancer {
     return this.#choose(choices, avoid).endpoint;
   }
 
-  /** Whether there is an endpoint beside those. */
+  /** Whether there is an endpoint whose key is not in `than`. */
   hasOther(than: ReadonlySet<string>): boolean {
     return this.#tracks.size > [...than].filter((key) => this.#tracks.has(key)).length;
   }
 
-  /** A call to it begins. Call what is returned when it is over. */
+  /** Records the start of a call. Returns the function to call when it ends. */
   begin({ key }: Endpoint): () => void {
     const track = this.#tracks.get(key);
     if (track === undefined) return () => {};
@@ -118,13 +118,13 @@ export class Balancer {
     this.#regroup(track);
   }
 
-  /** It failed: it is left alone for a while, longer each time until it succeeds. */
+  /** Ejects the endpoint, for longer after each failure until it succeeds. */
   onFailure({ key }: Endpoint): void {
     const track = this.#tracks.get(key);
     if (track === undefined) return;
     track.failures += (1 - track.failures) * FAILURE_EWMA_PART;
     const nowMs = this.#runtime.clock.nowMs();
-    // Calls that were under way together fail together: they count as one.
+    // Concurrent calls fail together, and count as one ejection.
     if (nowMs < track.ejectedUntilMs) return;
     const untilMs = nowMs + Math.min(EJECT_MAX_MS, EJECT_MIN_MS * 2 ** track.ejections);
     track.ejectedUntilMs = untilMs;
@@ -138,7 +138,7 @@ export class Balancer {
     return track !== undefined && this.#runtime.clock.nowMs() < track.ejectedUntilMs;
   }
 
-  /** Takes those into account again that were left alone for long enough. */
+  /** Readmits the endpoints whose ejection has ended. */
   #readmit(): void {
     if (this.#ejected.size === 0) return;
     const nowMs = this.#runtime.clock.nowMs();
@@ -148,7 +148,7 @@ export class Balancer {
     }
   }
 
-  /** Puts an endpoint among those that are as good as it is now. */
+  /** Moves an endpoint to the group that matches its current state. */
   #regroup(track: Track): void {
     const { zone } = track.endpoint;
     const weight = this.#terms.balance === "p2c" ? 1 : weightOf(track.endpoint);
@@ -163,7 +163,7 @@ export class Balancer {
     this.#groups.set(id, group);
   }
 
-  /** The last of the group takes its place. */
+  /** The group's last member fills the gap. */
   #leaveGroup(track: Track): void {
     const { group } = track;
     if (group === null) return;
@@ -176,7 +176,7 @@ export class Balancer {
     track.group = null;
   }
 
-  /** 0 is best. One that drains still works; one that was reported may not; one that calls itself unhealthy does not. */
+  /** 0 is best. A draining endpoint still works, an ejected one may not, and an unhealthy one does not. */
   #rank({ endpoint, ejectedUntilMs }: Track): number {
     if (endpoint.status === "unhealthy") return 4;
     if (this.#runtime.clock.nowMs() < ejectedUntilMs) return 3;
@@ -184,7 +184,7 @@ export class Balancer {
     return endpoint.weight === 0 ? 1 : 0;
   }
 
-  /** The best that there are, without those to avoid. The worse are better than none. */
+  /** The groups of the best available rank, excluding `avoid`. A poorly ranked endpoint is better than none. */
   #best(avoid: ReadonlySet<string>): readonly Choice[] {
     const avoided = new Map<Group | null, number>();
     for (const key of avoid) {
@@ -215,7 +215,7 @@ export class Balancer {
     }
   }
 
-  /** Smooth weighted round-robin: a weight of 5 among ones does not come five times in a row. */
+  /** Smooth weighted round-robin: an endpoint of weight 5 among endpoints of weight 1 is not picked five times in a row. */
   #nextInTurn(choices: readonly Choice[], avoid: ReadonlySet<string>): Track {
     let totalWeight = 0;
     let next = choices[0]!.group;
@@ -231,7 +231,7 @@ export class Balancer {
     return track;
   }
 
-  /** Each endpoint of a group as likely as `shareOf` says. */
+  /** Picks at random. `shareOf` gives the relative probability of each endpoint in a group. */
   #atRandom(
     choices: readonly Choice[],
     avoid: ReadonlySet<string>,
@@ -275,7 +275,7 @@ function newGroup(terms: Pick<Group, "id" | "rank" | "isNear" | "weight">): Grou
   return { ...terms, members: [], credit: 0, next: 0 };
 }
 
-/** The first member from a place on that is not to be avoided. Requires: there is one. */
+/** The first member at or after `start`, wrapping around, that is not in `avoid`. Requires: there is one. */
 function memberFrom({ members }: Group, start: number, avoid: ReadonlySet<string>): Track {
   let at = start % members.length;
   while (avoid.has(members[at]!.endpoint.key)) at = (at + 1) % members.length;

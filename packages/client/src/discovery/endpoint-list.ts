@@ -1,7 +1,7 @@
 import type { MirrorBatch } from "../mirror/mirror-state.ts";
 import type { Endpoint } from "./endpoint.ts";
 
-/** The instances of a service by address. Changes cost nothing until somebody looks, and then one pass over the list. */
+/** The instances of a service, sorted by address. Changes are applied on the next read, in one pass over the list. */
 export class EndpointList {
   readonly #changed = new Map<string, Endpoint | null>();
   #inOrder: readonly Endpoint[] = Object.freeze([]);
@@ -11,13 +11,13 @@ export class EndpointList {
     for (const [key, endpoint] of puts) this.#changed.set(key, endpoint);
   }
 
-  /** A frozen copy of this moment. */
+  /** Returns a frozen snapshot. */
   inOrder(): readonly Endpoint[] {
     if (this.#changed.size === 0) return this.#inOrder;
     const kept = this.#inOrder.filter(({ key }) => !this.#changed.has(key));
     const written = [...this.#changed.values()].filter((endpoint) => endpoint !== null);
     this.#changed.clear();
-    // Sorting what consists of two sorted parts takes one comparison an element.
+    // Sorting two sorted runs takes one comparison per element.
     this.#inOrder = Object.freeze([...kept, ...written.sort(byAddress)].sort(byAddress));
     return this.#inOrder;
   }

@@ -179,7 +179,7 @@ export function instanceIn(pair: KeyValue, service?: string): Endpoint | null {
   }
 }
 
-/** The registration that has a key. */
+/** The registration that currently holds a key. */
 export interface Holder {
   /** Identifies the registration that wrote the key; null if it was not written by this SDK. */
   readonly instanceId: string | null;

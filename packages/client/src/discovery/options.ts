@@ -126,7 +126,7 @@ export interface RegisterTerms {
   readonly whenUnhealthy: "remove" | "mark";
   readonly drainMs: number;
   readonly publish: PublishOptions;
-  /** Null: no session of its own. */
+  /** Null if the registration has no session of its own. */
   readonly ttl: Duration | null;
   readonly session: Session | null;
   readonly replace: boolean;

@@ -174,7 +174,7 @@ function forCoreDns(
   return [{ key, value: (weight) => JSON.stringify({ host, port, weight, ttl: seconds }) }];
 }
 
-/** Without a TTL above 0, CoreDNS would take the lease ID for it. */
+/** Without a positive TTL, CoreDNS would use the lease ID as the TTL. */
 function ttlSecondsOf(ttl: Duration = "5s"): number {
   const seconds = durationMs(ttl, "the DNS TTL") / 1_000;
   const isValid = Number.isInteger(seconds) && seconds >= 1 && seconds <= 3_600;

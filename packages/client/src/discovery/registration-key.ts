@@ -18,7 +18,7 @@ import type { Publication } from "./publish.ts";
 
 /** What a registration writes, and how it treats what it finds in its key. */
 export interface Claim {
-  /** Asked before every attempt. A `publishedWeight` of 0 deletes the published keys. */
+  /** Called before every attempt. A `publishedWeight` of 0 deletes the published keys. */
   desired(): { readonly value: string; readonly publishedWeight: number };
   /** Receives a value that this registration has not written or seen yet. @returns whether to overwrite it */
   onFound(holder: Holder | null): boolean;
@@ -79,7 +79,7 @@ export class RegistrationKey {
     return [this.#wholeKey, ...this.#publications.flat().map(({ key }) => key)];
   }
 
-  /** Changes nothing: a server checks permissions for the branch that it does not take too. @throws ConclaveError PERMISSION_DENIED */
+  /** Writes nothing: a server also checks the permissions of the branch that it does not take. @throws ConclaveError PERMISSION_DENIED */
   async checkAccess(): Promise<void> {
     await new Txn(this.#context.transport, NO_NAMESPACE)
       .then(...this.wholeKeys.map((key) => op.get(key)))
@@ -213,7 +213,7 @@ export class RegistrationKey {
   }
 }
 
-/** The sessions that one registration rests on, one after the other: ownership ends with its session, a registration heals. */
+/** Supplies the successive sessions of one registration. Unlike a lock, a registration continues on a new session after a loss. */
 export class SessionSource {
   readonly #sessions: Sessions;
   readonly #terms: RegisterTerms;
@@ -227,13 +227,13 @@ export class SessionSource {
     this.#given = terms.session;
   }
 
-  /** The last that was used. Requires: there is one. */
+  /** The most recently used session. Requires: there is one. */
   get last(): Session {
     assert(this.#last !== null, "a registered key must have a session");
     return this.#last;
   }
 
-  /** One that was not lost. @throws ConclaveError CLOSED when the client is */
+  /** Returns a session that is not lost. @throws ConclaveError CLOSED if the client is closed */
   usable(): Session {
     this.#last = this.#choose();
     return this.#last;
@@ -258,7 +258,7 @@ export class SessionSource {
     return this.#own;
   }
 
-  /** Ends what nobody else uses, and with it what rests on it. */
+  /** Closes the registration's own session, if it has one, which deletes the keys on its lease. */
   async close(): Promise<void> {
     await this.#own?.close();
   }

@@ -274,7 +274,7 @@ export class Registration implements AsyncDisposable {
     const { clock, prng } = runtime;
     const subject = `the registration ${JSON.stringify(this.key)}`;
     const reporter = new ErrorReporter(subject, "CONCLAVE_REGISTRATION", this.#terms.onError);
-    // Slows down a registration whose keys are deleted or overwritten again and again.
+    // Slows down a registration whose keys are repeatedly deleted or overwritten.
     const rewrites = new Backoff(prng, BACKGROUND_DELAY.minMs, BACKGROUND_DELAY.maxMs);
     while (!this.#leave.signal.aborted && !closed.aborted) {
       this.#superseded = new AbortController();
@@ -294,7 +294,7 @@ export class Registration implements AsyncDisposable {
 
   /**
    * Writes the desired value, and resolves when it has to be written again.
-   * @returns whether that is because somebody took the key away
+   * @returns whether that is because the key was deleted or overwritten
    * @throws also when `superseded` aborts
    */
   async #maintain(superseded: AbortSignal): Promise<boolean> {

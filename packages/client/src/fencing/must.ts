@@ -1,11 +1,11 @@
-/** Of a text that is shown. Characters. */
+/** The most characters of a string that a message shows. */
 const TEXT_MAX = 60;
 
-/** Also for one of another realm. */
+/** Also recognizes a promise from another realm. */
 export const isPromise = (given: unknown): boolean =>
   Object.prototype.toString.call(given) === "[object Promise]";
 
-/** What came, for a message. Of an object only its kind, for what it holds may be a secret. */
+/** Describes a received value for an error message. Only the type of an object is shown, because it may contain secrets. */
 export function shown(given: unknown): string {
   if (typeof given === "string") {
     return JSON.stringify(given.length > TEXT_MAX ? `${given.slice(0, TEXT_MAX)}…` : given);
@@ -20,7 +20,7 @@ export function shown(given: unknown): string {
 export const complaint = (name: string, expected: string, given: unknown): string =>
   `${name} must be ${expected}; received ${shown(given)}`;
 
-/** @throws TypeError that names the argument, what it has to be, and what came */
+/** @throws TypeError that names the argument, the expected value and the received one */
 export function must(
   isRight: boolean,
   name: string,

@@ -24,7 +24,7 @@ import {
 } from "@grpc/grpc-js";
 import { LIMITS, type TlsOptions } from "../transport/h2.ts";
 
-/** Who is trusted and who we are, in the words of grpc-js. */
+/** Converts TLS options to grpc-js credentials. */
 function credentialsOf(tls: TlsOptions): ChannelCredentials {
   const { checkServerIdentity, rejectUnauthorized, secureContext, ...context } = tls;
   return credentials.createFromSecureContext(
@@ -36,7 +36,7 @@ function credentialsOf(tls: TlsOptions): ChannelCredentials {
   );
 }
 
-/** The name to ask the server for, where it is not that of the endpoint. */
+/** Overrides the TLS server name and the authority, if `servername` is set. */
 function serverNameOptions(tls: TlsOptions | undefined): ChannelOptions {
   if (tls?.servername === undefined) return {};
   return {
@@ -45,29 +45,29 @@ function serverNameOptions(tls: TlsOptions | undefined): ChannelOptions {
   };
 }
 
-/** A method that does nothing. A server that does not know it says so, which is as good. */
+/** A method without side effects. An UNIMPLEMENTED response also proves that the connection works. */
 const HEALTH_PATH = "/grpc.health.v1.Health/Check";
 const asIs = (bytes: Buffer): Buffer => bytes;
 
-/** One endpoint of a {@link GrpcCaller}: a channel of grpc-js that is kept connected, and what is known about it. */
+/** One endpoint of a {@link GrpcCaller}: a grpc-js channel that is kept connected, and its state. */
 export class GrpcEndpoint {
   readonly endpoint: string;
-  /** Another one after its connection was found dead. */
+  /** Replaced when its connection is found to be dead. */
   client: Client;
-  /** How grpc-js calls it. */
+  /** The endpoint as a grpc-js target. */
   readonly target: string;
   readonly #open: () => Client;
   readonly #onChange: () => void;
-  /** Calls under way. Count. */
+  /** Calls in flight. Count. */
   #calls = 0;
-  /** When the server was last heard. Monotonic ms. */
+  /** When the server last responded. Monotonic ms. */
   #heardAtMs = 0;
   #isAsking = false;
   #state = connectivityState.IDLE;
   #hasFailed = false;
   #isClosed = false;
 
-  /** `onChange` is told when it connected, or failed to. */
+  /** `onChange` is called whenever the state of the connection changes. */
   constructor(
     target: Target,
     tls: TlsOptions | undefined,
@@ -90,8 +90,8 @@ export class GrpcEndpoint {
   }
 
   /**
-   * Whether nothing was said here for so long that the network may have dropped the connection without a word. A call that was
-   * sent into that void would leave doubt about what it did.
+   * Whether the connection has been idle for so long that the network may have dropped it silently. A call sent on a dropped connection
+   * would have an unknown outcome.
    */
   get #isDoubtful(): boolean {
     return this.#calls === 0 && performance.now() - this.#heardAtMs >= LIMITS.keepaliveTimeMs;
@@ -106,7 +106,7 @@ export class GrpcEndpoint {
     this.#heardAtMs = performance.now();
   }
 
-  /** A call waits. If that is for doubt about the connection, the server is asked for any answer, and without one left for another connection. */
+  /** Called when a call has to wait. Probes a doubtful connection, and replaces it if the server does not respond. */
   clearDoubt(): void {
     if (this.#isAsking || this.#state !== connectivityState.READY || !this.#isDoubtful) return;
     this.#isAsking = true;
@@ -131,13 +131,13 @@ export class GrpcEndpoint {
     return this.#hasFailed;
   }
 
-  /** Connects, and again whenever the connection is gone. */
+  /** Connects, and reconnects whenever the connection is lost. */
   connect(): void {
     this.#look();
   }
 
   #look(): void {
-    // Asked after its end, a channel of grpc-js would connect again.
+    // Querying the state of a closed grpc-js channel would reconnect it.
     if (this.#isClosed) return;
     const { client } = this;
     const channel = client.getChannel();
@@ -164,25 +164,25 @@ function grpcTarget({ address }: Target): string {
   return `dns:${host}:${address.port}`;
 }
 
-/** What a call needs of the caller that made it. */
+/** The part of {@link GrpcCaller} that a call uses. */
 interface GrpcCallOwner {
-  /** The call is over: nothing of it is to be kept. */
+  /** Removes all references to a call that has ended. */
   forget(call: GrpcCall): void;
 }
 
 const bytesAsTheyAre = (bytes: Buffer): Buffer => bytes;
 
-/** The bytes themselves, as the Buffer that grpc-js asks for. */
+/** Wraps the bytes in the Buffer that grpc-js requires, without copying them. */
 const asBuffer = ({ buffer, byteOffset, byteLength }: Uint8Array): Buffer =>
   Buffer.from(buffer, byteOffset, byteLength);
 
-/** How grpc-js calls REFUSED_STREAM, by which a server says that it has done nothing (RFC 9113 8.7). */
+/** The grpc-js message for REFUSED_STREAM, which means that the server did not process the request (RFC 9113 8.7). */
 const REFUSED = "Stream refused by server";
 
 const NOT_CONNECTED =
   /^No connection established\. Last error: (?:Error(?: \[\w+\])?: )?([\s\S]*?)\s*(?:\([-\d:.TZ]+\))?\. Resolution note:/;
 
-/** A call from the moment it is made: first it may wait for a connection, then it is one of grpc-js. Ends exactly once. */
+/** A call that may first wait for a connection, and then runs on grpc-js. It ends exactly once. */
 export abstract class GrpcCall {
   readonly path: string;
   readonly options: CallOptions;
@@ -212,7 +212,7 @@ export abstract class GrpcCall {
     this.abort(Status.CANCELLED, "cancelled by the caller");
   }
 
-  /** Ends the call from our side. */
+  /** Ends the call locally. */
   abort(code: StatusCode, message: string): void {
     if (this.ended) return;
     this.call?.cancel();
@@ -227,9 +227,9 @@ export abstract class GrpcCall {
     return metadata;
   }
 
-  /** grpc-js ended it. */
+  /** Handles the final status from grpc-js. */
   protected onStatus({ code, details, metadata }: StatusObject): void {
-    // It names the target only for a call that never got a stream; for one that did, it names the peer.
+    // `getPeer` returns the target only if the call never got a stream; otherwise it returns the peer's address.
     const neverSent = this.call?.getPeer() === this.endpointCalled?.target || details === REFUSED;
     this.finish({
       code: code as StatusCode,
@@ -239,7 +239,7 @@ export abstract class GrpcCall {
     });
   }
 
-  /** As our own transport says why there is no connection: grpc-js does not say where. */
+  /** Rewrites a connection failure in the format of the built-in transport, which includes the endpoint. */
   #reasonIn(details: string): string {
     const [, failure] = NOT_CONNECTED.exec(details) ?? [];
     if (failure === undefined) return details;
@@ -265,7 +265,7 @@ export abstract class GrpcCall {
 
 const NO_HEADERS: Headers = headersOf(new Metadata());
 
-/** What came with an answer, in the form of our own transport. */
+/** Converts grpc-js metadata to the headers of the built-in transport. */
 function headersOf(metadata: Metadata): Headers {
   const entries = Object.keys(metadata.getMap()).map(
     (name) =>
@@ -281,10 +281,10 @@ function headersOf(metadata: Metadata): Headers {
   return { get: (name) => byName.get(name), entries: () => byName.entries() };
 }
 
-/** Octets that may wait for a connection before `send` asks to stop. */
+/** Bytes that may be buffered while there is no connection, before `send` signals backpressure. */
 const WAITING_HIGH_WATER_BYTES = 128 * 1024;
 
-/** A stream over grpc-js. What is sent before there is a connection waits for it. */
+/** A stream over grpc-js. Messages are buffered until there is a connection. */
 export class GrpcStreamCall extends GrpcCall implements ClientStream {
   readonly #handler: ClientStreamHandler;
   #stream: ClientDuplexStream<Buffer, Buffer> | null = null;
@@ -325,14 +325,14 @@ export class GrpcStreamCall extends GrpcCall implements ClientStream {
     stream.on("drain", () => {
       if (!this.ended) this.#handler.onDrain?.();
     });
-    stream.on("error", () => {}); // "status" says the same, and comes always
+    stream.on("error", () => {}); // "status" always follows, with the same error.
     stream.on("status", (status) => this.#onStreamStatus(stream, status));
     if (this.#isPaused) stream.pause();
     for (const message of this.#waiting.splice(0)) stream.write(message);
     if (this.#halfClosed) stream.end();
   }
 
-  /** Messages that came before the end are given out before it. */
+  /** Delivers buffered messages before the status. */
   #onStreamStatus(stream: ClientDuplexStream<Buffer, Buffer>, status: StatusObject): void {
     if (stream.readableLength === 0) this.onStatus(status);
     else stream.once("end", () => this.onStatus(status));
@@ -340,7 +340,7 @@ export class GrpcStreamCall extends GrpcCall implements ClientStream {
 
   send(message: Uint8Array): boolean {
     if (this.ended || this.#halfClosed) return false;
-    // The bytes are the caller's again when this returns.
+    // Copy the message, because the caller may reuse its buffer once this returns.
     const copy = Buffer.from(message);
     if (this.#stream !== null) return this.#stream.write(copy);
     this.#waiting.push(copy);
@@ -360,7 +360,7 @@ export class GrpcStreamCall extends GrpcCall implements ClientStream {
     this.#stream?.end();
   }
 
-  /** `onEnd` follows, not from inside. */
+  /** `onEnd` is called asynchronously. */
   cancel(): void {
     queueMicrotask(() => this.abort(Status.CANCELLED, "cancelled by the caller"));
   }
@@ -414,7 +414,7 @@ export class GrpcUnaryCall extends GrpcCall {
       },
     );
     this.call = call;
-    // Comes after the callback, and tells the trailers of a success too.
+    // Emitted after the callback. It also carries the trailers of a successful call.
     call.on("status", (status) => this.onStatus(status));
   }
 

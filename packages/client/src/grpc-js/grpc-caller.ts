@@ -57,7 +57,7 @@ const CHANNEL_OPTIONS: ChannelOptions = {
 
 /** Sends calls over grpc-js, round-robin across the connected endpoints. Keeps all endpoints connected after the first call. */
 export class GrpcCaller implements ClosableCaller {
-  /** A call that waits for a connection keeps the process alive, which grpc-js does only for calls it has. */
+  /** A call that waits for a connection must keep the process alive. grpc-js does that only for calls that it has started. */
   readonly #clock: Clock = systemClock({ keepsProcessAlive: true });
   readonly #endpoints: readonly GrpcEndpoint[];
   readonly #pendingCallsMax: number;

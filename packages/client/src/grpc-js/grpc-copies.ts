@@ -4,8 +4,8 @@ import * as own from "@grpc/grpc-js";
 type Grpc = Pick<typeof own, "experimental">;
 
 /**
- * The copies of `@grpc/grpc-js` that the program may call with: ours and its own. They are one where the SDK was installed from a
- * registry, and two where it was linked, as `npm install FOLDER` does. A resolver that only one knows is a DNS name to the other.
+ * The copies of `@grpc/grpc-js` that the program may use: the SDK's and its own. They differ if the SDK was linked, as by `npm install
+ * FOLDER`. A copy in which the resolver is not registered would treat its targets as DNS names.
  */
 export function copiesOfGrpc(): readonly Grpc[] {
   const [, main] = process.argv;
@@ -14,6 +14,6 @@ export function copiesOfGrpc(): readonly Grpc[] {
     const programs: Grpc = createRequire(main)("@grpc/grpc-js");
     return programs.experimental === own.experimental ? [own] : [own, programs];
   } catch {
-    return [own]; // The program has none.
+    return [own]; // The program has no copy of its own.
   }
 }

@@ -49,7 +49,7 @@ export class Policy implements experimental.LoadBalancer {
   /** Knows only the instances whose connection is ready. */
   #balancer: Balancer | null = null;
   readonly #ready = new Set<string>();
-  /** Why no call can be made, if that is so. */
+  /** The last reason why no call could be made. */
   #problem = "";
   #isUpdating = false;
 

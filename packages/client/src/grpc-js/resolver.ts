@@ -93,7 +93,7 @@ class ServiceResolver implements experimental.Resolver {
     listener: Listener,
     options: ChannelOptions,
   ) {
-    // Until 1.13 it was an object with other methods.
+    // Before grpc-js 1.14, the listener was an object.
     if (typeof listener !== "function")
       throw new TypeError("@grpc/grpc-js 1.14 or later is required");
     this.#client = client;
@@ -123,7 +123,7 @@ class ServiceResolver implements experimental.Resolver {
         this.#listener(failure, {}, experimental.statusOrFromValue(this.#config), "");
       })
       .finally(() => {
-        // grpc-js asks again, after a pause.
+        // grpc-js calls `updateResolution` again after a delay.
         if (this.#following === following) this.#following = null;
       });
   }
@@ -151,9 +151,9 @@ class ServiceResolver implements experimental.Resolver {
 }
 
 /**
- * Lets channels of `@grpc/grpc-js` follow a service by its name: `etcd:///catalog` means whoever is registered as `catalog`,
- * in the namespace of `client`, by this SDK or by Go's `naming/endpoints`. For the whole process, and for as long as the
- * client is open; registering a scheme again replaces it. Needs `@grpc/grpc-js` 1.14 or later.
+ * Registers a `@grpc/grpc-js` name resolver for services. The target `etcd:///catalog` resolves to the instances of `catalog` in the
+ * namespace of `client`, whether this SDK or Go's `naming/endpoints` registered them. The resolver applies to the whole process while the
+ * client is open; registering a scheme again replaces it. Requires `@grpc/grpc-js` 1.14 or later.
  *
  * @example
  * ```ts

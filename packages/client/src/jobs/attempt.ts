@@ -25,7 +25,7 @@ const OVERRUN_MS = 10_000;
 const RETRY_DELAY_MAX_MS = 60_000;
 /** Crashes after which a run is not started again, because it is probably their cause. Count. */
 export const CRASHES_MAX = 5;
-/** Of the stored error message. Characters. */
+/** The maximum length of a stored error message. Characters. */
 const ERROR_TEXT_MAX = 2_000;
 
 export interface JobRetries {

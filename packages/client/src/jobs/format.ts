@@ -7,7 +7,7 @@ import type { KeyValue } from "../kv/key-value.ts";
 import { Fence } from "../ownership/fence.ts";
 
 const PREFIX = "conclave.jobs/";
-/** Of the records of all `once` jobs. */
+/** The prefix of the records of all `once` jobs. */
 export const ONCE_PREFIX: string = `${PREFIX}once/`;
 
 /** The keys of one schedule. A moment is a time in ISO format: UTC, 24 characters, so that keys sort by time. */
@@ -23,7 +23,7 @@ export interface ScheduleKeys {
   readonly lock: string;
 }
 
-/** Encodes slashes, so that the keys and locks of one name never lie below those of another. */
+/** Encodes slashes, so that the keys and locks of one name are never nested under those of another. */
 const encodeName = (name: unknown): string => encodeURIComponent(nameOf(name));
 
 export function onceKeys(name: unknown): { readonly record: string; readonly lock: string } {

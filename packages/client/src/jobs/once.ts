@@ -43,7 +43,7 @@ export interface OnceOptions<Result = unknown> {
   readonly backoff?: Duration;
   /** How long the record of the result or the failure is kept. Default: until {@link Client.forgetOnce}. */
   readonly keep?: Duration;
-  /** For the whole call: waiting for another process, and running the function. Default: none. */
+  /** The time limit for the whole call: waiting for another process, and running the function. Default: none. */
   readonly timeout?: Duration;
   /** Ends the wait, and tells a run in this process to stop. Another caller then starts it again. */
   readonly signal?: AbortSignal;

@@ -48,7 +48,10 @@ export interface ScheduleOptions<Result = unknown> {
   readonly retries?: number;
   /** The delay before the first retry. It doubles up to a minute. Default `"1s"`. */
   readonly backoff?: Duration;
-  /** For one attempt. Its signal aborts then, and ten seconds later it has failed, even if the job continues. Default: none. */
+  /**
+   * The time limit for one attempt. Its signal then aborts, and ten seconds later it counts as failed even if the job continues. Default:
+   * none.
+   */
   readonly timeout?: Duration;
   /**
    * What happens to a run whose process crashed, lost its lock or was told to stop. `"rerun"` (the default) starts it again,

@@ -1,4 +1,4 @@
-/** What locks and elections share while they are being acquired: the limits, the session, restarts and the timeout's explanation. */
+/** The acquisition logic that locks and elections share: limits, the session, restarts and the explanation of a timeout. */
 import { JointSignal, OperationLimit } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { beginWait } from "../diagnostics.ts";
@@ -39,7 +39,7 @@ export class Acquisition implements Disposable {
     this.#signal = this.#own?.signal ?? lifecycle.signal;
   }
 
-  /** For the following steps. Aborts with the error that the acquisition rejects with. */
+  /** The signal for the next steps. It aborts with the error that the acquisition rejects with. */
   get signal(): AbortSignal {
     return this.#signal;
   }

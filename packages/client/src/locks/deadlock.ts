@@ -97,7 +97,7 @@ class DeadlockWatch {
     this.#dueAtMs = this.#context.runtime.clock.nowMs() + pauseMs;
   }
 
-  /** Writes into the held entries which entry their task waits with. */
+  /** Records the keys of the waiting entry in the entries that the task holds. */
   async announce(): Promise<void> {
     if (this.#isAnnounced) return;
     // The announcement outlives the wait, so no other task may reuse the key that it names.
@@ -119,7 +119,7 @@ class DeadlockWatch {
     this.#controller.abort(deadlockError(this.entry, circle));
   }
 
-  /** The wait is over. */
+  /** Call when the wait has ended. */
   close(): void {
     this.#context.shared(CycleSearches).remove(this);
   }

@@ -5,14 +5,14 @@ import type { Companion } from "../ownership/entry-requests.ts";
 import { drawLeaseId, drawNonce } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
 
-/** Renewals of the companion's lease in the time of the session's. */
+/** Renewals of the companion lease per session TTL. */
 const RENEWALS_PER_TTL = 3;
 
 /**
- * Keeps others out for a while after a holder that was lost: a second entry in each queue, at the same revision as the
- * holder's own, on a lease that lives longer by the delay and is renewed along with the session. A clean release deletes
- * both; after a loss the second stays until its lease ends, and whoever waits, waits for it as for any entry, so
- * Go's mutexes and `etcdctl lock` respect the delay as well. Sources: Chubby and Consul, "lock-delay".
+ * Keeps a lock unavailable for a while after its holder is lost (the "lock-delay" of Chubby and Consul). Each queue gets a companion
+ * entry at the same revision as the holder's, on a second lease that outlives the session by the delay. A clean release deletes both
+ * entries. After a loss, the companion stays until its lease expires. It blocks waiters like any other entry, so Go's mutexes and
+ * `etcdctl lock` respect the delay too.
  */
 export class LockDelay {
   readonly companions: readonly Companion[];
@@ -35,7 +35,7 @@ export class LockDelay {
     this.#renewLater();
   }
 
-  /** Grants the second lease: with the session's time, the delay, and what may pass since its last renewal. */
+  /** Grants the companion lease. Its TTL is the session's TTL, plus the delay, plus one renewal interval. */
   static async open(
     context: ClientContext,
     session: Session,
@@ -54,7 +54,7 @@ export class LockDelay {
     return new LockDelay(context, leaseId, renewEveryMs, companions);
   }
 
-  /** After a clean release the lease is given back; after a loss it is left to run out. Never throws. */
+  /** Revokes the lease after a clean release, and lets it expire after a loss. Never throws. */
   async close(isClean: boolean): Promise<void> {
     this.#isOver = true;
     this.#timer?.cancel();
@@ -63,7 +63,7 @@ export class LockDelay {
 
   #renewLater(): void {
     this.#timer = this.#context.runtime.clock.setTimer(this.#renewEveryMs, () => {
-      // A failure makes the delay shorter at worst; the lock itself rests on its session.
+      // At worst, a failure shortens the delay. The lock itself depends only on its session.
       void this.#context.leases
         .keepAliveOnce(this.#leaseId, { timeout: this.#renewEveryMs })
         .catch(() => {})

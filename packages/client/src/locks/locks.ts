@@ -329,7 +329,7 @@ interface Turns {
 
 interface Granted {
   readonly entry: QueueEntry;
-  /** Of the read or write that proved the grant. */
+  /** The revision of the read or write that proved the grant. */
   readonly revision: number;
 }
 

@@ -15,7 +15,7 @@ export type Lock = Hold;
 /** One name, or several that are locked together, all or none. */
 export type LockName = string | readonly string[];
 
-/** What runs while a lock is held. */
+/** The function that runs while a lock is held. */
 export type Body<Result> = (lock: Lock) => Result | Promise<Result>;
 
 /**
@@ -71,7 +71,7 @@ export interface LockOptions {
   readonly label?: string;
   /**
    * The longest time it may be held. After that it is lost with reason `max-hold`, so a holder that hangs while its session
-   * is still renewed does not block others for ever. Default: no limit.
+   * is still renewed does not block others forever. Default: no limit.
    */
   readonly maxHold?: Duration;
   /**
@@ -150,7 +150,7 @@ export interface LockTerms {
 
 /** @throws TypeError or RangeError naming what is wrong */
 export function lockTerms(name: string | readonly string[], options: LockOptions): LockTerms {
-  // With a body in place of the options, the lock would be held for ever and the body would never run.
+  // With a body in place of the options, the lock would be held forever and the body would never run.
   must(
     typeof options !== "function",
     "options",

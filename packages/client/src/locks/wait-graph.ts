@@ -5,17 +5,17 @@ import type { QueueEntry } from "../ownership/entry.ts";
 import { isEntry, queuePrefix } from "../ownership/order.ts";
 import { entryFacts, type StandingEntry, standingIn } from "./query.ts";
 
-/** Tasks of the longest circle that is found. Count. Each takes a round trip of its own, if it is of another client. */
+/** Tasks in the longest cycle that is detected. Count. Each task of another client costs a round trip. */
 const CIRCLE_MAX = 1_000;
-/** Waits that are followed in one search. Count. */
+/** Waits that one search follows. Count. */
 const WAITS_MAX = 10_000;
-/** Entries that are read of a queue to find out who holds its name: at first, and at most. Count. */
+/** The initial and the maximum number of entries read from a queue to find its holders. */
 const HOLDERS_MIN = 8;
 const HOLDERS_MAX = 4_096;
-/** Operations of one request. Count; half of etcd's default of `--max-txn-ops`. */
+/** Operations in one request: half of etcd's default `--max-txn-ops`. */
 const OPS_MAX = 64;
 
-/** What a search needs to know of an entry that waits. */
+/** The fields of a waiting entry that a search needs. */
 export type WaitingEntry = Pick<QueueEntry, "keys" | "createRevision">;
 
 interface At {
@@ -26,33 +26,33 @@ type Read = (at: At) => Op<RangeResult>;
 
 /** The front of a queue. */
 interface Front {
-  /** Keys of those who hold the name. */
+  /** The keys of the holders. */
   readonly holders: ReadonlySet<string>;
-  /** Keys of the entries that the tasks of these holders wait with. */
+  /** The keys of the waiting entries of the holders' tasks. */
   readonly waitsWith: readonly string[];
 }
 
 /**
- * Who waits for whom, as far as it can be followed from some waiting entries, all at one revision.
+ * The part of the wait-for graph that is reachable from some waiting entries, read at one revision.
  *
- * Whoever waits in a queue waits for those who hold its name, however many stand between them. So a search reads the front of a
- * queue, once for everybody in it.
+ * Every waiter in a queue waits for its holders, however many entries are between them. A search therefore reads only the front of each
+ * queue, once for all its waiters.
  */
 export class WaitGraph {
-  /** Waits that were followed one after the other. Count. */
+  /** The depth of the search so far. Count. */
   steps = 1;
   readonly #context: ClientContext;
   readonly #fronts = new Map<string, Front>();
-  /** Create revisions of entries that wait, by key. */
+  /** The create revisions of waiting entries, by key. */
   readonly #ages = new Map<string, number>();
-  /** Of the first read, and so of all others. */
+  /** The revision of the first read. All later reads use it. */
   #revision: number | undefined;
 
   private constructor(context: ClientContext) {
     this.#context = context;
   }
 
-  /** Follows the queues from `entries` on. What is younger than all of them makes none of them the youngest of a circle. */
+  /** Reads the graph, starting at `entries`. Younger entries are skipped: none of `entries` could be the victim of a cycle through them. */
   static async read(context: ClientContext, entries: readonly WaitingEntry[]): Promise<WaitGraph> {
     const graph = new WaitGraph(context);
     for (const { keys, createRevision } of entries) {
@@ -69,7 +69,7 @@ export class WaitGraph {
     return graph;
   }
 
-  /** Keys of the entries in a circle through this one that is the youngest of it, or null. */
+  /** The keys of a cycle in which this entry is the youngest, or null if there is none. */
   circleOf({ keys, createRevision }: WaitingEntry): readonly string[] | null {
     const cameFrom = new Map<string, string | null>(keys.map((key) => [key, null]));
     let reached: readonly string[] = keys;
@@ -91,7 +91,7 @@ export class WaitGraph {
     return null;
   }
 
-  /** The waiting entries with these keys; null if one of them does not wait. */
+  /** The waiting entries with these keys; null if any of them is not waiting. */
   async entriesOf(keys: readonly string[]): Promise<readonly StandingEntry[] | null> {
     const queues = await this.#readAll(
       keys.map((key) => (at) => {
@@ -106,15 +106,15 @@ export class WaitGraph {
     return entries.every((entry) => entry !== undefined) ? entries : null;
   }
 
-  /** The entries that those wait with who keep out the entry with this key. */
+  /** The waiting entries of the tasks that block the entry with this key. */
   #next(key: string): readonly string[] {
     const front = this.#fronts.get(queueOf(key));
     return front === undefined || front.holders.has(key) ? [] : front.waitsWith;
   }
 
   /**
-   * Reads how old the entries with these keys are, and the fronts of their queues.
-   * @returns those that exist, were not met before, and are older than `youngest`
+   * Reads the create revisions of the entries with these keys, and the fronts of their queues.
+   * @returns the keys of those that exist, were not visited before, and are not younger than `youngest`
    */
   async #follow(keys: readonly string[], youngest: number): Promise<readonly string[]> {
     const unmet = keys.filter((key) => !this.#ages.has(key));
@@ -137,14 +137,14 @@ export class WaitGraph {
     });
   }
 
-  /** @returns whether all who hold the name are among those that were read: behind the first who waits everybody does */
+  /** @returns whether the read included all holders. Every entry behind the first waiter is a waiter too */
   #setFront(name: string, { items, more }: RangeResult): boolean {
     const entries = standingIn(name, items.filter(isEntry));
     this.#fronts.set(name, frontOf(name, entries));
     return !more || entries.some(({ isWaiting }) => isWaiting);
   }
 
-  /** Reads all at the revision of the first read. */
+  /** Performs the reads at the revision of the first read. */
   async #readAll(reads: readonly Read[]): Promise<readonly RangeResult[]> {
     const found: RangeResult[] = [];
     for (let from = 0; from < reads.length; from += OPS_MAX) {
@@ -167,13 +167,13 @@ function frontReader(name: string, limit: number): Read {
 function frontOf(name: string, queue: readonly StandingEntry[]): Front {
   const holders = queue.filter(({ isWaiting }) => !isWaiting);
   const waitsWith = holders.flatMap(({ key, kv }) => {
-    // An entry of `order/42` stands before those of `order` too, and may itself wait in its own queue.
+    // An entry of `order/42` also blocks those of `order`, and may itself be waiting in its own queue.
     return queueOf(key) === name ? announced(kv) : [key, ...announced(kv)];
   });
   return { holders: new Set(holders.map(({ key }) => key)), waitsWith };
 }
 
-/** What the task that made an entry says it waits with. */
+/** The waiting entries that the task of a held entry has announced. */
 function announced(kv: KeyValue): readonly string[] {
   const waitsWith = entryFacts(kv)?.waitsWith;
   if (!Array.isArray(waitsWith)) return [];

@@ -22,9 +22,9 @@ export interface Snapshot {
 }
 
 /**
- * Reads a range, page by page at the revision of the first one, which is a linearizable read. For each page the server counts
- * all that is left of the range, so small pairs come in few pages.
- * @throws CompactedError if that revision was compacted before the last page came: start over
+ * Reads a range in pages. The first page is a linearizable read, and the others use its revision. The server counts the rest of the range
+ * for each page, so small pairs are read in fewer, larger pages.
+ * @throws CompactedError if that revision is compacted before the last page is read; the caller starts over
  */
 async function readSnapshot(
   transport: Transport,
@@ -44,14 +44,14 @@ async function readSnapshot(
   return { clusterId, revision, pairs };
 }
 
-/** How many pairs fill a page if they are as large as these. */
+/** The number of pairs of this average size that fill a page. */
 function pairsPerPage(pairs: readonly WireKeyValue[]): number {
   const sizeBytes = pairs.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
   const fitting = Math.floor((PAGE_BYTES * pairs.length) / sizeBytes);
   return Math.min(PAGE_PAIRS_MAX, Math.max(PAGE_PAIRS_MIN, fitting));
 }
 
-/** The least key greater than `key`. */
+/** The smallest key greater than `key`. */
 function keyAfter(key: Uint8Array): Uint8Array {
   const after = new Uint8Array(key.length + 1);
   after.set(key);
@@ -81,7 +81,7 @@ export class MirrorSource {
   readonly #stop = new AbortController();
   /** The last snapshot, without its pairs. */
   #last: Snapshot | null = null;
-  /** Whether the store has gone back since the last snapshot. */
+  /** Whether the store's revision has decreased since the last snapshot. */
   #isRegressed = false;
 
   constructor(context: ClientContext, range: KeyRange, sink: MirrorSourceSink) {
@@ -98,7 +98,7 @@ export class MirrorSource {
   start(reporter: ErrorReporter): void {
     let attempts = 0;
     const isFirstRead = () => attempts === 1 && this.#last === null;
-    // The caller still awaits the first read, so it can be told about a mistake directly.
+    // The caller is still awaiting the first read, so a configuration error can reject its call.
     const isFatal = (error: unknown) =>
       (isFirstRead() && isKind(error, "denied", "invalid")) ||
       (error instanceof ConclaveError && error.code === "INVALID_VALUE");

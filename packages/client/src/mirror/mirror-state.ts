@@ -65,11 +65,11 @@ class PendingBatch<T> implements MirrorBatch<T> {
   }
 }
 
-/** One reader of a mirror's changes. What it has not taken is merged, so it holds no more than the range has keys. */
+/** One reader of a mirror's changes. Unread batches are merged, so it buffers at most one change per key. */
 export class BatchReader<T> extends AsyncReader<MirrorBatch<T>> {
   #pending: PendingBatch<T> | null = null;
 
-  /** `onLeft` is called when it wants no more. */
+  /** `onLeft` is called when the reader stops. */
   constructor(onLeft: (reader: BatchReader<T>) => void) {
     const take = () => {
       const value = this.#pending;
@@ -89,10 +89,10 @@ export class BatchReader<T> extends AsyncReader<MirrorBatch<T>> {
   }
 }
 
-/** What becomes of a value that is not valid. */
+/** How an invalid value is handled. */
 export type InvalidPolicy = "keep-last" | "throw";
 
-/** Changes under way, to take effect all at once. Null stands for a key that is gone. */
+/** Pending changes, which are applied atomically. Null marks a deleted key. */
 interface Changes<T> {
   readonly values: Map<string, { readonly value: T } | null>;
   readonly modRevisions: Map<string, number | null>;
@@ -100,15 +100,14 @@ interface Changes<T> {
 }
 
 /**
- * The copy itself. It steps from one store revision to another, whole revisions only, so that whatever is read from it in one
- * turn is of one revision.
+ * The mirrored data. It advances by whole store revisions, so all synchronous reads see the same revision.
  *
- * Invariants: `modRevisions` has every key of the range as of `revision`; `entries` has those of them that were
- * seen with a valid value; `revision` goes back only with a snapshot of another store.
+ * Invariants: `modRevisions` has every key of the range as of `revision`; `entries` has those that have had a valid value; `revision`
+ * decreases only with a snapshot of another store.
  */
 export class MirrorState<T> {
   readonly entries = new Map<string, T>();
-  /** Keys whose present value is not valid. */
+  /** Keys whose current value is invalid. */
   readonly invalid = new Map<string, ConclaveError>();
   readonly #modRevisions = new Map<string, number>();
   readonly #namespace: Namespace;
@@ -126,13 +125,13 @@ export class MirrorState<T> {
     return this.#revision;
   }
 
-  /** Keys of the range, valid or not. */
+  /** The number of keys in the range, including invalid ones. */
   get keyCount(): number {
     return this.#modRevisions.size;
   }
 
   /**
-   * Moves on to a snapshot. Deletes are told by the absence of keys (failure mode 11).
+   * Advances to a snapshot. Keys that are missing from it were deleted (failure mode 11).
    * @param isSameStore the snapshot's revisions continue those seen so far, so an equal mod revision means an equal value
    */
   applySnapshot(snapshot: Snapshot, isSameStore: boolean): MirrorBatch<T> {
@@ -155,7 +154,7 @@ export class MirrorState<T> {
     return this.#commit(changes, snapshot.revision, true);
   }
 
-  /** Moves on by events, in order, whole revisions. @returns null if all of them were known already */
+  /** Applies events, which must be in order and cover whole revisions. @returns null if all of them were already applied */
   applyEvents(events: readonly WireEvent[]): MirrorBatch<T> | null {
     const changes = noChanges<T>();
     let revision = this.#revision;
@@ -169,7 +168,7 @@ export class MirrorState<T> {
     return revision === this.#revision ? null : this.#commit(changes, revision, false);
   }
 
-  /** A read has shown that the range is at `revision` what it is here. */
+  /** Records that a read found the range unchanged at `revision`. */
   confirm(revision: number): void {
     this.#revision = Math.max(this.#revision, revision);
   }
@@ -226,10 +225,10 @@ function remove<T>(changes: Changes<T>, id: string): void {
 
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** Begins the id of a key that is no text. A lone surrogate: no UTF-8 decodes to it, so no other key has it. */
+/** The prefix of the id of a key that is not UTF-8. No UTF-8 decodes to a lone surrogate, so it cannot collide with another key. */
 const STRANGE = "\ud800";
 
-/** The key as text, or, if its bytes are no UTF-8, something that no other key is called. */
+/** The key as a string, or a unique substitute if it is not valid UTF-8. */
 function keyId(key: Uint8Array): string {
   try {
     return decoder.decode(key);

@@ -35,7 +35,7 @@ export interface Claim {
 export interface ClaimedJob {
   readonly job: StoredJob;
   readonly key: string;
-  /** Of that key. A retry of the job may be stored at the same key later. */
+  /** The create revision of that key. A retry of the job may be stored at the same key later. */
   readonly createRevision: number;
   /** The revision of the claim. */
   readonly fence: number;

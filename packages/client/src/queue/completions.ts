@@ -13,7 +13,7 @@ import type { WorkerRegistration } from "./registration.ts";
 /** Characters of an error that are stored with a job. */
 const ERROR_CHARS_MAX = 2_000;
 
-/** What becomes of a job after an attempt. */
+/** What happens to a job after an attempt. */
 export type AttemptResult =
   | { readonly kind: "done" }
   | { readonly kind: "dead"; readonly error: string }

@@ -20,7 +20,7 @@ export interface DeadLetter<T> {
   readonly attempts: number;
   /** Why the last attempt failed. */
   readonly error: string;
-  /** By the producer's clock. */
+  /** When the job was added, by the producer's clock. */
   readonly addedAt: Date;
 }
 

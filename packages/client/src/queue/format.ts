@@ -135,7 +135,7 @@ export interface Head {
 
 export const NO_HEAD: Head = { page: 0, revision: 0, uid: "" };
 
-/** The texts sort as the positions do, because the server compares values only as bytes. */
+/** The encoding preserves the order of positions, because the server compares values only as bytes. */
 export const encodeHead = ({ page, revision, uid }: Head): string =>
   `${padded(page, 10)}/${padded(revision, 16)}/${uid}`;
 

@@ -53,7 +53,7 @@ export class Job<T> {
   readonly lastError: string | null;
   /** From 1, the most urgent, to 9. */
   readonly priority: number;
-  /** By the producer's clock. */
+  /** When the job was added, by the producer's clock. */
   readonly addedAt: Date;
   /** Increases with every attempt. Pass it to the resources that the job writes to. */
   readonly fence: Fence;

@@ -60,7 +60,7 @@ export class Ledger {
   readonly #keys: QueueKeys;
   readonly #owner: LedgerOwner | undefined;
   #key = "";
-  /** Of the counter; 0 while it does not exist. */
+  /** The mod revision of the counter; 0 while it does not exist. */
   #modRevision = 0;
   #counts = NO_JOBS;
 

@@ -51,7 +51,7 @@ export class Sweeper {
   #fullSweepAtMs = Number.NEGATIVE_INFINITY;
   #cleanupAtMs = Number.NEGATIVE_INFINITY;
 
-  /** @param resultOfCrash what becomes of a job whose worker died during the attempt */
+  /** @param resultOfCrash decides what happens to a job whose worker died during the attempt */
   constructor(queue: QueueParts, resultOfCrash: (header: Header) => AttemptResult) {
     this.#queue = queue;
     this.#resultOfCrash = resultOfCrash;

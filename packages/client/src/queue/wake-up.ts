@@ -54,7 +54,7 @@ export class WakeUpLock implements AsyncDisposable {
 
   /** Polls while it waits for the lock. Ensures: jobs were claimed, or the lock is held. */
   async #acquire(claim: TryClaim, signal: AbortSignal): Promise<ClaimResult> {
-    void this.#release(); // One that was lost.
+    void this.#release(); // Releases a lock that was lost.
     const cancel = new AbortController();
     using request = new JointSignal(signal, cancel.signal);
     const acquiring = this.#locks.acquire(this.#keys.of("turn"), { signal: request.signal });

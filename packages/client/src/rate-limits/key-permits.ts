@@ -98,7 +98,7 @@ export class KeyPermits {
   #full: Shortage | null = null;
   #asking: Promise<void> | null = null;
   #conflicts = 0;
-  /** How many permits to take beyond those that are waited for. */
+  /** How many permits to reserve beyond those that callers are waiting for. */
   #ahead = 0;
   #roundTripMs = 0;
 

@@ -5,7 +5,7 @@ import type { Leases } from "../session/leases.ts";
 const LEASE_MS_MIN = 60_000;
 /** The server reports the remaining time of a lease in whole seconds, rounded down. */
 export const ROUNDING_MS = 1_000;
-/** How much faster than another's a clock may run. */
+/** The maximum assumed ratio between the rates of two clocks. */
 export const DRIFT = 1.001;
 /** Other processes' leases whose age is cached: about one per recent writer. Count. */
 const AGES_MAX = 1_000;
@@ -13,9 +13,9 @@ const AGES_MAX = 1_000;
 /** A lease on which permits are written. */
 export interface LimitLease {
   readonly leaseId: bigint;
-  /** It was granted then or later. */
+  /** When the lease was requested. It was granted at that time or later. */
   readonly askedAtMs: number;
-  /** The server keeps it until then or longer. */
+  /** The earliest time at which it can expire. */
   readonly untilMs: number;
 }
 
@@ -28,7 +28,7 @@ export class LimitLeases {
   readonly #leases: Leases;
   #last: LimitLease | null = null;
   #granting: Promise<LimitLease> | null = null;
-  /** When leases of others were granted at the latest; infinity if they are gone. */
+  /** For each lease of another process, the latest time at which it can have been granted; infinity if it is gone. */
   readonly #grantedByMs = new Map<bigint, number>();
 
   constructor(clock: Clock, leases: Leases) {
@@ -36,7 +36,7 @@ export class LimitLeases {
     this.#leases = leases;
   }
 
-  /** A lease that lasts for `lifeMs` from now on, or longer. @throws ConclaveError */
+  /** Returns a lease that lasts at least another `lifeMs`. @throws ConclaveError */
   async lasting(lifeMs: number, timeoutMs: number): Promise<LimitLease> {
     for (;;) {
       if (this.#last && this.#last.untilMs - this.#clock.nowMs() >= lifeMs) return this.#last;

@@ -12,7 +12,7 @@ interface Point {
  */
 export class RevisionTimes {
   readonly #spanMs: number;
-  /** Both fields grow. */
+  /** In increasing order of both fields. */
   #points: Point[] = [];
 
   /** @param spanMs how far back times are needed */
@@ -20,7 +20,7 @@ export class RevisionTimes {
     this.#spanMs = spanMs;
   }
 
-  /** The server answered with `revision`; the request was sent at `sentAtMs`, the answer came at `atMs`. */
+  /** Records a response with `revision`, whose request was sent at `sentAtMs` and which arrived at `atMs`. */
   note(revision: number, sentAtMs: number, atMs: number): void {
     const last = this.#points.at(-1);
     if (last !== undefined && revision < last.revision) {
@@ -36,7 +36,7 @@ export class RevisionTimes {
     while ((this.#points[1]?.atMs ?? atMs) < atMs - this.#spanMs) this.#points.shift();
   }
 
-  /** By how much {@link writtenBy} may be late: the time in which this process heard nothing from the server. */
+  /** The maximum error of {@link writtenBy}: the interval in which this process received no response. */
   uncertaintyMs(revision: number): number {
     const before = this.#points.findLast((each) => each.revision < revision);
     return this.writtenBy(revision) - (before?.atMs ?? Number.NEGATIVE_INFINITY);

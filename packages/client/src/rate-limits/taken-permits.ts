@@ -76,7 +76,7 @@ export interface CountedPermits extends TakenPermits {
  *
  * Every write merges again, so the delay must not add up. An entry does not record its first permit, but that is younger than
  * the entry before it, so the span is measured from there. The count is limited as well, because a process that has not seen
- * the writes takes all entries to be equally old. Entries with different `useMs` stay apart: the later revision with the
+ * the writes treats all entries as equally old. Entries with different `useMs` stay apart: the later revision with the
  * longer use would end after both.
  */
 export function merged(

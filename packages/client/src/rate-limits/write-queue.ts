@@ -26,7 +26,7 @@ export class WriteQueue {
     this.#prefix = prefix;
   }
 
-  /** Holds if no other process is ahead of this one. */
+  /** True if no other process is ahead of this one. */
   get isFirst(): Comparison {
     const tickets = compare({ prefix: this.#prefix });
     return this.#ticket ? tickets.createRevision.gt(this.#ticket.revision - 1) : tickets.absent();
@@ -86,7 +86,7 @@ export class WriteQueue {
 }
 
 interface TurnOptions {
-  /** Removes the ticket of a process that dies while nobody else waits. */
+  /** Removes the ticket of a process that dies while no other is waiting. */
   readonly leaseId: bigint;
   readonly roundTripMs: number;
   readonly timeoutMs: number;

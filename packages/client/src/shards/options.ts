@@ -63,9 +63,9 @@ export interface ResolvedRunOptions {
   readonly onError: ShardRunOptions["onError"];
 }
 
-/** Of a shard id or a worker name. A transaction with 100 of their keys, percent-encoded, must fit into one request. */
+/** The maximum size of a shard id or a worker name. A transaction with 100 of their keys, percent-encoded, must fit into one request. */
 const NAME_BYTES_MAX = 256;
-/** Of a list of ids, as JSON. A server accepts requests of 1.5 MiB. */
+/** The maximum size of a list of ids, as JSON. A server accepts requests of 1.5 MiB. */
 const IDS_BYTES_MAX = 2 ** 20;
 const META_BYTES_MAX = 16 * 1024;
 const REJOIN_DELAY_MAX_MS = 86_400_000;

@@ -145,7 +145,7 @@ export class ShardWorker {
     }
   }
 
-  /** Follows the assignment, and stands for planner, until the term ends. */
+  /** Follows the assignment, and campaigns for the planner role, until the term ends. */
   async #serve(term: Term, record: WorkerRecord, configRevision: number): Promise<void> {
     const context = this.#context;
     const keys = this.#keys;
@@ -171,7 +171,7 @@ export class ShardWorker {
     await planning;
   }
 
-  /** The candidacy ends with `signal`, and a term that has begun with `released`. */
+  /** `signal` ends the campaign, and `released` ends a term that has begun. */
   #standForPlanner(signal: AbortSignal, released: AbortSignal): Promise<void> {
     const context = this.#context;
     const reporter = this.#reporter;

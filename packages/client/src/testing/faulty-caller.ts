@@ -3,31 +3,31 @@ import type { CallOptions, ClientStream, ClientStreamHandler, UnaryCallback } fr
 import type { ClosableCaller } from "../transport/transport.ts";
 import { statusOf } from "./scripted-caller.ts";
 
-/** What to do to a unary call: drop it before it is sent, drop its answer after it took effect, or fail it and send it later. */
+/** A fault of a unary call: drop the request, drop the response after the call took effect, or fail the call and send it later. */
 export type UnaryFault = "drop-request" | "drop-answer" | "hold-request";
 
-/** A real caller whose calls a test can lose, and whose streams it can cut. */
+/** Wraps a real caller, so that a test can drop its calls and cut its streams. */
 export class FaultyCaller implements ClosableCaller {
   readonly #inner: ClosableCaller;
   readonly #cuts = new Set<() => void>();
   readonly #held: (() => Promise<unknown>)[] = [];
-  /** Decides about each unary call by its path; undefined lets it pass. */
+  /** Chooses the fault of each unary call by its path; undefined means none. */
   faultOf: (path: string) => UnaryFault | undefined = () => undefined;
   #streamsAreCutOff = false;
   /** How many unary calls were made, by path. */
   readonly calls = new Map<string, number>();
-  /** Unary calls that were answered. */
+  /** Unary calls that received a response. */
   answers = 0;
-  /** Unary calls without a fault that wait for their answer. */
+  /** Unary calls without a fault that are in flight. */
   underWay = 0;
-  /** Of all answers and messages that came. */
+  /** The total size of all responses and stream messages. */
   bytesReceived = 0;
 
   constructor(inner: ClosableCaller) {
     this.#inner = inner;
   }
 
-  /** Loses the next unary call to `path`, once. */
+  /** Applies `fault` to the next unary call to `path`. */
   failNext(path: string, fault: UnaryFault): void {
     this.faultOf = (called) => {
       if (called !== path) return undefined;
@@ -36,7 +36,7 @@ export class FaultyCaller implements ClosableCaller {
     };
   }
 
-  /** Sends what was held, one by one, as a member reads it that stood still. @returns how many requests that were */
+  /** Sends the held requests one at a time, as a paused member would read them on resuming. @returns their number */
   async sendHeld(): Promise<number> {
     const held = this.#held.splice(0);
     for (const send of held) await send();
@@ -48,7 +48,7 @@ export class FaultyCaller implements ClosableCaller {
     for (const cut of [...this.#cuts]) cut();
   }
 
-  /** Ends every stream, and every later one before anything comes through it, until {@link restoreStreams}. */
+  /** Ends all streams, and each new one before it delivers anything, until {@link restoreStreams}. */
   cutOffStreams(): void {
     this.#streamsAreCutOff = true;
     this.cutStreams();

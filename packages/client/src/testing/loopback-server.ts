@@ -3,10 +3,10 @@ import { type AddressInfo, createServer } from "node:net";
 import { createRpcServer, type ServerStreamHandler, type UnaryHandler } from "@conclave/rpc";
 import { KV } from "@conclave/wire";
 
-/** A gRPC server on a free port of the loopback interface, whose methods a test plays. */
+/** A gRPC server on a free loopback port, whose methods a test implements. */
 export class LoopbackServer implements AsyncDisposable {
   readonly rpc = createRpcServer();
-  /** Answers reads, which a client that connects begins with. */
+  /** Handles Range calls, such as the probe that `connect` sends. */
   onRange: UnaryHandler = (call) => call.reply(KV.Range.response.encode({}));
   readonly #listener = createServer((socket) => this.rpc.acceptSocket(socket));
 
@@ -14,7 +14,7 @@ export class LoopbackServer implements AsyncDisposable {
     this.rpc.unary(KV.Range.path, (call, message) => this.onRange(call, message));
   }
 
-  /** @returns where it listens */
+  /** @returns its address */
   async start(): Promise<string> {
     this.#listener.listen(0, "127.0.0.1");
     await once(this.#listener, "listening");
@@ -28,7 +28,7 @@ export class LoopbackServer implements AsyncDisposable {
   }
 }
 
-/** What a played stream does with its events; nothing unless said. */
+/** A stream handler that ignores every event for which no callback is given. */
 export const streamHandler = (events: Partial<ServerStreamHandler>): ServerStreamHandler => ({
   onMessage: () => {},
   onHalfClose: () => {},

@@ -46,7 +46,7 @@ class PendingUnary {
     this.replyBytes(method.response.encode(response));
   }
 
-  /** What no encoder of ours writes. */
+  /** Responds with raw bytes, such as a malformed message. */
   replyBytes(bytes: Uint8Array): void {
     this.#callback(statusOf(Status.OK), bytes);
   }
@@ -56,7 +56,7 @@ class PendingUnary {
   }
 }
 
-/** A stream whose server end the test plays. */
+/** A stream whose server side is controlled by the test. */
 class PendingStream implements ClientStream {
   readonly path: string;
   readonly options: CallOptions;
@@ -73,7 +73,7 @@ class PendingStream implements ClientStream {
     this.#handler = handler;
   }
 
-  /** What the client has sent since the last look. */
+  /** The messages that the client has sent since the last call. */
   takeSent<Req, Res, ReqInit, ResInit>(method: Method<Req, Res, ReqInit, ResInit>): Req[] {
     return this.#sent.splice(0).map((bytes) => method.request.decode(bytes));
   }
@@ -102,7 +102,7 @@ class PendingStream implements ClientStream {
   resume(): void {}
 }
 
-/** A {@link Caller} on which a test plays the server, call by call. */
+/** A {@link Caller} for which a test acts as the server, call by call. */
 export class ScriptedCaller implements ClosableCaller {
   readonly unaryCalls: PendingUnary[] = [];
   readonly streams: PendingStream[] = [];
@@ -137,7 +137,7 @@ export class ScriptedCaller implements ClosableCaller {
   }
 }
 
-/** Waits for a call, which may come only when a part of the client has been loaded. */
+/** Waits until the client has made a unary call. */
 export async function untilCalled({ unaryCalls }: ScriptedCaller): Promise<void> {
   while (unaryCalls.length === 0) await new Promise(setImmediate);
 }
@@ -147,7 +147,7 @@ export async function settle(): Promise<void> {
   for (let turn = 0; turn < 20; turn += 1) await Promise.resolve();
 }
 
-/** Time can pass as it does for a process that was stopped: no timer fires on the way. */
+/** Simulates a paused process: time advances, but no timer fires. */
 export class StoppableClock extends VirtualClock {
   #stoppedForMs = 0;
 

@@ -4,11 +4,11 @@ import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { LoopbackServer, streamHandler } from "./loopback-server.ts";
 
 /**
- * A server that grants and renews leases only for a token that it issued, and looks at it for each renewal, as etcd 3.6.12 does
- * (`LeaseRenew` in etcdserver/v3_server.go) and etcd 3.4 does not.
+ * A server that grants and renews leases only for a token that it issued. It checks the token on each renewal, like etcd 3.6.12
+ * (`LeaseRenew` in etcdserver/v3_server.go) and unlike etcd 3.4.
  */
 export class TokenServer extends LoopbackServer {
-  /** How often somebody signed in. */
+  /** How many Authenticate calls were made. */
   signIns = 0;
   /** How many renewals were acknowledged. */
   renewals = 0;
@@ -20,7 +20,7 @@ export class TokenServer extends LoopbackServer {
     this.#register();
   }
 
-  /** As when a password, or with signed tokens any user or role, is changed. */
+  /** Invalidates all tokens, as a password change does or, with signed tokens, any change to a user or role. */
   forgetTokens(): void {
     this.#valid = "";
   }

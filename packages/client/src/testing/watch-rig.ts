@@ -12,7 +12,7 @@ import { Watch, type WatchOptions } from "../watch/watch.ts";
 import { WatchHub } from "../watch/watch-hub.ts";
 import { ScriptedCaller, settle } from "./scripted-caller.ts";
 
-/** A client's watching half, with the test in the place of the server. */
+/** The watch side of a client, with the test acting as the server. */
 export class WatchRig {
   readonly clock = new VirtualClock();
   readonly caller = new ScriptedCaller();
@@ -29,7 +29,7 @@ export class WatchRig {
     return new Watch(this.hub, new Namespace(""), "a", options);
   }
 
-  /** What the client asked the current stream to create. */
+  /** The create requests sent on the current stream since the last call. */
   created(): WatchCreateRequest[] {
     const requests = this.caller.lastStream.takeSent(WatchService.Watch);
     return requests.flatMap(({ createRequest }) => createRequest ?? []);
@@ -47,7 +47,7 @@ export class WatchRig {
     return request!;
   }
 
-  /** Lets so much time pass, and what follows from it happen. */
+  /** Advances the clock, and lets the resulting promises settle. */
   async advance(ms: number): Promise<void> {
     this.clock.advance(ms);
     await settle();

@@ -10,13 +10,13 @@ import { drawNonce } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
 import type { ReadSet, Snapshot } from "./reads.ts";
 
-/** Markers kept for the next commits. Count; beyond it a marker is deleted after use. */
+/** Markers kept for reuse. Count; any further marker is deleted after use. */
 const IDLE_MARKERS_MAX = 16;
 
 /**
- * A key of this client alone, on its session's lease, which a commit writes along with its own keys. If the answer is lost,
- * the marker tells whether the commit took effect; and because the commit also demands that the marker is as it was,
- * writing it makes sure that a commit which is still under way never will (failure mode 7).
+ * A key private to this client, on its session's lease, that a commit writes together with its other keys. After a lost response, the
+ * marker shows whether the commit was applied. The commit is also conditional on the marker being unchanged, so rewriting it ensures that
+ * a commit still in flight is never applied (failure mode 7).
  */
 interface CommitMarker {
   readonly session: Session;
@@ -26,7 +26,7 @@ interface CommitMarker {
   modRevision: number;
 }
 
-/** The markers of one client: one for each commit that is under way, and some to use again. */
+/** The markers of one client: one for each commit in flight, and some for reuse. */
 export class CommitMarkers {
   readonly #context: ClientContext;
   #idle: CommitMarker[] = [];
@@ -47,8 +47,8 @@ export class CommitMarkers {
   }
 
   /**
-   * After a commit whose end is known. One whose end is not is never used again: it goes with its lease, not before, for if
-   * it were absent again a commit that is still under way might find it as it expects it.
+   * Returns a marker after a commit whose outcome is known. After an unknown outcome, the marker is never reused, and stays until its
+   * lease ends: deleting it could make the condition of a commit that is still in flight true again.
    */
   giveBack(marker: CommitMarker): void {
     if (this.#idle.length < IDLE_MARKERS_MAX) this.#idle.push(marker);
@@ -56,7 +56,7 @@ export class CommitMarkers {
   }
 }
 
-/** Nobody has written the marker since this client did. */
+/** True if the marker is unchanged since this client last wrote it. */
 function markerCondition({ key, modRevision }: CommitMarker): Comparison {
   return compare({ key }).modRevision.eq(modRevision);
 }
@@ -65,15 +65,15 @@ function markerPut({ key, leaseId }: CommitMarker, nonce: string): Op<unknown> {
   return op.put(key, nonce, { leaseId });
 }
 
-/** Whether a commit took effect, and where. `unknown`: the marker is gone, with its lease or by someone's hand. */
+/** Whether a commit was applied, and at which revision. `unknown`: the marker expired, or was deleted or overwritten. */
 type Settled =
   | { readonly kind: "committed"; readonly revision: number }
   | { readonly kind: "not-committed" }
   | { readonly kind: "unknown" };
 
 /**
- * Finds out whether the commit with `nonce` took effect, and if not, sees to it that it never does. Safe to repeat, even
- * late: it writes only while the marker is as it was before the commit.
+ * Determines whether the commit with `nonce` was applied and, if not, ensures that it never will be. Safe to repeat or to arrive late,
+ * because it writes only if the marker is unchanged.
  */
 async function settleMarker(
   context: ClientContext,
@@ -94,7 +94,7 @@ async function settleMarker(
   return settledBy(marker, nonce, results[0]);
 }
 
-/** The same where nothing can be under way any more, by a look. */
+/** Like {@link settleMarker} but read-only, for a commit that can no longer be in flight. */
 async function readMarker(
   context: ClientContext,
   marker: CommitMarker,
@@ -116,24 +116,23 @@ function settledBy(marker: CommitMarker, nonce: string, pair: KeyValue | null): 
 
 const voided = (nonce: string): string => `void ${nonce}`;
 
-/** What is to be committed. */
 interface CommitRequest {
   readonly conditions: readonly Comparison[];
   readonly writes: readonly Op<unknown>[];
   readonly reads: ReadSet;
-  /** Most operations and conditions. Count. */
+  /** The maximum number of operations, and of conditions. */
   readonly opsMax: number;
 }
 
 export type CommitResult =
   | { readonly kind: "committed"; readonly revision: number }
-  /** A condition failed. `now`: what was read, as it is now, if it could be asked for along with the commit. */
+  /** A condition failed. `now` is the current state of the keys that were read, if the commit had room to read them. */
   | { readonly kind: "conflict"; readonly now: Snapshot | null };
 
 /**
- * Applies the writes if the conditions hold, exactly once: a lost answer is settled by the marker that was written along.
- * @throws ConclaveError TOO_LARGE before anything is sent; with outcome `"unknown"` only if the signal ended it, or the
- *   session was lost, before the end could be learned
+ * Applies the writes exactly once if the conditions hold. After a lost response, the marker determines the outcome.
+ * @throws ConclaveError TOO_LARGE before anything is sent; with outcome `"unknown"` only if the signal aborted, or the session was lost,
+ * before the outcome was known
  */
 export async function commit(
   context: ClientContext,
@@ -155,14 +154,14 @@ export async function commit(
   }
 }
 
-/** Of a refused commit: which keys it needs besides those that the caller knows of. */
+/** Adds to PERMISSION_DENIED that a commit also needs the SDK's own keys. */
 export function withOwnKeys(error: unknown): unknown {
   if (!(error instanceof ConclaveError) || error.code !== "PERMISSION_DENIED") return error;
   const message = `${error.message}: a transaction also needs permission to read and write ${JSON.stringify(OWN_PREFIX)}, within the client's namespace`;
   return new ConclaveError(error.code, error.outcome, message, { cause: error });
 }
 
-/** Checks what a transaction that writes nothing has to check. */
+/** Checks the conditions of a read-only transaction. */
 export async function confirm(
   context: ClientContext,
   { conditions, reads, opsMax }: CommitRequest,
@@ -173,7 +172,7 @@ export async function confirm(
   const { succeeded, revision, results } = await context
     .txn()
     .if(...conditions)
-    // Some read, for without one etcd does not ask a quorum.
+    // Without at least one read, etcd does not contact a quorum.
     .then(op.getAll({ key: OWN_PREFIX }, { countOnly: true }))
     .else(...refresh)
     .commitAs("read", { signal });
@@ -203,12 +202,12 @@ async function send(
     return { kind: "committed", revision };
   }
   const [own, ...fresh] = done.results as [KeyValue | null, ...(readonly KeyValue[])[]];
-  // Otherwise somebody else has written or deleted it: the next attempt takes another.
+  // If another client has written or deleted the marker, the next attempt takes a new one.
   if ((own?.modRevision ?? 0) === marker.modRevision) markers.giveBack(marker);
   return { kind: "conflict", now: snapshotOf(reads, refresh, revision, fresh) };
 }
 
-/** The server did nothing. If that is because the session's lease is gone, the next attempt gets another session. */
+/** Handles a commit that was not applied. If the session's lease is gone, the next attempt uses a new session. */
 async function refused(
   context: ClientContext,
   markers: CommitMarkers,
@@ -224,7 +223,7 @@ async function refused(
   return { kind: "conflict", now: null };
 }
 
-/** Whether it is one of the caller's own leases that is gone. */
+/** Whether the session's lease exists. If so, the missing lease is one that the caller passed. */
 async function hasLease(
   context: ClientContext,
   marker: CommitMarker,
@@ -263,7 +262,7 @@ async function settle(
   throw new ConclaveError("NO_SPACE", "not-applied", uncertain.message, { cause: uncertain });
 }
 
-/** Reading everything again, for the case that a condition fails; nothing if that is too much to ask along. */
+/** The reads that refresh the read set if a condition fails; none if they would not fit into the request. */
 function refreshOps(reads: ReadSet, opsMax: number): readonly Op<readonly KeyValue[]>[] {
   const ops = reads.refresh();
   return ops.length <= opsMax ? ops : [];
@@ -279,7 +278,7 @@ function snapshotOf(
 }
 
 function assertFits({ conditions, writes, opsMax }: CommitRequest): void {
-  // One more of each is the marker's, if there are writes.
+  // If there are writes, the marker adds one condition and one operation.
   const own = writes.length > 0 ? 1 : 0;
   for (const [what, count] of [
     ["conditions", conditions.length + own],

@@ -2,19 +2,19 @@ import { type ByteString, bytesOf } from "@conclave/base";
 import { ConclaveError } from "../errors.ts";
 import { textOf } from "../kv/keys.ts";
 
-/** Conflicts over one key, one after the other, before a warning. Count. Others that take turns end sooner. */
+/** Conflicts on a single key after which a warning is issued. Count. Ordinary contention is resolved sooner. */
 const WARNED_AT = 20;
-/** Keys that a message names. Count. */
+/** The most keys listed in a message. Count. */
 const SHOWN_MAX = 5;
 
 let hasWarned = false;
 
-/** The conflicts of one transaction: what tells a busy key from a body that changes what it has read. */
+/** Records the conflicts of one transaction, to distinguish a contended key from a body that modifies what it has read. */
 export class ConflictRecord {
   #count = 0;
   readonly #countByKey = new Map<ByteString, number>();
 
-  /** An attempt failed because `key` changed; null if it is not known which did. */
+  /** Records that an attempt failed because `key` changed; null if the key is unknown. */
   add(key: ByteString | null): void {
     this.#count += 1;
     if (key !== null) this.#countByKey.set(key, (this.#countByKey.get(key) ?? 0) + 1);
@@ -24,7 +24,7 @@ export class ConflictRecord {
     process.emitWarning(message, { code: "CONCLAVE_TRANSACT_CONFLICTS" });
   }
 
-  /** Which keys changed, to follow a message. Empty if that is not known. */
+  /** Describes the changed keys, as a suffix for a message. Empty if they are unknown. */
   keysText(): string {
     const constant = this.#constantKey();
     if (constant !== null && this.#count > 1) {
@@ -36,7 +36,7 @@ export class ConflictRecord {
     return `: other writers changed ${keys.slice(0, SHOWN_MAX).map(shown).join(", ")}${more}`;
   }
 
-  /** The error of a transaction that was ended; a timeout tells how many attempts there were. */
+  /** Adds the number of attempts and the changed keys to a timeout. Returns other errors unchanged. */
   explain(error: unknown): unknown {
     if (!(error instanceof ConclaveError) || error.code !== "TIMEOUT") return error;
     const { code, outcome, message, cause } = error;
@@ -44,7 +44,7 @@ export class ConflictRecord {
     return new ConclaveError(code, outcome, text, { cause });
   }
 
-  /** The key that changed whenever it is known what did. */
+  /** The key that caused every conflict whose key is known, or null. */
   #constantKey(): ByteString | null {
     const [key, ...others] = this.#countByKey.keys();
     return key === undefined || others.length > 0 ? null : key;

@@ -15,11 +15,11 @@ export type Isolation =
   | "repeatable-reads"
   | "read-committed";
 
-/** What an isolation means for reads and for the conditions of the commit. */
+/** The effect of an isolation level on reads and on the conditions of the commit. */
 interface IsolationTerms {
-  /** Every read is as of the first one's revision. */
+  /** All reads use the revision of the first. */
   readonly isSnapshot: boolean;
-  /** What was read is remembered, and must be unchanged. */
+  /** Reads are recorded, and must be unchanged at commit. */
   readonly checksReads: boolean;
   /** No key may have appeared in a range that was read. */
   readonly checksPhantoms: boolean;

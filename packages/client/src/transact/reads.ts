@@ -5,12 +5,12 @@ import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
 import type { Encoded } from "../kv/value-codec.ts";
 
-/** A pair as a transaction has seen it. */
+/** A pair that a transaction has read. */
 export interface Seen extends Encoded {
   readonly modRevision: number;
 }
 
-/** What the store held at one revision, as far as it was read. */
+/** The state, at one revision, of the keys and ranges that were read. */
 export interface Snapshot {
   readonly revision: number;
   /** Pairs by key; null for an absent key. */
@@ -19,16 +19,16 @@ export interface Snapshot {
   readonly ranges: ReadonlyMap<string, readonly KeyValue[]>;
 }
 
-/** Reads for one attempt: at the revision of its first read, or each at the latest. */
+/** Performs the reads of one attempt, either at the revision of its first read or each at the latest revision. */
 export class SnapshotReader {
   readonly #context: ClientContext;
   readonly #isSnapshot: boolean;
   readonly #opsMax: number;
   readonly #signal: AbortSignal;
-  /** The first read, which finds the revision; the others wait for it. */
+  /** The revision of the first read. Later reads wait for it. */
   #first: Promise<number> | null = null;
 
-  /** @param opsMax operations that the server takes in one request */
+  /** @param opsMax the most operations that the server accepts in one request */
   constructor(
     context: ClientContext,
     isSnapshot: boolean,
@@ -44,8 +44,8 @@ export class SnapshotReader {
   }
 
   /**
-   * The pairs of single keys, position by position.
-   * @throws CompactedError if the revision of the attempt is gone
+   * Reads individual keys, and returns their pairs in the same order.
+   * @throws CompactedError if the attempt's revision has been compacted
    */
   async keys(keys: readonly Uint8Array[]): Promise<readonly (KeyValue | null)[]> {
     const found: (KeyValue | null)[] = [];
@@ -57,13 +57,13 @@ export class SnapshotReader {
     return found;
   }
 
-  /** @throws CompactedError if the revision of the attempt is gone */
+  /** @throws CompactedError if the attempt's revision has been compacted */
   async range(prefix: string): Promise<readonly KeyValue[]> {
     const [range] = await this.#read((at) => [op.getAll({ prefix }, at)]);
     return range!.items;
   }
 
-  /** The revision that the reads were of; null if there was none, or each was of the latest. */
+  /** The revision of the snapshot; null if nothing was read, or each read used the latest revision. */
   async revision(): Promise<number | null> {
     return this.#isSnapshot ? this.#first : null;
   }
@@ -73,11 +73,11 @@ export class SnapshotReader {
   ): Promise<readonly Result[]> {
     if (!this.#isSnapshot) return (await this.#send(opsAt({}))).results;
     if (this.#first !== null) {
-      // Linearizable, so that a member that is behind catches up instead of refusing (etcd#11963).
+      // Linearizable, so that a lagging member catches up instead of rejecting the revision (etcd#11963).
       return (await this.#send(opsAt({ revision: await this.#first }))).results;
     }
     const sent = this.#send(opsAt({}));
-    // The header's revision: the keys' own would be too old for all but the oldest (npm etcd3's STM).
+    // Use the header's revision. A key's own revision would be too old for keys written after it (as in the STM of npm's etcd3).
     this.#first = sent.then(({ revision }) => revision);
     this.#first.catch(() => {
       this.#first = null;
@@ -99,7 +99,7 @@ export class ReadSet {
   readonly pairs = new Map<ByteString, Seen | null>();
   readonly ranges = new Map<string, readonly ByteString[]>();
 
-  /** The first look at a key counts: what it showed is what must not have changed. */
+  /** Only the first read of a key is recorded, because the commit is conditional on that state. */
   add(key: ByteString, pair: Seen | null): void {
     if (!this.pairs.has(key)) this.pairs.set(key, pair);
   }
@@ -108,31 +108,28 @@ export class ReadSet {
     this.ranges.set(prefix, keys);
   }
 
-  /** Each key that was read is as it was, or as absent as it was. */
+  /** Conditions that every key read is unchanged, or still absent. */
   conditions(): Comparison[] {
     return [...this.pairs].map(([key, pair]) =>
       compare({ key: bytesOf(key) }).modRevision.eq(pair?.modRevision ?? 0),
     );
   }
 
-  /**
-   * Nothing in the ranges that were read is younger than the snapshot: no key appeared. (That a key went away shows at the
-   * condition of that key.)
-   */
+  /** Conditions that no key in a range that was read is newer than the snapshot. A deleted key fails its own condition instead. */
   phantomConditions(snapshotRevision: number): Comparison[] {
     return [...this.ranges.keys()].map((prefix) =>
       compare({ prefix }).modRevision.lt(snapshotRevision + 1),
     );
   }
 
-  /** Reads all of it again. */
+  /** Operations that read all keys and ranges again. */
   refresh(): Op<readonly KeyValue[]>[] {
     const keys = [...this.pairs.keys()].map((key) => op.getAll({ key: bytesOf(key) }));
     const ranges = [...this.ranges.keys()].map((prefix) => op.getAll({ prefix }));
     return [...keys, ...ranges].map(itemsOf);
   }
 
-  /** What {@link refresh} came back with at `revision`. */
+  /** Builds a snapshot from the results of {@link refresh}. */
   refreshed(revision: number, results: readonly (readonly KeyValue[])[]): Snapshot {
     const keys = [...this.pairs.keys()];
     const pairs = new Map(keys.map((key, at) => [key, results[at]?.[0] ?? null]));
@@ -141,7 +138,7 @@ export class ReadSet {
     return { revision, pairs, ranges };
   }
 
-  /** The first key that is not as it was read, by a later snapshot. */
+  /** The first key that differs in a later snapshot, or null. */
   changedIn(snapshot: Snapshot): ByteString | null {
     for (const [key, pair] of [...this.pairs].sort(([a], [b]) => (a < b ? -1 : 1))) {
       const now = snapshot.pairs.get(key);

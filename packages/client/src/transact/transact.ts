@@ -73,7 +73,7 @@ export class Contention implements AsyncDisposable {
   }
 }
 
-/** Without a slash: a lock named `a` waits for `a/b` too. */
+/** Escapes slashes, because a lock named `a` also waits for `a/b`. */
 function nameOf(key: ByteString): string {
   return encodeURIComponent(textOf(bytesOf(key)));
 }
@@ -147,7 +147,7 @@ async function attempts<Value>(
   throw new ConclaveError("CONFLICT", "not-applied", `${message}${conflicts.keysText()}`);
 }
 
-/** Runs the body once. Its error passes through, unless it comes from a revision that is gone. */
+/** Runs the body once. Its error is rethrown, unless the attempt's revision was compacted. */
 async function runBody<Value>(
   tx: Transaction,
   body: TransactBody<Value>,
@@ -179,7 +179,7 @@ async function finish(
   const snapshotRevision = await reader.revision();
   const isReadOnly = writes.size === 0;
   if (isReadOnly && guards.length === 0 && snapshotRevision !== null) {
-    return { kind: "committed", revision: snapshotRevision }; // One revision needs no second look.
+    return { kind: "committed", revision: snapshotRevision }; // Reads at a single revision need no validation.
   }
   const conditions = [...guards, ...reads.conditions()];
   if (snapshotRevision !== null) {
@@ -197,7 +197,7 @@ async function finish(
   }
 }
 
-/** The commit stands whatever a callback does, so its error has nowhere to go but up. */
+/** A callback cannot undo the commit, so its error becomes an uncaught exception. */
 function runCallback(callback: () => void): void {
   try {
     callback();

@@ -313,7 +313,7 @@ export class Transaction {
     return { isOutdated: this.#isOutdated, aborted: this.#aborted };
   }
 
-  /** One value, or those of several keys. */
+  /** Resolves to a single value for one key, and to an array for several. */
   #read(
     keys: readonly AnyKey[],
     decode: (encoded: Encoded | null, key: AnyKey) => unknown,

@@ -1,6 +1,6 @@
 import { type Clock, type Prng, seededPrng, type Timer, type VirtualClock } from "@conclave/base";
 
-/** A wait that is not none takes at least this, as `setTimeout` waits 1 ms: rounding must not make time stand still. ms */
+/** The minimum positive delay, so that rounding cannot keep time from advancing. `setTimeout` similarly waits at least 1 ms. */
 const WAIT_MS_MIN = 0.001;
 
 /** How long a timer of the given delay waits. */
@@ -9,22 +9,22 @@ export function simulatedWaitMs(delayMs: number): number {
 }
 
 interface OwnTimer {
-  /** By this clock. */
+  /** In this clock's time. */
   readonly dueMs: number;
   readonly callback: () => void;
   shared: Timer;
 }
 
 interface ClockTerms {
-  /** Milliseconds of this clock in one of the shared one. Default 1. */
+  /** The speed of this clock relative to the shared one. Default 1. */
   readonly rate?: number;
-  /** Now, or when the process of this clock goes on after a stop. Default: now. */
+  /** Runs the callback now or, if the process is paused, when it resumes. Default: now. */
   readonly whenRunning?: (callback: () => void) => void;
 }
 
 /**
- * The time of one incarnation of a process: with its end, everything it still meant to do is gone. It may run faster or
- * slower than that of others, and jump forward, as a machine's does that was moved.
+ * The clock of one incarnation of a process; its timers are dropped when the process ends. It can run faster or slower than other clocks,
+ * and jump forward, as the clock of a migrated machine does.
  */
 export class IncarnationClock implements Clock {
   readonly #clock: VirtualClock;
@@ -44,7 +44,7 @@ export class IncarnationClock implements Clock {
     return this.#isAlive;
   }
 
-  /** No timer set here fires any more. */
+  /** Cancels all current and future timers. */
   kill(): void {
     this.#isAlive = false;
     for (const { shared } of this.#pending) shared.cancel();
@@ -68,14 +68,14 @@ export class IncarnationClock implements Clock {
     };
   }
 
-  /** Waits; for ever if the incarnation ends before. */
+  /** Resolves after `delayMs`, or never if the incarnation ends first. */
   after(delayMs: number): Promise<void> {
     return new Promise((resolve) => {
       this.setTimer(delayMs, resolve);
     });
   }
 
-  /** What falls due on the way is late. */
+  /** Moves the clock forward. Timers that become due fire late. */
   jump(byMs: number): void {
     this.#jumpedMs += byMs;
     const nowMs = this.nowMs();
@@ -91,7 +91,7 @@ export class IncarnationClock implements Clock {
   }
 
   #fire(timer: OwnTimer): void {
-    // Cancelled, or dead, while the process was stopped.
+    // The timer was cancelled, or the process killed, during a pause.
     if (!this.#pending.delete(timer)) return;
     timer.callback();
   }
@@ -100,8 +100,8 @@ export class IncarnationClock implements Clock {
 const NO_TIMER: Timer = { cancel: () => {} };
 
 /**
- * Resolves when no promise in this process has anything left to do: node runs its tick queue when the microtasks are
- * used up, and not before. No turn of the event loop passes, so nothing from outside the simulation gets in between.
+ * Resolves when the microtask queue is empty, which is when Node.js runs its tick queue. No turn of the event loop passes, so nothing
+ * from outside the simulation can intervene.
  */
 export function microtasksDone(): Promise<void> {
   return new Promise((resolve) => {
@@ -109,12 +109,12 @@ export function microtasksDone(): Promise<void> {
   });
 }
 
-/** A source of its own for each part, so that one more draw in one part does not change all the others. */
+/** Gives a component its own generator, so that an extra draw in one component does not affect the others. */
 export function forkPrng(prng: Prng): Prng {
   return seededPrng(prng.nextUint32());
 }
 
-/** What happened in a run, as one number that two runs of the same seed must agree on, and as its last lines. */
+/** The events of a run: a hash that must be equal for equal seeds, and the most recent lines. */
 export class Trace {
   readonly #linesMax: number;
   readonly #lines: string[] = [];
@@ -144,7 +144,7 @@ export class Trace {
     if (this.#lines.length > this.#linesMax) this.#lines.shift();
   }
 
-  /** Counts for the hash only: too frequent to be read. */
+  /** Adds an event to the hash only, for events that are too frequent to print. */
   addQuietly(atMs: number, a: number, b: number, c: number): void {
     for (const number of [Math.floor(atMs * 4), a, b, c]) {
       this.#hash = Math.imul(this.#hash ^ number, 0x01000193);

@@ -8,26 +8,26 @@ import { MessageTampering } from "./peer-seam.ts";
 
 export interface ClusterOptions extends MemberTerms {
   readonly seed: number;
-  /** Members. 1 to 7. */
+  /** The number of members, from 1 to 7. */
   readonly size: number;
   readonly network: NetworkSpeed;
   /** Last lines of the trace to keep. Default 400. */
   readonly traceLinesMax?: number;
-  /** Waits until all that an event led to is done. Default: {@link microtasksDone}. */
+  /** Waits until all consequences of an event have run. Default: {@link microtasksDone}. */
   readonly settle?: () => Promise<void>;
-  /** Told of a member that came up, before it takes part. */
+  /** Called when a member has booted, before its node starts. */
   readonly onBooted?: (member: SimulatedMember, node: MemberNode) => void;
 }
 
-/** Events at one moment beyond which the members are said to spin. Count. */
+/** Events at one instant beyond which the run counts as a busy loop. Count. */
 const INSTANT_EVENTS_MAX = 20_000;
 
-/** What looks at the cluster after every event. Throws if it sees what must not be. */
+/** Inspects the cluster after every event, and throws if an invariant is violated. */
 export interface Observer {
   onEvent(cluster: Cluster): void;
 }
 
-/** A cluster of whole members in one thread: one clock, one source of randomness, one event at a time. */
+/** A cluster of complete members in one thread: one clock, one source of randomness, one event at a time. */
 export class Cluster implements Surroundings {
   readonly clock = new VirtualClock();
   readonly trace: Trace;
@@ -42,10 +42,10 @@ export class Cluster implements Surroundings {
   clusterId = 0xc1n;
   /** Members add this to the id on their disks, so that old disks can form a new cluster. */
   clusterIdOffset = 0n;
-  /** States replaced by a received snapshot, as the members log it. Count. */
+  /** Snapshots that members received and installed, according to their logs. Count. */
   snapshotsInstalled = 0;
   readonly #clockJumps: { readonly atMs: number; readonly byMs: number }[] = [];
-  /** The first thing that went wrong outside of an event: in a promise, or reported as fatal by a member. */
+  /** The first failure outside an event: a rejected promise, or a member's fatal error. */
   #failure: unknown = null;
 
   constructor(options: ClusterOptions) {
@@ -67,12 +67,12 @@ export class Cluster implements Surroundings {
     this.#prng = prng;
   }
 
-  /** Those who formed the cluster, then those who joined, the removed ones too. */
+  /** The founding members, then those that joined. Removed members are included. */
   get members(): readonly SimulatedMember[] {
     return this.#members;
   }
 
-  /** A member with an empty disk, for one that was added to the cluster. Not started. */
+  /** Creates the process and empty disk of a member that was added to the cluster. It is not started. */
   join(id: bigint): SimulatedMember {
     assert(!this.#members.some((member) => member.id === id), "member ids must be unique");
     const knowing = this.running.find(({ node }) => node?.state.machine.members().has(id));
@@ -104,7 +104,7 @@ export class Cluster implements Surroundings {
     this.#clockJumps.push({ atMs: this.clock.nowMs(), byMs });
   }
 
-  /** The most that passed on the clock of any member between two moments of the shared one. Milliseconds. */
+  /** The most time that can have passed on any member's clock between two times of the shared clock. Milliseconds. */
   fastestClockMs(fromMs: number, toMs: number): number {
     const rate = Math.max(...this.members.map(({ clockRate }) => clockRate));
     const jumps = this.#clockJumps.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
@@ -112,8 +112,8 @@ export class Cluster implements Surroundings {
   }
 
   /**
-   * Lets time pass until `untilMs`, or until `isDone`, looked at after every event. Between two events everything that promises had to do
-   * is done, so the order of things is the clock's alone.
+   * Advances time until `untilMs`, or until `isDone`, which is checked after every event. All promises settle between two events, so the
+   * clock alone determines the order.
    */
   async run(
     untilMs: number,
@@ -121,7 +121,7 @@ export class Cluster implements Surroundings {
     isDone: () => boolean = () => false,
   ): Promise<boolean> {
     const { settle = microtasksDone } = this.options;
-    // Out of a callback of node's tick queue, where a tick of ours would come before the microtasks.
+    // Leave any `nextTick` callback first: within one, our tick would run before the microtasks.
     await null;
     await settle();
     let instantMs = -1;

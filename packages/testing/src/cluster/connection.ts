@@ -1,23 +1,23 @@
 import { assert, type VirtualClock } from "@conclave/base";
 import { type ByteLink, GOODBYE, type LinkReceiver, type Route } from "@conclave/rpc";
 
-/** What is on its way on one connection before its writer has to wait: a socket's send buffer. Bytes. */
+/** Bytes in flight on one connection before its writer has to wait, like a socket's send buffer. */
 const IN_FLIGHT_BYTES_MAX = 64 * 1024;
 
-/** What a connection asks of the network it runs over. */
+/** The part of the network that a connection uses. */
 export interface Wires {
   readonly clock: VirtualClock;
   isCut(from: string, to: string): boolean;
   isStopped(machine: string): boolean;
   whenRunning(machine: string, callback: () => void): void;
-  /** How long a chunk between two machines takes, drawn. Milliseconds. */
+  /** Draws the transit time of a chunk between two machines. Milliseconds. */
   drawTransitMs(from: string, to: string): number;
   delivered(from: string, to: string, bytes: number): void;
   forget(connection: Connection): void;
 }
 
 export interface Place {
-  /** What a crash ends; for a member its machine's name, too. */
+  /** The process that a crash ends. For a member, it has the name of its machine. */
   readonly process: string;
   readonly machine: string;
 }
@@ -41,7 +41,7 @@ export class Connection {
     for (const end of this.ends) end.break("connection reset");
   }
 
-  /** As {@link Network.resetLate}. @returns whether it was such a connection */
+  /** See {@link Network.resetLate}. @returns whether this is an open connection between these machines */
   resetLate(from: string, to: string, lateMs: number): boolean {
     const near = this.ends.find(({ place }) => place.machine === from);
     const far = this.ends.find(({ place }) => place.machine === to);
@@ -79,7 +79,7 @@ class Socket implements ByteLink {
   #isPaused = false;
   #doesOtherWait = false;
   isClosed = false;
-  /** As `announceClose` of a real socket. Such a socket is silent, so the death of its process closes it in order. */
+  /** Like `announceClose` of a real socket. Such a socket carries no traffic, so the death of its process closes it gracefully. */
   announcesClose = false;
   #onPeerExit: (() => void) | null = null;
 
@@ -134,7 +134,7 @@ class Socket implements ByteLink {
     this.#onPeerExit = onExit;
   }
 
-  /** Its process is gone: nobody here is told, and the other end hears of it if it can. */
+  /** Closes the socket of a dead process: the local receiver is not notified, and the other end is if it is reachable. */
   die(): void {
     if (this.isClosed) return;
     this.#sendToOther({ kind: this.announcesClose && !this.hasArriving ? "end" : "reset" });
@@ -163,7 +163,7 @@ class Socket implements ByteLink {
     this.#network.clock.setTimer(dueMs - this.#network.clock.nowMs(), () => other.#deliver());
   }
 
-  /** Everything that is under way to here comes later, and what follows it. */
+  /** Delays all data in flight to this end, and therefore all data sent after it. */
   delayArrivals(byMs: number): void {
     const { clock } = this.#network;
     for (const arrival of this.#arriving) {
@@ -198,7 +198,7 @@ class Socket implements ByteLink {
   }
 
   #onEnd(): void {
-    // A real socket probes whether the other one is gone, or has closed one direction only.
+    // A real socket probes whether its peer is gone, or has only half-closed the connection.
     const canProbe = !this.#network.isCut(this.place.machine, this.other.place.machine);
     if (this.other.isClosed && canProbe) this.#onPeerExit?.();
     if (!this.isClosed) this.#close(null);
@@ -214,7 +214,7 @@ class Socket implements ByteLink {
     if (!other.isClosed) other.#soon(() => other.#receiver?.onWritten());
   }
 
-  /** The receiver hears of it in a turn of its own. */
+  /** The receiver is notified in a later turn. */
   #close(cause: Error | null): void {
     this.isClosed = true;
     this.#connection.onEndClosed();
@@ -223,7 +223,7 @@ class Socket implements ByteLink {
     if (!this.other.isClosed) this.#sendToOther({ kind: "reset" });
   }
 
-  /** In a turn of its own, unless its process is stopped: then, when that goes on. */
+  /** Runs the callback in a later turn or, if the process is paused, when it resumes. */
   #soon(callback: () => void): void {
     this.#network.clock.setTimer(0, () => this.#network.whenRunning(this.place.machine, callback));
   }

@@ -25,7 +25,7 @@ import { type DatabaseTerms, SimulatedDatabase, type StateRecords } from "./simu
 import { SteppedStore, type StoreTerms } from "./stepped-store.ts";
 
 const LOG_DIRECTORY = "/wal";
-/** Of the records beside log and state: which start this is, and who the others are. */
+/** The directory of the boot record and the list of known peers. */
 const RECORD_DIRECTORY = "/member";
 
 const CRASH_MODES: readonly CrashMode[] = [
@@ -37,17 +37,17 @@ const CRASH_MODES: readonly CrashMode[] = [
 ];
 
 export interface DiskSpeed {
-  /** The longest that a sync takes. Milliseconds. */
+  /** The maximum duration of a sync. Milliseconds. */
   readonly syncMsMax: number;
-  /** The longest that sealed state stays in memory before it is written by itself. Milliseconds. */
+  /** The maximum time that sealed state stays in memory before it is flushed. Milliseconds. */
   readonly flushMsMax: number;
   /** Size of a log segment. Default: small, so that the log changes segments often. Bytes. */
   readonly segmentBytes?: number;
-  /** Of the state that is not durable yet. Default: so little that applying has to wait now and then. Bytes. */
+  /** The limit of state that is not durable yet. Default: so low that applying sometimes has to wait. Bytes. */
   readonly overlayBytesMax?: number;
 }
 
-/** What a member finds when it starts. */
+/** The disk contents from which a member starts. */
 interface Medium {
   readonly log: DiskImage;
   readonly state: StateRecords;
@@ -56,11 +56,11 @@ interface Medium {
   readonly installed: SnapshotMark | null;
   /** See {@link StoragePlace}. */
   readonly copiedAt: LogIndex | null;
-  /** What the checksums say that every file of the state is held to at each start; null: it is what was written. */
+  /** The checksum error that the state reports at startup; null if it is intact. */
   readonly stateDamage: string | null;
 }
 
-/** All that is on a disk, at one time. */
+/** A point-in-time copy of a disk. */
 export type DiskCopy = Medium;
 
 interface MountedState {
@@ -72,7 +72,7 @@ interface MountedState {
   readonly damage: string | null;
 }
 
-/** The disk of one member, over all its incarnations. What was not synced is in doubt when its machine loses power. */
+/** The disk of one member, across its incarnations. Unsynced data may be lost in a power failure. */
 export class MemberDisk {
   readonly troubles = new DiskTroubles();
   readonly crashes = new Map<CrashMode, number>();
@@ -89,7 +89,7 @@ export class MemberDisk {
     this.#steps = steps;
   }
 
-  /** Opens log and state as `openStorage` does, by the same code but for LevelDB and its directory. */
+  /** Opens the log and the state with the same code as `openStorage`, except for LevelDB and its directory. */
   async mount(clock: IncarnationClock, options: StorageOptions): Promise<MemberStorage> {
     const { log, state, installed, copiedAt, stateDamage: damage } = this.#medium;
     this.troubles.forget();
@@ -141,31 +141,31 @@ export class MemberDisk {
     });
   }
 
-  /** Whether a repair has put segments of the log aside, or a damaged state was dropped. */
+  /** Whether a repair has set log segments aside, or a damaged state was dropped. */
   get hasDroppedDamage(): boolean {
     const names = this.#medium.log.list(LOG_DIRECTORY);
     return this.#hasDroppedState || names.some((name) => name.endsWith(DAMAGED_SUFFIX));
   }
 
-  /** Whether the state on it is not what was written, and was not dropped yet. */
+  /** Whether the state is damaged, and has not been dropped yet. */
   get isStateDamaged(): boolean {
     const mounted = this.#mountedState;
     return (mounted === null ? this.#medium.stateDamage : mounted.damage) !== null;
   }
 
-  /** The power goes: draws what is left of everything that was not synced. */
+  /** Simulates a power failure: chooses at random which unsynced data survives. */
   crash(): void {
     const mode = CRASH_MODES[nextBelow(this.#prng, CRASH_MODES.length)] ?? "nothing";
     this.crashes.set(mode, (this.crashes.get(mode) ?? 0) + 1);
     this.#unmount(this.#medium.log.afterCrash(mode, this.#prng));
   }
 
-  /** The process is gone, the machine goes on: what was written stays, synced or not, as long as the power does. */
+  /** Simulates the death of the process only: all written data survives, synced or not. */
   detach(): void {
     this.#unmount(this.#medium.log);
   }
 
-  /** The medium decays, where everything on it is durable. Requires: its member is down. @returns whether anything did */
+  /** Makes everything durable, then corrupts the log. Requires: its member is down. @returns whether anything was corrupted */
   rot(kind: RotKind, prng: Prng): boolean {
     assert(this.#mountedState === null, "cannot corrupt a disk that is in use");
     const rotten = this.#medium.log.afterCrash("everything", prng);
@@ -174,7 +174,7 @@ export class MemberDisk {
     return hasRotted;
   }
 
-  /** A bit of the state turns. Requires: its member is down. @returns whether there is any state */
+  /** Flips one bit of the state. Requires: its member is down. @returns whether there is any state */
   rotState(prng: Prng): boolean {
     assert(this.#mountedState === null, "cannot corrupt a disk that is in use");
     const keys = [...this.#medium.state.keys()];
@@ -190,13 +190,13 @@ export class MemberDisk {
     return true;
   }
 
-  /** Everything that is on it, the power being cut. Requires: its member is down. */
+  /** Copies all data, including unsynced writes. Requires: its member is down. */
   copy(prng: Prng): DiskCopy {
     assert(this.#mountedState === null, "cannot copy a disk that is in use");
     return { ...this.#medium, log: this.#medium.log.afterCrash("everything", prng) };
   }
 
-  /** What would be left of it if no sync from now on were one, though it said so. Requires: its member runs. */
+  /** Copies the synced data: what would survive if the disk only pretended to sync from now on. Requires: its member is running. */
   durableCopy(prng: Prng): DiskCopy {
     const mounted = this.#mountedState;
     assert(mounted !== null, "the disk must be in use");
@@ -206,19 +206,19 @@ export class MemberDisk {
     return { log, state: database.durableCopy(), stateIndex, installed, copiedAt, stateDamage };
   }
 
-  /** What it held once takes the place of what it holds. Requires: its member is down. */
+  /** Replaces the contents with an earlier copy. Requires: its member is down. */
   putBack(copy: DiskCopy): void {
     assert(this.#mountedState === null, "cannot replace a disk that is in use");
     this.#medium = copy;
   }
 
-  /** Everything is gone, as after a restore from a backup of nothing. Requires: its member is down. */
+  /** Erases all data. Requires: its member is down. */
   wipe(): void {
     assert(this.#mountedState === null, "cannot wipe a disk that is in use");
     this.#medium = emptyMedium();
   }
 
-  /** Changes what the state holds on the disk, as rot or a bug would. Requires: its member is down. */
+  /** Modifies the stored state, as corruption or a bug would. Requires: its member is down. */
   damageState(damage: (records: Map<string, Uint8Array>) => void): void {
     assert(this.#mountedState === null, "cannot damage a disk that is in use");
     const records = new Map(this.#medium.state);
@@ -292,7 +292,7 @@ export class MemberDisk {
     await this.#reach(clock, `${name}: after`);
   }
 
-  /** For what changes names, which lasts until it is synced. */
+  /** Waits for the duration of a sync, which directory changes need. */
   async #wait(clock: IncarnationClock): Promise<void> {
     await clock.after(this.#drawMs(this.#speed.syncMsMax) + this.troubles.slowMs);
     while (this.troubles.isHanging) await clock.after(HANG_LOOK_MS);

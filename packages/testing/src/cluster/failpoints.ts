@@ -1,4 +1,4 @@
-/** What can happen at a point: the machine or the process ends, it stalls, or the step fails where it can. */
+/** The actions at a failpoint: the machine or process dies, the step stalls, or the step fails. */
 export const FAILPOINT_ACTIONS = ["crash", "delay", "error"] as const;
 export type FailpointAction = (typeof FAILPOINT_ACTIONS)[number];
 
@@ -10,7 +10,7 @@ interface Failpoint {
 const beforeAndAfter = (steps: readonly string[]): string[] =>
   steps.flatMap((step) => [`${step}: before`, `${step}: after`]);
 
-/** The log's files: see storage/wal-segments.ts. A prepared segment is begun, then appended to, then removed. */
+/** Operations on the log's files. A prepared segment is begun, then appended to, then removed. */
 const LOG_STEPS = [
   "directory list",
   "directory sync",
@@ -30,7 +30,7 @@ const LOG_STEPS = [
   "segment remove",
 ];
 
-/** The small records beside log and state: see storage/boot-record.ts and boot-record.ts. Written beside, then renamed. */
+/** Operations on the boot record and the list of known peers. Each is written to a temporary file, then renamed. */
 const RECORD_STEPS = [
   "record open",
   "record read",
@@ -41,7 +41,7 @@ const RECORD_STEPS = [
   "record remove",
 ];
 
-/** The state's storage, of log cutting, of snapshots sent and received. */
+/** Operations on the state: flushes, and the installation of a received snapshot. */
 const STATE_STEPS = [
   "state flush",
   "install open",
@@ -50,7 +50,7 @@ const STATE_STEPS = [
   "install remove-old",
 ];
 
-/** Within one turn of the driver: nothing there can fail. By table of the state, see records.ts of the state machine. */
+/** Synchronous steps, which cannot fail. Writes are named after the tables in the state machine's records.ts. */
 const APPLY_POINTS = [
   "apply put meta",
   "apply put lease",
@@ -65,7 +65,7 @@ const APPLY_POINTS = [
   "install put",
 ];
 
-/** What members say to each other: see raft/codec.ts and peer-protocol.ts. */
+/** The types of Raft messages. */
 const LINK_MESSAGES = [
   "append",
   "append-response",
@@ -85,11 +85,11 @@ const PEER_CALLS = ["introduce", "forward", "lease-renew", "lease-remaining", "s
 const named = (names: readonly string[], actions: readonly FailpointAction[]): Failpoint[] =>
   names.map((name) => ({ name, actions }));
 
-/** Every point there is. */
+/** All failpoints. */
 export const FAILPOINTS: readonly Failpoint[] = [
   ...named(beforeAndAfter([...LOG_STEPS, ...RECORD_STEPS, ...STATE_STEPS]), FAILPOINT_ACTIONS),
   ...named(APPLY_POINTS, ["crash", "delay"]),
-  // A message that cannot be sent, or cannot be read, costs its connection.
+  // A message that cannot be sent or read breaks its connection.
   ...named(
     [...LINK_MESSAGES, ...PEER_CALLS].flatMap((type) => [`send ${type}`, `receive ${type}`]),
     FAILPOINT_ACTIONS,
@@ -98,27 +98,27 @@ export const FAILPOINTS: readonly Failpoint[] = [
 
 interface Armed {
   readonly action: FailpointAction;
-  /** Times that the point is passed before. */
+  /** How many times the point is passed before the action is taken. */
   skip: number;
 }
 
 /**
- * Places in the code that ships where a member can be made to crash, stall or fail. All of them lie at its seams (disk,
- * store, links), so the code itself knows nothing of them.
+ * Points at which a member can be made to crash, stall or fail. All of them are in the simulated disk, store and links, so the production
+ * code contains none.
  */
 export class Failpoints {
   /** By name of the point. */
   readonly #armed = new Map<string, Armed[]>();
-  /** By "point: action". What is absent was never taken. */
+  /** How often each action was taken, by "point: action". */
   readonly taken = new Map<string, number>();
   #isIdle = true;
 
-  /** Nothing is armed: whoever would have to work for a name need not ask. */
+  /** Whether nothing is armed, so that callers can skip computing the name of a point. */
   get isIdle(): boolean {
     return this.#isIdle;
   }
 
-  /** The action is taken once, by whoever gets to the point when it was passed `skip` times. */
+  /** Arms an action. It is taken once, by the first member to reach the point after `skip` passes. */
   arm(point: string, action: FailpointAction, skip: number): void {
     const armed = this.#armed.get(point);
     if (armed === undefined) this.#armed.set(point, [{ action, skip }]);
@@ -131,7 +131,7 @@ export class Failpoints {
     this.#isIdle = true;
   }
 
-  /** Called at the point. @returns what is to happen there */
+  /** Called at a failpoint. @returns the action to take, or null */
   take(point: string): FailpointAction | null {
     if (this.#isIdle) return null;
     const armed = this.#armed.get(point);
@@ -150,10 +150,10 @@ export class Failpoints {
   }
 }
 
-/** How a part of a member tells where it is. A crash has happened when this returns: what goes on is a ghost. */
+/** Lets a component report that it has reached a failpoint. A crash happens inside `reach`; whatever runs afterwards has no effect. */
 export interface Steps {
-  /** @returns what the caller has to do itself: wait, or fail */
+  /** @returns the action; the caller performs a delay or an error itself */
   reach(point: string): FailpointAction | null;
-  /** For a delay. Milliseconds. */
+  /** Draws the length of a delay. Milliseconds. */
   drawDelayMs(): number;
 }

@@ -1,4 +1,4 @@
-/** Whole members on one clock, one disk each and one network, drawn from one seed. */
+/** A cluster of complete members with a simulated clock, disks and network, all driven by one seed. */
 export { forkPrng, IncarnationClock, microtasksDone, Trace } from "./clock.ts";
 export { Cluster, type ClusterOptions, type Observer } from "./cluster.ts";
 export { type DiskCopy, type DiskSpeed, MemberDisk } from "./disk.ts";

@@ -15,10 +15,7 @@ import {
 import type { IncarnationClock } from "./clock.ts";
 import type { Steps } from "./failpoints.ts";
 
-/**
- * A disk whose syncs take time, and on which every call can fail, hang or be the last. What was to happen after a call
- * does not, once its member is dead.
- */
+/** A disk whose syncs take time, and on which every call can fail, hang or crash the member. A dead member's calls never return. */
 export class MemberLogDisk implements Disk {
   readonly #disk: Disk;
   readonly #clock: IncarnationClock;
@@ -71,7 +68,7 @@ export class MemberLogDisk implements Disk {
 
   #file(file: DiskFile, kind: ReturnType<typeof kindOf>): DiskFile {
     const filling = kind === "segment" ? "segment repair" : `${kind} fill`;
-    // A prepared segment gets its name after its first write; the file that is open stays the same.
+    // A prepared segment is renamed after its first write, while the file stays open.
     const durably = (offset: number): string =>
       kind === "prepared" && offset === 0 ? "prepared begin" : "segment append";
     const sync = async (): Promise<void> => {
@@ -104,7 +101,7 @@ export class MemberLogDisk implements Disk {
 
   async #reach(name: string, side: "before" | "after"): Promise<void> {
     const action = this.#steps.reach(`${name}: ${side}`);
-    // A promise of its own: one that all of them shared would hold every cluster of the process.
+    // A new promise each time: a shared one would keep every cluster of the process in memory.
     if (!this.#clock.isAlive) await new Promise<never>(() => {});
     if (action === "delay") await this.#clock.after(this.#steps.drawDelayMs());
     if (action === "error") throw this.#troubles.fail("EIO", name);
@@ -116,10 +113,10 @@ export class MemberLogDisk implements Disk {
   }
 }
 
-/** How often what hangs looks whether it goes on. Virtual ms. */
+/** How often a hanging operation checks whether it may continue. Virtual ms. */
 export const HANG_LOOK_MS = 20;
 
-/** One bit turned; a sector that lost its content; a sector with the content of another. */
+/** A flipped bit, a zeroed sector, or a sector with the content of another. */
 export type RotKind = "bit" | "lost-sector" | "misplaced-sector";
 
 const SECTOR_BYTES = 512;
@@ -131,8 +128,8 @@ interface Stretch {
 }
 
 /**
- * Damages a log where the format promises to notice: not in its very last group, nor in the fill between two groups, see
- * "Undetectable damage" in docs/reference/disk-format.md. @returns whether there was such a place
+ * Corrupts a log where the format guarantees detection: not in its last group, nor in the padding between groups (see
+ * "Undetectable damage" in docs/reference/disk-format.md). @returns whether there was such a place
  */
 export function rotLog(image: DiskImage, directory: string, kind: RotKind, prng: Prng): boolean {
   const names = image.list(directory).filter((name) => name.endsWith(".wal"));
@@ -176,7 +173,7 @@ function turnBit(image: DiskImage, { path, from, to }: Stretch, prng: Prng) {
   return { offset, bytes: Uint8Array.of(byte ^ (1 << nextBelow(prng, 8))) };
 }
 
-/** The sector in which the stretch begins; null if it reaches beyond what is vouched for, or nothing would change. */
+/** Damages the sector in which the stretch begins; null if it extends beyond the checksummed part, or nothing would change. */
 function loseSector(image: DiskImage, { path, from }: Stretch, vouchedEnd: number, kind: RotKind) {
   const offset = from - (from % SECTOR_BYTES);
   if (offset + SECTOR_BYTES > vouchedEnd) return null;
@@ -192,22 +189,22 @@ function contentOf(image: DiskImage, path: string): Buffer {
   return Buffer.from(image.contentOf(image.fileAt(path) ?? 0));
 }
 
-/** What is wrong with the disk of one member at the moment, set from outside. */
+/** The faults currently injected into one member's disk. */
 export class DiskTroubles {
-  /** Each sync takes so much longer. Milliseconds. */
+  /** Extra latency of each sync. Milliseconds. */
   slowMs = 0;
-  /** No sync ends. */
+  /** Syncs do not complete. */
   isHanging = false;
-  /** Nothing that needs space succeeds. */
+  /** Operations that need space fail. */
   isFull = false;
-  /** Of the next so many: the sync fails, what it was to keep is dropped, and the one after it succeeds (fsyncgate). */
+  /** How many of the next syncs fail. Each drops its unsynced data, so that a later sync succeeds without it (fsyncgate). */
   syncsToFail = 0;
-  /** Of the next so many: part is written, then EIO. */
+  /** How many of the next writes are only partly applied, and fail with EIO. */
   writesToFail = 0;
-  /** What its member was told, since the disk was last mounted. */
+  /** The errors injected since the disk was last mounted. */
   readonly #told = new Set<unknown>();
 
-  /** All is well again. */
+  /** Clears all faults. */
   end(): void {
     this.slowMs = 0;
     this.isHanging = false;
@@ -222,18 +219,18 @@ export class DiskTroubles {
     return error;
   }
 
-  /** The disk is mounted anew. */
+  /** Call when the disk is mounted again. */
   forget(): void {
     this.#told.clear();
   }
 
-  /** Whether an error was made here, or is about one that was. */
+  /** Whether an error was injected here, or was caused by one that was. */
   isCauseOf(error: unknown): boolean {
     if (this.#told.has(error)) return true;
     return error instanceof Error && error.cause !== undefined && this.isCauseOf(error.cause);
   }
 
-  /** The medium, with these troubles. */
+  /** Returns a disk on `image` that has these faults. */
   over(image: DiskImage): MemoryDisk {
     return new MemoryDisk({ image, beforeOperation: (wanted) => this.#before(image, wanted) });
   }
@@ -246,7 +243,7 @@ export class DiskTroubles {
         image.dropUnsynced(wanted.file);
         throw this.fail("EIO", "fdatasync");
       case "write":
-        // What was filled ahead needs no space.
+        // A write into preallocated space needs no more.
         if (
           this.isFull &&
           wanted.offset + wanted.bytes.length > image.contentOf(wanted.file).length
@@ -266,7 +263,7 @@ export class DiskTroubles {
   }
 }
 
-/** Where a call lands: names of failpoints are made of it. */
+/** The kind of a file, which is part of the names of its failpoints. */
 function kindOf(path: string): "prepared" | "segment" | "record" {
   if (path.startsWith("/member/")) return "record";
   return path.endsWith(".wal") ? "segment" : "prepared";

@@ -32,14 +32,14 @@ import type { Network } from "./network.ts";
 import type { MessageTampering } from "./peer-seam.ts";
 import { PeerSeam } from "./peer-seam.ts";
 
-/** Little, so that pairs are read back from the store as well. */
+/** Small, so that pairs are also read back from the store. */
 const VALUE_CACHE_BYTES_MAX = 16 * 1024;
-/** What a member says that its peers do not let take part. */
+/** The error of a member that its peers have rejected. */
 const REFUSED_BY_PEER = /^a peer rejected this member .*: its data directory (is|was) /;
-/** How long a step takes that is delayed. Milliseconds. */
+/** The maximum delay at a failpoint. Milliseconds. */
 const DELAY_MS_MAX = 2_000;
 
-/** Starts that its peers know of: they all refuse it. Or only what it acknowledged in this one: its leader refuses it. */
+/** What a data directory has lost: starts that its peers recorded (all peers reject it), or only acknowledged entries (the leader does). */
 export type Forgotten = "starts" | "entries";
 
 /** How the members of a cluster are set up. */
@@ -48,21 +48,21 @@ export interface MemberTerms {
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: number;
   readonly preVote: boolean;
-  /** What differs from the members' usual limits. */
+  /** Overrides of the default Raft configuration. */
   readonly raft?: Partial<RaftConfig>;
   readonly watchProgressIntervalMs?: number;
-  /** Of one stream to a client, before its watchers become cursors. Default: the server's. Bytes. */
+  /** The buffer limit of one client stream, beyond which its watchers become cursors. Default: the server's. Bytes. */
   readonly streamHighWaterBytes?: number;
   /** Applied entries between two cuts of the log, and how many stay in memory behind the cut. Counts. */
   readonly snapshotCount: number;
   readonly keptEntriesMax: number;
-  /** A member whose log is damaged has from its peers what it lost, as a real one; else it refuses to start. Default false. */
+  /** Whether a member with a damaged log recovers it from its peers, as a real one does, instead of refusing to start. Default false. */
   readonly repairs?: boolean;
-  /** Changes of the membership are refused that would leave too few healthy members, as the server does by default. Default true. */
+  /** Whether membership changes that would leave too few healthy members are rejected. Default true, as in the server. */
   readonly strictReconfigCheck?: boolean;
 }
 
-/** What a member asks of the cluster around it. */
+/** The part of the cluster that a member uses. */
 export interface Surroundings {
   readonly options: MemberTerms;
   readonly clock: VirtualClock;
@@ -78,45 +78,45 @@ export interface Surroundings {
   onClockJump(byMs: number): void;
 }
 
-/** One member over all its lives. */
+/** One member, across all its incarnations. */
 export class SimulatedMember {
   readonly id: MemberId;
   readonly name: string;
   readonly disk: MemberDisk;
-  /** Of its clock, in one millisecond of the shared one, from its next start on. Milliseconds. */
+  /** The speed of its clock relative to the shared one. Takes effect at its next start. */
   clockRate = 1;
-  /** Whether it holds the calls of clients until it has caught up, as the server does, from its next start on. */
+  /** Whether it holds client calls until it has caught up, as the server does. Takes effect at its next start. */
   hasStartupGate = false;
-  /** Called when its process has ended, however it did. */
+  /** Called when its process has ended, for any reason. */
   onDown: () => void = () => {};
-  /** It stays down for ever. */
+  /** Whether it stays down permanently. */
   isBroken = false;
-  /** It was removed from the cluster, and ended for that. */
+  /** Whether it exited because it was removed from the cluster. */
   isRemoved = false;
   incarnation = 0;
-  /** What its disk gave back at its last start. */
+  /** What it recovered from its disk at its last start. */
   recovered: RecoveredMember | null = null;
-  /** It found its disk damaged, or was told that it is not the one that it had, and refuses to start ever again; else null. */
+  /** Why it permanently refuses to start: its disk is damaged, or its peers rejected its data directory. Otherwise null. */
   refusal: Error | null = null;
-  /** What its directory does not tell of, though it was promised from it; null: nothing. Its peers are to refuse it. */
+  /** What its data directory has lost after acknowledging it, or null. If set, its peers must reject it. */
   #forgot: Forgotten | null = null;
-  /** States of its own replaced by a received snapshot, as it logs it. Count. */
+  /** Snapshots that it received and installed, according to its log. Count. */
   snapshotsInstalled = 0;
-  /** Times that it found its disk damaged and began anew with what of it is certain. Count. */
+  /** How often it found its disk damaged and restarted from the intact part. */
   repairs = 0;
   readonly #cluster: Surroundings;
   readonly #ids: readonly MemberId[];
-  /** Who the members were when it was added; of those who formed the cluster, nobody. */
+  /** The members at the time it was added; empty for a founding member. */
   readonly #contacts: readonly MemberId[];
   readonly #prng: Prng;
-  /** For what its environment does to it, so that the member's own draws stay the same. */
+  /** The generator for injected faults, so that they do not affect the member's own draws. */
   readonly #fate: Prng;
   readonly #steps: Steps;
   readonly #config: ServerConfig;
   #clock: IncarnationClock | null = null;
   #node: MemberNode | null = null;
   #isRotten = false;
-  /** Names of the peers that know the start of it that is running, durably. */
+  /** The names of the peers that have durably recorded its current start. */
   readonly #admittedBy = new Set<string>();
 
   constructor(
@@ -147,7 +147,7 @@ export class SimulatedMember {
     });
   }
 
-  /** One of those who formed the cluster. */
+  /** Whether it is a founding member. */
   get isFounder(): boolean {
     return this.#ids.includes(this.id);
   }
@@ -156,7 +156,7 @@ export class SimulatedMember {
     return this.#forgot;
   }
 
-  /** Null while its process is down, or reads its disk. */
+  /** Null while its process is down, or is reading its disk. */
   get node(): MemberNode | null {
     return this.#node;
   }
@@ -169,7 +169,7 @@ export class SimulatedMember {
     return this.#cluster.network.isStopped(this.name);
   }
 
-  /** Starts the process. It serves when the disk has been read, later. */
+  /** Starts the process. It serves requests once it has read its disk. */
   start(): void {
     assert(this.#clock === null, "the member is already running");
     assert(this.refusal === null, "cannot restart a member that refused to start");
@@ -192,14 +192,14 @@ export class SimulatedMember {
     this.onDown();
   }
 
-  /** The process is ended; what it wrote is still in the machine's memory. */
+  /** Kills the process. Its unsynced writes survive in the machine's page cache. */
   kill(): void {
     this.#end("is killed");
     this.disk.detach();
     this.onDown();
   }
 
-  /** Nothing of the process runs for so long; then everything is late at once. As SIGSTOP, or a loop that stalls. */
+  /** Suspends the process, like SIGSTOP or a blocked event loop. Its timers and messages are all delivered when it resumes. */
   pause(ms: number): void {
     if (this.#clock === null || this.isPaused) return;
     this.#cluster.note(`${this.name} pauses for ${ms} ms`);
@@ -212,14 +212,14 @@ export class SimulatedMember {
     });
   }
 
-  /** Its clock shows more from one moment to the next. */
+  /** Moves its clock forward. */
   jumpClock(byMs: number): void {
     this.#cluster.note(`the clock of ${this.name} jumps by ${byMs} ms`);
     this.#cluster.onClockJump(byMs);
     this.#clock?.jump(byMs);
   }
 
-  /** The disk decays. Requires: the member is down. @returns whether there was something that can be noticed */
+  /** Corrupts its log. Requires: the member is down. @returns whether detectable damage was done */
   rot(kind: Parameters<MemberDisk["rot"]>[0]): boolean {
     if (!this.disk.rot(kind, this.#fate)) return false;
     this.#cluster.note(`the disk of ${this.name} is corrupted: ${kind}`);
@@ -227,7 +227,7 @@ export class SimulatedMember {
     return true;
   }
 
-  /** The state on its disk decays. Requires: the member is down. @returns whether there was any */
+  /** Corrupts its stored state. Requires: the member is down. @returns whether there was any state */
   rotState(): boolean {
     if (!this.disk.rotState(this.#fate)) return false;
     this.#cluster.note(`the state of ${this.name} is corrupted`);
@@ -235,17 +235,17 @@ export class SimulatedMember {
     return true;
   }
 
-  /** All that is on its disk now. Requires: the member is down. */
+  /** Copies its disk. Requires: the member is down. */
   copyDisk(): DiskCopy {
     return this.disk.copy(this.#fate);
   }
 
-  /** All that its disk does not lie about from now on. Requires: the member runs. */
+  /** Copies the synced data on its disk. Requires: the member is running. */
   copyDurably(): DiskCopy {
     return this.disk.durableCopy(this.#fate);
   }
 
-  /** Its directory is lost, or a copy takes its place. Requires: the member is down. */
+  /** Erases its data directory, or replaces it with a copy. Requires: the member is down. */
   forget(forgot: Forgotten, copy: DiskCopy | null): void {
     this.#cluster.note(`${this.name}: ${copy === null ? "directory lost" : "old copy restored"}`);
     this.#forgot = forgot;
@@ -253,7 +253,7 @@ export class SimulatedMember {
     else this.disk.putBack(copy);
   }
 
-  /** Whether a peer has said that it remembers the start that is running. */
+  /** Whether a peer has confirmed that it recorded this member's current start. */
   isKnownTo(peer: SimulatedMember): boolean {
     return this.#admittedBy.has(peer.name);
   }
@@ -271,7 +271,7 @@ export class SimulatedMember {
     if (this.isPaused) network.goOn(this.name);
   }
 
-  /** A failpoint: a crash happens here, the rest is the caller's. */
+  /** Handles a failpoint. A crash happens here; the caller performs the other actions. */
   #reach(point: string): FailpointAction | null {
     if (this.#clock === null) return null;
     const action = this.#cluster.failpoints.take(point);
@@ -284,7 +284,7 @@ export class SimulatedMember {
     return action;
   }
 
-  /** What a member reports when it cannot go on. Its process ends, if a fault made it so; else the run has failed. */
+  /** Handles a member's fatal error. If an injected fault caused it, the process ends; otherwise the run fails. */
   #onFatal(clock: IncarnationClock, error: unknown): void {
     if (!clock.isAlive) return;
     const reason = error instanceof Error ? error.message : String(error);
@@ -298,7 +298,7 @@ export class SimulatedMember {
     else this.#cluster.fail(error);
   }
 
-  /** Told of a commit that its disk lost, before it was refused for that, it ends all the same. */
+  /** A member whose disk lost entries may learn of their commit before it is rejected. It then exits on an assertion, as expected. */
   #onThrown(error: unknown): boolean {
     if (this.#forgot !== "entries" || !(error instanceof InvariantViolation)) return false;
     if (!error.message.includes("this disk lost entries")) return false;
@@ -308,7 +308,7 @@ export class SimulatedMember {
     return true;
   }
 
-  /** Whether what it refuses for was done to it. */
+  /** Whether an injected fault explains this refusal to start. */
   #isRefusal(error: Error): boolean {
     if (this.#forgot !== null) return REFUSED_BY_PEER.test(error.message);
     return (
@@ -317,7 +317,7 @@ export class SimulatedMember {
   }
 
   #onRepair(message: string): void {
-    // A repair that crashed before the state was dropped is made again.
+    // A repair that crashed before the state was dropped is repeated.
     assert(this.#isRotten || this.disk.isStateDamaged, "an undamaged member must not need repair");
     this.#cluster.note(`${this.name} repairs itself: ${message}`);
     this.#isRotten = false;
@@ -329,7 +329,7 @@ export class SimulatedMember {
     this.#cluster.snapshotsInstalled += 1;
   }
 
-  /** It is no member any more: its process ends, as the server's does. */
+  /** Ends the process of a removed member, as the server does. */
   #onRemoved(clock: IncarnationClock): void {
     if (!clock.isAlive) return;
     this.isRemoved = true;
@@ -348,7 +348,7 @@ export class SimulatedMember {
       onRepair: (message) => this.#onRepair(message),
     });
     const { recovered } = storage;
-    // A start that crashed may have repaired it.
+    // An earlier start may have repaired the disk before it crashed.
     assert(!this.#isRotten || this.disk.hasDroppedDamage, "disk damage must be detected");
     this.#isRotten = false;
     this.recovered = recovered;
@@ -437,7 +437,7 @@ export class SimulatedMember {
     });
   }
 
-  /** What a member logs is part of its trace: the same seed, the same lines. */
+  /** A member's log is part of the trace, so it must be the same for the same seed. */
   #logger(): Logger {
     const write = (message: string, fields: object = {}): void => {
       const values = Object.entries(fields).map(([name, value]) => `${name}=${String(value)}`);

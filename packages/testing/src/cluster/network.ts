@@ -2,12 +2,12 @@ import { nextBelow, nextChance, type Prng, type VirtualClock } from "@conclave/b
 import type { Dial, RpcServer } from "@conclave/rpc";
 import { Connection, type Wires } from "./connection.ts";
 
-/** A lost packet is sent again after this, then after twice that: TCP's retransmission timeout. Milliseconds. */
+/** TCP's retransmission timeout. It doubles with each further loss of the packet. Milliseconds. */
 const RETRANSMIT_MS = 200;
 const RETRANSMITS_MAX = 4;
 
 export interface NetworkSpeed {
-  /** A chunk takes from 0 to this long, drawn for each. Milliseconds. */
+  /** Each chunk gets a random delay up to this value. Milliseconds. */
   readonly delayMsMax: number;
 }
 
@@ -15,16 +15,16 @@ interface Host {
   readonly server: RpcServer;
 }
 
-/** How one direction between two machines is disturbed. */
+/** The latency and loss of one direction between two machines. */
 export interface LinkWeather {
   readonly delayMs: number;
-  /** Of a packet. TCP sends it again, so it is late, and everything behind it. */
+  /** The probability that a packet is lost. TCP retransmits it, which delays it and all later data. */
   readonly lossProbability: number;
 }
 
 /**
- * Connections as TCP makes them: bytes arrive in order, or the connection breaks. While a direction is cut nothing
- * arrives and nobody is told; when it heals, what was under way arrives, unless the connection was reset meanwhile.
+ * Simulates TCP connections: bytes arrive in order, or the connection breaks. While a direction is cut, nothing arrives and neither end
+ * is notified. When it heals, the data in flight arrives, unless the connection was reset in the meantime.
  */
 export class Network implements Wires {
   readonly #clock: VirtualClock;
@@ -32,9 +32,9 @@ export class Network implements Wires {
   readonly #speed: NetworkSpeed;
   readonly #hosts = new Map<string, Host>();
   readonly #slownessMs = new Map<string, number>();
-  /** By "from>to": what a chunk takes longer, and how likely its first packet is lost. */
+  /** The conditions of each direction, by "from>to". */
   readonly #weather = new Map<string, LinkWeather>();
-  /** What stopped machines missed so far, by machine. Bounded by what is open on them. */
+  /** The deferred callbacks of each paused machine. Bounded by its open timers and connections. */
   readonly #stopped = new Map<string, (() => void)[]>();
   /** "from>to" */
   readonly #cuts = new Set<string>();
@@ -45,7 +45,7 @@ export class Network implements Wires {
     clock: VirtualClock;
     prng: Prng;
     speed: NetworkSpeed;
-    /** Told of everything that arrives: the run's trace. */
+    /** Called for every delivery, to trace the run. */
     onDelivery: (from: string, to: string, bytes: number) => void;
   }) {
     this.#clock = options.clock;
@@ -58,7 +58,7 @@ export class Network implements Wires {
     this.#hosts.set(host, { server });
   }
 
-  /** A process ends: what connections it had are reset, as far as that can be heard. */
+  /** Resets the connections of a process that has died. Only reachable peers notice. */
   kill(process: string): void {
     for (const connection of [...this.#connections]) connection.killProcess(process);
   }
@@ -67,7 +67,7 @@ export class Network implements Wires {
     this.#hosts.delete(host);
   }
 
-  /** Nothing that `from` sends reaches `to` any more. The other way is not touched. */
+  /** Blocks traffic from `from` to `to`. The opposite direction is not affected. */
   cut(from: string, to: string): void {
     this.#cuts.add(`${from}>${to}`);
   }
@@ -76,13 +76,13 @@ export class Network implements Wires {
     return this.#cuts.has(`${from}>${to}`);
   }
 
-  /** What `from` sends to `to` arrives again, and what was under way. */
+  /** Unblocks traffic from `from` to `to`, including the data in flight. */
   uncut(from: string, to: string): void {
     if (!this.#cuts.delete(`${from}>${to}`)) return;
     for (const connection of [...this.#connections]) connection.onHealed();
   }
 
-  /** Null: as the network's speed has it. */
+  /** Null restores the network's default conditions. */
   setWeather(from: string, to: string, weather: LinkWeather | null): void {
     if (weather === null) this.#weather.delete(`${from}>${to}`);
     else this.#weather.set(`${from}>${to}`, weather);
@@ -109,10 +109,10 @@ export class Network implements Wires {
   }
 
   /**
-   * Breaks connections between two machines for `from` at once, while `to` hears nothing yet: what was under way to it
-   * arrives, and the end after it, only `lateMs` from now. Until then `to` takes it for a living connection, and reads
-   * old messages after those of the next one. More TCP does not allow: in one connection, nothing is lost, doubled or
-   * out of order. @returns how many
+   * Breaks the connections between two machines immediately for `from`, but `lateMs` later for `to`, which first receives the data in
+   * flight. Until then `to` treats the connection as alive, and can read its messages after those of a newer connection. TCP allows no
+   * other reordering: within a connection, nothing is lost, duplicated or out of order.
+   * @returns the number of connections
    */
   resetLate(from: string, to: string, lateMs: number): number {
     let count = 0;
@@ -129,12 +129,12 @@ export class Network implements Wires {
     }
   }
 
-  /** What `machine` sends and is sent takes so much longer from now on. Milliseconds. */
+  /** Adds latency to everything that `machine` sends or receives. Milliseconds. */
   slowDown(machine: string, byMs: number): void {
     this.#slownessMs.set(machine, byMs);
   }
 
-  /** A stopped process hears nothing until it goes on; then it hears everything. */
+  /** Pauses a machine. Its messages are held until it resumes. */
   stop(machine: string): void {
     this.#stopped.set(machine, this.#stopped.get(machine) ?? []);
   }
@@ -150,21 +150,21 @@ export class Network implements Wires {
     return this.#stopped.has(machine);
   }
 
-  /** Now, or when `machine` goes on. */
+  /** Runs the callback now or, if `machine` is paused, when it resumes. */
   whenRunning(machine: string, callback: () => void): void {
     const missed = this.#stopped.get(machine);
     if (missed === undefined) callback();
     else missed.push(() => this.whenRunning(machine, callback));
   }
 
-  /** How `process` at `machine` reaches the listener `host` at machine `to`. */
+  /** Returns the function with which `process` on `machine` connects to the listener `host` on machine `to`. */
   dialer(process: string, machine: string, to: string, host: string, announcesClose = false): Dial {
     return (_target, result) => {
       let isGivenUp = false;
       this.#clock.setTimer(this.drawDelayMs(), () => {
         // Without an answer from the other side, the dialer's own timeout ends the attempt.
         if (isGivenUp || this.isCut(machine, to) || this.isCut(to, machine)) return;
-        if (this.isStopped(machine)) return; // Late, by the dialer's own timeout.
+        if (this.isStopped(machine)) return; // The dialer's own timeout ends the attempt.
         const listener = this.#hosts.get(host);
         if (listener === undefined) {
           result.onFailed("connection refused", true);
@@ -173,7 +173,7 @@ export class Network implements Wires {
         const connection = new Connection(this, { process, machine }, { process: to, machine: to });
         connection.ends[0].announcesClose = announcesClose;
         this.#connections.add(connection);
-        // The kernel of a stopped process connects in its name; it accepts when it goes on.
+        // The kernel completes the handshake for a paused process, which accepts the connection when it resumes.
         this.whenRunning(to, () => {
           if (!connection.ends[1].isClosed) listener.server.acceptLink(connection.ends[1]);
         });

@@ -11,7 +11,7 @@ import { type PeerCaller, PeerHeader, PeerPath, parseId } from "@conclave/server
 import type { IncarnationClock } from "./clock.ts";
 import type { Steps } from "./failpoints.ts";
 
-/** What each call of a member to another is called among the failpoints. */
+/** The failpoint name of each peer call. */
 const CALLS: Readonly<Record<string, string>> = {
   [PeerPath.introduce]: "introduce",
   [PeerPath.forward]: "forward",
@@ -25,17 +25,17 @@ interface PeerSeamParts {
   readonly clock: IncarnationClock;
   readonly steps: Steps;
   readonly tampering: MessageTampering;
-  /** This member cannot do anything for so long. */
+  /** Pauses this member. */
   readonly stall: (ms: number) => void;
-  /** The connections with that member break. */
+  /** Breaks the connections to a peer. */
   readonly breakWith: (peer: string) => void;
-  /** A message made this member's process end. @returns false if it must not: then it is thrown on */
+  /** Called when handling a message throws. @returns false if the error is unexpected, and must be rethrown */
   readonly onThrown: (error: unknown) => boolean;
-  /** That member has said that it remembers the start of this one. */
+  /** Called when a peer confirms that it has recorded this member's start. */
   readonly onAdmitted: (peer: string) => void;
 }
 
-/** Where a member's messages leave it and arrive: failpoints, and messages that are tampered with. */
+/** Intercepts a member's peer messages, to apply failpoints and tampering. */
 export class PeerSeam {
   readonly #o: PeerSeamParts;
 
@@ -43,7 +43,7 @@ export class PeerSeam {
     this.#o = parts;
   }
 
-  /** What is called through it passes the points "send …". */
+  /** Wraps a caller so that its messages pass the "send …" failpoints. */
   outgoing(to: string, caller: PeerCaller): PeerCaller {
     const pass = (name: string): void => {
       this.#pass(`send ${name}`, to);
@@ -67,7 +67,7 @@ export class PeerSeam {
     };
   }
 
-  /** What arrives at the server's methods passes the points "receive …", and whoever tampers with it. */
+  /** Wraps the server's methods so that messages pass the "receive …" failpoints, and can be tampered with. */
   incoming(server: RpcServer): void {
     for (const [path, method] of server.methods) {
       if (method.kind === "stream") {
@@ -128,7 +128,7 @@ function nameOfPeer(id: string | undefined): string {
   return `m${parseId(id) ?? 0n}`;
 }
 
-/** A stream that tells of each message before it is sent. */
+/** A stream that reports each message before it is sent. */
 class PassingStream implements ClientStream {
   readonly #stream: ClientStream;
   readonly #onSend: (bytes: Uint8Array) => void;
@@ -168,15 +168,15 @@ class PassingStream implements ClientStream {
   }
 }
 
-/** What is done to the messages of one direction between two members. Probabilities, each for itself. */
+/** The independent probabilities of faults in the messages of one direction between two members. */
 export interface Tampering {
   readonly drop?: number;
   readonly duplicate?: number;
-  /** The message comes up to {@link LATE_MS_MAX} later, after those sent behind it. */
+  /** The message is delayed by up to {@link LATE_MS_MAX}, so that later ones overtake it. */
   readonly delay?: number;
-  /** One of the last {@link REMEMBERED} messages, however old, comes again before this one. */
+  /** One of {@link REMEMBERED} earlier messages, of any age, is delivered again before this one. */
   readonly replay?: number;
-  /** A bit of the message is turned. */
+  /** One bit of the message is flipped. */
   readonly corrupt?: number;
 }
 
@@ -184,16 +184,15 @@ export type TamperKind = keyof Tampering;
 
 const LATE_MS_MAX = 3_000;
 
-/** Messages of one direction that can be replayed: those of a run, thinned out. Count. */
+/** The size of the sample of earlier messages that each direction keeps for replay. Count. */
 const REMEMBERED = 64;
 
 /**
- * Does to Raft's messages what one TCP connection never does: loses some, doubles them, changes their order, brings back
- * those of long ago. Over several connections much of this happens (see Network.resetLate); Raft is to bear all of it
- * (thesis 3.1), whatever carries its messages.
+ * Drops, duplicates, reorders and replays Raft messages. A single TCP connection does none of this, but successive connections can (see
+ * Network.resetLate), and Raft must tolerate all of it on any transport (thesis 3.1).
  */
 export class MessageTampering {
-  /** What was done, by kind. Counts. */
+  /** How often each kind of fault was applied. */
   readonly done: Record<TamperKind, number> = {
     drop: 0,
     duplicate: 0,
@@ -210,7 +209,7 @@ export class MessageTampering {
     this.#prng = prng;
   }
 
-  /** Null: nothing any more. */
+  /** Null ends the tampering. */
   set(from: string, to: string, tampering: Tampering | null): void {
     if (tampering === null) this.#wanted.delete(`${from}>${to}`);
     else this.#wanted.set(`${from}>${to}`, tampering);
@@ -220,7 +219,7 @@ export class MessageTampering {
     this.#wanted.clear();
   }
 
-  /** A message of the link from one member to another has arrived. `deliver` gets what comes of it, now or later. */
+  /** Handles a Raft message that has arrived. Calls `deliver` any number of times, now or later. */
   onMessage(
     from: string,
     to: string,
@@ -244,7 +243,7 @@ export class MessageTampering {
     else deliver(message);
   }
 
-  /** The same but for one bit. */
+  /** Returns a copy with one bit flipped. */
   corrupted(message: Uint8Array): Uint8Array {
     const copy = Uint8Array.from(message);
     const at = nextBelow(this.#prng, copy.length || 1);
@@ -252,13 +251,13 @@ export class MessageTampering {
     return copy;
   }
 
-  /** Whether what is no link message, and so comes once and in order, is to be corrupted. */
+  /** Decides whether to corrupt a message other than a Raft message. Those are always delivered once and in order. */
   drawsCorruption(from: string, to: string): boolean {
     const wanted = this.#wanted.get(`${from}>${to}`);
     return wanted !== undefined && this.#draws("corrupt", wanted);
   }
 
-  /** @returns one of those before */
+  /** @returns a random earlier message */
   #remember(link: string, message: Uint8Array): Uint8Array | undefined {
     const remembered = this.#remembered.get(link) ?? [];
     this.#remembered.set(link, remembered);

@@ -10,7 +10,7 @@ import type { Steps } from "./failpoints.ts";
 import type { DiskTroubles } from "./member-log-disk.ts";
 import { HANG_LOOK_MS } from "./member-log-disk.ts";
 
-/** Few, so that others get their turn while a snapshot is read. Count. */
+/** Small, so that other events interleave with the reading of a snapshot. Count. */
 const SNAPSHOT_CHUNK_RECORDS = 7;
 
 export type StateRecords = ReadonlyMap<string, Uint8Array>;
@@ -24,22 +24,22 @@ export interface DatabaseTerms {
 
 type Changes = readonly (readonly [key: string, value: Uint8Array | null])[];
 
-/** What a reader saw when it came: later writes go into a copy. */
+/** A point-in-time view. Later writes go to a copy. */
 interface SimulatedView extends LevelView {
   readonly records: StateRecords;
 }
 
 /**
- * A database with the promises of LevelDB, on the disk and in the time of a simulated member: a batch lands whole, later, or its
- * write fails. If the power goes during a write, either may be found.
+ * A database with the guarantees of LevelDB, on the disk and clock of a simulated member. A batch is applied atomically and
+ * asynchronously, or fails. After a power failure during a write, the batch may or may not be present.
  */
 export class SimulatedDatabase implements LevelDatabase {
   readonly #o: DatabaseTerms;
   #records: Map<string, Uint8Array>;
-  /** Open views of the records as they are: the next write copies them. */
+  /** The open views of the current records. If there are any, the next write copies the records. */
   readonly #views = new Set<SimulatedView>();
   #inFlight: Changes = [];
-  /** It receives a snapshot. */
+  /** Whether it is receiving a snapshot. */
   isIncoming: boolean;
 
   constructor(terms: DatabaseTerms, records: StateRecords, isIncoming = false) {
@@ -48,12 +48,12 @@ export class SimulatedDatabase implements LevelDatabase {
     this.isIncoming = isIncoming;
   }
 
-  /** All that was synced. */
+  /** Copies the synced records. */
   durableCopy(): StateRecords {
     return new Map(this.#records);
   }
 
-  /** What is found after the power went, or the process. Nothing is written here any more. */
+  /** The records that survive a power failure or the death of the process. Requires: nothing is written afterwards. */
   afterCrash(prng: Prng): StateRecords {
     if (this.#inFlight.length > 0 && nextBelow(prng, 2) === 1) apply(this.#inFlight, this.#records);
     return this.#records;
@@ -80,7 +80,7 @@ export class SimulatedDatabase implements LevelDatabase {
     this.#inFlight = changes;
     await clock.after(syncMs() + troubles.slowMs);
     while (troubles.isHanging) await clock.after(HANG_LOOK_MS);
-    // Its process may have ended in the same moment.
+    // The process may have died at the same instant.
     if (!clock.isAlive) await clock.after(0);
     this.#inFlight = [];
     if (troubles.isFull) throw troubles.fail("ENOSPC", name);
@@ -144,7 +144,7 @@ export class SimulatedDatabase implements LevelDatabase {
     const { clock, steps, troubles } = this.#o;
     const action = steps.reach(point);
     if (action === "delay") await clock.after(steps.drawDelayMs());
-    // Also after a crash there, for ever.
+    // After a crash at that point, this never resolves.
     if (!clock.isAlive) await clock.after(0);
     if (action === "error") throw troubles.fail("EIO", point);
   }

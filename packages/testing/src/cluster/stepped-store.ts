@@ -10,7 +10,7 @@ import type { IncarnationClock } from "./clock.ts";
 import type { Steps } from "./failpoints.ts";
 import type { SimulatedDatabase } from "./simulated-database.ts";
 
-/** The tables of records.ts of the state machine, by their prefix. */
+/** The tables in the state machine's records.ts, by prefix. */
 const TABLES: Readonly<Record<string, string>> = {
   a: "meta",
   b: "alarm",
@@ -26,12 +26,12 @@ export interface StoreTerms {
   readonly steps: Steps;
   /** How long sealed state waits in memory before it is written. Milliseconds. */
   readonly flushAfterMs: number;
-  /** Of the state that is not durable yet. Bytes. */
+  /** The limit of state that is not durable yet. Bytes. */
   readonly overlayBytesMax: number;
   readonly onFatal: (error: StorageFailure) => void;
 }
 
-/** The store that ships, on a simulated database. Its member may end with any call. */
+/** The production store on a simulated database, with failpoints in its calls. */
 export class SteppedStore implements DurableStateStore {
   readonly #store: LevelStore;
   readonly #database: SimulatedDatabase;
@@ -121,7 +121,7 @@ export class SteppedStore implements DurableStateStore {
     return this.#store.close();
   }
 
-  /** A point where nothing can fail. */
+  /** A failpoint at which the step cannot fail. */
   #pass(point: string | undefined): void {
     if (point !== undefined) this.#steps.reach(point);
   }
