@@ -4,7 +4,7 @@ import { JointSignal, onAbort } from "./abort.ts";
 
 const listenersOf = (signal: AbortSignal) => getEventListeners(signal, "abort").length;
 
-test("many who listen to one signal are one listener, and none when they have stopped", () => {
+test("callbacks on one signal share one listener, which is removed with the last of them", () => {
   const { signal } = new AbortController();
   const stops = Array.from({ length: 100 }, () => onAbort(signal, () => {}));
   expect(listenersOf(signal)).toBe(1);
@@ -15,7 +15,7 @@ test("many who listen to one signal are one listener, and none when they have st
   expect(listenersOf(signal)).toBe(0);
 });
 
-test("who stops twice does not stop those who came after it", () => {
+test("removing a callback twice does not remove later ones", () => {
   const controller = new AbortController();
   const stop = onAbort(controller.signal, () => {});
   stop();
@@ -26,7 +26,7 @@ test("who stops twice does not stop those who came after it", () => {
   expect(heard).toEqual(["later"]);
 });
 
-test("all are called once, in the order in which they came, those who came too late at once", () => {
+test("callbacks run once, in order, and immediately if added after the abort", () => {
   const controller = new AbortController();
   const heard: string[] = [];
   onAbort(controller.signal, () => heard.push("first"));
@@ -37,7 +37,7 @@ test("all are called once, in the order in which they came, those who came too l
   expect(listenersOf(controller.signal)).toBe(0);
 });
 
-test("who is stopped by one before it is not called", () => {
+test("a callback that an earlier one removes is not called", () => {
   const controller = new AbortController();
   const heard: string[] = [];
   onAbort(controller.signal, () => stopSecond());
@@ -47,14 +47,14 @@ test("who is stopped by one before it is not called", () => {
   expect(heard).toEqual(["third"]);
 });
 
-test("without a signal nobody is ever called", () => {
+test("without a signal the callback is never called", () => {
   const stop = onAbort(undefined, () => {
     throw new Error("called");
   });
   stop();
 });
 
-test("a joint signal aborts with the reason of the first that does, and lets go of all", () => {
+test("a joint signal aborts with the reason of its first source to abort, and detaches from all", () => {
   const [first, second] = [new AbortController(), new AbortController()];
   const { signal } = new JointSignal(first.signal, second.signal);
   second.abort("second");
@@ -63,7 +63,7 @@ test("a joint signal aborts with the reason of the first that does, and lets go 
   expect(listenersOf(first.signal)).toBe(0);
 });
 
-test("a joint signal that is disposed of is heard no more, and leaves no listener", () => {
+test("a disposed joint signal no longer aborts, and leaves no listener", () => {
   const controller = new AbortController();
   const joint = new JointSignal(controller.signal);
   joint[Symbol.dispose]();

@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
 
-test("an option prefix is told to be namespace, where that is an option", async () => {
+test("the unknown option prefix suggests namespace, if that is an option", async () => {
   const { checkOptions } = await import("./arguments.ts");
   const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
   checkOptions({ prefix: "shop/" }, { namespace: 0, tls: 0 });
@@ -9,7 +9,7 @@ test("an option prefix is told to be namespace, where that is an option", async 
   expect(message).toContain('did you mean "namespace"?');
 });
 
-test("ten thousand options that do not exist make one warning for each function, with the first names", async () => {
+test("ten thousand unknown options cause warnings only for the first names of each function", async () => {
   vi.resetModules();
   const { checkOptions } = await import("./arguments.ts");
   const warn = vi.spyOn(process, "emitWarning").mockReturnValue();

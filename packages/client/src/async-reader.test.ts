@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Latest } from "./async-reader.ts";
 
-test("a reader starts with the value now and skips what was superseded before it looked", async () => {
+test("a reader starts with the current value and skips superseded ones", async () => {
   const latest = new Latest(1);
   const reader = latest.read();
   for (const value of [2, 3, 4]) latest.set(value);
@@ -12,7 +12,7 @@ test("a reader starts with the value now and skips what was superseded before it
   expect((await waiting).value).toBe(5);
 });
 
-test("after the end a reader gets what it has not taken, then the error once", async () => {
+test("after the end a reader gets its unread value, then the error once", async () => {
   const latest = new Latest("a");
   const reader = latest.read();
   latest.end(new Error("over"));
@@ -25,7 +25,7 @@ test("after the end a reader gets what it has not taken, then the error once", a
   await expect(late.next()).rejects.toThrow("over");
 });
 
-test("a reader that left waits for nothing", async () => {
+test("a reader that has stopped does not wait", async () => {
   const latest = new Latest(1);
   const reader = latest.read();
   await reader.next();

@@ -4,7 +4,7 @@ import { connect } from "./client.ts";
 import { grpcTransport } from "./grpc-js/index.ts";
 import { LoopbackServer } from "./testing/loopback-server.ts";
 
-test("a deletion whose answer is too large for the client may have taken effect", async () => {
+test("a deletion whose response is too large for the client has an unknown outcome", async () => {
   await using server = new LoopbackServer();
   const prevKvs = [{ value: new Uint8Array(5_000) }];
   server.rpc.unary(KV.DeleteRange.path, (call) =>
@@ -19,9 +19,9 @@ test("a deletion whose answer is too large for the client may have taken effect"
 });
 
 test.each([
-  { what: "all its time", endpoints: 1, part: 1 },
-  { what: "half of it", endpoints: 2, part: 1 / 2 },
-])("a read has $what for an attempt where there are $endpoints to ask", async (row) => {
+  { what: "the whole timeout", endpoints: 1, part: 1 },
+  { what: "half the timeout", endpoints: 2, part: 1 / 2 },
+])("an attempt of a read gets $what with $endpoints endpoint(s)", async (row) => {
   await using server = new LoopbackServer();
   const endpoint = await server.start();
   const endpoints = [endpoint, `http://${endpoint}`].slice(0, row.endpoints);

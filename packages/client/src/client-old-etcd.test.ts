@@ -8,7 +8,7 @@ import { LoopbackServer, streamHandler } from "./testing/loopback-server.ts";
 const DENIED = "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
 
 // `isWatchPermitted` in etcdserver/api/v3rpc/watch.go of 3.4.0 to 3.4.21.
-test("a watch that an old etcd denies for its ended token is created with the next", async () => {
+test("a watch that an old etcd denies for an expired token is retried with a new token", async () => {
   await using server = new LoopbackServer();
   let issued = 0;
   let denied = 0;

@@ -15,7 +15,7 @@ async function untilRenewed(server: TokenServer, times: number, session: Session
 }
 
 test.concurrent.each(["main", "worker"] as const)(
-  "where renewals need a token, a session that the %s thread renews is held, and a new token is fetched once",
+  "if renewals need a token, a session renewed by the %s thread stays alive and fetches one new token",
   async (keepalive) => {
     await using server = new TokenServer();
     const session = { ttl: "4s", margin: "1s", keepalive } as const;

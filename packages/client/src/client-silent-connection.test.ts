@@ -6,7 +6,7 @@ import { connect } from "./client.ts";
 import { grpcTransport } from "./grpc-js/index.ts";
 import { LoopbackServer } from "./testing/loopback-server.ts";
 
-/** A relay whose connections can be dropped without a word to either end, as firewalls do. */
+/** A relay whose connections can be dropped without notifying either end, as firewalls do. */
 async function relayTo(endpoint: string) {
   const port = Number(endpoint.split(":")[1]);
   const pairs: Socket[][] = [];
@@ -39,7 +39,7 @@ test.each([
   ["the SDK's transport", {}],
   ["grpc-js", { transport: grpcTransport() }],
 ] as const)(
-  "the first write after a long silence goes over a connection that lives, over %s",
+  "the first write after a long idle period uses a live connection, over %s",
   async (_, options) => {
     await using server = new LoopbackServer();
     let puts = 0;

@@ -18,7 +18,7 @@ test("docs/reference/errors.md explains every code, and no other, in order", () 
   expect([...ERROR_CODES].sort()).toEqual([...ERROR_CODES]);
 });
 
-test("docs/reference/errors.md explains every reason of a loss", () => {
+test("docs/reference/errors.md explains every loss reason", () => {
   const source = readFileSync(new URL("errors.ts", import.meta.url), "utf8");
   const union = /type LossReason =([^;]+);/.exec(source)?.[1] ?? "";
   const reasons = [...union.matchAll(/"([\w-]+)"/g)].map(([, reason]) => reason!);
@@ -31,7 +31,7 @@ test.each([
   ["stalled", 'keepalive to "worker"'],
   ["max-hold", "maxHold"],
   ["expired", "session.ttl"],
-] as const)("a lock that was lost as %s says what to do", (reason, remedy) => {
+] as const)("the error of a lock lost with reason %s includes a remedy", (reason, remedy) => {
   const { message } = new LockLostError("LOCK_LOST", "unknown", "k", reason);
   expect(message).toContain(`lock "k" was lost: ${reason}; `);
   expect(message).toContain(remedy);

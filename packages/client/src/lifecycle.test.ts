@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { Lifecycle } from "./lifecycle.ts";
 import { settle } from "./testing/scripted-caller.ts";
 
-test("it is over when the last hold is, and at once without any", async () => {
+test("the shutdown ends with the last hold, or immediately if there is none", async () => {
   await new Lifecycle().begin();
   const lifecycle = new Lifecycle();
   const told: string[] = [];
@@ -21,7 +21,7 @@ test("it is over when the last hold is, and at once without any", async () => {
   expect(isOver).toBe(true);
 });
 
-test("a hold that begins after the end has begun is told at once", () => {
+test("a hold that begins during the shutdown is notified immediately", () => {
   const lifecycle = new Lifecycle();
   void lifecycle.begin();
   const told: string[] = [];
@@ -29,14 +29,14 @@ test("a hold that begins after the end has begun is told at once", () => {
   expect(told).toEqual(["late"]);
 });
 
-test("a hold that is over is not told", () => {
+test("a hold that has ended is not notified", () => {
   const lifecycle = new Lifecycle();
   lifecycle.enter(() => expect.unreachable("it is over"))();
   void lifecycle.begin();
   expect(lifecycle.signal.reason).toMatchObject({ code: "CLOSED", outcome: "not-applied" });
 });
 
-test("what rests on a session ends with the session or the client, whichever ends first", () => {
+test("a session's combined signal aborts with the session or the client, whichever ends first", () => {
   const lifecycle = new Lifecycle();
   const [lost, other] = [new AbortController(), new AbortController()];
   const [onLost, onOther] = [lifecycle.orEndOf(lost), lifecycle.orEndOf(other)];

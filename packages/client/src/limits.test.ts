@@ -20,6 +20,6 @@ test.each([-1, Number.NaN, Number.POSITIVE_INFINITY, "10", "s", "10 s", "-1s"])(
   },
 );
 
-test("the timeout of a client cannot be FOREVER, and the error says where that belongs", () => {
+test("the timeout of a client cannot be FOREVER, and the error says where to pass it", () => {
   expect(() => clientTerms({ timeout: FOREVER })).toThrow(/pass FOREVER to individual calls/);
 });

@@ -24,27 +24,27 @@ const seen = {
   leaseId: "5",
 };
 
-describe("what is printed as JSON and by console.log", () => {
-  test("has the names by which a program finds it, where there is a text for bytes", () => {
+describe("the output of JSON.stringify and console.log", () => {
+  test("uses the real property names for bytes that are shown as text", () => {
     const shown = inspect(pair);
     for (const name of ["keyText", "text"] as const)
       expect(shown).toContain(`${name}: '${pair[name]}'`);
     expect(shown).not.toContain("value");
   });
 
-  test("of a pair is its text and its numbers", () => {
+  test("for a pair has its text and its numbers", () => {
     expect(JSON.parse(JSON.stringify({ pair }))).toEqual({ pair: seen });
     expect(inspect(pair)).toMatch(/^KeyValue \{\s+keyText: 'a',\s+text: 'é',/);
     expect(inspect({ deep: { deeper: { deepest: pair } } })).toContain("[KeyValue]");
   });
 
-  test("of bytes that are no text are the bytes", () => {
+  test("for bytes that are not UTF-8 has the bytes", () => {
     const binary = new KeyValue(namespace, wirePair(Uint8Array.of(0, 0xff)));
     expect(inspect(binary)).toContain("value: <Buffer 00 ff>");
     expect(JSON.parse(JSON.stringify(binary)).value).toEqual({ type: "Buffer", data: [0, 255] });
   });
 
-  test("of a pair with a type is its decoded value, with bigints as they are written", () => {
+  test("for a typed pair has its decoded value, including bigints", () => {
     const cents = { encode: String, decode: () => ({ cents: 2n ** 64n }) };
     const typed = typedPair(keyTemplate("a", cents)(), pair);
     const value = { cents: "18446744073709551616" };
@@ -52,7 +52,7 @@ describe("what is printed as JSON and by console.log", () => {
     expect(inspect(typed)).toContain("cents: 18446744073709551616n");
   });
 
-  test("of an event is its kind, its pair and its revision", () => {
+  test("for an event has its type, its pair and its revision", () => {
     const wire = { type: EventType.PUT, kv: wirePair(Buffer.from("é")), prevKv: null };
     const event = new WatchEvent(namespace, wire, true);
     const told = { type: "put", revision: 3, kv: seen, previous: null };
@@ -60,7 +60,7 @@ describe("what is printed as JSON and by console.log", () => {
     expect(inspect(event)).toMatch(/^WatchEvent \{/);
   });
 
-  test("of a result is all of it, and the result stays as it is", () => {
+  test("for a result has all its fields, and does not modify it", () => {
     const lease = printed({ leaseId: 5n, ttl: 10_000, keys: [Buffer.from("a")] });
     expect(JSON.stringify(lease)).toBe('{"leaseId":"5","ttl":10000,"keys":["a"]}');
     expect(inspect(lease)).toBe("{ leaseId: 5n, ttl: 10000, keys: [ <bytes of 'a'> ] }");

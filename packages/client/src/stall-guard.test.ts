@@ -8,7 +8,7 @@ let disableGuard = enableGuard();
 const ALWAYS = Number.NEGATIVE_INFINITY;
 const NEVER = Number.POSITIVE_INFINITY;
 
-test("the look comes before code goes on after an await, whatever it awaited, until it is stopped", async () => {
+test("a check runs before code resumes from any await, until it is removed", async () => {
   let looks = 0;
   const stop = beforeContinuations(() => {
     looks += 1;
@@ -25,7 +25,7 @@ test("the look comes before code goes on after an await, whatever it awaited, un
   expect(looks).toBe(0);
 });
 
-test("stopping one look, even twice, leaves the others", async () => {
+test("removing one check, even twice, keeps the others", async () => {
   let looks = 0;
   const stopOther = beforeContinuations(() => NEVER);
   const stop = beforeContinuations(() => {
@@ -39,7 +39,7 @@ test("stopping one look, even twice, leaves the others", async () => {
   stop();
 });
 
-test("an await looks at nothing whose time has not come, however many are guarded", async () => {
+test("an await runs no check that is not due, however many there are", async () => {
   let looks = 0;
   const stops = Array.from({ length: 1_000 }, () =>
     beforeContinuations(() => {
@@ -52,7 +52,7 @@ test("an await looks at nothing whose time has not come, however many are guarde
   for (const stop of stops) stop();
 });
 
-test("a look comes again once its time has come, after those that are due before it", async () => {
+test("a check runs again when it is due, after those that are due earlier", async () => {
   const looks: number[] = [];
   const stops = [20, 10].map((delayMs) => {
     let dueMs = performance.now() + delayMs;
@@ -72,7 +72,7 @@ test("a look comes again once its time has come, after those that are due before
   for (const stop of stops) stop();
 });
 
-test("a look that ends others, and itself, is not repeated, nor are they", async () => {
+test("checks that another check removes, including itself, do not run again", async () => {
   const looks: string[] = [];
   const stopOther = beforeContinuations(() => {
     looks.push("other");

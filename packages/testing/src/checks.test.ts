@@ -33,7 +33,7 @@ function watch(delivered: readonly number[], waitingSinceMs: number | null = nul
   };
 }
 
-test("two holds of one name at one time are told, with who and when", () => {
+test("overlapping holds of one name are reported with their clients and times", () => {
   const holds = [hold("a", 2, 0, 50), hold("b", 3, 40, 60)];
   expect(mutualExclusion("job")({ ...quiet, holds })).toMatch(
     /two holders at once: a with fence 2.*b with fence 3.*40\.0 ms to 50\.0 ms/,
@@ -44,7 +44,7 @@ test("two holds of one name at one time are told, with who and when", () => {
   ).toBeNull();
 });
 
-test("a holder that was stopped meanwhile does not count, one that went on before its loss does", () => {
+test("a paused holder does not count, but one that resumed before its loss does", () => {
   const holds = [hold("a", 2, 0, 50), hold("b", 3, 30, 60)];
   const stopped = (toMs: number) => ({
     ...quiet,
@@ -55,7 +55,7 @@ test("a holder that was stopped meanwhile does not count, one that went on befor
   expect(mutualExclusion("job")(stopped(45))).toMatch(/two holders at once/);
 });
 
-test("a fence that does not grow is told, of holders and of what a resource accepted", () => {
+test("a fence that does not increase is reported, for holders and for accepted writes", () => {
   const holds = [hold("a", 3, 0, 10), hold("b", 3, 20, 30)];
   expect(monotonicFences()({ ...quiet, holds })).toMatch(/did not increase/);
   const accepted = [
@@ -66,7 +66,7 @@ test("a fence that does not grow is told, of holders and of what a resource acce
   expect(monotonicFences()({ ...quiet, accepted: accepted.slice(0, 1) })).toBeNull();
 });
 
-test("a watch that leaves out, repeats or reorders a change is told", () => {
+test("a watch that omits, repeats or reorders a change is reported", () => {
   const changes = [2, 3, 4].map((revision) => change(revision, `orders/${revision}`));
   const check = (delivered: readonly number[]) =>
     watchComplete("orders/")({ ...quiet, changes, watches: [watch(delivered)] });
@@ -77,7 +77,7 @@ test("a watch that leaves out, repeats or reorders a change is told", () => {
   expect(check([3])).toMatch(/expected orders\/2 at revision 2/);
 });
 
-test("a change that a waiting reader was never given is told, after its time", () => {
+test("a change that never reaches a waiting reader is reported after the time limit", () => {
   const changes = [change(2, "orders/2")];
   const watches = [watch([], 0)];
   const check = watchComplete("orders/", { withinMs: 1_000 });

@@ -21,7 +21,7 @@ async function write(client: Client, key: string, value: string): Promise<void> 
 }
 
 describe("a delay", () => {
-  test("makes what a client sends and is sent take so much longer, until it is 0", () =>
+  test("adds latency to a client's requests and responses, until it is set to 0", () =>
     simulate({ members: 1, seed: 1 }, async (sim) => {
       const [slow, quick] = [sim.client(), sim.client()];
       await Promise.all([slow.kv.put("k", ""), quick.kv.put("k", "")]);
@@ -34,21 +34,21 @@ describe("a delay", () => {
       expect(await timeOf(sim, () => slow.kv.get("k"))).toBeLessThan(50);
     }));
 
-  test("of a follower keeps nobody waiting, one of every member delays what a quorum is needed for", () =>
+  test("of one follower does not delay the quorum, but a delay of every member does", () =>
     simulate({ members: 3, seed: 2, diskDelay: 0 }, async (sim) => {
       const client = sim.client();
       await client.kv.put("k", "0");
       const put = () => timeOf(sim, () => client.kv.put("k", "1"));
       const follower = sim.leader === 0 ? 1 : 0;
       sim.delay(follower, "100ms");
-      // The client may be connected to that follower: what passes between them is late, both ways.
+      // The client may be connected to that follower: its request and the response are both delayed.
       expect(await put()).toBeLessThan(450);
       sim.delay("all", "100ms");
-      // To a member, from the leader to a follower and back, to the client: the way between members counts twice each.
+      // To a member, from the leader to a follower and back, to the client: each hop between members has two delays.
       expect(await put()).toBeGreaterThanOrEqual(600);
     }));
 
-  test("longer than the time limit leaves a write in doubt, and it takes effect later", () =>
+  test("longer than the timeout gives a write an unknown outcome, and it takes effect later", () =>
     simulate({ members: 1, seed: 3 }, async (sim) => {
       const [slow, other] = [sim.client(), sim.client()];
       await slow.kv.put("k", "old");
@@ -61,7 +61,7 @@ describe("a delay", () => {
 });
 
 describe("a cut in one direction", () => {
-  test("keeps what a client sends from arriving until it is healed: then it does, late", () =>
+  test("holds a client's requests until it is healed, and then delivers them", () =>
     simulate({ members: 1, seed: 4 }, async (sim) => {
       const [mute, other] = [sim.client(), sim.client()];
       await mute.kv.put("k", "old");
@@ -73,7 +73,7 @@ describe("a cut in one direction", () => {
       expect((await other.kv.get("k"))?.text).toBe("late");
     }));
 
-  test("lets a write through whose answer it keeps", () =>
+  test("lets a write through but holds its response", () =>
     simulate({ members: 1, seed: 5 }, async (sim) => {
       const [deaf, other] = [sim.client(), sim.client()];
       await deaf.kv.put("k", "old");
@@ -82,7 +82,7 @@ describe("a cut in one direction", () => {
       expect((await other.kv.get("k"))?.text).toBe("new");
     }));
 
-  test("from a client to the members costs it its lock, and its signal comes before the next holder", () =>
+  test("from a client to the members loses its lock, and its signal aborts before the next holder starts", () =>
     simulate({ members: 3, seed: 6 }, async (sim) => {
       const [mute, other] = [sim.client(), sim.client()];
       const lock = await mute.locks.acquire("job");
@@ -94,8 +94,8 @@ describe("a cut in one direction", () => {
     }));
 
   test.each([
-    { way: "from the leader: nobody hears of it, and another is elected", isFrom: true },
-    { way: "to the leader: it hears no majority, and gives up", isFrom: false },
+    { way: "from the leader: the followers time out and elect another", isFrom: true },
+    { way: "to the leader: it loses its quorum and steps down", isFrom: false },
   ])("$way", ({ isFrom }) =>
     simulate({ members: 3, seed: 7 }, async (sim) => {
       const client = sim.client();
@@ -112,7 +112,7 @@ describe("a cut in one direction", () => {
     }),
   );
 
-  test("between two clients changes nothing, for they do not talk to each other", () =>
+  test("between two clients has no effect, because they do not communicate", () =>
     simulate({ members: 1, seed: 8 }, async (sim) => {
       const [a, b] = [sim.client(), sim.client()];
       sim.partition(a, b);
@@ -122,7 +122,7 @@ describe("a cut in one direction", () => {
 });
 
 describe.each(["same", "new"] as const)(
-  "a store that was wiped, of the %s identity",
+  "a wiped store with the %s identity",
   (identity) => {
     test("is empty, and its revisions start over", () =>
       simulate({ members: 3, seed: 9 }, async (sim) => {
@@ -134,7 +134,7 @@ describe.each(["same", "new"] as const)(
         expect((await client.kv.put("k", "new")).revision).toBeLessThan(revision);
       }));
 
-    test("is told by another cluster id only if it is new", () =>
+    test("has another cluster id only if it is new", () =>
       simulate({ members: 1, seed: 10 }, async (sim) => {
         const client = sim.client();
         const before = (await client.admin.status()).clusterId;
@@ -143,7 +143,7 @@ describe.each(["same", "new"] as const)(
         expect(after === before).toBe(identity === "same");
       }));
 
-    test("is seen by a watch that slept through it, although its revisions have been passed again, only if it is new", () =>
+    test("is detected by a paused watch, after its revisions were reused, only if it is new", () =>
       simulate({ members: 1, seed: 13 }, async (sim) => {
         const [away, other] = [sim.client(), sim.client()];
         const watch = away.watch("orders/");
@@ -165,7 +165,7 @@ describe.each(["same", "new"] as const)(
         }
       }));
 
-    test("ends a watch by name, and a lock that was held there", () =>
+    test("ends watches with a specific error, and ends held locks", () =>
       simulate({ members: 3, seed: 11 }, async (sim) => {
         const client = sim.client();
         for (let n = 0; n < 20; n += 1) await client.kv.put("orders/1", `${n}`);
@@ -180,7 +180,7 @@ describe.each(["same", "new"] as const)(
         expect(lock.signal.reason).toMatchObject({ code: "LOCK_LOST" });
       }));
 
-    test("has a history of its own: what watches delivered before is not compared with it", () =>
+    test("has its own history: earlier watch deliveries are not compared with it", () =>
       simulate({ members: 1, seed: 12 }, async (sim) => {
         const client = sim.client();
         const before = client.watch("orders/");

@@ -35,27 +35,27 @@ test.each<{ why: string; verdict: string; history: Step[] }>([
     history: [write(1, 0, 9), read(1, 1, 2), read(1, 3, 4)],
   },
   {
-    why: "a read goes back behind one that ended before it",
+    why: "a read returns an older value than a read that ended before it",
     verdict: "not linearizable",
     history: [write(1, 0, 9), read(1, 1, 2), read(0, 3, 4)],
   },
   {
-    why: "a read misses a write that was answered before it",
+    why: "a read misses a write that was acknowledged before it",
     verdict: "not linearizable",
     history: [write(1, 0, 1), read(0, 2, 3)],
   },
   {
-    why: "a write without an answer takes effect late",
+    why: "a write without a response takes effect late",
     verdict: "linearizable",
     history: [write(1, 0, Number.POSITIVE_INFINITY), read(0, 5, 6), read(1, 7, 8)],
   },
   {
-    why: "a write without an answer never takes effect",
+    why: "a write without a response never takes effect",
     verdict: "linearizable",
     history: [write(1, 0, Number.POSITIVE_INFINITY), read(0, 5, 6)],
   },
   {
-    why: "a write without an answer takes effect twice",
+    why: "a write without a response takes effect twice",
     verdict: "not linearizable",
     history: [
       write(1, 0, Number.POSITIVE_INFINITY),
@@ -66,7 +66,7 @@ test.each<{ why: string; verdict: string; history: Step[] }>([
     ],
   },
   {
-    why: "a value comes from nowhere",
+    why: "a read returns a value that was never written",
     verdict: "not linearizable",
     history: [write(1, 0, 1), read(7, 2, 3)],
   },
@@ -74,14 +74,14 @@ test.each<{ why: string; verdict: string; history: Step[] }>([
   expect(linearizability(register, history)).toBe(verdict);
 });
 
-test("a search that takes too long is no success", () => {
+test("a search that reaches its step limit is not a pass", () => {
   const writes = Array.from({ length: 12 }, (_, at) => write(at + 1, 0, 100));
   const history = [...writes, read(99, 101, 102)];
   expect(linearizability(register, history, { stepsMax: 1_000 })).toBe("unknown");
 });
 
 describe.each(testSeeds(1, 60))("CONCLAVE_SEED=%i", (seed) => {
-  test("what a register really did is linearizable, and a read changed to a value never written is not", () => {
+  test("the history of a real register is linearizable, unless a read is changed to a value never written", () => {
     printReplayOnFailure(seed);
     const prng = seededPrng(seed);
     const history = drawHistory(seed);
@@ -97,7 +97,7 @@ describe.each(testSeeds(1, 60))("CONCLAVE_SEED=%i", (seed) => {
   });
 });
 
-/** Operations take effect at a moment drawn between call and answer; some answers are lost, with or without the effect. */
+/** Operations take effect at a random time between request and response; some responses are lost, with or without the effect. */
 function drawHistory(seed: number): Step[] {
   const prng = seededPrng(seed);
   const drawn = Array.from({ length: 60 }, (_, at) => {

@@ -15,7 +15,7 @@ test("a client is the Client of the SDK, and time passes while it is awaited", (
   }));
 
 test(
-  "an hour passes at once, and the lease is kept through it",
+  "an hour passes immediately, and the lease is renewed throughout",
   () =>
     simulate({ members: 1, seed: 1 }, async (sim) => {
       const client = sim.client();
@@ -27,7 +27,7 @@ test(
   60_000,
 );
 
-test("a client that was stopped past its lease finds its lock lost before any of its code goes on", () =>
+test("a client paused beyond its lease finds its lock lost before any of its code resumes", () =>
   simulate({ seed: 7 }, async (sim) => {
     const [a, b] = [sim.client(), sim.client()];
     const lock = await a.locks.acquire("order/42");
@@ -72,7 +72,7 @@ test("the same seed has the same history", async () => {
   expect(await hashOf(12)).not.toBe(first);
 });
 
-test("a write whose answer is dropped has taken effect", () =>
+test("a write whose response is dropped has taken effect", () =>
   simulate({ members: 1, seed: 3 }, async (sim) => {
     const client = sim.client();
     await client.kv.put("k", "1");
@@ -84,7 +84,7 @@ test("a write whose answer is dropped has taken effect", () =>
     expect((await client.kv.get("k"))?.text).toBe("2");
   }));
 
-test("an expired lease ends the locks on it, and a compacted history the watches of it", () =>
+test("an expired lease ends its locks, and a compaction ends the watches behind it", () =>
   simulate({ members: 1, seed: 4 }, async (sim) => {
     const client = sim.client();
     const lock = await client.locks.acquire("job");
@@ -99,12 +99,12 @@ test("an expired lease ends the locks on it, and a compacted history the watches
     });
   }));
 
-test("what never ends is given up, with the seed in the message", async () => {
+test("a wait that never ends times out, with the seed in the message", async () => {
   const stuck = simulate({ members: 1, seed: 5, limit: "1m" }, () => new Promise(() => {}));
   await expect(stuck).rejects.toThrow(/60000 ms of virtual time.*seed 5/s);
 });
 
-test("wrong arguments are refused at once", async () => {
+test("invalid arguments are rejected immediately", async () => {
   await expect(simulate({ members: 6 })).rejects.toThrow(RangeError);
   await using sim = await simulate({ members: 1, seed: 1 });
   await using other = await simulate({ members: 1, seed: 1 });

@@ -33,7 +33,7 @@ test.each(transports)(
   },
 );
 
-test("a member without a leader is asked for its snapshot too", async () => {
+test("a snapshot does not require a leader", async () => {
   await using server = new LoopbackServer();
   let needsLeader: string | undefined;
   server.rpc.stream(Maintenance.Snapshot.path, (stream) => {
@@ -46,7 +46,7 @@ test("a member without a leader is asked for its snapshot too", async () => {
   expect(needsLeader).toBeUndefined();
 });
 
-test("a snapshot whose token ended is asked for again with the next", async () => {
+test("a snapshot whose token expired is retried with a new token", async () => {
   await using server = new LoopbackServer();
   server.rpc.stream(Maintenance.Snapshot.path, (stream) => {
     if (stream.metadata.get("token") === "2") stream.end(Status.OK);

@@ -7,7 +7,7 @@ const arrivals = (...revisions: number[]): Arrival[] =>
 const stepOf = (all: readonly Arrival[], at: number, gone: readonly string[] = [], revision = 99) =>
   nextStep(all, new Set(gone), all[at]!, revision);
 
-test("only the party in the last place trips the barrier", () => {
+test("only the last party to arrive trips the barrier", () => {
   const all = arrivals(5, 6, 7);
   expect(stepOf(all, 0)).toEqual({ kind: "wait" });
   expect(stepOf(all, 1)).toEqual({ kind: "wait" });
@@ -15,22 +15,22 @@ test("only the party in the last place trips the barrier", () => {
   expect(stepOf(arrivals(5, 6), 1)).toEqual({ kind: "wait" });
 });
 
-test("a party beyond the last place waits, and does not belong to the round that is broken", () => {
+test("a surplus party waits, and does not belong to the broken round", () => {
   const all = arrivals(5, 6, 7, 8);
   expect(stepOf(all, 3)).toEqual({ kind: "wait" });
   expect(stepOf(all, 3, ["k6"])).toEqual({ kind: "break", upTo: 7 });
   expect(stepOf(all, 0, ["k8"])).toEqual({ kind: "wait" });
 });
 
-test("a round that is not complete is broken for all who are there at the time", () => {
+test("an incomplete round is broken for all parties present", () => {
   expect(stepOf(arrivals(5, 6), 0, ["k6"], 42)).toEqual({ kind: "break", upTo: 42 });
 });
 
-test("the last one does not trip a round that lost a party", () => {
+test("the last party does not trip a round that lost a party", () => {
   expect(stepOf(arrivals(5, 6, 7), 2, ["k5"])).toEqual({ kind: "break", upTo: 7 });
 });
 
-test("a party finds the round it belongs to by when it arrived", () => {
+test("a party finds its round by its arrival revision", () => {
   const rounds = new Rounds([]).with(7, true).with(12, false);
   expect(rounds.roundOf(6, 0)).toEqual({ generation: 1, upTo: 7, tripped: true });
   expect(rounds.roundOf(7, 0)).toMatchObject({ generation: 1 });

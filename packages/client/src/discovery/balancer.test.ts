@@ -37,11 +37,11 @@ function shares(balancer: Balancer, picks: number): Record<string, number> {
 
 const balances = ["round-robin", "random", "p2c"] as const;
 
-test("of no endpoints none is picked", () => {
+test("without endpoints, pick returns null", () => {
   expect(newBalancer([]).balancer.pick()).toBeNull();
 });
 
-test("round-robin serves each as often as its weight says, and spreads the heavy one's turns", () => {
+test("round-robin follows the weights, and spreads out the picks of a heavy endpoint", () => {
   const endpoints = [endpoint("a", { weight: 4 }), endpoint("b"), endpoint("c")];
   const { balancer } = newBalancer(endpoints, { balance: "round-robin" });
   expect(shares(balancer, 60)).toEqual({ a: 40, b: 10, c: 10 });
@@ -61,7 +61,7 @@ test("random picks by weight", () => {
   expect(a! / b!).toBeLessThan(3.4);
 });
 
-test("p2c leaves the one alone that has more under way for its weight", () => {
+test("p2c avoids the endpoint with more calls in flight relative to its weight", () => {
   const endpoints = [endpoint("a"), endpoint("b", { weight: 2 })];
   const { balancer } = newBalancer(endpoints, { balance: "p2c" });
   const ends = [1, 2, 3].map(() => balancer.begin(endpoints[1]!));
@@ -70,7 +70,7 @@ test("p2c leaves the one alone that has more under way for its weight", () => {
   expect(shares(balancer, 20)).toEqual({ b: 20 });
 });
 
-test("p2c prefers the one that failed less of late, once both are taken into account again", () => {
+test("p2c prefers the endpoint with fewer recent failures, once both are readmitted", () => {
   const [a, b] = [endpoint("a"), endpoint("b")];
   const { balancer, clock } = newBalancer([a, b], { balance: "p2c" });
   balancer.onFailure(a);
@@ -80,7 +80,7 @@ test("p2c prefers the one that failed less of late, once both are taken into acc
 });
 
 test.each(balances)(
-  "%s passes by what drains, was reported, is unhealthy or has weight 0",
+  "%s skips endpoints that are draining, ejected, unhealthy or have weight 0",
   (balance) => {
     const endpoints = [
       endpoint("draining", { status: "draining" }),
@@ -95,7 +95,7 @@ test.each(balances)(
   },
 );
 
-test("without a better one the worse are picked, the least bad first", () => {
+test("without a healthy endpoint, the best remaining one is picked", () => {
   const order = [
     endpoint("idle", { weight: 0 }),
     endpoint("draining", { status: "draining" }),
@@ -112,7 +112,7 @@ test("without a better one the worse are picked, the least bad first", () => {
   expect(balancer.pick(avoid)).toBeNull();
 });
 
-test("a reported endpoint is left alone for a second, twice as long each time, half a minute at most", () => {
+test("a failing endpoint is ejected for a second, doubling up to 30 seconds", () => {
   const [a, b] = [endpoint("a"), endpoint("b")];
   const { balancer, clock } = newBalancer([a, b]);
   for (const ms of [1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000]) {
@@ -136,7 +136,7 @@ test("calls that fail together count as one failure", () => {
   expect(balancer.isEjected(a)).toBe(false);
 });
 
-test("the preferred zone is stayed in while it has enough that are up and were not reported", () => {
+test("picks stay in the preferred zone while it has enough usable endpoints", () => {
   const near = ["n1", "n2"].map((key) => endpoint(key, { zone: "near" }));
   const far = endpoint("f", { zone: "far" });
   const { balancer } = newBalancer([...near, far], {
@@ -148,7 +148,7 @@ test("the preferred zone is stayed in while it has enough that are up and were n
   expect(shares(balancer, 20)).toEqual({ n2: 10, f: 10 });
 });
 
-test("what was seen of an endpoint that stays is kept, and forgotten when it goes", () => {
+test("an endpoint keeps its statistics until it is removed", () => {
   const [a, b] = [endpoint("a"), endpoint("b")];
   const { balancer } = newBalancer([a, b]);
   balancer.onFailure(a);
@@ -160,7 +160,7 @@ test("what was seen of an endpoint that stays is kept, and forgotten when it goe
 });
 
 test.each(balances)(
-  "%s looks at as many endpoints among a thousand as among ten, and so does a change",
+  "%s inspects no more endpoints among a thousand than among ten, and neither does a change",
   (balance) => {
     const looksAmong = (count: number): number => {
       let looks = 0;

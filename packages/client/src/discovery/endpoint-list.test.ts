@@ -22,7 +22,7 @@ const changed = (put: readonly string[], deleted: readonly string[] = []) => ({
 
 const addressesOf = (list: EndpointList) => list.inOrder().map(({ addr }) => addr);
 
-test("endpoints are in the order of their addresses, and what was given out stays as it is", () => {
+test("endpoints are sorted by address, and a returned list never changes", () => {
   const list = new EndpointList();
   list.apply(changed(["d", "b", "c"]));
   const before = list.inOrder();
@@ -34,7 +34,7 @@ test("endpoints are in the order of their addresses, and what was given out stay
   expect(Object.isFrozen(list.inOrder())).toBe(true);
 });
 
-test("a change among thousands compares nothing until somebody looks, and then goes through them once", () => {
+test("a change among thousands of endpoints costs nothing until the next read, and then one pass", () => {
   const list = new EndpointList();
   const addresses = Array.from({ length: 5_000 }, (_, at) => `${10_000 + at}`);
   list.apply(changed(addresses));

@@ -21,7 +21,7 @@ import {
 
 const stale = { code: "STALE_FENCE" };
 
-test("a fence is taken as the SDK gives it, as a number, and as text that sorts like the number", () => {
+test("a fence is accepted as an object, a number or a string that sorts numerically", () => {
   for (const token of [new Fence(42), 42, "42", "0000000000000042"]) {
     expect(fenceText(token)).toBe("0000000000000042");
   }
@@ -31,8 +31,8 @@ test("a fence is taken as the SDK gives it, as a number, and as text that sorts 
   }
 });
 
-// Failure mode 1: whoever was paused past its lease writes with a smaller fence than its successor.
-test("a gate refuses a former holder, and lets the present one in again", async () => {
+// Failure mode 1: a holder that was paused beyond its lease writes with a lower fence than its successor.
+test("a gate rejects a previous holder, and admits the current one repeatedly", async () => {
   const gate = fenceGate(memoryFenceStore());
   await gate.admit("a", 5);
   await gate.admit("a", 7);
@@ -41,7 +41,7 @@ test("a gate refuses a former holder, and lets the present one in again", async 
   await gate.admit("b", 5);
 });
 
-test("whatever the order of racing callers, nothing smaller is let through after something greater", async () => {
+test("with concurrent callers, a lower fence is never admitted after a higher one", async () => {
   const prng = seededPrng(testSeed());
   const memory = memoryFenceStore();
   const turn = async () => {
@@ -85,7 +85,7 @@ describe("SQL", () => {
     fenced.assertApplied(1);
   });
 
-  test("names are quoted, and fragments number their placeholders from where one says", () => {
+  test("names are quoted, and fragments number their placeholders from the given start", () => {
     const fenced = sqlFence({ dialect: "postgres", table: "t", column: 'a"b' }, 7);
     expect(fenced.condition(3).text).toBe('("a""b" IS NULL OR "a""b" <= $3)');
     expect(fenced.assignment(2)).toEqual({ text: '"a""b" = $2', values: [7] });
@@ -108,8 +108,8 @@ print(json.dumps([db.execute(w["text"], w["values"]).rowcount for w in json.load
   });
 });
 
-/** What a service answers, through each kind of middleware, to requests with these fences. */
-describe.each(["express", "fastify", "hono"] as const)("middleware of the shape of %s", (kind) => {
+/** The responses of each kind of middleware to requests with these fences. */
+describe.each(["express", "fastify", "hono"] as const)("%s middleware", (kind) => {
   function service() {
     const gate = fenceGate(memoryFenceStore());
     return async (fence: string | undefined): Promise<number> => {
@@ -180,7 +180,7 @@ test("a gRPC handler runs only with a fence that is not stale", async () => {
   expect(answers).toEqual(["ran", 9, "ran", 9]);
 });
 
-test("an object is replaced only as it was found, and never by a former holder", () => {
+test("an object is replaced only if it is unchanged, and never by a previous holder", () => {
   const first = objectPrecondition("o", null, 5);
   expect(first.headers).toEqual({ "if-none-match": "*" });
   expect(first.ifGenerationMatch).toBe("0");
@@ -189,7 +189,7 @@ test("an object is replaced only as it was found, and never by a former holder",
   expect(() => objectPrecondition("o", found, 4)).toThrow(expect.objectContaining(stale));
 });
 
-test("what no fence could be checked with is refused at once", () => {
+test("invalid arguments are rejected immediately", () => {
   const fenced = sqlFence({ dialect: "postgres", table: "orders" }, 5);
   const rows = undefined as unknown as number; // of a result whose field has another name
   expect(() => fenced.assertApplied(rows)).toThrow("rowCount must be the number of rows");
@@ -207,7 +207,7 @@ test("what no fence could be checked with is refused at once", () => {
   );
 });
 
-test("a gate takes fences as drivers of databases read them", async () => {
+test("a gate accepts fences in the forms that database drivers return", async () => {
   const kept = new Map<string, string>();
   const gate = fenceGate({
     read: (resource) => kept.get(resource) as unknown as number, // a BIGINT is text, no row undefined

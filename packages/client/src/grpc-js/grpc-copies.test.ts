@@ -8,7 +8,7 @@ import { registerGrpcResolver } from "./resolver.ts";
 
 const require = createRequire(import.meta.url);
 
-/** A program with a copy of grpc-js of its own, as beside an SDK that was linked. @returns its main file */
+/** Creates a program with its own copy of grpc-js, as when the SDK is linked. @returns its main file */
 async function programWithItsOwnGrpc(directory: string): Promise<string> {
   const manifest = await realpath(require.resolve("@grpc/grpc-js/package.json"));
   const packages = dirname(dirname(dirname(manifest)));
@@ -21,7 +21,7 @@ async function programWithItsOwnGrpc(directory: string): Promise<string> {
   return join(directory, "main.js");
 }
 
-test("names are followed also by the program's own copy of grpc-js", async () => {
+test("the resolver is also registered in the program's own copy of grpc-js", async () => {
   const directory = await mkdtemp(join(tmpdir(), "own-grpc-"));
   const [, main] = process.argv;
   try {

@@ -11,6 +11,6 @@ test.each([
     text: '{"state":"done","attempt":2,"fence":7,"result":"1","more":0}',
     record: { ...DUE, state: "done", attempt: 2, fence: 7, result: "1" },
   },
-])("a stored run of $text is read as far as it is one", ({ text, record }) => {
+])("invalid fields of the stored run $text get their defaults", ({ text, record }) => {
   expect(runRecordOf(text)).toEqual(record);
 });

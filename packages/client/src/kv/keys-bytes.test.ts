@@ -12,7 +12,7 @@ test.each([
   { what: "an array of wider numbers", value: Uint16Array.of(0x4241) },
   { what: "a part of a buffer", value: new DataView(padded.buffer, 2, 2) },
   { what: "a Buffer", value: Buffer.from("AB") },
-])("the bytes of $what are taken as they are", ({ value }) => {
+])("the bytes of $what are used unchanged", ({ value }) => {
   for (const toBytes of [bytesFrom, bytesToSend]) {
     expect(Buffer.from(toBytes(value as unknown as Bytes)).toString()).toBe("AB");
   }
@@ -31,7 +31,7 @@ test.each([
     message:
       "value must be a string or bytes (convert it with JSON.stringify()); received an array",
   },
-])("what has no bytes of its own is refused: $message", ({ value, message }) => {
+])("a value that is neither a string nor bytes is rejected: $message", ({ value, message }) => {
   for (const toBytes of [bytesFrom, bytesToSend]) {
     expect(() => toBytes(value as unknown as Bytes)).toThrow(message);
   }

@@ -12,13 +12,13 @@ test.each([
   expect(Buffer.from(plain.rangeOf({ prefix }).rangeEnd)).toEqual(Buffer.from(end));
 });
 
-test("an empty key, and a range where one key is meant, name the calls for several keys", () => {
+test("the errors for an empty key, and for a range in place of a key, suggest getAll and deleteAll", () => {
   const of = (key: unknown) => () => plain.keyOf(key as string);
   expect(of("")).toThrow('getAll({ prefix: "" }) or deleteAll({ prefix: "" })');
   expect(of({ prefix: "a/" })).toThrow("for several keys, use getAll() or deleteAll()");
 });
 
-test("a prefix that is given as a Buffer stays as it is", () => {
+test("a Buffer passed as a prefix is not modified", () => {
   const prefix = Buffer.from("a/");
   expect(Buffer.from(endOfPrefix(prefix)).toString()).toBe("a0");
   const { key, rangeEnd } = plain.rangeOf({ prefix });
@@ -26,13 +26,13 @@ test("a prefix that is given as a Buffer stays as it is", () => {
   expect(prefix.toString()).toBe("a/");
 });
 
-test("a range to keep has bytes of its own, and no more than it needs", () => {
+test("a kept range has its own buffers, of the exact size", () => {
   const kept = keptRange(plain.rangeOf("watched/"));
   expect(kept.key.buffer.byteLength).toBe("watched/".length);
   expect(Buffer.from(kept.rangeEnd).toString()).toBe("watched0");
 });
 
-test("a key without a byte is refused, whichever way it is given", () => {
+test("an empty key is rejected in every form", () => {
   for (const empty of ["", new Uint8Array(0), { key: "" }]) {
     expect(() => plain.rangeOf(empty)).toThrow(TypeError);
   }

@@ -14,46 +14,46 @@ const stored = (keyText: string, value: string) => ({
   value: new TextEncoder().encode(value),
 });
 
-describe("the parts of a key", () => {
+describe("the parameters of a key", () => {
   const item = keyTemplate("cart/:user/items/:item", count);
 
-  test("are given in order or by name, as texts or numbers", () => {
+  test("are passed in order or by name, as strings or numbers", () => {
     expect(item("ada", 7).key).toBe("cart/ada/items/7");
     expect(item({ item: 7n, user: "ada" }).key).toBe("cart/ada/items/7");
     expectTypeOf(item).toEqualTypeOf<KeyTemplate<"cart/:user/items/:item", number>>();
     // @ts-expect-error One part is missing.
     expect(() => item("ada")).toThrow(TypeError);
-    // @ts-expect-error So it is by name.
+    // @ts-expect-error The same, by name.
     expect(() => item({ user: "ada" })).toThrow(TypeError);
   });
 
-  test("may hold whatever has no slash, and is not taken apart again", () => {
+  test("may contain anything but a slash, and are not parsed again", () => {
     expect(item(":user", "a b%2F..é").key).toBe("cart/:user/items/a b%2F..é");
   });
 
   test.each([
     { why: "a slash, which would name a key of another form", parts: ["ada/items/1", "x"] },
-    { why: "an empty text", parts: ["", "x"] },
+    { why: "an empty string", parts: ["", "x"] },
     { why: "too few", parts: ["ada"] },
     { why: "null", parts: ["ada", null] },
-    { why: "names of which one is missing", parts: [{ user: "ada" }] },
-    { why: "names of which one is misspelled", parts: [{ user: "ada", itm: "x" }] },
+    { why: "a missing name", parts: [{ user: "ada" }] },
+    { why: "a misspelled name", parts: [{ user: "ada", itm: "x" }] },
     { why: "a list", parts: [["ada", "x"]] },
-  ])("are refused at once: $why", ({ parts }) => {
+  ])("are rejected immediately: $why", ({ parts }) => {
     const make = item as unknown as (...parts: unknown[]) => unknown;
     const complaint = /^cart\/:user\/items\/:item: :(user|item) must be a non-empty string/;
     expect(() => make(...parts)).toThrow(TypeError);
     expect(() => make(...parts)).toThrow(complaint);
   });
 
-  test("that the template has no place for are ignored, so that it can be mapped over a list", () => {
+  test("beyond those of the template are ignored, so that it can be passed to map()", () => {
     const account = keyTemplate("acct/:id", count);
     expect(["a", "b"].map(account).map(({ key }) => key)).toEqual(["acct/a", "acct/b"]);
     const user = { id: "ada", name: "Ada" };
     expect(account(user).key).toBe("acct/ada");
   });
 
-  test("need not be: a template without any is one key", () => {
+  test("are optional: a template without any is a single key", () => {
     const config = keyTemplate("config/app", count);
     expect(config().key).toBe("config/app");
     expect(config.all.has("config/app")).toBe(true);
@@ -70,7 +70,7 @@ describe("all keys of a template", () => {
     expect(keyTemplate(template, count).all.prefix).toBe(prefix);
   });
 
-  test("are those that it can have made, and no others", () => {
+  test("are exactly those that it can produce", () => {
     const { all } = keyTemplate("cart/:user/items/:item", count);
     expect(all.has("cart/ada/items/7")).toBe(true);
     for (const other of [
@@ -94,7 +94,7 @@ describe("a codec of two functions", () => {
     expect(visits.decode(stored("visits/home", "7"))).toBe(7);
   });
 
-  test("refuses the text of what is no value, and takes that of objects that have one", () => {
+  test("rejects the default string form of a value, and accepts objects that define their own", () => {
     const { encode } = keyTemplate("price", { encode: String, decode: String })() as {
       encode(value: unknown): unknown;
     };
@@ -108,7 +108,7 @@ describe("a codec of two functions", () => {
     expect(encode(null)).toBe("null");
   });
 
-  test("refuses what it cannot read by throwing: the error names the key, and has it as cause", () => {
+  test("rejects a value by throwing: the error names the key, and has the thrown error as its cause", () => {
     const reading = () => visits.decode(stored("visits/home", "seven"));
     expect(reading).toThrow(
       expect.objectContaining({

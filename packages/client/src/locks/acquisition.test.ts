@@ -35,7 +35,7 @@ test.each(kinds)("an acquisition %s ends with its session or client", (_title, l
 });
 
 test.each(kinds)(
-  "an acquisition %s on a session that is lost already is over",
+  "an acquisition %s on a lost session ends immediately",
   (_title, limits) => {
     const { limit, session } = newLimit(limits);
     session.abort("lost");
@@ -44,7 +44,7 @@ test.each(kinds)(
   },
 );
 
-test("the limits of one acquisition end no other on the same session", () => {
+test("the limits of one acquisition do not end others on the same session", () => {
   const { clock, limit, session, lifecycle } = newLimit({ timeoutMs: 1_000 });
   const runtime = { clock, prng: seededPrng(1) };
   const other = new Acquisition({ runtime, lifecycle }, {}, () => "locking");
@@ -56,7 +56,7 @@ test("the limits of one acquisition end no other on the same session", () => {
   expect(other.signal.aborted).toBe(false);
 });
 
-test("an acquisition that is over is ended by nothing any more", () => {
+test("a finished acquisition is no longer aborted", () => {
   const { clock, limit, session, lifecycle } = newLimit({ timeoutMs: 1_000 });
   limit.bindTo(session);
   limit[Symbol.dispose]();

@@ -35,8 +35,8 @@ function numbers(policy: InvalidPolicy = "keep-last") {
   );
 }
 
-// Failure mode 11: what was deleted while nobody watched must go too.
-test("a snapshot of the same store brings only the difference, deletes included", () => {
+// Failure mode 11: keys that were deleted while the watch was down must be removed too.
+test("a snapshot of the same store yields only the difference, including deletes", () => {
   const state = numbers();
   state.applySnapshot(snapshot(5, pair("a", "1", 3), pair("b", "1", 4), pair("c", "1", 5)), false);
   const batch = state.applySnapshot(snapshot(9, pair("a", "1", 3), pair("b", "2", 9)), true);
@@ -54,14 +54,14 @@ test("a snapshot of another store is not compared by revision, and may be at an 
   expect(state.revision).toBe(4);
 });
 
-test("events that the mirror has already are not applied again", () => {
+test("events that the mirror already has are not applied again", () => {
   const state = numbers();
   state.applySnapshot(snapshot(5, pair("a", "1", 5)), false);
   expect(state.applyEvents([gone("a", 4), put("a", "1", 5)])).toBeNull();
   expect(state.applyEvents([put("a", "0", 5), put("a", "2", 6)])?.puts.get("a")).toBe(2);
 });
 
-test("events up to a confirmed revision change nothing any more", () => {
+test("events up to a confirmed revision are ignored", () => {
   const state = numbers();
   state.applySnapshot(snapshot(5), false);
   state.confirm(8);
@@ -69,7 +69,7 @@ test("events up to a confirmed revision change nothing any more", () => {
   expect(state.revision).toBe(8);
 });
 
-test("a value that is not valid leaves the last good one, and is told until it is mended", () => {
+test("an invalid value keeps the last valid one, and is reported until it is corrected", () => {
   const state = numbers();
   state.applySnapshot(snapshot(5, pair("a", "1", 5)), false);
   const batch = state.applyEvents([put("a", "x", 6), put("new", "y", 6)]);
@@ -88,7 +88,7 @@ test('with "throw", a batch with a value that is not valid takes no effect at al
   expect([[...state.entries], state.revision]).toEqual([[["a", 1]], 5]);
 });
 
-test("keys that are no text do not stand for one another", () => {
+test("keys that are not UTF-8 do not collide", () => {
   const state = numbers();
   const keys = [Uint8Array.of(0xff), Uint8Array.of(0xfe)];
   state.applySnapshot(snapshot(5, ...keys.map((key) => pair(key, "1", 5))), false);
@@ -103,7 +103,7 @@ test("a key deleted and written again in one batch is written", () => {
   expect(batch!.deletes.size).toBe(0);
 });
 
-test("a Standard Schema reads JSON; what it refuses, and what is no JSON, is INVALID_VALUE", () => {
+test("a Standard Schema receives JSON; a rejected value or invalid JSON is INVALID_VALUE", () => {
   const decode = decoderOf({
     "~standard": {
       version: 1,
@@ -123,7 +123,7 @@ test("a Standard Schema reads JSON; what it refuses, and what is no JSON, is INV
   expect(state.invalid.get("c")).toMatchObject({ code: "INVALID_VALUE" });
 });
 
-test("a schema that answers with a promise is a mistake in the program, whatever the policy", () => {
+test("an asynchronous schema is a programming error, whatever the policy", () => {
   const validate = async () => ({ value: 1 });
   const decode = decoderOf({ "~standard": { version: 1, vendor: "test", validate } });
   const state = new MirrorState(new Namespace(""), decode, "keep-last");

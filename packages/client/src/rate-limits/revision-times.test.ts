@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { RevisionTimes } from "./revision-times.ts";
 
-test("a revision was written by the time at which an answer told of it or of a later one", () => {
+test("a revision was written by the time a response reported it or a later one", () => {
   const times = new RevisionTimes(10_000);
   times.note(10, 0, 5);
   times.note(20, 1_000, 1_005);
@@ -11,7 +11,7 @@ test("a revision was written by the time at which an answer told of it or of a l
   expect(times.writtenBy(21)).toBe(Number.POSITIVE_INFINITY);
 });
 
-test("an answer that was overtaken says nothing, one from a restored store makes all times void", () => {
+test("a reordered response is ignored, and one from a restored store discards all times", () => {
   const times = new RevisionTimes(10_000);
   times.note(20, 0, 5);
   times.note(10, 4, 6);
@@ -20,7 +20,7 @@ test("an answer that was overtaken says nothing, one from a restored store makes
   expect(times.writtenBy(10)).toBe(105);
 });
 
-test("the times of a million revisions take no more room than those of a hundred, and are late by little", () => {
+test("a million revisions take no more memory than a hundred, and their times are only slightly late", () => {
   const times = new RevisionTimes(1_000);
   for (let at = 0; at < 100_000; at += 1) times.note(at, at, at);
   const lateMs = [99_100, 99_500, 99_900].map((revision) => times.writtenBy(revision) - revision);

@@ -17,7 +17,7 @@ test("merged permits count from the last revision among them", () => {
   expect(merged(entries, LIMIT)).toEqual([entries[0], { ...used(200, 50, 1_060), count: 2 }]);
 });
 
-test("permits with another time of use, or that a process may still use, are not merged", () => {
+test("permits with a different useMs, or that a process may still use, are not merged", () => {
   const open = { ...used(150, 0, 1_055), nonce: "a" };
   const entries = [used(50, 0, 1_040), used(100, 0, 1_050), open, used(200, 50, 1_060)];
   expect(merged(entries, LIMIT)).toHaveLength(4);
@@ -34,7 +34,7 @@ test("merging at every write keeps the value small and delays no permit by more 
   expect(countOf(entries)).toBeLessThanOrEqual(1_000 + 32);
 });
 
-test("a process that takes all permits to be equally old merges at most rate/32 of them", () => {
+test("a process that treats all permits as equally old merges at most rate/32 of them", () => {
   const entries = Array.from({ length: 5_000 }, (_, at) => used(at + 1, 0, 1_000));
   const counts = merged(entries, LIMIT).map(({ count }) => count);
   expect(Math.max(...counts)).toBe(312);

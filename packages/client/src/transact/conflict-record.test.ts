@@ -22,7 +22,7 @@ test.each([
     keys: ["n", null, "n"],
     told: 'on attempt 4: key "n" changes on every attempt; is it written outside `tx`?',
   },
-])("a timeout tells the attempts and the keys after $why", ({ keys, told }) => {
+])("a timeout reports the attempts and the keys after $why", ({ keys, told }) => {
   expect(messageAfter(...keys)).toBe(`it took too long, ${told}`);
 });
 

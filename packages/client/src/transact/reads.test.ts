@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { connect } from "../client.ts";
 import { LoopbackServer } from "../testing/loopback-server.ts";
 
-test("a transaction reads no more keys at once than the server takes operations", async () => {
+test("a transaction splits its reads to fit the server's limit of operations", async () => {
   await using server = new LoopbackServer();
   const sizes: number[] = [];
   server.rpc.unary(KV.Txn.path, (call, message) => {
