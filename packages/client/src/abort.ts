@@ -2,7 +2,7 @@ import type { Clock } from "@conclave/base";
 import { Callbacks } from "./callbacks.ts";
 import { ConclaveError, type Outcome } from "./errors.ts";
 
-interface Audience {
+interface Listeners {
   readonly callbacks: Callbacks;
   readonly onEmpty: () => void;
 }
@@ -11,7 +11,7 @@ interface Audience {
  * The callbacks of each signal. A signal gets one event listener however many callbacks it has, because programs share one
  * signal among all their calls and Node reports more than ten listeners as a leak.
  */
-const audiences = new WeakMap<AbortSignal, Audience>();
+const listenersBySignal = new WeakMap<AbortSignal, Listeners>();
 
 /** Calls back once when `signal` aborts, immediately if it already has. Returns a function that stops listening. */
 export function onAbort(signal: AbortSignal | undefined, callback: () => void): () => void {
@@ -20,24 +20,24 @@ export function onAbort(signal: AbortSignal | undefined, callback: () => void): 
     callback();
     return () => {};
   }
-  const { callbacks, onEmpty } = audiences.get(signal) ?? audienceOf(signal);
+  const { callbacks, onEmpty } = listenersBySignal.get(signal) ?? listenTo(signal);
   return callbacks.add(callback, onEmpty);
 }
 
-function audienceOf(signal: AbortSignal): Audience {
+function listenTo(signal: AbortSignal): Listeners {
   const callbacks = new Callbacks();
   const onAbort = () => {
-    audiences.delete(signal);
+    listenersBySignal.delete(signal);
     callbacks.callAll();
   };
   const onEmpty = () => {
-    audiences.delete(signal);
+    listenersBySignal.delete(signal);
     signal.removeEventListener("abort", onAbort);
   };
-  const audience = { callbacks, onEmpty };
-  audiences.set(signal, audience);
+  const listeners = { callbacks, onEmpty };
+  listenersBySignal.set(signal, listeners);
   signal.addEventListener("abort", onAbort, { once: true });
-  return audience;
+  return listeners;
 }
 
 /** The signals of all {@link JointSignal}s. Their reasons are the errors that the aborted operations reject with. */

@@ -1,13 +1,13 @@
 import { nearestOf } from "@conclave/base";
 // Defined there because the fencing entry must not import the rest of the SDK.
-import { complaint, isPromise, must, shown } from "./fencing/must.ts";
+import { isPromise, mismatchMessage, must, shown } from "./fencing/must.ts";
 
 export { isPromise, must, shown };
 
 /** Like {@link must}, for a numeric argument. @throws RangeError if it is a number, but an invalid one */
-export function mustCount(isRight: boolean, name: string, expected: string, given: unknown): void {
-  if (isRight) return;
-  if (typeof given === "number") throw new RangeError(complaint(name, expected, given));
+export function mustCount(isValid: boolean, name: string, expected: string, given: unknown): void {
+  if (isValid) return;
+  if (typeof given === "number") throw new RangeError(mismatchMessage(name, expected, given));
   must(false, name, expected, given);
 }
 
@@ -38,13 +38,13 @@ export function jsonText(
 }
 
 /** Whether `text` really represents `given`. `String` converts anything, with results such as "[object Object]". */
-export function isOfValue(text: unknown, given: unknown): boolean {
-  const textOfNone = given === undefined ? "undefined" : Object.prototype.toString.call(given);
-  return typeof given !== "function" && (text === given || text !== textOfNone);
+export function representsValue(text: unknown, given: unknown): boolean {
+  const fallbackText = given === undefined ? "undefined" : Object.prototype.toString.call(given);
+  return typeof given !== "function" && (text === given || text !== fallbackText);
 }
 
 /** Makes a promise throw if it is used as a value. Otherwise a missing `await` would store "[object Promise]" or `{}`, or compute NaN. */
-export function toBeAwaited<T>(promise: Promise<T>): Promise<T> {
+export function requireAwait<T>(promise: Promise<T>): Promise<T> {
   return Object.defineProperties(promise, REFUSALS);
 }
 
@@ -90,20 +90,20 @@ export function checkOptions(options: unknown, rules: RuleTable, of = ""): void 
     if (isFirstOf("options")) warn(`options must be an object; ${shown(options)} is ignored`);
     return;
   }
-  let namesToTell: number | null = null;
+  let namesToReport: number | null = null;
   for (const name in options) {
     const rule = rules[name];
     if (rule === 0) continue;
     const given: unknown = options[name as keyof object];
     if (rule === undefined) {
-      namesToTell ??= isFirstOf(`${of}{ ${Object.keys(rules)} }`) ? TOLD_AT_ONCE_MAX : 0;
-      if (namesToTell > 0) warnOfUnknown(name, rules, of);
-      namesToTell -= 1;
-    } else if (given !== undefined && !isRight(given, rule)) refuse(given, rule, pathOf(name, of));
+      namesToReport ??= isFirstOf(`${of}{ ${Object.keys(rules)} }`) ? REPORTED_NAMES_MAX : 0;
+      if (namesToReport > 0) warnOfUnknown(name, rules, of);
+      namesToReport -= 1;
+    } else if (given !== undefined && !isValid(given, rule)) refuse(given, rule, pathOf(name, of));
   }
 }
 
-function isRight(given: unknown, rule: Exclude<Rule, 0>): boolean {
+function isValid(given: unknown, rule: Exclude<Rule, 0>): boolean {
   if (typeof rule === "string") return KINDS[rule][1](given);
   return Array.isArray(rule) && rule.includes(given);
 }
@@ -119,13 +119,13 @@ function refuse(given: unknown, rule: Exclude<Rule, 0>, name: string): void {
 const pathOf = (name: string, of: string): string => (of === "" ? name : `${of}.${name}`);
 
 /** The most unknown options that are reported for one rule table. Count. */
-const TOLD_AT_ONCE_MAX = 5;
+const REPORTED_NAMES_MAX = 5;
 /** The warnings issued so far. They are keyed by the kind of mistake, because a program may repeat it with thousands of names. */
-const told = new Set<string>();
+const reported = new Set<string>();
 
 function isFirstOf(kind: string): boolean {
-  const isFirst = !told.has(kind);
-  told.add(kind);
+  const isFirst = !reported.has(kind);
+  reported.add(kind);
   return isFirst;
 }
 

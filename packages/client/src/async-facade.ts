@@ -1,5 +1,5 @@
 import { nearestOf } from "@conclave/base";
-import { toBeAwaited } from "./arguments.ts";
+import { requireAwait } from "./arguments.ts";
 
 /** The methods of `Api` that return promises. */
 export type Asked<Api> = {
@@ -28,7 +28,7 @@ export function asyncFacade<Api extends object>(create: () => Api): Asked<Api> {
     get: (_, name) => {
       // `await` looks for `then`, and printing looks for symbols and `toJSON`.
       if (typeof name === "symbol" || name === "then" || name === "toJSON") return undefined;
-      return (...args: unknown[]) => toBeAwaited(call(name, args));
+      return (...args: unknown[]) => requireAwait(call(name, args));
     },
   });
 }

@@ -90,7 +90,7 @@ export class Latest<T> {
     if (this.#over !== null) return;
     this.#make = make;
     this.#made = null;
-    for (const onNews of this.#readers.values()) onNews();
+    for (const onChange of this.#readers.values()) onChange();
   }
 
   /** Ends all current and future readers. They reject once with `error`, unless it is null. */
@@ -102,21 +102,21 @@ export class Latest<T> {
   }
 
   read(): AsyncIterableIterator<T> {
-    let hasNews = true;
+    let hasChanged = true;
     const take = () => {
-      if (!hasNews) return null;
-      hasNews = false;
+      if (!hasChanged) return null;
+      hasChanged = false;
       return { done: false, value: this.value } as const;
     };
     const reader = new AsyncReader<T>(take, () => {
-      hasNews = false;
+      hasChanged = false;
       this.#readers.delete(reader);
     });
-    const onNews = () => {
-      hasNews = true;
+    const onChange = () => {
+      hasChanged = true;
       reader.wake();
     };
-    if (this.#over === null) this.#readers.set(reader, onNews);
+    if (this.#over === null) this.#readers.set(reader, onChange);
     else reader.end(this.#over.error);
     return reader;
   }

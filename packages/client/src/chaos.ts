@@ -5,7 +5,7 @@ import { isDevelopment } from "./ownership/warnings.ts";
 import type { BegunHold, Runtime } from "./runtime.ts";
 
 /** A selected hold is revoked within this time, or at its release if that comes first, ms. */
-const TAKEN_WITHIN_MS = 1_000;
+const REVOKE_WITHIN_MS = 1_000;
 
 let hasWarned = false;
 
@@ -14,9 +14,9 @@ let hasWarned = false;
  * keys are deleted on the server, so others can acquire the lock. It has no effect in production.
  * @throws TypeError for an invalid setting
  */
-export function withChaos(runtime: Runtime, asked: string): Runtime {
-  const [, percent] = /^lose-locks:(\d+(?:\.\d+)?)%$/.exec(asked) ?? [];
-  must(percent !== undefined, "CONCLAVE_CHAOS", 'of the form "lose-locks:1%"', asked);
+export function withChaos(runtime: Runtime, setting: string): Runtime {
+  const [, percent] = /^lose-locks:(\d+(?:\.\d+)?)%$/.exec(setting) ?? [];
+  must(percent !== undefined, "CONCLAVE_CHAOS", 'of the form "lose-locks:1%"', setting);
   const isOn = isDevelopment();
   if (!hasWarned) {
     hasWarned = true;
@@ -29,13 +29,13 @@ export function withChaos(runtime: Runtime, asked: string): Runtime {
   const chance = () => runtime.prng.nextUint32() / 2 ** 32;
   const onHold = (hold: BegunHold) => {
     if (hold instanceof Hold && chance() * 100 < Number(percent))
-      takeAway(hold, runtime, chance() * TAKEN_WITHIN_MS);
+      revokeLater(hold, runtime, chance() * REVOKE_WITHIN_MS);
   };
   return { ...runtime, onHold };
 }
 
 /** A hold that is released early is revoked just before its release, so that short holds are lost as often as long ones. */
-function takeAway(hold: Hold, { clock }: Runtime, afterMs: number): void {
+function revokeLater(hold: Hold, { clock }: Runtime, afterMs: number): void {
   let taking: Promise<void> | null = null;
   const take = async () => {
     if (!hold.isOver) taking ??= hold.deleteKeys();

@@ -26,10 +26,10 @@ export interface Runtime {
   readonly wallMs?: () => number;
   readonly prng: Prng;
   /**
-   * Calls `look` before code resumes from an `await`, whenever the time that it last returned has been reached. Returns a function that
+   * Calls `check` before code resumes from an `await`, whenever the time that it last returned has been reached. Returns a function that
    * stops the calls.
    */
-  readonly beforeContinuations?: (look: () => number) => () => void;
+  readonly beforeContinuations?: (check: () => number) => () => void;
   /** Called when a hold begins, so that a simulation can record it. */
   readonly onHold?: (hold: BegunHold) => void;
   /** Default: sockets to the client's endpoints. @internal */

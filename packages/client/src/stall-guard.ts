@@ -2,10 +2,10 @@ import v8 from "node:v8";
 import { Heap, systemClock } from "@conclave/base";
 
 /** Checks a deadline, and returns when to check again, in ms of the system's monotonic clock. */
-type Look = () => number;
+type DeadlineCheck = () => number;
 
 interface Guarded {
-  readonly look: Look;
+  readonly check: DeadlineCheck;
   dueMs: number;
 }
 
@@ -24,14 +24,14 @@ function newQueue(): Heap<Guarded> {
   return next;
 }
 
-function lookAtThoseDue(): void {
+function runDueChecks(): void {
   const nowMs = clock.nowMs();
   if (nowMs < earliestMs) return;
   const due: Guarded[] = [];
   while (queue.size > 0 && queue.peek()!.dueMs <= nowMs) due.push(queue.pop()!);
   for (const each of due) {
     if (!guarded.has(each)) continue;
-    each.dueMs = each.look();
+    each.dueMs = each.check();
     if (guarded.has(each)) queue.push(each);
   }
   earliestMs = queue.peek()?.dueMs ?? Number.POSITIVE_INFINITY;
@@ -39,7 +39,7 @@ function lookAtThoseDue(): void {
 
 function startHook(): () => void {
   try {
-    return v8.promiseHooks.onBefore(lookAtThoseDue) as () => void;
+    return v8.promiseHooks.onBefore(runDueChecks) as () => void;
   } catch {
     return () => {}; // Bun and Deno do not implement it.
   }
@@ -62,8 +62,8 @@ function updateHook(): void {
  * tolerate what a check may do there, such as cancelling the timer that is about to run; they find out when they read the signal.
  * @returns a function that removes the check
  */
-export function beforeContinuations(look: Look): () => void {
-  const entry: Guarded = { look, dueMs: Number.NEGATIVE_INFINITY };
+export function beforeContinuations(check: DeadlineCheck): () => void {
+  const entry: Guarded = { check, dueMs: Number.NEGATIVE_INFINITY };
   guarded.add(entry);
   queue.push(entry);
   earliestMs = entry.dueMs;

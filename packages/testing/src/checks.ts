@@ -29,7 +29,7 @@ export function mutualExclusion(name: string): Check {
       for (const second of holds.slice(at + 1)) {
         const both = overlap(activeTimes(first, history), activeTimes(second, history));
         if (both !== null)
-          return `${JSON.stringify(name)} had two holders at once: ${told(first)} and ${told(second)}, from ${ms(both.fromMs)} to ${ms(both.toMs)}`;
+          return `${JSON.stringify(name)} had two holders at once: ${describeHold(first)} and ${describeHold(second)}, from ${ms(both.fromMs)} to ${ms(both.toMs)}`;
       }
     }
     return null;
@@ -57,7 +57,7 @@ export function monotonicFences(): Check {
       for (const name of hold.names) {
         const last = lastHolds.get(name);
         if (last !== undefined && hold.fence <= last.fence) {
-          return `the fence of ${JSON.stringify(name)} did not increase: ${told(last)}, then ${told(hold)}`;
+          return `the fence of ${JSON.stringify(name)} did not increase: ${describeHold(last)}, then ${describeHold(hold)}`;
         }
         lastHolds.set(name, hold);
       }
@@ -147,7 +147,7 @@ function overlap(some: readonly Interval[], others: readonly Interval[]): Interv
   return null;
 }
 
-function told({ client, fence, fromMs, toMs, end }: HoldRecord): string {
+function describeHold({ client, fence, fromMs, toMs, end }: HoldRecord): string {
   const until = end === null ? "onwards" : `until ${ms(toMs)} (${end})`;
   return `${client} with fence ${fence} from ${ms(fromMs)} ${until}`;
 }

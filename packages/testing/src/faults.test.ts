@@ -121,79 +121,76 @@ describe("a cut in one direction", () => {
     }));
 });
 
-describe.each(["same", "new"] as const)(
-  "a wiped store with the %s identity",
-  (identity) => {
-    test("is empty, and its revisions start over", () =>
-      simulate({ members: 3, seed: 9 }, async (sim) => {
-        const client = sim.client();
-        let revision = 0;
-        for (let n = 0; n < 5; n += 1) ({ revision } = await client.kv.put("k", `${n}`));
-        await sim.wipe({ identity });
-        expect(await client.kv.get("k")).toBeNull();
-        expect((await client.kv.put("k", "new")).revision).toBeLessThan(revision);
-      }));
+describe.each(["same", "new"] as const)("a wiped store with the %s identity", (identity) => {
+  test("is empty, and its revisions start over", () =>
+    simulate({ members: 3, seed: 9 }, async (sim) => {
+      const client = sim.client();
+      let revision = 0;
+      for (let n = 0; n < 5; n += 1) ({ revision } = await client.kv.put("k", `${n}`));
+      await sim.wipe({ identity });
+      expect(await client.kv.get("k")).toBeNull();
+      expect((await client.kv.put("k", "new")).revision).toBeLessThan(revision);
+    }));
 
-    test("has another cluster id only if it is new", () =>
-      simulate({ members: 1, seed: 10 }, async (sim) => {
-        const client = sim.client();
-        const before = (await client.admin.status()).clusterId;
-        await sim.wipe({ identity });
-        const after = (await client.admin.status()).clusterId;
-        expect(after === before).toBe(identity === "same");
-      }));
+  test("has another cluster id only if it is new", () =>
+    simulate({ members: 1, seed: 10 }, async (sim) => {
+      const client = sim.client();
+      const before = (await client.admin.status()).clusterId;
+      await sim.wipe({ identity });
+      const after = (await client.admin.status()).clusterId;
+      expect(after === before).toBe(identity === "same");
+    }));
 
-    test("is detected by a paused watch, after its revisions were reused, only if it is new", () =>
-      simulate({ members: 1, seed: 13 }, async (sim) => {
-        const [away, other] = [sim.client(), sim.client()];
-        const watch = away.watch("orders/");
-        await watch.started();
-        await other.kv.put("orders/1", "of the old store");
-        await watch.next();
-        sim.partition(away, "all");
-        await sim.wipe({ identity });
-        for (let n = 0; n < 10; n += 1) await other.kv.put("other", `${n}`);
-        await other.kv.put("orders/2", "of the new store");
-        const next = watch.next();
-        next.catch(() => {});
-        sim.heal();
-        await sim.advance("30s");
-        if (identity === "new") {
-          await expect(next).rejects.toMatchObject({ code: "REVISION_REGRESSED" });
-        } else {
-          expect((await next).value).toMatchObject({ keyText: "orders/2" });
-        }
-      }));
+  test("is detected by a paused watch, after its revisions were reused, only if it is new", () =>
+    simulate({ members: 1, seed: 13 }, async (sim) => {
+      const [away, other] = [sim.client(), sim.client()];
+      const watch = away.watch("orders/");
+      await watch.started();
+      await other.kv.put("orders/1", "of the old store");
+      await watch.next();
+      sim.partition(away, "all");
+      await sim.wipe({ identity });
+      for (let n = 0; n < 10; n += 1) await other.kv.put("other", `${n}`);
+      await other.kv.put("orders/2", "of the new store");
+      const next = watch.next();
+      next.catch(() => {});
+      sim.heal();
+      await sim.advance("30s");
+      if (identity === "new") {
+        await expect(next).rejects.toMatchObject({ code: "REVISION_REGRESSED" });
+      } else {
+        expect((await next).value).toMatchObject({ keyText: "orders/2" });
+      }
+    }));
 
-    test("ends watches with a specific error, and ends held locks", () =>
-      simulate({ members: 3, seed: 11 }, async (sim) => {
-        const client = sim.client();
-        for (let n = 0; n < 20; n += 1) await client.kv.put("orders/1", `${n}`);
-        const lock = await client.locks.acquire("job");
-        const watch = client.watch("orders/");
-        await client.kv.put("orders/1", "last");
-        await watch.next();
-        const next = expect(watch.next()).rejects.toMatchObject({ code: "REVISION_REGRESSED" });
-        await sim.wipe({ identity });
-        await next;
-        await sim.advance("30s");
-        expect(lock.signal.reason).toMatchObject({ code: "LOCK_LOST" });
-      }));
+  test("ends watches with a specific error, and ends held locks", () =>
+    simulate({ members: 3, seed: 11 }, async (sim) => {
+      const client = sim.client();
+      for (let n = 0; n < 20; n += 1) await client.kv.put("orders/1", `${n}`);
+      const lock = await client.locks.acquire("job");
+      const watch = client.watch("orders/");
+      await client.kv.put("orders/1", "last");
+      await watch.next();
+      const next = expect(watch.next()).rejects.toMatchObject({ code: "REVISION_REGRESSED" });
+      await sim.wipe({ identity });
+      await next;
+      await sim.advance("30s");
+      expect(lock.signal.reason).toMatchObject({ code: "LOCK_LOST" });
+    }));
 
-    test("has its own history: earlier watch deliveries are not compared with it", () =>
-      simulate({ members: 1, seed: 12 }, async (sim) => {
-        const client = sim.client();
-        const before = client.watch("orders/");
-        await before.started();
-        await client.kv.put("orders/1", "");
-        await before.next();
-        await sim.wipe({ identity });
-        const after = client.watch("orders/");
-        await after.started();
-        await client.kv.put("orders/2", "");
-        await after.next();
-        expect(sim.history.changes.map(({ key }) => key)).toEqual(["orders/2"]);
-        sim.history.check(watchComplete("orders/"));
-      }));
-  },
-);
+  test("has its own history: earlier watch deliveries are not compared with it", () =>
+    simulate({ members: 1, seed: 12 }, async (sim) => {
+      const client = sim.client();
+      const before = client.watch("orders/");
+      await before.started();
+      await client.kv.put("orders/1", "");
+      await before.next();
+      await sim.wipe({ identity });
+      const after = client.watch("orders/");
+      await after.started();
+      await client.kv.put("orders/2", "");
+      await after.next();
+      expect(sim.history.changes.map(({ key }) => key)).toEqual(["orders/2"]);
+      sim.history.check(watchComplete("orders/"));
+    }));
+});

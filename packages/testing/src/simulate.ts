@@ -51,8 +51,8 @@ export async function simulate<Result>(
   } catch (cause) {
     const message = cause instanceof Error ? cause.message : String(cause);
     const replay = replayOf(sim.seed);
-    const told = message.includes(replay) ? message : `${message}\n${replay}`;
-    throw new SimulationError(told, { cause });
+    const withSeed = message.includes(replay) ? message : `${message}\n${replay}`;
+    throw new SimulationError(withSeed, { cause });
   } finally {
     await sim[Symbol.asyncDispose]();
   }

@@ -59,7 +59,7 @@ interface MarkMethod {
 const startsByMethod = new WeakMap<object, readonly Start[]>();
 const startsByPrototype = new WeakMap<object, { key: PropertyKey; start: Start }[]>();
 /** The clients of running applications, in the order in which they started. */
-const running = new Map<ClientLife, Client>();
+const running = new Map<ClientLifecycle, Client>();
 const clientsOfInstances = new WeakMap<object, Client>();
 
 /** Replaces a method, as a standard or an experimental decorator. */
@@ -366,10 +366,10 @@ export class ConclaveModule {
         { provide: OPTIONS, inject, useFactory },
         { provide: CONCLAVE, inject: [OPTIONS], useFactory: connected },
         {
-          provide: ClientLife,
+          provide: ClientLifecycle,
           inject: [CONCLAVE, OPTIONS, DiscoveryService],
           useFactory: (client: Client, given: ConclaveModuleOptions, discovery: Discovery) =>
-            new ClientLife(client, given, discovery),
+            new ClientLifecycle(client, given, discovery),
         },
       ],
       exports: [CONCLAVE],
@@ -385,7 +385,7 @@ async function connected(options: ConclaveModuleOptions): Promise<Client> {
 }
 
 /** Starts the decorated methods once the application has started, and stops them when it closes. */
-class ClientLife {
+class ClientLifecycle {
   readonly #client: Client;
   readonly #options: ConclaveModuleOptions;
   readonly #discovery: Discovery;

@@ -56,7 +56,7 @@ class LimitCounter {
 
   async take(key: Key, rate: number, per: number): Promise<Usage> {
     if (rate < 1) return { hits: 1, resetMs: per };
-    const permission = await answered(this.#limiter(rate, per).take(String(key)));
+    const permission = await withHttpStatus(this.#limiter(rate, per).take(String(key)));
     if (!permission.allowed) {
       const refusals = remembered(this.#refusals, String(key), () => ({ count: 0, resetAtMs: 0 }));
       const nowMs = this.#now();
@@ -70,7 +70,7 @@ class LimitCounter {
 
   async peek(key: Key, rate: number, per: number): Promise<Usage> {
     if (rate < 1) return { hits: 0, resetMs: 0 };
-    const { remaining } = await answered(this.#limiter(rate, per).peek(String(key)));
+    const { remaining } = await withHttpStatus(this.#limiter(rate, per).peek(String(key)));
     return { hits: rate - remaining, resetMs: per };
   }
 
@@ -81,12 +81,12 @@ class LimitCounter {
       refusals.count -= 1;
       return;
     }
-    if (rate >= 1) await answered(this.#limiter(rate, per).giveBack(String(key)));
+    if (rate >= 1) await withHttpStatus(this.#limiter(rate, per).giveBack(String(key)));
   }
 
   async reset(key: Key, rate: number, per: number): Promise<void> {
     this.#refusals.delete(String(key));
-    if (rate >= 1) await answered(this.#limiter(rate, per).reset(String(key)));
+    if (rate >= 1) await withHttpStatus(this.#limiter(rate, per).reset(String(key)));
   }
 
   #now(): number {
@@ -103,9 +103,9 @@ class LimitCounter {
  * Makes frameworks respond with 503 while the server is unreachable. They send the message of such an error to the caller, so
  * only its cause contains addresses.
  */
-async function answered<Result>(asking: Promise<Result>): Promise<Result> {
+async function withHttpStatus<Result>(request: Promise<Result>): Promise<Result> {
   try {
-    return await asking;
+    return await request;
   } catch (cause) {
     if (!(cause instanceof ConclaveError)) throw cause;
     const message = "the rate limit cannot be checked at the moment";
@@ -160,7 +160,7 @@ export function expressRateLimitStore(
       `limit must be a number for this store; received ${typeof limit}; ${remedy}`,
     );
   };
-  const told = ({ hits, resetMs }: Usage) => ({
+  const toResult = ({ hits, resetMs }: Usage) => ({
     totalHits: hits,
     resetTime: new Date(Date.now() + resetMs),
   });
@@ -169,10 +169,10 @@ export function expressRateLimitStore(
     init: (given) => {
       settings = given;
     },
-    increment: async (key) => told(await counter.take(key, ...terms())),
+    increment: async (key) => toResult(await counter.take(key, ...terms())),
     decrement: async (key) => counter.giveBack(key, ...terms()),
     resetKey: async (key) => counter.reset(key, ...terms()),
-    get: async (key) => told(await counter.peek(key, ...terms())),
+    get: async (key) => toResult(await counter.peek(key, ...terms())),
   };
 }
 
@@ -311,11 +311,12 @@ export function nestThrottlerStorage(
       // A block that outlasts the window is a separate limit with one permit.
       const terms = { ...more, rate: 1, per: blockDuration };
       const blocks = blockDuration > ttl ? client.limiter(`${name}-blocked`, terms) : null;
-      const block = blocks === null ? null : await answered(blocks.peek(key).catch(onFailure));
+      const block =
+        blocks === null ? null : await withHttpStatus(blocks.peek(key).catch(onFailure));
       if (block?.allowed === false) return blocked(block.retryAfter);
       const { hits, resetMs } = await counter.take(key, limit, ttl);
       if (hits > limit) {
-        if (blocks !== null) await answered(blocks.take(key));
+        if (blocks !== null) await withHttpStatus(blocks.take(key));
         return blocked(blocks === null ? resetMs : blockDuration);
       }
       return {

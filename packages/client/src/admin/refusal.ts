@@ -71,8 +71,8 @@ export async function withRemedy<Result>(
     const text = message.slice(message.indexOf(": ") + 2);
     const remedy = REMEDIES.get(text);
     if (remedy === undefined) throw error;
-    const told = typeof remedy === "string" ? remedy : remedy(named);
-    throw new ConclaveError(code, outcome, `${message}: ${told}`, { cause: error });
+    const hint = typeof remedy === "string" ? remedy : remedy(named);
+    throw new ConclaveError(code, outcome, `${message}: ${hint}`, { cause: error });
   }
 }
 

@@ -40,16 +40,16 @@ async function* readStream(
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const chunks: Uint8Array[] = [];
   let over: { readonly error: ConclaveError | null } | null = null;
-  let news: Deferred<void> = deferred();
+  let changed: Deferred<void> = deferred();
   const end = (error: ConclaveError | null) => {
     over ??= { error };
-    news.resolve();
+    changed.resolve();
   };
   const handler: MessageHandler<SnapshotResponse> = {
     onMessage: ({ blob }) => {
       chunks.push(blob);
       if (chunks.length >= CHUNKS_HELD_MAX) stream.pause();
-      news.resolve();
+      changed.resolve();
     },
     onEnd: end,
     onDone: () => end(null),
@@ -72,8 +72,8 @@ async function* readStream(
       const { error } = over ?? { error: undefined };
       if (error === null) return;
       if (error !== undefined) throw error;
-      news = deferred();
-      await news.promise;
+      changed = deferred();
+      await changed.promise;
     }
   } catch (error) {
     throw signal?.aborted ? endedBy(signal, "not-applied") : error;

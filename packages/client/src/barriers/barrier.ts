@@ -8,7 +8,7 @@ import type { KeyValue } from "../kv/key-value.ts";
 import { textOf } from "../kv/keys.ts";
 import { type Op, op } from "../kv/op.ts";
 import { CALL_RULES, type CallOptions } from "../limits.ts";
-import { LOOK_MS } from "../locks/explain-timeout.ts";
+import { DIAGNOSIS_TIMEOUT_MS } from "../locks/explain-timeout.ts";
 import { isKind, isUncertain } from "../retry.ts";
 import { drawNonce } from "../runtime.ts";
 import { assertHadSpace } from "../session/full-store.ts";
@@ -185,7 +185,9 @@ class KeyBarrier implements Barrier {
       return "over";
     };
     const describe = async () =>
-      (await this.isHeld({ timeout: LOOK_MS })) ? "it is held and has not been released" : null;
+      (await this.isHeld({ timeout: DIAGNOSIS_TIMEOUT_MS }))
+        ? "it is held and has not been released"
+        : null;
     await waitForKey(this.#context, this.#key, limit, { isOver, onEvent, describe });
     if (hasExpired) throw broken("not-applied");
   }

@@ -3,7 +3,7 @@ import { type ClientContext, sessionFor } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { op } from "../kv/op.ts";
 import { CALL_RULES, type CallOptions, type Duration } from "../limits.ts";
-import { isTimeout, LOOK_MS, withFinding } from "../locks/explain-timeout.ts";
+import { DIAGNOSIS_TIMEOUT_MS, isTimeout, withDiagnosis } from "../locks/explain-timeout.ts";
 import { nobodyIn } from "../ownership/entry.ts";
 import { queuePrefix } from "../ownership/order.ts";
 import type { Session } from "../session/session.ts";
@@ -215,11 +215,12 @@ export class NamedCyclicBarrier implements CyclicBarrier {
   async #explained(error: unknown, rounds: Rounds | null): Promise<unknown> {
     if (!isTimeout(error)) return error;
     const total = `of ${this.#parties} parties have arrived`;
-    return await withFinding(error, async () => {
-      if (rounds === null) return `${await this.waiting({ timeout: LOOK_MS })} ${total}`;
+    return await withDiagnosis(error, async () => {
+      if (rounds === null)
+        return `${await this.waiting({ timeout: DIAGNOSIS_TIMEOUT_MS })} ${total}`;
       const { items, more } = await this.#context.kv.getAll(
         { prefix: queuePrefix(this.#name) },
-        { ...oldestAfter(rounds), limit: NAMED_MAX, timeout: LOOK_MS },
+        { ...oldestAfter(rounds), limit: NAMED_MAX, timeout: DIAGNOSIS_TIMEOUT_MS },
       );
       const names = arrivalsAmong(this.#name, items).map(({ who }) => who ?? "unknown");
       return `${more ? "more than " : ""}${names.length} ${total}: ${names.join(", ")}`;

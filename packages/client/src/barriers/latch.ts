@@ -4,7 +4,7 @@ import type { ClientContext } from "../context.ts";
 import { textOf } from "../kv/keys.ts";
 import { invalidValueError } from "../kv/value-codec.ts";
 import { CALL_RULES, type CallOptions } from "../limits.ts";
-import { LOOK_MS } from "../locks/explain-timeout.ts";
+import { DIAGNOSIS_TIMEOUT_MS } from "../locks/explain-timeout.ts";
 import { disagreementError } from "../ownership/order.ts";
 import { drawNonce } from "../runtime.ts";
 import { transact } from "../transact/transact.ts";
@@ -118,7 +118,7 @@ export class KeyLatch implements Latch {
         return state.left === 0 ? "over" : null;
       },
       describe: async () => {
-        const pair = await this.#context.kv.get(this.#key, { timeout: LOOK_MS });
+        const pair = await this.#context.kv.get(this.#key, { timeout: DIAGNOSIS_TIMEOUT_MS });
         if (pair === null) return "no participant has counted down";
         const { count, left, by } = this.#stateOf(pair.text);
         const names = by.length === 0 ? "" : ` (${formatNames(by)})`;

@@ -5,7 +5,7 @@ import { mustCount, type RuleTable } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
-import { isTimeout, withFinding } from "../locks/explain-timeout.ts";
+import { isTimeout, withDiagnosis } from "../locks/explain-timeout.ts";
 import { retry } from "../retry.ts";
 import { untilEvent } from "../watch/until-event.ts";
 
@@ -61,6 +61,6 @@ export async function waitForKey(
       });
     }
   } catch (error) {
-    throw isTimeout(error) ? await withFinding(error, wait.describe) : error;
+    throw isTimeout(error) ? await withDiagnosis(error, wait.describe) : error;
   }
 }

@@ -2,7 +2,7 @@ import { seededPrng, VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
 import { Balancer } from "./balancer.ts";
 import type { Endpoint } from "./endpoint.ts";
-import { balanceTerms, type UseOptions } from "./options.ts";
+import { resolveBalancerOptions, type UseOptions } from "./options.ts";
 
 const endpoint = (key: string, more: Partial<Endpoint> = {}): Endpoint => ({
   key,
@@ -16,7 +16,7 @@ const endpoint = (key: string, more: Partial<Endpoint> = {}): Endpoint => ({
 
 function newBalancer(endpoints: readonly Endpoint[], options: UseOptions = {}) {
   const clock = new VirtualClock();
-  const balancer = new Balancer({ clock, prng: seededPrng(7) }, balanceTerms(options));
+  const balancer = new Balancer({ clock, prng: seededPrng(7) }, resolveBalancerOptions(options));
   balancer.apply(written(...endpoints));
   return { clock, balancer };
 }

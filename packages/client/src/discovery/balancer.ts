@@ -2,18 +2,18 @@ import { Heap, nextBelow } from "@conclave/base";
 import type { MirrorBatch } from "../mirror/mirror-state.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Endpoint } from "./endpoint.ts";
-import type { BalanceTerms } from "./options.ts";
+import type { BalancerOptions } from "./options.ts";
 
 /** How long a failing endpoint is ejected, ms. The time doubles with each ejection, up to the maximum. */
 const EJECT_MIN_MS = 1_000;
 const EJECT_MAX_MS = 30_000;
 /** The weight of one result in the moving average of failures. */
-const FAILURE_EWMA_PART = 0.2;
+const FAILURE_EWMA_WEIGHT = 0.2;
 /** For p2c, an endpoint that always fails counts as having about this many times its calls in flight. */
 const FAILURE_COST = 10;
 
 /** This process's statistics of one endpoint. */
-interface Track {
+interface EndpointState {
   endpoint: Endpoint;
   inFlight: number;
   /** The moving average of failures, from 0 to 1. */
@@ -39,7 +39,7 @@ interface Group {
   /** In the preferred zone. */
   readonly isNear: boolean;
   readonly weight: number;
-  readonly members: Track[];
+  readonly members: EndpointState[];
   /** The current weight in smooth weighted round-robin. */
   credit: number;
   /** The index of the next member in round-robin. */
@@ -55,15 +55,15 @@ interface Choice {
 /** Chooses among the endpoints of one service. */
 export class Balancer {
   readonly #runtime: Runtime;
-  readonly #terms: BalanceTerms;
-  readonly #tracks = new Map<string, Track>();
+  readonly #terms: BalancerOptions;
+  readonly #tracks = new Map<string, EndpointState>();
   readonly #groups = new Map<string, Group>();
   /** The ends of ejections. An entry is obsolete if its endpoint has succeeded since. */
-  readonly #ejected = new Heap<{ readonly track: Track; readonly untilMs: number }>(
+  readonly #ejected = new Heap<{ readonly track: EndpointState; readonly untilMs: number }>(
     (a, b) => a.untilMs < b.untilMs,
   );
 
-  constructor(runtime: Runtime, terms: BalanceTerms) {
+  constructor(runtime: Runtime, terms: BalancerOptions) {
     this.#runtime = runtime;
     this.#terms = terms;
   }
@@ -76,7 +76,7 @@ export class Balancer {
       this.#tracks.delete(key);
     }
     for (const [key, endpoint] of puts) {
-      const track = this.#tracks.get(key) ?? newTrack(endpoint);
+      const track = this.#tracks.get(key) ?? newEndpointState(endpoint);
       track.endpoint = endpoint;
       this.#tracks.set(key, track);
       this.#regroup(track);
@@ -112,7 +112,7 @@ export class Balancer {
   onSuccess({ key }: Endpoint): void {
     const track = this.#tracks.get(key);
     if (track === undefined) return;
-    track.failures *= 1 - FAILURE_EWMA_PART;
+    track.failures *= 1 - FAILURE_EWMA_WEIGHT;
     track.ejections = 0;
     track.ejectedUntilMs = Number.NEGATIVE_INFINITY;
     this.#regroup(track);
@@ -122,7 +122,7 @@ export class Balancer {
   onFailure({ key }: Endpoint): void {
     const track = this.#tracks.get(key);
     if (track === undefined) return;
-    track.failures += (1 - track.failures) * FAILURE_EWMA_PART;
+    track.failures += (1 - track.failures) * FAILURE_EWMA_WEIGHT;
     const nowMs = this.#runtime.clock.nowMs();
     // Concurrent calls fail together, and count as one ejection.
     if (nowMs < track.ejectedUntilMs) return;
@@ -149,7 +149,7 @@ export class Balancer {
   }
 
   /** Moves an endpoint to the group that matches its current state. */
-  #regroup(track: Track): void {
+  #regroup(track: EndpointState): void {
     const { zone } = track.endpoint;
     const weight = this.#terms.balance === "p2c" ? 1 : weightOf(track.endpoint);
     const isNear = zone !== null && zone === this.#terms.zone;
@@ -164,7 +164,7 @@ export class Balancer {
   }
 
   /** The group's last member fills the gap. */
-  #leaveGroup(track: Track): void {
+  #leaveGroup(track: EndpointState): void {
     const { group } = track;
     if (group === null) return;
     const last = group.members.pop()!;
@@ -177,7 +177,7 @@ export class Balancer {
   }
 
   /** 0 is best. A draining endpoint still works, an ejected one may not, and an unhealthy one does not. */
-  #rank({ endpoint, ejectedUntilMs }: Track): number {
+  #rank({ endpoint, ejectedUntilMs }: EndpointState): number {
     if (endpoint.status === "unhealthy") return 4;
     if (this.#runtime.clock.nowMs() < ejectedUntilMs) return 3;
     if (endpoint.status === "draining") return 2;
@@ -204,7 +204,7 @@ export class Balancer {
     return isEnough ? near : best;
   }
 
-  #choose(choices: readonly Choice[], avoid: ReadonlySet<string>): Track {
+  #choose(choices: readonly Choice[], avoid: ReadonlySet<string>): EndpointState {
     switch (this.#terms.balance) {
       case "round-robin":
         return this.#nextInTurn(choices, avoid);
@@ -216,7 +216,7 @@ export class Balancer {
   }
 
   /** Smooth weighted round-robin: an endpoint of weight 5 among endpoints of weight 1 is not picked five times in a row. */
-  #nextInTurn(choices: readonly Choice[], avoid: ReadonlySet<string>): Track {
+  #nextInTurn(choices: readonly Choice[], avoid: ReadonlySet<string>): EndpointState {
     let totalWeight = 0;
     let next = choices[0]!.group;
     for (const { group, count } of choices) {
@@ -236,7 +236,7 @@ export class Balancer {
     choices: readonly Choice[],
     avoid: ReadonlySet<string>,
     shareOf: (group: Group) => number,
-  ): Track {
+  ): EndpointState {
     const { prng } = this.#runtime;
     const total = choices.reduce((sum, { group, count }) => sum + shareOf(group) * count, 0);
     let left = (prng.nextUint32() / 2 ** 32) * total;
@@ -248,7 +248,7 @@ export class Balancer {
     return memberFrom(group, nextBelow(prng, group.members.length), avoid);
   }
 
-  #betterOfTwo(choices: readonly Choice[], avoid: ReadonlySet<string>): Track {
+  #betterOfTwo(choices: readonly Choice[], avoid: ReadonlySet<string>): EndpointState {
     const one = this.#atRandom(choices, avoid, () => 1);
     const others = choices
       .map(({ group, count }) => ({ group, count: group === one.group ? count - 1 : count }))
@@ -259,7 +259,7 @@ export class Balancer {
   }
 }
 
-function newTrack(endpoint: Endpoint): Track {
+function newEndpointState(endpoint: Endpoint): EndpointState {
   return {
     endpoint,
     inFlight: 0,
@@ -276,7 +276,7 @@ function newGroup(terms: Pick<Group, "id" | "rank" | "isNear" | "weight">): Grou
 }
 
 /** The first member at or after `start`, wrapping around, that is not in `avoid`. Requires: there is one. */
-function memberFrom({ members }: Group, start: number, avoid: ReadonlySet<string>): Track {
+function memberFrom({ members }: Group, start: number, avoid: ReadonlySet<string>): EndpointState {
   let at = start % members.length;
   while (avoid.has(members[at]!.endpoint.key)) at = (at + 1) % members.length;
   return members[at]!;
@@ -286,7 +286,7 @@ function countOf(choices: readonly Choice[]): number {
   return choices.reduce((sum, { count }) => sum + count, 0);
 }
 
-function costOf({ endpoint, inFlight, failures }: Track): number {
+function costOf({ endpoint, inFlight, failures }: EndpointState): number {
   return ((inFlight + 1) * (1 + FAILURE_COST * failures)) / weightOf(endpoint);
 }
 

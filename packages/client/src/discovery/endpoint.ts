@@ -154,16 +154,16 @@ export function encodeEndpoint(
  */
 export function decodeEndpoint(pair: KeyValue): Endpoint {
   const { Addr: addr, Metadata: metadata = null } = updateOf(pair);
-  const told: Partial<OwnMetadata> = isRecord(metadata) ? metadata : {};
-  const isOwn = typeof told.instance === "string";
-  const { weight, zone, status } = told;
+  const fields: Partial<OwnMetadata> = isRecord(metadata) ? metadata : {};
+  const isOwn = typeof fields.instance === "string";
+  const { weight, zone, status } = fields;
   return Object.freeze({
     key: pair.keyText,
     addr,
     weight: typeof weight === "number" && Number.isFinite(weight) && weight >= 0 ? weight : 1,
     zone: typeof zone === "string" ? zone : null,
     status: STATUSES.has(status) ? (status as EndpointStatus) : "up",
-    meta: isOwn ? (told.meta ?? null) : metadata,
+    meta: isOwn ? (fields.meta ?? null) : metadata,
   });
 }
 

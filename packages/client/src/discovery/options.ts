@@ -9,7 +9,7 @@ import { type PublishOptions, publishedDrainMs } from "./publish.ts";
 export type HealthCheck = (signal: AbortSignal) => boolean | Promise<boolean>;
 
 /** The timing of a health check, in milliseconds. */
-interface HealthTerms {
+interface HealthCheckOptions {
   readonly check: HealthCheck;
   readonly intervalMs: number;
   readonly timeoutMs: number;
@@ -21,7 +21,7 @@ interface HealthTerms {
  */
 export async function watchHealth(
   clock: Clock,
-  terms: HealthTerms,
+  terms: HealthCheckOptions,
   signal: AbortSignal,
   onVerdict: (problem: unknown) => void,
 ): Promise<void> {
@@ -33,12 +33,12 @@ export async function watchHealth(
   }
 }
 
-async function ask(clock: Clock, terms: HealthTerms, signal: AbortSignal): Promise<unknown> {
+async function ask(clock: Clock, terms: HealthCheckOptions, signal: AbortSignal): Promise<unknown> {
   const { check, timeoutMs } = terms;
   using limit = new OperationLimit(clock, "the health check", { timeoutMs, signal });
-  const answering = Promise.resolve().then(() => check(limit.signal));
+  const checking = Promise.resolve().then(() => check(limit.signal));
   try {
-    const isHealthy = await orAborted(answering, limit.signal);
+    const isHealthy = await orAborted(checking, limit.signal);
     return isHealthy ? null : new Error("the health check returned false");
   } catch (error) {
     return error ?? new Error("the health check failed");
@@ -120,9 +120,9 @@ export interface RegisterOptions {
 }
 
 /** The validated options, with durations in milliseconds. */
-export interface RegisterTerms {
+export interface ResolvedRegisterOptions {
   readonly onError: RegisterOptions["onError"];
-  readonly health: HealthTerms | null;
+  readonly health: HealthCheckOptions | null;
   readonly whenUnhealthy: "remove" | "mark";
   readonly drainMs: number;
   readonly publish: PublishOptions;
@@ -149,7 +149,7 @@ const REGISTER_RULES: Rules<RegisterOptions> = {
 };
 
 /** @throws TypeError, RangeError */
-export function registerTerms(options: RegisterOptions): RegisterTerms {
+export function resolveRegisterOptions(options: RegisterOptions): ResolvedRegisterOptions {
   checkOptions(options, REGISTER_RULES);
   const { health, whenUnhealthy = "remove", ttl = null, session = null, publish = {} } = options;
   if (ttl !== null && session !== null) throw new TypeError("pass either ttl or session, not both");
@@ -211,7 +211,7 @@ export interface UseOptions {
 }
 
 /** The validated options, with durations in milliseconds. */
-export interface BalanceTerms {
+export interface BalancerOptions {
   readonly balance: Balance;
   readonly zone: string | null;
   readonly zoneMin: number;
@@ -226,7 +226,7 @@ const USE_RULES: Rules<UseOptions> = {
 };
 
 /** @throws TypeError, RangeError */
-export function balanceTerms(options: UseOptions): BalanceTerms {
+export function resolveBalancerOptions(options: UseOptions): BalancerOptions {
   checkOptions(options, USE_RULES);
   const { balance = "p2c", prefer } = options;
   const { zone = null, min: zoneMin = 1 } = prefer ?? {};

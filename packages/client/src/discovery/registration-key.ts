@@ -13,7 +13,7 @@ import type { Sessions } from "../session/sessions.ts";
 import type { Subscription } from "../watch/subscription.ts";
 import { onFirst } from "../watch/until-event.ts";
 import { type Holder, holderOf } from "./endpoint.ts";
-import type { RegisterTerms } from "./options.ts";
+import type { ResolvedRegisterOptions } from "./options.ts";
 import type { Publication } from "./publish.ts";
 
 /** What a registration writes, and how it treats what it finds in its key. */
@@ -75,15 +75,15 @@ export class RegistrationKey {
   }
 
   /** The registration's key and the published ones, with their namespaces. */
-  get wholeKeys(): readonly Uint8Array[] {
-    return [this.#wholeKey, ...this.#publications.flat().map(({ key }) => key)];
+  get fullKeys(): readonly Uint8Array[] {
+    return [this.#fullKey, ...this.#publications.flat().map(({ key }) => key)];
   }
 
   /** Writes nothing: a server also checks the permissions of the branch that it does not take. @throws ConclaveError PERMISSION_DENIED */
   async checkAccess(): Promise<void> {
     await new Txn(this.#context.transport, NO_NAMESPACE)
-      .then(...this.wholeKeys.map((key) => op.get(key)))
-      .else(...this.wholeKeys.map((key) => op.delete(key)))
+      .then(...this.fullKeys.map((key) => op.get(key)))
+      .else(...this.fullKeys.map((key) => op.delete(key)))
       .commit();
   }
 
@@ -159,14 +159,14 @@ export class RegistrationKey {
       .map(({ key }) => onFirst(store, "delete", key, revision + 1, callback, onFailed));
   }
 
-  get #wholeKey(): Uint8Array {
+  get #fullKey(): Uint8Array {
     return this.#context.namespace.keyOf(this.key);
   }
 
   /** A transaction that applies only if the key still has this mod revision. */
   #ifAt(modRevision: number) {
     const txn = new Txn(this.#context.transport, NO_NAMESPACE);
-    return txn.if(compare({ key: this.#wholeKey }).modRevision.eq(modRevision));
+    return txn.if(compare({ key: this.#fullKey }).modRevision.eq(modRevision));
   }
 
   async #putOver({ value, publishedWeight }: ReturnType<Claim["desired"]>, signal: AbortSignal) {
@@ -178,8 +178,8 @@ export class RegistrationKey {
       );
     try {
       return await this.#ifAt(this.#knownModRevision)
-        .then(op.put(this.#wholeKey, value, lease), ...published)
-        .else(op.get(this.#wholeKey))
+        .then(op.put(this.#fullKey, value, lease), ...published)
+        .else(op.get(this.#fullKey))
         .commit({ signal });
     } catch (error) {
       if (isUncertain(error)) this.#wasUncertain = true;
@@ -191,7 +191,7 @@ export class RegistrationKey {
   async #delete(found: KeyValue, signal: AbortSignal): Promise<Removed | null> {
     const published = this.#publications.flat().map(({ key }) => op.delete(key));
     const { succeeded, revision } = await this.#ifAt(found.modRevision)
-      .then(op.delete(this.#wholeKey), ...published)
+      .then(op.delete(this.#fullKey), ...published)
       .commit({ signal });
     return succeeded ? { revision, deleted: 1 } : null;
   }
@@ -216,12 +216,12 @@ export class RegistrationKey {
 /** Supplies the successive sessions of one registration. Unlike a lock, a registration continues on a new session after a loss. */
 export class SessionSource {
   readonly #sessions: Sessions;
-  readonly #terms: RegisterTerms;
+  readonly #terms: ResolvedRegisterOptions;
   readonly #given: Session | null;
   #own: Session | null = null;
   #last: Session | null = null;
 
-  constructor(sessions: Sessions, terms: RegisterTerms) {
+  constructor(sessions: Sessions, terms: ResolvedRegisterOptions) {
     this.#sessions = sessions;
     this.#terms = terms;
     this.#given = terms.session;

@@ -20,7 +20,12 @@ import {
   type Instance,
   servicePrefix,
 } from "./endpoint.ts";
-import { type RegisterOptions, type RegisterTerms, registerTerms, watchHealth } from "./options.ts";
+import {
+  type RegisterOptions,
+  type ResolvedRegisterOptions,
+  resolveRegisterOptions,
+  watchHealth,
+} from "./options.ts";
 import { checkPublishedWeight, publicationsOf } from "./publish.ts";
 import { type Claim, RegistrationKey, SessionSource } from "./registration-key.ts";
 
@@ -61,7 +66,7 @@ export class Registration implements AsyncDisposable {
   /** The name of the service. */
   readonly service: string;
   readonly #context: ClientContext;
-  readonly #terms: RegisterTerms;
+  readonly #terms: ResolvedRegisterOptions;
   readonly #sessions: SessionSource;
   readonly #instanceId: string;
   readonly #key: RegistrationKey;
@@ -93,7 +98,12 @@ export class Registration implements AsyncDisposable {
   #closing: Promise<void> | null = null;
 
   /** @internal */
-  constructor(context: ClientContext, service: string, instance: Instance, terms: RegisterTerms) {
+  constructor(
+    context: ClientContext,
+    service: string,
+    instance: Instance,
+    terms: ResolvedRegisterOptions,
+  ) {
     this.service = service;
     this.#context = context;
     this.#terms = terms;
@@ -240,7 +250,7 @@ export class Registration implements AsyncDisposable {
     },
     onFound: (holder) => {
       this.#followDrain(holder);
-      if (this.#isSibling(holder)) return this.#mayReplace || this.#shouldRelieve(holder);
+      if (this.#isSibling(holder)) return this.#mayReplace || this.#shouldTakeOver(holder);
       return this.#terms.replace || holder?.instanceId === this.#instanceId;
     },
   };
@@ -252,7 +262,7 @@ export class Registration implements AsyncDisposable {
   }
 
   /** Whether to take the key from a worker that is closing or unhealthy, so that the address stays `up`. */
-  #shouldRelieve(holder: Holder | null): boolean {
+  #shouldTakeOver(holder: Holder | null): boolean {
     return holder?.status !== "up" && this.#status() === "up";
   }
 
@@ -347,7 +357,7 @@ export class Registration implements AsyncDisposable {
   async #put(session: Session) {
     const { signal } = this.#leave;
     const leaseId = await session.open({ signal });
-    const unbound = this.#boundSession === session ? [] : this.#key.wholeKeys;
+    const unbound = this.#boundSession === session ? [] : this.#key.fullKeys;
     const bound = unbound.map((key) => session.bindKey(key, leaseId, signal));
     this.#boundSession = session;
     try {
@@ -437,7 +447,7 @@ export async function openRegistration(
   instance: Instance,
   options: RegisterOptions,
 ): Promise<Registration> {
-  const terms = registerTerms(options);
+  const terms = resolveRegisterOptions(options);
   const { signal } = options;
   const checked = checkedInstance(instance);
   if (signal?.aborted) throw endedBy(signal, "not-applied");

@@ -17,7 +17,12 @@ import {
 } from "./endpoint.ts";
 import { EndpointList } from "./endpoint-list.ts";
 import { type FetchOptions, fetchFrom, isTimeout } from "./fetch.ts";
-import { type BalanceTerms, balanceTerms, type UseOptions, waitMsOf } from "./options.ts";
+import {
+  type BalancerOptions,
+  resolveBalancerOptions,
+  type UseOptions,
+  waitMsOf,
+} from "./options.ts";
 
 /**
  * An up-to-date view of the instances of a service, with client-side load balancing. Created by {@link Services.use}.
@@ -37,7 +42,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   readonly name: string;
   readonly #context: ClientContext;
   readonly #mirror: Mirror<Endpoint>;
-  readonly #terms: BalanceTerms;
+  readonly #terms: BalancerOptions;
   /** Created on first use: many views are only read. */
   #createdBalancer: Balancer | null = null;
   readonly #list = new EndpointList();
@@ -47,7 +52,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   constructor(context: ClientContext, name: string, options: UseOptions) {
     this.name = name;
     this.#context = context;
-    this.#terms = balanceTerms(options);
+    this.#terms = resolveBalancerOptions(options);
     const { signal, onError } = options;
     const prefix = servicePrefix(name);
     this.#mirror = new Mirror<Endpoint>(

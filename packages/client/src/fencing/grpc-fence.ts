@@ -1,5 +1,5 @@
 import { type FenceToken, fenceText } from "./fence-token.ts";
-import { assertWhole, FENCE_HEADER, type FenceCheck, fenceRefusal } from "./http-fence.ts";
+import { assertValidCheck, FENCE_HEADER, type FenceCheck, fenceRefusal } from "./http-fence.ts";
 
 /** The subset of grpc-js's `Metadata` that is used here. */
 interface GrpcMetadata {
@@ -62,7 +62,7 @@ export function grpcFenced<Call extends GrpcCall, Callback extends GrpcCallback>
   check: FenceCheck<Call>,
   unaryHandler: (call: Call, callback: Callback) => void,
 ) {
-  assertWhole(check);
+  assertValidCheck(check);
   return (call: Call, callback: Callback): void => {
     const values = call.metadata.get(FENCE_HEADER).map(String);
     const header = values.length > 1 ? values : values[0];

@@ -97,9 +97,9 @@ export async function fenceRefusal<Request>(
 }
 
 /** Validates the configuration at setup rather than on the first request. @throws TypeError */
-export function assertWhole<Request>(check: FenceCheck<Request>): void {
-  const isWhole = typeof check?.gate?.admit === "function" && typeof check.resource === "function";
-  must(isWhole, "check", "an object with gate and resource", check);
+export function assertValidCheck<Request>(check: FenceCheck<Request>): void {
+  const isValid = typeof check?.gate?.admit === "function" && typeof check.resource === "function";
+  must(isValid, "check", "an object with gate and resource", check);
 }
 
 /** The subset of Node.js, Express and Fastify requests that is used here. */
@@ -126,7 +126,7 @@ interface ExpressResponse {
  * ```
  */
 export function expressFence<Request extends HeadersOfNode>(check: FenceCheck<Request>) {
-  assertWhole(check);
+  assertValidCheck(check);
   return (request: Request, response: ExpressResponse, next: (error?: unknown) => void): void => {
     fenceRefusal(check, request, request.headers[FENCE_HEADER]).then((refusal) => {
       if (refusal === null) next();
@@ -154,7 +154,7 @@ interface FastifyReply {
  * ```
  */
 export function fastifyFence<Request extends HeadersOfNode>(check: FenceCheck<Request>) {
-  assertWhole(check);
+  assertValidCheck(check);
   return async (request: Request, reply: FastifyReply): Promise<unknown> => {
     const refusal = await fenceRefusal(check, request, request.headers[FENCE_HEADER]);
     if (refusal === null) return undefined;
@@ -185,7 +185,7 @@ interface HonoContext {
  * ```
  */
 export function honoFence<Context extends HonoContext>(check: FenceCheck<Context>) {
-  assertWhole(check);
+  assertValidCheck(check);
   return async (context: Context, next: () => Promise<void>): Promise<Response | undefined> => {
     const refusal = await fenceRefusal(check, context, context.req.header(FENCE_HEADER));
     if (refusal !== null) {

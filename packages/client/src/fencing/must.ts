@@ -17,15 +17,15 @@ export function shown(given: unknown): string {
   return Array.isArray(given) ? "an array" : `an object (${given.constructor?.name ?? "null"})`;
 }
 
-export const complaint = (name: string, expected: string, given: unknown): string =>
+export const mismatchMessage = (name: string, expected: string, given: unknown): string =>
   `${name} must be ${expected}; received ${shown(given)}`;
 
 /** @throws TypeError that names the argument, the expected value and the received one */
 export function must(
-  isRight: boolean,
+  isValid: boolean,
   name: string,
   expected: string,
   given: unknown,
-): asserts isRight {
-  if (!isRight) throw new TypeError(complaint(name, expected, given));
+): asserts isValid {
+  if (!isValid) throw new TypeError(mismatchMessage(name, expected, given));
 }

@@ -61,8 +61,8 @@ export class GrpcEndpoint {
   /** Calls in flight. Count. */
   #calls = 0;
   /** When the server last responded. Monotonic ms. */
-  #heardAtMs = 0;
-  #isAsking = false;
+  #lastResponseMs = 0;
+  #isProbing = false;
   #state = connectivityState.IDLE;
   #hasFailed = false;
   #isClosed = false;
@@ -86,15 +86,15 @@ export class GrpcEndpoint {
   }
 
   get isReady(): boolean {
-    return this.#state === connectivityState.READY && !this.#isDoubtful;
+    return this.#state === connectivityState.READY && !this.#mayBeDead;
   }
 
   /**
    * Whether the connection has been idle for so long that the network may have dropped it silently. A call sent on a dropped connection
    * would have an unknown outcome.
    */
-  get #isDoubtful(): boolean {
-    return this.#calls === 0 && performance.now() - this.#heardAtMs >= LIMITS.keepaliveTimeMs;
+  get #mayBeDead(): boolean {
+    return this.#calls === 0 && performance.now() - this.#lastResponseMs >= LIMITS.keepaliveTimeMs;
   }
 
   onCallStarted(): void {
@@ -103,20 +103,20 @@ export class GrpcEndpoint {
 
   onCallEnded(): void {
     this.#calls -= 1;
-    this.#heardAtMs = performance.now();
+    this.#lastResponseMs = performance.now();
   }
 
   /** Called when a call has to wait. Probes a doubtful connection, and replaces it if the server does not respond. */
-  clearDoubt(): void {
-    if (this.#isAsking || this.#state !== connectivityState.READY || !this.#isDoubtful) return;
-    this.#isAsking = true;
+  probeIfIdle(): void {
+    if (this.#isProbing || this.#state !== connectivityState.READY || !this.#mayBeDead) return;
+    this.#isProbing = true;
     const asked = this.client;
     const deadline = Date.now() + LIMITS.keepaliveTimeoutMs;
     const nothing = Buffer.alloc(0);
     asked.makeUnaryRequest(HEALTH_PATH, asIs, asIs, nothing, { deadline }, (error) => {
-      this.#isAsking = false;
+      this.#isProbing = false;
       if (this.#isClosed) return;
-      this.#heardAtMs = performance.now();
+      this.#lastResponseMs = performance.now();
       if (error?.code === status.DEADLINE_EXCEEDED) {
         this.client = this.#open();
         asked.close();
@@ -144,7 +144,7 @@ export class GrpcEndpoint {
     this.#state = channel.getConnectivityState(true);
     if (this.#state === connectivityState.READY) this.#hasFailed = false;
     if (this.#state === connectivityState.TRANSIENT_FAILURE) this.#hasFailed = true;
-    if (this.#state === connectivityState.READY) this.#heardAtMs = performance.now();
+    if (this.#state === connectivityState.READY) this.#lastResponseMs = performance.now();
     channel.watchConnectivityState(this.#state, Number.POSITIVE_INFINITY, () => {
       if (this.client !== client) return;
       this.#look();
@@ -170,7 +170,7 @@ interface GrpcCallOwner {
   forget(call: GrpcCall): void;
 }
 
-const bytesAsTheyAre = (bytes: Buffer): Buffer => bytes;
+const passThrough = (bytes: Buffer): Buffer => bytes;
 
 /** Wraps the bytes in the Buffer that grpc-js requires, without copying them. */
 const asBuffer = ({ buffer, byteOffset, byteLength }: Uint8Array): Buffer =>
@@ -310,7 +310,7 @@ export class GrpcStreamCall extends GrpcCall implements ClientStream {
     const stream: ClientDuplexStream<Buffer, Buffer> = endpoint.client.makeBidiStreamRequest(
       this.path,
       asBuffer,
-      bytesAsTheyAre,
+      passThrough,
       this.metadata(),
       remainingMs === Number.POSITIVE_INFINITY ? {} : { deadline: Date.now() + remainingMs },
     );
@@ -405,7 +405,7 @@ export class GrpcUnaryCall extends GrpcCall {
     const call = endpoint.client.makeUnaryRequest(
       this.path,
       asBuffer,
-      bytesAsTheyAre,
+      passThrough,
       this.#request,
       this.metadata(),
       { deadline: Date.now() + remainingMs },

@@ -130,7 +130,7 @@ export class GrpcCaller implements ClosableCaller {
       return;
     }
     this.#pending.add(call);
-    for (const endpoint of this.#endpoints) endpoint.clearDoubt();
+    for (const endpoint of this.#endpoints) endpoint.probeIfIdle();
     if (call.deadlineMs === Number.POSITIVE_INFINITY) return;
     call.waitTimer = this.#clock.setTimer(call.deadlineMs - this.#clock.nowMs(), () =>
       call.abort(Status.DEADLINE_EXCEEDED, DEADLINE_TEXT),

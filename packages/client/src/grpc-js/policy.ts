@@ -2,7 +2,7 @@
 import { type ChannelOptions, connectivityState, experimental, status } from "@grpc/grpc-js";
 import { Balancer } from "../discovery/balancer.ts";
 import type { Endpoint } from "../discovery/endpoint.ts";
-import type { BalanceTerms } from "../discovery/options.ts";
+import type { BalancerOptions } from "../discovery/options.ts";
 import { systemRuntime } from "../runtime.ts";
 
 export const POLICY_NAME = "conclave";
@@ -18,13 +18,13 @@ const FAILURES: readonly status[] = [status.UNAVAILABLE, status.DEADLINE_EXCEEDE
 const { CONNECTING, IDLE, READY, TRANSIENT_FAILURE } = connectivityState;
 
 export class PolicyConfig implements experimental.TypedLoadBalancingConfig {
-  readonly terms: BalanceTerms;
+  readonly terms: BalancerOptions;
 
-  constructor(terms: BalanceTerms) {
+  constructor(terms: BalancerOptions) {
     this.terms = terms;
   }
 
-  static createFromJson(terms: BalanceTerms): PolicyConfig {
+  static createFromJson(terms: BalancerOptions): PolicyConfig {
     return new PolicyConfig(terms);
   }
 

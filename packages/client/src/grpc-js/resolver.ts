@@ -1,7 +1,11 @@
 import { type ChannelOptions, experimental, type ServiceConfig, status } from "@grpc/grpc-js";
 import type { Client } from "../client.ts";
 import { type Endpoint, noEndpointError } from "../discovery/endpoint.ts";
-import { type BalanceTerms, balanceTerms, type UseOptions } from "../discovery/options.ts";
+import {
+  type BalancerOptions,
+  resolveBalancerOptions,
+  type UseOptions,
+} from "../discovery/options.ts";
 import type { Service } from "../discovery/service.ts";
 import { copiesOfGrpc } from "./grpc-copies.ts";
 import { POLICY_NAME, Policy, PolicyConfig, type ResolvedInstance } from "./policy.ts";
@@ -71,10 +75,10 @@ function resolved(instance: Endpoint): ResolvedInstance | null {
   return { addresses: [{ host, port }], instance };
 }
 
-interface ResolverTerms {
+interface ResolverSettings {
   readonly client: Client;
   readonly balance: GrpcResolverOptions["balance"];
-  readonly rules: BalanceTerms;
+  readonly rules: BalancerOptions;
 }
 
 /** One channel's view of a service. grpc-js creates, starts and destroys it. */
@@ -88,7 +92,7 @@ class ServiceResolver implements experimental.Resolver {
   #following: AbortController | null = null;
 
   constructor(
-    { client, balance, rules }: ResolverTerms,
+    { client, balance, rules }: ResolverSettings,
     service: string,
     listener: Listener,
     options: ChannelOptions,
@@ -167,7 +171,7 @@ class ServiceResolver implements experimental.Resolver {
  */
 export function registerGrpcResolver(client: Client, options: GrpcResolverOptions = {}): void {
   const { scheme = "etcd", balance, prefer } = options;
-  const rules = balanceTerms({ balance: "round-robin", ...(prefer && { prefer }) });
+  const rules = resolveBalancerOptions({ balance: "round-robin", ...(prefer && { prefer }) });
   class ClientResolver extends ServiceResolver {
     constructor(target: experimental.GrpcUri, listener: Listener, channelOptions: ChannelOptions) {
       super({ client, balance, rules }, target.path, listener, channelOptions);

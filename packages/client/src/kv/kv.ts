@@ -1,5 +1,5 @@
 import { KV } from "@conclave/wire";
-import { mustCount, toBeAwaited } from "../arguments.ts";
+import { mustCount, requireAwait } from "../arguments.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { KeyValue } from "./key-value.ts";
@@ -64,7 +64,7 @@ export class Kv {
     options: ReadOptions & CallOptions = {},
   ): Promise<KeyValue | TypedPair<unknown> | null> {
     const read = async () => found(key, await this.getAll(targetOf(key), options));
-    return toBeAwaited(read());
+    return requireAwait(read());
   }
 
   /**
@@ -89,7 +89,7 @@ export class Kv {
    */
   count(target: Target, options: ReadOptions & CallOptions = {}): Promise<number> {
     const read = this.getAll(target, { ...options, countOnly: true });
-    return toBeAwaited(read.then(({ count }) => count));
+    return requireAwait(read.then(({ count }) => count));
   }
 
   /**

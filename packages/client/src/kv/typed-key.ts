@@ -1,4 +1,4 @@
-import { isOfValue, isPromise, must } from "../arguments.ts";
+import { isPromise, must, representsValue } from "../arguments.ts";
 import { printed } from "../printed.ts";
 import { type Comparable, comparable } from "./compare.ts";
 import { type KeyValue, seenPair, shownPair } from "./key-value.ts";
@@ -132,7 +132,7 @@ export function keyTemplate<const Template extends string, T>(
       if (!isSchema) {
         const bytes = isPromise(value) ? undefined : codec.encode(value);
         must(
-          bytes !== undefined && isOfValue(bytes, value),
+          bytes !== undefined && representsValue(bytes, value),
           name,
           "a value that its codec can encode",
           value,
@@ -163,7 +163,7 @@ export function keyTemplate<const Template extends string, T>(
 /** A slash in a parameter could produce a key of a different template, possibly another user's. */
 function partOf(part: unknown, template: string, segment: string): string {
   const text = String(part ?? "");
-  if (text === "" || text.includes("/") || !isOfValue(text, part)) {
+  if (text === "" || text.includes("/") || !representsValue(text, part)) {
     throw new TypeError(`${template}: ${segment} must be a non-empty string without a slash`);
   }
   return text;

@@ -34,15 +34,12 @@ test.each(kinds)("an acquisition %s ends with its session or client", (_title, l
   }
 });
 
-test.each(kinds)(
-  "an acquisition %s on a lost session ends immediately",
-  (_title, limits) => {
-    const { limit, session } = newLimit(limits);
-    session.abort("lost");
-    limit.bindTo(session);
-    expect(limit.signal.reason).toBe("lost");
-  },
-);
+test.each(kinds)("an acquisition %s on a lost session ends immediately", (_title, limits) => {
+  const { limit, session } = newLimit(limits);
+  session.abort("lost");
+  limit.bindTo(session);
+  expect(limit.signal.reason).toBe("lost");
+});
 
 test("the limits of one acquisition do not end others on the same session", () => {
   const { clock, limit, session, lifecycle } = newLimit({ timeoutMs: 1_000 });

@@ -13,12 +13,12 @@ import { awaitedHolds } from "./task-holds.ts";
 import { WaitGraph } from "./wait-graph.ts";
 
 /** Delay before the first search, ms. Most waits end sooner. */
-const LOOK_AFTER_MS = 1_000;
-const LOOK_AGAIN_MAX_MS = 15_000;
+const FIRST_SEARCH_MS = 1_000;
+const SEARCH_INTERVAL_MAX_MS = 15_000;
 /** Waits of one client that become due within this time share a search, ms. */
-const LOOK_TOGETHER_MS = 250;
+const SEARCH_BATCH_MS = 250;
 /** The most waits in one search. */
-const TOGETHER_MAX = 1_000;
+const BATCH_WAITS_MAX = 1_000;
 /**
  * Delay before the next search for each step of the last one, ms. It bounds a client's request rate, however long the chains
  * are.
@@ -78,8 +78,8 @@ class DeadlockWatch {
     this.entry = entry;
     this.#context = context;
     this.#heldKeys = heldKeys;
-    this.#backoff = new Backoff(context.runtime.prng, LOOK_AFTER_MS, LOOK_AGAIN_MAX_MS);
-    this.lookLater();
+    this.#backoff = new Backoff(context.runtime.prng, FIRST_SEARCH_MS, SEARCH_INTERVAL_MAX_MS);
+    this.scheduleSearch();
     context.shared(CycleSearches).add(this);
   }
 
@@ -92,7 +92,7 @@ class DeadlockWatch {
     return nowMs >= this.#dueAtMs;
   }
 
-  lookLater(pauseMinMs = 0): void {
+  scheduleSearch(pauseMinMs = 0): void {
     const pauseMs = Math.max(pauseMinMs, this.#backoff.nextDelayMs());
     this.#dueAtMs = this.#context.runtime.clock.nowMs() + pauseMs;
   }
@@ -115,8 +115,8 @@ class DeadlockWatch {
     this.#isAnnounced = true;
   }
 
-  giveUp(circle: readonly StandingEntry[]): void {
-    this.#controller.abort(deadlockError(this.entry, circle));
+  giveUp(entriesInCycle: readonly StandingEntry[]): void {
+    this.#controller.abort(deadlockError(this.entry, entriesInCycle));
   }
 
   /** Call when the wait has ended. */
@@ -130,7 +130,7 @@ class CycleSearches {
   readonly #context: ClientContext;
   readonly #waits = new Set<DeadlockWatch>();
   #timer: Timer | null = null;
-  #isLooking = false;
+  #isSearching = false;
 
   constructor(context: ClientContext) {
     this.#context = context;
@@ -138,7 +138,7 @@ class CycleSearches {
 
   add(wait: DeadlockWatch): void {
     this.#waits.add(wait);
-    this.#lookLater();
+    this.#scheduleSearch();
   }
 
   remove(wait: DeadlockWatch): void {
@@ -148,18 +148,18 @@ class CycleSearches {
     this.#timer = null;
   }
 
-  #lookLater(): void {
-    if (this.#timer !== null || this.#isLooking || this.#waits.size === 0) return;
+  #scheduleSearch(): void {
+    if (this.#timer !== null || this.#isSearching || this.#waits.size === 0) return;
     const { clock } = this.#context.runtime;
-    this.#timer = clock.setTimer(LOOK_TOGETHER_MS, () => void this.#look());
+    this.#timer = clock.setTimer(SEARCH_BATCH_MS, () => void this.#look());
   }
 
   async #look(): Promise<void> {
     this.#timer = null;
-    this.#isLooking = true;
+    this.#isSearching = true;
     const { clock } = this.#context.runtime;
     const nowMs = clock.nowMs();
-    const due = [...this.#waits].filter((wait) => wait.isDue(nowMs)).slice(0, TOGETHER_MAX);
+    const due = [...this.#waits].filter((wait) => wait.isDue(nowMs)).slice(0, BATCH_WAITS_MAX);
     let steps = 0;
     try {
       await Promise.allSettled(due.map((wait) => wait.announce()));
@@ -167,9 +167,9 @@ class CycleSearches {
     } catch {
       // A failed search is repeated later; the waits continue.
     }
-    for (const wait of due) wait.lookLater(steps * PAUSE_PER_STEP_MS);
-    this.#isLooking = false;
-    this.#lookLater();
+    for (const wait of due) wait.scheduleSearch(steps * PAUSE_PER_STEP_MS);
+    this.#isSearching = false;
+    this.#scheduleSearch();
   }
 
   /** @returns how many steps it took */
@@ -177,16 +177,16 @@ class CycleSearches {
     const entries = waits.map(({ entry }) => entry);
     const graph = await WaitGraph.read(this.#context, entries);
     for (const wait of waits) {
-      const keys = graph.circleOf(wait.entry);
-      const circle = keys && (await graph.entriesOf(keys));
-      if (circle !== null && this.#waits.has(wait)) wait.giveUp(circle);
+      const keys = graph.cycleOf(wait.entry);
+      const entriesInCycle = keys && (await graph.entriesOf(keys));
+      if (entriesInCycle !== null && this.#waits.has(wait)) wait.giveUp(entriesInCycle);
     }
     return graph.steps;
   }
 }
 
-function deadlockError(entry: QueueEntry, circle: readonly StandingEntry[]): ConclaveError {
-  const cycle: WaitingLock[] = circle.map((waiting) => {
+function deadlockError(entry: QueueEntry, entriesInCycle: readonly StandingEntry[]): ConclaveError {
+  const cycle: WaitingLock[] = entriesInCycle.map((waiting) => {
     const { name, key, kv } = waiting;
     return { name, key, ...ownerOf(entryFacts(kv) ?? {}), waitingOn: waiting.waitingOn() };
   });

@@ -8,7 +8,7 @@ import { isEntry, queuePrefix } from "../ownership/order.ts";
 import { entryFacts, ownerOf, type StandingEntry, standingEntries } from "./query.ts";
 
 /** How long the explanation may delay a timeout, ms. */
-export const LOOK_MS = 500;
+export const DIAGNOSIS_TIMEOUT_MS = 500;
 /** The most entries that are read, oldest first. */
 const ENTRIES_MAX = 50;
 /** Characters of a leader's value that are shown. */
@@ -24,26 +24,30 @@ const DEADLOCK_HINT =
 
 /**
  * Adds the holder to the error of a wait that timed out.
- * @param askedAt the create revision of the waiter's entry; null if it had none
+ * @param queuedAt the create revision of the waiter's entry; null if it had none
  * @param mayBeDeadlock whether to suggest `within`, if this client holds other locks
  */
 export async function explainTimeout(
   context: ClientContext,
   names: readonly string[],
   timeout: ConclaveError,
-  askedAt: number | null,
+  queuedAt: number | null,
   mayBeDeadlock: boolean,
 ): Promise<ConclaveError> {
   const hint = mayBeDeadlock && context.lifecycle.hasHolds ? DEADLOCK_HINT : "";
-  const limits = { sort: { by: "create" }, limit: ENTRIES_MAX, timeout: LOOK_MS } as const;
-  return withFinding(timeout, async () => {
+  const limits = {
+    sort: { by: "create" },
+    limit: ENTRIES_MAX,
+    timeout: DIAGNOSIS_TIMEOUT_MS,
+  } as const;
+  return withDiagnosis(timeout, async () => {
     const queues = await Promise.all(
       names.map((name) => context.kv.getAll({ prefix: queuePrefix(name) }, limits)),
     );
     const isOwn = ({ name, kv }: StandingEntry) =>
       context.shared(LocalQueues).find(name, kv) !== null;
     const reasons = queues.map((queue, at) =>
-      whoIsInTheWay(names[at]!, queue, askedAt, isOwn, hint),
+      describeBlockers(names[at]!, queue, queuedAt, isOwn, hint),
     );
     return reasons.find((each) => each !== null) ?? null;
   });
@@ -53,7 +57,7 @@ export const isTimeout = (error: unknown): error is ConclaveError =>
   error instanceof ConclaveError && error.code === "TIMEOUT";
 
 /** Adds to a timeout what `look` finds in the store (null for nothing), or that the store could not be read. */
-export async function withFinding(
+export async function withDiagnosis(
   timeout: ConclaveError,
   look: () => Promise<string | null>,
 ): Promise<ConclaveError> {
@@ -67,15 +71,15 @@ export async function withFinding(
   return new ConclaveError(code, outcome, `${message}: ${found}`, { cause });
 }
 
-function whoIsInTheWay(
+function describeBlockers(
   name: string,
   { items, more }: RangeResult,
-  askedAt: number | null,
+  queuedAt: number | null,
   isOwn: (holder: StandingEntry) => boolean,
   hint: string,
 ): string | null {
   const before = items.filter(
-    (each) => isEntry(each) && each.createRevision < (askedAt ?? Number.POSITIVE_INFINITY),
+    (each) => isEntry(each) && each.createRevision < (queuedAt ?? Number.POSITIVE_INFINITY),
   );
   const [oldest] = before;
   if (oldest === undefined) return null;
@@ -109,10 +113,10 @@ function shownValue({ text }: KeyValue): string {
 
 function sinceText(since: unknown): string {
   const ms = typeof since === "string" ? Date.now() - Date.parse(since) : Number.NaN;
-  return ms >= 0 ? `, which requested it ${spoken(ms)} ago` : "";
+  return ms >= 0 ? `, which requested it ${formatDuration(ms)} ago` : "";
 }
 
-function spoken(ms: number): string {
+function formatDuration(ms: number): string {
   if (ms < 1_000) return `${Math.round(ms)} ms`;
   const seconds = Math.round(ms / 1_000);
   if (seconds < 120) return `${seconds} s`;

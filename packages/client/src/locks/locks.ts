@@ -16,9 +16,9 @@ import {
   type Lock,
   type LockName,
   type LockOptions,
-  type LockTerms,
-  lockTerms,
   type RequestOptions,
+  type ResolvedLockOptions,
+  resolveLockOptions,
 } from "./options.ts";
 import { type LockQuery, type LockQueryOptions, queryLocks } from "./query.ts";
 import { removeThoseAhead } from "./steal.ts";
@@ -98,7 +98,7 @@ export class Locks {
    * ```
    */
   async acquire(name: LockName, options: LockOptions = {}): Promise<Lock> {
-    const terms = lockTerms(name, options);
+    const terms = resolveLockOptions(name, options);
     using acquisition = this.#begin(terms, options);
     const { names, session, within } = terms;
     const wait = { kind: "lock", names, session, mayBeDeadlock: within.length === 0 } as const;
@@ -117,7 +117,7 @@ export class Locks {
    */
   async try(name: LockName, options: LockOptions = {}): Promise<Lock | null> {
     const context = this.#context;
-    const terms = lockTerms(name, options);
+    const terms = resolveLockOptions(name, options);
     const { names, claim, steals, within } = terms;
     using acquisition = this.#begin(terms, options);
     // A shared lock may be available although another task of this client is about to request it too.
@@ -177,7 +177,7 @@ export class Locks {
     options: RequestOptions,
     body: Body<Result>,
   ): Promise<Result> {
-    const { names, claim } = lockTerms(name, options);
+    const { names, claim } = resolveLockOptions(name, options);
     if (claim.kind === "permits") throw new TypeError("reentrant cannot be combined with permits");
     const outer = heldByThisTask(this.#context, names, claim);
     if (outer !== null) return await runInside(outer, body);
@@ -185,7 +185,7 @@ export class Locks {
     return await this.runUnder(lock, () => runReentrant(this.#context, lock, claim, body));
   }
 
-  #begin({ names }: LockTerms, options: LockOptions): Acquisition {
+  #begin({ names }: ResolvedLockOptions, options: LockOptions): Acquisition {
     const what = () => `locking ${names.map((name) => JSON.stringify(name)).join(", ")}`;
     return new Acquisition(this.#context, limitsOf(options, LOCK_RULES), what);
   }
@@ -195,7 +195,7 @@ export class Locks {
    * takes no turns: a wait inside a client is invisible to deadlock detection, so it waits at the server instead.
    * @returns its turns, and the locks that it is known to hold
    */
-  async #takeTurns(terms: LockTerms, signal: AbortSignal): Promise<Turns> {
+  async #takeTurns(terms: ResolvedLockOptions, signal: AbortSignal): Promise<Turns> {
     if (terms.steals || terms.within.length > 0) return { turns: [], held: terms.within };
     const turns: LocalTurn[] = [];
     try {
@@ -225,7 +225,7 @@ export class Locks {
     return held;
   }
 
-  #tryTurns({ names, share }: LockTerms): readonly LocalTurn[] | null {
+  #tryTurns({ names, share }: ResolvedLockOptions): readonly LocalTurn[] | null {
     const turns: LocalTurn[] = [];
     for (const name of names) {
       const turn = this.#context.shared(LocalQueues).of(name).tryEnter(share);
@@ -256,7 +256,7 @@ export class Locks {
 
   /** Makes a lock of the entry that `enter` returns. If there is none, undoes everything. Takes ownership of the turns. */
   async #hold(
-    { names, claim, value, maxHoldMs, delayMs, share, session: choice }: LockTerms,
+    { names, claim, value, maxHoldMs, delayMs, share, session: choice }: ResolvedLockOptions,
     acquisition: Acquisition,
     turns: readonly LocalTurn[],
     waitsOutOutages: boolean,

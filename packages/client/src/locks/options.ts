@@ -1,6 +1,13 @@
 import { hostname } from "node:os";
 import { type Claim, EXCLUSIVE } from "@conclave/wire";
-import { checkOptions, isOfValue, must, mustCount, nameOf, type Rules } from "../arguments.ts";
+import {
+  checkOptions,
+  must,
+  mustCount,
+  nameOf,
+  type Rules,
+  representsValue,
+} from "../arguments.ts";
 import { CALL_RULES, type Duration, durationMs, leaseTtlMs } from "../limits.ts";
 import { Hold } from "../ownership/hold.ts";
 import type { Share } from "../ownership/local-queue.ts";
@@ -133,7 +140,7 @@ export const LOCK_RULES: Rules<RequestOptions> = {
 export const LOCK_NAMES_MAX = 32;
 
 /** Validated options. */
-export interface LockTerms {
+export interface ResolvedLockOptions {
   /** Sorted and unique. */
   readonly names: readonly string[];
   readonly claim: Claim;
@@ -149,7 +156,10 @@ export interface LockTerms {
 }
 
 /** @throws TypeError or RangeError naming what is wrong */
-export function lockTerms(name: string | readonly string[], options: LockOptions): LockTerms {
+export function resolveLockOptions(
+  name: string | readonly string[],
+  options: LockOptions,
+): ResolvedLockOptions {
   // With a body in place of the options, the lock would be held forever and the body would never run.
   must(
     typeof options !== "function",
@@ -221,7 +231,7 @@ function claimAsked({ mode = "exclusive", permits, of }: LockOptions): Claim {
 
 /** The JSON value of the queue entry, which describes the requester. */
 function entryValue({ label }: LockOptions, claim: Claim, names: readonly string[]): string {
-  must(label === undefined || isOfValue(String(label), label), "label", "a string", label);
+  must(label === undefined || representsValue(String(label), label), "label", "a string", label);
   if (label != null || names.length > 1 || claim.kind !== "exclusive") {
     const text = label == null ? undefined : String(label);
     return describeRequester(text, { ...(names.length > 1 && { names }), ...claimFields(claim) });

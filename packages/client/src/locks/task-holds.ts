@@ -8,7 +8,7 @@ import type { Hold } from "../ownership/hold.ts";
 import type { Body } from "./options.ts";
 
 /** The stack is inspected only for waits that last longer than this, ms. */
-const LOOK_AFTER_MS = 300;
+const INSPECT_AFTER_MS = 300;
 /** The most stack frames that are inspected. */
 const FRAMES_MAX = 200;
 const MARK = "conclave holds ";
@@ -72,7 +72,7 @@ export async function awaitedHolds(
   let hasSettled = false;
   let timer: Timer | undefined;
   await new Promise<void>((resolve) => {
-    timer = context.runtime.clock.setTimer(LOOK_AFTER_MS, resolve);
+    timer = context.runtime.clock.setTimer(INSPECT_AFTER_MS, resolve);
     const settle = () => {
       hasSettled = true;
       resolve();

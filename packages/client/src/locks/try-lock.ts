@@ -25,10 +25,10 @@ import { Backoff, isUncertain } from "../retry.ts";
 import { assertHadSpace } from "../session/full-store.ts";
 
 /** Attempts on a queue that keeps changing, before the lock counts as taken. */
-const LOOKS_MAX = 50;
+const ATTEMPTS_MAX = 50;
 /** Delays between attempts, ms. Without jitter, simultaneous requests would keep invalidating each other. */
-const LOOK_AGAIN_MIN_MS = 1;
-const LOOK_AGAIN_MAX_MS = 50;
+const RETRY_MIN_MS = 1;
+const RETRY_MAX_MS = 50;
 const ONE_KEY = { limit: 1, keysOnly: true } as const;
 
 /**
@@ -46,9 +46,9 @@ export async function enterIfFree(
     if (entered !== "unclear") return entered === "taken" ? null : entered;
   }
   const { clock, prng } = context.runtime;
-  const backoff = new Backoff(prng, LOOK_AGAIN_MIN_MS, LOOK_AGAIN_MAX_MS);
-  for (let look = 0; look < LOOKS_MAX; look += 1) {
-    const unchanged = await lookAround(context, entering, signal);
+  const backoff = new Backoff(prng, RETRY_MIN_MS, RETRY_MAX_MS);
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
+    const unchanged = await checkQueues(context, entering, signal);
     if (unchanged === null) return null;
     const entered = await enterIf(context, entering, leaseId, unchanged, signal);
     if (typeof entered === "object") return entered;
@@ -61,7 +61,7 @@ export async function enterIfFree(
  * Reads the queues to see whether the claim would be granted.
  * @returns null if not; otherwise conditions that hold as long as no entry is added
  */
-async function lookAround(
+async function checkQueues(
   context: ClientContext,
   { names, claim }: Entering,
   signal: AbortSignal,

@@ -6,7 +6,7 @@ import { isEntry, queuePrefix } from "../ownership/order.ts";
 import { entryFacts, type StandingEntry, standingIn } from "./query.ts";
 
 /** Tasks in the longest cycle that is detected. Count. Each task of another client costs a round trip. */
-const CIRCLE_MAX = 1_000;
+const CYCLE_MAX = 1_000;
 /** Waits that one search follows. Count. */
 const WAITS_MAX = 10_000;
 /** The initial and the maximum number of entries read from a queue to find its holders. */
@@ -61,8 +61,8 @@ export class WaitGraph {
     const youngest = Math.max(...entries.map(({ createRevision }) => createRevision));
     let keys: readonly string[] = [...graph.#ages.keys()];
     await graph.#follow(keys, youngest);
-    const mayGoOn = () => graph.steps < CIRCLE_MAX && graph.#ages.size < WAITS_MAX;
-    for (; keys.length > 0 && mayGoOn(); graph.steps += 1) {
+    const mayContinue = () => graph.steps < CYCLE_MAX && graph.#ages.size < WAITS_MAX;
+    for (; keys.length > 0 && mayContinue(); graph.steps += 1) {
       const next = new Set(keys.flatMap((key) => graph.#next(key)));
       keys = await graph.#follow([...next], youngest);
     }
@@ -70,10 +70,10 @@ export class WaitGraph {
   }
 
   /** The keys of a cycle in which this entry is the youngest, or null if there is none. */
-  circleOf({ keys, createRevision }: WaitingEntry): readonly string[] | null {
+  cycleOf({ keys, createRevision }: WaitingEntry): readonly string[] | null {
     const cameFrom = new Map<string, string | null>(keys.map((key) => [key, null]));
     let reached: readonly string[] = keys;
-    for (let length = 0; reached.length > 0 && length < CIRCLE_MAX; length += 1) {
+    for (let length = 0; reached.length > 0 && length < CYCLE_MAX; length += 1) {
       const further: string[] = [];
       for (const key of reached) {
         for (const next of this.#next(key)) {
@@ -117,19 +117,19 @@ export class WaitGraph {
    * @returns the keys of those that exist, were not visited before, and are not younger than `youngest`
    */
   async #follow(keys: readonly string[], youngest: number): Promise<readonly string[]> {
-    const unmet = keys.filter((key) => !this.#ages.has(key));
+    const unvisited = keys.filter((key) => !this.#ages.has(key));
     let unread = [...new Set(keys.map(queueOf))].filter((name) => !this.#fronts.has(name));
     const found = await this.#readAll([
-      ...unmet.map((key) => (at: At) => op.getAll({ key }, { ...at, keysOnly: true })),
+      ...unvisited.map((key) => (at: At) => op.getAll({ key }, { ...at, keysOnly: true })),
       ...unread.map((name) => frontReader(name, HOLDERS_MIN)),
     ]);
-    let fronts = found.slice(unmet.length);
+    let fronts = found.slice(unvisited.length);
     for (let limit = HOLDERS_MIN * 8; ; limit *= 8) {
       unread = unread.filter((name, at) => !this.#setFront(name, fronts[at]!));
       if (unread.length === 0 || limit > HOLDERS_MAX) break;
       fronts = [...(await this.#readAll(unread.map((name) => frontReader(name, limit))))];
     }
-    return unmet.filter((key, at) => {
+    return unvisited.filter((key, at) => {
       const [entry] = found[at]!.items;
       if (entry === undefined || entry.createRevision > youngest) return false;
       this.#ages.set(key, entry.createRevision);

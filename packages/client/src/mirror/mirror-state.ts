@@ -183,7 +183,7 @@ export class MirrorState<T> {
       value: new Uint8Array(wire.value),
     });
     try {
-      if (isStrange(id)) throw invalidValueError(pair.keyText, "the key is not UTF-8");
+      if (isNonUtf8(id)) throw invalidValueError(pair.keyText, "the key is not UTF-8");
       changes.values.set(id, { value: this.#decode(pair) });
     } catch (error) {
       if (this.#policy === "throw" || !(error instanceof ConclaveError)) throw error;
@@ -226,17 +226,17 @@ function remove<T>(changes: Changes<T>, id: string): void {
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** The prefix of the id of a key that is not UTF-8. No UTF-8 decodes to a lone surrogate, so it cannot collide with another key. */
-const STRANGE = "\ud800";
+const NON_UTF8_PREFIX = "\ud800";
 
 /** The key as a string, or a unique substitute if it is not valid UTF-8. */
 function keyId(key: Uint8Array): string {
   try {
     return decoder.decode(key);
   } catch {
-    return STRANGE + key.join();
+    return NON_UTF8_PREFIX + key.join();
   }
 }
 
-function isStrange(id: string): boolean {
-  return id.startsWith(STRANGE);
+function isNonUtf8(id: string): boolean {
+  return id.startsWith(NON_UTF8_PREFIX);
 }

@@ -55,8 +55,8 @@ const RULES: Rules<MirrorOptions & { fallback?: unknown; fallbackFile?: string }
 };
 
 /** The initial and the maximum time that {@link Mirror.atLeast} waits for an event before it queries the server. */
-const PATIENCE_MIN_MS = 20;
-const PATIENCE_MAX_MS = 500;
+const EVENT_WAIT_MIN_MS = 20;
+const EVENT_WAIT_MAX_MS = 500;
 
 /**
  * A local copy of a range of keys that is kept up to date. It is both a map that is read without network requests and a stream of changes.
@@ -244,7 +244,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     mustCount(Number.isSafeInteger(revision), "revision", "an integer", revision);
     const { timeoutMs = transport.timeoutMs, signal } = limitsOf(options);
     const epoch = this.#storeEpoch;
-    const patience = new Backoff(runtime.prng, PATIENCE_MIN_MS, PATIENCE_MAX_MS);
+    const patience = new Backoff(runtime.prng, EVENT_WAIT_MIN_MS, EVENT_WAIT_MAX_MS);
     using limit = new OperationLimit(runtime.clock, `waiting for revision ${revision}`, {
       timeoutMs,
       signal,

@@ -98,7 +98,7 @@ const PREFIX = "conclave.limits/";
 const PER_MS_MIN = 100;
 const TIMEOUT_DEFAULT_MS = 2_000;
 /** How long calls fail without a request after an outage is detected. */
-const AWAY_MS = 1_000;
+const OUTAGE_CACHE_MS = 1_000;
 /** Keys and limiters that a client remembers. The least recently used is dropped first, with its reserved permits. Count. */
 const REMEMBERED_MAX = 10_000;
 
@@ -147,7 +147,7 @@ class RateLimiter implements Limiter {
   readonly #prefix: string;
   readonly #unavailable: NonNullable<LimiterOptions["unavailable"]>;
   readonly #keys = new Map<string, KeyPermits>();
-  #away: { readonly error: unknown; readonly untilMs: number } | null = null;
+  #outage: { readonly error: unknown; readonly untilMs: number } | null = null;
 
   constructor(
     shared: SharedLimit,
@@ -163,12 +163,12 @@ class RateLimiter implements Limiter {
     const permits = this.#permitsOf(key);
     const count = this.#countOf(options);
     try {
-      return await this.#unlessAway(() => permits.take(count));
+      return await this.#unlessInOutage(() => permits.take(count));
     } catch (error) {
       if (!isOutage(error) || this.#unavailable === "throw") throw error;
       return this.#unavailable === "allow"
         ? { allowed: true, remaining: this.#shared.rate - count, retryAfter: 0 }
-        : { allowed: false, remaining: 0, retryAfter: AWAY_MS };
+        : { allowed: false, remaining: 0, retryAfter: OUTAGE_CACHE_MS };
     }
   }
 
@@ -178,7 +178,7 @@ class RateLimiter implements Limiter {
 
   async peek(key = ""): Promise<RatePermission> {
     const permits = this.#permitsOf(key);
-    return await this.#unlessAway(() => permits.free());
+    return await this.#unlessInOutage(() => permits.free());
   }
 
   async reset(key = ""): Promise<void> {
@@ -189,14 +189,14 @@ class RateLimiter implements Limiter {
   }
 
   /** After an outage is detected, repeats its error for a moment, so that callers do not each wait for `timeout`. */
-  async #unlessAway<Result>(request: () => Promise<Result>): Promise<Result> {
+  async #unlessInOutage<Result>(request: () => Promise<Result>): Promise<Result> {
     const { clock } = this.#shared.context.runtime;
-    if (this.#away !== null && clock.nowMs() < this.#away.untilMs) throw this.#away.error;
+    if (this.#outage !== null && clock.nowMs() < this.#outage.untilMs) throw this.#outage.error;
     try {
       return await request();
     } catch (error) {
-      const isAway = isOutage(error) && !(error instanceof ContentionTimeout);
-      if (isAway) this.#away = { error, untilMs: clock.nowMs() + AWAY_MS };
+      const isUnreachable = isOutage(error) && !(error instanceof ContentionTimeout);
+      if (isUnreachable) this.#outage = { error, untilMs: clock.nowMs() + OUTAGE_CACHE_MS };
       throw error;
     }
   }

@@ -131,8 +131,8 @@ export class ShardWorker {
     const { runtime, sessions } = this.#context;
     const election = new Election(this.#context, this.#keys.worker(this.#name), {});
     // A predecessor that has crashed is gone after one TTL, and one that is stopping after its grace period.
-    const patienceMs = 2 * sessions.shared.ttlMs + this.#options.graceMs;
-    const timer = runtime.clock.setTimer(patienceMs, async () => {
+    const warnAfterMs = 2 * sessions.shared.ttlMs + this.#options.graceMs;
+    const timer = runtime.clock.setTimer(warnAfterMs, async () => {
       const candidates = await election.candidates({ signal }).catch(() => []);
       if (candidates.length < 2) return;
       const problem = `already has a running worker ${JSON.stringify(this.#name)}; this one waits until it stops, so give each process its own name`;
@@ -165,14 +165,14 @@ export class ShardWorker {
     await assignmentKey.ready();
     this.#hasStarted = true;
     const released = new AbortController();
-    const planning = this.#standForPlanner(term.signal, released.signal);
+    const planning = this.#campaignForPlanner(term.signal, released.signal);
     await claims.run();
     released.abort();
     await planning;
   }
 
   /** `signal` ends the campaign, and `released` ends a term that has begun. */
-  #standForPlanner(signal: AbortSignal, released: AbortSignal): Promise<void> {
+  #campaignForPlanner(signal: AbortSignal, released: AbortSignal): Promise<void> {
     const context = this.#context;
     const reporter = this.#reporter;
     const election = new Election(context, this.#keys.planner, { value: this.#name });

@@ -14,16 +14,20 @@ function messageAfter(...keys: readonly (string | null)[]): string {
 }
 
 test.each([
-  { why: "no conflict", keys: [], told: "on attempt 1" },
-  { why: "one conflict", keys: ["n"], told: 'on attempt 2: other writers changed "n"' },
-  { why: "different keys", keys: ["n", "m"], told: 'on attempt 3: other writers changed "n", "m"' },
+  { why: "no conflict", keys: [], suffix: "on attempt 1" },
+  { why: "one conflict", keys: ["n"], suffix: 'on attempt 2: other writers changed "n"' },
+  {
+    why: "different keys",
+    keys: ["n", "m"],
+    suffix: 'on attempt 3: other writers changed "n", "m"',
+  },
   {
     why: "always the same key",
     keys: ["n", null, "n"],
-    told: 'on attempt 4: key "n" changes on every attempt; is it written outside `tx`?',
+    suffix: 'on attempt 4: key "n" changes on every attempt; is it written outside `tx`?',
   },
-])("a timeout reports the attempts and the keys after $why", ({ keys, told }) => {
-  expect(messageAfter(...keys)).toBe(`it took too long, ${told}`);
+])("a timeout reports the attempts and the keys after $why", ({ keys, suffix }) => {
+  expect(messageAfter(...keys)).toBe(`it took too long, ${suffix}`);
 });
 
 test("a transaction without a timeout warns after twenty conflicts over one key", async () => {

@@ -16,7 +16,7 @@ export type Isolation =
   | "read-committed";
 
 /** The effect of an isolation level on reads and on the conditions of the commit. */
-interface IsolationTerms {
+interface IsolationRules {
   /** All reads use the revision of the first. */
   readonly isSnapshot: boolean;
   /** Reads are recorded, and must be unchanged at commit. */
@@ -27,7 +27,7 @@ interface IsolationTerms {
   readonly checksWrites: boolean;
 }
 
-const TERMS: Readonly<Record<Isolation, IsolationTerms>> = {
+const TERMS: Readonly<Record<Isolation, IsolationRules>> = {
   "serializable-snapshot": {
     isSnapshot: true,
     checksReads: true,
@@ -55,7 +55,7 @@ const TERMS: Readonly<Record<Isolation, IsolationTerms>> = {
 };
 
 /** @throws RangeError for an unknown isolation level */
-function isolationTerms(isolation: Isolation): IsolationTerms {
+function isolationRules(isolation: Isolation): IsolationRules {
   const terms = TERMS[isolation];
   must(terms !== undefined, "isolation", `one of ${Object.keys(TERMS).join(", ")}`, isolation);
   return terms;
@@ -158,8 +158,8 @@ export const TRANSACT_RULES: Rules<TransactOptions> = {
 };
 
 /** The validated options. */
-export interface TransactTerms {
-  readonly isolation: IsolationTerms;
+export interface ResolvedTransactOptions {
+  readonly isolation: IsolationRules;
   readonly isJittered: boolean;
   readonly pauseMaxMs: number;
   readonly attemptsMax: number;
@@ -175,7 +175,7 @@ const ESCALATE_AFTER_DEFAULT = 5;
 const OPS_MAX_DEFAULT = 128;
 
 /** @throws RangeError that names the invalid option */
-export function transactTerms(options: TransactOptions): TransactTerms {
+export function resolveTransactOptions(options: TransactOptions): ResolvedTransactOptions {
   const { retry = {}, opsMax = OPS_MAX_DEFAULT } = options;
   if (retry.retries !== undefined && retry.attempts !== undefined) {
     throw new TypeError("pass either retry.retries or the deprecated retry.attempts, not both");
@@ -187,7 +187,7 @@ export function transactTerms(options: TransactOptions): TransactTerms {
   mustCount(escalateAfter >= 1, "retry.escalateAfter", "at least 1", escalateAfter);
   mustCount(opsMax >= 2, "opsMax", "at least 2", opsMax);
   return {
-    isolation: isolationTerms(options.isolation ?? "serializable-snapshot"),
+    isolation: isolationRules(options.isolation ?? "serializable-snapshot"),
     isJittered: retry.jitter ?? true,
     pauseMaxMs: durationMs(retry.max ?? PAUSE_MAX_DEFAULT, "retry.max"),
     attemptsMax: attempts,

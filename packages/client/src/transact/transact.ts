@@ -10,10 +10,10 @@ import { Backoff, isUncertain } from "../retry.ts";
 import { CommitMarkers, type CommitResult, commit, confirm, withOwnKeys } from "./commit.ts";
 import { ConflictRecord } from "./conflict-record.ts";
 import {
+  type ResolvedTransactOptions,
+  resolveTransactOptions,
   TRANSACT_RULES,
   type TransactOptions,
-  type TransactTerms,
-  transactTerms,
 } from "./options.ts";
 import { type Snapshot, SnapshotReader } from "./reads.ts";
 import { Transaction } from "./transaction.ts";
@@ -27,12 +27,12 @@ const LOCK_PREFIX = `${OWN_PREFIX}turn/`;
 /** Handles the conflicts of a transaction: retries immediately, then with backoff, then under a lock shared with other contending transactions. */
 export class Contention implements AsyncDisposable {
   readonly #context: ClientContext;
-  readonly #terms: TransactTerms;
+  readonly #terms: ResolvedTransactOptions;
   readonly #backoff: Backoff;
   #conflicts = 0;
   #lock: Lock | null = null;
 
-  constructor(context: ClientContext, terms: TransactTerms) {
+  constructor(context: ClientContext, terms: ResolvedTransactOptions) {
     this.#context = context;
     this.#terms = terms;
     const { prng } = context.runtime;
@@ -99,7 +99,7 @@ export async function transact<Value>(
   known: Snapshot | null = null,
 ): Promise<Transacted<Value>> {
   const limits = limitsOf(options, TRANSACT_RULES);
-  const terms = transactTerms(options);
+  const terms = resolveTransactOptions(options);
   using limit = new OperationLimit(context.runtime.clock, "the transaction", limits);
   await using contention = new Contention(context, terms);
   const conflicts = new ConflictRecord();
@@ -108,16 +108,16 @@ export async function transact<Value>(
   } catch (error) {
     // Prefer an uncertain commit, or an error that includes earlier failures, to the bare abort reason.
     const { aborted, reason } = limit.signal;
-    const isToldBy = error instanceof ConclaveError && error.code === reason?.code;
-    const told = aborted && !isUncertain(error) && !isToldBy ? reason : error;
-    throw aborted ? conflicts.explain(told) : told;
+    const includesReason = error instanceof ConclaveError && error.code === reason?.code;
+    const reported = aborted && !isUncertain(error) && !includesReason ? reason : error;
+    throw aborted ? conflicts.explain(reported) : reported;
   }
 }
 
 async function attempts<Value>(
   context: ClientContext,
   body: TransactBody<Value>,
-  terms: TransactTerms,
+  terms: ResolvedTransactOptions,
   contention: Contention,
   conflicts: ConflictRecord,
   signal: AbortSignal,
@@ -170,7 +170,7 @@ async function finish(
   context: ClientContext,
   tx: Transaction,
   reader: SnapshotReader,
-  { isolation, opsMax }: TransactTerms,
+  { isolation, opsMax }: ResolvedTransactOptions,
   signal: AbortSignal,
 ): Promise<CommitResult> {
   const { reads, writes, required } = tx;

@@ -1,5 +1,5 @@
 import { type ByteString, byteStringOf, bytesOf } from "@conclave/base";
-import { must, toBeAwaited } from "../arguments.ts";
+import { must, requireAwait } from "../arguments.ts";
 import { ConclaveError } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import { type Bytes, bytesFrom, Namespace, textOf } from "../kv/keys.ts";
@@ -323,7 +323,7 @@ export class Transaction {
       return keys.length === 1 ? values[0] : values;
     });
     this.#asked.push(read);
-    return toBeAwaited(read);
+    return requireAwait(read);
   }
 
   async #find(keys: readonly AnyKey[]): Promise<readonly (Encoded | null)[]> {

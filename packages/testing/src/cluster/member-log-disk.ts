@@ -135,7 +135,7 @@ export function rotLog(image: DiskImage, directory: string, kind: RotKind, prng:
   const names = image.list(directory).filter((name) => name.endsWith(".wal"));
   const paths = names.sort().map((name) => `${directory}/${name}`);
   const stretches = paths.flatMap((path, at) => {
-    const found = vouchedStretches(image, path);
+    const found = checksummedStretches(image, path);
     return at === paths.length - 1 ? found.slice(0, -1) : found;
   });
   const stretch = stretches[nextBelow(prng, stretches.length || 1)];
@@ -143,7 +143,7 @@ export function rotLog(image: DiskImage, directory: string, kind: RotKind, prng:
   const ends = stretches.filter(({ path }) => path === stretch.path).map(({ to }) => to);
   const change =
     kind === "bit"
-      ? turnBit(image, stretch, prng)
+      ? flipBit(image, stretch, prng)
       : loseSector(image, stretch, Math.max(...ends), kind);
   if (change === null) return false;
   const file = image.fileAt(stretch.path) ?? 0;
@@ -153,7 +153,7 @@ export function rotLog(image: DiskImage, directory: string, kind: RotKind, prng:
 }
 
 /** The header of a segment, and each of its groups. */
-function vouchedStretches(image: DiskImage, path: string): Stretch[] {
+function checksummedStretches(image: DiskImage, path: string): Stretch[] {
   const bytes = contentOf(image, path);
   const segment = decodeSegmentHeader(bytes);
   if (segment === null) return [];
@@ -167,16 +167,21 @@ function vouchedStretches(image: DiskImage, path: string): Stretch[] {
   }
 }
 
-function turnBit(image: DiskImage, { path, from, to }: Stretch, prng: Prng) {
+function flipBit(image: DiskImage, { path, from, to }: Stretch, prng: Prng) {
   const offset = from + nextBelow(prng, to - from);
   const byte = contentOf(image, path)[offset] ?? 0;
   return { offset, bytes: Uint8Array.of(byte ^ (1 << nextBelow(prng, 8))) };
 }
 
 /** Damages the sector in which the stretch begins; null if it extends beyond the checksummed part, or nothing would change. */
-function loseSector(image: DiskImage, { path, from }: Stretch, vouchedEnd: number, kind: RotKind) {
+function loseSector(
+  image: DiskImage,
+  { path, from }: Stretch,
+  checksummedEnd: number,
+  kind: RotKind,
+) {
   const offset = from - (from % SECTOR_BYTES);
-  if (offset + SECTOR_BYTES > vouchedEnd) return null;
+  if (offset + SECTOR_BYTES > checksummedEnd) return null;
   const content = contentOf(image, path);
   const sector = content.subarray(offset, offset + SECTOR_BYTES);
   const elsewhere = content.subarray(offset + SECTOR_BYTES, offset + 2 * SECTOR_BYTES);
@@ -202,7 +207,7 @@ export class DiskTroubles {
   /** How many of the next writes are only partly applied, and fail with EIO. */
   writesToFail = 0;
   /** The errors injected since the disk was last mounted. */
-  readonly #told = new Set<unknown>();
+  readonly #injected = new Set<unknown>();
 
   /** Clears all faults. */
   end(): void {
@@ -215,18 +220,18 @@ export class DiskTroubles {
 
   fail(code: string, subject: string): Error {
     const error = systemError(code, subject);
-    this.#told.add(error);
+    this.#injected.add(error);
     return error;
   }
 
   /** Call when the disk is mounted again. */
   forget(): void {
-    this.#told.clear();
+    this.#injected.clear();
   }
 
   /** Whether an error was injected here, or was caused by one that was. */
   isCauseOf(error: unknown): boolean {
-    if (this.#told.has(error)) return true;
+    if (this.#injected.has(error)) return true;
     return error instanceof Error && error.cause !== undefined && this.isCauseOf(error.cause);
   }
 

@@ -110,7 +110,7 @@ export class SimulatedMember {
   readonly #contacts: readonly MemberId[];
   readonly #prng: Prng;
   /** The generator for injected faults, so that they do not affect the member's own draws. */
-  readonly #fate: Prng;
+  readonly #faultPrng: Prng;
   readonly #steps: Steps;
   readonly #config: ServerConfig;
   #clock: IncarnationClock | null = null;
@@ -133,10 +133,10 @@ export class SimulatedMember {
     this.#ids = ids;
     this.#prng = prng;
     const { heartbeatIntervalMs, electionTimeoutMs, disk } = cluster.options;
-    this.#fate = forkPrng(prng);
+    this.#faultPrng = forkPrng(prng);
     this.#steps = {
       reach: (point) => this.#reach(point),
-      drawDelayMs: () => nextBelow(this.#fate, DELAY_MS_MAX),
+      drawDelayMs: () => nextBelow(this.#faultPrng, DELAY_MS_MAX),
     };
     this.disk = new MemberDisk(forkPrng(prng), disk, this.#steps);
     this.#config = resolveServerConfig({
@@ -221,7 +221,7 @@ export class SimulatedMember {
 
   /** Corrupts its log. Requires: the member is down. @returns whether detectable damage was done */
   rot(kind: Parameters<MemberDisk["rot"]>[0]): boolean {
-    if (!this.disk.rot(kind, this.#fate)) return false;
+    if (!this.disk.rot(kind, this.#faultPrng)) return false;
     this.#cluster.note(`the disk of ${this.name} is corrupted: ${kind}`);
     this.#isRotten = true;
     return true;
@@ -229,7 +229,7 @@ export class SimulatedMember {
 
   /** Corrupts its stored state. Requires: the member is down. @returns whether there was any state */
   rotState(): boolean {
-    if (!this.disk.rotState(this.#fate)) return false;
+    if (!this.disk.rotState(this.#faultPrng)) return false;
     this.#cluster.note(`the state of ${this.name} is corrupted`);
     this.#isRotten = true;
     return true;
@@ -237,12 +237,12 @@ export class SimulatedMember {
 
   /** Copies its disk. Requires: the member is down. */
   copyDisk(): DiskCopy {
-    return this.disk.copy(this.#fate);
+    return this.disk.copy(this.#faultPrng);
   }
 
   /** Copies the synced data on its disk. Requires: the member is running. */
   copyDurably(): DiskCopy {
-    return this.disk.durableCopy(this.#fate);
+    return this.disk.durableCopy(this.#faultPrng);
   }
 
   /** Erases its data directory, or replaces it with a copy. Requires: the member is down. */
@@ -278,7 +278,7 @@ export class SimulatedMember {
     if (action === null) return null;
     this.#cluster.note(`${this.name} at "${point}": ${action}`);
     if (action === "crash") {
-      if (nextChance(this.#fate, 0.5)) this.crash();
+      if (nextChance(this.#faultPrng, 0.5)) this.crash();
       else this.kill();
     }
     return action;
