@@ -308,7 +308,9 @@ describe.skipIf(missing !== "")(`an interrupted command${missing}`, { timeout: T
       const { args, ready } = await member();
       await using _ = conclave(args, { stdout: slow.writer });
       await ready();
-      await until(() => expect(slow.read()).toMatch(/^\{.*starts.*ready to serve clients/s));
+      await until(() =>
+        expect(slow.read()).toMatch(/^\{.*starting conclave.*ready to serve clients/s),
+      );
     });
 
     test("survives SIGHUP under nohup, keeps its data when its group is killed, and stops on Ctrl-C", async () => {

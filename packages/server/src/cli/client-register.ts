@@ -11,7 +11,7 @@ import type { ProcessHost } from "./process-host.ts";
 import { inCommands } from "./texts.ts";
 import { UsageError } from "./usage.ts";
 
-/** How long the children of a command that was told to stop may outlive it. */
+/** How long the children of a command that was signalled may outlive it. */
 const GRACE_MS = 10_000;
 /** A lost lease does not end the command, because the registration recovers. About thirty years. */
 const NEVER_MS = 1e12;

@@ -60,7 +60,7 @@ export class Output {
     if (this.#failure !== null) throw this.#failure;
   }
 
-  /** The process was told to stop: {@link flush} no longer waits for a reader that does not read. */
+  /** After a stop signal, {@link flush} no longer waits for a reader that does not read. */
   stopWaiting(signal: NodeJS.Signals): void {
     this.#stoppedBy ??= signal;
   }
