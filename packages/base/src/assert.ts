@@ -1,24 +1,24 @@
 /**
- * A promise the code made to itself was broken. Nobody catches it to go on: the server logs it and
- * exits, because memory that contradicts itself must not reach the disk or a peer.
+ * An internal invariant was violated. Never catch this error to continue: the server logs it and exits, because inconsistent state must not
+ * reach the disk or a peer.
  */
 export class InvariantViolation extends Error {
   override readonly name = "InvariantViolation";
 }
 
-/** Throws {@link InvariantViolation} unless `condition` holds. On in production: keep conditions O(1). */
+/** Throws {@link InvariantViolation} unless `condition` holds. Enabled in production, so keep conditions O(1). */
 export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new InvariantViolation(message);
 }
 
-/** For a `switch` over a tagged union: reached only if a case was forgotten. */
+/** Exhaustiveness check for a `switch` over a tagged union. */
 export function unreachable(value: never): never {
   throw new InvariantViolation(`unexpected value ${String(value)}`);
 }
 
 let scansEnabled = false;
 
-/** Turns the scans behind {@link verify} on (tests, simulation) or off (production, the default). */
+/** Enables the checks of {@link verify}. They are on in tests and simulations, and off by default. */
 export function enableVerification(enabled: boolean): void {
   scansEnabled = enabled;
 }

@@ -1,14 +1,14 @@
-/** A timer that was set. Cancelling one that has fired does nothing. */
+/** A scheduled timer. Cancelling it after it has fired has no effect. */
 export interface Timer {
   cancel(): void;
 }
 
 /**
- * Monotonic time, injected wherever something waits. Readings are milliseconds since an arbitrary
- * origin, fractional, never going back, and mean nothing on another machine.
+ * A monotonic clock, injected into all code that waits. Readings are fractional milliseconds since an arbitrary origin. They never
+ * decrease, and cannot be compared across machines.
  */
 export interface Clock {
   nowMs(): number;
-  /** Calls back once, `delayMs` from now or later. `delayMs` below 0 counts as 0. */
+  /** Calls `callback` once, after at least `delayMs`. A negative delay is treated as 0. */
   setTimer(delayMs: number, callback: () => void): Timer;
 }

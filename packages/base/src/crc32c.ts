@@ -1,12 +1,12 @@
 /** The Castagnoli polynomial, reflected. */
 const POLYNOMIAL = 0x82f63b78;
-/** Bytes that are taken in at a time. */
+/** Bytes processed per iteration. */
 const SLICES = 8;
 const WORD_BYTES = 4;
-/** Elsewhere words are read byte by byte: right, and slower. */
+/** Big-endian machines use the slower bytewise loop. */
 const IS_LITTLE_ENDIAN = new Uint8Array(Int32Array.of(1).buffer)[0] === 1;
 
-/** `TABLES[n * 256 + byte]`: what a byte does to the checksum when n bytes follow it. */
+/** `TABLES[n * 256 + byte]` is the contribution of a byte that is followed by n more bytes. */
 const TABLES = makeTables();
 
 function makeTables(): Int32Array {
@@ -26,8 +26,9 @@ function makeTables(): Int32Array {
 }
 
 /**
- * CRC-32C, which etcd and LevelDB use and Node has not: continues `before` (0 to begin) over `bytes[from, to)`. Unsigned
- * 32 bits. Two words at a time: twice as fast as reading the eight bytes of them, and eight times as one by one.
+ * Computes the CRC-32C (used by etcd and LevelDB, not provided by Node) of `bytes[from, to)` as an unsigned 32-bit value, continuing from
+ * the checksum `before`. Reading two words per iteration is twice as fast as reading their eight bytes, and eight times as fast as the
+ * bytewise loop.
  */
 export function crc32c(bytes: Uint8Array, before = 0, from = 0, to = bytes.length): number {
   const unaligned = -(bytes.byteOffset + from) & (WORD_BYTES - 1);

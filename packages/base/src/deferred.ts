@@ -1,4 +1,4 @@
-/** A promise with its resolving functions beside it. */
+/** A promise together with its resolving functions. */
 export interface Deferred<T> {
   readonly promise: Promise<T>;
   resolve(value: T): void;

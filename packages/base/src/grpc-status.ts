@@ -21,7 +21,7 @@ export const Status = {
 
 export type StatusCode = (typeof Status)[keyof typeof Status];
 
-/** What Go calls them, by code: these names appear in texts that etcd sends. */
+/** Go's names for the status codes, indexed by code. They appear in etcd's error messages. */
 const GO_NAMES = [
   "OK",
   "Canceled",

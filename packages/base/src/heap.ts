@@ -1,4 +1,4 @@
-/** A binary min-heap. `before(a, b)` says whether `a` leaves first; ties leave in no fixed order. */
+/** A binary min-heap. `before(a, b)` returns whether `a` is popped first. The order of equal items is unspecified. */
 export class Heap<T> {
   readonly #before: (a: T, b: T) => boolean;
   readonly #items: T[] = [];
@@ -11,7 +11,7 @@ export class Heap<T> {
     return this.#items.length;
   }
 
-  /** The item that leaves next, without taking it. */
+  /** Returns the first item without removing it. */
   peek(): T | undefined {
     return this.#items[0];
   }
@@ -37,7 +37,7 @@ export class Heap<T> {
     return first;
   }
 
-  /** Takes the first item and puts another in, which may be the same with a later place. Requires: there is a first. */
+  /** Replaces the first item, possibly with the same item after its priority has changed. Requires: the heap is not empty. */
   replaceFirst(item: T): void {
     this.#sink(item);
   }

@@ -1,10 +1,10 @@
-/** More differences than this, and a suggestion would puzzle rather than help. */
+/** Maximum edit distance at which a suggestion is still helpful. */
 const DISTANCE_MAX = 4;
 
-/** A word so long may be an abbreviation. Characters. */
+/** Minimum length, in characters, of a word that is treated as an abbreviation. */
 const STEM_MIN = 3;
 
-/** The candidate that takes the fewest edits to become `word`, or that begins with it, if one is near enough. */
+/** Returns the candidate that starts with `word` or has the smallest edit distance from it, if any is close enough. */
 export function nearestOf(word: string, candidates: Iterable<string>): string | undefined {
   let nearest: string | undefined;
   let nearestDistance = Math.min(DISTANCE_MAX, Math.ceil(word.length / 2)) + 1;
@@ -18,7 +18,7 @@ export function nearestOf(word: string, candidates: Iterable<string>): string | 
   return nearest;
 }
 
-/** Levenshtein's distance: insertions, deletions and replacements, one row at a time. */
+/** Levenshtein distance, computed one row at a time. */
 export function editDistance(a: string, b: string): number {
   let previous = Array.from({ length: b.length + 1 }, (_, column) => column);
   for (let row = 1; row <= a.length; row += 1) {

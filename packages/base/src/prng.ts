@@ -1,6 +1,6 @@
 import { assert } from "./assert.ts";
 
-/** A source of randomness, injected wherever something is drawn, so that a seed replays a run. */
+/** A source of randomness. It is always injected, so that a seed reproduces a run. */
 export interface Prng {
   /** Uniform in [0, 2^32). */
   nextUint32(): number;
@@ -8,7 +8,7 @@ export interface Prng {
 
 /** Uniform in [0, bound). Requires: 0 < bound <= 2^32. The bias is below 2^-20 for bounds up to 2^12. */
 export function nextBelow(prng: Prng, bound: number): number {
-  assert(bound > 0, "a draw needs at least one outcome");
+  assert(bound > 0, "bound must be positive");
   return Math.floor((prng.nextUint32() / 2 ** 32) * bound);
 }
 

@@ -1,7 +1,7 @@
 import { performance } from "node:perf_hooks";
 import type { Clock, Timer } from "./clock.ts";
 
-/** setTimeout overflows beyond 2^31 - 1 ms and then fires at once; longer waits are cut into laps. */
+/** setTimeout overflows above 2^31 - 1 ms and fires immediately, so longer delays are split into several timeouts. */
 const LAP_MS_MAX = 2 ** 31 - 1;
 
 class SystemTimer implements Timer {
@@ -29,7 +29,7 @@ class SystemTimer implements Timer {
   }
 }
 
-/** The machine's monotonic clock. Timers do not keep the process alive unless asked to. */
+/** The system's monotonic clock. By default, its timers do not keep the process alive. */
 export function systemClock(options: { readonly keepsProcessAlive?: boolean } = {}): Clock {
   const keepsProcessAlive = options.keepsProcessAlive ?? false;
   return {

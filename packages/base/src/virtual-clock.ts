@@ -8,7 +8,7 @@ interface PendingTimer {
   callback: (() => void) | null;
 }
 
-/** A clock that moves only when told to; timers fire in order of due time, then of setting. */
+/** A clock that is advanced manually. Timers fire in order of due time, then in order of creation. */
 export class VirtualClock implements Clock {
   #nowMs = 0;
   #order = 0;
@@ -32,19 +32,19 @@ export class VirtualClock implements Clock {
     };
   }
 
-  /** Moves time forward by `byMs`, firing every timer that falls due on the way at its own time. */
+  /** Advances time by `byMs`, firing each timer at its due time. */
   advance(byMs: number): void {
-    assert(byMs >= 0, "time does not go back");
+    assert(byMs >= 0, "cannot advance a clock by a negative duration");
     const untilMs = this.#nowMs + byMs;
     while (this.fireNext(untilMs)) {
-      // each timer may have set others
+      // A timer may schedule further timers.
     }
     this.#nowMs = untilMs;
   }
 
   /**
-   * Moves time to the next timer due by `untilMs` and fires it alone: what it promised to do in microtasks can be
-   * waited for before the next one. @returns false, time unmoved, if none is due
+   * Advances to the next timer that is due by `untilMs` and fires only that timer, so that the caller can await its microtasks.
+   * @returns false, without advancing, if no timer is due
    */
   fireNext(untilMs: number): boolean {
     const next = this.#timers.peek();

@@ -198,7 +198,7 @@ test("a count of entries that the bytes do not bear out is refused before anythi
     commit: 0,
   });
   new DataView(bytes.buffer).setUint32(bytes.length - 4, 0xffff_ffff);
-  expect(() => decodeMessage(bytes)).toThrow(/more entries than bytes/);
+  expect(() => decodeMessage(bytes)).toThrow(/entry count exceeds/);
 });
 
 test.each([
@@ -247,5 +247,5 @@ test("a membership entry comes back as it was written; cut off, renamed or doubl
   }
   const doubled = bytes.slice();
   doubled.copyWithin(12, 20, 28);
-  expect(() => decodeMembershipEntry(doubled)).toThrow(/named twice/);
+  expect(() => decodeMembershipEntry(doubled)).toThrow(/duplicate member id/);
 });

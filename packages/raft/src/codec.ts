@@ -12,8 +12,8 @@ import type {
 } from "./message.ts";
 
 /**
- * Messages between members, one to a frame. Integers are big-endian; indexes, terms and sequences are u64 on the
- * wire and safe integers in memory.
+ * Encoding of the messages between members, one per frame. Integers are big-endian. Indexes, terms and sequences are u64 on the wire and
+ * safe integers in memory.
  *
  *     type u8 | from u64 | to u64 | term u64 | body by type
  *
@@ -53,10 +53,7 @@ const KINDS: readonly Entry["kind"][] = ["command", "membership"];
 const ENVELOPE_BYTES = 1 + 8 + 8 + 8;
 const ENTRY_HEADER_BYTES = 8 + 1 + 4;
 
-/**
- * A new buffer of exactly the message's length, and of `spareBytes` zeros behind it for whoever carries it; entry data is
- * copied once.
- */
+/** Encodes a message into a new buffer, followed by `spareBytes` zero bytes for use by the transport. Entry data is copied once. */
 export function encodeMessage(message: Message, spareBytes = 0): Uint8Array {
   const writer = new Writer(encodedBytes(message), spareBytes);
   writer.u8(TYPE_CODES.get(message.type)!);
@@ -67,7 +64,7 @@ export function encodeMessage(message: Message, spareBytes = 0): Uint8Array {
   return writer.finish();
 }
 
-/** What a message is, by its first byte alone; null if it is none. */
+/** Reads the message type from the first byte. Returns null if it is unknown. */
 export function messageTypeOf(bytes: Uint8Array): MessageType | null {
   return TYPES[bytes[0] ?? TYPES.length] ?? null;
 }
@@ -191,9 +188,9 @@ function encodeSnapshotMark(writer: Writer, { index, term, membership }: Snapsho
 }
 
 /**
- * Entry data are views into `bytes`, which belong to the message from now on. Nothing is allocated by a count that
- * the bytes behind it do not bear out.
- * @throws MalformedBytes for anything that {@link encodeMessage} would not have written for a well-formed message.
+ * Entry data are views into `bytes`, so the message takes ownership of the buffer. Counts are checked against the remaining bytes before
+ * anything is allocated.
+ * @throws MalformedBytes for any input that {@link encodeMessage} would not produce from a well-formed message.
  */
 export function decodeMessage(bytes: Uint8Array): Message {
   const reader = new Reader(bytes);
@@ -251,7 +248,7 @@ function decodeBody(reader: Reader, type: MessageType, envelope: Envelope): Mess
       const readId = reader.number();
       const served = reader.flag();
       const index = reader.number();
-      if (!served && index !== 0) throw new MalformedBytes("message: a refused read has no index");
+      if (!served && index !== 0) throw new MalformedBytes("message: a refused read must have index 0");
       return { type, from, to, term, readId, index: served ? index : -1 };
     }
     case "log-lost": {
@@ -274,27 +271,27 @@ function decodeAppend(reader: Reader, { from, to, term }: Envelope): Message {
   const commit = reader.number();
   const count = reader.u32();
   if (count > reader.remaining / ENTRY_HEADER_BYTES) {
-    throw new MalformedBytes("message: more entries than bytes for them");
+    throw new MalformedBytes("message: entry count exceeds the message length");
   }
   if (previousIndex + count > Number.MAX_SAFE_INTEGER) {
-    throw new MalformedBytes("message: an index is too large");
+    throw new MalformedBytes("message: entry index is not a safe integer");
   }
   const entries: Entry[] = [];
   let lastTerm = previousTerm;
   for (let position = 1; position <= count; position += 1) {
     const entry = decodeEntry(reader, previousIndex + position);
-    if (entry.term < lastTerm) throw new MalformedBytes("message: terms fall along the entries");
+    if (entry.term < lastTerm) throw new MalformedBytes("message: entry terms decrease");
     lastTerm = entry.term;
     entries.push(entry);
   }
-  if (lastTerm > term) throw new MalformedBytes("message: an entry is newer than its leader");
+  if (lastTerm > term) throw new MalformedBytes("message: entry term exceeds the leader's term");
   return { type: "append", from, to, term, previousIndex, previousTerm, entries, commit };
 }
 
 function decodeEntry(reader: Reader, index: LogIndex): Entry {
   const term = reader.number();
   const kind = KINDS[reader.u8()];
-  if (kind === undefined) throw new MalformedBytes("message: unknown kind of entry");
+  if (kind === undefined) throw new MalformedBytes("message: unknown entry kind");
   const data = reader.bytes(reader.u32());
   if (kind === "membership") decodeMembershipEntry(data);
   return { term, index, kind, data };
@@ -303,7 +300,7 @@ function decodeEntry(reader: Reader, index: LogIndex): Entry {
 function decodeSnapshotMark(reader: Reader, leaderTerm: Term): SnapshotMark {
   const index = reader.number();
   const term = reader.number();
-  if (term > leaderTerm) throw new MalformedBytes("message: a snapshot is newer than its leader");
+  if (term > leaderTerm) throw new MalformedBytes("message: snapshot term exceeds the leader's term");
   return { index, term, membership: decodeMembership(reader) };
 }
 
@@ -313,7 +310,7 @@ function decodeMembership(reader: Reader): Membership {
   const ids: MemberId[] = [];
   for (let count = voterCount + learnerCount; count > 0; count -= 1) ids.push(reader.member());
   if (ids.length > MEMBERS_MAX) throw new MalformedBytes("message: too many members");
-  if (new Set(ids).size !== ids.length) throw new MalformedBytes("message: a member named twice");
+  if (new Set(ids).size !== ids.length) throw new MalformedBytes("message: duplicate member id");
   return membershipOf(ids.slice(0, voterCount), ids.slice(voterCount));
 }
 
@@ -345,8 +342,8 @@ class Writer {
   }
 
   number(value: number): void {
-    assert(Number.isSafeInteger(value), "a number on the wire is a safe integer");
-    assert(value >= 0, "a number on the wire is not negative");
+    assert(Number.isSafeInteger(value), "an encoded number must be a safe integer");
+    assert(value >= 0, "an encoded number must not be negative");
     this.u32(Math.floor(value / 2 ** 32));
     this.u32(value >>> 0);
   }
@@ -362,7 +359,7 @@ class Writer {
   }
 
   finish(): Uint8Array {
-    assert(this.#at === this.#end, "a message is as long as foreseen");
+    assert(this.#at === this.#end, "encoded length differs from the computed length");
     return this.#bytes;
   }
 }
@@ -387,7 +384,7 @@ class Reader {
 
   flag(): boolean {
     const value = this.u8();
-    if (value > 1) throw new MalformedBytes("message: a flag is 0 or 1");
+    if (value > 1) throw new MalformedBytes("message: a flag must be 0 or 1");
     return value === 1;
   }
 
@@ -404,7 +401,7 @@ class Reader {
 
   member(): MemberId {
     const id = this.#view.getBigUint64(this.#advance(8));
-    if (id === 0n) throw new MalformedBytes("message: member id 0 names nobody");
+    if (id === 0n) throw new MalformedBytes("message: member id must not be 0");
     return id;
   }
 
@@ -414,12 +411,12 @@ class Reader {
   }
 
   end(): void {
-    if (this.remaining !== 0) throw new MalformedBytes("message: bytes left over");
+    if (this.remaining !== 0) throw new MalformedBytes("message: unexpected trailing bytes");
   }
 
-  /** @returns where the next `length` bytes begin. */
+  /** @returns the offset of the next `length` bytes. */
   #advance(length: number): number {
-    if (this.remaining < length) throw new MalformedBytes("message: cut off");
+    if (this.remaining < length) throw new MalformedBytes("message: truncated");
     const at = this.#at;
     this.#at += length;
     return at;

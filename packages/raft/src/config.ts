@@ -1,32 +1,35 @@
-/** How one member behaves. All members of a cluster should agree on it, though safety does not depend on that. */
+/** The settings of one member. All members of a cluster should use the same values, although safety does not depend on it. */
 export interface RaftConfig {
   /**
-   * Ticks without hearing a leader before an election. Each wait is drawn from (electionTicks, 2 * electionTicks]
-   * (Raft 5.2); it is also the leader's lease for refusing votes and the time a transfer may take. Default 10.
+   * Ticks without contact from a leader before an election starts. Each timeout is drawn from (electionTicks, 2 * electionTicks] (Raft
+   * 5.2). Also the duration of the leader lease, during which votes are refused, and the time limit of a leadership transfer. Default 10.
    */
   readonly electionTicks: number;
-  /** Ticks between two heartbeats of a leader. Default 1. */
+  /** Ticks between heartbeats. Default 1. */
   readonly heartbeatTicks: number;
-  /** Asks for votes without touching the term first, so that a rejoining member disrupts nobody (thesis 9.6). */
+  /** Runs a pre-vote before incrementing the term, so that a rejoining member does not disrupt the cluster (thesis 9.6). */
   readonly preVote: boolean;
-  /** A leader that hears no quorum for electionTicks steps down; who hears a leader ignores votes (thesis 6.2, 4.2.3). */
+  /**
+   * A leader steps down after electionTicks without contact from a quorum, and a member with an active leader ignores vote requests (thesis
+   * 6.2, 4.2.3).
+   */
   readonly checkQuorum: boolean;
-  /** Bytes of entries in one append message; a larger single entry still travels, alone. Default 1 MiB. */
+  /** Bytes of entries per append message. A larger entry is sent alone. Default 1 MiB. */
   readonly appendBytesMax: number;
   /**
-   * Append messages on their way to one follower beyond which small ones gather, and as many as go in each tick all the same, so
-   * that what gathers waits no longer than a tick. Default 2.
+   * Number of in-flight appends to a follower above which small appends are batched. This many are still sent per tick, so a batch waits at
+   * most one tick. Default 2.
    */
   readonly smallAppendsMax: number;
-  /** Append messages on their way to one follower. Default 256. */
+  /** In-flight append messages per follower. Default 256. */
   readonly inflightMessagesMax: number;
-  /** Bytes of entries on their way to one follower; one message may exceed it when nothing else flies. Default 16 MiB. */
+  /** In-flight entry bytes per follower. The last message sent may exceed the limit. Default 16 MiB. */
   readonly inflightBytesMax: number;
-  /** Bytes proposed to this leader and not committed yet; beyond it proposals are refused. Default 64 MiB. */
+  /** Uncommitted bytes above which the leader refuses proposals. Default 64 MiB. */
   readonly uncommittedBytesMax: number;
-  /** Bytes of entries in one `Ready.committed`; the rest comes with the next. Default 16 MiB. */
+  /** Bytes of entries in one `Ready.committed`. The rest follows in the next Ready. Default 16 MiB. */
   readonly committedBytesMax: number;
-  /** Reads that wait for their proof of leadership; beyond it reads are refused. Count. Default 65,536. */
+  /** Number of reads awaiting confirmation of leadership above which reads are refused. Default 65,536. */
   readonly pendingReadsMax: number;
 }
 
@@ -45,15 +48,15 @@ export const DEFAULT_RAFT_CONFIG: RaftConfig = {
 };
 
 /**
- * Fills the gaps with the defaults.
- * @throws RangeError naming the field whose value cannot work.
+ * Applies the defaults.
+ * @throws RangeError that names the invalid field.
  */
 export function raftConfig(config: Partial<RaftConfig>): RaftConfig {
   const whole: RaftConfig = { ...DEFAULT_RAFT_CONFIG, ...config };
   for (const [name, value] of Object.entries(whole)) {
     if (typeof value === "boolean") continue;
     if (!Number.isSafeInteger(value) || value < 1) {
-      throw new RangeError(`raft config: ${name} must be a positive whole number, got ${value}`);
+      throw new RangeError(`raft config: ${name} must be a positive integer; received ${value}`);
     }
   }
   if (whole.electionTicks <= whole.heartbeatTicks) {

@@ -23,17 +23,17 @@ import { becomeFollower, type RaftState, refuseRead, send } from "./state.ts";
 type Handler<T extends MessageType> = (state: RaftState, message: MessageOf<T>) => void;
 type Row = { readonly [T in MessageType]: Handler<T> };
 
-/** Late, or for somebody this member no longer is: true once, of no use now. */
+/** The message is stale, or was meant for a role that this member no longer has. */
 function ignored(): void {}
 
-/** A message that no correct member can have sent in this term to a member of this role. */
+/** No correct member can send this message to this role in this term. */
 function forbidden(state: RaftState, message: Message): never {
   throw new InvariantViolation(
-    `a ${state.role} got "${message.type}" of its own term ${message.term} from ${message.from.toString(16)}`,
+    `a ${state.role} received "${message.type}" in its own term ${message.term} from ${message.from.toString(16)}`,
   );
 }
 
-/** Not the leader: the asker hears at once instead of waiting. */
+/** This member is not the leader. Refuses the read so that the sender does not wait for a timeout. */
 function onMisdirectedRead(state: RaftState, message: MessageOf<"read-index">): void {
   refuseRead(state, message.readId, message.from);
 }
@@ -55,13 +55,13 @@ const follower: Row = {
   "log-lost-response": onLogLostResponse,
 };
 
-/** Messages of the member's own term, or of no particular term (pre-votes), by role. Other terms are dealt with before. */
+/** Handlers by role, for messages of the current term and for pre-votes. `dispatch` deals with other terms first. */
 const HANDLERS: { readonly [R in Role]: Row } = {
   follower,
-  // A learner answers everything a follower does; that it has no vote is for the others to count (thesis 4.2.1).
+  // A learner responds like a follower. The other members exclude it when they count votes (thesis 4.2.1).
   learner: { ...follower, "timeout-now": ignored },
   "pre-candidate": { ...follower, "pre-vote-response": onPreVoteResponse },
-  // A candidate of this term was not asked by its leader to become one: it does not hear that leader.
+  // A candidate is already campaigning, so it ignores timeout-now.
   candidate: { ...follower, "vote-response": onVoteResponse, "timeout-now": ignored },
   leader: {
     append: forbidden,
@@ -81,7 +81,7 @@ const HANDLERS: { readonly [R in Role]: Row } = {
   },
 };
 
-/** Raft 5.1: terms first, then the handler of role and type. */
+/** Compares terms first (Raft 5.1), then calls the handler for the role and message type. */
 export function dispatch(state: RaftState, message: Message): void {
   if (message.term < state.term) {
     answerOldTerm(state, message);
@@ -93,8 +93,8 @@ export function dispatch(state: RaftState, message: Message): void {
 }
 
 /**
- * Follows a newer term, unless it is only talked about.
- * @returns whether the message goes on to its handler.
+ * Adopts a higher term, unless a pre-vote merely proposes it.
+ * @returns whether the message should be passed to its handler.
  */
 function meetNewTerm(state: RaftState, message: Message): boolean {
   switch (message.type) {
@@ -104,7 +104,7 @@ function meetNewTerm(state: RaftState, message: Message): boolean {
       if (isIgnored(state, message)) return false;
       break;
     case "pre-vote-response":
-      // Granted: the term that we would enter, not one that exists.
+      // A granted pre-vote carries the term that this member would enter, which does not exist yet.
       if (message.granted) return true;
       break;
   }
@@ -112,7 +112,7 @@ function meetNewTerm(state: RaftState, message: Message): boolean {
   return true;
 }
 
-/** Only a leader sends these, so they name it. */
+/** Only a leader sends these messages, so they identify it. */
 function leaderBehind(message: Message): bigint {
   switch (message.type) {
     case "append":
@@ -126,9 +126,8 @@ function leaderBehind(message: Message): bigint {
 }
 
 /**
- * An old term's message changes nothing here (Raft 5.1), but whoever waits for its answer learns of our term.
- * For a leader that matters most: if our term is ahead of a leader that works, it must hear so and lead a newer one,
- * or this member, which may not go back, would be lost to it (thesis 9.6).
+ * A message of an older term changes nothing (Raft 5.1), but the response tells the sender our term. This matters most for a healthy leader
+ * whose term is behind ours: it must move to a newer term, or this member could never follow it (thesis 9.6).
  */
 function answerOldTerm(state: RaftState, message: Message): void {
   switch (message.type) {

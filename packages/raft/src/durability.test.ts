@@ -152,7 +152,7 @@ test("a report twice, or out of order, changes nothing", () => {
   raft.onDurable(first.sequence);
   raft.onDurable(second.sequence);
   expect(raft.commitIndex).toBe(commitIndex);
-  expect(() => raft.onDurable(second.sequence + 9)).toThrow(/before it was handed out/);
+  expect(() => raft.onDurable(second.sequence + 9)).toThrow(/before it was taken/);
 });
 
 test("a commit index that moved alone is no reason to write", () => {

@@ -240,7 +240,7 @@ test.each(Object.entries(forbiddenToLeaders))(
 test("a follower that hears two leaders in one term stops", () => {
   const raft = solo();
   raft.step(append(1, [0, 0]));
-  expect(() => raft.step({ ...append(1, [0, 0]), from: 3n })).toThrow(/one leader/);
+  expect(() => raft.step({ ...append(1, [0, 0]), from: 3n })).toThrow(/two leaders/);
 });
 
 test("an append that would replace a committed entry stops the member", () => {

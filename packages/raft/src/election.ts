@@ -13,19 +13,19 @@ import {
   send,
 } from "./state.ts";
 
-/** Starts an election, with the pre-vote first if configured. Does nothing in a member that may not. */
+/** Starts an election, with a pre-vote if configured. Does nothing if this member may not campaign. */
 export function campaign(state: RaftState): void {
   if (state.role === "leader" || !mayCampaign(state)) return;
   if (state.config.preVote) startPreVote(state);
   else startElection(state, false);
 }
 
-/** The leader hands over: no pre-vote, for it would be refused by all that hear the leader (thesis 3.10). */
+/** Leadership transfer. Skips the pre-vote, which every member with an active leader would refuse (thesis 3.10). */
 export function onTimeoutNow(state: RaftState): void {
   if (mayCampaign(state)) startElection(state, true);
 }
 
-/** Thesis 9.6: ask whether an election could be won before disturbing anybody with a new term. */
+/** Checks whether an election could be won before disrupting the cluster with a new term (thesis 9.6). */
 function startPreVote(state: RaftState): void {
   refuseForwardedReads(state);
   state.role = "pre-candidate";
@@ -33,12 +33,12 @@ function startPreVote(state: RaftState): void {
   state.votes.clear();
   restartElectionTimer(state);
   requestVotes(state, "pre-vote", false);
-  // Nothing is promised by a pre-vote, so one's own needs no disk.
+  // A pre-vote is not binding, so this member's own need not be durable.
   state.votes.set(state.id, true);
   onVotesChanged(state);
 }
 
-/** Raft 5.2: a new term, a vote for oneself, and the question to everybody. */
+/** Increments the term, votes for itself and requests votes from the other voters (Raft 5.2). */
 function startElection(state: RaftState, isTransfer: boolean): void {
   refuseForwardedReads(state);
   enterTerm(state, state.term + 1);
@@ -60,23 +60,23 @@ function requestVotes(state: RaftState, type: "pre-vote" | "vote", isTransfer: b
 }
 
 /**
- * Whether an election waits for this member's own disk: nobody was asked yet, and a new term would only have to wait
- * for the same disk again, for ever if that is slower than elections.
+ * Whether the election is waiting for this member's disk, in which case no request has been sent yet. A new term would wait for the same
+ * disk, and would never succeed if writes take longer than the election timeout.
  */
 export function isVoteUnderWay(state: RaftState): boolean {
   return state.role === "candidate" && !state.unstable.holds(state.term, state.vote);
 }
 
-/** The disk reported: a vote for oneself counts once it would survive a crash, like any other. */
+/** Called after a disk write. Like any other vote, a candidate's own counts only once it is durable. */
 export function countOwnVote(state: RaftState): void {
   assert(state.role === "candidate", "only a candidate votes for itself");
   if (state.votes.has(state.id) || !state.unstable.holds(state.term, state.vote)) return;
-  assert(state.vote === state.id, "a candidate voted for itself");
+  assert(state.vote === state.id, "a candidate must have voted for itself");
   state.votes.set(state.id, true);
   onVotesChanged(state);
 }
 
-/** A grant names the term that was asked for; one of an earlier question is void. */
+/** A grant carries the requested term. A grant for an earlier request is ignored. */
 export function onPreVoteResponse(state: RaftState, message: MessageOf<"pre-vote-response">): void {
   if (message.granted && message.term !== state.term + 1) return;
   countVote(state, message.from, message.granted);
@@ -86,7 +86,7 @@ export function onVoteResponse(state: RaftState, message: MessageOf<"vote-respon
   countVote(state, message.from, message.granted);
 }
 
-/** The first answer of a voter counts; a repeated one says the same. */
+/** Only the first response of each voter counts. */
 function countVote(state: RaftState, from: MemberId, granted: boolean): void {
   if (state.votes.has(from)) return;
   state.votes.set(from, granted);
@@ -104,9 +104,8 @@ function onVotesChanged(state: RaftState): void {
 type VoteRequest = MessageOf<"pre-vote" | "vote">;
 
 /**
- * Raft 5.2 and 5.4.1: one vote a term, first come first served, and only for a log at least as new as ours.
- * The same candidate asking again gets the same answer. Whether the candidate, or this member, is in our
- * membership does not matter: ours may be old (thesis 4.1).
+ * Grants one vote per term, first come first served, and only to a log at least as up to date as ours (Raft 5.2, 5.4.1). A repeated request
+ * gets the same response. Membership is not checked, because ours may be stale (thesis 4.1).
  */
 export function onVote(state: RaftState, message: VoteRequest): void {
   const isFree = state.vote === 0n && state.leader === 0n;
@@ -118,7 +117,7 @@ export function onVote(state: RaftState, message: VoteRequest): void {
   answer(state, message, granted);
 }
 
-/** What the vote would be, without giving it: neither term, vote nor timer change (thesis 9.6). */
+/** Reports how this member would vote, without changing its term, vote or timer (thesis 9.6). */
 export function onPreVote(state: RaftState, message: VoteRequest): void {
   const isNewTerm = message.term > state.term;
   const isFree = state.vote === 0n && state.leader === 0n;
@@ -127,19 +126,19 @@ export function onPreVote(state: RaftState, message: VoteRequest): void {
   answer(state, message, granted);
 }
 
-/** Asks of a member that hears its leader, unless the leader itself wants the election. */
+/** A member with an active leader ignores vote requests, except during a leadership transfer. */
 export function isIgnored(state: RaftState, message: VoteRequest): boolean {
   return !message.isTransfer && isHearingLeader(state);
 }
 
 function isLogNewEnough(state: RaftState, message: VoteRequest): boolean {
   const { recovery } = state;
-  // What this log ended at counts, not what is left of it: else acknowledged entries could be voted away.
+  // Compare with the log as it was before the loss. Otherwise an election could discard acknowledged entries.
   if (recovery !== null) return recovery.isCoveredBy(message.lastTerm, message.lastIndex);
   return state.log.isUpToDate(message.lastIndex, message.lastTerm);
 }
 
-/** A granted pre-vote names the term that was asked for: the candidate has not entered it yet. */
+/** A granted pre-vote carries the requested term, which the candidate has not entered yet. */
 function answer(state: RaftState, message: VoteRequest, granted: boolean): void {
   const isPreVote = message.type === "pre-vote";
   send(state, {
@@ -151,7 +150,7 @@ function answer(state: RaftState, message: VoteRequest, granted: boolean): void 
   });
 }
 
-/** A request of an older term: no, and here is the newer one (Raft 5.1). */
+/** Refuses a request of an older term, and reports the current term (Raft 5.1). */
 export function refuseOldVote(state: RaftState, message: VoteRequest): void {
   answer(state, message, false);
 }

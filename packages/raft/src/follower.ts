@@ -10,22 +10,22 @@ import {
   send,
 } from "./state.ts";
 
-/** The leader of this term spoke: follow it, and wait from now. */
+/** Handles contact from the leader of this term: follows it and restarts the election timer. */
 function hearLeader(state: RaftState, leader: MemberId): void {
-  assert(state.role !== "leader", "a term has one leader (Raft 5.2)");
+  assert(state.role !== "leader", "two leaders in one term (Raft 5.2)");
   if (state.leader !== leader) {
-    assert(state.leader === 0n, "a term has one leader (Raft 5.2)");
+    assert(state.leader === 0n, "two leaders in one term (Raft 5.2)");
     becomeFollower(state, state.term, leader);
   }
   restartElectionTimer(state);
 }
 
-/** Raft 5.3: take the entries if the log agrees just before them. */
+/** Accepts the entries if the logs match at the preceding index (Raft 5.3). */
 export function onAppend(state: RaftState, message: MessageOf<"append">): void {
   hearLeader(state, message.from);
   const { previousIndex, previousTerm, entries } = message;
   if (previousIndex < state.commitIndex) {
-    // Old news: up to the commit index the logs agree anyway.
+    // A stale append. The logs match up to the commit index in any case.
     checkCommittedAgrees(state, message);
     accept(state, message.from, state.commitIndex);
     return;
@@ -36,39 +36,39 @@ export function onAppend(state: RaftState, message: MessageOf<"append">): void {
   }
   takeEntries(state, message);
   const lastIndex = previousIndex + entries.length;
-  // Only what this message vouches for: entries behind it may still conflict (Raft Figure 2, rule 5).
+  // Commit only what this message covers, because later entries may still conflict (Raft Figure 2, rule 5).
   advanceCommit(state, Math.min(message.commit, lastIndex));
   accept(state, message.from, lastIndex);
 }
 
-/** The newest committed entry, if the message has it, is the same there: or one of us lost what was committed. */
+/** If the message contains the last committed entry, it must match ours. Otherwise a member has lost committed entries. */
 function checkCommittedAgrees(state: RaftState, message: MessageOf<"append">): void {
   const entry = message.entries[state.commitIndex - message.previousIndex - 1];
   if (entry === undefined) return;
   assert(
     state.log.matches(entry.index, entry.term),
-    "a committed entry is never replaced (Raft 5.4)",
+    "an append conflicts with a committed entry (Raft 5.4)",
   );
 }
 
 /**
- * Appends what is new. The log is cut only where an entry conflicts: a late, shorter append must not
- * throw away entries that were acknowledged since (CCF #5674).
+ * Appends the new entries. The log is truncated only at a conflict, because a delayed, shorter append must not discard entries that have
+ * since been acknowledged (CCF #5674).
  */
 function takeEntries(state: RaftState, message: MessageOf<"append">): void {
   const { log } = state;
   let expected = message.previousIndex;
   for (const entry of message.entries) {
     expected += 1;
-    assert(entry.index === expected, "entries of an append follow each other");
-    assert(entry.term <= message.term, "a leader has no entries of later terms");
+    assert(entry.index === expected, "the entries of an append must be consecutive");
+    assert(entry.term <= message.term, "entry term exceeds the leader's term");
   }
   const firstNew = message.entries.findIndex((entry) => !log.matches(entry.index, entry.term));
   if (firstNew === -1) return;
   const fresh = message.entries.slice(firstNew);
   const from = message.previousIndex + 1 + firstNew;
   if (from <= log.lastIndex) {
-    assert(from > state.commitIndex, "a committed entry is never replaced (Raft 5.4)");
+    assert(from > state.commitIndex, "an append conflicts with a committed entry (Raft 5.4)");
     log.truncate(from);
     state.unstable.onTruncate(from);
   }
@@ -90,7 +90,7 @@ function accept(state: RaftState, leader: MemberId, index: LogIndex): void {
   });
 }
 
-/** Says where the logs may agree: nothing here with a term above the refused one can match (thesis 3.3). */
+/** Includes a hint of where the logs may match: no entry with a term above the rejected one can (thesis 3.3). */
 function reject(state: RaftState, leader: MemberId, index: LogIndex, term: Term): void {
   const hintIndex = state.log.lastIndexAtOrBelow(index, term);
   announceLoss(state);
@@ -106,10 +106,10 @@ function reject(state: RaftState, leader: MemberId, index: LogIndex, term: Term)
   });
 }
 
-/** The commit index of a heartbeat never exceeds what this member acknowledged, so it needs no check of the log. */
+/** The commit index in a heartbeat never exceeds what this member acknowledged, so the log need not be checked. */
 export function onHeartbeat(state: RaftState, message: MessageOf<"heartbeat">): void {
   hearLeader(state, message.from);
-  // While the log recovers, what was acknowledged may be what is lost: only appends tell of commits then.
+  // During recovery, acknowledged entries may be missing, so only appends advance the commit index.
   if (state.recovery === null) advanceCommit(state, message.commit);
   else announceLoss(state);
   send(state, {
@@ -122,8 +122,8 @@ export function onHeartbeat(state: RaftState, message: MessageOf<"heartbeat">): 
 }
 
 /**
- * The caller holds a whole snapshot. It replaces log and state unless the log covers it already; in that case
- * `Ready.snapshot` stays null and the caller drops what it received (Raft 7, Figure 13).
+ * The caller has received a complete snapshot. It replaces the log and the state, unless the log already covers it. In that case
+ * `Ready.snapshot` stays null and the caller discards the snapshot (Raft 7, Figure 13).
  */
 export function onInstallSnapshot(state: RaftState, message: MessageOf<"install-snapshot">): void {
   hearLeader(state, message.from);
@@ -133,7 +133,7 @@ export function onInstallSnapshot(state: RaftState, message: MessageOf<"install-
     return;
   }
   if (state.log.matches(snapshot.index, snapshot.term)) {
-    // The entries are here, only the news of their commit was missing.
+    // The log has the entries. Only the commit index was behind.
     advanceCommit(state, snapshot.index);
     accept(state, message.from, snapshot.index);
     return;
@@ -157,7 +157,7 @@ export function onReadIndexResponse(
   }
 }
 
-/** Asks the leader about the reads that arrived in this turn. */
+/** Sends one read-index request to the leader for all reads that arrived in this turn. */
 export function forwardReads(state: RaftState): void {
   if (!state.forwardedReads.isRequestDue) return;
   if (state.leader === 0n) {
@@ -173,14 +173,14 @@ export function forwardReads(state: RaftState): void {
   });
 }
 
-/** The log agrees with the leader's up to `index`: perhaps it holds everything again. */
+/** The log matches the leader's up to `index`, which may complete the recovery. */
 function onVerified(state: RaftState, index: LogIndex): void {
   if (state.recovery === null) return;
   state.recovery.verify(state.term, index);
   maybeRecovered(state);
 }
 
-/** Tells the leader of the loss, whenever it speaks: a message of its may have been lost, or one of ours come late. */
+/** Reports the loss on each contact from the leader, because its response may have been lost, or an old acknowledgement delayed. */
 function announceLoss(state: RaftState): void {
   const { recovery } = state;
   if (recovery === null) return;
@@ -197,7 +197,7 @@ function announceLoss(state: RaftState): void {
 
 export function onLogLostResponse(state: RaftState, message: MessageOf<"log-lost-response">): void {
   const { recovery } = state;
-  // An answer to an earlier boot may be older than what was acknowledged since.
+  // A response to an earlier boot may predate later acknowledgements.
   if (recovery === null || recovery.id !== message.recoveryId) return;
   recovery.lower(message.term, message.lastIndex);
   maybeRecovered(state);
@@ -208,7 +208,7 @@ function maybeRecovered(state: RaftState): void {
   if (recovery === null) return;
   const index = recovery.verifiedIn(state.term);
   const term = log.termAt(index);
-  // Index 0 proves nothing: a mark above it needs an entry.
+  // Index 0 proves nothing: a higher mark must be covered by an entry.
   if (term === null || !recovery.isCoveredBy(term, index)) return;
   state.recovery = null;
   state.outbox.isRecovered = true;

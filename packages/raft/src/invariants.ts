@@ -14,17 +14,17 @@ import type {
 import type { Raft } from "./raft.ts";
 
 /**
- * What must hold in every state that a cluster can reach, checked after every step of tests and simulation.
- * The letters name the rows of the invariant table that the project keeps (R1 election safety, R3 log matching, ...).
+ * Invariants of every reachable cluster state, checked after each step of the tests and simulations. Labels such as R1 (election safety)
+ * and R3 (log matching) refer to the table in docs/inside/reliability.md.
  */
 
-/** What a disk would give back after a crash now. */
+/** The state that the disk would return after a crash at this point. */
 export interface DurableView {
   readonly hardState: HardState;
   readonly snapshot: SnapshotMark;
-  /** From `snapshot.index + 1` on. */
+  /** Starts at `snapshot.index + 1`. */
   readonly entries: readonly Entry[];
-  /** What this disk lost lies at or below here (recovery.ts); absent or null: nothing is lost. */
+  /** Upper bound of the entries that this disk lost (see recovery.ts). Absent or null if none were lost. */
   readonly lostTail?: LogPosition | null;
 }
 
@@ -35,10 +35,10 @@ export interface MemberView {
   readonly durable: DurableView;
 }
 
-/** One committed entry, written once for the whole cluster. */
+/** A committed entry, recorded once for the whole cluster. */
 interface Committed {
   readonly term: Term;
-  /** Of the log up to here. */
+  /** Hash of the log up to this entry. */
   readonly hash: number;
   /** The term of the leader that committed it. */
   readonly commitTerm: Term;
@@ -49,19 +49,19 @@ interface ShadowEntry {
   readonly hash: number;
 }
 
-/** What one incarnation of a member showed at the last check. */
+/** The state of one incarnation of a member at the last check. */
 interface Seen {
   raft: Raft;
   term: Term;
   commitIndex: LogIndex;
   appliedIndex: LogIndex;
-  /** The chain of hashes of its log, by index; below the compaction point only as long as remembered. */
+  /** Chained hashes of its log, by index. May still include compacted entries. */
   shadow: Map<LogIndex, ShadowEntry>;
   shadowLast: LogIndex;
-  /** As leader: the end of its log. */
+  /** As leader: its term and last index. */
   leaderTerm: Term;
   leaderLast: LogIndex;
-  /** As leader: what the others were known to hold. */
+  /** As leader: the match indexes of the other members. */
   readonly matches: Map<MemberId, { readonly match: LogIndex; readonly takenBack: number }>;
 }
 
@@ -69,13 +69,13 @@ export class ClusterInvariants {
   readonly #leaders = new Map<Term, MemberId>();
   #lastLeaderTerm: Term = 0;
   readonly #votes = new Map<string, MemberId>();
-  /** (index, term) -> hash of the log up to there. */
+  /** Maps (index, term) to the hash of the log up to that entry. */
   readonly #prefixes = new Map<string, number>();
-  /** By index; [0] stands for the empty log. */
+  /** By index. Element 0 represents the empty log. */
   readonly #ledger: Committed[] = [{ term: 0, hash: 0, commitTerm: 0 }];
   readonly #seen = new Map<MemberId, Seen>();
 
-  /** The highest index known to anybody to be committed. */
+  /** The highest index that any member knows to be committed. */
   get committedIndex(): LogIndex {
     return this.#ledger.length - 1;
   }
@@ -83,20 +83,20 @@ export class ClusterInvariants {
   /** The hash of the log up to a committed index. */
   committedHash(index: LogIndex): number {
     const committed = this.#ledger[index];
-    assert(committed !== undefined, "asked for the hash of an entry that is not committed");
+    assert(committed !== undefined, "requested the hash of an uncommitted entry");
     return committed.hash;
   }
 
-  /** Checks the member that made a step, and the cluster as far as the step concerns it. */
+  /** Checks the member that took a step, and the cluster invariants that the step can affect. */
   check(members: ReadonlyMap<MemberId, MemberView>, stepped: MemberId): void {
     const member = members.get(stepped)!;
     const { raft } = member;
     if (raft === null) return;
     checkMember(raft);
     const seen = this.#follow(member, raft);
-    assert(raft.term >= seen.term, "R10: a term fell");
-    assert(raft.commitIndex >= seen.commitIndex, "R10: a commit index fell");
-    assert(raft.appliedIndex >= seen.appliedIndex, "R10: an applied index fell");
+    assert(raft.term >= seen.term, "R10: a term decreased");
+    assert(raft.commitIndex >= seen.commitIndex, "R10: a commit index decreased");
+    assert(raft.appliedIndex >= seen.appliedIndex, "R10: an applied index decreased");
     this.#checkLog(raft, seen);
     this.#checkLeader(raft, seen);
     this.#checkMatches(members, raft);
@@ -106,7 +106,7 @@ export class ClusterInvariants {
     seen.appliedIndex = raft.appliedIndex;
   }
 
-  /** Checks a message in the moment in which it leaves its sender. */
+  /** Checks a message at the time it is sent. */
   onSend(sender: MemberView, message: Message): void {
     const { hardState, snapshot, entries } = sender.durable;
     const isPreVote =
@@ -125,11 +125,11 @@ export class ClusterInvariants {
   #onVote(voter: MemberView, term: Term, candidate: MemberId): void {
     const { hardState } = voter.durable;
     const isDurable = hardState.term > term || hardState.vote === candidate;
-    assert(isDurable, "R11: a vote left before it was durable");
+    assert(isDurable, "R11: a vote was sent before it was durable");
     this.recordVote(voter.id, term, candidate);
   }
 
-  /** R11: one vote a term, over all lives of a voter. Called before whoever is voted for can know. */
+  /** R11: one vote per term, across restarts. Called before the candidate can learn of the vote. */
   recordVote(voter: MemberId, term: Term, candidate: MemberId): void {
     const key = `${voter}/${term}`;
     const before = this.#votes.get(key);
@@ -142,7 +142,7 @@ export class ClusterInvariants {
     if (seen?.raft === raft) return seen;
     assert(
       raft.term >= member.durable.hardState.term,
-      "R10: a restart went back behind the durable term",
+      "R10: the term after a restart is below the durable term",
     );
     const fresh: Seen = {
       raft,
@@ -159,14 +159,14 @@ export class ClusterInvariants {
     return fresh;
   }
 
-  /** R3: equal (index, term) means equal logs up to there. Walks only over what changed. */
+  /** R3: logs with the same (index, term) are identical up to that entry. Visits only the entries that changed. */
   #checkLog(raft: Raft, seen: Seen): void {
     const { log } = raft.inner;
     const { shadow } = seen;
     let from = Math.min(log.lastIndex, seen.shadowLast);
     while (from >= log.firstIndex && shadow.get(from)?.entry !== log.at(from)) from -= 1;
     if (from < log.firstIndex) {
-      // What is compacted was committed, so the ledger knows it.
+      // Compacted entries were committed, so they are in the ledger.
       from = log.compactedIndex;
       shadow.set(from, { entry: null, hash: this.committedHash(from) });
     }
@@ -188,7 +188,7 @@ export class ClusterInvariants {
     const known = this.#leaders.get(raft.term);
     assert(known === undefined || known === raft.id, `R1: two leaders in term ${raft.term}`);
     if (seen.leaderTerm !== raft.term) {
-      assert(known === undefined, "R1: a member led one term twice, with a crash between");
+      assert(known === undefined, "R1: a member led the same term before and after a crash");
       this.#leaders.set(raft.term, raft.id);
       this.#lastLeaderTerm = Math.max(this.#lastLeaderTerm, raft.term);
       this.#checkElected(raft);
@@ -196,21 +196,21 @@ export class ClusterInvariants {
       seen.leaderTerm = raft.term;
       seen.matches.clear();
     } else {
-      assert(raft.lastIndex >= seen.leaderLast, "R2: a leader cut its own log");
+      assert(raft.lastIndex >= seen.leaderLast, "R2: a leader truncated its own log");
       const isOwn = raft.inner.log.termAt(raft.commitIndex) === raft.term;
       assert(isOwn || raft.commitIndex === seen.commitIndex, "R12: counted an older term's entry");
     }
     for (const { id, match, takenBack } of raft.progress) {
       const before = seen.matches.get(id);
       const mayFall = before === undefined || before.takenBack < takenBack;
-      assert(mayFall || match >= before.match, "R10: a match index fell");
+      assert(mayFall || match >= before.match, "R10: a match index decreased");
       seen.matches.set(id, { match, takenBack });
     }
     seen.leaderLast = raft.lastIndex;
     this.#checkMembershipChanges(raft);
   }
 
-  /** R1: whoever leads was voted for in this term, not in an earlier one, by a quorum. */
+  /** R1: a leader has the votes of a quorum from its own term. */
   #checkElected(raft: Raft): void {
     const { id, term } = raft;
     const { voters } = raft.membership;
@@ -230,11 +230,11 @@ export class ClusterInvariants {
     assert(raft.lastIndex >= last, "R4: a leader lacks committed entries");
     assert(
       seen.shadow.get(last)?.hash === this.#ledger[last]!.hash,
-      "R4: a leader has other entries than were committed",
+      "R4: a leader's log differs from the committed entries",
     );
   }
 
-  /** R13: one change at a time, by one voter at a time. */
+  /** R13: only one membership change is pending, and it affects at most one voter. */
   #checkMembershipChanges(raft: Raft): void {
     const { log, commitIndex } = raft.inner;
     const { memberships } = log;
@@ -246,10 +246,10 @@ export class ClusterInvariants {
     const isOwn = log.termAt(memberships.currentIndex) === raft.term;
     const isTermOpen = log.termAt(commitIndex) === raft.term;
     assert(isTermOpen || !isOwn, "R13: a change before an entry of its term was committed");
-    // A joiner started without a membership and knows only what the log told it since.
+    // A joining member starts with an empty membership and learns it from the log.
     if (memberships.previous.voters.length === 0) return;
     const difference = votersApart(memberships.previous, memberships.current);
-    assert(difference <= 1, "R13: a change moves one voter at most");
+    assert(difference <= 1, "R13: a change affects more than one voter");
   }
 
   #checkCommits(members: ReadonlyMap<MemberId, MemberView>, raft: Raft, seen: Seen): void {
@@ -269,7 +269,7 @@ export class ClusterInvariants {
     this.#checkQuorumLog(members, raft);
   }
 
-  /** R8: what is committed first is durable on a quorum of the voters that the leader counts. */
+  /** R8: when an entry is first committed, it is durable on a quorum of the leader's voters. */
   #checkDurability(members: ReadonlyMap<MemberId, MemberView>, raft: Raft, index: LogIndex): void {
     const term = this.#ledger[index]!.term;
     const { voters } = raft.membership;
@@ -277,7 +277,7 @@ export class ClusterInvariants {
     assert(holders.length >= quorumOf(voters.length), `R8: ${index} committed without a quorum`);
   }
 
-  /** R15: what a leader believes to be durable at a member of its term is so. */
+  /** R15: an entry that the leader counts as durable on a member of its term is durable there. */
   #checkMatches(members: ReadonlyMap<MemberId, MemberView>, raft: Raft): void {
     for (const { id, match } of raft.progress) {
       const member = members.get(id);
@@ -287,7 +287,7 @@ export class ClusterInvariants {
     }
   }
 
-  /** R7: no quorum of voters can forget what is committed. */
+  /** R7: every quorum of voters holds the committed entries. */
   #checkQuorumLog(members: ReadonlyMap<MemberId, MemberView>, raft: Raft): void {
     if (raft.role !== "leader") return;
     if (raft.term < this.#lastLeaderTerm) return;
@@ -302,7 +302,7 @@ export class ClusterInvariants {
 function holdsDurably(member: MemberView | undefined, index: LogIndex, term: Term): boolean {
   if (member === undefined) return false;
   const { snapshot, entries, lostTail } = member.durable;
-  // Not there, but nobody is elected without it: the lost copy still binds this member's vote.
+  // The entry is lost, but it still restricts this member's vote, so no candidate can be elected without it.
   if (lostTail && (term < lostTail.term || (term === lostTail.term && index <= lostTail.index))) {
     return true;
   }
@@ -316,17 +316,17 @@ function votersApart(a: Membership, b: Membership): number {
   return added.length + removed.length;
 }
 
-/** What must hold in one member by itself: R10 order of indexes, R15 bookkeeping of a leader. */
+/** Invariants of a single member: the order of its indexes (R10) and a leader's progress tracking (R15). */
 export function checkMember(raft: Raft): void {
   const { log, unstable, commitIndex, deliveredIndex, appliedIndex } = raft.inner;
   assert(appliedIndex <= deliveredIndex, "R10: applied more than was delivered");
   assert(deliveredIndex <= commitIndex, "R10: delivered more than is committed");
-  assert(commitIndex <= log.lastIndex, "R10: committed more than there is");
+  assert(commitIndex <= log.lastIndex, "R10: the commit index is beyond the log");
   assert(log.compactedIndex <= deliveredIndex, "R15: compacted more than was delivered");
-  assert(unstable.durableIndex <= unstable.handedIndex, "R10: durable is what was handed out");
-  assert(unstable.handedIndex <= log.lastIndex, "R10: handed out more than there is");
+  assert(unstable.durableIndex <= unstable.handedIndex, "R10: the durable index is beyond the entries handed to the disk");
+  assert(unstable.handedIndex <= log.lastIndex, "R10: the entries handed to the disk are beyond the log");
   const { leadership } = raft.inner;
-  assert((leadership !== null) === (raft.role === "leader"), "leadership belongs to a leader");
+  assert((leadership !== null) === (raft.role === "leader"), "leadership state does not match the role");
   if (leadership === null) return;
   const { current, currentIndex } = log.memberships;
   assert(
@@ -335,7 +335,7 @@ export function checkMember(raft: Raft): void {
   );
   for (const [id, progress] of leadership.progress) {
     assert(isMember(raft.membership, id), "R15: progress of a non-member");
-    assert(progress.match < progress.next, "R15: match reaches next");
+    assert(progress.match < progress.next, "R15: match is not below next");
     assert(progress.match <= log.lastIndex, "R15: match beyond the log");
     assert(progress.next <= log.lastIndex + 1, "R15: next beyond the log");
     assert(
@@ -344,12 +344,12 @@ export function checkMember(raft: Raft): void {
     );
     assert(
       progress.state === "replicate" || progress.inflight.count === 0,
-      "R15: a window belongs to replication",
+      "R15: messages in flight outside the replicate state",
     );
   }
 }
 
-/** FNV-1a over the entry, chained. 32 bits: a collision would hide a difference, never invent one. */
+/** Chained 32-bit FNV-1a hash of an entry. A collision can hide a difference, but cannot cause a false failure. */
 export function chainHash(previous: number, entry: Entry): number {
   let hash = 0x811c9dc5 ^ previous;
   const mix = (value: number) => {

@@ -25,9 +25,9 @@ import { maybeSendTimeoutNow, tickTransfer } from "./transfer.ts";
 
 const NO_OP = new Uint8Array(0);
 
-/** Won: lead the term, and open it with a no-op, for nothing older commits without an entry of its own (Raft 5.4.2, 8). */
+/** Starts the term with a no-op, because older entries commit only with an entry of the current term (Raft 5.4.2, 8). */
 export function becomeLeader(state: RaftState): void {
-  assert(state.role === "candidate", "only a candidate is elected");
+  assert(state.role === "candidate", "only a candidate can become leader");
   state.role = "leader";
   state.leader = state.id;
   state.votes.clear();
@@ -73,7 +73,7 @@ export function tickLeader(state: RaftState): void {
   }
 }
 
-/** Once per election timeout: is there still a quorum that hears us (thesis 6.2), and a disk that moves? */
+/** Checks once per election timeout that a quorum is still responding (thesis 6.2) and that the disk is making progress. */
 function mayGoOnLeading(state: RaftState): boolean {
   const { progress } = leadershipOf(state);
   const heard = hasQuorum(
@@ -85,16 +85,16 @@ function mayGoOnLeading(state: RaftState): boolean {
   return (heard || !state.config.checkQuorum) && isDiskMoving;
 }
 
-/** A leader whose disk stands still can commit nothing but would keep others from leading. */
+/** A leader with a stalled disk cannot commit, but would prevent others from being elected. */
 function checkDisk(state: RaftState): boolean {
   const leadership = leadershipOf(state);
   const isStalled = state.unstable.isWriting && !leadership.isDiskActive;
   leadership.isDiskActive = !state.unstable.isWriting;
-  // Nobody could take over from a sole voter.
+  // No other member could take over from a sole voter.
   return !isStalled || isSoleVoter(state);
 }
 
-/** Null for who is no member (any more): its answers count for nothing. */
+/** Returns null for a non-member, whose responses are ignored. */
 function activeProgress(state: RaftState, from: MemberId): Progress | null {
   const progress = leadershipOf(state).progress.get(from);
   if (progress === undefined) return null;
@@ -109,7 +109,7 @@ export function onAppendResponse(state: RaftState, message: MessageOf<"append-re
   else onAppendAccepted(state, progress, message);
 }
 
-/** The search for the last common entry goes down, past whole terms at a time (thesis 3.3). */
+/** Searches backward for the last common entry, skipping a whole term at a time (thesis 3.3). */
 function onAppendRejected(
   state: RaftState,
   progress: Progress,
@@ -153,7 +153,7 @@ export function onReadIndex(state: RaftState, message: MessageOf<"read-index">):
   takeRead(state, message.readId, message.from);
 }
 
-/** A follower's disk lost what it had acknowledged: what is believed of its log is taken back to what it proved since. */
+/** A follower's disk lost acknowledged entries. Lowers its match index to what it has verified since. */
 export function onLogLost(state: RaftState, message: MessageOf<"log-lost">): void {
   const progress = activeProgress(state, message.from);
   if (progress === null) return;
@@ -170,7 +170,7 @@ export function onLogLost(state: RaftState, message: MessageOf<"log-lost">): voi
   });
 }
 
-/** The disk reported: this member's own count moved (thesis 10.2.1). */
+/** Called after a disk write, which advances the leader's own match index (thesis 10.2.1). */
 export function onLeaderDurable(state: RaftState): void {
   leadershipOf(state).isDiskActive = true;
   maybeCommit(state);

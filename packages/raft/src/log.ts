@@ -2,7 +2,7 @@ import { assert } from "@conclave/base";
 import { decodeMembershipEntry, MembershipHistory } from "./membership.ts";
 import type { Entry, LogIndex, MemberId, Membership, SnapshotMark, Term } from "./message.ts";
 
-/** What an entry costs beyond its data, in memory and in messages. Bytes, roughly. */
+/** Approximate overhead of an entry in memory and in messages. */
 const ENTRY_OVERHEAD_BYTES = 32;
 
 export function entryBytes(entry: Entry): number {
@@ -10,8 +10,8 @@ export function entryBytes(entry: Entry): number {
 }
 
 /**
- * The log from its compaction point on, in memory: what a follower may still ask for. It knows nothing of
- * commit or disk (see commit in state.ts, durability in log.ts).
+ * The in-memory log after the compaction point: the entries that a follower may still need. The commit index is tracked in state.ts, and
+ * durability by {@link Unstable}.
  */
 export class RaftLog {
   /** Entries `compactedIndex + 1` to `lastIndex`, without a gap. */
@@ -28,7 +28,7 @@ export class RaftLog {
     this.append(entries);
   }
 
-  /** The last index that only a snapshot covers; its term is still known. */
+  /** The last compacted index. Its term is still known. */
   get compactedIndex(): LogIndex {
     return this.#compactedIndex;
   }
@@ -45,12 +45,12 @@ export class RaftLog {
     return this.#entries.at(-1)?.term ?? this.#compactedTerm;
   }
 
-  /** The memberships that the log says, the last one in force (see membership.ts). */
+  /** The memberships recorded in the log. The last one is in effect (see membership.ts). */
   get memberships(): Pick<MembershipHistory, "current" | "currentIndex" | "previous"> {
     return this.#memberships;
   }
 
-  /** Null when the index is compacted away or not written yet. */
+  /** Returns null if the index is compacted or beyond the log. */
   termAt(index: LogIndex): Term | null {
     if (index === this.#compactedIndex) return this.#compactedTerm;
     return this.#entries[index - this.firstIndex]?.term ?? null;
@@ -60,7 +60,7 @@ export class RaftLog {
     return this.termAt(index) === term;
   }
 
-  /** Raft 5.4.1: a later last term wins; with the same last term the longer log does. */
+  /** The log with the later last term is more up to date. If the terms are equal, the longer log is (Raft 5.4.1). */
   isUpToDate(lastIndex: LogIndex, lastTerm: Term): boolean {
     if (lastTerm !== this.lastTerm) return lastTerm > this.lastTerm;
     return lastIndex >= this.lastIndex;
@@ -70,11 +70,11 @@ export class RaftLog {
     return this.#memberships.at(index);
   }
 
-  /** Requires: the first entry follows the last one here (LogCabin #160: a gap corrupts for ever). */
+  /** Requires: the entries directly follow the log. A gap would corrupt it permanently (LogCabin #160). */
   append(entries: readonly Entry[]): void {
     for (const entry of entries) {
-      assert(entry.index === this.lastIndex + 1, "the log has no gaps");
-      assert(entry.term >= this.lastTerm, "terms never fall along the log");
+      assert(entry.index === this.lastIndex + 1, "an append would leave a gap in the log");
+      assert(entry.term >= this.lastTerm, "terms must not decrease along the log");
       this.#entries.push(entry);
       if (entry.kind === "membership") {
         this.#memberships.push(entry.index, decodeMembershipEntry(entry.data).membership);
@@ -84,15 +84,15 @@ export class RaftLog {
 
   /** Drops the entries at `index` and after it. */
   truncate(index: LogIndex): void {
-    assert(index > this.#compactedIndex, "a compacted entry was committed, it cannot conflict");
+    assert(index > this.#compactedIndex, "cannot truncate a compacted entry");
     assert(index <= this.lastIndex, "nothing to truncate");
     this.#entries.length = index - this.firstIndex;
     this.#memberships.truncate(index);
   }
 
-  /** Drops the entries up to `index`; its term and membership stay known. */
+  /** Drops the entries up to `index`, and keeps the term and membership at that index. */
   compact(index: LogIndex): void {
-    assert(index >= this.#compactedIndex, "compaction only moves forward");
+    assert(index >= this.#compactedIndex, "the compaction point must not decrease");
     const term = this.termAt(index);
     assert(term !== null, "compacted past the log");
     this.#entries.splice(0, index - this.#compactedIndex);
@@ -101,7 +101,7 @@ export class RaftLog {
     this.#compactedTerm = term;
   }
 
-  /** Forgets everything in favour of a snapshot. */
+  /** Replaces the whole log with a snapshot. */
   replace(mark: SnapshotMark): void {
     this.#entries = [];
     this.#compactedIndex = mark.index;
@@ -117,12 +117,12 @@ export class RaftLog {
 
   /** Entries of `[from, to)`. */
   slice(from: LogIndex, to: LogIndex): Entry[] {
-    assert(from >= this.firstIndex, "entries below the compaction point are gone");
-    assert(to <= this.lastIndex + 1, "entries past the end are not there");
+    assert(from >= this.firstIndex, "requested entries below the compaction point");
+    assert(to <= this.lastIndex + 1, "requested entries beyond the end of the log");
     return this.#entries.slice(from - this.firstIndex, to - this.firstIndex);
   }
 
-  /** Entries of `[from, to)`, cut before `bytesMax` is exceeded, but at least one if there is one. */
+  /** Entries of `[from, to)`, limited to `bytesMax`, but always including the first. */
   sliceWithin(from: LogIndex, to: LogIndex, bytesMax: number): Entry[] {
     let end = from;
     let bytes = 0;
@@ -134,7 +134,7 @@ export class RaftLog {
     return this.slice(from, end);
   }
 
-  /** Whether the entries at `from` and after it amount to `bytes`; those that are not here any more do. */
+  /** Whether the entries starting at `from` total at least `bytes`. Also true if `from` is compacted. */
   reaches(from: LogIndex, bytes: number): boolean {
     if (from < this.firstIndex) return true;
     let missing = bytes;
@@ -145,8 +145,8 @@ export class RaftLog {
   }
 
   /**
-   * Where to look for agreement after a conflict: the last index at or below `index` whose term is not above
-   * `term`. Skips a whole term in one exchange (thesis 3.3), on both sides.
+   * Returns the last index at or below `index` whose term is at most `term`. After a conflict, both sides use it to skip a whole term per
+   * exchange (thesis 3.3).
    */
   lastIndexAtOrBelow(index: LogIndex, term: Term): LogIndex {
     let at = Math.min(index, this.lastIndex);
@@ -155,33 +155,33 @@ export class RaftLog {
   }
 }
 
-/** One Ready on its way to the disk. */
+/** A Ready that is being written to disk. */
 interface Write {
   readonly sequence: number;
   readonly term: Term;
   readonly vote: MemberId;
-  /** What the log on disk agrees with once this write is done; lowered when a later truncation voids it. */
+  /** The index up to which the disk matches the log after this write. A later truncation lowers it. */
   lastIndex: LogIndex;
   /** 0 when the write holds no snapshot. */
   readonly snapshotIndex: LogIndex;
 }
 
 /**
- * What the disk is known to hold. The log in memory runs ahead of it; a vote, an append ack and the
- * leader's own count wait for it.
+ * Tracks what is durable. The in-memory log runs ahead of the disk, but votes, append acknowledgements and the leader's own match index
+ * wait for it.
  *
- * Reports name a sequence, not an index: entry 5 may be written, overwritten by another entry 5 and written
- * again, and a late report of the first must not pass for the second. So a truncation lowers every write
- * that is under way, and only a later write can raise the mark again.
+ * Writes are reported by sequence, not by index: entry 5 may be written, replaced by another entry 5 and written again, and a late report
+ * of the first write must not count for the second. A truncation therefore lowers every pending write, and only a later write can raise the
+ * durable index again.
  */
 export class Unstable {
-  /** Entries up to here were handed to the disk. */
+  /** Entries up to this index were handed to the disk. */
   handedIndex: LogIndex;
-  /** Entries up to here are on disk, as they are in the log now. Never above `handedIndex`. */
+  /** Entries up to this index are on disk and match the current log. Never above `handedIndex`. */
   durableIndex: LogIndex;
   #durableTerm: Term;
   #durableVote: MemberId;
-  /** Rising by sequence. */
+  /** In ascending order of sequence. */
   readonly #writes: Write[] = [];
 
   constructor(lastIndex: LogIndex, term: Term, vote: MemberId) {
@@ -195,7 +195,7 @@ export class Unstable {
     return this.#writes.length > 0;
   }
 
-  /** Whether the disk holds this term and vote: only then may others learn of them (Raft Figure 2, 5.2). */
+  /** Whether this term and vote are durable. Only then may they be sent to other members (Raft Figure 2, 5.2). */
   holds(term: Term, vote: MemberId): boolean {
     return this.#durableTerm === term && this.#durableVote === vote;
   }
@@ -204,7 +204,7 @@ export class Unstable {
     this.#lower(index - 1);
   }
 
-  /** A snapshot takes the place of the log: nothing on disk stands for it until it is installed. */
+  /** A snapshot replaces the log. Nothing is durable until the snapshot is installed. */
   onReplace(snapshotIndex: LogIndex): void {
     this.#lower(0);
     this.handedIndex = snapshotIndex;
@@ -217,12 +217,12 @@ export class Unstable {
     readonly lastIndex: LogIndex;
     readonly snapshotIndex: LogIndex;
   }): void {
-    assert(write.lastIndex >= this.handedIndex, "the disk is handed the log in order");
+    assert(write.lastIndex >= this.handedIndex, "the log must be handed to the disk in order");
     this.handedIndex = write.lastIndex;
     this.#writes.push({ ...write });
   }
 
-  /** Takes in that everything up to `sequence` is durable. @returns the newest snapshot installed by it, 0 if none. */
+  /** Records that all writes up to `sequence` are durable. @returns the index of the newest snapshot among them, or 0. */
   onDurable(sequence: number): LogIndex {
     let snapshotIndex = 0;
     while (this.#writes.length > 0 && this.#writes[0]!.sequence <= sequence) {
@@ -232,7 +232,7 @@ export class Unstable {
       this.durableIndex = Math.max(this.durableIndex, write.lastIndex);
       snapshotIndex = Math.max(snapshotIndex, write.snapshotIndex);
     }
-    assert(this.durableIndex <= this.handedIndex, "durable is what was handed out");
+    assert(this.durableIndex <= this.handedIndex, "the durable index is beyond the entries handed to the disk");
     return snapshotIndex;
   }
 

@@ -2,38 +2,37 @@ import { assert } from "@conclave/base";
 import type { LogIndex, MemberId, Membership } from "./message.ts";
 
 /**
- * Which members vote, and when a change takes force.
+ * Membership changes.
  *
- * A change is in force as soon as its entry is in the log, committed or not, as in the thesis (4.1), and not
- * when it is applied, as in etcd. The membership is then a pure function of the log: a restart that has
- * forgotten its commit index still counts the right quorum, and a truncated change un-happens by itself. An
- * apply-time rule would have to make the commit index as durable as the vote and refuse campaigns while a
- * membership entry is unapplied; here there is nothing to refuse.
+ * A change takes effect as soon as its entry is in the log, committed or not, as in the thesis (4.1). etcd waits until it is applied. Here
+ * the membership is a pure function of the log: a member that has lost its commit index in a restart still uses the right quorum, and
+ * truncating a change reverts it. An apply-time rule would have to make the commit index as durable as the vote, and refuse campaigns while
+ * a membership entry is unapplied.
  *
- * It is safe because neighbouring memberships differ by one voter, so their majorities overlap (thesis 4.1), and
- * the leader starts a change only when the previous one is committed and it has committed an entry of its own
- * term (Ongaro's correction of 2015: otherwise two changes from different terms give disjoint quorums).
+ * This is safe because consecutive memberships differ by one voter, so their majorities overlap (thesis 4.1), and because the leader starts
+ * a change only after the previous change and an entry of its own term are committed (Ongaro's correction of 2015: otherwise two changes
+ * from different terms can produce disjoint quorums).
  *
- * An entry carries the whole membership that results, not a difference: applied twice, or by a joiner that never
- * saw the beginning of the log, it still means the same.
+ * An entry contains the complete resulting membership, so it means the same when applied twice, or by a joining member that never saw the
+ * start of the log.
  *
- * An "update" changes nothing here: what the context says of a member is the state machine's. It waits its turn like
- * the others, so that whoever judges a change by the members there are judges by all changes before it.
+ * An "update" changes only the context, which belongs to the state machine. It is serialized with the other changes, so that validation
+ * against the current members sees all earlier changes.
  */
 export type MembershipChangeType = "add-voter" | "add-learner" | "promote" | "remove" | "update";
 
 export interface MembershipChange {
   readonly type: MembershipChangeType;
   readonly id: MemberId;
-  /** Opaque to consensus, for the state machine (a name, addresses). Absent: empty. */
+  /** Opaque data for the state machine, such as a name and addresses. Default: empty. */
   readonly context?: Uint8Array;
 }
 
-/** What an entry of kind `membership` says. */
+/** The content of an entry of kind `membership`. */
 export interface MembershipEntry {
   readonly change: MembershipChangeType;
   readonly id: MemberId;
-  /** In force from this entry on. */
+  /** Takes effect at this entry. */
   readonly membership: Membership;
   readonly context: Uint8Array;
 }
@@ -45,7 +44,7 @@ export type MembershipChangeRefusal =
   | "LAST_VOTER"
   | "TOO_MANY_MEMBERS";
 
-/** Members of one cluster, voters and learners. More would not be faster or safer, only bigger. */
+/** Maximum number of voters and learners in a cluster. */
 export const MEMBERS_MAX = 255;
 
 /** Bytes of `MembershipChange.context`. */
@@ -53,14 +52,14 @@ export const MEMBERSHIP_CONTEXT_BYTES_MAX = 1 << 20;
 
 export const EMPTY_MEMBERSHIP: Membership = { voters: [], learners: [] };
 
-/** Sorted by id, so that equal memberships look equal. Requires: no id twice, no 0n. */
+/** Sorts by id, so that equal memberships compare equal. Requires: ids are unique and not 0n. */
 export function membershipOf(
   voters: readonly MemberId[],
   learners: readonly MemberId[] = [],
 ): Membership {
   const all = new Set([...voters, ...learners]);
-  assert(all.size === voters.length + learners.length, "a member has one part in a membership");
-  assert(!all.has(0n), "member id 0 names nobody");
+  assert(all.size === voters.length + learners.length, "duplicate member id in a membership");
+  assert(!all.has(0n), "member id must not be 0");
   return { voters: sorted(voters), learners: sorted(learners) };
 }
 
@@ -88,7 +87,7 @@ function sameIds(a: readonly MemberId[], b: readonly MemberId[]): boolean {
   return a.length === b.length && a.every((id, position) => id === b[position]);
 }
 
-/** The membership after a change, or why there is none. */
+/** Returns the membership after a change, or the reason for refusing the change. */
 export function changedMembership(
   { voters, learners }: Membership,
   { type, id }: MembershipChange,
@@ -126,26 +125,26 @@ interface MembershipMark {
   readonly membership: Membership;
 }
 
-/** The memberships of the stretch of log that is held in memory: one at its base, one for each change in it. */
+/** The memberships of the in-memory log: one at the compaction point, and one for each later change. */
 export class MembershipHistory {
-  /** Rising by index; the first stands for the compaction point and is always there. */
+  /** In ascending order of index. The first mark is always present and represents the compaction point. */
   #marks: MembershipMark[];
 
   constructor(index: LogIndex, membership: Membership) {
     this.#marks = [{ index, membership }];
   }
 
-  /** The membership in force. */
+  /** The membership in effect. */
   get current(): Membership {
     return this.#last.membership;
   }
 
-  /** The entry that put the current membership in force; the compaction point if none since. */
+  /** The index of the last change, or the compaction point if there has been none since. */
   get currentIndex(): LogIndex {
     return this.#last.index;
   }
 
-  /** The membership before the current one; the current one if the log remembers no other. */
+  /** The previous membership, or the current one if the log contains no other. */
   get previous(): Membership {
     return (this.#marks.at(-2) ?? this.#last).membership;
   }
@@ -153,21 +152,21 @@ export class MembershipHistory {
   /** Requires: `index` is not below the compaction point. */
   at(index: LogIndex): Membership {
     const mark = this.#marks.findLast((candidate) => candidate.index <= index);
-    assert(mark !== undefined, "membership asked for below the compaction point");
+    assert(mark !== undefined, "requested a membership below the compaction point");
     return mark.membership;
   }
 
   push(index: LogIndex, membership: Membership): void {
-    assert(index > this.currentIndex, "memberships rise by index");
+    assert(index > this.currentIndex, "membership indexes must increase");
     this.#marks.push({ index, membership });
   }
 
-  /** Forgets the changes at `index` and after it. */
+  /** Discards the changes at and after `index`. */
   truncate(index: LogIndex): void {
     while (this.#marks.length > 1 && this.#last.index >= index) this.#marks.pop();
   }
 
-  /** Keeps what holds at `index` as the new base. */
+  /** Makes the membership at `index` the new base. */
   compact(index: LogIndex): void {
     const base = this.at(index);
     const later = this.#marks.filter((mark) => mark.index > index);
@@ -180,7 +179,7 @@ export class MembershipHistory {
 }
 
 /**
- * The data of a membership entry. It lives in logs and snapshots for ever, so the format is fixed:
+ * The data of a membership entry. It is stored in logs and snapshots, so the format must not change:
  *
  *     version u8 = 1 | change u8 | id u64 | voter count u8 | learner count u8 | voters u64... | learners u64... | context...
  *
@@ -197,7 +196,7 @@ const CHANGES: readonly MembershipChangeType[] = [
   "update",
 ];
 
-/** Bytes that are no membership entry, or no message. */
+/** The bytes are not a valid membership entry or message. */
 export class MalformedBytes extends Error {
   override readonly name = "MalformedBytes";
 }
@@ -205,10 +204,10 @@ export class MalformedBytes extends Error {
 export function encodeMembershipEntry(entry: MembershipEntry): Uint8Array {
   const { voters, learners } = entry.membership;
   if (voters.length + learners.length > MEMBERS_MAX) {
-    throw new RangeError(`a membership has at most ${MEMBERS_MAX} members`);
+    throw new RangeError(`a membership must have at most ${MEMBERS_MAX} members`);
   }
   if (entry.context.length > MEMBERSHIP_CONTEXT_BYTES_MAX) {
-    throw new RangeError(`a membership context has at most ${MEMBERSHIP_CONTEXT_BYTES_MAX} bytes`);
+    throw new RangeError(`a membership context must be at most ${MEMBERSHIP_CONTEXT_BYTES_MAX} bytes`);
   }
   const ids = [...voters, ...learners];
   const bytes = new Uint8Array(HEADER_BYTES + 8 * ids.length + entry.context.length);
@@ -233,17 +232,17 @@ export function decodeMembershipEntry(bytes: Uint8Array): MembershipEntry {
     throw new MalformedBytes(`membership entry: unknown version ${view.getUint8(0)}`);
   }
   const change = CHANGES[view.getUint8(1)];
-  if (change === undefined) throw new MalformedBytes("membership entry: unknown change");
+  if (change === undefined) throw new MalformedBytes("membership entry: unknown change type");
   const voterCount = view.getUint8(10);
   const idsEnd = HEADER_BYTES + 8 * (voterCount + view.getUint8(11));
-  if (bytes.length < idsEnd) throw new MalformedBytes("membership entry: members cut off");
+  if (bytes.length < idsEnd) throw new MalformedBytes("membership entry: truncated member list");
   if (bytes.length - idsEnd > MEMBERSHIP_CONTEXT_BYTES_MAX) {
     throw new MalformedBytes("membership entry: context too long");
   }
   const ids: MemberId[] = [];
   for (let at = HEADER_BYTES; at < idsEnd; at += 8) ids.push(view.getBigUint64(at));
   if (ids.includes(0n) || new Set(ids).size !== ids.length) {
-    throw new MalformedBytes("membership entry: a member id is 0 or named twice");
+    throw new MalformedBytes("membership entry: zero or duplicate member id");
   }
   return {
     change,
@@ -259,8 +258,8 @@ export function quorumOf(voterCount: number): number {
 }
 
 /**
- * The largest value that a quorum of the voters has reached: of match indexes the index a quorum holds, of read
- * sequences the round a quorum answered. Learners are not asked. 0 without voters.
+ * Returns the largest value that a quorum of voters has reached, such as a match index or a read sequence. Learners are excluded. Returns 0
+ * if there are no voters.
  */
 export function quorumValue(membership: Membership, valueAt: (id: MemberId) => number): number {
   const { voters } = membership;
@@ -272,7 +271,7 @@ export function quorumValue(membership: Membership, valueAt: (id: MemberId) => n
 
 type ElectionResult = "won" | "lost" | "open";
 
-/** Counts an election. Votes of who is no voter (a learner asked because its news is old) count for nothing. */
+/** Tallies an election. Votes from non-voters are ignored. */
 export function electionResult(
   membership: Membership,
   votes: ReadonlyMap<MemberId, boolean>,

@@ -1,15 +1,15 @@
 /** Raft's logical time (Raft 5.1). Safe integer; 0 before the first election. */
 export type Term = number;
 
-/** Position in the Raft log. The first entry is 1 (Raft Figure 2); 0 means before it. Safe integer. */
+/** Position in the Raft log, as a safe integer. The first entry is 1 (Raft Figure 2), and 0 precedes it. */
 export type LogIndex = number;
 
-/** A member's 64-bit id. 0n names nobody. */
+/** A member's 64-bit id. 0n means none. */
 export type MemberId = bigint;
 
 /**
- * One entry of the log. A `command` with empty data is the no-op that opens a term (thesis 6.4).
- * `data` is owned by the log from the moment it is proposed: nobody writes to it again.
+ * A log entry. A `command` with empty data is the no-op that starts a term (thesis 6.4). The log owns `data` once it is proposed, and it
+ * must not be modified.
  */
 export interface Entry {
   readonly term: Term;
@@ -18,28 +18,28 @@ export interface Entry {
   readonly data: Uint8Array;
 }
 
-/** Where a log ends: the term and index of its last entry. Logs compare by term first (Raft 5.4.1). */
+/** The term and index of a log's last entry. Logs are compared by term first (Raft 5.4.1). */
 export interface LogPosition {
   readonly term: Term;
   readonly index: LogIndex;
 }
 
-/** What must survive a crash besides entries: durable before any message that depends on it leaves. */
+/** The persistent state other than entries. It must be durable before any message that depends on it is sent. */
 export interface HardState {
   readonly term: Term;
-  /** Who got this member's vote in `term`; 0n if nobody. */
+  /** The member voted for in `term`, or 0n. */
   readonly vote: MemberId;
-  /** A hint that spares work at restart; never above what was committed. */
+  /** A hint that saves work after a restart. Never above the true commit index. */
   readonly commit: LogIndex;
 }
 
-/** The voting members and learners that are in force at some index. Sorted by id. */
+/** The voters and learners in effect at some index, sorted by id. */
 export interface Membership {
   readonly voters: readonly MemberId[];
   readonly learners: readonly MemberId[];
 }
 
-/** The position and membership that a snapshot stands for; its content is the driver's affair. */
+/** The position and membership of a snapshot. The driver manages its content. */
 export interface SnapshotMark {
   readonly index: LogIndex;
   readonly term: Term;
@@ -73,7 +73,7 @@ export type Message =
   | (Envelope & {
       readonly type: "heartbeat";
       readonly commit: LogIndex;
-      /** The newest read round this heartbeat confirms; grows within a term, never reused. */
+      /** The latest read round. Increases within a term and is never reused. */
       readonly readSequence: number;
     })
   | (Envelope & { readonly type: "heartbeat-response"; readonly readSequence: number })
@@ -81,7 +81,7 @@ export type Message =
       readonly type: "pre-vote" | "vote";
       readonly lastIndex: LogIndex;
       readonly lastTerm: Term;
-      /** Set when a leader asked for the election (thesis 3.10): the lease of the leader is ignored. */
+      /** Set for a leadership transfer (thesis 3.10), which overrides the leader lease. */
       readonly isTransfer: boolean;
     })
   | (Envelope & { readonly type: "pre-vote-response" | "vote-response"; readonly granted: boolean })
@@ -89,24 +89,24 @@ export type Message =
   | (Envelope & { readonly type: "timeout-now" })
   | (Envelope & {
       readonly type: "log-lost";
-      /** Names the boot that found the loss: what was acknowledged before it counts no more. */
+      /** Identifies the boot that detected the loss. Earlier acknowledgements no longer count. */
       readonly recoveryId: number;
-      /** What this member's log was found to share with the leader's since that boot. */
+      /** The index up to which the log has been verified against the leader's since that boot. */
       readonly verifiedIndex: LogIndex;
-      /** Where its log ends: the leader's next probe starts there. */
+      /** The end of the sender's log, where the leader's next probe starts. */
       readonly lastIndex: LogIndex;
     })
   | (Envelope & {
       readonly type: "log-lost-response";
       readonly recoveryId: number;
-      /** Where the leader's log ended when it first heard of this loss: it ever sent that member no more before. */
+      /** The leader's last index when it first learned of this loss: an upper bound of what it had sent to that member. */
       readonly lastIndex: LogIndex;
     })
   | (Envelope & { readonly type: "read-index"; readonly readId: number })
   | (Envelope & {
       readonly type: "read-index-response";
       readonly readId: number;
-      /** -1: refused, the sender of this answer cannot serve the read. */
+      /** -1 if the sender refuses the read. */
       readonly index: LogIndex;
     });
 

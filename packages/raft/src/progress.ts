@@ -6,7 +6,7 @@ export interface InflightLimits {
   readonly inflightBytesMax: number;
 }
 
-/** Append messages sent and not acknowledged, oldest first, in a ring: the window of one follower. */
+/** A follower's flow control window: a ring of unacknowledged append messages, oldest first. */
 export class Inflight {
   readonly #limits: InflightLimits;
   readonly #lastIndexes: Float64Array;
@@ -33,7 +33,7 @@ export class Inflight {
   }
 
   push(lastIndex: LogIndex, bytes: number): void {
-    assert(!this.isFull, "sent past the window");
+    assert(!this.isFull, "the in-flight window is full");
     const at = (this.#head + this.#count) % this.#limits.inflightMessagesMax;
     this.#lastIndexes[at] = lastIndex;
     this.#sizes[at] = bytes;
@@ -58,34 +58,34 @@ export class Inflight {
 }
 
 /**
- * What a leader knows of one member's log.
+ * The leader's view of one member's log.
  *
- * - `probe`: where the logs agree is not known; one append at a time until it is.
- * - `replicate`: it is known; appends are pipelined and `next` runs ahead of what was acknowledged.
- * - `snapshot`: the entries it needs are compacted away; nothing is sent until the snapshot is reported on.
+ * - `probe`: the last matching index is unknown, so one append is sent at a time.
+ * - `replicate`: appends are pipelined, and `next` runs ahead of the acknowledgements.
+ * - `snapshot`: the required entries are compacted. Nothing is sent until the result of the snapshot is reported.
  */
 export type ProgressState = "probe" | "replicate" | "snapshot";
 
 export class Progress {
   state: ProgressState = "probe";
-  /** The highest index known to be durable there. Falls within a term only if that disk lost it (`takenBack`). */
+  /** The highest index known to be durable on the member. Within a term it decreases only if that disk loses entries. */
   match: LogIndex = 0;
   /** The first index to send next. Always above `match`. */
   next: LogIndex;
-  /** Valid in `probe`: one append is out, the next waits for an answer or a heartbeat's. */
+  /** Valid in `probe`: an append is in flight, and the next waits for an append or heartbeat response. */
   isProbeSent = false;
-  /** The index that the last snapshot brings at least; 0: none was sent, or it did not arrive. */
+  /** Lower bound of the last snapshot's index. 0 if none was sent or it failed. */
   snapshotIndex: LogIndex = 0;
-  /** Heard from since the last check of the quorum. */
+  /** Whether the member has responded since the last quorum check. */
   isActive: boolean;
-  /** The commit index that it was last told with an append. */
+  /** The commit index last sent in an append. */
   sentCommit: LogIndex = 0;
-  /** The newest read round that it answered. */
+  /** The latest read round that the member has acknowledged. */
   readSequence = 0;
-  /** The member's newest recovery that this leader heard of, 0 if none; and where the leader's log ended then. */
+  /** The member's latest recovery known to this leader (0 if none), and the leader's last index at that time. */
   recoveryId = 0;
   recoveryIndex: LogIndex = 0;
-  /** How often `match` was taken back. */
+  /** Number of times that `match` was lowered. */
   takenBack = 0;
   readonly inflight: Inflight;
   /** Appends with entries since the last tick. */
@@ -104,7 +104,7 @@ export class Progress {
   }
 
   becomeProbe(): void {
-    // After a snapshot the search goes on behind it: what it brought need not be sent again.
+    // After a snapshot, resume probing from its index.
     const known = this.state === "snapshot" ? Math.max(this.match, this.snapshotIndex) : this.match;
     this.#enter("probe");
     this.next = known + 1;
@@ -120,7 +120,7 @@ export class Progress {
     this.snapshotIndex = snapshotIndex;
   }
 
-  /** The snapshot did not arrive: the search starts again from what is proven. */
+  /** The snapshot was not delivered, so probing restarts from the match index. */
   onSnapshotFailure(): void {
     this.snapshotIndex = 0;
     this.becomeProbe();
@@ -132,14 +132,14 @@ export class Progress {
       this.isProbeSent = true;
       return;
     }
-    assert(this.state === "replicate", "nothing is appended while a snapshot travels");
+    assert(this.state === "replicate", "cannot append while a snapshot is in flight");
     if (lastIndex < this.next) return;
     this.inflight.push(lastIndex, bytes);
     this.sentInTick += 1;
     this.next = lastIndex + 1;
   }
 
-  /** @returns whether this told something new. */
+  /** @returns whether the match index advanced. */
   onAccepted(index: LogIndex): boolean {
     const isNews = index > this.match;
     if (isNews) this.match = index;
@@ -149,8 +149,8 @@ export class Progress {
   }
 
   /**
-   * Takes in that `refused` was no common index and `hint` may be.
-   * @returns whether it counts; a late refusal of an old probe does not.
+   * Records that the logs differ at `refused` and may match at `hint`.
+   * @returns false for a stale rejection, which is ignored.
    */
   onRejected(refused: LogIndex, hint: LogIndex): boolean {
     if (this.state === "replicate") {
@@ -164,7 +164,7 @@ export class Progress {
     return true;
   }
 
-  /** The log there was found to hold no more than `verifiedIndex` of what it acknowledged, and may agree up to `hint`. */
+  /** The member lost acknowledged entries. Its log is verified up to `verifiedIndex`, and may match up to `hint`. */
   onLogLost(
     recoveryId: number,
     verifiedIndex: LogIndex,
@@ -178,7 +178,7 @@ export class Progress {
     if (verifiedIndex >= this.match) return;
     this.match = verifiedIndex;
     this.takenBack += 1;
-    // A snapshot on its way is reported on, and the search begins then.
+    // Probing starts when the result of the snapshot in flight is reported.
     if (this.state === "snapshot") return;
     this.#enter("probe");
     this.next = Math.max(hint, this.match) + 1;

@@ -28,10 +28,10 @@ export type ProposeResult<Code extends string> =
   | { readonly ok: true; readonly index: LogIndex; readonly term: Term }
   | { readonly ok: false; readonly code: Code };
 
-/** A learner may vote once it holds this share of the leader's log; else it could stall commits (thesis 4.2.1). */
+/** A learner can be promoted once it has this fraction of the leader's log. Earlier, it could stall commits (thesis 4.2.1). */
 const PROMOTABLE_SHARE = 0.9;
 
-/** Appends a command. It took effect when the entry of this index *and term* is applied, and never if another is. */
+/** Appends a command. It takes effect if and only if the entry applied at the returned index has the returned term. */
 export function propose(state: RaftState, data: Uint8Array): ProposeResult<ProposeRefusal> {
   const refusal = proposeRefusal(state, data.length);
   if (refusal !== null) return { ok: false, code: refusal };
@@ -42,21 +42,21 @@ export function propose(state: RaftState, data: Uint8Array): ProposeResult<Propo
 function proposeRefusal(state: RaftState, bytes: number): ProposeRefusal | null {
   const { leadership, config } = state;
   if (leadership === null) return "NOT_LEADER";
-  // The target could never catch up with a log that grows.
+  // The transfer target might never catch up with a growing log.
   if (leadership.transfer !== null) return "TRANSFERRING";
   const isOver = leadership.uncommittedBytes + bytes > config.uncommittedBytesMax;
-  // One entry always fits, however large, or it could never be proposed at all.
+  // Always accept one entry, or an entry larger than the limit could never be proposed.
   return isOver && leadership.uncommittedBytes > 0 ? "TOO_MUCH_UNCOMMITTED" : null;
 }
 
-/** Appends a membership change, one at a time; see membership.ts for why each refusal is needed. */
+/** Appends a membership change. Only one may be pending; membership.ts explains the refusals. */
 export function proposeMembership(
   state: RaftState,
   change: MembershipChange,
 ): ProposeResult<ProposeMembershipRefusal> {
   const context = change.context ?? new Uint8Array(0);
   if (context.length > MEMBERSHIP_CONTEXT_BYTES_MAX) {
-    throw new RangeError(`a membership context has at most ${MEMBERSHIP_CONTEXT_BYTES_MAX} bytes`);
+    throw new RangeError(`a membership context must be at most ${MEMBERSHIP_CONTEXT_BYTES_MAX} bytes`);
   }
   const refusal = proposeRefusal(state, context.length) ?? orderRefusal(state);
   if (refusal !== null) return { ok: false, code: refusal };
@@ -82,7 +82,7 @@ function hasCaughtUp(state: RaftState, id: bigint): boolean {
   return matchOf(state, id) >= state.log.lastIndex * PROMOTABLE_SHARE;
 }
 
-/** A smaller quorum may have been reached already by what was acknowledged before. */
+/** Earlier acknowledgements may already satisfy a smaller quorum. */
 function onQuorumChanged(state: RaftState): void {
   serveConfirmedReads(state);
   maybeCommit(state);

@@ -37,28 +37,28 @@ import { startTransfer, type TransferResult } from "./transfer.ts";
 export interface RaftOptions {
   readonly id: MemberId;
   readonly config?: Partial<RaftConfig>;
-  /** Draws election timeouts and the names of forwarded reads. In production seeded from true randomness. */
+  /** Generates election timeouts and the ids of forwarded reads. Seeded from a secure source in production. */
   readonly prng: Prng;
   readonly restored: Restored;
 }
 
-/** What the leader knows of another member. */
+/** The leader's view of another member. */
 export interface MemberProgress {
   readonly id: MemberId;
   readonly match: LogIndex;
   readonly next: LogIndex;
   readonly state: ProgressState;
-  /** Where the last snapshot that was sent there ends, at least; 0: none was, or it did not arrive. */
+  /** Lower bound of the last snapshot's index. 0 if none was sent or it failed. */
   readonly snapshotIndex: LogIndex;
-  /** Heard from since the last check of the quorum. */
+  /** Whether the member has responded since the last quorum check. */
   readonly isActive: boolean;
-  /** How often `match` fell because that member's disk had lost what it acknowledged. */
+  /** Number of times that `match` was lowered because the member's disk lost acknowledged entries. */
   readonly takenBack: number;
 }
 
 /**
- * One member's consensus: ticks, messages and proposals in, {@link Ready} batches out. It runs to completion, owns
- * no clock and does no I/O; the caller is the only thread there is.
+ * The consensus state machine of one member. Its inputs are ticks, messages and proposals, and its outputs are {@link Ready} batches. It is
+ * synchronous, has no clock and performs no I/O.
  *
  *     raft.tick() / raft.step(message) / raft.propose(bytes) / raft.readIndex(id)
  *     const ready = raft.takeReady();        // null: nothing to do
@@ -67,16 +67,16 @@ export interface MemberProgress {
  *     apply(ready.committed); raft.onApplied(index);
  *     ... when the write is durable: raft.onDurable(ready.sequence); send(ready.durableMessages);
  *
- * Writes may be pipelined; they become durable in order. After a crash the caller restores what was
- * durable, and everything sent before is still true.
+ * Writes may be pipelined, and must become durable in order. After a crash, the caller restores the durable state, which is consistent with
+ * every message sent before the crash.
  */
 export class Raft {
   readonly #state: RaftState;
   #sequence = 0;
   #durableSequence = 0;
-  /** What the disk was last told. */
+  /** The hard state last handed to the disk. */
   #handedHardState: HardState;
-  /** What the caller was last told. */
+  /** The values last reported to the caller. */
   #told: {
     role: Role;
     leader: MemberId;
@@ -84,7 +84,7 @@ export class Raft {
     membership: Membership;
   };
 
-  /** @throws RangeError for a config that cannot work; InvariantViolation for a restored state that contradicts itself. */
+  /** @throws RangeError for an invalid config, or InvariantViolation for an inconsistent restored state. */
   constructor(options: RaftOptions) {
     const { id, prng, restored } = options;
     const state = new RaftState(id, raftConfig(options.config ?? {}), prng, restored);
@@ -115,7 +115,7 @@ export class Raft {
     return this.#state.term;
   }
 
-  /** A snapshot that was accepted and is in no {@link Ready} yet. */
+  /** A snapshot that was accepted but has not been returned in a {@link Ready} yet. */
   get acceptedSnapshot(): SnapshotMark | null {
     return this.#state.outbox.snapshot;
   }
@@ -132,7 +132,7 @@ export class Raft {
     return this.#state.log.lastIndex;
   }
 
-  /** The first entry still in memory, one past the last if there is none. */
+  /** The index of the first entry in memory, or `lastIndex + 1` if there is none. */
   get firstIndex(): LogIndex {
     return this.#state.log.firstIndex;
   }
@@ -142,17 +142,17 @@ export class Raft {
     return this.#state.recovery !== null;
   }
 
-  /** The membership in force: the last one in the log, committed or not. */
+  /** The membership in effect: the last one in the log, committed or not. */
   get membership(): Membership {
     return this.#state.log.memberships.current;
   }
 
-  /** Who this member hands its leadership to, 0n if to nobody. */
+  /** The target of the current leadership transfer, or 0n. */
   get transferTarget(): MemberId {
     return this.#state.leadership?.transfer?.to ?? 0n;
   }
 
-  /** The other members as the leader sees them; empty on everyone else. */
+  /** The leader's view of the other members. Empty in any other role. */
   get progress(): readonly MemberProgress[] {
     const { leadership } = this.#state;
     if (leadership === null) return [];
@@ -162,12 +162,12 @@ export class Raft {
     });
   }
 
-  /** The state itself, for invariant checks in tests. Not to be changed. */
+  /** The internal state, for invariant checks in tests. Must not be modified. */
   get inner(): Readonly<RaftState> {
     return this.#state;
   }
 
-  /** One tick of time. The caller decides how long it is; the config counts in it. */
+  /** Advances time by one tick. The caller chooses the length of a tick. */
   tick(): void {
     const state = this.#state;
     if (state.role === "leader") {
@@ -177,37 +177,37 @@ export class Raft {
     state.electionElapsed += 1;
     state.outbox.refusedReads.push(...state.forwardedReads.tick(state.config.electionTicks));
     if (!mayCampaign(state) || isVoteUnderWay(state)) return;
-    // Nobody else could be heard: a sole voter need not wait.
+    // A sole voter has no leader to wait for.
     const isAlone = isSoleVoter(state) && state.role === "follower";
     if (isAlone || state.electionElapsed >= state.electionTimeout) campaign(state);
   }
 
-  /** Takes in a message of another member, in any order, any number of times. */
+  /** Processes a message from another member. Messages may be reordered or duplicated. */
   step(message: Message): void {
     assert(message.to === this.#state.id, "a message reached the wrong member");
-    assert(message.from !== this.#state.id, "a member does not write to itself");
+    assert(message.from !== this.#state.id, "a member received a message from itself");
     dispatch(this.#state, message);
   }
 
-  /** Starts an election now. Does nothing in a leader, and in a member that has no vote. */
+  /** Starts an election immediately. Has no effect on a leader or a non-voter. */
   campaign(): void {
     campaign(this.#state);
   }
 
-  /** Hands a command to the log. Requires: nobody writes to `data` again. Ensures: a refusal changed nothing. */
+  /** Appends a command to the log. Requires: `data` is not modified afterwards. Ensures: a refusal changes nothing. */
   propose(data: Uint8Array): ProposeResult<ProposeRefusal> {
     return propose(this.#state, data);
   }
 
-  /** Hands a membership change to the log; it is in force at once (see membership.ts). */
+  /** Appends a membership change, which takes effect immediately (see membership.ts). */
   proposeMembership(change: MembershipChange): ProposeResult<ProposeMembershipRefusal> {
     return proposeMembership(this.#state, change);
   }
 
   /**
-   * Asks for the index at which a linearizable read may be served. The answer comes in `Ready.reads` or
-   * `Ready.refusedReads`, always one of them: in a follower whose request or answer is lost after an election timeout.
-   * Requires: `readId` was never used in this process.
+   * Requests the index at which a linearizable read may be served. The result always appears in either `Ready.reads` or
+   * `Ready.refusedReads`. If a follower's request or its response is lost, the read is refused after an election timeout.
+   * Requires: `readId` is unique within this process.
    */
   readIndex(readId: number): void {
     const state = this.#state;
@@ -223,21 +223,18 @@ export class Raft {
     return startTransfer(this.#state, to);
   }
 
-  /** What was sent to `id` last is lost, or may be: pipelining stops until it answers. */
+  /** Reports that messages to `id` may have been lost. Pipelining stops until the member responds. */
   reportUnreachable(id: MemberId): void {
     const progress = this.#state.leadership?.progress.get(id);
     if (progress?.state === "replicate") progress.becomeProbe();
   }
 
-  /** The process of `id` is gone, as far as its host says; only a hint, which may be wrong. See {@link suspectLeader}. */
+  /** Reports that the process of `id` appears to have exited. The report may be wrong. See {@link suspectLeader}. */
   reportGone(id: MemberId): void {
     if (this.#state.leader === id) suspectLeader(this.#state);
   }
 
-  /**
-   * How the transport of a snapshot ended. Every `install-snapshot` message must be reported on, or the
-   * member it was for gets nothing more.
-   */
+  /** Reports the result of sending a snapshot. Must be called for every `install-snapshot` message, or replication to that member never resumes. */
   reportSnapshot(id: MemberId, ok: boolean): void {
     const progress = this.#state.leadership?.progress.get(id);
     if (progress?.state !== "snapshot") return;
@@ -246,26 +243,26 @@ export class Raft {
       return;
     }
     progress.becomeProbe();
-    // Its installation takes a while yet: it will answer for itself, or with the next heartbeat.
+    // Installation takes time. Wait for the member's append response or its next heartbeat response.
     progress.isProbeSent = true;
   }
 
-  /** Forgets the entries up to `index`, which must be applied; a snapshot covers them. Below the compaction point: nothing. */
+  /** Discards the entries up to `index`, which must be applied and covered by a snapshot. Has no effect below the compaction point. */
   compactLog(index: LogIndex): void {
     const state = this.#state;
-    assert(index <= state.appliedIndex, "only applied entries may be compacted away");
+    assert(index <= state.appliedIndex, "only applied entries may be compacted");
     if (index > state.log.compactedIndex) state.log.compact(index);
   }
 
-  /** What a snapshot of the state at `index` says of the log. Requires: `firstIndex - 1 <= index <= appliedIndex`. */
+  /** Returns the mark for a snapshot of the state at `index`. Requires: `firstIndex - 1 <= index <= appliedIndex`. */
   snapshotMark(index: LogIndex): SnapshotMark {
-    assert(index <= this.#state.appliedIndex, "a snapshot holds applied entries only");
+    assert(index <= this.#state.appliedIndex, "a snapshot may contain only applied entries");
     return snapshotMarkAt(this.#state, index);
   }
 
-  /** Everything up to this Ready is on disk. Ensures: repeating an old report changes nothing. */
+  /** Reports that all writes up to this Ready are durable. Ensures: repeating a report has no effect. */
   onDurable(sequence: number): void {
-    assert(sequence <= this.#sequence, "durable before it was handed out");
+    assert(sequence <= this.#sequence, "a Ready was reported durable before it was taken");
     if (sequence <= this.#durableSequence) return;
     this.#durableSequence = sequence;
     const state = this.#state;
@@ -275,13 +272,13 @@ export class Raft {
     else if (state.role === "leader") onLeaderDurable(state);
   }
 
-  /** The state machine holds everything up to `index`. */
+  /** Reports that the state machine has applied all entries up to `index`. */
   onApplied(index: LogIndex): void {
-    assert(index <= this.#state.deliveredIndex, "applied what was never handed out");
+    assert(index <= this.#state.deliveredIndex, "an entry was applied before it was delivered");
     this.#state.appliedIndex = Math.max(this.#state.appliedIndex, index);
   }
 
-  /** Whether {@link takeReady} may have something. */
+  /** Whether {@link takeReady} may return work. */
   hasReady(): boolean {
     const state = this.#state;
     if (!state.outbox.isEmpty || state.forwardedReads.isRequestDue) return true;
@@ -296,7 +293,7 @@ export class Raft {
     return leadership !== null && (leadership.reads.isRoundDue || isReplicationDue(state));
   }
 
-  /** What is to be done now; null if nothing. */
+  /** Returns the pending work, or null if there is none. */
   takeReady(): Ready | null {
     if (!this.hasReady()) return null;
     const state = this.#state;
@@ -366,7 +363,7 @@ export class Raft {
     return membership;
   }
 
-  /** Committed *and* durable here: an answer must not stand on memory alone (etcd #14370). */
+  /** Entries are applied only when committed and locally durable, so that no response depends on memory alone (etcd #14370). */
   get #deliverableIndex(): LogIndex {
     return Math.min(this.#state.commitIndex, this.#state.unstable.durableIndex);
   }

@@ -2,20 +2,20 @@ import { assert, nextBelow, type Prng } from "@conclave/base";
 import type { LogIndex, MemberId } from "./message.ts";
 
 /**
- * Linearizable reads without a log entry (thesis 6.4): the leader notes its commit index, proves with one heartbeat
- * round that it still leads, and the read is served once that index is applied.
+ * Linearizable reads without a log entry (thesis 6.4). The leader records its commit index and confirms its leadership with one round of
+ * heartbeats. The read is served once that index is applied.
  *
- * A round is named by a sequence that only grows, and an answer counts only for reads that were there when its
- * round was sent. etcd named rounds by the caller's request and let a retry reuse the name, so that late
- * answers to the first round confirmed the second on a leader already deposed (etcd #20418).
+ * Rounds have increasing sequence numbers, and a response counts only for reads that arrived before its round was sent. etcd identified
+ * rounds by the caller's request id and reused it for retries, so late responses to the first round could confirm the second on a deposed
+ * leader (etcd #20418).
  */
 export interface LeaderRead {
   readonly readId: number;
-  /** Who asked. */
+  /** The requesting member. */
   readonly from: MemberId;
-  /** The leader's commit index when the read arrived: each has its own (TiKV #7971). */
+  /** The leader's commit index when this read arrived. Each read needs its own (TiKV #7971). */
   readonly index: LogIndex;
-  /** The first round that proves this read. */
+  /** The first round that can confirm this read. */
   readonly sequence: number;
 }
 
@@ -24,11 +24,11 @@ interface HeldRead {
   readonly from: MemberId;
 }
 
-/** The reads that a leader is proving. */
+/** The reads for which a leader is confirming its leadership. */
 export class LeaderReads {
-  /** Came before an entry of this term was committed: the commit index may still be behind (etcd #7331). */
+  /** Reads that arrived before an entry of this term was committed, when the commit index may be stale (etcd #7331). */
   #held: HeldRead[] = [];
-  /** Rising by sequence. */
+  /** In ascending order of sequence. */
   #waiting: LeaderRead[] = [];
   /** The last round sent. */
   #sequence = 0;
@@ -52,32 +52,32 @@ export class LeaderReads {
   }
 
   wait(readId: number, from: MemberId, index: LogIndex): void {
-    assert(index >= (this.#waiting.at(-1)?.index ?? 0), "the commit index does not fall");
+    assert(index >= (this.#waiting.at(-1)?.index ?? 0), "the commit index must not decrease");
     this.#waiting.push({ readId, from, index, sequence: this.#sequence + 1 });
   }
 
-  /** The term's first own entry is committed: what was held may now take its index. */
+  /** Assigns an index to the held reads, once the first entry of this term is committed. */
   releaseHeld(index: LogIndex): void {
     const held = this.#held;
     this.#held = [];
     for (const { readId, from } of held) this.wait(readId, from, index);
   }
 
-  /** Starts a round for all reads that wait. @returns its sequence. */
+  /** Starts a round for all waiting reads. @returns its sequence. */
   startRound(): number {
     this.#sequence += 1;
     return this.#sequence;
   }
 
-  /** Takes out the reads that a quorum has confirmed, having answered round `sequence`. */
+  /** Removes and returns the reads that are confirmed by a quorum's responses to round `sequence`. */
   takeConfirmed(sequence: number): LeaderRead[] {
-    assert(sequence <= this.#sequence, "a round was answered that was never sent");
+    assert(sequence <= this.#sequence, "received a response to a read round that was never sent");
     let count = 0;
     while (count < this.#waiting.length && this.#waiting[count]!.sequence <= sequence) count += 1;
     return this.#waiting.splice(0, count);
   }
 
-  /** Takes out every read, to be refused. */
+  /** Removes and returns all reads, so that they can be refused. */
   takeAll(): HeldRead[] {
     const all: HeldRead[] = [...this.#held, ...this.#waiting];
     this.#held = [];
@@ -92,11 +92,11 @@ interface ForwardedGroup {
 }
 
 /**
- * The reads that a follower asked its leader about. Those that arrive in one turn travel under one request: it
- * leaves after all of them arrived, so its index serves them all.
+ * The reads that a follower has forwarded to its leader. Reads that arrive in the same turn share one request. It is sent after all of them
+ * arrived, so its index is valid for each.
  *
- * Requests are named by a number of our own, started at random: the caller's ids begin again after a restart,
- * and an answer to the life before must not serve a read of this one.
+ * Request ids start at a random value, because the caller's ids repeat after a restart, and a response to the previous process must not
+ * serve a read of this one.
  */
 export class ForwardedReads {
   #waiting: number[] = [];
@@ -121,7 +121,7 @@ export class ForwardedReads {
     this.#waiting.push(readId);
   }
 
-  /** @returns the id of the request that now stands for all reads that waited. */
+  /** Groups all waiting reads into one request. @returns the request id. */
   startRequest(): number {
     const requestId = this.#nextRequestId;
     this.#nextRequestId += 1;
@@ -131,7 +131,7 @@ export class ForwardedReads {
     return requestId;
   }
 
-  /** The reads behind a request; none if it was answered or given up before. */
+  /** Removes and returns the reads of a request. Empty if it was already answered or has expired. */
   takeGroup(requestId: number): readonly number[] {
     const group = this.#groups.get(requestId);
     if (group === undefined) return [];
@@ -140,7 +140,7 @@ export class ForwardedReads {
     return group.readIds;
   }
 
-  /** One tick. @returns the reads whose request is `ageTicksMax` old: it or its answer was lost. */
+  /** @returns the reads whose request has gone unanswered for `ageTicksMax` ticks. */
   tick(ageTicksMax: number): number[] {
     const expired: number[] = [];
     for (const [requestId, group] of this.#groups) {

@@ -10,52 +10,49 @@ import type {
 } from "./message.ts";
 
 /**
- * What a member is. `learner` is every member that never starts elections: without a vote in the membership in force, or
- * while its log recovers (recovery.ts).
+ * A member's role. `learner` covers every member that cannot start elections: non-voters, and members whose log is recovering (see
+ * recovery.ts).
  */
 export type Role = "follower" | "pre-candidate" | "candidate" | "leader" | "learner";
 
-/** A read that leadership was proved for: serve it once `index` is applied here. */
+/** A confirmed read. Serve it once `index` is applied locally. */
 export interface ReadState {
   readonly readId: number;
   readonly index: LogIndex;
 }
 
 /**
- * What the caller must do after a step. Taken with `raft.takeReady()`; work may overlap: the next Ready can be
- * taken before this one is durable, but sequences become durable in order.
+ * The work that the caller must do, returned by `raft.takeReady()`. The next Ready may be taken before this one is durable, but they must
+ * become durable in order.
  */
 export interface Ready {
   /** Passed to `raft.onDurable` when `hardState` and `entries` (and everything before them) are on disk. */
   readonly sequence: number;
   /**
-   * Null if term and vote are unchanged since the last Ready and nothing else is to be written: a commit index that
-   * moved alone is worth no write of its own.
+   * Null unless the term or vote changed, or the commit index changed and the log is written anyway. A new commit index alone does not
+   * justify a write.
    */
   readonly hardState: HardState | null;
-  /** To append to the disk. May start at or below an index written before: the old tail is void. */
+  /** Entries to write. They may start at or below an index that was already written, and then replace the old tail. */
   readonly entries: readonly Entry[];
   /**
-   * A snapshot that replaces the whole log and state; null almost always. Install before `entries`; once installed and
-   * durable with its sequence, `onDurable` also counts its index as applied.
+   * A snapshot that replaces the whole log and state; usually null. Install it before writing `entries`. `onDurable` for this sequence also
+   * marks its index as applied.
    */
   readonly snapshot: SnapshotMark | null;
   /**
-   * The log holds again whatever this member may have acknowledged before it was damaged: to be written with `entries`,
-   * so that the next boot knows. False almost always.
+   * True once a damaged log again contains every entry that this member may have acknowledged. Persist this together with `entries`, for
+   * the next boot.
    */
   readonly isRecovered: boolean;
-  /** May leave at once. */
+  /** May be sent immediately. */
   readonly messages: readonly Message[];
-  /**
-   * May leave only when this Ready's sequence is durable: votes, append acks, all of a term that is not durable yet.
-   * What the disk already stands behind is in `messages`.
-   */
+  /** May be sent only once this Ready is durable: votes, append acknowledgements, and all messages of a term that is not durable yet. */
   readonly durableMessages: readonly Message[];
-  /** Committed and durable here, in order, each exactly once: apply them, then call `raft.onApplied`. */
+  /** Entries that are committed and locally durable, in order, each exactly once. Apply them, then call `raft.onApplied`. */
   readonly committed: readonly Entry[];
   readonly reads: readonly ReadState[];
-  /** Reads that will never be served (leadership lost or unknown): answer them with a refusal. */
+  /** Reads that must be refused, because leadership was lost or the leader is unknown. */
   readonly refusedReads: readonly number[];
   /** Role, leader or term changed since the last Ready. */
   readonly roleChange: {
@@ -64,13 +61,13 @@ export interface Ready {
     readonly term: Term;
   } | null;
   /**
-   * The membership in force changed since the last Ready. It is in force from the append of its entry on, so it may
-   * come before the entry is committed, and fall back to an older one if that never happens.
+   * Set if the membership changed since the last Ready. A change takes effect when its entry is appended, so it may be reported before it
+   * is committed, and is reverted if the entry is truncated.
    */
   readonly membership: Membership | null;
 }
 
-/** What handlers produced since the last Ready. Emptied by every `takeReady`, so a turn bounds it. */
+/** The output of the handlers since the last Ready. Every `takeReady` empties it, so it holds at most one turn's output. */
 export class Outbox {
   messages: Message[] = [];
   durableMessages: Message[] = [];

@@ -2,21 +2,21 @@ import { nextBelow, type Prng } from "@conclave/base";
 import type { LogIndex, LogPosition, Term } from "./message.ts";
 
 /**
- * A member whose disk lost entries that it may have acknowledged, until its log holds them again: what protocol-aware
- * recovery (PAR, CTRL) asks for. The argument is docs/inside/why-repair-is-safe.md. In short, of what such a member says
+ * The state of a member whose disk lost entries that it may have acknowledged, until its log contains them again. This follows
+ * protocol-aware recovery (PAR, CTRL); see docs/inside/why-repair-is-safe.md. In short:
  *
- * - a vote stands for the log as it was: only a candidate that reaches the mark gets one, and there is no candidacy of its own;
- * - an acknowledgement stands for what is here: the leader is told to forget those of before;
- * - a commit index that the leader derives from such a forgotten acknowledgement is not believed.
+ * - The member votes as if its log were intact, so only for a candidate whose log reaches the mark. It does not campaign.
+ * - It acknowledges only entries that it has, and tells the leader to discard its earlier acknowledgements.
+ * - It ignores any commit index that the leader may have derived from those acknowledgements.
  *
- * Term and vote are not its affair: they were never lost, or the member would not have been let up to here.
+ * The term and vote are intact. A member that lost them does not reach this point.
  */
 export class Recovery {
-  /** Names this boot to leaders. Drawn, so that a message about an earlier loss does not pass for one about this. */
+  /** Identifies this boot to leaders. Random, so that a message about an earlier loss is not mistaken for one about this loss. */
   readonly id: number;
-  /** Every entry that this log ever acknowledged lies at or below here. Only ever made smaller. */
+  /** Upper bound of all entries that this member ever acknowledged. Only decreases. */
   #mark: LogPosition;
-  /** What the log was found to share with the leader of `#verifiedTerm`, since this boot. */
+  /** How far the log has been verified, since this boot, against the leader of `#verifiedTerm`. */
   #verifiedTerm: Term = 0;
   #verifiedIndex: LogIndex = 0;
 
@@ -29,7 +29,7 @@ export class Recovery {
     return this.#mark;
   }
 
-  /** Whether a log that ends there holds whatever this one acknowledged (Raft 5.4.1). */
+  /** Whether a log that ends at this position contains everything that this member acknowledged (Raft 5.4.1). */
   isCoveredBy(term: Term, index: LogIndex): boolean {
     if (term !== this.#mark.term) return term > this.#mark.term;
     return index >= this.#mark.index;
@@ -44,7 +44,7 @@ export class Recovery {
     this.#verifiedTerm = term;
   }
 
-  /** The leader of the mark's own term knows how far it had sent: nothing of that term was acknowledged beyond it. */
+  /** The leader of the mark's term knows how far it had sent, and no later entry of that term can have been acknowledged. */
   lower(leaderTerm: Term, lastIndex: LogIndex): void {
     if (leaderTerm !== this.#mark.term) return;
     this.#mark = { term: leaderTerm, index: Math.min(this.#mark.index, lastIndex) };

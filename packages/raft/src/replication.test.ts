@@ -235,9 +235,9 @@ test("the leader skips its own terms above the hint's", () => {
 test("entries out of order or with a gap stop the receiver (LogCabin #160)", () => {
   const good = append(1, [0, 0], [1, 1, 1]);
   const gap = { ...good, entries: [good.entries[0]!, good.entries[2]!] };
-  expect(() => solo().step(gap)).toThrow(/follow each other/);
+  expect(() => solo().step(gap)).toThrow(/must be consecutive/);
   const future = append(1, [0, 0], [2]);
-  expect(() => solo().step(future)).toThrow(/later terms/);
+  expect(() => solo().step(future)).toThrow(/exceeds the leader's term/);
 });
 
 test("proposals beyond the limit of uncommitted bytes are refused, until some commit", () => {

@@ -12,7 +12,7 @@ import {
   send,
 } from "./state.ts";
 
-/** Puts a new entry at the end of the leader's log; the followers get it with the next Ready. */
+/** Appends an entry to the leader's log. It is sent to the followers with the next Ready. */
 export function appendOwn(state: RaftState, kind: Entry["kind"], data: Uint8Array): Entry {
   const leadership = leadershipOf(state);
   const entry: Entry = { term: state.term, index: state.log.lastIndex + 1, kind, data };
@@ -22,7 +22,7 @@ export function appendOwn(state: RaftState, kind: Entry["kind"], data: Uint8Arra
   return entry;
 }
 
-/** Keeps one progress for each other member of the membership in force. */
+/** Maintains one Progress for each other member of the current membership. */
 export function followMembership(state: RaftState): void {
   const { progress } = leadershipOf(state);
   const { voters, learners } = state.log.memberships.current;
@@ -30,12 +30,12 @@ export function followMembership(state: RaftState): void {
   for (const id of progress.keys()) if (!others.includes(id)) progress.delete(id);
   for (const id of others) {
     if (progress.has(id)) continue;
-    // Taken for active at first, or the next check of the quorum would blame it for its silence before it was asked.
+    // Start as active, so that the next quorum check does not count a member as silent before it has been contacted.
     progress.set(id, new Progress(state.log.lastIndex + 1, true, state.config));
   }
 }
 
-/** Sends every member what its window has room for. */
+/** Sends each member as much as its window allows. */
 export function replicate(state: RaftState): void {
   for (const [to, progress] of leadershipOf(state).progress) sendAppends(state, to, progress);
 }
@@ -52,16 +52,16 @@ function isAppendDue(state: RaftState, progress: Progress): boolean {
   if (progress.isPaused) return false;
   const hasNews = progress.next <= state.log.lastIndex || progress.sentCommit < state.commitIndex;
   if (progress.state === "probe") {
-    // Who needs a snapshot and is silent waits for a sign of life.
+    // Do not send a snapshot to an inactive member.
     return progress.isActive || progress.next > state.log.compactedIndex;
   }
   return hasNews && !isGathering(state, progress);
 }
 
 /**
- * Small appends gather while others are on their way (Nagle, RFC 896): each costs a message, a turn of the loop there, a write of
- * its disk and an answer, however little it holds. Entries wait no longer than a tick: where the way is long, they must not wait
- * until the last were answered. News of a commit alone may: the answers bring it on its way, or the next heartbeat.
+ * Batches small appends while others are in flight (Nagle, RFC 896), because even a tiny append costs a message, a loop turn and a disk
+ * write on the follower, and a response. Entries wait at most one tick, so that they do not wait a full round trip on a slow link. A new
+ * commit index alone may wait for the next response or heartbeat.
  */
 function isGathering({ log, config }: RaftState, progress: Progress): boolean {
   const { smallAppendsMax, appendBytesMax } = config;
@@ -94,7 +94,7 @@ function sendAppend(
 ): void {
   const previousIndex = progress.next - 1;
   const previousTerm = state.log.termAt(previousIndex);
-  assert(previousTerm !== null, "an append starts from an entry that is known");
+  assert(previousTerm !== null, "the entry before an append must be in the log");
   const lastIndex = previousIndex + entries.length;
   send(state, {
     type: "append",
@@ -113,8 +113,8 @@ function sendAppend(
 }
 
 /**
- * After a heartbeat's answer: if something sent was not acknowledged it may be lost, and an append without entries
- * behind it finds out. Without it a window whose messages were all dropped would stay full for ever.
+ * Called after a heartbeat response. Unacknowledged appends may have been lost, and an empty append detects that. Without it, a window
+ * whose messages were all dropped would stay full forever.
  */
 export function probeForLoss(state: RaftState, to: MemberId, progress: Progress): void {
   progress.isProbeSent = false;
@@ -123,21 +123,21 @@ export function probeForLoss(state: RaftState, to: MemberId, progress: Progress)
   else sendAppend(state, to, progress, []);
 }
 
-/** The entries it needs are gone: the state machine's content takes their place (Raft 7). */
+/** The entries that the member needs are compacted, so it gets a snapshot instead (Raft 7). */
 function sendSnapshot(state: RaftState, to: MemberId, progress: Progress): void {
   const snapshot = snapshotMarkAt(state, state.appliedIndex);
   progress.becomeSnapshot(snapshot.index);
   send(state, { type: "install-snapshot", from: state.id, to, term: state.term, snapshot });
 }
 
-/** What a snapshot of the state at `index` must say of the log. Requires: `index` is in the log or its base. */
+/** Returns the mark for a snapshot of the state at `index`. Requires: `index` is in the log or is the compaction point. */
 export function snapshotMarkAt(state: RaftState, index: LogIndex): SnapshotMark {
   const term = state.log.termAt(index);
-  assert(term !== null, "no snapshot outside the log");
+  assert(term !== null, "the snapshot index is outside the log");
   return { index, term, membership: state.log.membershipAt(index) };
 }
 
-/** One heartbeat for everybody; it also carries the newest read round. */
+/** Sends each member a heartbeat, which also carries the latest read round. */
 export function broadcastHeartbeat(state: RaftState): void {
   const { progress, reads } = leadershipOf(state);
   for (const [to, { match }] of progress) {
@@ -146,14 +146,14 @@ export function broadcastHeartbeat(state: RaftState): void {
       from: state.id,
       to,
       term: state.term,
-      // Not beyond what that log is known to share with ours.
+      // Never beyond the index up to which the logs are known to match.
       commit: Math.min(match, state.commitIndex),
       readSequence: reads.sequence,
     });
   }
 }
 
-/** What is durable there; of this member itself, too, only what its disk reported (etcd #14370). */
+/** The highest index that is durable on a member. The leader, too, counts only what its own disk has confirmed (etcd #14370). */
 export function matchOf(state: RaftState, id: MemberId): LogIndex {
   if (id === state.id) return state.unstable.durableIndex;
   return leadershipOf(state).progress.get(id)?.match ?? 0;
@@ -178,14 +178,14 @@ export function maybeCommit(state: RaftState): void {
   maybeRetire(state);
 }
 
-/** Until then the commit index may lag behind what earlier leaders committed (Raft 8). */
+/** Until this is true, the commit index may lag behind what earlier leaders committed (Raft 8). */
 export function hasOwnTermCommit(state: RaftState): boolean {
   return state.commitIndex >= leadershipOf(state).firstIndex;
 }
 
 /**
- * A leader that a committed change removed steps down (thesis 4.2.2): it spreads that commit and asks the voter
- * that is furthest to take over at once, so that nobody waits for a timeout.
+ * A leader steps down once its own removal is committed (thesis 4.2.2). It first replicates that commit and asks the most up-to-date voter
+ * to take over, which avoids an election timeout.
  */
 function maybeRetire(state: RaftState): void {
   const { memberships } = state.log;
@@ -236,7 +236,7 @@ export function serveConfirmedReads(state: RaftState): void {
   }
 }
 
-/** Takes a read of this member or a follower: refuses it, holds it, or lets it wait for the next round. */
+/** Accepts a local or forwarded read: refuses it, holds it until the term's first commit, or queues it for the next round. */
 export function takeRead(state: RaftState, readId: number, from: MemberId): void {
   const { reads } = leadershipOf(state);
   if (reads.count >= state.config.pendingReadsMax) refuseRead(state, readId, from);

@@ -18,49 +18,46 @@ import type { Role } from "./ready.ts";
 import { Outbox } from "./ready.ts";
 import { Recovery } from "./recovery.ts";
 
-/** How many times shorter the wait for an election is if the leader is known to be gone. */
+/** Factor by which the election timeout is shortened when the leader is reported gone. */
 const SHORT_WAITS = 5;
 
-/** A leader on its way out (thesis 3.10). */
+/** A leadership transfer in progress (thesis 3.10). */
 export interface Transfer {
   readonly to: MemberId;
   elapsedTicks: number;
-  /** The target was told to start its election. */
+  /** Whether the target has been asked to start its election. */
   isTimeoutNowSent: boolean;
 }
 
-/** What only a leader has; built when it is elected, gone when it steps down. */
+/** State that exists only while the member is the leader. */
 export interface Leadership {
-  /** Of every other member, voters and learners. */
+  /** One for each other voter and learner. */
   readonly progress: Map<MemberId, Progress>;
   readonly reads: LeaderReads;
-  /** The no-op that opened the term: nothing read or reconfigured before it commits. */
+  /** The index of the term's initial no-op. Reads and membership changes require it to be committed. */
   readonly firstIndex: LogIndex;
   transfer: Transfer | null;
   /** Bytes of the entries above the commit index. */
   uncommittedBytes: number;
   heartbeatElapsed: number;
-  /** The disk reported a write since the last check of the quorum, or had none to do. */
+  /** Whether the disk has completed a write since the last quorum check, or was idle at that check. */
   isDiskActive: boolean;
 }
 
-/** What a member brings from its disk, or what a new cluster starts from. */
+/** The state read from disk, or the initial state of a new cluster. */
 export interface Restored {
   readonly hardState: HardState;
-  /** Where `entries` begin. A new cluster: index 0, term 0 and the first membership, the same on all members. */
+  /** The position before `entries`. In a new cluster: index 0, term 0 and the initial membership, identical on all members. */
   readonly snapshot: SnapshotMark;
-  /** From `snapshot.index + 1` on, without a gap; all durable. */
+  /** Consecutive durable entries, starting at `snapshot.index + 1`. */
   readonly entries: readonly Entry[];
-  /** What the state machine holds. At least `snapshot.index`. */
+  /** The last index applied to the state machine. At least `snapshot.index`. */
   readonly appliedIndex: LogIndex;
-  /**
-   * Entries of this log may be lost though they were acknowledged; they all lay at or below this position. Absent or null: the
-   * log is whole. See recovery.ts.
-   */
+  /** Upper bound of the acknowledged entries that this log may have lost. Absent or null if the log is intact. See recovery.ts. */
   readonly lostTail?: LogPosition | null;
 }
 
-/** One member's whole consensus state. The files of the roles work on it; nobody else does. */
+/** The complete consensus state of one member. Only the handlers in this package modify it. */
 export class RaftState {
   readonly id: MemberId;
   readonly config: RaftConfig;
@@ -71,34 +68,34 @@ export class RaftState {
   outbox = new Outbox();
 
   role: Role = "follower";
-  /** Never falls (Raft 5.1). */
+  /** Never decreases (Raft 5.1). */
   term: Term;
-  /** Who got this member's vote in `term`, 0n if nobody. Set once a term. */
+  /** The member voted for in `term`, or 0n. Set once per term. */
   vote: MemberId;
-  /** The leader of `term` as far as heard, 0n if not. */
+  /** The leader of `term`, or 0n if unknown. */
   leader: MemberId = 0n;
 
-  /** Known to be committed. Never falls while running; a restart may forget some of it. */
+  /** The highest index known to be committed. Never decreases while running, but may be lower after a restart. */
   commitIndex: LogIndex;
   /** Handed out in `Ready.committed` or by a snapshot. applied <= delivered <= commit. */
   deliveredIndex: LogIndex;
-  /** The caller said that it applied this. */
+  /** The last index that the caller reported as applied. */
   appliedIndex: LogIndex;
 
-  /** Ticks since a leader was heard, a vote granted or an election started; as leader, since the last check of the quorum. */
+  /** Ticks since the last leader contact, granted vote or election start. On a leader, ticks since the last quorum check. */
   electionElapsed = 0;
-  /** Drawn anew for each wait, in (electionTicks, 2 * electionTicks]. */
+  /** Drawn from (electionTicks, 2 * electionTicks] each time the timer restarts. */
   electionTimeout = 0;
-  /** Valid as candidate or pre-candidate: the answers of this election. */
+  /** Valid as candidate or pre-candidate: the responses in this election. */
   readonly votes = new Map<MemberId, boolean>();
-  /** Not null while this member's log lacks what it may have acknowledged. */
+  /** Set while the log lacks entries that this member may have acknowledged. */
   recovery: Recovery | null = null;
   /** Valid as leader, null in any other role. */
   leadership: Leadership | null = null;
 
   constructor(id: MemberId, config: RaftConfig, prng: Prng, restored: Restored) {
     const { hardState, snapshot, entries, appliedIndex } = restored;
-    assert(id !== 0n, "member id 0 names nobody");
+    assert(id !== 0n, "member id must not be 0");
     this.id = id;
     this.config = config;
     this.prng = prng;
@@ -110,13 +107,13 @@ export class RaftState {
     this.forwardedReads = new ForwardedReads(prng);
     this.term = hardState.term;
     this.vote = hardState.vote;
-    // The commit of the hard state is a hint: it may have become durable before the tail that it speaks of.
+    // The stored commit index is a hint, and may have become durable before the entries that it covers.
     const commitHint = Math.min(hardState.commit, this.log.lastIndex);
     this.commitIndex = Math.max(commitHint, appliedIndex);
     this.deliveredIndex = appliedIndex;
     this.appliedIndex = appliedIndex;
     if (restored.lostTail) {
-      assert(restored.lostTail.term <= hardState.term, "acknowledged entries of a later term");
+      assert(restored.lostTail.term <= hardState.term, "the lost entries have a term above the durable term");
       this.recovery = new Recovery(restored.lostTail, prng);
     }
     this.role = passiveRole(this);
@@ -126,13 +123,13 @@ export class RaftState {
 
 /** Requires: the role is leader. */
 export function leadershipOf(state: RaftState): Leadership {
-  assert(state.leadership !== null, "only a leader leads");
+  assert(state.leadership !== null, "this member is not the leader");
   return state.leadership;
 }
 
 /**
- * At least one tick more than the lease: members do not tick in step, and whoever asked first would be refused by
- * one whose tick is about to come, and would lose a whole timeout by it.
+ * The timeout is at least one tick longer than the lease. Members do not tick in sync, so the first candidate would otherwise be refused by
+ * a member whose lease has one tick left, and lose a whole timeout.
  */
 export function drawElectionTimeout(state: RaftState): void {
   const { electionTicks } = state.config;
@@ -140,19 +137,18 @@ export function drawElectionTimeout(state: RaftState): void {
 }
 
 /**
- * Whether this member may start elections: as a voter, and as one that an uncommitted change removes. Without the
- * second, a removed member that alone holds the change would block the others for ever: its log is newer than
- * theirs, so it refuses them its vote (thesis 4.2.2).
+ * Voters may start elections, and so may a member whose removal is not committed yet. Otherwise a removed member that alone holds the
+ * change would block the others forever, because its log is newer and it refuses them its vote (thesis 4.2.2).
  */
 export function mayCampaign(state: RaftState): boolean {
-  // A log with a gap in it must not become the leader's.
+  // A member with missing entries must not become the leader.
   if (state.recovery !== null) return false;
   const { memberships } = state.log;
   if (isVoter(memberships.current, state.id)) return true;
   return memberships.currentIndex > state.commitIndex && isVoter(memberships.previous, state.id);
 }
 
-/** Whether this member alone decides. */
+/** Whether this member is the only voter. */
 export function isSoleVoter(state: RaftState): boolean {
   const { voters } = state.log.memberships.current;
   return voters.length === 1 && voters[0] === state.id;
@@ -166,14 +162,14 @@ function passiveRole(state: RaftState): Role {
   return mayCampaign(state) ? "follower" : "learner";
 }
 
-/** A membership or commit that moved may make a follower of a learner, or the reverse. */
+/** A change of the membership or commit index may turn a learner into a follower, or the reverse. */
 export function refreshPassiveRole(state: RaftState): void {
   if (isPassive(state.role)) state.role = passiveRole(state);
 }
 
 /**
- * Whether a leader was heard so lately that no other can have been elected by a quorum that heard it too: then
- * votes are refused unasked, or a removed or cut-off member could depose a healthy leader (thesis 4.2.3).
+ * Whether the leader lease is still valid. While it is, vote requests are ignored, so that a removed or partitioned member cannot depose a
+ * healthy leader (thesis 4.2.3).
  */
 export function isHearingLeader(state: RaftState): boolean {
   return (
@@ -183,9 +179,9 @@ export function isHearingLeader(state: RaftState): boolean {
   );
 }
 
-/** Follows `leader` (0n: unknown) in `term`. Whatever this member was before ends, its reads with a refusal. */
+/** Follows `leader` (0n if unknown) in `term`. Ends the previous role and refuses its pending reads. */
 export function becomeFollower(state: RaftState, term: Term, leader: MemberId): void {
-  assert(term >= state.term, "terms never fall");
+  assert(term >= state.term, "the term must not decrease");
   const wasPassive = isPassive(state.role);
   if (term !== state.term || leader !== state.leader) refuseForwardedReads(state);
   if (term !== state.term) enterTerm(state, term);
@@ -193,13 +189,13 @@ export function becomeFollower(state: RaftState, term: Term, leader: MemberId): 
   state.role = passiveRole(state);
   state.leader = leader;
   state.votes.clear();
-  // A follower's wait goes on: only a leader or a granted vote may prolong it (Raft 5.2).
+  // A follower's timer keeps running. Only leader contact or a granted vote restarts it (Raft 5.2).
   if (!wasPassive) restartElectionTimer(state);
 }
 
 /** Requires: `term` is newer. A new term has no vote yet (Raft Figure 2). */
 export function enterTerm(state: RaftState, term: Term): void {
-  assert(term > state.term, "a term is entered once");
+  assert(term > state.term, "a new term must be higher than the current term");
   state.term = term;
   state.vote = 0n;
 }
@@ -210,10 +206,9 @@ export function restartElectionTimer(state: RaftState): void {
 }
 
 /**
- * As if the leader had not been heard for its whole lease: this member grants votes to others again, and stands for
- * election itself after a short random wait. A leader that is there after all restarts the timer with its next heartbeat;
- * and unless a quorum suspects it too, the pre-vote fails: without one, suspicion would disturb a term that works. Asked
- * again, it changes nothing.
+ * Ends the leader lease early: this member grants votes again, and campaigns after a short random delay. If the leader is alive, its next
+ * heartbeat restarts the timer, and the pre-vote fails unless a quorum also suspects it. Without pre-vote this does nothing, because a
+ * false suspicion would disrupt a healthy term. Idempotent.
  */
 export function suspectLeader(state: RaftState): void {
   const { electionTicks, preVote } = state.config;
@@ -230,7 +225,7 @@ function endLeadership(state: RaftState): void {
   for (const read of leadership.reads.takeAll()) refuseRead(state, read.readId, read.from);
 }
 
-/** Says no to a read: to the caller here, or to the follower that asked. */
+/** Refuses a local or forwarded read. */
 export function refuseRead(state: RaftState, readId: number, from: MemberId): void {
   if (from === state.id) {
     state.outbox.refusedReads.push(readId);
@@ -251,14 +246,14 @@ export function refuseForwardedReads(state: RaftState): void {
 }
 
 /**
- * Moves the commit index to `index` if that is further. Ensures: it never falls, and never passes the log.
- * @returns whether it moved.
+ * Advances the commit index to `index`. Ensures: it never decreases or exceeds the last index.
+ * @returns whether it advanced.
  */
 export function advanceCommit(state: RaftState, index: LogIndex): boolean {
   if (index <= state.commitIndex) return false;
   assert(
     index <= state.log.lastIndex,
-    "told of a commit beyond the log: this disk lost entries that it acknowledged",
+    "the leader's commit index is beyond the log: this disk lost entries that it acknowledged",
   );
   state.commitIndex = index;
   refreshPassiveRole(state);
@@ -266,15 +261,15 @@ export function advanceCommit(state: RaftState, index: LogIndex): boolean {
 }
 
 /**
- * Queues a message for the next Ready: to leave at once if the disk already holds everything it stands on, else
- * when that Ready is durable.
+ * Queues a message for the next Ready. It may be sent immediately if the state that it depends on is durable, and otherwise once that Ready
+ * is durable.
  *
- * Nothing of a term leaves before the term and vote are durable. For answers that is Raft's Figure 2; for
- * requests it keeps a candidate that crashed from being elected twice in one term, by voters that repeat their vote.
+ * No message of a term is sent before the term and vote are durable. Raft's Figure 2 requires this for responses. For requests, it prevents
+ * a candidate that crashed from being elected twice in one term by voters that repeat their vote.
  */
 export function send(state: RaftState, message: Message): void {
-  assert(message.to !== state.id, "a member does not write to itself");
-  assert(message.to !== 0n, "a message needs a receiver");
+  assert(message.to !== state.id, "a member must not send a message to itself");
+  assert(message.to !== 0n, "a message must have a recipient");
   const queue = isBacked(state, message) ? state.outbox.messages : state.outbox.durableMessages;
   queue.push(message);
 }

@@ -10,9 +10,9 @@ export type TransferResult =
   | { readonly ok: false; readonly code: TransferRefusal };
 
 /**
- * Hands leadership to a voter (thesis 3.10): proposals stop, the target gets the rest of the log, then it is told
- * to start its election. Given up after an election timeout. Asking again for the same target changes nothing; for
- * another one it starts over.
+ * Transfers leadership to a voter (thesis 3.10). The leader refuses proposals, brings the target's log up to date, and then asks it to
+ * start an election. The transfer is abandoned after an election timeout. Repeating the request has no effect, and a different target
+ * restarts the transfer.
  */
 export function startTransfer(state: RaftState, to: MemberId): TransferResult {
   if (state.role !== "leader") return { ok: false, code: "NOT_LEADER" };
@@ -25,7 +25,7 @@ export function startTransfer(state: RaftState, to: MemberId): TransferResult {
   return { ok: true };
 }
 
-/** If `from` is the target and has the whole log, its election can start. */
+/** Asks `from` to start its election if it is the transfer target and has the whole log. */
 export function maybeSendTimeoutNow(state: RaftState, from: MemberId): void {
   const { transfer } = leadershipOf(state);
   if (transfer === null || transfer.to !== from || transfer.isTimeoutNowSent) return;

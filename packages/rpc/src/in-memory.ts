@@ -5,12 +5,12 @@ import type { ByteLink, LinkReceiver, PeerAddress } from "./http2/link.ts";
 import { type AtTurnEnd, clockTurn } from "./http2/turn.ts";
 import type { RpcServer } from "./server/server.ts";
 
-/** Octets under way to an end that does not read, above which a write is not done: a socket's send buffer. */
+/** Undelivered bytes above which a write does not complete, like a socket's send buffer. */
 const IN_FLIGHT_BYTES_MAX = 256 * 1024;
 
 const PEER: PeerAddress = { remoteAddress: "in-memory", remotePort: 0, certificateName: null };
 
-/** One end of a pair: what is written here arrives there, in order, in a turn of its own. */
+/** One end of an in-memory connection. Writes arrive at the other end in order and asynchronously. */
 class MemoryLink implements ByteLink {
   readonly peer = PEER;
   readonly encrypted = false;
@@ -18,7 +18,7 @@ class MemoryLink implements ByteLink {
 
   readonly #soon: AtTurnEnd;
   #receiver: LinkReceiver | null = null;
-  /** Chunks written by the other end and not delivered. Bounded by what the other end is allowed in flight. */
+  /** Undelivered chunks from the other end, limited by IN_FLIGHT_BYTES_MAX. */
   #arriving: Buffer[] = [];
   #arrivingBytes = 0;
   #deliveryAsked = false;
@@ -41,7 +41,7 @@ class MemoryLink implements ByteLink {
     return this.other.#accept(Buffer.concat(chunks));
   }
 
-  /** @returns whether the writer may reuse its buffers at once; it always may, but it must wait if we lag behind. */
+  /** @returns whether the write is complete. Otherwise the writer must wait until we have caught up. */
   #accept(chunk: Buffer): boolean {
     this.#arriving.push(chunk);
     this.#arrivingBytes += chunk.length;
@@ -93,7 +93,7 @@ class MemoryLink implements ByteLink {
     this.#close();
   }
 
-  /** Both ends learn of it, each in a turn of its own. */
+  /** Notifies both ends asynchronously. */
   #close(): void {
     for (const end of [this, this.other]) {
       if (end.#closed) continue;
@@ -103,7 +103,7 @@ class MemoryLink implements ByteLink {
   }
 }
 
-/** Two ends of a connection without a socket. What is written at one arrives at the other by `soon`. */
+/** Creates both ends of an in-memory connection. `soon` schedules the deliveries. */
 export function memoryLinks(soon: AtTurnEnd): readonly [ByteLink, ByteLink] {
   const here = new MemoryLink(soon);
   const there = new MemoryLink(soon);
@@ -112,7 +112,7 @@ export function memoryLinks(soon: AtTurnEnd): readonly [ByteLink, ByteLink] {
   return [here, there];
 }
 
-/** Servers by the name that a channel calls them; null or absent: nobody listens there. */
+/** Looks up a server by endpoint. Returns null if none is listening. */
 export type MemoryNetwork = (endpoint: string) => RpcServer | null;
 
 /** Dials servers in this process. */
@@ -137,9 +137,8 @@ export function memoryDial(network: MemoryNetwork, soon: AtTurnEnd): Dial {
 }
 
 /**
- * A channel to one server in this process: the frames, windows, deadlines and limits are those of a socket, only the
- * socket is missing. Deterministic if the server was made with the same clock and `clockTurn(clock)`, which is also
- * the default here.
+ * A channel to a server in this process, with the same framing, flow control, deadlines and limits as over a socket. It is deterministic if
+ * the server uses the same clock and `clockTurn(clock)`, which is the default here.
  */
 export function memoryChannel(
   server: RpcServer,

@@ -5,10 +5,10 @@ import type { StateStore } from "./store/state-store.ts";
 
 const NO_BYTES = new Uint8Array(0);
 
-/** For whom an alarm is raised that no single member can be blamed for. */
+/** The member id of an alarm that cannot be attributed to a single member. */
 export const WHOLE_CLUSTER = 0n;
 
-/** Alarms raised for members. What they stop is decided in `command-executor.ts`. */
+/** The active alarms. `command-executor.ts` decides which commands they block. */
 export class Alarms {
   readonly #store: StateStore;
   readonly #digest: StateDigest;
@@ -33,14 +33,14 @@ export class Alarms {
     return this.#active.size > 0 && this.#active.has(alarmKey(alarm, memberId));
   }
 
-  /** Active alarms, of one type if it is not NONE, in the order of their records. */
+  /** Active alarms in record order, filtered by type unless it is NONE. */
   list(alarm: AlarmType = AlarmType.NONE): readonly AlarmMember[] {
     const keys = [...this.#active.keys()].sort();
     const all = keys.map((key) => this.#active.get(key)!);
     return alarm === AlarmType.NONE ? all : all.filter((active) => active.alarm === alarm);
   }
 
-  /** @returns the alarms to answer with: those asked for, or the one raised or taken back */
+  /** @returns the alarms for the response: those listed, or the one that was activated or deactivated */
   execute(request: AlarmRequest): readonly AlarmMember[] {
     const { action, alarm, memberID } = request;
     if (action === AlarmAction.GET) return this.list(alarm);
@@ -61,7 +61,7 @@ export class Alarms {
     return [active];
   }
 
-  /** Takes back whatever is raised for a member. */
+  /** Deactivates all alarms of a member. */
   removeMember(memberId: bigint): void {
     for (const [key, { memberID }] of [...this.#active])
       if (memberID === memberId) this.#remove(key);
@@ -73,7 +73,7 @@ export class Alarms {
     this.#digest.remove(hashOfRecord(key, NO_BYTES));
   }
 
-  /** Boot: takes in one record of the alarm table. */
+  /** Loads one record of the alarm table. */
   load(key: string): void {
     this.#active.set(key, alarmAt(key));
     this.#digest.add(hashOfRecord(key, NO_BYTES));

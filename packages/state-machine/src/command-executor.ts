@@ -35,7 +35,7 @@ import { encodeCounts, idKey, META } from "./store/records.ts";
 import type { Refusal } from "./store/refusal.ts";
 import type { StateStore } from "./store/state-store.ts";
 
-/** Everything the log computes. */
+/** The state that is computed from the log. */
 export interface ReplicatedState {
   readonly store: StateStore;
   readonly mvcc: MvccStore;
@@ -46,14 +46,14 @@ export interface ReplicatedState {
   readonly downgrade: Downgrade;
 }
 
-/** Commands that a full disk somewhere in the cluster stops; deletes and compaction make room, so they pass. */
+/** Commands that a NOSPACE alarm blocks. Deletes and compactions free space, so they are allowed. */
 const STOPPED_BY_NOSPACE: ReadonlySet<number> = new Set([
   CommandKind.PUT,
   CommandKind.TXN,
   CommandKind.LEASE_GRANT,
 ]);
 
-/** Commands that stop while members differ and nobody can tell which of them is right. */
+/** Commands that are blocked while members have diverged and the correct state is unknown. */
 const STOPPED_BY_CORRUPT: ReadonlySet<number> = new Set([
   CommandKind.PUT,
   CommandKind.DELETE_RANGE,
@@ -64,18 +64,18 @@ const STOPPED_BY_CORRUPT: ReadonlySet<number> = new Set([
 ]);
 
 /**
- * Executes one command: state and command in, state and result out. It looks at nothing else, so every member computes the
- * same. The guards that an alarm puts up are composed here and nowhere else (etcd #22386).
+ * Executes commands. The result and the new state depend only on the command and the state, so they are identical on all members. All alarm
+ * checks are in this class (etcd #22386).
  *
- * Rights to keys are checked here, not where the command came in: rights, and the keys on a lease, may have changed since.
+ * Key permissions are checked here, because permissions and the keys on a lease may have changed since the request was received.
  */
 export class CommandExecutor {
   readonly #state: ReplicatedState;
   readonly #reader: ResponseReader;
-  /** Told of the changes of every write, at the revision it made. */
+  /** Called with the changes of each write. */
   readonly #onChanges: (changes: readonly Change[]) => void;
   readonly #keysOfLease: KeysOfLease = (lease) => this.#state.lessor.attachedTo(lease);
-  /** Reused: a put is answered before the next command begins. */
+  /** Reused, because a put is answered before the next command runs. */
   readonly #putResult: {
     kind: "put";
     revision: number;
@@ -99,23 +99,23 @@ export class CommandExecutor {
   }
 
   /**
-   * @param term of the entry that carries the command
-   * @param wantsAnswer false if nobody here waits: reads inside the command are left out
-   * @returns valid until the next call
+   * @param term the term of the entry that contains the command
+   * @param wantsAnswer false if no local client is waiting, in which case the command's reads are skipped
+   * @returns a result that is valid until the next call
    */
   execute(command: CommandReader, term: number, wantsAnswer: boolean): CommandResult {
     try {
       const refusal = this.#guard(command);
       return refusal === null ? this.#dispatch(command, term, wantsAnswer) : this.#refuse(refusal);
     } catch (error) {
-      // The API decodes a request before it is proposed, so these bytes are a bug of a member. Falling over them would
-      // bring down every member, at every start, for ever; each comes to the same refusal instead.
+      // The API decodes requests before proposing them, so a malformed body is a bug in a member. Throwing would crash every member at
+      // every start, so they all refuse the command instead.
       if (error instanceof DecodeError) return this.#refuse("unknownMethod");
       throw error;
     }
   }
 
-  /** With a member go its alarms: it can no longer take them back. */
+  /** Removing a member also clears its alarms, which it can no longer deactivate. */
   changeMembership(command: MembershipCommand): void {
     this.#state.members.execute(command);
     if (command.change === "remove") this.#state.alarms.removeMember(command.id);
@@ -125,7 +125,7 @@ export class CommandExecutor {
     const { alarms } = this.#state;
     if (!alarms.isAny) return null;
     const { kind } = command;
-    // A member that is known to differ from the others stands back by itself; the others go on.
+    // A member that is known to have diverged quarantines itself, and the others continue.
     const isInDoubt = alarms.isRaisedFor(AlarmType.CORRUPT, WHOLE_CLUSTER);
     if (isInDoubt && STOPPED_BY_CORRUPT.has(kind)) return "corrupt";
     if (!alarms.isActive(AlarmType.NOSPACE) || !STOPPED_BY_NOSPACE.has(kind)) return null;
@@ -190,7 +190,7 @@ export class CommandExecutor {
     const { mvcc, lessor, users } = this.#state;
     const reader = Reader.between(data, bodyStart, bodyEnd);
     const request = new PutRequestView(data).read(reader);
-    // Members of 0.1.0 refuse a put with a protobuf group in it, and all members must compute the same.
+    // Release 0.1.0 refuses a put that contains a protobuf group, and all members must compute the same result.
     if (reader.metGroup) return this.#refuse("unknownMethod");
     const refusal =
       users.refusal(user, (rights) => rights.mayPut(request, this.#keysOfLease)) ??
@@ -261,7 +261,7 @@ export class CommandExecutor {
   #grantLease(command: CommandReader): CommandResult {
     const { mvcc, lessor, users } = this.#state;
     const { ID, TTL } = LeaseGrantRequest.decode(command.body());
-    // Earlier releases store no owner. Where a user has limits, no member runs one of them.
+    // Earlier releases do not store an owner. If a user has limits, no member is running such a release.
     const owner = users.limits.has(command.user) ? command.user : undefined;
     const granted = lessor.grant(ID, TTL, owner);
     if (!granted.ok) return this.#refuse(granted.refusal);
@@ -280,7 +280,7 @@ export class CommandExecutor {
     return { kind: "lease-revoke", revision: this.#state.mvcc.revision };
   }
 
-  /** A leader of an earlier term no longer knows who renewed since: its word is void (etcd #12528, L6). */
+  /** An expiry from an earlier term is ignored, because that leader may have missed renewals (etcd #12528, L6). */
   #expireLeases(body: Uint8Array, term: number): CommandResult {
     const { mvcc, lessor } = this.#state;
     const expire = decodeLeaseExpire(body);
@@ -295,7 +295,7 @@ export class CommandExecutor {
     return { kind: "lease-expire", revision: mvcc.revision, expired };
   }
 
-  /** The lease and all its keys go in one step, at one revision; without keys there is none (L3). */
+  /** Deletes the lease and all its keys atomically, in one revision. A lease without keys creates no revision (L3). */
   #endLease(id: bigint): void {
     const { mvcc, lessor } = this.#state;
     mvcc.beginWrite();
@@ -320,13 +320,10 @@ function hasPut(request: TxnRequest): boolean {
   return request.success.some(puts) || request.failure.some(puts);
 }
 
-/*
- * A snapshot of the state is all records of the store at one applied index, nothing more: the index of keys, the
- * attachments of leases and all counters are rebuilt by loading them. What a sweep has not removed yet may be in it or
- * not; the hash here leaves it out, so that two members agree whatever their sweeps have done.
+/**
+ * CRC-32C over all client-visible state: revisions, readable history, leases with their keys, alarms, members, users and the downgrade
+ * target. Compacted records that have not been swept yet are excluded, so that members agree regardless of their sweep progress.
  */
-
-/** CRC-32C over everything a client could see: revisions, readable history, leases with their keys, alarms, members, version. */
 export function stateHash(state: ReplicatedState): number {
   const { mvcc, lessor, alarms, members, users, downgrade } = state;
   const { index } = mvcc;

@@ -121,7 +121,7 @@ test("each kind of command keeps the version of its batch, and none is above the
 
 test("an entry of another version stops the member: it would diverge", () => {
   expect(() => read(Uint8Array.of(9, 0))).toThrow(InvariantViolation);
-  expect(() => read(Uint8Array.of(1, 1, 0, 0))).toThrow("cut short");
+  expect(() => read(Uint8Array.of(1, 1, 0, 0))).toThrow("truncated command");
 });
 
 test("an empty entry moves the applied index and nothing else", () => {

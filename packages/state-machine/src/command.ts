@@ -6,12 +6,13 @@ import { assert, type ByteString, byteStringOf } from "@conclave/base";
  *     version (1 byte)  then for each command:
  *     kind (1)  origin (4)  sequence (8)  length (4)  body (length)
  *
- * A command that a user gave has 128 added to its kind, and before the body stands the user: length (2), name. Both count as length.
+ * For a command from an authenticated user, 128 is added to the kind, and the body is preceded by the user: length (2), name. Both are
+ * included in the command's length.
  *
- * Numbers are big-endian. An entry without data is Raft's no-op, or a change of membership, and holds no command.
+ * Numbers are big-endian. An entry without data is Raft's no-op or a membership change, and contains no commands.
  *
- * The version is the least that has all that the batch holds: a member that lacks some of it stops there, and cannot pass over it. A
- * release with new kinds raises the version by one. `consensus.propose` of a member refuses them until every member reads that version.
+ * The version is the lowest that supports every command in the batch. A member that does not support it stops instead of skipping the
+ * entry. A release with new kinds raises the version by one, and `consensus.propose` refuses them until every member supports it.
  */
 export const COMMAND_BATCH_VERSION = 3;
 
@@ -21,12 +22,12 @@ const OF_USER = 0x80;
 const COMMANDS_OF_USERS_SINCE = 2;
 const NOBODY = "" as ByteString;
 
-/** Octets of a user's name. */
+/** Maximum size of a user name. */
 export const USER_NAME_BYTES_MAX = 0xffff;
 
-/** What a command asks for, and what its body is. */
+/** The command kinds and their body formats. */
 export const CommandKind = {
-  /** etcdserverpb.PutRequest, as it came. So are the next four. */
+  /** etcdserverpb.PutRequest, as received. The next five kinds also contain their etcd requests. */
   PUT: 1,
   DELETE_RANGE: 2,
   TXN: 3,
@@ -37,7 +38,7 @@ export const CommandKind = {
   LEASE_EXPIRE: 7,
   /** etcdserverpb.AlarmRequest to activate or deactivate. */
   ALARM: 8,
-  /** etcdserverpb.Member of which id, name and client URLs count. */
+  /** etcdserverpb.Member. Only the id, name and client URLs are used. */
   MEMBER_ATTRIBUTES: 9,
   /** See {@link encodeAuthChange}. */
   AUTH: 10,
@@ -48,7 +49,7 @@ export const CommandKind = {
 } as const;
 export type CommandKind = (typeof CommandKind)[keyof typeof CommandKind];
 
-/** The first version of a batch that has the kind. A new kind gets a new version: members of earlier releases lack it. */
+/** The batch version that introduced each kind. A new kind needs a new version, because earlier releases do not support it. */
 const KNOWN_SINCE: Readonly<Record<CommandKind, number>> = {
   [CommandKind.PUT]: 1,
   [CommandKind.DELETE_RANGE]: 1,
@@ -64,14 +65,14 @@ const KNOWN_SINCE: Readonly<Record<CommandKind, number>> = {
   [CommandKind.USER_LIMITS]: 3,
 };
 
-/** The least version of a batch that may hold a command of this kind, given by a user or not. */
+/** The lowest batch version that can contain a command of this kind, with or without a user. */
 export function batchVersionOf(kind: CommandKind, isOfUser = false): number {
   return isOfUser ? Math.max(KNOWN_SINCE[kind], COMMANDS_OF_USERS_SINCE) : KNOWN_SINCE[kind];
 }
 
 /**
- * Collects commands into one batch. Bytes are copied once, into a slab that successive batches share; what `take`
- * gives away is never written again.
+ * Collects commands into a batch. Bytes are copied once, into a slab shared by consecutive batches. A batch returned by `take` is never
+ * modified again.
  */
 export class CommandBatch {
   readonly #batchBytesMax: number;
@@ -82,8 +83,8 @@ export class CommandBatch {
   #count = 0;
 
   /**
-   * @param batchBytesMax most bytes of a batch of several commands; a longer command makes a batch of its own
-   * @param slabBytes what is allocated at a time
+   * @param batchBytesMax the maximum size of a batch of several commands; a larger command gets its own batch
+   * @param slabBytes the allocation size
    */
   constructor(batchBytesMax: number, slabBytes: number = 256 * 1024) {
     this.#batchBytesMax = batchBytesMax;
@@ -91,7 +92,7 @@ export class CommandBatch {
     this.#slab = Buffer.allocUnsafeSlow(slabBytes);
   }
 
-  /** Commands waiting. */
+  /** Number of commands in the open batch. */
   get count(): number {
     return this.#count;
   }
@@ -101,8 +102,8 @@ export class CommandBatch {
   }
 
   /**
-   * @param user who gave the command; empty: this cluster itself, or nobody asks
-   * @returns false, and takes nothing, if the batch is full: take it first, then append again
+   * @param user the authenticated user; empty for internal commands, or if authentication is disabled
+   * @returns false, without appending, if the batch is full: call `take`, then retry
    */
   append(
     kind: CommandKind,
@@ -111,9 +112,9 @@ export class CommandBatch {
     body: Uint8Array,
     user: ByteString = NOBODY,
   ): boolean {
-    assert(origin >>> 0 === origin, "an origin is 32 bits");
-    assert(Number.isSafeInteger(sequence) && sequence >= 0, "a sequence is a safe integer");
-    assert(user.length <= USER_NAME_BYTES_MAX, "a user's name is short");
+    assert(origin >>> 0 === origin, "origin must be an unsigned 32-bit integer");
+    assert(Number.isSafeInteger(sequence) && sequence >= 0, "sequence must be a non-negative safe integer");
+    assert(user.length <= USER_NAME_BYTES_MAX, "the user name is too long");
     const userBytes = user === "" ? 0 : 2 + user.length;
     const needed = HEADER_BYTES + userBytes + body.length;
     if (this.#count > 0 && this.sizeBytes + needed > this.#batchBytesMax) return false;
@@ -133,7 +134,7 @@ export class CommandBatch {
     slab.writeUInt32BE(userBytes + body.length, at + 13);
     if (userBytes > 0) {
       slab.writeUInt16BE(user.length, at + HEADER_BYTES);
-      // Names are short: a call out of V8 would take longer.
+      // Names are short, so a loop is faster than a native call.
       for (let nth = 0; nth < user.length; nth += 1) {
         slab[at + HEADER_BYTES + 2 + nth] = user.charCodeAt(nth);
       }
@@ -144,7 +145,7 @@ export class CommandBatch {
     return true;
   }
 
-  /** Hands over the batch and begins the next. Empty if nothing was appended. */
+  /** Returns the batch, which may be empty, and starts the next. */
   take(): Uint8Array {
     const batch = this.#slab.subarray(this.#start, this.#end);
     this.#start = this.#end;
@@ -162,14 +163,14 @@ export class CommandBatch {
   }
 }
 
-/** Walks the commands of an entry. Bodies are read in place: `data[bodyStart, bodyEnd)`. Made to be reused. */
+/** A reusable iterator over the commands of an entry. Bodies are read in place: `data[bodyStart, bodyEnd)`. */
 export class CommandReader {
-  /** Of the batch; 0: it is empty. */
+  /** The batch version, or 0 for an empty entry. */
   version = 0;
   kind = 0;
   origin = 0;
   sequence = 0;
-  /** Who gave the command; empty: this cluster itself, or nobody asked. */
+  /** The authenticated user. Empty for internal commands, or if authentication was disabled. */
   user = NOBODY;
   bodyStart = 0;
   bodyEnd = 0;
@@ -182,7 +183,7 @@ export class CommandReader {
     this.#at = 0;
     this.version = data[0] ?? 0;
     if (data.length === 0) return;
-    // A version from the future means this member is older than its cluster: going on would diverge.
+    // An unknown version means that this member is older than its cluster, and would diverge if it continued.
     const isKnown = this.version >= 1 && this.version <= COMMAND_BATCH_VERSION;
     assert(isKnown, `unknown version ${data[0]} of a command batch`);
     this.#at = 1;
@@ -192,27 +193,27 @@ export class CommandReader {
     const { data } = this;
     const at = this.#at;
     if (at === data.length) return false;
-    assert(at + HEADER_BYTES <= data.length, "a command is cut short");
+    assert(at + HEADER_BYTES <= data.length, "truncated command header");
     this.kind = data[at]!;
     this.origin = uint32At(data, at + 1);
     this.sequence = uint32At(data, at + 5) * TWO_32 + uint32At(data, at + 9);
     this.bodyStart = at + HEADER_BYTES;
     this.bodyEnd = this.bodyStart + uint32At(data, at + 13);
-    assert(this.bodyEnd <= data.length, "a command's body is cut short");
+    assert(this.bodyEnd <= data.length, "truncated command body");
     this.#at = this.bodyEnd;
     this.user = NOBODY;
     if (this.kind >= OF_USER) this.#readUser(data);
     return true;
   }
 
-  /** Of a command that has none, the kind stays one that nobody knows: it is refused. */
+  /** If the user field is malformed, the kind keeps its flag, so the command is refused as unknown. */
   #readUser(data: Uint8Array): void {
     const start = this.bodyStart + 2;
     if (start > this.bodyEnd) return;
     const end = start + data[start - 2]! * 256 + data[start - 1]!;
     if (end > this.bodyEnd) return;
     this.kind -= OF_USER;
-    // Commands of one user follow each other.
+    // Consecutive commands usually have the same user.
     if (!isTextAt(data, start, end, this.#lastUser))
       this.#lastUser = byteStringOf(data, start, end);
     this.user = this.#lastUser;
@@ -225,7 +226,7 @@ export class CommandReader {
   }
 }
 
-/** Leases whose time is over in the eyes of the leader of `term`; void if applied in another term (etcd #12528). */
+/** Leases that the leader of `term` considers expired. Ignored if applied in another term (etcd #12528). */
 export interface LeaseExpire {
   readonly term: number;
   readonly leases: readonly bigint[];
@@ -243,7 +244,7 @@ export function encodeLeaseExpire(expire: LeaseExpire): Uint8Array {
 }
 
 export function decodeLeaseExpire(bytes: Uint8Array): LeaseExpire {
-  assert(bytes.length >= 8 && bytes.length % 8 === 0, "a lease expiry is cut short");
+  assert(bytes.length >= 8 && bytes.length % 8 === 0, "truncated lease expiry command");
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const leases: bigint[] = [];
   for (let at = 8; at < bytes.length; at += 8) leases.push(view.getBigInt64(at));

@@ -6,7 +6,7 @@ import type { StateStore } from "./store/state-store.ts";
 
 const KEY = TABLE.downgrade;
 
-/** Whether the cluster goes down to a lower version of etcd than its members claim to be. */
+/** The state of a downgrade to a lower etcd version than the members advertise. */
 export class Downgrade {
   readonly #store: StateStore;
   readonly #digest: StateDigest;
@@ -17,12 +17,12 @@ export class Downgrade {
     this.#digest = digest;
   }
 
-  /** The version that the cluster goes down to, as "3.5.0"; empty: to none. */
+  /** The target version, such as "3.5.0". Empty if no downgrade is in progress. */
   get target(): string {
     return this.#target;
   }
 
-  /** Whether the version fits is judged before: what members claim to be is no part of the state. */
+  /** The version is validated before it is proposed, because the advertised versions are not part of the state. */
   execute({ action, version }: DowngradeRequest): Refusal | null {
     if (action === DowngradeAction.ENABLE) return this.#enable(version);
     if (action === DowngradeAction.CANCEL) return this.#cancel();
@@ -46,7 +46,7 @@ export class Downgrade {
     return null;
   }
 
-  /** Boot: takes in the record of the table. */
+  /** Loads the table's only record. */
   load(value: Uint8Array): void {
     this.#target = DowngradeInfo.decode(value).targetVersion;
     this.#digest.add(hashOfRecord(KEY, value));

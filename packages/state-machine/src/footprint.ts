@@ -6,9 +6,9 @@ import { NO_SLOT } from "./mvcc/revision.ts";
 import type { MvccStore } from "./mvcc/store.ts";
 import { REVISION_KEY_BYTES } from "./store/records.ts";
 
-/** What a write would do to the stored bytes if it ran now. A transaction counts with its larger branch. */
+/** The effect that a write would have on the stored bytes if it ran now. For a transaction, the larger branch is counted. */
 export interface Footprint {
-  /** Bytes of the records that its puts add to the store. 0: it has no put. */
+  /** Bytes of the records that its puts add to the store, or 0 if it has no puts. */
   readonly putBytes: number;
   /** `putBytes`, less the current values that it replaces or deletes by key. */
   readonly growthBytes: number;

@@ -7,7 +7,7 @@ const TAG_HEADER = 0x0a;
 const TAG_REVISION = 0x18;
 const TAG_RAFT_TERM = 0x20;
 
-/** The part of a response's header that the member knows. */
+/** The header fields that the member supplies. */
 export interface HeaderFacts {
   readonly clusterId: bigint;
   readonly memberId: bigint;
@@ -15,8 +15,8 @@ export interface HeaderFacts {
 }
 
 /**
- * Encodes headers as the first field of a response, tag and length included; one that has no other field is whole with it.
- * The header of a revision is encoded once for all responses at that revision.
+ * Encodes a header as the first field of a response, including the tag and length. For a response without other fields, that is the
+ * complete message. All responses at one revision share the encoded header.
  */
 export class HeaderEncoder {
   readonly #facts: () => HeaderFacts;
@@ -25,14 +25,14 @@ export class HeaderEncoder {
   #term = -1;
   #clusterId = 0n;
   #memberId = 0n;
-  /** The fields of a header that never change, encoded. */
+  /** The encoded fields that never change. */
   #ids: Uint8Array = new Uint8Array(0);
 
   constructor(facts: () => HeaderFacts) {
     this.#facts = facts;
   }
 
-  /** Requires: a revision above 0. The bytes are shared: nobody may change them. */
+  /** Requires: `revision` > 0. The result is shared, and must not be modified. */
   fieldAt(revision: number): Uint8Array {
     const { clusterId, memberId, raftTerm } = this.#facts();
     if (revision === this.#revision && raftTerm === this.#term) return this.#field;
@@ -48,13 +48,13 @@ export class HeaderEncoder {
   }
 }
 
-/** By hand, since it is done for every revision. */
+/** Hand-coded, because it runs for every revision. */
 function encodeField(ids: Uint8Array, revision: number, raftTerm: number): Uint8Array {
   let size = ids.length + 1 + varintSize(revision);
   if (raftTerm !== 0) size += 1 + varintSize(raftTerm);
   const target = Buffer.allocUnsafe(2 + size);
   target[0] = TAG_HEADER;
-  // Ids and numbers take at most 42 bytes together: the length is one byte.
+  // The fields total at most 42 bytes, so the length fits in one byte.
   target[1] = size;
   target.set(ids, 2);
   let at = 2 + ids.length;

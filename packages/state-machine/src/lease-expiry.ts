@@ -4,26 +4,26 @@ import type { LeaseObserver } from "./lessor.ts";
 interface TimedLease {
   readonly id: bigint;
   readonly ttlMs: number;
-  /** When its time is over. */
+  /** When the lease expires. */
   dueMs: number;
-  /** When it is to be looked at again: `dueMs`, or later for one whose end could not be proposed. */
+  /** When to check it next: `dueMs`, or later if proposing its expiry failed. */
   wakeMs: number;
-  /** Its place in the heap, never after `wakeMs`, or {@link NOT_QUEUED}. */
+  /** Its key in the heap, never later than `wakeMs`, or {@link NOT_QUEUED}. */
   queuedMs: number;
-  /** Its expiry was proposed: it can no longer be renewed. */
+  /** Its expiry was proposed, so it can no longer be renewed. */
   isExpiring: boolean;
   isRevoked: boolean;
 }
 
 const NOT_QUEUED = -1;
-/** Revoked leases in the heap before it is built anew. Count, beyond twice the leases. */
+/** The heap is rebuilt when its size exceeds twice the number of leases by this much. */
 const REVOKED_QUEUED_MAX = 1_024;
-/** Leases that are moved in the heap at a time, since they were renewed: about 3 ms. Those behind them wait for the next time. Count. */
+/** Number of renewed leases repositioned in the heap per call (about 3 ms). The rest wait for the next call. */
 const MOVED_MAX = 4_096;
 
 /**
- * The time of leases, which only the leader keeps, on its own monotonic clock: `nowMs` is passed in. A lease is never
- * over before its TTL has passed since the last grant, renewal or change of leader (L1).
+ * Tracks lease deadlines. Only the leader does so, using its own monotonic clock, which is passed in as `nowMs`. A lease never expires
+ * before its TTL has passed since the last grant, renewal or leader change (L1).
  */
 export class LeaseExpiry implements LeaseObserver {
   readonly #leases = new Map<bigint, TimedLease>();
@@ -44,13 +44,13 @@ export class LeaseExpiry implements LeaseObserver {
     return this.#queue.size;
   }
 
-  /** Moves time. Grants seen by {@link onLeaseGranted} count from here: call it before entries are applied. */
+  /** Sets the current time, from which new leases count. Call it before applying entries. */
   advance(nowMs: number): void {
-    assert(nowMs >= this.#nowMs, "monotonic time does not go back");
+    assert(nowMs >= this.#nowMs, "monotonic time must not decrease");
     this.#nowMs = nowMs;
   }
 
-  /** As {@link LeaseObserver}: a lease was granted, on any member. Its time begins now. */
+  /** Called on every member. The lease's TTL starts now. */
   onLeaseGranted(id: bigint, ttlSeconds: number): void {
     const ttlMs = ttlSeconds * 1000;
     const times = { dueMs: 0, wakeMs: 0, queuedMs: NOT_QUEUED };
@@ -66,8 +66,8 @@ export class LeaseExpiry implements LeaseObserver {
   }
 
   /**
-   * This member leads now. What its predecessor knew of renewals is lost, so every lease gets its full TTL again and
-   * `extendMs` on top, for the time in which nobody could renew (etcd #14758).
+   * Called when this member becomes the leader. The previous leader's renewals are unknown, so every lease restarts with its full TTL plus
+   * `extendMs`, to cover the time in which renewals were impossible (etcd #14758).
    */
   promote(nowMs: number, extendMs: number): void {
     this.advance(nowMs);
@@ -80,15 +80,15 @@ export class LeaseExpiry implements LeaseObserver {
     }
   }
 
-  /** This member leads no longer: nothing falls due here, and nothing can be renewed. */
+  /** Called when this member stops being the leader. Leases no longer expire or renew here. */
   demote(): void {
     this.#isLeader = false;
     this.#queue = newQueue();
   }
 
   /**
-   * Renews a lease for its full TTL. What a new leader added to it stays.
-   * @returns the TTL in seconds, or 0 if there is no such lease, or its time is over and its end under way
+   * Renews a lease for its full TTL, keeping any longer extension from a leader change.
+   * @returns the TTL in seconds, or 0 if the lease is unknown or has expired
    */
   renew(id: bigint, nowMs: number): number {
     assert(this.#isLeader, "only the leader renews leases");
@@ -99,23 +99,23 @@ export class LeaseExpiry implements LeaseObserver {
     return lease.ttlMs / 1000;
   }
 
-  /** Whether a lease is there whose end is under way: an answer about it waits for its revoke. */
+  /** Whether a lease has expired but is not revoked yet. Responses about it wait for the revocation. */
   isExpiring(id: bigint, nowMs: number): boolean {
     const lease = this.#leases.get(id);
     return lease !== undefined && (lease.isExpiring || lease.dueMs <= nowMs);
   }
 
-  /** Milliseconds left, 0 if its time is over; null for an unknown lease. Requires: leader. */
+  /** Returns the remaining time, 0 for an expired lease, or null for an unknown one. Requires: leader. */
   remainingMs(id: bigint, nowMs: number): number | null {
-    assert(this.#isLeader, "only the leader knows what is left of a lease");
+    assert(this.#isLeader, "only the leader knows a lease's remaining time");
     const lease = this.#leases.get(id);
     return lease === undefined ? null : Math.max(0, lease.dueMs - nowMs);
   }
 
   /**
-   * Takes up to `countMax` leases whose time is over, the most overdue first. They count as expiring from now on: propose
-   * their end, and call {@link retry} for those whose proposal failed.
-   * @param weightOf how many leases one counts as
+   * Returns up to `countMax` expired leases, the most overdue first, and marks them as expiring. The caller proposes their expiry, and
+   * calls {@link retry} if that fails.
+   * @param weightOf how much a lease counts toward `countMax`
    */
   takeDue(nowMs: number, countMax: number, weightOf: (id: bigint) => number = () => 1): bigint[] {
     this.advance(nowMs);
@@ -142,7 +142,7 @@ export class LeaseExpiry implements LeaseObserver {
     }
   }
 
-  /** The end of a lease could not be proposed: it falls due again at `dueMs`, and still cannot be renewed. */
+  /** Reschedules a lease whose expiry could not be proposed. It still cannot be renewed. */
   retry(id: bigint, dueMs: number): void {
     const lease = this.#leases.get(id);
     if (lease === undefined || !lease.isExpiring || !this.#isLeader) return;
@@ -154,11 +154,11 @@ export class LeaseExpiry implements LeaseObserver {
     this.#wakeAt(lease, dueMs);
   }
 
-  /** A renewal costs the heap nothing: its lease is moved when it comes to the front. */
+  /** A renewal does not touch the heap. The lease is repositioned when it reaches the front. */
   #wakeAt(lease: TimedLease, wakeMs: number): void {
     lease.wakeMs = wakeMs;
     if (lease.queuedMs === NOT_QUEUED) this.#enqueue(lease);
-    else assert(wakeMs >= lease.queuedMs, "a lease is not to be looked at before its place");
+    else assert(wakeMs >= lease.queuedMs, "a queued lease's wake time must not decrease");
   }
 
   #enqueue(lease: TimedLease): void {

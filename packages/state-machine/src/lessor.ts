@@ -13,10 +13,9 @@ import { countAt, encodeCounts, idAt, leaseKey, TABLE } from "./store/records.ts
 import type { Outcome } from "./store/refusal.ts";
 import type { StateStore } from "./store/state-store.ts";
 
-/** etcd's longest TTL: 285 years. Seconds. */
+/** etcd's maximum TTL, about 285 years. */
 export const LEASE_TTL_SECONDS_MAX = 9_000_000_000;
 
-/** No lease. */
 export const NO_LEASE = 0n;
 
 const NO_OWNER = "" as ByteString;
@@ -37,9 +36,9 @@ class AttachedKeys extends Set<ByteString> implements KeysOnLease {
 class Lease {
   readonly id: bigint;
   readonly ttlSeconds: number;
-  /** The user whose lease limit it counts against. Empty: none. */
+  /** The user whose lease limit it counts against, or empty. */
   readonly owner: ByteString;
-  /** Made with the first key: most leases have one key or none yet. */
+  /** Allocated with the first key, because many leases have none. */
   keys: AttachedKeys | null = null;
 
   constructor(id: bigint, ttlSeconds: number, owner: ByteString) {
@@ -63,27 +62,27 @@ export interface LeaseEnd {
   readonly firstKey: ByteString;
 }
 
-/** Told of leases that come and go, by the one who watches their time. */
+/** Notified of granted and revoked leases, in order to track their deadlines. */
 export interface LeaseObserver {
   onLeaseGranted(id: bigint, ttlSeconds: number): void;
   onLeaseRevoked(id: bigint): void;
 }
 
 /**
- * Which leases exist and which keys hang on them: the replicated part of leases. Time is not here; see `lease-expiry.ts`.
- * A key hangs on one lease at most, and a lease knows exactly the keys that hang on it.
+ * The replicated state of leases: which exist, and which keys are attached to them. Deadlines are in `lease-expiry.ts`. A key is attached
+ * to at most one lease, and each lease lists exactly its attached keys.
  */
 export class Lessor implements LeaseAttachments {
-  /** What a shorter TTL is raised to. Seconds. Must be the same on all members. */
+  /** Shorter TTLs are raised to this value. Must be the same on all members. */
   readonly #ttlSecondsMin: number;
   readonly #store: StateStore;
   readonly #digest: StateDigest;
   readonly #leases = new Map<bigint, Lease>();
   readonly #leaseOfKey = new Map<ByteString, Lease>();
   readonly #countByOwner = new Map<ByteString, number>();
-  /** What became of leases since the start: of those that ended, some expired. */
+  /** Totals since the process started. `ended` includes `expired`. */
   readonly counts = { granted: 0, ended: 0, expired: 0 };
-  /** Of leases granted since the start. */
+  /** The TTLs granted since the process started. */
   readonly grantedSeconds = new Histogram(exponentialBounds(1, 2, 24));
   #observer: LeaseObserver | null = null;
   onEnd: ((end: LeaseEnd) => void) | null = null;
@@ -94,7 +93,7 @@ export class Lessor implements LeaseAttachments {
     this.#ttlSecondsMin = ttlSecondsMin;
   }
 
-  /** From now on `observer` is told; first of every lease there is. */
+  /** Sets the observer, and immediately reports all existing leases to it. */
   observe(observer: LeaseObserver | null): void {
     this.#observer = observer;
     if (observer === null) return;
@@ -118,18 +117,18 @@ export class Lessor implements LeaseAttachments {
     return this.#leases.get(id)?.ttlSeconds ?? null;
   }
 
-  /** All leases, in the order of their grants. */
+  /** All lease ids, in grant order. */
   ids(): IterableIterator<bigint> {
     return this.#leases.keys();
   }
 
-  /** Keys that hang on a lease, in byte order. */
+  /** The keys attached to a lease, in byte order. */
   keysOf(id: bigint): readonly ByteString[] {
     const keys = this.#leases.get(id)?.keys;
     return keys ? [...keys].sort() : [];
   }
 
-  /** As {@link keysOf}, in no order. */
+  /** Like {@link keysOf}, but unordered. */
   attachedTo(id: bigint): KeysOnLease {
     return this.#leases.get(id)?.keys ?? [];
   }
@@ -148,9 +147,9 @@ export class Lessor implements LeaseAttachments {
     return this.#leaseOfKey.get(key)?.id ?? NO_LEASE;
   }
 
-  /** @returns the TTL granted, in seconds: one too short, or not positive, is raised to the least there is */
+  /** @returns the granted TTL in seconds, which is at least the minimum */
   grant(id: bigint, ttlSeconds: number, owner: ByteString = NO_OWNER): Outcome<number> {
-    // The server draws an id before it proposes; a command without one cannot be granted alike everywhere.
+    // The server chooses the id before proposing, because members could not choose the same one independently.
     if (id === NO_LEASE) return { ok: false, refusal: "leaseNotFound" };
     if (ttlSeconds > LEASE_TTL_SECONDS_MAX) return { ok: false, refusal: "leaseTtlTooLarge" };
     if (this.#leases.has(id)) return { ok: false, refusal: "leaseExists" };
@@ -163,7 +162,7 @@ export class Lessor implements LeaseAttachments {
     return { ok: true, value: granted };
   }
 
-  /** Tells {@link onEnd} why a lease is about to end, if it has keys. */
+  /** Reports to {@link onEnd} why a lease is about to end, if it has keys. */
   announceEnd(id: bigint, cause: LeaseEnd["cause"]): void {
     const keys = this.#leases.get(id)?.keys;
     const [firstKey] = keys ?? [];
@@ -184,7 +183,7 @@ export class Lessor implements LeaseAttachments {
     else this.#countByOwner.set(owner, count);
   }
 
-  /** Forgets a lease. Requires: no key hangs on it any more. */
+  /** Requires: no keys are attached to the lease. */
   remove(id: bigint): void {
     const lease = this.#leases.get(id);
     assert(lease !== undefined, "removal of an unknown lease");
@@ -198,8 +197,8 @@ export class Lessor implements LeaseAttachments {
   }
 
   /**
-   * A lease that is not there leaves the key without one: so it is while the history of a revoked lease's keys is read
-   * at boot. A put is refused before it comes here.
+   * An unknown lease leaves the key unattached. That happens at boot, when the history of a revoked lease's keys is loaded. A put with an
+   * unknown lease is refused earlier.
    */
   attach(key: ByteString, id: bigint): boolean {
     if (id === NO_LEASE && this.#leaseOfKey.size === 0) return false;
@@ -217,7 +216,7 @@ export class Lessor implements LeaseAttachments {
     return true;
   }
 
-  /** Boot: takes in one record of the lease table. */
+  /** Loads one record of the lease table. */
   load(key: string, record: Uint8Array): void {
     const id = BigInt.asIntN(64, idAt(key, TABLE.lease.length));
     this.#add(new Lease(id, countAt(record, 0), byteStringOf(record, TTL_BYTES, record.length)));

@@ -90,7 +90,7 @@ describe("the directory of members", () => {
       refusal: "memberNotFound",
     });
     expect([...member.machine.members().keys()]).toEqual([1n]);
-    expect(() => directory.change("add-learner", 2n)).toThrow("not used again");
+    expect(() => directory.change("add-learner", 2n)).toThrow("must not be reused");
   });
 
   test("survives a restart, and is in digest and hash whatever led to it", () => {
@@ -123,6 +123,6 @@ describe("the directory of members", () => {
       memberIds: [1n, 2n],
     } as const;
     const entry = { index: 1, term: 1, data: new Uint8Array(0), membership };
-    expect(() => member.machine.apply(entry, { onResult: () => {} })).toThrow("as many members");
+    expect(() => member.machine.apply(entry, { onResult: () => {} })).toThrow("differ in size");
   });
 });

@@ -4,49 +4,48 @@ import { hashOfRecord, type StateDigest } from "./store/digest.ts";
 import { idAt, memberKey, removedMemberKey, TABLE } from "./store/records.ts";
 import type { StateStore } from "./store/state-store.ts";
 
-/** A member of the cluster, as its log tells. */
+/** A cluster member, as recorded in the log. */
 export interface ClusterMember {
   /** Empty until it has started. */
   readonly name: string;
-  /** Where the others reach it. */
   readonly peerUrls: readonly string[];
   /** Empty until it has started. */
   readonly clientUrls: readonly string[];
-  /** It is to learn and not to vote. A member that is to vote may still be learning: votes are consensus' to know. */
+  /** Whether it is meant to remain a learner. A future voter may still be a learner in Raft's membership. */
   readonly isLearner: boolean;
 }
 
-/** One of those that formed the cluster: known to all members before the first entry of the log. */
+/** An initial member of the cluster, known to all members before the first log entry. */
 export interface Founder {
   readonly id: bigint;
   readonly name: string;
   readonly peerUrls: readonly string[];
 }
 
-/** A committed change of the membership. Who votes from then on was decided by consensus already. */
+/** A committed membership change. Raft has already applied it to the set of voters. */
 export interface MembershipCommand {
   readonly change: "add-voter" | "add-learner" | "promote" | "remove" | "update";
   readonly id: bigint;
-  /** An etcdserverpb.Member: of an addition its peer URLs and whether it is to stay a learner, of an update its peer URLs. */
+  /** An etcdserverpb.Member with the peer URLs and, for an addition, whether the member remains a learner. */
   readonly context: Uint8Array;
-  /** All members from now on. */
+  /** All member ids after the change. */
   readonly memberIds: readonly bigint[];
 }
 
 const NO_BYTES = new Uint8Array(0);
 
 /**
- * Who is a member, where each is reached, and who was one: the ids of removed members are never used again. What
- * the founders are is the same everywhere and not recorded; records say what came after.
+ * The current members with their addresses, and the ids of removed members, which are never reused. The founders are identical on all
+ * members and are not stored. Records describe only later changes.
  */
 export class MemberDirectory {
   readonly #store: StateStore;
   readonly #digest: StateDigest;
   readonly #founders: ReadonlyMap<bigint, ClusterMember>;
-  /** Members with a record; the fields of a founder that it leaves empty are as they were at first. */
+  /** Members that have a record. A founder keeps its initial peer URLs unless its record sets them. */
   readonly #records = new Map<bigint, ClusterMember>();
   readonly #removed = new Set<bigint>();
-  /** All members, from the three above. */
+  /** All current members, derived from the three fields above. */
   readonly #members = new Map<bigint, ClusterMember>();
 
   constructor(store: StateStore, digest: StateDigest, founders: readonly Founder[]) {
@@ -56,17 +55,16 @@ export class MemberDirectory {
     this.clear();
   }
 
-  /** By id, in no order. */
+  /** By id, unordered. */
   all(): ReadonlyMap<bigint, ClusterMember> {
     return this.#members;
   }
 
-  /** Ids that belonged to members and belong to nobody any more. */
   removed(): ReadonlySet<bigint> {
     return this.#removed;
   }
 
-  /** A member tells its name and client URLs; its later word replaces its earlier one. @returns false if it is no member */
+  /** Records a member's name and client URLs, replacing earlier values. @returns false for an unknown member */
   publish(body: Uint8Array): boolean {
     const { ID, name, clientURLs } = Member.decode(body);
     if (!this.#members.has(ID)) return false;
@@ -74,18 +72,18 @@ export class MemberDirectory {
     return true;
   }
 
-  /** Takes in a change that consensus has decided: it cannot be refused any more. */
+  /** Applies a change that Raft has committed, and that can therefore not be refused. */
   execute({ change, id, context, memberIds }: MembershipCommand): void {
     switch (change) {
       case "add-voter":
       case "add-learner": {
         const { peerURLs, isLearner } = Member.decode(context);
-        assert(!this.#removed.has(id), "the id of a removed member is not used again");
+        assert(!this.#removed.has(id), "the id of a removed member must not be reused");
         this.#write(id, { ...NOTHING_KNOWN, peerUrls: peerURLs, isLearner });
         break;
       }
       case "promote":
-        // Field by field: an update of the one must not reach the other (etcd 3.6.12).
+        // Change only this field, so that promotion and update do not overwrite each other (etcd 3.6.12).
         if (this.#members.get(id)?.isLearner === true) {
           this.#write(id, { ...this.#recordOf(id), isLearner: false });
         }
@@ -99,11 +97,11 @@ export class MemberDirectory {
     }
     assert(
       memberIds.length === this.#members.size,
-      "the directory has as many members as vote or learn",
+      "the member directory and the Raft membership differ in size",
     );
     assert(
       memberIds.every((member) => this.#members.has(member)),
-      "who votes or learns is in the directory",
+      "a Raft member is missing from the member directory",
     );
   }
 
@@ -140,7 +138,7 @@ export class MemberDirectory {
     return { ...record, peerUrls: founder.peerUrls };
   }
 
-  /** Boot: takes in one record of the member table. */
+  /** Loads one record of the member table. */
   load(key: string, value: Uint8Array): void {
     const { name, clientURLs, peerURLs, isLearner } = Member.decode(value);
     const id = idAt(key, TABLE.member.length);
@@ -150,7 +148,7 @@ export class MemberDirectory {
     this.#members.set(id, this.#complete(id, record));
   }
 
-  /** Boot: takes in one record of the table of removed members. */
+  /** Loads one record of the removed member table. */
   loadRemoved(key: string): void {
     const id = idAt(key, TABLE.removedMember.length);
     this.#removed.add(id);
@@ -158,7 +156,7 @@ export class MemberDirectory {
     this.#members.delete(id);
   }
 
-  /** Back to the cluster as it was founded. */
+  /** Resets the directory to the founders. */
   clear(): void {
     this.#records.clear();
     this.#removed.clear();

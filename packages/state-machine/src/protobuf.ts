@@ -1,4 +1,4 @@
-// Stored pairs, headers and watch responses are encoded by hand, without an object for each. All else goes through `@conclave/wire`.
+// Stored pairs, headers and watch responses are hand-encoded to avoid an object for each. Everything else uses `@conclave/wire`.
 
 /** Bytes of `value` as a varint. Requires: a safe integer, not negative. */
 export function varintSize(value: number): number {

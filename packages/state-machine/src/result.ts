@@ -3,7 +3,7 @@ import type { PendingResponse } from "./mvcc/pending-response.ts";
 import type { RangeAnswer } from "./mvcc/range.ts";
 import type { Refusal } from "./store/refusal.ts";
 
-/** `revision` is what the answer's header carries: that of the write, or the store's if nothing was written. */
+/** `revision` is for the response header: the write's revision, or the store's if nothing was written. */
 interface AtRevision {
   readonly revision: number;
 }
@@ -16,14 +16,14 @@ export interface MaybePending extends AtRevision {
 
 export interface PutResult extends MaybePending {
   readonly kind: "put";
-  /** The pair before, encoded, if asked for and there was one. */
+  /** The encoded previous pair, if it was requested and existed. */
   readonly prevKv: Uint8Array | null;
 }
 
 export interface DeleteRangeResult extends MaybePending {
   readonly kind: "delete-range";
   readonly deleted: number;
-  /** Encoded pairs, in key order, if asked for. */
+  /** The encoded previous pairs in key order, if they were requested. */
   readonly prevKvs: readonly Uint8Array[];
 }
 
@@ -34,7 +34,7 @@ export interface RangeResult extends AtRevision, RangeAnswer {
 export interface TxnResult extends MaybePending {
   readonly kind: "txn";
   readonly succeeded: boolean;
-  /** Inner headers are filled in as etcd does: only a revision, and an empty one for a nested transaction. */
+  /** As in etcd, inner headers contain only a revision, and are empty for a nested transaction. */
   readonly responses: readonly ResponseOpInit[];
 }
 
@@ -54,7 +54,7 @@ export interface LeaseRevokeResult extends AtRevision {
 
 export interface LeaseExpireResult extends AtRevision {
   readonly kind: "lease-expire";
-  /** Leases that are gone now; empty if the proposing leader's term was over. */
+  /** The leases that were revoked. Empty if the proposing leader's term had ended. */
   readonly expired: readonly bigint[];
 }
 
@@ -76,7 +76,7 @@ export interface DowngradeResult extends AtRevision {
   readonly kind: "downgrade";
 }
 
-/** The command had no effect, on no member. */
+/** The command had no effect on any member. */
 export interface RefusedResult extends AtRevision {
   readonly kind: "refused";
   readonly refusal: Refusal;

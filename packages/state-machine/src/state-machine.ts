@@ -54,10 +54,10 @@ import type { StateStore } from "./store/state-store.ts";
 import type { TurnBudget } from "./turn-budget.ts";
 import { WatchHub, type WatchHubOptions } from "./watch/watch-hub.ts";
 
-/** What a shorter lease is raised to unless said otherwise: etcd's 1.5 election timeouts, rounded up. Seconds. */
+/** The default minimum TTL: 1.5 election timeouts, rounded up, as in etcd. */
 const LEASE_TTL_SECONDS_MIN_DEFAULT = 2;
 const REVISION_TABLE_BYTE = TABLE.revision.charCodeAt(0);
-/** Memory for the pairs read and written last. Bytes. */
+/** The default size of the cache of recently used pairs. */
 const VALUE_CACHE_BYTES_MAX_DEFAULT = 32 * 1024 * 1024;
 
 export interface StateMachineOptions {
@@ -67,9 +67,9 @@ export interface StateMachineOptions {
   /** Default 32 MiB. */
   readonly valueCacheBytesMax?: number;
   readonly watch?: WatchHubOptions;
-  /** Limits the reads that are done at once; the rest of a response is left pending. Default: no limit. */
+  /** Limits the reads that are done immediately. The rest of a response is left pending. Default: no limit. */
   readonly readBudget?: TurnBudget;
-  /** Who formed the cluster; the same on all members. Default: nobody. */
+  /** The initial members. Must be the same on all members. Default: none. */
   readonly founders?: readonly Founder[];
 }
 
@@ -77,7 +77,7 @@ export interface StateMachineOptions {
 export interface AppliedEntry {
   readonly index: number;
   readonly term: number;
-  /** A command batch; empty for a no-op, which comes here too, for its index, and for a change of membership. */
+  /** A command batch. Empty for a no-op, which only advances the index, and for a membership change. */
   readonly data: Uint8Array;
   readonly membership?: MembershipCommand;
 }
@@ -86,29 +86,29 @@ export interface ApplyObserver {
   /** Called for each command, in order. The result of a put is valid only during the call. */
   onResult(origin: number, sequence: number, result: CommandResult): void;
   /**
-   * Whether somebody here waits for commands of `origin`. If not, `onResult` is not called, and what the command would
-   * only have read is not read. Default: always.
+   * Whether a local client waits for the commands of `origin`. If not, `onResult` is not called and the commands' reads are skipped.
+   * Default: true.
    */
   wantsResults?(origin: number): boolean;
 }
 
-/** Is told of all changes of keys while they are applied, without the cost of a watch. It must neither throw nor change the state. */
+/** Notified of every key change as it is applied, without the cost of a watch. Must not throw or modify the state. */
 export interface KeyObserver {
   onChange(change: Change): void;
-  /** The state is being replaced: what changes by that is not told. */
+  /** The state is being replaced. The resulting changes are not reported. */
   onReset(): void;
 }
 
 /**
- * What every member computes from the log: keys with their history, leases, watches, alarms. Entries go in, results and
- * events come out; nothing here waits, looks at a clock, or differs from one member to the next.
+ * The state that every member computes from the log: keys with their history, leases, watches and alarms. It takes entries and produces
+ * results and events. It is synchronous and deterministic, and has no clock.
  *
- * Boot: {@link load} every record of the store in key order, then {@link finishLoad}. An installed snapshot: replace
- * the records, call {@link reset}, and boot again; watchers live through it.
+ * To boot, {@link load} every record of the store in key order, then call {@link finishLoad}. To install a snapshot, replace the records,
+ * call {@link reset}, and boot again. Watchers are preserved.
  */
 export class StateMachine {
   readonly watchHub: WatchHub;
-  /** Who may do what. Only the log changes it. */
+  /** Users and permissions. Only the log modifies them. */
   readonly users: UserDirectory;
   readonly costs: RequestCosts;
   readonly #state: ReplicatedState;
@@ -116,7 +116,7 @@ export class StateMachine {
   readonly #executor: CommandExecutor;
   readonly #reader = new CommandReader();
   readonly #store: StateStore;
-  /** Over all records but those of the meta table, in what way they came to be here. */
+  /** Covers all records except the meta table, whether they were written or loaded. */
   readonly #digest = new StateDigest();
   readonly #checkpoints = new StateCheckpoints();
   #keyObservers: readonly KeyObserver[] = [];
@@ -125,7 +125,6 @@ export class StateMachine {
   #appliedIndex = 0;
   #appliedTerm = 0;
   #batchVersion = 1;
-  /** As persisted, while loading. */
   #revisionBeforeReset = 0;
   #loadedRevision = 0;
   #loadedCompactRevision = NEVER_COMPACTED;
@@ -167,7 +166,7 @@ export class StateMachine {
     }
   }
 
-  /** @returns a function that ends it */
+  /** @returns a function that removes the observer */
   observeKeys(observer: KeyObserver): () => void {
     this.#keyObservers = [...this.#keyObservers, observer];
     return () => {
@@ -175,7 +174,7 @@ export class StateMachine {
     };
   }
 
-  /** False from {@link reset} until {@link finishLoad}: what is read in between is nobody's state. */
+  /** False from {@link reset} until {@link finishLoad}. Reads in that period see an inconsistent state. */
   get isLoaded(): boolean {
     return this.#isLoaded;
   }
@@ -189,12 +188,12 @@ export class StateMachine {
     return this.#appliedTerm;
   }
 
-  /** The highest version of a command batch in the log so far: who cannot read it has no place in this cluster. */
+  /** The highest command batch version in the log so far. Every member must support it. */
   get batchVersion(): number {
     return this.#batchVersion;
   }
 
-  /** While a new state is loaded: the one before it, so that nobody sees it go back. */
+  /** While a new state is being loaded, this is the previous revision, so that it never appears to decrease. */
   get revision(): number {
     return this.#isLoaded ? this.#state.mvcc.revision : this.#revisionBeforeReset;
   }
@@ -204,30 +203,30 @@ export class StateMachine {
     return this.#state.mvcc.compactRevision;
   }
 
-  /** Keys that exist now. */
+  /** Number of live keys. */
   get keyCount(): number {
     return this.#state.mvcc.index.liveCount;
   }
 
-  /** Revisions held, of existing and of deleted keys. */
+  /** Number of stored revisions, including those of deleted keys. */
   get revisionCount(): number {
     return this.#state.mvcc.index.revisions.count;
   }
 
   /**
-   * The sum of {@link hashOfBytes} over the stored pairs of all revisions in (after, upTo], from memory. Yields now and then, so that the
-   * caller may make a pause; hold {@link compactStep} meanwhile.
+   * Sums {@link hashOfBytes} over the pairs of all revisions in (after, upTo], from memory. Yields periodically so that the caller can
+   * pause. Do not call {@link compactStep} meanwhile.
    */
   sumOfHashes(after: number, upTo: number): Generator<void, number> {
     return this.#state.mvcc.index.revisions.sumOfHashes(after, upTo);
   }
 
-  /** Bytes of all revisions held, as stored. Differs between members while one is behind in sweeping. */
+  /** Bytes of all stored revisions. May differ between members while a compaction sweep is in progress. */
   get sizeBytes(): number {
     return this.#state.mvcc.sizeBytes;
   }
 
-  /** Of {@link sizeBytes}, what a compaction at the present revision would remove. */
+  /** The part of {@link sizeBytes} that a compaction at the current revision would remove. */
   get historyBytes(): number {
     return this.#state.mvcc.index.revisions.historyBytes;
   }
@@ -246,14 +245,14 @@ export class StateMachine {
     return footprintOf(this.#state.mvcc, rights, request, creditedElsewhere);
   }
 
-  /** Leases that a user was granted while it had limits. Count. */
+  /** The number of leases that were granted to a user while it had limits. */
   leaseCountOf(user: ByteString): number {
     return this.#state.lessor.countOwnedBy(user);
   }
 
-  /** Boot: takes in one record. */
+  /** Loads one record at boot. */
   load(key: string, value: Uint8Array): void {
-    assert(!this.#isLoaded, "a record after the end of loading");
+    assert(!this.#isLoaded, "cannot load a record after loading has finished");
     const { mvcc, lessor, alarms, members, downgrade } = this.#state;
     switch (key[0]) {
       case TABLE.revision:
@@ -286,8 +285,8 @@ export class StateMachine {
   }
 
   /**
-   * As {@link load}, of a record whose key is `key[0, keyLength)` and whose value is `source[start, end)`: neither is kept, and of a
-   * revision neither is copied.
+   * Like {@link load}, for the key `key[0, keyLength)` and the value `source[start, end)`. Neither buffer is retained, and revision records
+   * are not copied.
    */
   loadInPlace(
     key: Uint8Array,
@@ -297,18 +296,18 @@ export class StateMachine {
     end: number,
   ): void {
     if (key[0] !== REVISION_TABLE_BYTE || keyLength !== REVISION_KEY_BYTES) {
-      // A copy, which `slice` of a Buffer is not: users and roles keep their records.
+      // Users and roles retain their records, so make a copy. Buffer's `slice` would not.
       this.load(byteStringOf(key, 0, keyLength), new Uint8Array(source.subarray(start, end)));
       return;
     }
-    assert(!this.#isLoaded, "a record after the end of loading");
+    assert(!this.#isLoaded, "cannot load a record after loading has finished");
     const main = mainOfRevisionKeyBytes(key);
     this.#state.mvcc.loadRecord(main, subOfRevisionKeyBytes(key), source, start, end);
   }
 
-  /** Boot: all records were loaded. Entries after {@link appliedIndex} may be applied now. */
+  /** Completes the boot. Entries after {@link appliedIndex} may now be applied. */
   finishLoad(): void {
-    assert(!this.#isLoaded, "loading ends once");
+    assert(!this.#isLoaded, "loading has already finished");
     const { mvcc } = this.#state;
     mvcc.loadRevisions(this.#loadedRevision, this.#loadedCompactRevision);
     this.#sweep = new CompactionSweep(mvcc, this.#loadedSweptRevision);
@@ -317,7 +316,7 @@ export class StateMachine {
     this.watchHub.afterLoad();
   }
 
-  /** Forgets everything but the watchers: the records behind the store were, or are about to be, replaced. */
+  /** Clears everything except the watchers, because the store's records were or are about to be replaced. */
   reset(): void {
     for (const observer of this.#keyObservers) observer.onReset();
     if (this.#isLoaded) {
@@ -343,14 +342,14 @@ export class StateMachine {
   }
 
   /**
-   * Executes the commands of an entry. All writes, and the entry's index with them, are in the store's open batch when
-   * this returns: the caller seals batches between entries only (etcd #13766).
-   * Requires: entries come without gap, each once.
+   * Executes the commands of an entry. On return, all its writes and the applied index are in the store's open batch. The caller must seal
+   * batches only between entries (etcd #13766).
+   * Requires: entries are applied in order, exactly once.
    */
   apply(entry: AppliedEntry, observer: ApplyObserver): void {
     assert(this.#isLoaded, "apply before the state is loaded");
-    assert(entry.index === this.#appliedIndex + 1, "entries are applied without gap, each once");
-    assert(entry.term >= this.#appliedTerm, "terms do not go back");
+    assert(entry.index === this.#appliedIndex + 1, "entries must be applied in order, exactly once");
+    assert(entry.term >= this.#appliedTerm, "terms must not decrease");
     if (entry.membership !== undefined) this.#executor.changeMembership(entry.membership);
     const reader = this.#reader;
     reader.reset(entry.data);
@@ -361,7 +360,7 @@ export class StateMachine {
     while (reader.next()) {
       const { origin, sequence } = reader;
       const wantsResult = observer.wantsResults?.(origin) ?? true;
-      // Watchers are told of what was before: the pairs that changes replaced are there still.
+      // Deliver earlier events first, while their previous pairs are still readable.
       if (reader.kind === CommandKind.COMPACT) this.watchHub.beforeCompaction();
       const result = this.#executor.execute(reader, entry.term, wantsResult);
       if (wantsResult) observer.onResult(origin, sequence, result);
@@ -374,8 +373,8 @@ export class StateMachine {
   }
 
   /**
-   * For a state that may lack revisions that somebody knows: no later one is taken for them, and whoever goes on from them is told that
-   * they are compacted.
+   * For a state that may lack revisions that clients have seen: skips those revision numbers so that they are not reused, and reports them
+   * as compacted.
    */
   skipRevisions(count: number): void {
     const revision = this.revision + count;
@@ -391,16 +390,16 @@ export class StateMachine {
     if (digest !== null) this.#checkpoints.add(this.#appliedIndex, digest);
   }
 
-  /** Answers a Range from the present state. `revision` of the result is the store's, not the one asked for. */
+  /** Executes a Range on the current state. The result's `revision` is the store's, not the requested one. */
   range(request: RangeRequest): RangeResult | RefusedResult {
     const result = this.readRange(request, Number.MAX_SAFE_INTEGER);
-    assert(!(result instanceof RangeReading), "an unlimited read is complete");
+    assert(!(result instanceof RangeReading), "an unlimited read must complete");
     return result;
   }
 
   /**
-   * As {@link range}, but for a range of so many keys that reading it takes more than `work`: that one is begun, and left
-   * to the caller to finish in steps. Its pairs stay there to be read if {@link compactStep} waits.
+   * Like {@link range}, but if the read needs more than `work`, returns a {@link RangeReading} for the caller to finish in steps. Its pairs
+   * remain readable as long as {@link compactStep} is not called.
    * @param work default: what the read budget allows
    */
   readRange(request: RangeRequest, work?: number): RangeResult | RefusedResult | RangeReading {
@@ -422,7 +421,7 @@ export class StateMachine {
 
   /** Evaluates a transaction that only reads. Requires: `isTxnReadOnly(request)`. */
   readOnlyTxn(request: TxnRequestView): TxnResult | RefusedResult {
-    assert(isTxnReadOnly(request), "a transaction that writes goes through the log");
+    assert(isTxnReadOnly(request), "a transaction that writes must go through the log");
     const { mvcc, lessor } = this.#state;
     mvcc.counts.txns += 1;
     const evaluation = new TxnEvaluation(mvcc, request);
@@ -435,7 +434,7 @@ export class StateMachine {
     return { kind: "txn", revision: mvcc.revision, succeeded, responses, pending };
   }
 
-  /** What is known here of a lease, or null if it does not exist. The remaining time is the leader's to know. */
+  /** Returns a lease's TTL and keys, or null if it does not exist. Only the leader knows the remaining time. */
   lease(id: bigint): { readonly ttlSeconds: number; keys(): readonly Uint8Array[] } | null {
     const { lessor } = this.#state;
     const ttlSeconds = lessor.ttlSecondsOf(id);
@@ -443,22 +442,22 @@ export class StateMachine {
     return { ttlSeconds, keys: () => lessor.keysOf(id).map((key) => Buffer.from(key, "latin1")) };
   }
 
-  /** The keys that hang on a lease, in no order. */
+  /** The keys attached to a lease, unordered. */
   keysOnLease(id: bigint): KeysOnLease {
     return this.#state.lessor.attachedTo(id);
   }
 
-  /** Ids of all leases, in the order of their grants. */
+  /** All lease ids, in grant order. */
   leaseIds(): readonly bigint[] {
     return [...this.#state.lessor.ids()];
   }
 
-  /** As {@link leaseIds}, one by one: leases may come and go in between. */
+  /** Like {@link leaseIds}, as a live iterator. Leases may be granted or revoked during the iteration. */
   eachLease(): IterableIterator<bigint> {
     return this.#state.lessor.ids();
   }
 
-  /** The pair of a key as it is stored: see {@link KeyValueView}. Null: there is none. */
+  /** A key's encoded pair (see {@link KeyValueView}), or null if the key does not exist. */
   pairOf(key: ByteString): Uint8Array | null {
     const { mvcc } = this.#state;
     const slot = mvcc.index.liveAt(key, mvcc.readRevision);
@@ -469,22 +468,22 @@ export class StateMachine {
     return this.#state.lessor.count;
   }
 
-  /** What was done here since the start: read by clients, and written by the log. */
+  /** Local reads and applied writes since the process started. */
   get operationCounts(): Readonly<MvccStore["counts"]> {
     return this.#state.mvcc.counts;
   }
 
-  /** Leases that came and went since the start. */
+  /** Leases granted and ended since the process started. */
   get leaseCounts(): Readonly<Lessor["counts"]> {
     return this.#state.lessor.counts;
   }
 
-  /** Seconds of the leases granted since the start. */
+  /** The TTLs granted since the process started. */
   get grantedSeconds(): Histogram {
     return this.#state.lessor.grantedSeconds;
   }
 
-  /** The one who watches the time of leases is told of those there are, then of each that comes and goes. */
+  /** Reports all existing leases to the observer, and then each grant and revocation. */
   observeLeases(observer: LeaseObserver | null): void {
     this.#state.lessor.observe(observer);
   }
@@ -514,24 +513,24 @@ export class StateMachine {
     return this.#state.members.all();
   }
 
-  /** The version of etcd that the cluster goes down to, as "3.5.0"; empty: none. */
+  /** The etcd version of the downgrade in progress, such as "3.5.0". Empty if there is none. */
   get downgradeTarget(): string {
     return this.#state.downgrade.target;
   }
 
-  /** Ids of members that were removed: nobody may use them again. */
+  /** The ids of removed members, which must not be reused. */
   removedMembers(): ReadonlySet<bigint> {
     return this.#state.members.removed();
   }
 
-  /** Whether records made void by a compaction still wait to be removed. */
+  /** Whether compacted records remain to be removed. */
   get needsCompaction(): boolean {
     return !this.#sweep.isDone;
   }
 
   /**
-   * Goes on removing what a compaction made void: about `budget` keys and records. Not in the log, since it changes
-   * nothing that can be read; its deletes go to the store's open batch.
+   * Continues the compaction sweep for about `budget` keys and records. It does not affect reads, so it is not replicated. Its deletes go
+   * to the store's open batch.
    * @returns whether there is more to do
    */
   compactStep(budget: number): boolean {
@@ -543,8 +542,8 @@ export class StateMachine {
   }
 
   /**
-   * Begins a hash of all revisions up to one (0: the present one): feed it the records of {@link TABLE}.revision. Hold
-   * {@link compactStep} until it is done.
+   * Starts a hash of all revisions up to `revision` (0 for the current one). The caller supplies the records of {@link TABLE}.revision, and
+   * must not call {@link compactStep} until it is done.
    */
   hashKv(revision: number): KeyValueHash | RefusedResult {
     const refusal = checkReadRevision(this.#state.mvcc, revision);
@@ -552,15 +551,15 @@ export class StateMachine {
   }
 
   /**
-   * A fingerprint of all records, the same on every member at the same applied index (R19); costs nothing to ask for. Null
-   * while a compaction is being swept: how far that is, members need not agree on.
+   * A constant-time fingerprint of all records, identical on all members at the same applied index (R19). Null during a compaction sweep,
+   * whose progress differs between members.
    */
   get digest(): number | null {
     if (!this.#isLoaded || this.needsCompaction) return null;
     return this.#digest.with(this.revision, this.compactRevision + 1);
   }
 
-  /** Digests at indexes that members have in common, oldest first, the present one last. */
+  /** The digests at the common checkpoint indexes, oldest first, followed by the current one. */
   checkpoints(): readonly StateCheckpoint[] {
     const { digest } = this;
     const past = this.#checkpoints.all();
@@ -568,8 +567,8 @@ export class StateMachine {
   }
 
   /**
-   * One number for everything a client could see, the same on every member at the same applied index (R19). Reads the
-   * whole state: for tests and simulation.
+   * A hash of all client-visible state, identical on all members at the same applied index (R19). It reads the whole state, so it is only
+   * for tests and simulations.
    */
   stateHash(): number {
     return stateHash(this.#state);
@@ -597,7 +596,7 @@ export class StateMachine {
   }
 
   #refused(refusal: Refusal): RefusedResult {
-    assert(refusal in EtcdErrors, "a refusal has a name");
+    assert(refusal in EtcdErrors, "unknown refusal");
     return { kind: "refused", revision: this.revision, refusal };
   }
 }

@@ -1,5 +1,5 @@
-// What the hot messages cost to decode and encode: `node packages/wire/bench/codec.mjs`.
-// The sources are bundled first, so that what is timed is what ships.
+// Measures decoding and encoding of the most frequent messages: `node packages/wire/bench/codec.mjs`.
+// The sources are bundled first, so that the shipped code is measured.
 import { join } from "node:path";
 import { build } from "vite";
 

@@ -1,7 +1,7 @@
 // The TypeScript file of one proto: imports, enums, messages, services.
 import { docComment, emitMessage } from "./emit-message.mjs";
 
-/** What generated code may take from the runtime, by module: [name, is only a type]. */
+/** The runtime names that generated code may import, by module: [name, is type-only]. */
 const RUNTIME = {
   "../codec/message-codec.ts": [
     ["Encodable", true],
@@ -39,7 +39,7 @@ export function emitFile(file, allFiles) {
   return `${header(file.proto)}${imports.join("\n")}\n\n${body}\n`;
 }
 
-/** Re-exports what users need; how messages are walked stays inside. */
+/** Re-exports the public names. The size, write and read functions stay internal. */
 export function emitIndex(files) {
   const names = new Set();
   const exports = files.map((file) => {
@@ -68,7 +68,7 @@ function runtimeImports(code) {
   });
 }
 
-/** What a message of another proto brings along for the messages that hold it. */
+/** Imports for the messages of other protos that this file embeds. */
 function siblingImports(file, allFiles, code) {
   return allFiles
     .filter((other) => other !== file)
@@ -100,7 +100,7 @@ function emitEnum({ name, comment, values }) {
   const members = values.map(([key, value]) => `  ${key}: ${value},\n`).join("");
   return (
     `${docComment(comment)}export const ${name} = {\n${members}} as const;\n` +
-    `/** A newer peer may send a value we have no name for: it stays the number it is. */\n` +
+    "/** A newer peer may send an unknown value, which is kept as a number. */\n" +
     `export type ${name} = (typeof ${name})[keyof typeof ${name}] | (number & Record<never, never>);`
   );
 }

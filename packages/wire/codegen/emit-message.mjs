@@ -1,6 +1,6 @@
-// The TypeScript of one message: its types, its two encoding walks, its reader and its codec.
+// The TypeScript of one message: its types, its two encoding passes, its reader and its codec.
 
-/** How a field kind looks in TypeScript and which runtime functions serve it. */
+/** The TypeScript type and runtime functions of each field kind. */
 export const KINDS = {
   bytes: {
     type: "Uint8Array",
@@ -149,7 +149,7 @@ function createdField(field) {
   return `${value} == null ? null : ${create(value)}`;
 }
 
-/** The condition under which a field is on the wire: proto3 leaves defaults out, but not in a oneof. */
+/** The condition under which a field is encoded. proto3 omits defaults, except in a oneof. */
 function presence(field, value) {
   if (isNullable(field)) return `${value} != null`;
   const { isSet } = KINDS[field.kind];
@@ -321,7 +321,7 @@ function readLines(message, field) {
   return field.repeated ? [`${target}.push(${value});`] : [`${target} = ${value};`, ...clears];
 }
 
-/** The fields that setting this one unsets. */
+/** The fields that are cleared when this one is set. */
 export function othersOfOneof({ fields }, field) {
   if (field.oneof === null) return [];
   return fields.filter((other) => other.oneof === field.oneof && other !== field);

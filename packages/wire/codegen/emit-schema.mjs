@@ -1,4 +1,4 @@
-// What the protos say, as data: the JSON mapping and the description of the HTTP API are made from it.
+// The protos as data, from which the JSON mapping and the description of the HTTP API are built.
 
 export function emitSchema(files) {
   const messages = files.flatMap((file) => file.messages);
@@ -20,7 +20,7 @@ function emitMessage({ name, fullName, comment, fields }) {
   return `  ${name}: {\n    fullName: "${fullName}",\n${text}    fields: ${list},\n  },\n`;
 }
 
-/** What is not said is false or absent. */
+/** Omits properties that are false or absent. */
 function schemaOf({ protoName, number, kind, type, repeated, oneof, comment }) {
   return {
     name: protoName,

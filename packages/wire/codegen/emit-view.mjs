@@ -1,5 +1,5 @@
-// The TypeScript of views: decoded messages whose `bytes` fields are positions in the input. To make a Uint8Array costs more than to read
-// all other fields of a request, so a view makes one only when it is asked for.
+// The TypeScript of views: decoded messages whose `bytes` fields are offsets into the input. Creating a Uint8Array costs more than reading
+// all other fields of a request, so a view creates one only on access.
 import { emitReadLoop, fieldSetOf, KINDS, othersOfOneof, typeOf, zeroOf } from "./emit-message.mjs";
 
 /** The requests that write keys, and all messages inside them. */
@@ -47,7 +47,7 @@ ${loop.replace(/^(?=.)/gm, "  ")}    return this;
 }`;
 }
 
-/** A `bytes` member of a oneof is absent while it ends at 0: a tag stands before each field. */
+/** A `bytes` member of a oneof is absent if it ends at offset 0, which is impossible for a field because its tag precedes it. */
 function declarationOf(field) {
   const { name, kind, repeated } = field;
   if (repeated && kind !== "message") throw new Error(`${name}: a view repeats messages only`);

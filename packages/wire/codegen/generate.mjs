@@ -1,5 +1,5 @@
-// Writes packages/wire/src/generated from proto/. Run it with `pnpm generate` after changing a proto
-// or the generator; a test fails while the checked-in files differ from what this makes.
+// Generates packages/wire/src/generated from proto/. Run `pnpm generate` after changing a proto or the generator. A test fails if the
+// checked-in files are out of date.
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -12,7 +12,7 @@ const here = dirname(fileURLToPath(import.meta.url));
 const PROTO_DIRECTORY = join(here, "../../../proto");
 const OUTPUT_DIRECTORY = join(here, "../src/generated");
 
-/** A proto comes after those it imports. */
+/** Each proto is listed after its imports. */
 const PROTOS = [
   "mvccpb/kv.proto",
   "authpb/auth.proto",
@@ -29,7 +29,7 @@ export function reflection() {
   return loadProtos(PROTO_DIRECTORY, PROTOS);
 }
 
-/** @returns {Map<string, string>} file name to text, for all that belongs into the output. */
+/** @returns {Map<string, string>} the content of each output file, by name. */
 export function generatedFiles() {
   const files = modelOf(reflection(), PROTO_DIRECTORY, PROTOS);
   const texts = files.map((file) => [`${file.module}.ts`, emitFile(file, files)]);

@@ -1,9 +1,8 @@
-// Reads the .proto files into a plain model of what to generate: no text is made here, so another
-// emitter (of a JSON mapping, say) can start from the same model.
+// Reads the .proto files into a plain model that all emitters share.
 import { join } from "node:path";
 import protobuf from "protobufjs";
 
-/** Message types whose already encoded bytes may stand in for them when a message is encoded. */
+/** Message types that may be passed to an encoder as already encoded bytes. */
 const ENCODABLE_IN_ADVANCE = new Set([
   ".mvccpb.KeyValue",
   ".mvccpb.Event",
@@ -12,10 +11,9 @@ const ENCODABLE_IN_ADVANCE = new Set([
 ]);
 
 /**
- * Counts that are only ever compared with counts of ours, all of which are safe integers: one beyond
- * them decodes to the nearest safe integer, with which every comparison comes out the same. Clients
- * do send such values to say "no bound": etcd's Go client compares mod_revision with the largest
- * int64 in a transaction without reads (concurrency/stm.go) and watches from near it (grpcproxy).
+ * Fields that are only compared with our own counters, which are safe integers. A value outside that range decodes to the nearest safe
+ * integer, which gives the same result in every comparison. Clients send such values to mean "no bound": etcd's Go client compares
+ * mod_revision with the largest int64 in a transaction without reads (concurrency/stm.go), and watches from near it (grpcproxy).
  */
 const BOUNDS = new Set([
   ".etcdserverpb.RangeRequest.limit",
@@ -31,7 +29,7 @@ const BOUNDS = new Set([
   ".etcdserverpb.HashKVRequest.revision",
   ".etcdserverpb.WatchCreateRequest.start_revision",
   ".etcdserverpb.LeaseGrantRequest.TTL",
-  // No counts, but any 64 bits that a client chose: watchIdOf reads those beyond the safe integers.
+  // These are arbitrary 64-bit ids chosen by the client. watchIdOf reads the exact value.
   ".etcdserverpb.WatchCreateRequest.watch_id",
   ".etcdserverpb.WatchCancelRequest.watch_id",
 ]);
@@ -56,7 +54,7 @@ const SCALARS = new Set(["bytes", "string", "bool", "uint32", "int64", "uint64"]
  *   services: Service[] }} File
  */
 
-/** The reflection of all protos, with field names as written there. */
+/** Loads all protos, keeping their field names unchanged. */
 export function loadProtos(protoDirectory, protos) {
   const root = new protobuf.Root();
   root.resolvePath = (origin, target) => (origin === "" ? target : join(protoDirectory, target));
@@ -128,7 +126,7 @@ function fieldOf(field) {
 function kindOf(field) {
   if (field.resolvedType instanceof protobuf.Type) return "message";
   if (field.resolvedType instanceof protobuf.Enum) return "enum";
-  if (!SCALARS.has(field.type)) throw new Error(`${field.fullName}: no support for ${field.type}`);
+  if (!SCALARS.has(field.type)) throw new Error(`${field.fullName}: type ${field.type} is not supported`);
   if (field.type !== "int64" && field.type !== "uint64") return field.type;
   const isCount = field.options?.jstype === "JS_NUMBER";
   if (!BOUNDS.has(field.fullName)) return `${field.type}${isCount ? "Number" : "Bigint"}`;
@@ -163,7 +161,7 @@ function serviceOf(service) {
   };
 }
 
-/** A nested enum goes by its own name, but `Type` says nothing without the message around it. */
+/** A nested enum keeps its name, except that `Type` is prefixed with the name of its message. */
 function nameOf(type) {
   return type.name === "Type" ? `${type.parent.name}Type` : type.name;
 }

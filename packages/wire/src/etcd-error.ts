@@ -1,17 +1,11 @@
 import { codeName, Status } from "@conclave/base";
 
-/**
- * A refusal as etcd sends it. Go clients switch on the message, all others on the code, so both are
- * part of the protocol, byte for byte.
- */
+/** An error as etcd sends it. Go clients match the message and other clients the code, so both are part of the protocol. */
 export interface EtcdError {
-  /** gRPC status code that is really sent. */
+  /** The gRPC status code that is actually sent. */
   readonly code: number;
   readonly message: string;
-  /**
-   * Set where etcd's own table names another code than the one it sends: the error takes a path inside
-   * the server that loses its code, and clients have come to expect {@link Code.UNKNOWN}.
-   */
+  /** Set if etcd's error table declares a different code from the one it sends. The code is lost inside the server, and clients expect UNKNOWN. */
   readonly declaredCode?: number;
 }
 
@@ -31,13 +25,13 @@ export const dataLoss = /* @__PURE__ */ refusal(Status.DATA_LOSS);
 export const canceled = /* @__PURE__ */ refusal(Status.CANCELLED);
 export const deadlineExceeded = /* @__PURE__ */ refusal(Status.DEADLINE_EXCEEDED);
 
-/** An error that leaves etcd as UNKNOWN with a text of its own. */
+/** An error that etcd sends as UNKNOWN, with the message unchanged. */
 export const unknown = (message: string, declaredCode?: number): EtcdError =>
   declaredCode === undefined
     ? { code: Status.UNKNOWN, message }
     : { code: Status.UNKNOWN, message, declaredCode };
 
-/** The text that Go's gRPC gives an error when it is printed. */
+/** Formats an error as Go's gRPC library prints it. */
 export function goErrorText(error: EtcdError): string {
   return `rpc error: code = ${codeName(error.code)} desc = ${error.message}`;
 }

@@ -1,13 +1,12 @@
 /**
- * Every refusal of etcd 3.6 (api/v3rpc/rpctypes/error.go), and after them those that reach clients
- * without being in its table. One constant each, and an entry of the package,
- * so that the bundle of a client holds only those it names.
+ * All errors of etcd 3.6 (api/v3rpc/rpctypes/error.go), followed by those that reach clients without being in that table. They are separate
+ * constants in their own entry point, so that a client bundle contains only the ones it uses.
  */
 
 import { Status } from "@conclave/base";
 import * as make from "./etcd-error.ts";
 
-// Requests that are wrong in themselves.
+// Invalid requests.
 export const keyNotProvided = /* @__PURE__ */ make.invalidArgument("key is not provided");
 export const keyNotFound = /* @__PURE__ */ make.invalidArgument("key not found");
 export const valueProvided = /* @__PURE__ */ make.invalidArgument("value is provided");
@@ -60,7 +59,7 @@ export const tooManyLearners = /* @__PURE__ */ make.failedPrecondition(
 );
 export const clusterIdMismatch = /* @__PURE__ */ make.failedPrecondition("cluster ID mismatch");
 
-/** Loses its code the same way as {@link EtcdErrors.notEnoughStartedMembers}. */
+/** Loses its code in the same way as {@link notEnoughStartedMembers}. */
 export const tooManyRequests = /* @__PURE__ */ make.unknown(
   "etcdserver: too many requests",
   Status.RESOURCE_EXHAUSTED,
@@ -145,11 +144,11 @@ export const noInflightDowngrade = /* @__PURE__ */ make.failedPrecondition(
   "no inflight downgrade job",
 );
 
-// The caller gave up.
+// Cancellation by the caller.
 export const requestCanceled = /* @__PURE__ */ make.canceled("request canceled");
 export const deadlineExceeded = /* @__PURE__ */ make.deadlineExceeded("context deadline exceeded");
 
-// In no table of etcd's, so they leave it as UNKNOWN.
+// Not in etcd's table, so they are sent as UNKNOWN.
 export const noPasswordUser = /* @__PURE__ */ make.unknown(
   "auth: authentication failed, password was given for no password user",
 );

@@ -39,7 +39,7 @@ export const tooManyBindings: EtcdError = {
 /** Field 1000, a varint, set to 1. etcd and earlier releases skip it. No encoding of an id ends with these bytes. */
 const EXITED = [0xc0, 0x3e, 0x01];
 
-/** A LeaseRevokeRequest that also says why: the lease's process has exited. */
+/** Encodes a LeaseRevokeRequest with a flag that says that the lease's process has exited. */
 export function encodeRevokeAfterExit(leaseId: bigint): Uint8Array {
   return Uint8Array.of(...LeaseRevokeRequest.encode({ ID: leaseId }), ...EXITED);
 }

@@ -1,4 +1,4 @@
-/** How the message begins when a limit of a user refuses a request. Nothing was applied. etcd has no such errors. */
+/** Message prefixes for requests that exceed a per-user limit. Nothing was applied. etcd has no such errors. */
 export const LIMIT_EXCEEDED = {
   storedBytes: "storage limit exceeded",
   leases: "lease limit exceeded",

@@ -1,14 +1,14 @@
 /**
- * What the keys of locks and elections say. A queue is all keys `<name>/<lease in hex>` and `<name>/<lease in hex>-<nonce>` that are on that
- * lease, by create revision: so it is for Go's `concurrency` package, etcd's `v3lock` and `v3election`, and Conclave's SDK. The value tells
- * what an entry of the SDK asks for.
+ * The key layout of locks and elections. A queue consists of all keys `<name>/<lease in hex>` and `<name>/<lease in hex>-<nonce>` that are
+ * attached to that lease, ordered by create revision. Go's `concurrency` package, etcd's `v3lock` and `v3election`, and Conclave's SDK
+ * share this layout. The value of an SDK entry holds its claim.
  */
 
 /**
- * What an entry of a queue asks for. The order of the queue, by create revision, is the order of asking; nobody overtakes.
- * - `exclusive`: nobody else. Also what entries of other clients ask for (Go, `etcdctl`, `v3lock`), whatever their value
- * - `shared`: nobody who asked before for anything but `shared`
- * - `permits`: so many out of `of`, which everybody in the queue has to agree on
+ * What a queue entry requests. Entries are granted strictly in order of create revision.
+ * - `exclusive`: no other holder. Entries of other clients (Go, `etcdctl`, `v3lock`) are exclusive, whatever their value.
+ * - `shared`: granted if all earlier entries are `shared`.
+ * - `permits`: `permits` out of a total of `of`. All entries in the queue must use the same total.
  */
 export type Claim =
   | { readonly kind: "exclusive" }
@@ -17,9 +17,9 @@ export type Claim =
 
 export const EXCLUSIVE: Claim = { kind: "exclusive" };
 
-/** Transactions of the SDK keep their own keys below it, within the client's namespace. */
+/** The prefix, within the client's namespace, of the internal keys of SDK transactions. */
 export const OWN_PREFIX = "conclave.transact/";
-/** Commits leave keys below it that look like entries of a queue: they end with the lease that they are on. */
+/** The prefix of commit markers. They look like queue entries, because they end with the id of their lease. */
 export const MARKER_PREFIX: string = `${OWN_PREFIX}commit/`;
 
 /** The priority that precedes the lease id in the key of a candidate. Lease ids have no leading zero. */
@@ -38,7 +38,7 @@ export function queueOf(key: string, leaseId: bigint): string | null {
   return key.slice(0, slash);
 }
 
-/** Reads the claim out of an entry's value. What is not ours to understand is exclusive, which is always safe. */
+/** Parses the claim in an entry's value. An unrecognized value is treated as exclusive, which is always safe. */
 export function claimOf(value: string): Claim {
   if (!value.startsWith("{")) return EXCLUSIVE;
   let said: unknown;
@@ -53,7 +53,7 @@ export function claimOf(value: string): Claim {
   return EXCLUSIVE;
 }
 
-/** Whether an entry stands for a lock-delay. It lies beside its holder, at the same revision, and keeps others out when the holder is gone. */
+/** Whether an entry represents a lock delay. It is created in the same revision as its holder, and blocks others once the holder is gone. */
 export function isDelayValue(value: string): boolean {
   return value.startsWith('{"delay":');
 }
@@ -62,7 +62,7 @@ export function permitsOf(claim: Claim): number {
   return claim.kind === "permits" ? claim.permits : 0;
 }
 
-/** Whether each claim of a whole queue has to wait: in one pass, for queues are long. */
+/** Returns, for each claim in a queue, whether it must wait. Uses a single pass, because queues can be long. */
 export function whichWait(queue: readonly Claim[]): readonly boolean[] {
   let taken = 0;
   let hasExclusive = false;

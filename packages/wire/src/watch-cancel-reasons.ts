@@ -1,7 +1,4 @@
-/**
- * Why a watch was canceled, where that is not one of {@link EtcdErrors}: `WatchResponse.cancel_reason`.
- * A refusal given there by the authorization check has the form of {@link goErrorText}.
- */
+/** The values of `WatchResponse.cancel_reason` that are not in etcd-errors.ts. Authorization errors use the format of {@link goErrorText}. */
 export const WatchCancelReasons = {
   emptyRange: "mvcc: watcher range is empty",
   duplicateId: "mvcc: duplicate watch ID provided on the WatchStream",

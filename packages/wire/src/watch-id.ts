@@ -1,6 +1,6 @@
 import { Reader } from "./codec/reader.ts";
 
-/** Tags of WatchRequest, and of the id in what they hold. */
+/** Tags of the WatchRequest variants, and of the id field in each. */
 const TAG_CREATE = 0x0a;
 const TAG_CANCEL = 0x12;
 const TAG_ID_OF_CREATE = 0x38;
@@ -8,8 +8,8 @@ const TAG_ID_OF_CANCEL = 0x08;
 const NO_FIELDS: ReadonlySet<number> = new Set();
 
 /**
- * The id in an encoded WatchRequest: a number, or a bigint beyond the safe integers, to which the decoded message has the nearest.
- * Requires: the request decodes.
+ * Reads the exact id from an encoded WatchRequest: a number, or a bigint outside the safe integers, where the decoder clamps it.
+ * Requires: the request is well formed.
  */
 export function watchIdOf(request: Uint8Array): number | bigint {
   const reader = new Reader(request);

@@ -3,7 +3,7 @@ import { pathToFileURL } from "node:url";
 import { nextBelow, nextChance, nextUint64, type Prng } from "@conclave/base";
 import protobuf, { type Field, type Type } from "protobufjs";
 
-// Random messages for tests, made from the protos alone, so that they know nothing of our codecs.
+// Random messages for tests. They are generated from the protos alone, independently of our codecs.
 
 const { Enum, Type: MessageType, util } = protobuf;
 
@@ -30,7 +30,7 @@ const MIN_INT64 = -(2n ** 63n);
 const MAX_UINT64 = 2n ** 64n - 1n;
 const MAX_SAFE = BigInt(Number.MAX_SAFE_INTEGER);
 
-/** Where varints get longer, signs flip and halves meet. */
+/** Boundary values of varint lengths, signs and 32-bit halves. */
 const EDGES = [1n, 127n, 128n, 16_383n, 16_384n, 2n ** 28n, 2n ** 31n - 1n, 2n ** 31n].concat([
   2n ** 32n - 1n,
   2n ** 32n,
@@ -134,7 +134,7 @@ export function toOurs(type: Type, plain: PlainMessage): object {
   );
 }
 
-/** A plain message from ours. Fields that our message has and the proto has not stay visible. */
+/** Converts our message to a plain one. Throws if it has a field that the proto lacks. */
 export function fromOurs(type: Type, ours: object): PlainMessage {
   const scalar = (field: Field, value: unknown): PlainValue => {
     if (value === null) return null;
@@ -157,7 +157,7 @@ export function fromOurs(type: Type, ours: object): PlainMessage {
   );
 }
 
-/** What protobufjs encodes a plain message to. */
+/** Encodes a plain message with protobufjs. */
 export function encodeByReflection(type: Type, plain: PlainMessage): Uint8Array {
   return type.encode(toReflected(type, plain)).finish();
 }
@@ -172,7 +172,7 @@ function toReflected(type: Type, plain: PlainMessage): protobuf.Message {
     return Long.fromString(value as string, field.type === "uint64");
   };
   const set = type.fieldsArray.filter((field) => plain[field.name] !== null);
-  // protobufjs writes what is an own property, so defaults are left away to get canonical proto3.
+  // protobufjs encodes every own property, so omit defaults to get canonical proto3.
   const present = set.filter(
     (field) => field.partOf !== null || plain[field.name] !== plainDefault(field),
   );
@@ -183,7 +183,7 @@ function toReflected(type: Type, plain: PlainMessage): protobuf.Message {
   );
 }
 
-/** What protobufjs makes of some bytes. */
+/** Decodes with protobufjs. */
 export function decodeByReflection(type: Type, bytes: Uint8Array): PlainMessage {
   return fromReflected(type, type.decode(bytes));
 }

@@ -24,7 +24,7 @@ test("CONCLAVE_SEED runs one seed, CONCLAVE_SEEDS so many from there or from the
 
 test("a seed that is no number is refused", () => {
   vi.stubEnv("CONCLAVE_SEED", "0x2a");
-  expect(() => chooseSeed()).toThrow("CONCLAVE_SEED=0x2a: not a whole number");
+  expect(() => chooseSeed()).toThrow("CONCLAVE_SEED must be a non-negative integer; received 0x2a");
 });
 
 test("the command replays this file, with what else was set", () => {

@@ -75,7 +75,7 @@ export class GrpcCaller implements ClosableCaller {
     tls: TlsOptions | undefined,
     options: GrpcTransportOptions,
   ) {
-    if (endpoints.length === 0) throw new TypeError("a channel needs an endpoint");
+    if (endpoints.length === 0) throw new TypeError("a channel requires at least one endpoint");
     const targets = [...new Set(endpoints)].map(parseTarget);
     const channelOptions = { ...CHANNEL_OPTIONS, ...options.channelOptions };
     this.#pendingCallsMax = options.pendingCallsMax ?? PENDING_CALLS_MAX;

@@ -7,16 +7,16 @@ import type { Raft } from "../raft.ts";
 import type { Ready } from "../ready.ts";
 import { SimulatedMember, type SnapshotContent } from "./member.ts";
 
-/** A message on its way; a snapshot carries the state it stands for. */
+/** A message in flight. A snapshot message also carries its state. */
 export interface Flying {
   readonly message: Message;
   readonly content: SnapshotContent | null;
 }
 
-/** A read that somebody waits for. */
+/** A pending read. */
 interface OpenRead {
   readonly member: MemberId;
-  /** Everything committed when it was asked: the least it must see (R17). */
+  /** The commit index when the read was requested, which is the minimum that it must see (R17). */
   readonly floor: LogIndex;
 }
 
@@ -28,17 +28,17 @@ export interface ClusterOptions {
 }
 
 /**
- * A whole cluster in memory whose every event is caused by the caller: which message arrives, which is lost, when a
- * disk finishes, who ticks, who dies. After each event the invariants are checked.
+ * An in-memory cluster in which the caller triggers every event: message delivery and loss, disk writes, ticks and crashes. The invariants
+ * are checked after each event.
  */
 export class Cluster {
   readonly members = new Map<MemberId, SimulatedMember>();
   readonly invariants = new ClusterInvariants();
   /** Sent and neither delivered nor lost, oldest first. */
   flying: Flying[] = [];
-  /** Listens to every Ready, for scripts and traces. */
+  /** Called for every Ready, for scripts and traces. */
   onReady: (member: SimulatedMember, ready: Ready) => void = () => {};
-  /** Listens to every message that leaves. */
+  /** Called for every message sent. */
   onSend: (flying: Flying) => void = () => {};
   /** Reads that were neither served nor refused. */
   readonly openReads = new Map<number, OpenRead>();
@@ -59,7 +59,7 @@ export class Cluster {
   /** A running member's core. */
   raft(id: MemberId): Raft {
     const raft = this.members.get(id)?.raft ?? null;
-    assert(raft !== null, `member ${id} does not run`);
+    assert(raft !== null, `member ${id} is not running`);
     return raft;
   }
 
@@ -77,19 +77,19 @@ export class Cluster {
     return [...this.members.values()].filter((member) => member.raft !== null);
   }
 
-  /** A member that knows nothing yet, not even who is in the cluster. */
+  /** Adds a member with an empty log and membership. */
   join(id: MemberId): void {
     this.#add(id, EMPTY_MEMBERSHIP);
   }
 
-  /** Does something to a member, gives its driver a turn and checks the invariants. */
+  /** Runs an action on a member, runs its driver and checks the invariants. */
   act<T>(id: MemberId, action: (raft: Raft) => T): T {
     const result = action(this.raft(id));
     this.turn(id);
     return result;
   }
 
-  /** The driver's turn alone. */
+  /** Runs the member's driver and checks the invariants. */
   turn(id: MemberId): void {
     this.members.get(id)!.turn();
     this.invariants.check(this.members, id);
@@ -120,12 +120,12 @@ export class Cluster {
     this.turn(id);
   }
 
-  /** Messages from `from` to `to` are lost from now on. */
+  /** Drops all further messages from `from` to `to`. */
   block(from: MemberId, to: MemberId): void {
     this.#blocked.add(`${from}>${to}`);
   }
 
-  /** Cuts both ways between the members of different groups. */
+  /** Blocks both directions between members of different groups. */
   partition(...groups: readonly (readonly MemberId[])[]): void {
     for (const group of groups) {
       for (const other of groups) {
@@ -143,7 +143,7 @@ export class Cluster {
     return this.#blocked.has(`${from}>${to}`);
   }
 
-  /** Delivers the message at `position`, leaving it in place if it is to arrive again. */
+  /** Delivers the message at `position`. With `again`, it stays in flight as a duplicate. */
   deliver(position: number, again = false): void {
     const flying = this.flying[position];
     assert(flying !== undefined, "no such message");
@@ -152,7 +152,7 @@ export class Cluster {
     else this.#arrive(flying);
   }
 
-  /** A message that arrived before, or was lost, arrives. */
+  /** Delivers a message that was already delivered or lost. */
   redeliver(flying: Flying): void {
     if (!this.isBlocked(flying.message)) this.#arrive(flying);
   }
@@ -162,7 +162,7 @@ export class Cluster {
     if (flying !== undefined) this.#lose(flying);
   }
 
-  /** Finishes writes and delivers messages in order until nothing moves. */
+  /** Finishes writes and delivers messages in order until the cluster is idle. */
   settle(): void {
     for (let events = 0; events < 100_000; events += 1) {
       const writer = this.running.find((member) => member.writes.length > 0);
@@ -170,7 +170,7 @@ export class Cluster {
       else if (this.flying.length > 0) this.deliver(0);
       else return;
     }
-    assert(false, "the cluster never comes to rest");
+    assert(false, "the cluster never becomes idle");
   }
 
   #add(id: MemberId, membership: Membership): void {
@@ -191,23 +191,23 @@ export class Cluster {
 
   #withContent(sender: SimulatedMember, message: Message): Flying {
     if (message.type !== "install-snapshot") return { message, content: null };
-    // As a driver does it: the content is made when the transfer starts, and may be newer than what was asked for.
+    // As in the real driver, the snapshot is taken when the transfer starts, and may be newer than requested.
     const content = sender.snapshot();
-    assert(content.mark.index >= message.snapshot.index, "a snapshot is not older than asked for");
+    assert(content.mark.index >= message.snapshot.index, "the snapshot is older than requested");
     return { message: { ...message, snapshot: content.mark }, content };
   }
 
   #onReady(member: SimulatedMember, ready: Ready): void {
     for (const { readId, index } of ready.reads) {
       const read = this.openReads.get(readId);
-      assert(read !== undefined, "a read was answered twice, or never asked");
-      assert(read.member === member.id, "a read was answered to somebody else");
+      assert(read !== undefined, "a read was answered twice, or never requested");
+      assert(read.member === member.id, "a read was answered on the wrong member");
       assert(index >= read.floor, `R17: stale read ${readId} at ${index}, needs ${read.floor}`);
       this.openReads.delete(readId);
       this.servedReads += 1;
     }
     for (const readId of ready.refusedReads) {
-      assert(this.openReads.delete(readId), "a read was refused twice, or never asked");
+      assert(this.openReads.delete(readId), "a read was refused twice, or never requested");
       this.refusedReads += 1;
     }
     this.onReady(member, ready);
@@ -222,7 +222,7 @@ export class Cluster {
     const { term } = receiver.raft;
     receiver.step(message, content);
     const isMoved = receiver.raft.term !== term;
-    assert(message.type !== "pre-vote" || !isMoved, "R14: a pre-vote moved a term");
+    assert(message.type !== "pre-vote" || !isMoved, "R14: a pre-vote changed a term");
     this.turn(message.to);
     if (content !== null) this.#reportSnapshot(message, true);
   }

@@ -5,24 +5,24 @@ import type { Entry, LogIndex, MemberId, Membership, Message, SnapshotMark } fro
 import { Raft } from "../raft.ts";
 import type { Ready } from "../ready.ts";
 
-/** Versions of its log that a disk may fall back to when it is damaged. Count. */
+/** Number of earlier log versions to which a damaged disk may revert. */
 const VERSIONS_MAX = 40;
 
-/** What a snapshot transfer carries: the mark and the state it stands for. */
+/** The payload of a snapshot transfer. */
 export interface SnapshotContent {
   readonly mark: SnapshotMark;
   readonly stateHash: number;
 }
 
-/** Where a member's output goes. */
+/** Receives a member's output. */
 export interface MemberPort {
   onMessage(member: SimulatedMember, message: Message): void;
   onReady(member: SimulatedMember, ready: Ready): void;
 }
 
 /**
- * One member with the least driver that keeps Ready's contract, a disk that finishes writes when told to and forgets
- * the others in a crash, and a state machine that is the hash of all it applied.
+ * A member with a minimal driver that honors the Ready contract. Its disk completes writes on demand and loses the rest in a crash, and its
+ * state machine is a hash of the applied entries.
  */
 export class SimulatedMember implements MemberView {
   readonly id: MemberId;
@@ -30,15 +30,15 @@ export class SimulatedMember implements MemberView {
   durable: DurableView;
   /** Handed to the disk, in order, not durable yet. */
   writes: Ready[] = [];
-  /** Applied commands of this incarnation and those before. */
+  /** The last applied index, across restarts. */
   appliedIndex: LogIndex = 0;
   /** State hashes by applied index, from the disk's snapshot on. */
   readonly #stateHashes = new Map<LogIndex, number>([[0, 0]]);
-  /** States of snapshots that arrived and wait for their Ready. */
+  /** State hashes of received snapshots that await their Ready. */
   readonly #received = new Map<LogIndex, number>();
   readonly #port: MemberPort;
   readonly #config: Partial<RaftConfig>;
-  /** The disk as it was after its last writes, oldest first. */
+  /** The disk's state after each recent write, oldest first. */
   #versions: DurableView[] = [];
 
   constructor(id: MemberId, membership: Membership, config: Partial<RaftConfig>, port: MemberPort) {
@@ -56,7 +56,7 @@ export class SimulatedMember implements MemberView {
     return this.#stateHashes.get(this.appliedIndex)!;
   }
 
-  /** Boots from what is durable. The state machine comes back as of `appliedIndex`, or of its latest state. */
+  /** Boots from the durable state, with the state machine at `appliedIndex` (by default, the latest). */
   start(prng: Prng, appliedIndex: LogIndex = this.appliedIndex): void {
     assert(this.raft === null, "already running");
     assert(this.#stateHashes.has(appliedIndex), "no state is kept for that index");
@@ -69,7 +69,7 @@ export class SimulatedMember implements MemberView {
     });
   }
 
-  /** Everything in memory is gone; the first `writesKept` of the unfinished writes reached the disk all the same. */
+  /** Discards all in-memory state. The first `writesKept` pending writes still reach the disk. */
   crash(writesKept = 0): void {
     for (const ready of this.writes.slice(0, writesKept)) this.#store(ready);
     this.writes = [];
@@ -79,12 +79,12 @@ export class SimulatedMember implements MemberView {
   }
 
   /**
-   * The disk rots, and boots as `openLog` of the server has it: term and vote are proven, the log is as some write left it that
-   * may be long ago, and the state goes with it unless that log is certain to reach so far.
-   * Requires: it is down.
+   * Damages the disk, with the result that the server's `openLog` would give: the term and vote are intact, the log reverts to an earlier
+   * write, and the state is kept only as far as that log is known to be committed.
+   * Requires: the member is down.
    */
   damage(prng: Prng): void {
-    assert(this.raft === null, "a disk is read when its member starts");
+    assert(this.raft === null, "only a stopped member can be damaged");
     const { hardState, snapshot, entries } = this.durable;
     const last = entries.at(-1) ?? snapshot;
     const isEndKnown = nextChance(prng, 0.5);
@@ -116,7 +116,7 @@ export class SimulatedMember implements MemberView {
     this.raft.step(message);
   }
 
-  /** The driver's turn: takes what is ready, until nothing is. */
+  /** Runs the driver until no Ready is left. */
   turn(): void {
     for (;;) {
       const ready = this.raft?.takeReady() ?? null;
@@ -144,7 +144,7 @@ export class SimulatedMember implements MemberView {
     for (const message of ready.durableMessages) this.#port.onMessage(this, message);
   }
 
-  /** Drops log entries up to `index` in memory and on disk; the state as of there is kept. */
+  /** Drops log entries up to `index` in memory and on disk, and keeps the state at that index. */
   compact(index: LogIndex): void {
     if (this.raft === null || index < this.raft.firstIndex) return;
     const mark = this.raft.snapshotMark(index);
@@ -156,20 +156,20 @@ export class SimulatedMember implements MemberView {
       if (known < index) this.#stateHashes.delete(known);
   }
 
-  /** A snapshot of the state now. */
+  /** Takes a snapshot of the current state. */
   snapshot(): SnapshotContent {
-    assert(this.raft !== null, "a crashed member makes no snapshots");
+    assert(this.raft !== null, "a crashed member cannot take a snapshot");
     return { mark: this.raft.snapshotMark(this.appliedIndex), stateHash: this.stateHash };
   }
 
-  /** The applied indexes that a restart may come back with, lowest first. */
+  /** The applied indexes with which the member can restart, in ascending order. */
   restorableIndexes(): LogIndex[] {
     const lowest = this.durable.snapshot.index;
     return [...this.#stateHashes.keys()].filter((index) => index >= lowest).sort((a, b) => a - b);
   }
 
   #apply(entry: Entry): void {
-    assert(entry.index === this.appliedIndex + 1, "applied in order, each once");
+    assert(entry.index === this.appliedIndex + 1, "entries must be applied in order, exactly once");
     const { snapshot, entries } = this.durable;
     const stored = entries[entry.index - snapshot.index - 1];
     assert(stored?.term === entry.term, "applied before it was durable here");
@@ -189,8 +189,8 @@ export class SimulatedMember implements MemberView {
     const first = ready.entries[0];
     if (first !== undefined) {
       const kept = first.index - snapshot.index - 1;
-      assert(kept >= 0, "entries start above the snapshot");
-      assert(kept <= entries.length, "entries leave no gap on disk");
+      assert(kept >= 0, "entries must start after the snapshot");
+      assert(kept <= entries.length, "entries must not leave a gap on disk");
       entries = [...entries.slice(0, kept), ...ready.entries];
     }
     if (ready.isRecovered) lostTail = null;
@@ -199,7 +199,7 @@ export class SimulatedMember implements MemberView {
   }
 
   #install(mark: SnapshotMark): void {
-    assert(mark.index > this.appliedIndex, "a snapshot moves the state forward");
+    assert(mark.index > this.appliedIndex, "a snapshot must advance the state");
     this.appliedIndex = mark.index;
   }
 }

@@ -8,7 +8,7 @@ import { Cluster, type Flying } from "./cluster.ts";
 import type { SimulatedMember } from "./member.ts";
 import { drawConfig, drawWeather, type Weather } from "./weather.ts";
 
-/** What a run did, so that a test can demand that rare things did happen. */
+/** Event counts of a run, so that a test can require that rare events occurred. */
 export interface RunReport {
   readonly committed: number;
   readonly elections: number;
@@ -18,38 +18,38 @@ export interface RunReport {
   readonly readsServed: number;
   readonly readsRefused: number;
   readonly truncations: number;
-  /** Disks that lost entries, and members that held everything again after that. */
+  /** Disks that lost entries, and members that then recovered. */
   readonly damages: number;
   readonly recoveries: number;
-  /** Hash of every event in order: the same seed must give the same (R20). */
+  /** Hash of all events in order. The same seed must produce the same hash (R20). */
   readonly traceHash: number;
 }
 
-/** A member that stands still, as a stopped process does. Messages to it wait and are not lost. */
+/** A paused member, like a stopped process. Messages to it are queued. */
 interface Pause {
   readonly member: SimulatedMember;
   readonly waiting: Flying[];
 }
 
 const EVENTS_MAX = 1_500;
-/** Of a pause, that it ends with an event: most pauses last until another member leads. */
+/** Probability per event that a pause ends. Most pauses last until another member leads. */
 const WAKE_CHANCE = 0.002;
 const LATE_WAKE_CHANCE = 0.01;
-/** Messages remembered to arrive once more. Count. */
+/** Number of messages kept for redelivery. */
 const SENT_MAX = 64;
-/** Members that may ever be part of a run. */
+/** Maximum number of member ids in a run. */
 const IDS_MAX = 7;
 
 export class RandomRun {
   readonly cluster: Cluster;
-  /** The last events, for whoever looks at a failure. */
+  /** The latest events, for debugging a failure. */
   readonly trace: string[] = [];
   readonly #prng: Prng;
   readonly #weather: Weather;
-  /** Removed once, never part of the cluster again: ids are not reused. */
+  /** Removed members. Their ids are not reused. */
   readonly #removed = new Set<MemberId>();
   readonly #config: Partial<RaftConfig>;
-  /** Drawn from all messages sent, to arrive once more. */
+  /** A sample of the sent messages, for redelivery. */
   readonly #sent: Flying[] = [];
   #pause: Pause | null = null;
   #traceHash = 0;
@@ -90,7 +90,7 @@ export class RandomRun {
     };
   }
 
-  /** @throws InvariantViolation if anything that must hold does not. */
+  /** @throws InvariantViolation */
   run(): RunReport {
     for (let event = 0; event < EVENTS_MAX; event += 1) this.#event();
     this.#recover();
@@ -160,9 +160,9 @@ export class RandomRun {
     else if (isSnapshot || this.#chance(0.2)) this.#sent[nextBelow(this.#prng, SENT_MAX)] = flying;
   }
 
-  /** TCP would not, but nothing in Raft relies on it: any message ever sent may arrive, again, at any time. */
+  /** Raft does not rely on TCP's guarantees, so any message may be delivered again at any time. */
   #replay(): void {
-    // Snapshots are few among the messages, and a late one can undo the most.
+    // Snapshots are rare, and a late one can do the most damage.
     const snapshots = this.#sent.filter(({ content }) => content !== null);
     const choice = snapshots.length > 0 && this.#chance(0.5) ? snapshots : this.#sent;
     const flying = choice[nextBelow(this.#prng, choice.length || 1)];
@@ -177,7 +177,7 @@ export class RandomRun {
     else this.cluster.act(member.id, (raft) => raft.tick());
   }
 
-  /** Elections nobody needs: handed over, started out of turn, on a wrong suspicion, or after a long silence. */
+  /** Triggers an unnecessary election: by transfer, campaign, false suspicion or timeout. */
   #disturb(member: SimulatedMember): void {
     const draw = nextBelow(this.#prng, 4);
     if (draw === 0) this.#transfer();
@@ -239,14 +239,14 @@ export class RandomRun {
     }
   }
 
-  /** One at a time, and others that are a quorum: more could lose what is committed, whatever the members do. */
+  /** Damages one member at a time, and only if the others form a quorum. More damage could lose committed entries in any protocol. */
   #damage(member: SimulatedMember): void {
     const members = [...this.cluster.members.values()];
     if (members.length < 3 || members.some(({ durable }) => durable.lostTail)) return;
     member.damage(this.#prng);
     this.#note(() => `damage ${member.id}: ${JSON.stringify(member.durable, bigints)}`);
     this.#damages += 1;
-    // The leader of before, and what it believes, should be there still now and then.
+    // Often restart at once, so that the old leader and its match indexes are still in place.
     if (this.#chance(0.7)) this.#restart(member);
   }
 
@@ -283,7 +283,7 @@ export class RandomRun {
       this.cluster.act(leader.id, (raft) => raft.propose(this.#command()));
       if (this.#chance(0.5)) this.cluster.finishWrite(leader.id);
     }
-    // The others notice sooner than chance would have it, now and then.
+    // Sometimes make another member time out early.
     const heir = this.#any();
     if (heir === null || heir === leader || this.#chance(0.5)) return;
     for (let ticks = 0; ticks < 20; ticks += 1) this.#tick(heir);
@@ -301,13 +301,13 @@ export class RandomRun {
 
   #pauseLeader(): void {
     const leader = this.#anyLeader();
-    // Of fewer voters the others are no quorum, and nothing would happen meanwhile.
+    // With fewer voters, the others have no quorum and nothing would happen during the pause.
     if (leader?.raft == null || leader.raft.membership.voters.length < 3) return;
     this.#note(() => `pause ${leader.id}`);
     this.#pause = { member: leader, waiting: [] };
   }
 
-  /** The member finds a client's read before the answers that waited for it (etcd #20418). */
+  /** The member processes a client's read before the queued responses (etcd #20418). */
   #wake({ member, waiting }: Pause): void {
     const { cluster } = this;
     this.#note(() => `wake ${member.id}`);
@@ -356,7 +356,7 @@ export class RandomRun {
     this.cluster.turn(member.id);
   }
 
-  /** V1: faults end, and the cluster must elect, converge and answer everybody. */
+  /** V1: after the faults end, the cluster must elect a leader, converge and answer every request. */
   #recover(): void {
     const { cluster } = this;
     cluster.heal();
@@ -370,7 +370,7 @@ export class RandomRun {
         cluster.settle();
       }
       const { leader } = cluster;
-      // Proposals go on, as in life: an idle cluster has nothing to converge on.
+      // Keep proposing, because an idle cluster has nothing to converge on.
       if (leader !== null && round % 10 === 9) {
         cluster.act(leader.id, (raft) => raft.propose(Uint8Array.of(round)));
         cluster.settle();
@@ -421,7 +421,7 @@ export class RandomRun {
     return awake[nextBelow(this.#prng, awake.length || 1)] ?? null;
   }
 
-  /** One that believes to lead; several may. */
+  /** Any member that considers itself the leader. There may be several. */
   #anyLeader(): SimulatedMember | null {
     const leaders = this.#awake().filter((member) => member.raft?.role === "leader");
     return leaders[nextBelow(this.#prng, leaders.length || 1)] ?? null;
@@ -446,7 +446,7 @@ function bigints(_key: string, value: unknown): unknown {
   return typeof value === "bigint" ? value.toString() : value;
 }
 
-/** Runs one seed; a failure tells the seed and the events that led to it. */
+/** Runs one seed. A failure reports the seed and the preceding events. */
 export function runSeed(seed: number): RunReport {
   const run = new RandomRun(seed);
   try {

@@ -5,7 +5,7 @@ import type { Ready, Role } from "../ready.ts";
 import { Cluster } from "./cluster.ts";
 import type { SimulatedMember } from "./member.ts";
 
-/** One command of a script: a verb, words, and key=value options. */
+/** A script command: a verb, arguments and key=value options. */
 interface Command {
   readonly verb: string;
   readonly words: readonly string[];
@@ -13,8 +13,8 @@ interface Command {
 }
 
 /**
- * Tells a script's story: commands make a cluster's events happen one by one, and what the members then do comes out
- * as lines. `scripts/README.md` lists the commands.
+ * Runs a script. Commands trigger cluster events one at a time, and the members' reactions are printed as lines. `scripts/README.md` lists
+ * the commands.
  */
 export class Script {
   #cluster: Cluster | null = null;
@@ -22,10 +22,10 @@ export class Script {
   #showsMessages = false;
   readonly #roles = new Map<MemberId, Role>();
   readonly #leaders = new Map<MemberId, MemberId>();
-  /** Disks that finish nothing until released. */
+  /** Disks that complete no writes until released. */
   readonly #heldDisks = new Set<MemberId>();
 
-  /** Runs the lines of one block. @returns what happened. */
+  /** Runs one block of commands. @returns its output. */
   run(block: readonly string[]): string[] {
     this.#lines = [];
     for (const line of block) this.#command(parse(line));
@@ -33,7 +33,7 @@ export class Script {
   }
 
   get #members(): Cluster {
-    if (this.#cluster === null) throw new Error("a script starts with `cluster`");
+    if (this.#cluster === null) throw new Error("a script must start with the cluster command");
     return this.#cluster;
   }
 
@@ -166,7 +166,7 @@ export class Script {
     }
   }
 
-  /** As Cluster.settle, but held disks stay held. */
+  /** Like Cluster.settle, but skips held disks. */
   #settle(): void {
     const cluster = this.#members;
     for (;;) {
@@ -179,7 +179,7 @@ export class Script {
     }
   }
 
-  /** What was asked comes before what it caused. */
+  /** Prints the action's line before the output that it caused. */
   #tellFirst(action: () => string): void {
     const before = this.#lines;
     this.#lines = [];
@@ -343,12 +343,12 @@ function describe(message: Message): string {
       return `${head} at ${message.snapshot.index}@${message.snapshot.term}`;
     case "timeout-now":
       return head;
-    // The names of forwarded reads are random.
+    // The ids of forwarded reads are random.
     case "read-index":
       return head;
     case "read-index-response":
       return message.index < 0 ? `${head} refused` : `${head} at ${message.index}`;
-    // So are those of recoveries.
+    // So are recovery ids.
     case "log-lost":
       return `${head} verified ${message.verifiedIndex} last ${message.lastIndex}`;
     case "log-lost-response":

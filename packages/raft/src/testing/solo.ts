@@ -14,7 +14,7 @@ import type {
 import { Raft } from "../raft.ts";
 import type { Ready } from "../ready.ts";
 
-/** One member under test, opposite peers that exist only as messages. */
+/** A single member under test, whose peers exist only as messages. */
 export interface SoloOptions {
   readonly id?: MemberId;
   readonly voters?: readonly MemberId[];
@@ -24,7 +24,7 @@ export interface SoloOptions {
   /** The terms of the entries in the log, from index 1. */
   readonly log?: readonly Term[];
   readonly commit?: LogIndex;
-  /** What the disk lost lay at or below here. */
+  /** Upper bound of the entries that the disk lost. */
   readonly lostTail?: LogPosition;
   readonly seed?: number;
   readonly config?: Partial<RaftConfig>;
@@ -37,7 +37,7 @@ export function entriesOf(terms: readonly Term[], after: LogIndex = 0): Entry[] 
   });
 }
 
-/** A member restarted with this log; pre-vote off unless asked for, so that terms tell the paper's story. */
+/** A member restarted with the given log. Pre-vote is off by default, so that the terms match those in the paper. */
 export function solo(options: SoloOptions = {}): Raft {
   const { id = 1n, voters = [1n, 2n, 3n], learners = [], log = [], commit = 0 } = options;
   return new Raft({
@@ -54,7 +54,7 @@ export function solo(options: SoloOptions = {}): Raft {
   });
 }
 
-/** What a member gave out until it had nothing more to do, its disk being instant. */
+/** A member's output until it became idle, with writes that complete immediately. */
 export interface Output {
   readonly messages: readonly Message[];
   readonly committed: readonly Entry[];
@@ -77,7 +77,7 @@ export function drain(raft: Raft): Output {
   return { messages, committed, readies };
 }
 
-/** Steps a message in and says what leaves in answer. */
+/** Delivers a message and returns the responses. */
 export function answerTo(raft: Raft, message: Message): readonly Message[] {
   raft.step(message);
   return drain(raft).messages;
@@ -90,7 +90,7 @@ export function only<T extends MessageType>(
   return messages.filter((message): message is MessageOf<T> => message.type === type);
 }
 
-/** A leader of the term after its log's, its no-op and everything before committed by all. */
+/** A leader in the next term whose whole log, including its no-op, is committed. */
 export function soloLeader(options: SoloOptions = {}): Raft {
   const raft = solo(options);
   elect(raft);
@@ -99,7 +99,7 @@ export function soloLeader(options: SoloOptions = {}): Raft {
   return raft;
 }
 
-/** Makes it leader by the votes of all others; nothing of its term is committed yet. */
+/** Elects the member with the votes of all others. No entry of its term is committed yet. */
 export function elect(raft: Raft): void {
   raft.campaign();
   drain(raft);

@@ -1,30 +1,30 @@
 import { nextBelow, nextChance, type Prng } from "@conclave/base";
 import type { RaftConfig } from "../config.ts";
 
-/** The kinds of trouble of one run, each drawn from the seed. Chances per event, 0 to 1. */
+/** The fault rates of one run, drawn from the seed. Probabilities per event, from 0 to 1. */
 export interface Weather {
   readonly loss: number;
   readonly duplication: number;
   readonly reordering: number;
-  /** A message of long ago arrives once more. */
+  /** An old message is delivered again. */
   readonly replay: number;
   readonly crash: number;
-  /** Of a crash, that its disk is damaged too. */
+  /** Probability that a crash also damages the disk. */
   readonly damage: number;
   readonly partition: number;
-  /** A leader is cut off with proposals that nobody else has: the source of conflicts. */
+  /** A leader is partitioned with unreplicated proposals, which causes log conflicts. */
   readonly stranding: number;
-  /** A leader stands still while the others go on: the source of stale reads. */
+  /** A leader is paused while the others continue, which risks stale reads. */
   readonly pause: number;
   readonly membership: number;
   readonly compaction: number;
   readonly lazyTurn: number;
-  /** Of all events, how many finish a write: low is a slow disk. */
+  /** Fraction of events that complete a write. A low value models a slow disk. */
   readonly diskSpeed: number;
 }
 
 export function drawWeather(prng: Prng): Weather {
-  /** Often absent, at times heavy. */
+  /** Often zero, and occasionally high. */
   const chance = (max: number) =>
     nextChance(prng, 0.3) ? 0 : (nextBelow(prng, 1000) / 1000) ** 2 * max;
   const damage = nextChance(prng, 0.5) ? 0.2 + nextBelow(prng, 80) / 100 : 0;
@@ -38,7 +38,7 @@ export function drawWeather(prng: Prng): Weather {
     partition: chance(0.03),
     stranding: chance(0.03),
     pause: chance(0.02),
-    // Of two voters each may have to wait for what the other lost.
+    // With two voters, each might wait for entries that the other lost.
     membership: damage > 0 ? 0 : chance(0.05),
     compaction: chance(0.1),
     lazyTurn: chance(0.5),

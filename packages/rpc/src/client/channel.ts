@@ -104,7 +104,7 @@ export class Channel implements Caller, CallOwner {
 
   /** Replaces the list. Connections to endpoints that stay are kept; on others, calls in progress end in peace. */
   setEndpoints(endpoints: readonly string[]): void {
-    if (endpoints.length === 0) throw new TypeError("a channel needs an endpoint");
+    if (endpoints.length === 0) throw new TypeError("a channel requires at least one endpoint");
     const targets = [...new Set(endpoints)].map(parseTarget);
     const before = new Map(this.#balancer.subchannels.map((sub) => [sub.target.endpoint, sub]));
     this.#balancer.subchannels = targets.map((target) => {

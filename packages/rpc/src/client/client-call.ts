@@ -251,7 +251,7 @@ export class UnaryClientCall extends ClientCall {
 
   onMessage(message: Buffer, owned: boolean): void {
     if (this.#response !== null) {
-      this.abort(Status.INTERNAL, "a unary call was answered by two messages");
+      this.abort(Status.INTERNAL, "received more than one response message for a unary call");
       return;
     }
     this.#response = owned ? message : Buffer.from(message);
@@ -265,7 +265,7 @@ export class UnaryClientCall extends ClientCall {
     if (status.code !== Status.OK) this.#callback(status, null);
     else if (this.#response !== null) this.#callback(status, this.#response);
     else {
-      const message = "a unary call was answered without a message";
+      const message = "received no response message for a unary call";
       this.#callback({ ...status, code: Status.INTERNAL, message }, null);
     }
   }

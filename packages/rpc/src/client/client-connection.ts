@@ -127,7 +127,7 @@ export class ClientConnection extends Connection implements CallConnection {
     call.reader.reset(this.limits.messageBytesMax);
     this.streams.add(call.id, call);
     call.onSent(this);
-    if (this.#nextStreamId > STREAM_ID_MAX) this.#stopOpening("stream ids used up");
+    if (this.#nextStreamId > STREAM_ID_MAX) this.#stopOpening("stream ids exhausted");
   }
 
   openUnary(call: UnaryClientCall): void {
@@ -232,7 +232,7 @@ export class ClientConnection extends Connection implements CallConnection {
     this.controlBudget.earn(1);
     const call = stream as ClientCall;
     if (head === null) {
-      const text = "response headers larger than we take";
+      const text = "response headers larger than the limit";
       this.faultStream(stream, ErrorCode.ENHANCE_YOUR_CALM, text);
       return;
     }

@@ -103,13 +103,13 @@ export function socketDial(
     socket.on("close", () => {
       if (over) return;
       over = true;
-      if (failure === null) result.onFailed("closed before it was connected");
+      if (failure === null) result.onFailed("connection closed before it was established");
       else result.onFailed(textOf(failure), isRefusal(failure));
     });
     socket.once(encrypted ? "secureConnect" : "connect", () => {
       if (over) return;
       if (encrypted && (socket as TLSSocket).alpnProtocol !== "h2") {
-        failure = new Error("the server does not speak HTTP/2 (ALPN)");
+        failure = new Error("the server does not support HTTP/2 (ALPN)");
         socket.destroy();
         return;
       }

@@ -1,4 +1,4 @@
-/** Something that an AbortSignal ends. */
+/** An operation that an AbortSignal can cancel. */
 export interface Abortable {
   onAborted(): void;
 }
@@ -11,14 +11,14 @@ interface Entry {
 const lasting = new WeakSet<AbortSignal>();
 
 /**
- * Says that one call after another will be given `signal`, until it aborts: whoever listens to it for a call stays for
- * the next one. To listen anew each time costs more than all the rest that a signal does.
+ * Marks a signal that will be passed to many consecutive calls, so that its listener stays registered between them. Adding a listener for
+ * each call would be the dominant cost of the signal.
  */
 export function keepListening(signal: AbortSignal): void {
   lasting.add(signal);
 }
 
-/** One listener for each signal, however many calls it is given to: people share one signal among all they do. */
+/** Registers one listener per signal, because applications often share a signal among many calls. */
 export class AbortRegistry {
   readonly #entries = new Map<AbortSignal, Entry>();
 

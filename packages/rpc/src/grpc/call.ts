@@ -3,50 +3,49 @@ import type { Metadata } from "../http2/header-field.ts";
 import type { PeerAddress } from "../http2/link.ts";
 
 /**
- * One unary call at the server. The record is pooled: valid from the handler's start until the handler calls
- * `reply` or `fail`, exactly one of which it must call, once, now or in a later turn. If the client is gone by
- * then, the answer is dropped silently.
+ * A unary call on the server. The object is pooled, and is valid until the handler calls `reply` or `fail`. The handler must call exactly
+ * one of them, once, either synchronously or later. If the client has disconnected by then, the response is discarded.
  */
 export interface UnaryCall {
   readonly path: string;
   readonly metadata: Metadata;
   readonly peer: PeerAddress;
-  /** Who calls: for the service to write down. Empty at first. */
+  /** The authenticated user, which the service sets. Initially empty. */
   user: ByteString;
-  /** Monotonic ms after which nobody waits for the answer; Infinity without `grpc-timeout`. */
+  /** The deadline in monotonic ms, or Infinity without `grpc-timeout`. */
   readonly deadlineMs: number;
   /** True once the client cancelled, its deadline passed or its connection ended. */
   readonly cancelled: boolean;
-  /** Called once, when `cancelled` becomes true before an answer was given. The call must still be answered. */
+  /** Called once if the call is cancelled before it is answered. The handler must still answer it. */
   onCancel: (() => void) | null;
-  /** Sends the answer with status OK. The bytes must not be changed afterwards: they may have to wait. */
+  /** Sends the response with status OK. The bytes may be queued, so they must not be modified afterwards. */
   reply(message: Uint8Array): void;
   fail(code: StatusCode, message: string): void;
   /**
-   * False while the client has so many answers to read that one more would only lie in memory. What can be made as well a little later
-   * then waits with {@link whenRoom}.
+   * False while so many responses are queued for the client that another would only occupy memory. A handler that can defer its work should
+   * then use {@link whenRoom}.
    */
   readonly hasRoom: boolean;
   /**
-   * Calls back once: when there is room, or when the call is cancelled. It must still be answered then. What the client asks meanwhile
-   * is read from it up to a limit.
+   * Calls back once, when there is room or the call is cancelled. The handler must answer it in either case. Meanwhile, further requests
+   * are read from the client up to a limit.
    */
   whenRoom(callback: () => void): void;
   /**
-   * Begins a good answer of `length` octets that is made as the client reads it: {@link sendPiece} brings the octets, and the last of them
-   * ends the call. `fail` may still end it before. Requires: not cancelled.
+   * Starts a successful response of `length` bytes that is produced as the client reads it. {@link sendPiece} supplies the bytes, and the
+   * last piece ends the call. `fail` may still end it earlier. Requires: not cancelled.
    */
   replyInPieces(length: number): void;
-  /** The bytes must not be changed afterwards. False: enough waits, go on when `onDrain` is called. Requires: not cancelled. */
+  /** The bytes must not be modified afterwards. If it returns false, wait for `onDrain`. Requires: not cancelled. */
   sendPiece(piece: Uint8Array): boolean;
-  /** Called each time that the client has taken in what waited of an answer in pieces. */
+  /** Called whenever the queued pieces of a response have drained. */
   onDrain: (() => void) | null;
-  /** Adds metadata to the answer: before the message (initial), or after it (trailing). Call before `reply` or `fail`. */
+  /** Adds initial or trailing metadata to the response. Call before `reply` or `fail`. */
   addInitialMetadata(name: string, value: string): void;
   addTrailingMetadata(name: string, value: string): void;
   /**
-   * Ends the connection that the call came on, and every call on it: what comes there cannot be believed. The call must
-   * still be answered; nobody hears it.
+   * Closes the call's connection and cancels all its calls, for a peer whose input cannot be trusted. The handler must still answer this
+   * call, although the response is discarded.
    */
   dropConnection(reason: string): void;
 }
@@ -63,37 +62,37 @@ export interface ServerStream {
   user: ByteString;
   readonly deadlineMs: number;
   /**
-   * Sends one message, whose bytes must not be changed afterwards: they may have to wait. False: more is buffered than the
-   * stream's high-water mark, so stop until `onDrain`. A sender that goes on anyway is cut at the connection's limit.
+   * Sends one message. The bytes may be queued, so they must not be modified afterwards. Returns false above the stream's high-water mark:
+   * wait for `onDrain`. If the sender continues, the connection is closed at the output limit.
    *
-   * @param rest the end of the message, where many messages end alike. What comes before is free again when this returns.
+   * @param rest a suffix that many messages share. If it is not empty, `message` may be reused once this returns.
    */
   send(message: Uint8Array, rest?: Uint8Array): boolean;
   /** Whether `send` would still be within the high-water mark. */
   readonly writable: boolean;
-  /** Octets of what was sent last that still wait in their own bytes. All before them may be changed again. */
+  /** Bytes at the end of the output that are still queued. The buffers of all earlier messages may be reused. */
   readonly queuedBytes: number;
   /** True if messages are converted, for example to JSON: sending the same bytes on many streams then takes memory for each. */
   readonly convertsMessages?: boolean | undefined;
-  /** Ends the stream with a status. Later calls of `send` and `end` do nothing. */
+  /** Ends the stream with a status. Later calls to `send` and `end` have no effect. */
   end(code: StatusCode, message?: string): void;
   /** Stops granting receive window until `resume`; at most one window of messages still arrives. */
   pause(): void;
   resume(): void;
-  /** As for {@link UnaryCall}. Initial metadata leaves when the opener returns or the first message is sent. */
+  /** As for {@link UnaryCall}. Initial metadata is sent when the opener returns, or with the first message. */
   addInitialMetadata(name: string, value: string): void;
   addTrailingMetadata(name: string, value: string): void;
-  /** As for {@link UnaryCall}; the handler is told by `onCancel`. */
+  /** As for {@link UnaryCall}. The handler's `onCancel` is called. */
   dropConnection(reason: string): void;
 }
 
-/** What the service does with a stream. All are called in order, never re-entrantly. */
+/** The service's callbacks for a stream. They are called in order, and never reentrantly. */
 export interface ServerStreamHandler {
-  /** `message` is valid only until this returns, unless `isOwned`: then it is the handler's for good. */
+  /** `message` is valid only until this returns, unless `isOwned` is true, in which case the handler may keep it. */
   onMessage(message: Uint8Array, isOwned: boolean): void;
   /** The client will send no more. Server-streaming handlers see one onMessage, then this. */
   onHalfClose(): void;
-  /** The client went away (cancel, deadline, connection). `end` need not be called any more. */
+  /** The call was cancelled, its deadline passed or its connection closed. There is no need to call `end`. */
   onCancel(): void;
   onDrain(): void;
 }
@@ -106,8 +105,8 @@ export interface CallStatus {
   readonly message: string;
   readonly trailers: Metadata;
   /**
-   * Whether any byte of the request may have reached the server. False means certainly not applied: refused
-   * before sending, or the server said so (GOAWAY beyond the stream's id, RST_STREAM REFUSED_STREAM).
+   * Whether any part of the request may have reached the server. If false, it was certainly not applied: either it was never sent, or the
+   * server refused it (GOAWAY with a lower stream id, or RST_STREAM REFUSED_STREAM).
    */
   readonly mayHaveReachedServer: boolean;
   /** The endpoint that the call was sent to, null if it was not sent. */
@@ -115,19 +114,19 @@ export interface CallStatus {
 }
 
 export interface CallOptions {
-  /** Names in lower case, not those of gRPC itself; values in printable ASCII. TypeError otherwise. */
+  /** Names must be lowercase and not reserved by gRPC, and values must be printable ASCII. Otherwise a TypeError is thrown. */
   readonly metadata?: Readonly<Record<string, string>>;
   /** Per-call limit in ms, sent as `grpc-timeout` and enforced here. Default: none. */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
   /**
-   * Wait for a connection while none is up (until the deadline) instead of failing with UNAVAILABLE. Default false:
-   * the call still waits while an endpoint is being tried for the first time, and fails once all were tried in vain.
+   * Waits for a connection until the deadline, instead of failing with UNAVAILABLE. Default false: the call waits only during the first
+   * connection attempts, and fails once all endpoints have failed.
    */
   readonly waitForReady?: boolean;
   /**
-   * If no endpoint is connected, those that are waiting for their backoff are dialled now. The call itself still fails: its
-   * next attempt finds the connection. For a call with a hard deadline, such as the renewal of a lease. Default false.
+   * If no endpoint is connected, dials those that are in backoff immediately. This call still fails, but its retry finds a connection. For
+   * calls with a hard deadline, such as lease renewals. Default false.
    */
   readonly isUrgent?: boolean;
   /** Only this endpoint, as the channel lists it, may serve the call. */
@@ -145,7 +144,7 @@ export interface Failover {
   /**
    * - `repeatable`: ends as soon as the endpoint is suspect
    * - `write`: ends somewhat later, because its outcome is then unknown
-   * - `patient`: does not end, but its delay has the endpoint probed
+   * - `patient`: is not ended, but a slow response triggers a probe
    */
   readonly kind: "repeatable" | "write" | "patient";
   readonly probe: Prober;
@@ -158,7 +157,7 @@ export type Prober = (endpoint: string, onResult: (result: ProbeResult) => void)
 
 export interface ProbeResult {
   readonly isHealthy: boolean;
-  /** The time between probes that a healthy server asks for; 0 for no preference. ms */
+  /** The probe interval in ms that a healthy server requests, or 0 for no preference. */
   readonly intervalMs: number;
 }
 
@@ -168,15 +167,12 @@ export const NOT_RESPONDING = "is not responding, while other endpoints are";
 /** Start of the status message of a call that was ended by GOAWAY. */
 export const SENT_GOAWAY = "server sent GOAWAY";
 
-/**
- * `response` is owned by the callee (a copy of its own), null unless the status is OK. Called exactly once, and never
- * from inside `unary`.
- */
+/** Called exactly once, and never synchronously. The callback owns `response`, which is null unless the status is OK. */
 export type UnaryCallback = (status: CallStatus, response: Uint8Array | null) => void;
 
 /** The client's end of a streaming call. */
 export interface ClientStream {
-  /** The endpoint that the stream was opened on, null until it was. */
+  /** The endpoint of the stream, or null until it is opened. */
   readonly endpoint: string | null;
   /** As for {@link ServerStream.send}. */
   send(message: Uint8Array): boolean;
@@ -193,12 +189,12 @@ export interface ClientStreamHandler {
   onOpen?(metadata: Metadata): void;
   /** `message` is valid only until this returns. */
   onMessage(message: Uint8Array): void;
-  /** Exactly once, last. */
+  /** Called exactly once, after all other callbacks. */
   onEnd(status: CallStatus): void;
   onDrain?(): void;
 }
 
-/** Anything calls can be made on: a balanced {@link Channel}, one connection, an in-memory pair. */
+/** Anything that can make calls, such as a {@link Channel}. */
 export interface Caller {
   unary(path: string, request: Uint8Array, options: CallOptions, callback: UnaryCallback): void;
   stream(path: string, options: CallOptions, handler: ClientStreamHandler): ClientStream;

@@ -1,29 +1,29 @@
 import type { Clock, Timer } from "@conclave/base";
 
-/** How late a deadline may be noticed. ms */
+/** The resolution of deadlines. */
 export const DEADLINE_TICK_MS = 8;
 const SLOTS = 1024;
 
-/** Something that must be over in time. Linked into a {@link DeadlineWheel}, which owns the three fields below. */
+/** An item with a deadline. The {@link DeadlineWheel} owns `nextExpiring`, `previousExpiring` and `expirySlot`. */
 export interface Expiring {
   /** Monotonic ms. */
   deadlineMs: number;
   onDeadline(): void;
   nextExpiring: Expiring | null;
   previousExpiring: Expiring | null;
-  /** Slot of the wheel it is in, -1 for none. */
+  /** The item's slot in the wheel, or -1. */
   expirySlot: number;
 }
 
 /**
- * Deadlines of many short calls: a timing wheel (Varghese and Lauck, 1987). Adding and removing cost a few stores and
- * no allocation; one timer runs, and only while there is something to wait for.
+ * A timing wheel (Varghese and Lauck, 1987) for the deadlines of many short calls. Adding and removing do not allocate. It uses a single
+ * timer, which is not rearmed when the wheel is empty.
  */
 export class DeadlineWheel {
   readonly #clock: Clock;
   readonly #slots: (Expiring | null)[] = new Array<Expiring | null>(SLOTS).fill(null);
   #count = 0;
-  /** The next tick to look at; all before it were. */
+  /** The next tick to process. */
   #tick = 0;
   #timer: Timer | null = null;
   /** The tick that the timer is set for, Infinity without one. */
@@ -64,8 +64,8 @@ export class DeadlineWheel {
   }
 
   /**
-   * Lets go of the timer if nothing is waited for; else that is found out when it fires, which is cheaper for whoever has
-   * more to come. For an owner that ends: the timer may be what keeps the process alive.
+   * Cancels the timer if the wheel is empty. Call this on shutdown, because the timer may keep the process alive. Otherwise it is cheaper
+   * to let the timer fire.
    */
   rest(): void {
     if (this.#count > 0) return;
@@ -86,7 +86,7 @@ export class DeadlineWheel {
     });
   }
 
-  /** Sets the timer for the next slot that holds anything, be it due in a later revolution. */
+  /** Sets the timer for the next non-empty slot, even if its items are due in a later revolution. */
   #armForNext(): void {
     if (this.#count === 0 || this.#timer !== null) return;
     let tick = this.#tick;
@@ -97,7 +97,7 @@ export class DeadlineWheel {
   #advance(): void {
     const nowMs = this.#clock.nowMs();
     const current = Math.floor(nowMs / DEADLINE_TICK_MS);
-    // After a long stop every slot is looked at once, not once for each revolution missed.
+    // After a long pause, visit each slot once, not once per missed revolution.
     const from = Math.max(this.#tick, current - SLOTS + 1);
     const due: Expiring[] = [];
     for (let tick = from; tick <= current; tick += 1) {
@@ -107,7 +107,7 @@ export class DeadlineWheel {
     }
     this.#tick = current + 1;
     for (const item of due) {
-      // One deadline may end other calls, whose records may be in use again by now.
+      // An earlier callback may have ended this call, and its pooled object may have been reused.
       if (item.expirySlot < 0 || item.deadlineMs > nowMs) continue;
       this.remove(item);
       item.onDeadline();

@@ -19,7 +19,7 @@ const UNIT_MS: Readonly<Record<string, number>> = {
   n: 1e-6,
 };
 
-/** The time in ms that a `grpc-timeout` value says, or null if it says none: 1 to 8 digits and a unit. */
+/** Parses a `grpc-timeout` value (1 to 8 digits and a unit) into ms. Returns null if it is malformed. */
 export function parseTimeoutMs(value: string): number | null {
   const unitMs = UNIT_MS[value.slice(-1)];
   if (unitMs === undefined || value.length < 2 || value.length > 9) return null;
@@ -32,7 +32,7 @@ export function parseTimeoutMs(value: string): number | null {
   return count * unitMs;
 }
 
-/** The finest `grpc-timeout` of eight digits that is not shorter than `timeoutMs`. */
+/** Formats a `grpc-timeout` in the finest unit that fits in eight digits, rounding up. */
 export function formatTimeout(timeoutMs: number): string {
   if (timeoutMs <= 0) return "0n";
   for (const unit of ["u", "m", "S", "M"]) {
@@ -50,7 +50,7 @@ export function encodeGrpcMessage(text: string): string {
     if (octet >= 0x20 && octet <= 0x7e && octet !== 0x25) encoded += String.fromCharCode(octet);
     else encoded += `%${octet < 16 ? "0" : ""}${octet.toString(16).toUpperCase()}`;
   }
-  // A field value has no space at its ends (RFC 9113 8.2.1).
+  // A field value must not start or end with a space (RFC 9113 8.2.1).
   return encoded.replace(/^ | $/g, "%20");
 }
 
@@ -62,7 +62,7 @@ function isPlain(text: string): boolean {
   return !text.startsWith(" ") && !text.endsWith(" ");
 }
 
-/** Undoes {@link encodeGrpcMessage}; what is no valid encoding stays as it is, for it must not be lost. */
+/** Reverses {@link encodeGrpcMessage}. Invalid escapes are kept as they are, so that no text is lost. */
 export function decodeGrpcMessage(encoded: string): string {
   if (!encoded.includes("%")) return Buffer.from(encoded, "latin1").toString("utf8");
   const octets: number[] = [];
@@ -78,27 +78,26 @@ export function decodeGrpcMessage(encoded: string): string {
   return Buffer.from(octets).toString("utf8");
 }
 
-/** Header blocks remembered with their meaning, for a peer that repeats them. Count per connection. */
+/** Number of parsed header blocks cached per connection. */
 const REMEMBERED_HEADS = 16;
-/** Longer blocks are not worth remembering. Octets. */
+/** Longer blocks are not cached. */
 const REMEMBERED_BLOCK_BYTES = 512;
 
-/** A header block, understood. Shared by all that came in the same octets. */
+/** A parsed header block, shared by all messages with identical header bytes. */
 interface RememberedHead {
-  /** It is not likely to come again, and not worth remembering. */
+  /** The block is unlikely to recur, and is not cached. */
   readonly passing: boolean;
 }
 
 /**
- * Reads header blocks, and knows those seen a moment ago by their bytes alone: as long as the decoder's table stands
- * still, equal bytes mean equal fields. Both ends of gRPC send the same few
- * blocks for ever.
+ * Decodes header blocks, and caches the results by their bytes: while the decoder's table is unchanged, equal bytes decode to equal fields.
+ * gRPC peers send the same few blocks repeatedly.
  */
 export class HeadMemory<Head extends RememberedHead> {
   readonly #decoder: HpackDecoder;
   readonly #heads = new Map<string, Head>();
   readonly #understand: (fields: readonly HeaderField[]) => Head;
-  /** The decoder's generation that all heads are of. */
+  /** The table generation for which the cache is valid. */
   #generation = 0;
 
   constructor(decoder: HpackDecoder, understand: (fields: readonly HeaderField[]) => Head) {
@@ -106,7 +105,7 @@ export class HeadMemory<Head extends RememberedHead> {
     this.#understand = understand;
   }
 
-  /** @returns null if the header list is over its limits. Throws as the decoder does. */
+  /** @returns null if the header list exceeds its limits. Throws the decoder's errors. */
   read(block: Buffer, start: number, end: number): Head | null {
     const decoder = this.#decoder;
     if (this.#generation !== decoder.tableGeneration) {
@@ -129,14 +128,14 @@ export class HeadMemory<Head extends RememberedHead> {
   }
 }
 
-/** The header block of a request, understood. */
+/** The parsed headers of a request. */
 export interface RequestHead extends RememberedHead {
   readonly method: string;
   readonly path: string;
   /** From `:authority`, else `host`. */
   readonly host: string | undefined;
   readonly metadata: Metadata;
-  /** From `grpc-timeout`; null without. ms */
+  /** From `grpc-timeout`, or null. */
   readonly timeoutMs: number | null;
   readonly encoding: string | null;
   /** -1 without `content-length`. */
@@ -145,12 +144,12 @@ export interface RequestHead extends RememberedHead {
 }
 
 /**
- * What becomes of it: "call"; "malformed", a stream error (RFC 9113 8.1.1); or refused by HTTP status, being no gRPC
- * request at all (gRPC over HTTP/2, "Requests": 415 for another content-type).
+ * How a request is handled: as a "call", as "malformed", which is a stream error (RFC 9113 8.1.1), or with an error response (gRPC over
+ * HTTP/2, "Requests", requires status 415 for another content-type).
  */
 type HeadVerdict = "call" | "malformed" | "not-post" | "not-grpc" | "bad-timeout";
 
-/** Reads fields in order. Pseudo-fields come first and once, and all that a request needs (RFC 9113 8.3.1). */
+/** The required pseudo-headers must be present, once each and before the regular fields (RFC 9113 8.3.1). */
 export function readRequestHead(fields: readonly HeaderField[]): RequestHead {
   let method: string | null = null;
   let scheme = false;
@@ -231,7 +230,7 @@ export function readRequestHead(fields: readonly HeaderField[]): RequestHead {
   };
 }
 
-/** Digits that agree with what was said before, else -1 (RFC 9110 8.6). */
+/** Returns -1 unless the value is a number that agrees with any earlier content-length (RFC 9110 8.6). */
 function parseLength(value: string, before: number): number {
   if (!/^\d{1,15}$/.test(value)) return -1;
   const length = Number(value);
@@ -249,7 +248,7 @@ export interface ResponseHead extends RememberedHead {
   /** `:status`, 0 if there was none, as in trailers. */
   readonly httpStatus: number;
   readonly isGrpc: boolean;
-  /** From `grpc-status`; null without. */
+  /** From `grpc-status`, or null. */
   readonly code: StatusCode | null;
   readonly message: string;
   readonly encoding: string | null;
@@ -316,13 +315,13 @@ export function readResponseHead(fields: readonly HeaderField[]): ResponseHead {
   };
 }
 
-/** A code the specification does not know counts as UNKNOWN. */
+/** An undefined code is treated as UNKNOWN. */
 function statusCode(value: string): StatusCode {
   const code = /^\d{1,3}$/.test(value) ? Number(value) : Status.UNKNOWN;
   return code <= Status.UNAUTHENTICATED ? (code as StatusCode) : Status.UNKNOWN;
 }
 
-/** The status of an answer that is HTTP but not gRPC ("HTTP to gRPC Status Code Mapping"). */
+/** The status for an HTTP response that is not gRPC ("HTTP to gRPC Status Code Mapping"). */
 export function codeOfHttpStatus(httpStatus: number): StatusCode {
   switch (httpStatus) {
     case 400:

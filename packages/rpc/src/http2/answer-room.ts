@@ -1,24 +1,24 @@
-/** A unary call that its service would rather answer later. */
+/** A unary call that the service has deferred. */
 export interface WaitingCall {
-  /** Tells the service that there is room, or that nobody waits for the answer any more. */
+  /** Called when there is room, or when the call is cancelled. */
   onRoom: (() => void) | null;
 }
 
-/** Answers that may wait for the client, however large they are. Count. */
+/** This many responses may always be queued, whatever their size. */
 const ANSWERS_MIN = 16;
-/** Octets that may wait, however many answers they are. */
+/** This many bytes may always be queued, whatever the number of responses. */
 const BYTES_MIN = 1024 * 1024;
-/** Octets of requests that wait for room, above which no more are read from the client. */
+/** Total size of deferred requests above which reading from the client stops. */
 export const REQUEST_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
- * Unary answers that wait for one client to read them. With enough of them waiting it is better to read from the store later than
- * to keep one answer more in memory: a thousand large answers asked for at once are made as the client takes them.
+ * Limits the unary responses that are queued for one client. Above the limit, services defer their reads from the store, so a thousand
+ * concurrent requests for large responses are answered at the rate at which the client reads.
  */
 export class AnswerRoom {
   #answers = 0;
   #bytes = 0;
-  /** First come, first served: from `#first` on. */
+  /** A FIFO queue that starts at index `#first`. */
   #waiting: { readonly call: WaitingCall; readonly requestBytes: number }[] = [];
   #first = 0;
   #requestBytes = 0;
@@ -27,18 +27,18 @@ export class AnswerRoom {
     return this.#answers < ANSWERS_MIN || this.#bytes < BYTES_MIN;
   }
 
-  /** So much waits to be answered that nothing more is to be read. */
+  /** Whether so many requests are deferred that reading must stop. */
   get isFull(): boolean {
     return this.#requestBytes > REQUEST_BYTES_MAX;
   }
 
-  /** An answer has to wait for the client. */
+  /** Counts a queued response. */
   take(bytes: number): void {
     this.#answers += 1;
     this.#bytes += bytes;
   }
 
-  /** It has left, or nobody waits for it any more. */
+  /** The response was sent or cancelled. */
   giveBack(bytes: number): void {
     this.#answers -= 1;
     this.#bytes -= bytes;
@@ -49,7 +49,7 @@ export class AnswerRoom {
     this.#requestBytes += requestBytes;
   }
 
-  /** Lets calls go on as long as there is room. Not to be called while anybody is in the middle of a call. */
+  /** Resumes deferred calls while there is room. Must not be called from inside a handler. */
   admit(): void {
     if (this.#waiting.length === 0) return;
     while (this.#first < this.#waiting.length && this.hasRoom) {

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "@conclave/base";
 
-/** What is held back. */
+/** The input that backpressure pauses. */
 export interface HeldReader {
   pauseReading(reason: "output"): void;
   resumeReading(reason: "output"): void;
@@ -13,8 +13,8 @@ export interface BackpressureLimits {
 }
 
 /**
- * Holds back the reading of a connection whose peer asks without reading what it is told, and ends one that reads nothing for long. A
- * peer that takes in a long answer slowly is heard meanwhile: it may have leases to renew.
+ * Pauses reading from a peer that sends requests without reading the responses, and closes the connection if it reads nothing for too long.
+ * A peer that is slowly reading one large response is not paused, because it may need to renew leases.
  */
 export class Backpressure {
   readonly #reader: HeldReader;
@@ -22,7 +22,7 @@ export class Backpressure {
   readonly #clock: Clock;
   readonly #onStalled: () => void;
   #paused = false;
-  /** Set while the socket is not taking a write. */
+  /** Set while a write is stalled. */
   #timer: Timer | null = null;
 
   constructor(reader: HeldReader, limits: BackpressureLimits, clock: Clock, onStalled: () => void) {
@@ -32,14 +32,14 @@ export class Backpressure {
     this.#onStalled = onStalled;
   }
 
-  /** Nothing is read from the peer just now. */
+  /** Whether reading is paused. */
   get paused(): boolean {
     return this.#paused;
   }
 
   /**
-   * To be told, after writing, how much the socket has not taken.
-   * @param hasEnough enough of what the peer asked already waits until it reads
+   * Call after writing, with the number of bytes that the socket has not accepted.
+   * @param hasEnough whether the limit of deferred requests has been reached
    */
   update(bufferedBytes: number, hasEnough: boolean): void {
     if (bufferedBytes >= this.#limits.outputHighWaterBytes && this.#timer === null) {
@@ -52,7 +52,7 @@ export class Backpressure {
     else this.#reader.resumeReading("output");
   }
 
-  /** The socket took a write: the time for the next one begins anew. */
+  /** Clears the stall timer, for example because a write has completed. */
   stop(): void {
     this.#timer?.cancel();
     this.#timer = null;

@@ -16,25 +16,25 @@ import { StreamTable } from "./stream-table.ts";
 import type { AtTurnEnd } from "./turn.ts";
 
 const KEEPALIVE_PING = Buffer.from("alive?\0\0", "latin1");
-/** How long a peer may take to close its side after GOAWAY. ms */
+/** Time allowed for the peer to close its side after GOAWAY. */
 const LINGER_MS = 1_000;
-/** Output that does not wait for the end of the turn: it is worth a write of its own. */
+/** Output above this size is flushed without waiting for the end of the turn. */
 const EARLY_FLUSH_BYTES = 128 * 1024;
-/** Octets written late for which the peer may send one control frame: two windows, each widened by 4 KiB at a time. */
+/** Queued bytes sent per control frame allowed: two windows, each updated in steps of 4 KiB. */
 const CONTROLLED_BYTES = 2 * 1024;
 
 export interface ConnectionContext {
   readonly clock: Clock;
   readonly atTurnEnd: AtTurnEnd;
-  /** Shared by all connections whose output is to be bounded together. */
+  /** Shared by all connections whose output is limited together. */
   readonly outputBudget: OutputBudget;
 }
 
 /**
- * One HTTP/2 connection, what both ends have in common: frames in, windows, control frames, streams, frames out. A
- * fault of the peer never leaves this class: it becomes GOAWAY or RST_STREAM. What a call's own code throws does.
+ * The parts of an HTTP/2 connection that client and server share: framing, flow control, control frames and streams. A protocol error of
+ * the peer becomes GOAWAY or RST_STREAM and is never thrown to the caller. Exceptions from handlers do propagate.
  *
- * Phases: "open"; "closing" after GOAWAY for a fault, when nothing that comes matters any more; "closed".
+ * Phases: "open"; "closing" after a final GOAWAY, when input is ignored; "closed".
  */
 export abstract class Connection implements LinkReceiver {
   readonly link: ByteLink;
@@ -45,7 +45,7 @@ export abstract class Connection implements LinkReceiver {
   phase: "open" | "closing" | "closed" = "open";
   /** The peer's SETTINGS_MAX_CONCURRENT_STREAMS. */
   peerStreamsMax = Number.POSITIVE_INFINITY;
-  /** When the peer was last heard. Monotonic ms. */
+  /** When data was last received, in monotonic ms. */
   heardAtMs: number;
 
   protected readonly frames: FrameReader;
@@ -57,7 +57,7 @@ export abstract class Connection implements LinkReceiver {
   readonly controlBudget: TokenBucket;
   /** Highest stream id that the peer opened. */
   protected lastPeerStreamId = 0;
-  /** Pieces of the peer's bytes read until now. Count. */
+  /** Number of chunks read so far. */
   protected reads = 0;
   protected settingsReceived = false;
 
@@ -66,12 +66,12 @@ export abstract class Connection implements LinkReceiver {
   readonly #backpressure: Backpressure;
   readonly #pauses = new Set<"output" | "intake">();
   #turnEndAsked = false;
-  /** Streams that ended in order, and that the peer may still reset once each. Count. */
+  /** Number of streams that ended normally. The peer may still reset each of them once without penalty. */
   #finishedStreams = 0;
-  /** Octets written late for which control frames were allowed already. */
+  /** The part of `writtenLateBytes` that has already earned control frames. */
   #earnedBytes = 0;
   readonly #inflow: Inflow;
-  /** Streams answered while the peer was still sending; reset at the end of the turn if it still is. */
+  /** Streams answered while the peer was still sending. They are reset at the end of the turn if still open. */
   readonly #answeredEarly: number[] = [];
   #handshakeTimer: Timer | null;
   #closeTimer: Timer | null = null;
@@ -88,7 +88,7 @@ export abstract class Connection implements LinkReceiver {
       limits,
       budget: context.outputBudget,
       clock: context.clock,
-      cut: () => this.destroy("more output waits than peers may leave unread"),
+      cut: () => this.destroy("output buffer limit exceeded: the peer is reading too slowly"),
     });
     this.decoder = new HpackDecoder(limits);
     this.resets = new ResetLedger(limits, context.clock);
@@ -97,16 +97,16 @@ export abstract class Connection implements LinkReceiver {
     this.#inflow = new Inflow(this.writer, limits);
     this.heardAtMs = context.clock.nowMs();
     this.#backpressure = new Backpressure(this, limits, context.clock, () =>
-      this.destroy("the peer does not read"),
+      this.destroy("write timed out: the peer has stopped reading"),
     );
     this.#keepalive = new Keepalive(this.#keepaliveTarget(), limits, context.clock);
     this.#handshakeTimer = context.clock.setTimer(limits.handshakeTimeoutMs, () => {
       this.#handshakeTimer = null;
-      this.fail(ErrorCode.SETTINGS_TIMEOUT, "no SETTINGS in time");
+      this.fail(ErrorCode.SETTINGS_TIMEOUT, "timed out waiting for SETTINGS");
     });
   }
 
-  /** Has the peer give a sign of life, or ends the connection. */
+  /** Sends a PING, and closes the connection if the peer does not respond. */
   protected probe(): void {
     this.#keepalive.probeNow();
   }
@@ -125,7 +125,7 @@ export abstract class Connection implements LinkReceiver {
         connection.askFlush();
       },
       onSilence() {
-        connection.destroy("keepalive: no answer to PING");
+        connection.destroy("keepalive: no response to PING");
       },
     };
   }
@@ -155,7 +155,7 @@ export abstract class Connection implements LinkReceiver {
     }
   }
 
-  /** What the peer sends meanwhile waits in the kernel, until no reason is left. */
+  /** Input is buffered by the kernel until every reason for pausing is cleared. */
   pauseReading(reason: "output" | "intake"): void {
     if (this.#pauses.size === 0) this.link.pause();
     this.#pauses.add(reason);
@@ -180,7 +180,7 @@ export abstract class Connection implements LinkReceiver {
     } else if (stream.remoteClosed) {
       this.faultStream(stream, ErrorCode.STREAM_CLOSED, "DATA after END_STREAM");
     } else if (stream.receiveWindow < flowBytes) {
-      this.faultStream(stream, ErrorCode.FLOW_CONTROL_ERROR, "DATA beyond the window");
+      this.faultStream(stream, ErrorCode.FLOW_CONTROL_ERROR, "DATA exceeds the stream window");
     } else {
       stream.receiveWindow -= flowBytes;
       stream.consumedBytes += flowBytes;
@@ -201,20 +201,20 @@ export abstract class Connection implements LinkReceiver {
     if (stream.bodyBytesLeft >= 0) {
       stream.bodyBytesLeft -= end - start;
       if (stream.bodyBytesLeft < 0 || (endStream && stream.bodyBytesLeft > 0)) {
-        const message = "body of another length than content-length";
+        const message = "body length differs from content-length";
         this.faultStream(stream, ErrorCode.PROTOCOL_ERROR, message);
         return;
       }
     }
     if (endStream) stream.remoteClosed = true;
     if (end > start) stream.onBody(bytes, start, end);
-    // The call may have ended meanwhile, and its record may be free.
+    // The call may have ended, and its object may be back in the pool.
     if (stream.id !== id) return;
     if (endStream) this.endRemote(stream);
     else if (!stream.paused) this.giveBackWindow(stream);
   }
 
-  /** The peer is done with a stream that is still in the map. */
+  /** The peer has closed its side of a stream that is still in the table. */
   protected endRemote(stream: Stream): void {
     const { id } = stream;
     stream.remoteClosed = true;
@@ -227,8 +227,8 @@ export abstract class Connection implements LinkReceiver {
   }
 
   /**
-   * A frame for a stream that is not in the map. Idle: the peer made it up. Reset by us a moment ago: it could not know.
-   * Otherwise it was closed by the peer itself (RFC 9113 5.1).
+   * Handles a frame for a stream that is not in the table (RFC 9113 5.1). An idle stream is a connection error. A stream that we reset
+   * recently is ignored, because the frame was in flight. Any other stream is closed, which is a stream error.
    */
   protected onStrayFrame(id: number, what: string): void {
     if (this.isIdle(id)) {
@@ -248,7 +248,7 @@ export abstract class Connection implements LinkReceiver {
     throw new ConnectionFault(ErrorCode.ENHANCE_YOUR_CALM, "too many control frames");
   }
 
-  /** A peer may widen both windows for each piece that it has read, but not for each octet (CVE-2019-9511). */
+  /** A peer may update both windows for each chunk that it reads, but not for each byte (CVE-2019-9511). */
   #earnByLateData(): void {
     const earned = Math.floor(
       (this.outflow.writtenLateBytes - this.#earnedBytes) / CONTROLLED_BYTES,
@@ -263,12 +263,12 @@ export abstract class Connection implements LinkReceiver {
       if (this.isIdle(id)) {
         throw new ConnectionFault(ErrorCode.PROTOCOL_ERROR, "RST_STREAM on an idle stream");
       }
-      // A thousand calls whose time is up are ended by both sides at once.
+      // When many calls time out together, both sides end them at the same time.
       if (this.#finishedStreams > 0) this.#finishedStreams -= 1;
       else this.countControlFrame();
       return;
     }
-    // A client may give up any number of calls that it waited for. One that comes with its end was never waited for.
+    // A client may cancel any number of pending calls. Only a reset in the same chunk as its request counts as a rapid reset.
     if (this.reads === stream.openedAtRead) this.resets.chargeReset();
     this.#lose(stream, { kind: "reset", code });
   }
@@ -277,7 +277,7 @@ export abstract class Connection implements LinkReceiver {
     this.countControlFrame();
     if (id === 0) {
       if (increment === 0) {
-        throw new ConnectionFault(ErrorCode.PROTOCOL_ERROR, "WINDOW_UPDATE of 0");
+        throw new ConnectionFault(ErrorCode.PROTOCOL_ERROR, "WINDOW_UPDATE with an increment of 0");
       }
       this.outflow.widen(increment);
       return;
@@ -288,9 +288,9 @@ export abstract class Connection implements LinkReceiver {
       throw new ConnectionFault(ErrorCode.PROTOCOL_ERROR, "WINDOW_UPDATE on an idle stream");
     }
     if (increment === 0) {
-      this.faultStream(stream, ErrorCode.PROTOCOL_ERROR, "WINDOW_UPDATE of 0");
+      this.faultStream(stream, ErrorCode.PROTOCOL_ERROR, "WINDOW_UPDATE with an increment of 0");
     } else if (!this.outflow.widenStream(stream, increment)) {
-      this.faultStream(stream, ErrorCode.FLOW_CONTROL_ERROR, "stream window above 2^31-1");
+      this.faultStream(stream, ErrorCode.FLOW_CONTROL_ERROR, "stream window exceeds 2^31-1");
     }
   }
 
@@ -325,7 +325,7 @@ export abstract class Connection implements LinkReceiver {
 
   // ---- what differs between the two ends ------------------------------------------------------------------------
 
-  /** A whole header block. The decoder must see it, whatever becomes of its stream. */
+  /** A complete header block. It must be decoded even if its stream is refused, to keep the HPACK table in sync. */
   abstract onHeaderBlock(
     id: number,
     endStream: boolean,
@@ -336,12 +336,12 @@ export abstract class Connection implements LinkReceiver {
   abstract onGoAway(lastStreamId: number, code: number, debugText: string): void;
   protected abstract isIdle(id: number): boolean;
   protected abstract onPeerSettings(): void;
-  /** It is to be answered with {@link answerPing}. */
+  /** Must respond with {@link answerPing}. */
   protected abstract onPeerPing(payload: Uint8Array): void;
   protected abstract onPingAck(bytes: Buffer, start: number): void;
-  /** Whether silence is to be answered with a PING just now. */
+  /** Whether a keepalive PING may be sent now. */
   protected abstract mayProbe(): boolean;
-  /** The link is gone and all streams are lost. The last call. */
+  /** The link is closed and all streams have ended. No further callbacks follow. */
   protected abstract onConnectionClosed(reason: string): void;
 
   // ---- frames out -----------------------------------------------------------------------------------------------
@@ -353,7 +353,7 @@ export abstract class Connection implements LinkReceiver {
 
   /** Closes our side after END_STREAM was written. */
   endLocal(stream: Stream): void {
-    assert(!stream.localClosed, "a side closes once");
+    assert(!stream.localClosed, "the local side of the stream is already closed");
     stream.localClosed = true;
     if (stream.remoteClosed) this.#finish(stream);
     else this.onLocalEnd(stream);
@@ -361,12 +361,12 @@ export abstract class Connection implements LinkReceiver {
 
   protected onLocalEnd(_stream: Stream): void {}
 
-  /** The answer is complete: a peer that still sends is told to stop (RFC 9113 8.1). */
+  /** The response is complete, so a peer that is still sending is asked to stop (RFC 9113 8.1). */
   protected resetIfStillOpen(stream: Stream): void {
     this.#answeredEarly.push(stream.id);
   }
 
-  /** Abandons a stream of ours; nothing is reported to its call. */
+  /** Resets a stream locally, without reporting a loss to its call. */
   abandon(stream: Stream, code: ErrorCode): void {
     if (stream.id === 0 || this.streams.get(stream.id) !== stream) return;
     this.#resetNow(stream, code);
@@ -375,26 +375,26 @@ export abstract class Connection implements LinkReceiver {
     this.#finish(stream);
   }
 
-  /** A stream error (RFC 9113 5.4.2): the peer broke the protocol on this stream only. */
+  /** Handles a stream error (RFC 9113 5.4.2). */
   faultStream(stream: Stream, code: ErrorCode, message: string): void {
     this.resets.chargeFault();
     this.#resetNow(stream, code);
     this.#lose(stream, { kind: "fault", code, message });
   }
 
-  /** The same for a stream that has no record. */
+  /** Resets a stream that has no Stream object. */
   protected refuse(id: number, code: ErrorCode): void {
     this.resets.remember(id);
     this.#writeReset(id, code);
   }
 
-  /** An answer was given to a stream without a record, whose request may go on. */
+  /** Resets a stream that was answered without a Stream object, and whose request is incomplete. */
   protected resetUnseen(id: number): void {
     this.resets.remember(id);
     this.#writeReset(id, ErrorCode.NO_ERROR);
   }
 
-  /** Part of the first flight. */
+  /** Part of the connection preface. */
   protected openInflow(): void {
     this.#inflow.open();
     this.askFlush();
@@ -412,7 +412,7 @@ export abstract class Connection implements LinkReceiver {
 
   // ---- the end of a turn ----------------------------------------------------------------------------------------
 
-  /** Has everything written this turn leave at its end, in one write. */
+  /** Schedules a single write, at the end of the turn, for all of this turn's output. */
   askFlush(): void {
     if (this.output.bufferedBytes > EARLY_FLUSH_BYTES) this.output.flush();
     if (this.#turnEndAsked) return;
@@ -430,14 +430,14 @@ export abstract class Connection implements LinkReceiver {
     this.#updateBackpressure();
   };
 
-  /** What is written until now leaves before the end of the turn, which still does all the rest. */
+  /** Flushes the output now. The rest of the end-of-turn work still runs later. */
   flushEarly(): void {
     if (this.phase !== "open") return;
     this.beforeFlush();
     this.output.flush();
   }
 
-  /** The last moment to write what is to leave with this turn's output. */
+  /** The last chance to add to this turn's output. */
   protected beforeFlush(): void {}
 
   #resetAnsweredEarly(): void {
@@ -460,12 +460,12 @@ export abstract class Connection implements LinkReceiver {
     this.#backpressure.update(this.output.bufferedBytes, this.hasEnoughToDo());
   }
 
-  /** Lets go on who waited for room. Not to be called while anybody is in the middle of a call. */
+  /** Resumes the senders that were waiting for room. Must not be called from inside a handler. */
   protected wakeWaiting(): void {
     this.outflow.wakeDrained();
   }
 
-  /** Whether no more is to be read until the peer has read. */
+  /** Whether reading should pause until the peer has read its responses. */
   protected hasEnoughToDo(): boolean {
     return false;
   }
@@ -508,14 +508,14 @@ export abstract class Connection implements LinkReceiver {
 
   protected onStreamGone(): void {}
 
-  /** Ends the connection for a fault of the peer: GOAWAY, then nothing it says matters (RFC 9113 5.4.1). */
+  /** Handles a connection error: sends GOAWAY and ignores further input (RFC 9113 5.4.1). */
   fail(code: ErrorCode, message: string): void {
     if (this.phase !== "open") return;
     this.writer.goAway(this.lastPeerStreamId, code, message);
     this.shutDown(message);
   }
 
-  /** Sends what is written, ends the link and all streams; the socket dies soon after, whatever the peer does. */
+  /** Flushes the output, and ends the link and all streams. The socket is destroyed after LINGER_MS at the latest. */
   protected shutDown(reason: string): void {
     if (this.phase !== "open") return;
     this.phase = "closing";
@@ -529,7 +529,7 @@ export abstract class Connection implements LinkReceiver {
     if (!this.output.writing) this.link.end();
   }
 
-  /** Ends it at once, without a word. */
+  /** Closes the connection immediately, without GOAWAY. */
   destroy(reason: string): void {
     if (this.phase === "closed") return;
     this.link.destroy();

@@ -15,22 +15,22 @@ import type { ConnectionLimits } from "./limits.ts";
 import type { OutputBudget, OutputHolder } from "./output-budget.ts";
 import { MESSAGE_PREFIX_BYTES, type Stream } from "./stream.ts";
 
-/** From here on `fill` copies. `copy` and `set` read shared memory, as backups send it, byte by byte: twenty times slower. Bytes. */
+/** From this size, copy with `fill`. `copy` and `set` read shared memory, which backups send, byte by byte and twenty times slower. */
 const FILLED_BYTES_MIN = 2_048;
 
 const NOTHING = new Uint8Array(0);
 
 /**
- * Decides which DATA may leave. A message goes straight into the output when both windows (RFC 9113 5.2) and the
- * socket have room; otherwise its bytes wait in its stream, and streams that wait take turns, a frame each.
+ * Outbound flow control. A message goes directly to the output if both windows (RFC 9113 5.2) and the socket have room. Otherwise it is
+ * queued in its stream, and the streams are served round-robin, one frame at a time.
  */
 export class Outflow implements OutputHolder {
-  /** Octets the peer lets us send on the connection. */
+  /** The connection's send window, in bytes. */
   window = WINDOW_BYTES_DEFAULT;
   initialStreamWindow = WINDOW_BYTES_DEFAULT;
-  /** The peer's SETTINGS_MAX_FRAME_SIZE, as far as we use it. */
+  /** The largest frame that we send. */
   frameBytesMax = FRAME_BYTES_DEFAULT;
-  /** Octets that have waited in streams and were written since, in all. */
+  /** Total bytes that were queued in streams before they were written. */
   writtenLateBytes = 0;
   heldBytes = 0;
   tookAtMs = 0;
@@ -40,9 +40,9 @@ export class Outflow implements OutputHolder {
   readonly #limits: ConnectionLimits;
   readonly #budget: OutputBudget;
   readonly #clock: Clock;
-  /** Streams with something to send and window of their own, in order of turn. */
+  /** Streams with queued data and an open window, in round-robin order. */
   readonly #senders: Stream[] = [];
-  /** Streams that were told to stop, and have room again. */
+  /** Streams that hit their high-water mark and have since drained. */
   #drained: Stream[] = [];
 
   constructor(options: {
@@ -50,7 +50,7 @@ export class Outflow implements OutputHolder {
     readonly limits: ConnectionLimits;
     readonly budget: OutputBudget;
     readonly clock: Clock;
-    /** Ends the connection: too much waits for it. */
+    /** Closes the connection because too much output is queued. */
     readonly cut: () => void;
   }) {
     this.#output = options.output;
@@ -68,7 +68,7 @@ export class Outflow implements OutputHolder {
     return this.#senders.length > 0 && this.window > 0;
   }
 
-  /** Whether a message of this length would leave at once, in one frame. */
+  /** Whether a message of this length can be written immediately, in one frame. */
   fits(stream: Stream, length: number): boolean {
     const bytes = length + MESSAGE_PREFIX_BYTES;
     return (
@@ -80,7 +80,7 @@ export class Outflow implements OutputHolder {
     );
   }
 
-  /** Sends one message, or queues it. @returns whether the stream may go on sending. */
+  /** Sends or queues one message. @returns whether the stream may continue sending. */
   send(stream: Stream, message: Uint8Array, rest: Uint8Array = NOTHING): boolean {
     if (this.fits(stream, message.length + rest.length)) {
       this.writeMessageFrame(stream, message, rest);
@@ -91,13 +91,13 @@ export class Outflow implements OutputHolder {
     return this.#enqueued(stream, first);
   }
 
-  /** Sends a part of a message as it is, or queues it. @returns as {@link send} */
+  /** Sends or queues part of a message, without a prefix. @returns like {@link send} */
   sendPiece(stream: Stream, piece: Uint8Array): boolean {
     stream.queuePiece(piece);
     return this.#enqueued(stream, stream.queue.length - 1);
   }
 
-  /** Takes what stands in a stream's queue from `first` on into account. */
+  /** Accounts for the items of a stream's queue starting at `first`, and sends as much as possible. */
   #enqueued(stream: Stream, first: number): boolean {
     this.#hold(stream, first);
     this.#list(stream);
@@ -113,8 +113,8 @@ export class Outflow implements OutputHolder {
   }
 
   /**
-   * Whether a stream may go on sending. While the socket takes no more, each may have one message waiting: they take turns with
-   * a long answer instead of waiting for its end. After false, `onSendable` follows.
+   * Whether a stream may continue sending. While the socket is congested, each stream may queue one message, so that it is interleaved with
+   * a large response instead of waiting for its end. A false result is followed by `onSendable`.
    */
   writable(stream: Stream): boolean {
     const queuedBytesMax = this.#congested ? 0 : this.#limits.streamHighWaterBytes;
@@ -166,7 +166,7 @@ export class Outflow implements OutputHolder {
     }
   }
 
-  /** One DATA frame from the front of the queue. Messages share frames as they come. */
+  /** Writes one DATA frame from the front of the queue. A frame may contain several messages. */
   #writeQueuedFrame(stream: Stream): void {
     const room = Math.min(this.window, stream.sendWindow, this.frameBytesMax, stream.queuedBytes);
     const output = this.#output;
@@ -199,13 +199,13 @@ export class Outflow implements OutputHolder {
     return stream.queuedBytes <= (this.#congested ? 0 : this.#limits.streamHighWaterBytes / 2);
   }
 
-  /** Tells streams that stopped that there is room again. Not to be called from inside a call of theirs. */
+  /** Notifies the streams that have drained. Must not be called from inside one of their handlers. */
   wakeDrained(): void {
     if (this.#drained.length === 0) return;
     const drained = this.#drained;
     this.#drained = [];
     for (const stream of drained) {
-      if (!stream.wantsDrain) continue; // gone since
+      if (!stream.wantsDrain) continue; // closed since
       stream.wantsDrain = false;
       if (this.writable(stream)) stream.onSendable();
     }
@@ -214,12 +214,12 @@ export class Outflow implements OutputHolder {
   /** WINDOW_UPDATE for the connection. */
   widen(increment: number): void {
     if (this.window + increment > WINDOW_BYTES_MAX) {
-      throw new ConnectionFault(ErrorCode.FLOW_CONTROL_ERROR, "connection window above 2^31-1");
+      throw new ConnectionFault(ErrorCode.FLOW_CONTROL_ERROR, "connection window exceeds 2^31-1");
     }
     this.window += increment;
   }
 
-  /** WINDOW_UPDATE for a stream. @returns false if its window went out of bounds. */
+  /** WINDOW_UPDATE for a stream. @returns false if its window would overflow. */
   widenStream(stream: Stream, increment: number): boolean {
     if (stream.sendWindow + increment > WINDOW_BYTES_MAX) return false;
     stream.sendWindow += increment;
@@ -227,7 +227,7 @@ export class Outflow implements OutputHolder {
     return true;
   }
 
-  /** The stream is gone: forgets what it had to say. */
+  /** Discards a stream's queued output. */
   drop(stream: Stream): void {
     // Setting the length of an array is a call into the runtime, and nearly all are empty.
     if (stream.queue.length > 0) {
@@ -241,12 +241,12 @@ export class Outflow implements OutputHolder {
   }
 }
 
-/** Counts the DATA that the peer sends against the windows we gave it (RFC 9113 5.2), and widens them again. */
+/** Inbound flow control: counts the peer's DATA against its windows (RFC 9113 5.2) and replenishes them. */
 export class Inflow {
   readonly #writer: FrameWriter;
   readonly #limits: ConnectionLimits;
   #window: number;
-  /** Octets read and not yet given back. They count as read as they come: streams hold back on their own. */
+  /** Bytes received since the last WINDOW_UPDATE. They count as consumed on arrival, because backpressure is per stream. */
   #consumedBytes = 0;
 
   constructor(writer: FrameWriter, limits: ConnectionLimits) {
@@ -255,7 +255,7 @@ export class Inflow {
     this.#window = limits.connectionWindowBytes;
   }
 
-  /** Raises the connection's window from the protocol's default to the limit: part of the first flight. */
+  /** Raises the connection window from the protocol's default to the limit, as part of the connection preface. */
   open(): void {
     const increment = this.#limits.connectionWindowBytes - WINDOW_BYTES_DEFAULT;
     if (increment > 0) this.#writer.windowUpdate(0, increment);
@@ -265,7 +265,7 @@ export class Inflow {
   consume(flowBytes: number): boolean {
     this.#window -= flowBytes;
     if (this.#window < 0) {
-      throw new ConnectionFault(ErrorCode.FLOW_CONTROL_ERROR, "DATA beyond the connection window");
+      throw new ConnectionFault(ErrorCode.FLOW_CONTROL_ERROR, "DATA exceeds the connection window");
     }
     this.#consumedBytes += flowBytes;
     if (this.#consumedBytes * 2 < this.#limits.connectionWindowBytes) return false;
@@ -275,7 +275,7 @@ export class Inflow {
     return true;
   }
 
-  /** Lets the peer send what was read on a stream, once it is worth a frame. @returns whether a frame was written. */
+  /** Replenishes a stream's window once half of it is consumed. @returns whether a frame was written. */
   giveBack(stream: Stream): boolean {
     if (stream.remoteClosed) return false;
     if (stream.consumedBytes * 2 < this.#limits.streamWindowBytes) return false;

@@ -10,7 +10,7 @@ import {
 } from "./frame.ts";
 import type { ConnectionLimits } from "./limits.ts";
 
-/** What a {@link FrameReader} finds. `[start, end)` of `bytes` is a payload, valid until the call returns. */
+/** Receives the frames of a {@link FrameReader}. The payload is `bytes[start, end)`, and is valid until the call returns. */
 export interface FrameSink {
   readonly phase: "open" | "closing" | "closed";
   /** `flowBytes` counts for flow control: the payload with its padding. */
@@ -22,14 +22,14 @@ export interface FrameSink {
     start: number,
     end: number,
   ): void;
-  /** A header block, put together if it came in several frames. */
+  /** A complete header block, reassembled if it spanned several frames. */
   onHeaderBlock(id: number, endStream: boolean, block: Buffer, start: number, end: number): void;
   onReset(id: number, code: number): void;
   onSettings(bytes: Buffer, start: number, end: number): void;
   onPing(ack: boolean, bytes: Buffer, start: number): void;
   onGoAway(lastStreamId: number, code: number, debugText: string): void;
   onWindowUpdate(id: number, increment: number): void;
-  /** A frame without effect here (PRIORITY, an unknown type), which costs work all the same. */
+  /** Counts a frame that has no effect here (PRIORITY or an unknown type) but still costs work. */
   countControlFrame(): void;
 }
 
@@ -38,20 +38,20 @@ function fault(code: ErrorCode, message: string): ConnectionFault {
 }
 
 /**
- * Cuts what a socket delivers into frames, in place: only a frame that spans chunks is copied. Checks what can be
- * checked without knowing the streams, and throws ConnectionFault.
+ * Splits socket input into frames. Only a frame that spans chunks is copied. Performs the checks that need no stream state, and throws
+ * ConnectionFault.
  */
 export class FrameReader {
   readonly #sink: FrameSink;
   readonly #limits: ConnectionLimits;
-  /** Octets of the preface still to come: a server's reader sets it. */
+  /** Remaining bytes of the client preface. Used only by servers. */
   #prefaceLeft = 0;
   /** The first frame must be SETTINGS (RFC 9113 3.4). */
   #settingsDue = true;
-  /** The beginning of a frame that the chunk before ended in. */
+  /** A partial frame from the previous chunk. */
   #carry: Buffer | null = null;
   #carried = 0;
-  /** Stream whose header block is unfinished, else 0. Until it is whole no other frame may come (RFC 9113 6.10). */
+  /** The stream with an incomplete header block, or 0. No other frame is allowed until the block ends (RFC 9113 6.10). */
   #blockOf = 0;
   #blockEndsStream = false;
   #block: Buffer[] = [];
@@ -85,7 +85,7 @@ export class FrameReader {
     const from = PREFACE.length - this.#prefaceLeft;
     const length = Math.min(this.#prefaceLeft, chunk.length);
     if (PREFACE.compare(chunk, 0, length, from, from + length) !== 0) {
-      throw fault(ErrorCode.PROTOCOL_ERROR, "not an HTTP/2 preface");
+      throw fault(ErrorCode.PROTOCOL_ERROR, "invalid HTTP/2 connection preface");
     }
     this.#prefaceLeft -= length;
     return length;
@@ -125,14 +125,14 @@ export class FrameReader {
     }
   }
 
-  /** One whole frame, its header at `at`. */
+  /** Handles a complete frame whose header is at `at`. */
   #frame(bytes: Buffer, at: number, end: number): void {
     const type = bytes[at + 3]!;
     const flags = bytes[at + 4]!;
     const id = readUint32(bytes, at + 5) & 0x7fffffff;
     const start = at + FRAME_HEADER_BYTES;
     if (this.#blockOf !== 0 && (type !== FrameType.CONTINUATION || id !== this.#blockOf)) {
-      throw fault(ErrorCode.PROTOCOL_ERROR, "a frame between HEADERS and its CONTINUATION");
+      throw fault(ErrorCode.PROTOCOL_ERROR, "expected a CONTINUATION frame for the incomplete header block");
     }
     if (this.#settingsDue) this.#requireSettings(type, flags);
     if (type === FrameType.DATA) {
@@ -193,12 +193,12 @@ export class FrameReader {
         return;
       case FrameType.PRIORITY:
         requireStream(id, "PRIORITY");
-        // RFC 9113 6.3 makes a wrong length an error of the stream; nothing hangs on the difference.
+        // RFC 9113 6.3 makes a wrong length a stream error. Treating it as a connection error is harmless.
         requireLength(length, 5, "PRIORITY");
         sink.countControlFrame();
         return;
       case FrameType.PUSH_PROMISE:
-        // A client never pushes, and we announce to servers that we take no push (RFC 9113 6.6, 8.4).
+        // Clients never push, and our client disables server push (RFC 9113 6.6, 8.4).
         throw fault(ErrorCode.PROTOCOL_ERROR, "PUSH_PROMISE");
       default:
         sink.countControlFrame(); // unknown types are ignored (RFC 9113 4.1)
@@ -213,7 +213,7 @@ export class FrameReader {
       this.#sink.countControlFrame();
       return;
     }
-    if ((end - start) % 6 !== 0) throw fault(ErrorCode.FRAME_SIZE_ERROR, "SETTINGS cut short");
+    if ((end - start) % 6 !== 0) throw fault(ErrorCode.FRAME_SIZE_ERROR, "SETTINGS length is not a multiple of 6");
     this.#sink.onSettings(bytes, start, end);
   }
 
@@ -258,7 +258,7 @@ export class FrameReader {
   }
 
   #continuation(flags: number, id: number, bytes: Buffer, start: number, end: number): void {
-    if (this.#blockOf === 0) throw fault(ErrorCode.PROTOCOL_ERROR, "CONTINUATION of nothing");
+    if (this.#blockOf === 0) throw fault(ErrorCode.PROTOCOL_ERROR, "CONTINUATION without a preceding HEADERS");
     this.#collect(bytes, start, end);
     if ((flags & Flag.END_HEADERS) === 0) return;
     const block = Buffer.concat(this.#block);
@@ -289,7 +289,7 @@ function payloadLength(bytes: Buffer, at: number): number {
 }
 
 function requireLength(length: number, expected: number, what: string): void {
-  if (length !== expected) throw fault(ErrorCode.FRAME_SIZE_ERROR, `${what} of ${length} octets`);
+  if (length !== expected) throw fault(ErrorCode.FRAME_SIZE_ERROR, `${what} length must be ${expected} bytes; received ${length}`);
 }
 
 function requireStream(id: number, what: string): void {

@@ -10,11 +10,11 @@ import {
 } from "./frame.ts";
 import type { ByteLink } from "./link.ts";
 
-/** Size of the chunks that output is collected in: two of the largest frames we send. */
+/** The size of an output chunk: two frames of the maximum size. */
 const OUTPUT_CHUNK_BYTES = 2 * (FRAME_HEADER_BYTES + FRAME_BYTES_DEFAULT);
-/** Chunks kept for reuse by all connections of the process: 8 MiB, what sixteen busy ones hold together. */
+/** Size of the process-wide chunk pool: 8 MiB, enough for sixteen busy connections. */
 const POOLED_CHUNKS_MAX = 256;
-/** Output up to this size does not get a new chunk. Twice as much still comes from Node's own pool of small buffers. Bytes. */
+/** Output up to this size does not allocate a chunk. Twice this size still comes from Node's pool of small buffers. */
 const SMALL_OUTPUT_BYTES = 2_000;
 
 const pool: Buffer[] = [];
@@ -31,7 +31,7 @@ function borrowChunk(bytesMin: number): Buffer {
     : Buffer.allocUnsafeSlow(OUTPUT_CHUNK_BYTES);
 }
 
-/** @param view a chunk or a small buffer, or the beginning of one */
+/** @param view a chunk or a small buffer, or a prefix of one */
 function returnChunk(view: Buffer): void {
   if (pool.length >= POOLED_CHUNKS_MAX) return;
   if (view.length === OUTPUT_CHUNK_BYTES) pool.push(view);
@@ -39,21 +39,21 @@ function returnChunk(view: Buffer): void {
 }
 
 /**
- * Collects what a connection has to say in chunks of a shared pool, and hands all of it to the link at once. An idle
- * connection holds none. At most one write is under way; what comes meanwhile waits here and is the next write.
+ * Collects a connection's output in pooled chunks, and writes them to the link together. An idle connection holds no chunks. At most one
+ * write is in progress, and later output is buffered for the next.
  */
 export class Output {
-  /** The chunk being filled, from `end` on. Write only what `reserve` gave. */
+  /** The chunk being filled. Write only to the range that `reserve` returned. */
   bytes: Buffer = EMPTY;
   end = 0;
-  /** Bytes not yet taken by the link, those of the write under way included. */
+  /** Bytes that the link has not accepted yet, including the write in progress. */
   bufferedBytes = 0;
-  /** Bytes ever handed to the link. */
+  /** Total bytes passed to the link. */
   writtenBytes = 0;
 
   readonly #link: ByteLink;
   #full: Buffer[] = [];
-  /** Chunks that the link reads from, while a write is under way. */
+  /** The chunks of the write in progress. */
   #inFlight: Buffer[] = [];
   #inFlightBytes = 0;
   #closed = false;
@@ -62,9 +62,9 @@ export class Output {
     this.#link = link;
   }
 
-  /** Takes `length` bytes of {@link bytes} for the caller to fill, at the position returned. */
+  /** Reserves `length` bytes of {@link bytes} for the caller to fill, and returns their offset. */
   reserve(length: number): number {
-    assert(length <= OUTPUT_CHUNK_BYTES, "no frame is larger than an output chunk");
+    assert(length <= OUTPUT_CHUNK_BYTES, "a frame must fit in an output chunk");
     let at = this.end;
     if (at + length > this.bytes.length) {
       const filled = this.bytes;
@@ -84,7 +84,7 @@ export class Output {
     return this.#inFlight.length > 0;
   }
 
-  /** Hands everything collected to the link, unless it is still busy with the write before. */
+  /** Writes the buffered output, unless a write is still in progress. */
   flush(): void {
     if (this.#closed || this.#inFlight.length > 0 || this.bufferedBytes === 0) return;
     const chunks = this.#full;
@@ -98,7 +98,7 @@ export class Output {
     if (this.#link.write(chunks)) this.onWritten();
   }
 
-  /** The link is done with the write under way. */
+  /** The write in progress has completed. */
   onWritten(): void {
     for (const chunk of this.#inFlight) returnChunk(chunk);
     this.#inFlight = [];
@@ -106,7 +106,7 @@ export class Output {
     this.#inFlightBytes = 0;
   }
 
-  /** Drops what was not written. The chunks of a write under way are left to the garbage collector. */
+  /** Discards unwritten output. The chunks of a write in progress are left to the garbage collector. */
   close(): void {
     this.#closed = true;
     for (const chunk of this.#full) returnChunk(chunk);
@@ -120,10 +120,10 @@ export class Output {
   }
 }
 
-/** Text after the code of a GOAWAY, at most. Octets. */
+/** Maximum size of the debug data in a GOAWAY frame. */
 const DEBUG_BYTES_MAX = 1024;
 
-/** Writes all frames but DATA into the output of a connection. */
+/** Writes all frames other than message DATA to a connection's output. */
 export class FrameWriter {
   readonly #output: Output;
 
@@ -131,7 +131,7 @@ export class FrameWriter {
     this.#output = output;
   }
 
-  /** A header block as HEADERS and as many CONTINUATIONs as it takes. */
+  /** Writes a header block as HEADERS, followed by CONTINUATION frames if necessary. */
   headers(id: number, endStream: boolean, block: Buffer): void {
     let type: number = FrameType.HEADERS;
     let flags = endStream ? Flag.END_STREAM : 0;
@@ -159,7 +159,7 @@ export class FrameWriter {
     writeUint32(this.#output.bytes, body, increment);
   }
 
-  /** `payload`: eight octets. */
+  /** `payload` must be eight bytes. */
   ping(ack: boolean, payload: Uint8Array): void {
     const body = this.#begin(8, FrameType.PING, ack ? Flag.ACK : 0, 0);
     this.#output.bytes.set(payload, body);
@@ -182,7 +182,7 @@ export class FrameWriter {
     this.#output.bytes.set(bytes, at);
   }
 
-  /** @returns where the payload goes. */
+  /** @returns the offset of the payload. */
   #begin(length: number, type: number, flags: number, id: number): number {
     const at = this.#output.reserve(FRAME_HEADER_BYTES + length);
     return writeFrameHeader(this.#output.bytes, at, length, type, flags, id);

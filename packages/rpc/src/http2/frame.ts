@@ -13,9 +13,9 @@ export const FrameType = {
 } as const;
 
 export const Flag = {
-  /** Of SETTINGS and PING. */
+  /** For SETTINGS and PING. */
   ACK: 0x1,
-  /** Of DATA and HEADERS. */
+  /** For DATA and HEADERS. */
   END_STREAM: 0x1,
   END_HEADERS: 0x4,
   PADDED: 0x8,
@@ -33,17 +33,17 @@ export const Setting = {
 } as const;
 
 export const FRAME_HEADER_BYTES = 9;
-/** Payload of one frame that everybody must accept, and the most we accept: SETTINGS_MAX_FRAME_SIZE's default. */
+/** The default of SETTINGS_MAX_FRAME_SIZE, which is also the largest payload that we accept. */
 export const FRAME_BYTES_DEFAULT = 16_384;
 export const FRAME_BYTES_LIMIT = 2 ** 24 - 1;
 export const WINDOW_BYTES_DEFAULT = 65_535;
 export const WINDOW_BYTES_MAX = 2 ** 31 - 1;
 export const STREAM_ID_MAX = 2 ** 31 - 1;
 
-/** What a client sends first (RFC 9113 3.4). */
+/** The client connection preface (RFC 9113 3.4). */
 export const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "latin1");
 
-/** Writes the nine octets of a frame header at `at` and returns where they end. */
+/** Writes a 9-byte frame header at `at`, and returns the offset after it. */
 export function writeFrameHeader(
   out: Uint8Array,
   at: number,
@@ -112,15 +112,12 @@ export type ErrorCode = (typeof ErrorCode)[keyof typeof ErrorCode];
 
 const NAMES = Object.entries(ErrorCode);
 
-/** The name of a code that a peer sent, which need not be one we know. */
+/** The name of an error code. The peer may send an unknown one. */
 export function errorCodeName(code: number): string {
   return NAMES.find(([, known]) => known === code)?.[0] ?? `error code ${code}`;
 }
 
-/**
- * The peer broke the protocol in a way that ends the connection (RFC 9113 5.4.1). Thrown by whatever parses its
- * bytes and caught in one place, where the bytes come in: the peer gets GOAWAY with the code, nobody else notices.
- */
+/** A connection error (RFC 9113 5.4.1). The parsers throw it, and `Connection.read` catches it and sends GOAWAY with the code. */
 export class ConnectionFault extends Error {
   override readonly name = "ConnectionFault";
   readonly code: ErrorCode;

@@ -1,20 +1,20 @@
 /**
- * Headers or trailers of a call, lower-case names. Names ending in `-bin` hold base64 text as it came.
- * A name that came several times is joined with ", " (gRPC over HTTP/2, "Custom-Metadata").
+ * The headers or trailers of a call, with lowercase names. Values of names that end in `-bin` remain base64-encoded. The values of a
+ * repeated name are joined with ", " (gRPC over HTTP/2, "Custom-Metadata").
  */
 export interface Metadata {
   get(name: string): string | undefined;
   entries(): IterableIterator<readonly [string, string]>;
 }
 
-/** Of a name that came several times, the value that came first. Requires: a value of this name holds no ", ". */
+/** Returns the first value of a repeated name. Requires: its values do not contain ", ". */
 export function firstValueOf(metadata: Metadata, name: string): string | undefined {
   const joined = metadata.get(name);
   const end = joined?.indexOf(", ") ?? -1;
   return end < 0 ? joined : joined?.slice(0, end);
 }
 
-/** What a header field means to this package; decided once, when the field enters a table. */
+/** The classification of a header field, computed once when it is decoded. */
 export const FieldKind = {
   REGULAR: 0,
   METHOD: 1,
@@ -48,7 +48,7 @@ const KINDS = new Map<string, FieldKind>([
   ["grpc-encoding", FieldKind.GRPC_ENCODING],
   ["grpc-status", FieldKind.GRPC_STATUS],
   ["grpc-message", FieldKind.GRPC_MESSAGE],
-  // Fields of a connection, which HTTP/2 has no use for (RFC 9113 8.2.2).
+  // Connection-specific fields, which HTTP/2 forbids (RFC 9113 8.2.2).
   ["connection", FieldKind.MALFORMED],
   ["keep-alive", FieldKind.MALFORMED],
   ["proxy-connection", FieldKind.MALFORMED],
@@ -59,13 +59,13 @@ const KINDS = new Map<string, FieldKind>([
 /** Overhead of an entry in the dynamic table and in SETTINGS_MAX_HEADER_LIST_SIZE (RFC 7541 4.1, RFC 9113 6.5.2). */
 export const ENTRY_OVERHEAD = 32;
 
-/** One decoded field. Shared: the same object serves every request that names the table entry. */
+/** A decoded field. All requests that reference the same table entry share one object. */
 export class HeaderField {
   readonly name: string;
-  /** One character for each octet. */
+  /** One character per byte. */
   readonly value: string;
   readonly kind: FieldKind;
-  /** Octets as RFC 7541 4.1 counts them. */
+  /** The size as defined by RFC 7541 4.1. */
   readonly sizeBytes: number;
 
   constructor(name: string, value: string) {
@@ -107,13 +107,13 @@ function isValidValue(value: string): boolean {
   return first !== 0x20 && first !== 0x09 && last !== 0x20 && last !== 0x09;
 }
 
-/** Throws TypeError unless the pair may be sent: a caller's mistake must not become a peer's protocol error. */
+/** Throws a TypeError for an invalid field, so that a caller's mistake does not become a protocol error at the peer. */
 export function requireValidField(name: string, value: string): void {
   if (!isValidName(name) || RESERVED_NAME.test(name))
-    throw new TypeError(`not a metadata name: ${name}`);
+    throw new TypeError(`invalid metadata name: ${name}`);
   if (!isValidValue(value) || !ONE_OCTET_EACH.test(value)) {
     throw new TypeError(
-      `not a metadata value, for ${name}; binary values require a name ending in -bin`,
+      `invalid metadata value for ${name}; binary values require a name ending in -bin`,
     );
   }
 }
@@ -122,7 +122,7 @@ const RESERVED_NAME =
   /^(?:te|content-type|connection|keep-alive|transfer-encoding|upgrade|grpc-.*)$/;
 const ONE_OCTET_EACH = /^[\x20-\x7e]*$/;
 
-/** Metadata as the fields came: a scan over a handful of shared objects is cheaper than a Map of its own. */
+/** Metadata as a list of fields. Scanning a few shared objects is cheaper than building a Map. */
 export class HeaderList implements Metadata {
   readonly #fields: readonly HeaderField[];
 
@@ -151,7 +151,7 @@ export class HeaderList implements Metadata {
 
 export const NO_METADATA: Metadata = new HeaderList([]);
 
-/** Octets as a string, one character each. Faster than `toString("latin1")`, which node's types know. */
+/** Decodes bytes as latin1. Faster than the documented `toString("latin1")`. */
 export function latin1(bytes: Uint8Array, start: number, end: number): string {
   return Buffer.prototype.latin1Slice.call(bytes, start, end);
 }
@@ -174,10 +174,10 @@ const ENTRIES: readonly (readonly [string, string])[] = [
   ["www-authenticate", ""],
 ];
 
-/** Entry `index - 1` is what index `index` means. */
+/** HPACK index `i` is element `i - 1`. */
 export const STATIC_TABLE: readonly HeaderField[] = ENTRIES.map(
   ([name, value]) => new HeaderField(name, value),
 );
 
-/** The first index that means the dynamic table (RFC 7541 2.3.3). */
+/** The first index of the dynamic table (RFC 7541 2.3.3). */
 export const DYNAMIC_INDEX_MIN = STATIC_TABLE.length + 1;

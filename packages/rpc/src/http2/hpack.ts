@@ -8,10 +8,10 @@ import {
 } from "./header-field.ts";
 import { huffmanDecode, huffmanEncode, huffmanLength } from "./huffman.ts";
 
-/** Octets of dynamic table that we use at most, however much the peer offers. */
+/** Maximum size of the encoder's dynamic table, even if the peer offers more. */
 const ENCODER_TABLE_BYTES_MAX = 4096;
 
-/** A passing value longer than this is not worth its place in the table. */
+/** A one-time value longer than this is never added to the table. */
 const NAMING_VALUE_BYTES_MAX = 32;
 
 const STATIC_FIELDS = new Map<string, number>();
@@ -22,26 +22,25 @@ STATIC_TABLE.forEach(({ name, value }, at) => {
 });
 
 /**
- * Encodes header blocks (RFC 7541). It inserts into the peer's table as long as there is room and never evicts: gRPC
- * repeats a few fields for ever, and so an entry's distance from the newest is all that changes. Blocks must
- * leave in the order they were encoded in.
+ * Encodes header blocks (RFC 7541). It adds entries to the dynamic table while there is room and never evicts, because gRPC repeats the
+ * same few fields. Blocks must be sent in the order in which they were encoded.
  */
 export class HpackEncoder {
-  /** Grows with every change of the table: while it stands still, a block encoded once may be sent again. */
+  /** Incremented on every table change. While it is unchanged, an encoded block may be reused. */
   generation = 0;
 
   #block = Buffer.allocUnsafe(256);
   #end = 0;
-  /** Number of the entry, counted from 0 in order of insertion, of each `name\0value` and of each name. */
+  /** The zero-based insertion order of the entry for each `name\0value`, and for each name. */
   readonly #ordinals = new Map<string, number>();
   readonly #nameOrdinals = new Map<string, number>();
   #inserted = 0;
   #tableBytes = 0;
   #tableBytesMax = ENCODER_TABLE_BYTES_MAX;
-  /** A size update owed to the peer at the start of the next block (RFC 7541 4.2). */
+  /** Whether the next block must start with a table size update (RFC 7541 4.2). */
   #resized = false;
 
-  /** The peer announced SETTINGS_HEADER_TABLE_SIZE. A change empties the table: it happens once if ever. */
+  /** Applies SETTINGS_HEADER_TABLE_SIZE. A change clears the table, which in practice happens at most once. */
   setTableBytesMax(offered: number): void {
     const bytesMax = Math.min(offered, ENCODER_TABLE_BYTES_MAX);
     if (bytesMax === this.#tableBytesMax) return;
@@ -64,7 +63,7 @@ export class HpackEncoder {
     this.#integer(0x20, 5, this.#tableBytesMax);
   }
 
-  /** A field whose value will come again: indexed if the table has room. */
+  /** Encodes a field whose value will recur. It is indexed if the table has room. */
   field(name: string, value: string): void {
     const key = `${name}\0${value}`;
     const index = STATIC_FIELDS.get(key) ?? this.#dynamicIndex(this.#ordinals.get(key));
@@ -86,29 +85,26 @@ export class HpackEncoder {
     this.generation += 1;
   }
 
-  /**
-   * A field whose value differs from call to call: its name is indexed where possible, its value is not. The first
-   * short value goes into the table all the same, for the sake of the name.
-   */
+  /** Encodes a field whose value varies between calls. The first short value is added to the table, so that the name can be indexed. */
   passingField(name: string, value: string): void {
     const named = STATIC_NAMES.has(name) || this.#nameOrdinals.has(name);
     if (named || value.length > NAMING_VALUE_BYTES_MAX) this.#literal(0x00, 4, name, value);
     else this.field(name, value);
   }
 
-  /** A field that no intermediary may put into a table either (RFC 7541 7.1.3): passwords and tokens. */
+  /** Encodes a never-indexed field (RFC 7541 7.1.3), for passwords and tokens. */
   secretField(name: string, value: string): void {
     this.#literal(0x10, 4, name, value);
   }
 
-  /** A part of a block that was encoded before, with the table as it stands. */
+  /** Appends fields that were encoded earlier with the current table. */
   append(part: Buffer): void {
     this.#reserve(part.length);
     part.copy(this.#block, this.#end);
     this.#end += part.length;
   }
 
-  /** The block since `begin`: a view that the next block overwrites. */
+  /** Returns the block as a view, which the next block overwrites. */
   end(): Buffer {
     return this.#block.subarray(0, this.#end);
   }
@@ -159,11 +155,11 @@ export class HpackEncoder {
   }
 }
 
-/** Octets of the dynamic table that the peer may use: the protocol's default, which we never change. */
+/** Maximum size of the decoder's dynamic table: the protocol's default, which we never change. */
 const DECODER_TABLE_BYTES_MAX = 4096;
 
 export interface HeaderLimits {
-  /** Octets of a header list as RFC 9113 6.5.2 counts them: names, values and 32 for each field. */
+  /** Size of a header list as defined by RFC 9113 6.5.2: names, values and 32 bytes per field. */
   readonly headerListBytesMax: number;
   readonly headerListPairsMax: number;
 }
@@ -172,16 +168,13 @@ function compressionFault(message: string): ConnectionFault {
   return new ConnectionFault(ErrorCode.COMPRESSION_ERROR, message);
 }
 
-/**
- * Decodes header blocks (RFC 7541). Fields of the dynamic table are objects that are shared by all requests naming
- * them, so a block made of indexes costs no string at all.
- */
+/** Decodes header blocks (RFC 7541). Table entries are shared objects, so a fully indexed block allocates no strings. */
 export class HpackDecoder {
-  /** The fields of the block decoded last, in order. Reused: copy what must outlive the next block. */
+  /** The fields of the last block, in order. The array is reused for the next block. */
   readonly fields: HeaderField[] = [];
-  /** Whether the block decoded last was over a limit. The table followed it all the same, the list is cut short. */
+  /** Whether the last block exceeded a limit. If so, the list is truncated, but the table was still updated. */
   overflowed = false;
-  /** Grows with every change of the dynamic table: while it stands still, equal bytes mean equal fields. */
+  /** Incremented on every change of the dynamic table. While it is unchanged, equal bytes decode to equal fields. */
   tableGeneration = 0;
 
   readonly #limits: HeaderLimits;
@@ -190,7 +183,7 @@ export class HpackDecoder {
   #tableBytes = 0;
   #tableBytesMax = DECODER_TABLE_BYTES_MAX;
   #listBytes = 0;
-  /** Where the integer or string read last ended. */
+  /** The current offset in the block. */
   #at = 0;
 
   constructor(limits: HeaderLimits) {
@@ -238,7 +231,7 @@ export class HpackDecoder {
   #entry(index: number): HeaderField {
     if (index > 0 && index < DYNAMIC_INDEX_MIN) return STATIC_TABLE[index - 1]!;
     const field = this.#table[this.#table.length - 1 - (index - DYNAMIC_INDEX_MIN)];
-    if (index === 0 || field === undefined) throw compressionFault(`no table entry ${index}`);
+    if (index === 0 || field === undefined) throw compressionFault(`invalid header table index ${index}`);
     return field;
   }
 
@@ -248,7 +241,7 @@ export class HpackDecoder {
     return new HeaderField(name, this.#string(block, end));
   }
 
-  /** An integer with an N-bit prefix (RFC 7541 5.1), at most 2^28: more can only be an attack. */
+  /** Reads an integer with an N-bit prefix (RFC 7541 5.1). Values above about 2^28 are rejected as malicious. */
   #integer(block: Uint8Array, end: number, prefixBits: number): number {
     const mask = (1 << prefixBits) - 1;
     let value = block[this.#at]! & mask;
@@ -273,7 +266,7 @@ export class HpackDecoder {
     this.#at = start + length;
     if (!huffman) return latin1(block, start, this.#at);
     const text = huffmanDecode(block, start, this.#at);
-    if (text === null) throw compressionFault("broken Huffman code");
+    if (text === null) throw compressionFault("invalid Huffman code");
     return text;
   }
 
@@ -288,7 +281,7 @@ export class HpackDecoder {
 
   #resize(bytesMax: number): void {
     if (bytesMax > DECODER_TABLE_BYTES_MAX) {
-      throw compressionFault(`table size ${bytesMax} above the agreed maximum`);
+      throw compressionFault(`table size ${bytesMax} exceeds the negotiated maximum`);
     }
     this.tableGeneration += 1;
     this.#tableBytesMax = bytesMax;

@@ -1,10 +1,7 @@
 import { assert } from "@conclave/base";
 import { latin1 } from "./header-field.ts";
 
-/**
- * Length in bits of the code of each octet, then of EOS (RFC 7541 Appendix B). The code is canonical:
- * codes of one length are consecutive in order of symbol, so the lengths say everything.
- */
+/** The code length in bits of each byte, followed by that of EOS (RFC 7541 Appendix B). The code is canonical, so the lengths determine it. */
 // biome-ignore format: sixteen to a line, as a table
 const CODE_LENGTHS = [
   13, 23, 28, 28, 28, 28, 28, 28, 28, 24, 30, 28, 28, 30, 28, 28,
@@ -42,14 +39,14 @@ function canonicalCodes(lengths: readonly number[]): Uint32Array {
       next += 1;
     }
   }
-  assert(next === 2 ** LONGEST, "the Huffman code is complete");
+  assert(next === 2 ** LONGEST, "the Huffman code table is incomplete");
   return codes;
 }
 
 /**
- * The decoder is a machine fed four bits at a time. A state is an inner node of the code tree (0 is the root); the
- * cell of a state and a nibble holds `next state << 9 | symbol + 1`, with 0 in place of a symbol when none
- * ends there, or -1 when EOS was met. No code is shorter than 5 bits, so a nibble ends one symbol at most.
+ * The decoder is a state machine that consumes four bits at a time. A state is an inner node of the code tree (0 is the root). The entry
+ * for a state and a nibble is `next state << 9 | symbol + 1`, with 0 as the low bits if no symbol ends there, or -1 for EOS. No code is
+ * shorter than 5 bits, so a nibble completes at most one symbol.
  */
 const { transitions: TRANSITIONS, accepting: ACCEPTING } = decodingMachine();
 
@@ -99,12 +96,12 @@ function step(children: readonly number[], from: number, nibble: number): number
   return (node << 9) | emitted;
 }
 
-/** Where decoded octets are collected; grows to the longest string met. */
+/** The output buffer. Grows to fit the longest string. */
 let scratch = Buffer.allocUnsafeSlow(1024);
 
-/** Decodes to one character for each octet (latin1), or null if the code is broken (RFC 7541 5.2). */
+/** Decodes to a latin1 string. Returns null if the code is invalid (RFC 7541 5.2). */
 export function huffmanDecode(bytes: Uint8Array, start: number, end: number): string | null {
-  const longest = (end - start) * 2; // two nibbles an octet, one symbol a nibble at most
+  const longest = (end - start) * 2; // two nibbles per byte, and at most one symbol per nibble
   if (scratch.length < longest) scratch = Buffer.allocUnsafeSlow(longest);
   const out = scratch;
   let length = 0;
@@ -136,7 +133,7 @@ export function huffmanLength(text: string): number {
   return (bits + 7) >> 3;
 }
 
-/** Writes the code of a latin1 string at `at` and returns where it ended. Requires: room. */
+/** Encodes a latin1 string at `at`, and returns the end offset. Requires: `out` is large enough. */
 export function huffmanEncode(text: string, out: Uint8Array, at: number): number {
   let position = at;
   let held = 0; // bits not written yet, in the lowest `heldBits` of `held`; fewer than 8 between symbols

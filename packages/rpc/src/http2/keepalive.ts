@@ -5,17 +5,17 @@ export interface KeepaliveLimits {
   readonly keepaliveTimeoutMs: number;
 }
 
-/** The connection under watch. */
+/** The monitored connection. */
 export interface KeepaliveTarget {
-  /** When the peer was last heard. Monotonic ms. */
+  /** When data was last received, in monotonic ms. */
   readonly heardAtMs: number;
-  /** Whether silence may be answered with a PING, and no answer to that with the end. */
+  /** Whether a PING may be sent now, and a missing response may close the connection. */
   readonly mayProbe: boolean;
   sendProbe(): void;
   onSilence(): void;
 }
 
-/** Asks a silent peer for a sign of life (RFC 9113 6.7) and notices when there is none. One timer, moved seldom. */
+/** Pings an idle peer (RFC 9113 6.7) and detects a missing response. Uses one timer, which incoming data does not reset. */
 export class Keepalive {
   readonly #target: KeepaliveTarget;
   readonly #limits: KeepaliveLimits;
@@ -40,7 +40,7 @@ export class Keepalive {
     });
   }
 
-  /** Asks now, unless an answer is awaited already. */
+  /** Sends a PING now, unless one is outstanding. */
   probeNow(): void {
     if (this.#isProbing) return;
     this.stop();

@@ -426,7 +426,7 @@ describe("connections", () => {
     client.clock.advance(9_999);
     client.say(PREFACE); // and no SETTINGS
     client.clock.advance(1);
-    expectCut(client, ErrorCode.SETTINGS_TIMEOUT, "no SETTINGS in time");
+    expectCut(client, ErrorCode.SETTINGS_TIMEOUT, "timed out waiting for SETTINGS");
   });
 
   test("connectionsMax: one more is closed as it comes, and room comes back", () => {

@@ -2,15 +2,15 @@ import type { Clock } from "@conclave/base";
 import { ConnectionFault, ErrorCode } from "./frame.ts";
 import type { HeaderLimits } from "./hpack.ts";
 
-/** A rate that may be exceeded for a moment. */
+/** A rate limit that allows bursts. */
 export interface RateLimit {
-  /** Events allowed at once. Count. */
+  /** Number of events allowed in a burst. */
   readonly burst: number;
-  /** Events allowed in the long run. Count per second. */
+  /** The sustained rate. */
   readonly perSecond: number;
 }
 
-/** Counts events of a peer against a rate. The clock is read only when the burst is used up. */
+/** Rate-limits a peer's events. Reads the clock only when the bucket is empty. */
 export class TokenBucket {
   readonly #clock: Clock;
   readonly #limit: RateLimit;
@@ -32,7 +32,7 @@ export class TokenBucket {
     return true;
   }
 
-  /** Gives tokens back: useful work justifies some of the events counted here. */
+  /** Adds tokens, because useful work justifies some of the counted events. */
   earn(tokens: number): void {
     this.#tokens = Math.min(this.#limit.burst, this.#tokens + tokens);
   }
@@ -44,68 +44,67 @@ export class TokenBucket {
   }
 }
 
-/** What a connection lets its peer do, at either end. */
+/** Limits on the peer, for both clients and servers. */
 export interface ConnectionLimits extends HeaderLimits {
-  /** Octets of one message, read from its prefix before anything is buffered. Over: RESOURCE_EXHAUSTED. */
+  /** Size of one message, checked against its prefix before buffering. A larger message fails with RESOURCE_EXHAUSTED. */
   readonly messageBytesMax: number;
-  /** Octets of one header block before decoding, its CONTINUATIONs included. Over: the connection ends. */
+  /** Size of an encoded header block, including CONTINUATION frames. Exceeding it closes the connection. */
   readonly headerBlockBytesMax: number;
-  /** CONTINUATION frames of one header block (CVE-2024-27316 and its kin). Over: the connection ends. */
+  /** CONTINUATION frames per header block (CVE-2024-27316 and related attacks). Exceeding it closes the connection. */
   readonly continuationFramesMax: number;
   /**
-   * Calls that the peer resets in the same breath as it makes them, and those beyond the streams it may have (CVE-2023-44487). Calls
-   * that it waited for may be given up by the thousand. Over: the connection ends.
+   * Streams that the peer resets as soon as it opens them, or opens beyond the concurrency limit (CVE-2023-44487). Cancelling a pending
+   * call does not count. Exceeding it closes the connection.
    */
   readonly resets: RateLimit;
-  /** Streams that faults of the peer made us reset (CVE-2025-8671). Over: the connection ends. */
+  /** Streams that we reset because of the peer's errors (CVE-2025-8671). Exceeding it closes the connection. */
   readonly faults: RateLimit;
   /**
-   * Frames that cost the peer nothing and us work: PING, SETTINGS, PRIORITY, WINDOW_UPDATE, empty DATA, unknown types
-   * (CVE-2019-9511 to 9518). Each request, each DATA frame and each piece of a long answer earns some back. Over: the
-   * connection ends.
+   * Frames that are cheap to send but cost us work: PING, SETTINGS, PRIORITY, WINDOW_UPDATE, empty DATA and unknown types (CVE-2019-9511 to
+   * 9518). Each request, DATA frame and piece of a large response earns tokens. Exceeding it closes the connection.
    */
   readonly controlFrames: RateLimit;
   /**
-   * Octets waiting in memory for peers to read them, the largest message not counted: of all connections of a server, or of a channel.
-   * Over: those that read nothing are cut, then those for which the most waits.
+   * Total output queued for all connections of a server or channel, excluding the largest message. Above it, stalled connections are closed
+   * first, then those with the most output.
    */
   readonly outputBytesMax: number;
-  /** Octets waiting on the socket above which no stream may add to it: they wait in their streams. */
+  /** Bytes buffered for the socket above which messages are queued in their streams. */
   readonly outputHighWaterBytes: number;
   /**
-   * The same with what cannot wait in streams: their heads and ends, answers to PINGs. Over: nothing is read from the peer until
-   * it reads.
+   * Bytes buffered for the socket, including frames that cannot be queued (headers, trailers, PING responses), above which reading from the
+   * peer pauses.
    */
   readonly outputFullBytes: number;
-  /** Time for the socket to take a write while that much waits. Over: the connection is cut. ms */
+  /** Time allowed for a write to complete above the high-water mark. The connection is then closed. */
   readonly outputStallTimeoutMs: number;
-  /** Octets waiting in one stream above which `send` returns false. */
+  /** Bytes queued in one stream above which `send` returns false. */
   readonly streamHighWaterBytes: number;
-  /** Octets the peer may send on one stream, and on the connection, before we read them. */
+  /** The receive windows of each stream and of the connection. */
   readonly streamWindowBytes: number;
   readonly connectionWindowBytes: number;
-  /** Time for the peer's preface and SETTINGS. Over: the socket is closed. ms */
+  /** Time allowed for the peer's preface and SETTINGS. The socket is then closed. */
   readonly handshakeTimeoutMs: number;
-  /** Silence of the peer after which it is asked for a sign of life. ms; Infinity: never. */
+  /** Idle time after which a PING is sent. Infinity disables keepalive. */
   readonly keepaliveTimeMs: number;
-  /** Time for that sign to come. Over: the connection is dead. ms */
+  /** Time allowed for the response to that PING. The connection is then closed. */
   readonly keepaliveTimeoutMs: number;
 }
 
-/** What a server allows besides. */
+/** Additional limits of a server. */
 export interface ServerLimits extends ConnectionLimits {
-  /** Connections at once: more than files may be open, on most machines. Over: closed as they come. Count. */
+  /** Concurrent connections. Further ones are closed on accept. The default exceeds the open file limit of most machines. */
   readonly connectionsMax: number;
-  /** Streams open on one connection. Over: RST_STREAM REFUSED_STREAM. Count. */
+  /** Open streams per connection. Further ones get RST_STREAM REFUSED_STREAM. */
   readonly concurrentStreamsMax: number;
   /**
-   * What all connections together bring in, in one turn of the event loop. Over: the rest waits for the next turn, with its
-   * sockets held back, while small chunks are let through. Octets.
+   * Input processed per event loop turn, across all connections. The rest waits for the next turn with its sockets paused. Small chunks are
+   * exempt.
    */
   readonly turnIntakeBytesMax: number;
-  /** Shortest time between PINGs of a client that are not answers to our own work. ms (etcd: 5 s) */
+  /** Minimum interval between a client's PINGs, unless we have sent it data in between (etcd: 5 s). */
   readonly pingIntervalMinMs: number;
-  /** PINGs in excess of that, in a row, before GOAWAY `too_many_pings`. Count. (grpc-go: 2) */
+  /** Consecutive violations of that interval allowed before GOAWAY `too_many_pings` (grpc-go: 2). */
   readonly pingStrikesMax: number;
 }
 
@@ -138,7 +137,7 @@ export const SERVER_LIMITS: ServerLimits = {
   pingStrikesMax: 2,
 };
 
-/** A client trusts the server it chose more than a server trusts whoever connects. */
+/** The limits are looser, because a client chooses its server, whereas anyone can connect to a server. */
 export const CLIENT_LIMITS: ConnectionLimits = {
   ...SERVER_LIMITS,
   messageBytesMax: 2 ** 31 - 1,
@@ -151,7 +150,7 @@ export const CLIENT_LIMITS: ConnectionLimits = {
   keepaliveTimeoutMs: 10_000,
 };
 
-/** Streams that we reset and whose late frames are therefore no fault of the peer (RFC 9113 5.4.2). Count. */
+/** Number of recently reset streams whose late frames are tolerated (RFC 9113 5.4.2). */
 const REMEMBERED_RESETS = 2_048;
 
 interface ResetLimits {
@@ -159,7 +158,7 @@ interface ResetLimits {
   readonly faults: RateLimit;
 }
 
-/** Remembers the streams we reset, and counts the resets that the peer is to blame for. */
+/** Remembers the streams that we reset, and rate-limits the resets that the peer causes. */
 export class ResetLedger {
   readonly #resets: TokenBucket;
   readonly #faults: TokenBucket;
@@ -170,12 +169,12 @@ export class ResetLedger {
     this.#faults = new TokenBucket(limits.faults, clock);
   }
 
-  /** One more call that the peer made in vain. Throws ConnectionFault when it is one too many. */
+  /** Counts a stream that was reset immediately or refused. Throws ConnectionFault above the limit. */
   chargeReset(): void {
     if (!this.#resets.take()) throw tooMany();
   }
 
-  /** One more that its faults made us reset. Throws as {@link chargeReset}. */
+  /** Counts a stream error. Throws like {@link chargeReset}. */
   chargeFault(): void {
     if (!this.#faults.take()) throw tooMany();
   }

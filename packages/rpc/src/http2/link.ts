@@ -4,7 +4,7 @@ import type { Clock } from "@conclave/base";
 import { watchPeerExit } from "./peer-exit.ts";
 import { type Route, routeOf } from "./route.ts";
 
-/** What is known about the connection a call came on. */
+/** Identifies the remote end of a call's connection. */
 export interface PeerAddress {
   readonly remoteAddress: string;
   readonly remotePort: number;
@@ -12,41 +12,41 @@ export interface PeerAddress {
   readonly certificateName: string | null;
 }
 
-/** Who reads from a {@link ByteLink}. Never called from inside a call to the link. */
+/** The callbacks of a {@link ByteLink}. They are never called synchronously from one of its methods. */
 export interface LinkReceiver {
-  /** `chunk` belongs to the receiver, for good. */
+  /** The receiver owns `chunk`. */
   onBytes(chunk: Buffer): void;
-  /** Nothing written is held any more: every chunk may be reused. */
+  /** The last write has completed, and its chunks may be reused. */
   onWritten(): void;
-  /** The link is gone; the last call. `cause` is null after an orderly end. */
+  /** The link is closed, and no further callbacks follow. `cause` is null after a normal close. */
   onClosed(cause: Error | null): void;
 }
 
 /** A byte stream to a peer: a socket, or one end of an in-memory pair. */
 export interface ByteLink {
   readonly peer: PeerAddress;
-  /** Whether the other end proved to speak over TLS; decides `:scheme`. */
+  /** Whether the link uses TLS. Determines `:scheme`. */
   readonly encrypted: boolean;
   start(receiver: LinkReceiver): void;
   /**
-   * Takes the chunks in order. True: they are out of our hands already. False: they are read from until `onWritten`,
-   * and no further write may come before.
+   * Writes the chunks in order. Returns true if the write has completed. Otherwise the chunks are in use, and no further write is allowed,
+   * until `onWritten`.
    */
   write(chunks: readonly Buffer[]): boolean;
-  /** Stops or goes on reading: what the peer sends meanwhile waits in the kernel. */
+  /** Pauses or resumes reading. The kernel buffers the input meanwhile. */
   pause(): void;
   resume(): void;
-  /** Closes our direction once everything written is out. */
+  /** Closes the sending side once all output is written. */
   end(): void;
-  /** Ends both directions now. `onClosed` follows, later. */
+  /** Closes both directions immediately. `onClosed` is called asynchronously. */
   destroy(): void;
   /** The addresses of both ends; null or absent if the link has none. */
   route?(): Route | null;
-  /** Calls back, before `onClosed`, if the peer closes in order and its socket is then gone. Requires: a route. */
+  /** Calls back, before `onClosed`, if the peer sends a FIN and its socket no longer exists. Requires: a route. */
   watchPeerExit?(clock: Clock, onExit: () => void): void;
 }
 
-/** A TCP, TLS or unix socket. The socket must have an 'error' listener from its first moment on: this adds one. */
+/** A TCP, TLS or Unix socket. The constructor adds the 'error' listener that a socket needs from the start. */
 export class SocketLink implements ByteLink {
   readonly peer: PeerAddress;
   readonly encrypted: boolean;
@@ -55,7 +55,7 @@ export class SocketLink implements ByteLink {
 
   constructor(socket: Socket) {
     this.#socket = socket;
-    // 'close' always follows. It brings the error along with `errored`, save for an alert that ends a connection over TLS 1.3.
+    // 'close' always follows. `errored` then holds the error, except after a fatal TLS 1.3 alert.
     socket.on("error", (error) => {
       this.#error = error;
     });
@@ -83,7 +83,7 @@ export class SocketLink implements ByteLink {
     for (let at = 0; at < last; at += 1) socket.write(chunks[at]!);
     socket.write(chunks[last]!, this.#onWritten);
     if (last > 0) socket.uncork();
-    // Mostly the kernel takes everything inside write(), and node says so by counting nothing as waiting.
+    // Usually the kernel accepts everything during write(), and Node then reports no buffered bytes.
     return socket.writableLength === 0;
   }
 

@@ -1,33 +1,32 @@
 import type { Clock } from "@conclave/base";
 import type { AtTurnEnd } from "./turn.ts";
 
-/** A peer that output waits for. */
+/** A connection with queued output. */
 export interface OutputHolder {
-  /** Octets that wait for it. */
+  /** Bytes queued for the peer. */
   heldBytes: number;
-  /** When the peer last took some of them. Monotonic ms. */
+  /** When the peer last accepted output, in monotonic ms. */
   readonly tookAtMs: number;
-  /** Ends the connection, and gives back what it held. */
+  /** Closes the connection and releases its queued output. */
   cut(): void;
 }
 
-/** A buffer from here on is counted once, however many streams wait to send it: it may be the event of many watches. Octets. */
+/** A buffer of at least this size is counted once, even if many streams queue it, as with an event for many watches. */
 const SHARED_BYTES_MIN = 64 * 1024;
-/** A peer that took nothing for so long is cut before others. ms */
+/** A peer that has accepted nothing for this long is disconnected first. */
 const STALLED_MS = 5_000;
 
 /**
- * The memory that waits for slow peers, over all connections together: a few may take in very large answers, a crowd that
- * reads nothing may not take the memory of the process. Over the limit connections are cut at the end of the turn, when nobody is in the
- * middle of a call: those that take nothing first, then those that hold the most. The largest buffer does not count, so that
- * one answer may be larger than the limit.
+ * Limits the memory queued for slow peers across all connections. A few peers may receive very large responses, but many peers that do not
+ * read must not exhaust the process's memory. Above the limit, connections are closed at the end of the turn, when no handler is running:
+ * stalled ones first, then those that hold the most. The largest buffer is not counted, so a single response may exceed the limit.
  */
 export class OutputBudget {
   readonly #bytesMax: number;
   readonly #clock: Clock;
   readonly #atTurnEnd: AtTurnEnd;
   readonly #holders = new Set<OutputHolder>();
-  /** Large buffers, with how many times each waits. */
+  /** Reference counts of large buffers. */
   readonly #shared = new Map<ArrayBufferLike, number>();
   #bytes = 0;
   #isAsked = false;
@@ -38,7 +37,7 @@ export class OutputBudget {
     this.#atTurnEnd = atTurnEnd;
   }
 
-  /** Octets that wait. */
+  /** Total bytes queued. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -57,7 +56,7 @@ export class OutputBudget {
     this.#atTurnEnd(this.#onTurnEnd);
   }
 
-  /** The piece was sent, or nobody waits for it any more. */
+  /** The piece was sent or discarded. */
   release(holder: OutputHolder, piece: Buffer): void {
     holder.heldBytes -= piece.length;
     if (holder.heldBytes === 0) this.#holders.delete(holder);

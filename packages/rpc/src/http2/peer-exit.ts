@@ -23,8 +23,8 @@ const PROBE_DELAYS_MS = [1, 1, 2, 4, 8, 16, 32, 64, 128, 256, 512];
 const TCP_KEEP_ALIVE_MS = 15_000;
 
 /**
- * The client's part: the socket sends GOAWAY before any close, whatever its cause. Node itself ends and destroys sockets through
- * these two methods.
+ * The client side: makes the socket send GOAWAY before every close, whatever its cause. Node itself also closes sockets through `end` and
+ * `destroy`.
  */
 export function announceClose(socket: Socket): void {
   const destroy = socket.destroy.bind(socket);

@@ -11,7 +11,7 @@ import {
 import type { HpackEncoder } from "./hpack.ts";
 import type { Stream } from "./stream.ts";
 
-/** The end that settings of the peer apply to. */
+/** The connection state that the peer's settings affect. */
 export interface SettingsTarget {
   readonly encoder: HpackEncoder;
   readonly outflow: Outflow;
@@ -35,7 +35,7 @@ export function applySettings(
         target.encoder.setTableBytesMax(value);
         break;
       case Setting.ENABLE_PUSH:
-        if (value > 1) throw new ConnectionFault(ErrorCode.PROTOCOL_ERROR, "ENABLE_PUSH above 1");
+        if (value > 1) throw new ConnectionFault(ErrorCode.PROTOCOL_ERROR, "ENABLE_PUSH must be 0 or 1");
         break;
       case Setting.MAX_CONCURRENT_STREAMS:
         target.peerStreamsMax = value;
@@ -44,9 +44,9 @@ export function applySettings(
         applyInitialWindow(target.outflow, streams, value);
         break;
       case Setting.MAX_FRAME_SIZE:
-        // We stay with frames of the default size: they keep streams taking turns.
+        // We keep the default frame size, so that streams are interleaved fairly.
         if (value < FRAME_BYTES_DEFAULT || value > FRAME_BYTES_LIMIT) {
-          throw new ConnectionFault(ErrorCode.PROTOCOL_ERROR, "MAX_FRAME_SIZE out of bounds");
+          throw new ConnectionFault(ErrorCode.PROTOCOL_ERROR, "MAX_FRAME_SIZE out of range");
         }
         break;
       default:
@@ -54,17 +54,17 @@ export function applySettings(
   }
 }
 
-/** The change of the initial window moves the window of every open stream, below zero if need be (RFC 9113 6.9.2). */
+/** A new initial window size adjusts the window of every open stream, possibly below zero (RFC 9113 6.9.2). */
 function applyInitialWindow(outflow: Outflow, streams: Iterable<Stream>, value: number): void {
   if (value > WINDOW_BYTES_MAX) {
-    throw new ConnectionFault(ErrorCode.FLOW_CONTROL_ERROR, "INITIAL_WINDOW_SIZE above 2^31-1");
+    throw new ConnectionFault(ErrorCode.FLOW_CONTROL_ERROR, "INITIAL_WINDOW_SIZE exceeds 2^31-1");
   }
   const change = value - outflow.initialStreamWindow;
   outflow.initialStreamWindow = value;
   if (change === 0) return;
   for (const stream of streams) {
     if (!outflow.widenStream(stream, change)) {
-      throw new ConnectionFault(ErrorCode.FLOW_CONTROL_ERROR, "stream window above 2^31-1");
+      throw new ConnectionFault(ErrorCode.FLOW_CONTROL_ERROR, "stream window exceeds 2^31-1");
     }
   }
 }

@@ -1,11 +1,11 @@
-/** Places of a new table, and of the largest. Count; powers of two. */
+/** The initial and maximum number of slots. Both are powers of two. */
 const PLACES_MIN = 8;
 const PLACES_MAX = 1_024;
 const NO_ID = 0;
 
 /**
- * The open streams of a connection, by id. Ids rise by two and most streams end soon, so the newest lie in a ring. A stream that is
- * still open when the ring comes round moves into a map.
+ * The open streams of a connection, by id. Ids increase by two and most streams are short-lived, so the newest are kept in a ring. A stream
+ * that is still open when the ring wraps around moves to a map.
  *
  * V8 rebuilds a `Map` after a few deletions, in the old generation once the map lives there. With all streams in a map, each call left
  * garbage that only a full collection removes.

@@ -1,25 +1,25 @@
 import { Status, type StatusCode } from "@conclave/base";
 import { type ErrorCode, writeUint32 } from "./frame.ts";
 
-/** Octets before each message: one flag, four of length (gRPC over HTTP/2, "Length-Prefixed-Message"). */
+/** The message prefix: one flag byte and four length bytes (gRPC over HTTP/2, "Length-Prefixed-Message"). */
 export const MESSAGE_PREFIX_BYTES = 5;
-/** A longer message is given room as it arrives, so that a prefix alone cannot claim much memory. */
+/** The buffer for a longer message grows as data arrives, so that a prefix alone cannot allocate much memory. */
 const FIRST_ROOM_BYTES = 64 * 1024;
 
-/** Takes the messages that a {@link MessageReader} finds. */
+/** Receives the messages of a {@link MessageReader}. */
 interface MessageSink {
-  /** A view, valid until this returns; with `owned` it is the receiver's for good. */
+  /** The message is valid only until this returns, unless `owned` is true. */
   onMessage(message: Buffer, owned: boolean): void;
-  /** The peer sent what we cannot take; no further message follows. */
+  /** The peer sent an unacceptable message. No further messages follow. */
   onBadMessage(code: StatusCode, text: string): void;
 }
 
-/** Cuts the DATA of one stream into messages. A message that lies whole in one frame is not copied. */
+/** Splits a stream's DATA into messages. A message contained in one frame is not copied. */
 export class MessageReader {
   bytesMax = 0;
-  /** `grpc-encoding` of the peer, null if it named none. Only decides how a compressed message is refused. */
+  /** The peer's `grpc-encoding`, or null. Only determines the error for a compressed message. */
   encoding: string | null = null;
-  /** Set to read no further; what comes is dropped. */
+  /** When set, further input is discarded. */
   stopped = false;
 
   #prefixBytes = 0;
@@ -99,7 +99,7 @@ export class MessageReader {
     return false;
   }
 
-  /** Copies into the body of a message that spans frames; hands it over once it is whole. */
+  /** Accumulates a message that spans frames, and delivers it once it is complete. */
   #fill(bytes: Buffer, at: number, end: number, sink: MessageSink): number {
     let body = this.#body!;
     const taken = Math.min(end - at, this.#length - this.#filled);
@@ -121,23 +121,23 @@ export class MessageReader {
   }
 }
 
-/** A message up to here is copied to its prefix when it has to wait: that costs less than two pieces. Octets. */
+/** A queued message below this size is copied behind its prefix, which is cheaper than queueing two buffers. */
 const COPIED_BYTES_MAX = 2 * 1024;
 
-/** Why a stream is over before both sides said all they had to say. */
+/** Why a stream ended before both sides had closed it. */
 export type StreamLoss =
-  /** RST_STREAM came. `code` need not be one we know. */
+  /** RST_STREAM was received. `code` may be unknown. */
   | { readonly kind: "reset"; readonly code: number }
   /** The peer broke the protocol on this stream, and we reset it. */
   | { readonly kind: "fault"; readonly code: ErrorCode; readonly message: string }
-  /** GOAWAY said that the peer never looked at it. */
+  /** GOAWAY indicated that the peer did not process the stream. */
   | { readonly kind: "unseen"; readonly message: string }
-  /** The connection is gone. */
+  /** The connection was closed. */
   | { readonly kind: "disconnected"; readonly message: string };
 
 /**
- * One HTTP/2 stream, as the connection sees it: states, windows, and what waits to be sent. A call extends it.
- * Invariant: a stream is in its connection's map from its first HEADERS until both sides are closed or it is lost.
+ * The connection's view of an HTTP/2 stream: its state, windows and send queue. Calls extend this class.
+ * Invariant: a stream is in its connection's table from its first HEADERS until both sides are closed or it is lost.
  */
 export abstract class Stream implements MessageSink {
   /** 0 while it belongs to no connection. */
@@ -147,35 +147,35 @@ export abstract class Stream implements MessageSink {
   /** The peer sent END_STREAM or RST_STREAM. */
   remoteClosed = false;
 
-  /** Which of the connection's reads brought it; 0 for a stream of ours. */
+  /** The number of the connection's read that opened the stream, or 0 if we opened it. */
   openedAtRead = 0;
-  /** DATA octets the peer lets us send; negative after it shrank its initial window (RFC 9113 6.9.2). */
+  /** The send window in bytes. Negative if the peer reduced its initial window (RFC 9113 6.9.2). */
   sendWindow = 0;
-  /** DATA octets the peer may still send. */
+  /** The receive window in bytes. */
   receiveWindow = 0;
-  /** DATA octets read and not yet given back to the peer by WINDOW_UPDATE. */
+  /** Bytes received since the last WINDOW_UPDATE. */
   consumedBytes = 0;
-  /** No window is given back while set. */
+  /** While set, the receive window is not replenished. */
   paused = false;
-  /** DATA octets that `content-length` still promises, -1 if there was none. */
+  /** Remaining bytes according to `content-length`, or -1 without that header. */
   bodyBytesLeft = -1;
   readonly reader = new MessageReader();
 
-  /** Length-prefixed messages waiting for window, oldest first, the first of them sent up to `queueOffset`. */
+  /** Queued output, oldest first. The first buffer has been sent up to `queueOffset`. */
   readonly queue: Buffer[] = [];
   queueOffset = 0;
   queuedBytes = 0;
   /** END_STREAM (client) or trailers (server) follow the queue. */
   endQueued = false;
-  /** In the connection's list of streams with something to send. */
+  /** Whether the stream is in the connection's list of senders. */
   listedAsSender = false;
-  /** `send` said false and `onDrain` was not yet called. */
+  /** `send` returned false, and `onDrain` has not been called yet. */
   wantsDrain = false;
 
   /**
-   * Puts a message, with its prefix, at the end of the queue. A long one is not copied: nobody may change it any more. Of one
-   * in two pieces the first is copied in any case.
-   * @returns the octets added
+   * Queues a message with its prefix. A long message is not copied, and must not be modified afterwards. If `rest` is not empty, `message`
+   * is always copied.
+   * @returns the number of bytes queued
    */
   queueMessage(message: Uint8Array, rest?: Uint8Array): number {
     const restBytes = rest?.length ?? 0;
@@ -192,13 +192,13 @@ export abstract class Stream implements MessageSink {
     return MESSAGE_PREFIX_BYTES + length;
   }
 
-  /** Puts a part of a message, or a prefix, at the end of the queue as it is. Nobody may change it any more. */
+  /** Queues part of a message, or a prefix, without copying. It must not be modified afterwards. */
   queuePiece(piece: Uint8Array): void {
     this.queue.push(asBuffer(piece));
     this.queuedBytes += piece.length;
   }
 
-  /** Makes the record fit for a new life. */
+  /** Resets the object for reuse. */
   protected resetStream(): void {
     this.id = 0;
     this.localClosed = false;
@@ -214,7 +214,7 @@ export abstract class Stream implements MessageSink {
     this.wantsDrain = false;
   }
 
-  /** DATA came: octets of gRPC's messages, unless the stream is something else. */
+  /** Handles DATA. By default it is parsed as gRPC messages. */
   onBody(bytes: Buffer, start: number, end: number): void {
     this.reader.read(bytes, start, end, this);
   }
@@ -223,13 +223,13 @@ export abstract class Stream implements MessageSink {
   abstract onBadMessage(code: StatusCode, text: string): void;
   /** The peer will send no more. Not called after `onLost`. */
   abstract onRemoteEnd(): void;
-  /** The queue is empty: write what `endQueued` stands for. */
+  /** Writes the end of the stream, once the queue is empty and `endQueued` is set. */
   abstract writeEnd(): void;
-  /** There is room again after `send` said false. */
+  /** The stream is writable again after `send` returned false. */
   abstract onSendable(): void;
-  /** The stream is out of the connection's map before its time; nothing else follows. */
+  /** The stream ended abnormally and was removed from the table. No further callbacks follow. */
   abstract onLost(loss: StreamLoss): void;
-  /** The stream is out of the map, both sides being closed. The last call. */
+  /** Both sides are closed and the stream was removed from the table. No further callbacks follow. */
   abstract onFinished(): void;
 }
 

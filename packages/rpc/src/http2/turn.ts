@@ -1,15 +1,14 @@
 import type { Clock } from "@conclave/base";
 
-/** Calls back at the end of the current turn of the event loop, once for each time asked. */
+/** Schedules a callback for the end of the current event loop turn. */
 export type AtTurnEnd = (callback: () => void) => void;
 
-/** What is asked for while the end of a turn is running still belongs to this turn, so many times. Count. */
+/** Callbacks scheduled during the end of a turn still run in that turn, for up to this many rounds. */
 const ROUNDS = 4;
 
 /**
- * The turn of node's event loop: `setImmediate` runs after all sockets that were readable have been read, so
- * whatever they caused leaves in one write per socket. One immediate serves all who ask in a turn; work that is done
- * at its end may ask again, and its output leaves in the same turn.
+ * Uses Node's event loop. `setImmediate` runs after all readable sockets have been read, so the resulting output needs one write per
+ * socket. All callbacks of a turn share one immediate, and may schedule further callbacks for the same turn.
  */
 export function eventLoopTurn(): AtTurnEnd {
   let waiting: (() => void)[] = [];
@@ -34,7 +33,7 @@ export function eventLoopTurn(): AtTurnEnd {
   };
 }
 
-/** A turn that ends when a clock says so: the deterministic one. */
+/** A deterministic implementation that uses zero-delay timers. */
 export function clockTurn(clock: Clock): AtTurnEnd {
   return (callback) => {
     clock.setTimer(0, callback);

@@ -1,21 +1,21 @@
-/** Answers that are worth a write of their own while more are being computed for others. Count. */
+/** Number of consecutive responses to one connection that justify an early write. */
 export const EARLY_ANSWERS_MIN = 8;
 
 interface AnsweredConnection {
-  /** Hands over what is written, and does nothing else: whoever computes the next answer is in the middle of it. */
+  /** Only flushes the output, because a handler is running. */
   flushEarly(): void;
 }
 
 /**
- * Requests are read one connection after the other, and answered in that order. So when the next connection has its turn, the one
- * before is mostly done, and what it was told leaves at once instead of at the end of the turn: its callers go on while the others'
- * answers are computed. A few answers wait for the end: a write for each of them would cost both ends more than it brings.
+ * Requests are read and answered one connection at a time, so when responses for the next connection begin, the previous one is usually
+ * done. Its output is flushed immediately, and its callers can continue while the other responses are computed. Short runs wait for the end
+ * of the turn, because the extra writes would cost more than they save.
  */
 export class AnswerRuns {
   #connection: AnsweredConnection | null = null;
   #answers = 0;
 
-  /** `connection` is about to be told an answer. */
+  /** Call before writing a response to `connection`. */
   next(connection: AnsweredConnection): void {
     if (this.#connection === connection) {
       this.#answers += 1;
@@ -26,7 +26,7 @@ export class AnswerRuns {
     this.#answers = 1;
   }
 
-  /** What the connection was told leaves now, or it is gone. */
+  /** The connection is being flushed, or has closed. */
   end(connection: AnsweredConnection): void {
     if (this.#connection !== connection) return;
     this.#connection = null;

@@ -6,48 +6,46 @@ import type { PeerAddress } from "../http2/link.ts";
 import type { MethodCounts } from "./method-counts.ts";
 import type { Method, ServerCore } from "./server-core.ts";
 
-/** A call that came to this process another way than over gRPC, such as JSON over HTTP. */
+/** A call that arrived by another protocol than gRPC, such as JSON over HTTP. */
 export interface DirectRequest {
   readonly path: string;
   readonly metadata: Metadata;
   readonly peer: PeerAddress;
-  /** Monotonic ms after which nobody waits for the answer; Infinity: any time. */
+  /** The deadline in monotonic ms, or Infinity. */
   readonly deadlineMs: number;
 }
 
-/** Who asked. Never called again after `onEnd`, or after the call was cancelled. */
+/** The caller's callbacks. None is called after `onEnd` or after cancellation. */
 export interface DirectCaller {
   /**
-   * An answer: one of a unary call, any number of a stream. `rest` is its end, where many answers end alike. Both are free again when this
-   * returns.
-   * @returns false if enough waits to be taken in: {@link DirectCall.drained} says when there is room again
+   * Delivers a response message. `rest` is a suffix that many messages share. Both are valid only until this returns.
+   * @returns false if the caller's buffer is full, in which case it calls {@link DirectCall.drained} later
    */
   onMessage(message: Uint8Array, rest?: Uint8Array): boolean;
-  /** As `onMessage`, for a part of the one answer of a unary call. */
+  /** Like `onMessage`, for part of a unary response. */
   onPiece(piece: Uint8Array): boolean;
   onEnd(code: StatusCode, message: string): void;
   /** Whether `onMessage` would return true. */
   readonly writable: boolean;
-  /** The handler has enough to do, or can go on: of requests in a stream. */
+  /** Pauses or resumes the requests of a stream. */
   pause(): void;
   resume(): void;
 }
 
-/** The caller's end of a call that is under way. */
+/** The caller's handle for a call in progress. */
 export interface DirectCall {
-  /** Brings a request: one if the method is unary. The bytes are the caller's again when this returns. */
+  /** Delivers a request message, exactly one for a unary method. The bytes may be reused once this returns. */
   request(message: Uint8Array): void;
-  /** No more requests come. */
+  /** Signals the end of the requests. */
   requestsEnd(): void;
-  /** Nobody waits for the answer any more. */
   cancel(): void;
-  /** There is room for answers again. */
+  /** Signals that the caller can accept responses again. */
   drained(): void;
 }
 
 const DEADLINE_TEXT = "context deadline exceeded";
 
-/** Calls a method as it is registered, guards and all, within the limits and deadlines of calls over gRPC. */
+/** Calls a registered method, including its guards, with the same limits and deadlines as over gRPC. */
 export function callDirectly(
   core: ServerCore,
   request: DirectRequest,
@@ -63,7 +61,7 @@ export function callDirectly(
 
 const OVER: DirectCall = { request() {}, requestsEnd() {}, cancel() {}, drained() {} };
 
-/** What both kinds have in common: one end, a deadline, a limit for messages. */
+/** The common part of unary and streaming calls: completion, deadline and message size limit. */
 abstract class Direct implements Expiring {
   readonly path: string;
   readonly metadata: Metadata;
@@ -93,7 +91,7 @@ abstract class Direct implements Expiring {
     if (this.deadlineMs !== Number.POSITIVE_INFINITY) core.deadlines.add(this);
   }
 
-  /** @returns false if it was over already */
+  /** @returns false if the call had already ended */
   protected finish(code: StatusCode): boolean {
     if (this.isOver) return false;
     this.isOver = true;
@@ -102,7 +100,7 @@ abstract class Direct implements Expiring {
     return true;
   }
 
-  /** Ends the call for a reason that its handler had no say in. */
+  /** Ends the call for an external reason, and notifies the handler. */
   protected endWith(code: StatusCode, message: string): void {
     if (!this.finish(code)) return;
     this.caller.onEnd(code, message);
@@ -119,7 +117,7 @@ abstract class Direct implements Expiring {
     if (this.finish(Status.CANCELLED)) this.tellCancelled();
   }
 
-  /** @returns whether its handler is to have it; else the call is over */
+  /** @returns whether to pass the message to the handler. If not, the call has ended. */
   protected takes({ length }: Uint8Array): boolean {
     if (this.isOver) return false;
     this.counts.onReceived(length);
@@ -130,7 +128,7 @@ abstract class Direct implements Expiring {
     return false;
   }
 
-  // What gRPC's own frames carry has no place in an answer in JSON.
+  // JSON responses do not carry gRPC metadata.
   addInitialMetadata(): void {}
   addTrailingMetadata(): void {}
 
@@ -177,7 +175,7 @@ class DirectUnary extends Direct implements UnaryCall, DirectCall {
     if (this.finish(code)) this.caller.onEnd(code, message);
   }
 
-  /** Answers that wait are limited where they are written: a connection of HTTP/1 has one. */
+  /** The transport limits queued responses. An HTTP/1 connection has only one at a time. */
   readonly hasRoom = true;
 
   whenRoom(callback: () => void): void {
@@ -190,8 +188,8 @@ class DirectUnary extends Direct implements UnaryCall, DirectCall {
   }
 
   sendPiece(piece: Uint8Array): boolean {
-    assert(!this.isOver, "a piece that nobody waits for");
-    assert(piece.length <= this.#octetsLeft, "no more than was announced");
+    assert(!this.isOver, "cannot send a piece after the call has ended");
+    assert(piece.length <= this.#octetsLeft, "a piece exceeds the announced response length");
     this.#octetsLeft -= piece.length;
     const isWritable = this.caller.onPiece(piece);
     if (this.#octetsLeft === 0 && this.finish(Status.OK)) this.caller.onEnd(Status.OK, "");
@@ -207,7 +205,7 @@ class DirectUnary extends Direct implements UnaryCall, DirectCall {
 }
 
 class DirectStream extends Direct implements ServerStream, DirectCall {
-  /** The caller has taken in what it was told. */
+  /** The caller consumes each message synchronously. */
   readonly queuedBytes = 0;
   readonly convertsMessages = true;
   readonly #handler: ServerStreamHandler;

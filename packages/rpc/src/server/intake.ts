@@ -1,29 +1,29 @@
 import type { AtTurnEnd } from "../http2/turn.ts";
 
-/** Who gets its bytes when it is their turn. */
+/** A connection whose input is scheduled. */
 export interface IntakeReader {
-  /** Takes a chunk in. */
+  /** Processes a chunk. */
   read(chunk: Buffer): void;
-  /** Stops or goes on reading from the peer, for this reason. */
+  /** Pauses or resumes reading from the peer. */
   pauseReading(reason: "intake"): void;
   resumeReading(reason: "intake"): void;
 }
 
-/** Chunks no longer than this never wait: a heartbeat, a keep-alive, a lone request. Bytes. */
+/** Chunks up to this size, such as a heartbeat, a keep-alive or a single request, are exempt from the limit. */
 const SMALL_BYTES_MAX = 1_024;
 
 /**
- * What all connections of a server may bring in, in one turn of the event loop. A crowd that sends more waits for the next
- * turn, in order of arrival and with its sockets held back: turns stay short, and whoever asks for little is served
- * in each of them. Holds one chunk of a socket for each connection that waits, rarely two.
+ * Limits the input that a server processes per event loop turn. The excess waits for the next turn in arrival order, with its sockets
+ * paused. This keeps turns short, and lets small requests be served in every turn. It buffers one chunk per waiting connection, or rarely
+ * two.
  */
 export class Intake {
   readonly #bytesPerTurn: number;
   readonly #atTurnEnd: AtTurnEnd;
   #leftBytes: number;
-  /** First in, first out. Those of one connection stay in order. */
+  /** A FIFO queue, which preserves the order within each connection. */
   #waiting: { readonly reader: IntakeReader; readonly chunk: Buffer }[] = [];
-  /** How many chunks of each waiting reader. */
+  /** The number of queued chunks per reader. */
   readonly #counts = new Map<IntakeReader, number>();
   #isAsked = false;
 
@@ -33,7 +33,6 @@ export class Intake {
     this.#atTurnEnd = atTurnEnd;
   }
 
-  /** Readers that wait. */
   get waitingCount(): number {
     return this.#counts.size;
   }
@@ -42,7 +41,7 @@ export class Intake {
     return this.#counts.has(reader);
   }
 
-  /** Gives the chunk to its reader: at once, or in a later turn. */
+  /** Passes the chunk to its reader, immediately or in a later turn. */
   admit(reader: IntakeReader, chunk: Buffer): void {
     const isSmall = chunk.length <= SMALL_BYTES_MAX;
     if (this.#counts.size > 0 && this.#counts.has(reader)) this.#wait(reader, chunk);
@@ -53,7 +52,7 @@ export class Intake {
     }
   }
 
-  /** Forgets what a reader that is gone still had to read. */
+  /** Discards the queued chunks of a closed reader. */
   forget(reader: IntakeReader): void {
     this.#counts.delete(reader);
   }
@@ -84,7 +83,7 @@ export class Intake {
       const { reader, chunk } = this.#waiting[taken]!;
       taken += 1;
       const waited = this.#counts.get(reader);
-      if (waited === undefined) continue; // It is gone.
+      if (waited === undefined) continue; // The reader has closed.
       const left = waited - 1;
       if (left > 0) this.#counts.set(reader, left);
       else this.#counts.delete(reader);

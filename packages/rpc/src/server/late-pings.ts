@@ -1,30 +1,30 @@
 import type { Clock, Timer } from "@conclave/base";
 
-/** From here on a measuring PING's answer leaves with whatever leaves next. Milliseconds. */
+/** After this delay, a deferred PING acknowledgement is sent with the next output. */
 export const PING_ANSWER_RIDES_MS = 5;
-/** How late it is answered at most, if nothing else leaves. Milliseconds. */
+/** The maximum delay if there is no other output. */
 export const PING_ANSWER_LATE_MS = 20;
-/** With so many to be answered they are answered at once. Count. */
+/** This many deferred PINGs are acknowledged immediately. */
 export const LATE_PINGS_MAX = 8;
 /**
- * Octets beside which a PING is answered at once: half of what grpc-go takes for the way's product of bandwidth and delay at
- * first, so that it never widens its windows by an answer that we held back.
+ * Above this much output, a PING is acknowledged immediately. It is half of grpc-go's initial estimate of the bandwidth-delay product, so a
+ * delayed acknowledgement never makes grpc-go enlarge its windows.
  */
 export const PING_MEASURED_BYTES = 32 * 1024;
 
 /**
- * PINGs of a peer that measures the way while it is being answered: grpc-go sends one with the first data after the last was answered,
- * so that callers pay for two messages more with each round of calls, each with a write and a read of its own. Answered with other
- * answers, a little later, they cost next to nothing and come seldom. RFC 9113 6.7 would have them answered first: a PING into
- * silence is, and one beside much data, for windows follow from how long it took.
+ * Defers the acknowledgement of bandwidth probes. grpc-go sends a PING with the first data after each acknowledgement, which adds two
+ * messages, each with its own write and read, to every round of calls. Sending the acknowledgement a little later, with other output, makes
+ * them cheap and rare. RFC 9113 6.7 recommends prioritizing PING responses, so a PING is still acknowledged immediately on an idle
+ * connection, and during large transfers, where its timing determines the windows.
  */
 export class LatePings {
   readonly #clock: Clock;
   readonly #answer: (payload: Uint8Array) => void;
   #owed: Uint8Array[] = [];
-  /** When the oldest came. Monotonic ms. */
+  /** When the oldest PING arrived, in monotonic ms. */
   #owedSinceMs = 0;
-  /** What had been written when it came. Octets. */
+  /** Total bytes written at that time. */
   #writtenBytes = 0;
   #timer: Timer | null = null;
 
@@ -37,7 +37,7 @@ export class LatePings {
     return this.#owed.length > 0;
   }
 
-  /** @param writtenBytes of all output until now */
+  /** @param writtenBytes the total output so far */
   owe(payload: Uint8Array, writtenBytes: number): void {
     this.#owed.push(Uint8Array.from(payload));
     if (this.#owed.length === 1) {
@@ -48,13 +48,13 @@ export class LatePings {
     else this.#timer ??= this.#clock.setTimer(PING_ANSWER_LATE_MS, this.#onTimer);
   }
 
-  /** Output is about to leave: what is late enough leaves with it. */
+  /** Call before a flush. Adds the acknowledgements if they are due. */
   ride(writtenBytes: number): void {
     const isDue = this.#clock.nowMs() - this.#owedSinceMs >= PING_ANSWER_RIDES_MS;
     if (isDue || writtenBytes - this.#writtenBytes > PING_MEASURED_BYTES) this.#answerAll();
   }
 
-  /** Nobody is to be answered any more. */
+  /** Discards the pending acknowledgements. */
   forget(): void {
     this.#timer?.cancel();
     this.#timer = null;

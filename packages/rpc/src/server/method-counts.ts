@@ -1,14 +1,14 @@
 import { Histogram, Status, type StatusCode } from "@conclave/base";
 
-/** Upper bounds that Prometheus' clients use unless told otherwise, and so etcd. Seconds. */
+/** The default buckets of the Prometheus clients, which etcd also uses. In seconds. */
 const DURATION_BOUNDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
-/** What became of the calls of one method, since the start. Plain numbers: they are counted on the way of every request. */
+/** Cumulative statistics of one method. They are plain numbers, because every request updates them. */
 export class MethodCounts {
   started = 0;
   messagesReceived = 0;
   messagesSent = 0;
-  /** Of messages, without their frames. */
+  /** Message bytes, excluding framing. */
   bytesReceived = 0;
   bytesSent = 0;
   /** Calls that ended, by their status code. */

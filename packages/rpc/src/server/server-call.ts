@@ -14,33 +14,33 @@ type Fields = (readonly [string, string])[];
 const NOBODY: PeerAddress = { remoteAddress: "", remotePort: 0, certificateName: null };
 const DEADLINE_TEXT = "context deadline exceeded";
 
-/** What a call needs of the connection it came on. */
+/** The connection methods that a call uses. */
 export interface ServerCallConnection {
-  /** The whole good answer of a unary call. */
+  /** Writes a complete, successful unary response. */
   replyUnary(call: UnaryServerCall, message: Uint8Array): void;
   writeResponseHead(call: ServerCall): void;
-  /** Sends a message, or queues it; false: stop until `onSendable`. */
+  /** Sends or queues a message. If it returns false, wait for `onSendable`. */
   sendOn(call: ServerCall, message: Uint8Array, rest?: Uint8Array): boolean;
   isWritable(call: ServerCall): boolean;
-  /** Unary answers that wait for the client. */
+  /** Limits the queued unary responses. */
   readonly answerRoom: AnswerRoom;
-  /** The head of an answer, and of its one message, whose octets follow in pieces. */
+  /** Writes the response headers and the prefix of a message that follows in pieces. */
   beginAnswer(call: UnaryServerCall, length: number): void;
-  /** As `sendOn`, for a part of a message. */
+  /** Like `sendOn`, for part of a message. */
   sendPiece(call: UnaryServerCall, piece: Uint8Array): boolean;
   /** Writes the status; the stream ends with it. */
   writeTrailers(call: ServerCall): void;
-  /** Forgets what is queued: nobody waits for it any more. */
+  /** Discards the call's queued output. */
   dropQueue(call: ServerCall): void;
   forgetDeadline(call: ServerCall): void;
-  /** Counts how a call ended: the first time that it is told. */
+  /** Records the call's status in the statistics. Only the first status counts. */
   countEnd(call: ServerCall, code: StatusCode): void;
-  /** Ends the connection: GOAWAY. */
+  /** Closes the connection with GOAWAY. */
   fail(code: ErrorCode, message: string): void;
   giveBackWindow(call: ServerCall): void;
 }
 
-/** What unary and streaming calls at the server have in common: the answer's frame, the deadline. */
+/** The common part of unary and streaming server calls: headers, status and deadline. */
 export abstract class ServerCall extends Stream implements Expiring {
   path = "";
   metadata: Metadata = NO_METADATA;
@@ -66,7 +66,7 @@ export abstract class ServerCall extends Stream implements Expiring {
   connection: ServerCallConnection | null = null;
 
   addInitialMetadata(name: string, value: string): void {
-    assert(!this.headSent, "initial metadata comes before the answer");
+    assert(!this.headSent, "initial metadata must be added before the response");
     requireValidField(name, value);
     this.initialMetadata ??= [];
     this.initialMetadata.push([name, value]);
@@ -90,12 +90,12 @@ export abstract class ServerCall extends Stream implements Expiring {
     this.connection!.writeTrailers(this);
   }
 
-  /** The answer is written or queued; OK follows. */
+  /** Ends the call with OK, after the response that is written or queued. */
   endOk(): void {
     this.endWith(Status.OK, "");
   }
 
-  /** Ends the call on the wire, behind what is queued. Nothing more is read. */
+  /** Ends the call after its queued output, and stops reading its requests. */
   protected endWith(code: StatusCode, message: string): void {
     this.endCode = code;
     this.endMessage = message;
@@ -106,7 +106,7 @@ export abstract class ServerCall extends Stream implements Expiring {
     if (this.queuedBytes === 0) this.writeEnd();
   }
 
-  /** Ends the call for a reason the handler did not have a say in, and tells it. */
+  /** Ends the call for an external reason, and notifies the handler. */
   abstract finishWith(code: StatusCode, message: string): void;
 
   onDeadline(): void {
@@ -116,8 +116,8 @@ export abstract class ServerCall extends Stream implements Expiring {
 }
 
 /**
- * A unary call. Pooled: the record is free again when it has left the connection *and* the handler has answered,
- * in whatever order; until the handler answers, it may hold on to it.
+ * A pooled unary call. It returns to the pool once it has left the connection and the handler has answered, in either order, so the handler
+ * may keep it until it answers.
  */
 export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCall {
   handler: UnaryHandler | null = null;
@@ -125,12 +125,12 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
   onCancel: (() => void) | null = null;
   onRoom: (() => void) | null = null;
   onDrain: (() => void) | null = null;
-  /** Octets of its answer that count as waiting for the client. */
+  /** Response bytes that are counted as queued. */
   waitingBytes = 0;
   #requestBytes = 0;
-  /** Octets of an answer in pieces that are still to come. */
+  /** Remaining bytes of a response that is sent in pieces. */
   #octetsLeft = 0;
-  /** The handler has the message. */
+  /** The request was passed to the handler. */
   #dispatched = false;
   #answered = false;
   readonly #pool: UnaryServerCall[];
@@ -142,7 +142,7 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
 
   onMessage(message: Buffer): void {
     if (this.#dispatched) {
-      this.finishWith(Status.INTERNAL, "grpc: the unary call carried a second message");
+      this.finishWith(Status.INTERNAL, "grpc: received more than one request message for a unary call");
       return;
     }
     this.#dispatched = true;
@@ -153,7 +153,7 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
 
   onRemoteEnd(): void {
     if (this.#dispatched || this.endQueued) return;
-    this.finishWith(Status.INTERNAL, "grpc: the unary call carried no whole message");
+    this.finishWith(Status.INTERNAL, "grpc: received no complete request message for a unary call");
   }
 
   reply(message: Uint8Array): void {
@@ -171,7 +171,7 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
       this.#recycleIfDone();
       return;
     }
-    // What was sent of an answer in pieces is of no use without the rest.
+    // A partial response is useless to the client.
     if (this.#octetsLeft > 0) this.connection!.dropQueue(this);
     this.endWith(code, message);
   }
@@ -190,15 +190,15 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
   }
 
   replyInPieces(length: number): void {
-    assert(length > 0, "an answer in pieces has some");
-    assert(!this.cancelled, "an answer that nobody waits for");
+    assert(length > 0, "a response in pieces must not be empty");
+    assert(!this.cancelled, "cannot start a response to a cancelled call");
     this.#octetsLeft = length;
     this.connection!.beginAnswer(this, length);
   }
 
   sendPiece(piece: Uint8Array): boolean {
-    assert(!this.cancelled, "a piece that nobody waits for");
-    assert(piece.length <= this.#octetsLeft, "no more than was announced");
+    assert(!this.cancelled, "cannot send a piece after the call has ended");
+    assert(piece.length <= this.#octetsLeft, "a piece exceeds the announced response length");
     this.#octetsLeft -= piece.length;
     const isWritable = this.connection!.sendPiece(this, piece);
     if (this.#octetsLeft === 0) {
@@ -209,7 +209,7 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
   }
 
   #answer(): void {
-    assert(this.#dispatched && !this.#answered, "a unary call is answered once");
+    assert(this.#dispatched && !this.#answered, "a unary call must be answered exactly once");
     this.#answered = true;
     this.onCancel = null;
     this.onDrain = null;
@@ -222,7 +222,7 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
     this.#tellCancelled();
   }
 
-  /** The service may answer, which makes the record free for another call. */
+  /** The callbacks may answer the call, which returns this object to the pool. */
   #tellCancelled(): void {
     const { onCancel, onRoom } = this;
     this.onCancel = null;

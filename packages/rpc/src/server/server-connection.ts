@@ -30,7 +30,7 @@ import {
 import type { Method, ServerCore } from "./server-core.ts";
 import { type WebConnection, type WebHead, type WebRequest, WebServerCall } from "./web-call.ts";
 
-/** Payload of the PING whose answer says that every request sent before GOAWAY has come (RFC 9113 6.8). */
+/** The acknowledgement of this PING shows that every request sent before our GOAWAY has arrived (RFC 9113 6.8). */
 const DRAIN_PING = Buffer.from("drain\0\0\0", "latin1");
 
 /** Tells whether a connection ended because the client's process exited: see peer-exit.ts. */
@@ -40,24 +40,24 @@ export interface ExitWatch {
   readonly hasExited: boolean;
 }
 
-/** The server's end of a connection: requests in, answers out. */
+/** The server's end of a connection. */
 export class ServerConnection extends Connection implements ServerCallConnection, WebConnection {
   readonly answerRoom = new AnswerRoom();
   readonly #core: ServerCore;
   readonly #onGone: (connection: ServerConnection) => void;
   readonly #limits: ServerLimits;
   readonly #heads: HeadMemory<RequestHead>;
-  /** Blocks that every good answer starts and ends with, and the encoder's generation they are valid for. */
+  /** The cached headers and trailers of a successful response, and the encoder generations for which they are valid. */
   #okHead = Buffer.alloc(0);
   #okHeadGeneration = -1;
   #okTrailers = Buffer.alloc(0);
   #okTrailersGeneration = -1;
 
   #draining: "no" | "announced" | "final" = "no";
-  /** Requests answered, and how many there were at the last PING: if more since, the next may be a measurement and is no offence. */
+  /** Responses sent in total, and as of the last PING. A PING that follows a response may be a bandwidth probe, and is allowed. */
   #answers = 0;
   #answersAtPing = -1;
-  /** What of answers had been written late, and what of anything had left, at the last PING. Octets. */
+  /** The values of `writtenLateBytes` and `writtenBytes` at the last PING. */
   #writtenLateBytes = 0;
   #writtenBytes = 0;
   #lastPingMs = Number.NEGATIVE_INFINITY;
@@ -111,11 +111,11 @@ export class ServerConnection extends Connection implements ServerCallConnection
     const stream = this.streams.get(id);
     if (stream !== undefined) this.#onTrailers(stream, endStream);
     else if (!this.resets.has(id)) {
-      throw new ConnectionFault(ErrorCode.PROTOCOL_ERROR, `HEADERS on stream ${id}`);
+      throw new ConnectionFault(ErrorCode.PROTOCOL_ERROR, `unexpected HEADERS on stream ${id}`);
     }
   }
 
-  /** HEADERS on an open stream end the request (RFC 9113 8.1); gRPC puts nothing into them. */
+  /** HEADERS on an open stream are trailers, which end the request (RFC 9113 8.1). gRPC does not use their content. */
   #onTrailers(stream: Stream, endStream: boolean): void {
     if (stream.remoteClosed) {
       this.faultStream(stream, ErrorCode.STREAM_CLOSED, "HEADERS after END_STREAM");
@@ -154,7 +154,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
       return;
     }
     if (head === null) {
-      const text = `header list larger than max (${this.#limits.headerListBytesMax} octets)`;
+      const text = `header list larger than max (${this.#limits.headerListBytesMax} bytes)`;
       this.#reject(id, endStream, "200", Status.RESOURCE_EXHAUSTED, text);
       return;
     }
@@ -248,10 +248,10 @@ export class ServerConnection extends Connection implements ServerCallConnection
           this.#openWeb(id, endStream, head, this.#core.onWebRequest);
           return;
         }
-        this.#reject(id, endStream, "405", Status.INTERNAL, "the method is not POST");
+        this.#reject(id, endStream, "405", Status.INTERNAL, "the HTTP method must be POST");
         return;
       case "not-grpc":
-        // One that names a method of gRPC's was meant as a call of it.
+        // A request for the path of a gRPC method was meant as a gRPC call.
         if (this.#core.onWebRequest !== null && !this.#core.methods.has(head.path)) {
           this.#openWeb(id, endStream, head, this.#core.onWebRequest);
           return;
@@ -314,7 +314,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
     this.askFlush();
   }
 
-  /** Answers with trailers only, without a record of the stream. */
+  /** Sends a trailers-only response without creating a Stream. */
   #reject(
     id: number,
     endStream: boolean,
@@ -335,7 +335,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
 
   // ---- answers --------------------------------------------------------------------------------------------------
 
-  /** The whole good answer of a unary call, mostly in one stretch of the output. */
+  /** Writes a complete, successful unary response, usually with a single reservation of output. */
   replyUnary(call: UnaryServerCall, message: Uint8Array): void {
     if (
       call.initialMetadata !== null ||
@@ -452,7 +452,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
     return writable;
   }
 
-  /** Trailers, or the only HEADERS if nothing was sent before; they end the stream. */
+  /** Ends the stream with trailers, or with a trailers-only response if no headers were sent. */
   writeTrailers(call: ServerCall): void {
     const { encoder } = this;
     encoder.begin();
@@ -481,7 +481,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
 
   // ---- the connection -------------------------------------------------------------------------------------------
 
-  /** PINGs that come too often, without work in between, are an offence (grpc-go's enforcement policy, as etcd sets it). */
+  /** Rejects frequent PINGs without traffic in between (grpc-go's enforcement policy, with etcd's settings). */
   protected onPeerPing(payload: Uint8Array): void {
     const { writtenLateBytes } = this.outflow;
     const nowMs = this.clock.nowMs();
@@ -518,8 +518,8 @@ export class ServerConnection extends Connection implements ServerCallConnection
   }
 
   /**
-   * Asks the client to take new calls elsewhere, and ends the connection when the last call here is over. The first
-   * GOAWAY names no stream, for requests may be on their way; the second does (RFC 9113 6.8).
+   * Asks the client to send new calls elsewhere, and closes the connection after the last call. The first GOAWAY uses the maximum stream
+   * id, because requests may be in flight. The second names the last stream (RFC 9113 6.8).
    */
   drain(): void {
     if (this.phase !== "open" || this.#draining !== "no") return;
@@ -590,7 +590,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
 
 const ENDS_ALL = Flag.END_HEADERS | Flag.END_STREAM;
 
-/** A few octets: a loop beats a call into the runtime. */
+/** For a few bytes, a loop is faster than a call into the runtime. */
 function copyBlock(block: Buffer, out: Buffer, at: number): number {
   for (let from = 0; from < block.length; from += 1) out[at + from] = block[from]!;
   return at + block.length;

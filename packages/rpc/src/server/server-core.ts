@@ -8,15 +8,15 @@ import type { MethodCounts } from "./method-counts.ts";
 import type { UnaryServerCall } from "./server-call.ts";
 import type { WebRequest } from "./web-call.ts";
 
-/** What a server does with a path. */
+/** A registered method. */
 export type Method =
   | { readonly kind: "unary"; readonly handler: UnaryHandler; readonly counts: MethodCounts }
   | { readonly kind: "stream"; readonly opener: StreamOpener; readonly counts: MethodCounts };
 
-/** Answers calls of methods that nobody registered. */
+/** Returns the status for a call to an unregistered method. */
 export type Fallback = (path: string) => { readonly code: StatusCode; readonly message: string };
 
-/** What the connections of one server share. */
+/** The state shared by all connections of a server. */
 export interface ServerCore {
   readonly limits: ServerLimits;
   readonly clock: Clock;
@@ -26,6 +26,6 @@ export interface ServerCore {
   readonly answerRuns: AnswerRuns;
   fallback: Fallback;
   onWebRequest: ((request: WebRequest) => void) | null;
-  /** A record that is free, made fit for a new call. */
+  /** Returns a call object from the pool. */
   takeUnaryCall(): UnaryServerCall;
 }

@@ -259,7 +259,7 @@ describe("unary calls", () => {
       client.peer.headers(1, END_HEADERS, requestFields("/t.S/Twice")),
       frame(FrameType.DATA, 0, 1, message("x")),
     );
-    expect(() => client.clock.advance(0)).toThrow("answered once");
+    expect(() => client.clock.advance(0)).toThrow("answered exactly once");
   });
 
   test("a large answer waits for the window and is whole", () => {

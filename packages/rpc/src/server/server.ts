@@ -15,19 +15,19 @@ import type { Fallback, Method, ServerCore } from "./server-core.ts";
 import type { WebRequest } from "./web-call.ts";
 
 export interface RpcServerOptions {
-  /** Limits that differ from SERVER_LIMITS. */
+  /** Overrides for SERVER_LIMITS. */
   readonly limits?: Partial<ServerLimits>;
   /** Default: the machine's monotonic clock. */
   readonly clock?: Clock;
-  /** When output collected in a turn leaves. Default: at the end of each turn of node's event loop. */
+  /** Schedules the flush of buffered output. Default: at the end of each event loop turn. */
   readonly atTurnEnd?: AtTurnEnd;
-  /** Called for each connection that is closed as it comes, because `connectionsMax` are open. */
+  /** Called for each connection that is refused because of `connectionsMax`. */
   readonly onRefused?: () => void;
 }
 
 /**
- * A gRPC server for sockets that others accept. Handlers run inside the socket's event; what they throw is a bug and
- * is not caught here.
+ * A gRPC server for sockets that the caller accepts. Handlers run synchronously in the socket's event. An exception from a handler is a
+ * bug, and is not caught.
  */
 export class RpcServer implements ServerCore {
   readonly limits: ServerLimits;
@@ -37,9 +37,9 @@ export class RpcServer implements ServerCore {
   readonly intake: Intake;
   readonly answerRuns = new AnswerRuns();
   readonly outputBudget: OutputBudget;
-  /** Called for paths that nobody registered. Default: UNIMPLEMENTED, naming the service or method as grpc-go does. */
+  /** Called for unregistered paths. Default: UNIMPLEMENTED, naming the service or method as grpc-go does. */
   fallback: Fallback = (path) => this.#unimplemented(path);
-  /** Answers requests by other methods than POST, which are no gRPC calls. Default: they are refused with HTTP status 405. */
+  /** Handles requests that are not gRPC calls. By default they are refused with HTTP status 405 or 415. */
   onWebRequest: ((request: WebRequest) => void) | null = null;
 
   readonly #atTurnEnd: AtTurnEnd;
@@ -74,8 +74,8 @@ export class RpcServer implements ServerCore {
 
   #register(path: string, method: Method): this {
     const match = /^\/([^/]+)\/[^/]+$/.exec(path);
-    if (match === null) throw new TypeError(`not a method path: ${path}`);
-    assert(!this.methods.has(path), "a method is registered once");
+    if (match === null) throw new TypeError(`a method path must have the form /package.Service/Method; received ${path}`);
+    assert(!this.methods.has(path), "the method is already registered");
     this.methods.set(path, method);
     this.#services.add(match[1]!);
     return this;
@@ -92,8 +92,8 @@ export class RpcServer implements ServerCore {
   }
 
   /**
-   * Serves HTTP/2 on a socket that was accepted, by TCP, TLS or otherwise. `firstBytes` is what was already read
-   * from it. Over `connectionsMax`, or once the server drains, the socket is destroyed.
+   * Serves HTTP/2 on an accepted socket. `firstBytes` is the input that was already read from it. The socket is destroyed if
+   * `connectionsMax` is reached or the server is draining.
    */
   acceptSocket(socket: Socket, firstBytes?: Uint8Array): void {
     this.acceptLink(new SocketLink(socket), firstBytes);
@@ -134,8 +134,8 @@ export class RpcServer implements ServerCore {
   }
 
   /**
-   * Takes no more connections, tells clients to go elsewhere, and resolves when the last call is over and the last
-   * connection gone. Calls that never end must be ended by their handlers, or by `close`.
+   * Stops accepting connections, sends GOAWAY, and resolves once all calls have ended and all connections are closed. Long-lived calls must
+   * be ended by their handlers or by `close`.
    */
   drain(): Promise<void> {
     if (this.#phase === "serving") this.#phase = "draining";

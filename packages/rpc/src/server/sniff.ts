@@ -4,35 +4,35 @@ import type { Clock, Timer } from "@conclave/base";
 import { PREFACE } from "../http2/frame.ts";
 import { SERVER_LIMITS } from "../http2/limits.ts";
 
-/** Where sockets go once it is known what they speak. */
+/** The handlers for each detected protocol. */
 export interface ProtocolHandlers {
-  /** The socket speaks HTTP/2; `firstBytes` were read from it already. Typically `server.acceptSocket`. */
+  /** The socket uses HTTP/2, and `firstBytes` were already read from it. Typically `server.acceptSocket`. */
   readonly onHttp2: (socket: Socket, firstBytes: Buffer) => void;
   /**
-   * The socket speaks something else, HTTP/1 supposedly; what was read is back in it. Typically
-   * `(socket) => httpServer.emit("connection", socket)`.
+   * The socket uses another protocol, presumably HTTP/1. The bytes read were pushed back. Typically `(socket) =>
+   * httpServer.emit("connection", socket)`.
    */
   readonly onHttp1: (socket: Socket) => void;
 }
 
 export interface SniffOptions extends ProtocolHandlers {
   readonly clock: Clock;
-  /** Time for the first bytes to come. Over: the socket is destroyed. ms. Default 10,000. */
+  /** Time allowed for the first bytes to arrive. The socket is then destroyed. Default 10,000. */
   readonly handshakeTimeoutMs?: number;
 }
 
 export interface PortOptions extends SniffOptions {
   /** Serve TLS, with ALPN. Default: cleartext. */
   readonly tls?: TlsOptions;
-  /** Why a handshake failed: a certificate that is not trusted, say. The socket is destroyed. */
+  /** Called when a handshake fails, for example because of an untrusted certificate. The socket is destroyed. */
   readonly onTlsFailed?: (error: Error, socket: TLSSocket) => void;
-  /** Sockets whose protocol is not known yet. Over: destroyed as they come. Count. Default 10,000. */
+  /** Maximum number of sockets whose protocol is not known yet. Further ones are destroyed. Default 10,000. */
   readonly undecidedMax?: number;
 }
 
 /**
- * Reads as much from a socket as tells HTTP/2 with prior knowledge (RFC 9113 3.3) from HTTP/1. No HTTP/1 method begins
- * like the preface, so one octet that differs decides.
+ * Reads enough from a socket to distinguish HTTP/2 with prior knowledge (RFC 9113 3.3) from HTTP/1. No HTTP/1 request starts with the
+ * preface, so the first differing byte decides.
  */
 export function sniff(socket: Socket, options: SniffOptions, onDecided?: () => void): void {
   let seen: Buffer = Buffer.alloc(0);
@@ -62,10 +62,10 @@ export function sniff(socket: Socket, options: SniffOptions, onDecided?: () => v
   socket.on("close", stop);
 }
 
-/** A client whose machine is gone is noticed, though nothing is to be said to it: that of a watch, say. */
+/** Detects a dead client host even on an idle connection, such as that of a watch. */
 const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelay: 60_000 } as const;
 
-/** A listener, not yet listening, for a port that serves HTTP/2 and HTTP/1 alike: told apart by ALPN, else by sniffing. */
+/** Creates a server, not yet listening, for HTTP/2 and HTTP/1 on one port. The protocol is chosen by ALPN, or else by sniffing. */
 export function createPort(options: PortOptions): Server {
   const undecidedMax = options.undecidedMax ?? 10_000;
   let undecided = 0;
@@ -108,5 +108,5 @@ export function createPort(options: PortOptions): Server {
   return server;
 }
 
-/** 'close' follows, and that is where it is dealt with. */
+/** Errors are handled in the 'close' event that follows. */
 function ignore(): void {}

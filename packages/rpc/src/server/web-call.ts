@@ -2,38 +2,38 @@ import type { Metadata } from "../http2/header-field.ts";
 import type { PeerAddress } from "../http2/link.ts";
 import { Stream } from "../http2/stream.ts";
 
-/** A request that is no gRPC call, such as a health check or JSON. */
+/** A request that is not a gRPC call, such as a health check or a JSON request. */
 export interface WebRequest {
   readonly method: string;
-  /** With its query. */
+  /** Includes the query string. */
   readonly path: string;
   readonly host: string | undefined;
   readonly headers: Metadata;
   readonly peer: PeerAddress;
   /**
-   * Takes the body as it comes. To be called at once; without it the body is not read.
-   * @param isStream it may take as long as it likes
+   * Streams the body to `reader`. Must be called synchronously, or the body is discarded.
+   * @param isStream whether the body is exempt from the time limit
    */
   readBody(reader: BodyReader, isStream?: boolean): void;
-  /** No more of the body is taken from the client than is under way, until `resume`. */
+  /** Stops reading the body until `resume`. Data in flight still arrives. */
   pause(): void;
   resume(): void;
-  /** Called once if the client is gone before it was answered. */
+  /** Called once if the client disconnects before the response. */
   onCancel: (() => void) | null;
-  /** Answers, whole. To be called once. Nothing happens if the client is gone. */
+  /** Sends a complete response. Call at most once. Has no effect if the client has disconnected. */
   answer(answer: WebAnswer): void;
-  /** Begins an answer of any length: `write` brings it, `end` closes it. */
+  /** Starts a streamed response, to be continued with `write` and `end`. */
   begin(head: WebHead): void;
-  /** The bytes must not be changed afterwards. False: enough waits, go on when `onDrain` is called. */
+  /** The bytes must not be modified afterwards. If it returns false, wait for `onDrain`. */
   write(piece: Buffer): boolean;
   end(): void;
-  /** Ends an answer that cannot be completed, so that the client sees that it is not whole. */
+  /** Aborts the response, so that the client can tell that it is incomplete. */
   abort(): void;
   onDrain: (() => void) | null;
 }
 
 export interface BodyReader {
-  /** The chunk is the reader's for good. */
+  /** The reader owns the chunk. */
   onBody(chunk: Buffer): void;
   onBodyEnd(): void;
 }
@@ -48,7 +48,7 @@ export interface WebAnswer extends WebHead {
   readonly body: string | Buffer;
 }
 
-/** What such a request needs of the connection it came on. */
+/** The connection methods that a web request uses. */
 export interface WebConnection {
   writeWebHead(call: WebServerCall, head: WebHead): void;
   /** @returns whether more may be written */
@@ -115,7 +115,7 @@ export class WebServerCall extends Stream implements WebRequest {
   }
 
   write(piece: Buffer): boolean {
-    // The answer to HEAD has no body (RFC 9110 9.3.2).
+    // The response to HEAD has no body (RFC 9110 9.3.2).
     if (this.#connection === null || this.method === "HEAD") return true;
     return this.#connection.writeWebPiece(this, piece);
   }

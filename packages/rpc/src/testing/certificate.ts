@@ -1,6 +1,6 @@
 /**
  * A self-signed certificate for `localhost` and 127.0.0.1, common name `conclave-test`, valid for a hundred years.
- * The key is public: it proves nothing and is for tests only.
+ * The key is public, and must be used only in tests.
  */
 export const TEST_CERTIFICATE = `-----BEGIN CERTIFICATE-----
 MIIBozCCAUmgAwIBAgIUUwCcP1bX1LqEai4+QZk6Of5QzMkwCgYIKoZIzj0EAwIw

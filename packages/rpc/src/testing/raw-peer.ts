@@ -23,19 +23,19 @@ import { clockTurn } from "../http2/turn.ts";
 import { memoryLinks } from "../in-memory.ts";
 import { createRpcServer, type RpcServer, type RpcServerOptions } from "../server/server.ts";
 
-/** A frame as a peer saw it. */
+/** A received frame. */
 interface SeenFrame {
   readonly type: number;
   readonly flags: number;
   readonly id: number;
   readonly payload: Buffer;
-  /** Of HEADERS: `name: value` of each field. */
+  /** For HEADERS: each field as `name: value`. */
   readonly fields: readonly string[];
 }
 
 type Fields = readonly (readonly [string, string])[];
 
-/** The fields of a request that is in order, as h2load and grpc-js send it. */
+/** The fields of a valid request, as h2load and grpc-js send them. */
 export function requestFields(path: string, extra: Fields = []): Fields {
   return [
     [":method", "POST"],
@@ -55,7 +55,7 @@ export function frame(type: number, flags: number, id: number, payload: Uint8Arr
   return bytes;
 }
 
-/** A message behind its gRPC prefix. */
+/** A message with its gRPC prefix. */
 export function message(text: string | Uint8Array): Buffer {
   const body = Buffer.from(text);
   const prefix = Buffer.alloc(5);
@@ -80,11 +80,11 @@ export function settings(...pairs: readonly (readonly [number, number])[]): Buff
   return frame(FrameType.SETTINGS, 0, 0, payload);
 }
 
-/** A peer that says any bytes it likes, over a link in memory, and keeps what it hears. */
+/** A peer that sends arbitrary bytes over an in-memory link, and records the frames that it receives. */
 export class RawPeer implements LinkReceiver {
   readonly frames: SeenFrame[] = [];
   closed = false;
-  /** Writes of the other side that arrived. */
+  /** Number of chunks received. */
   chunks = 0;
   readonly #link: ByteLink;
   readonly #encoder = new HpackEncoder();
@@ -127,7 +127,7 @@ export class RawPeer implements LinkReceiver {
     this.#link.resume();
   }
 
-  /** Reads what is on its way, and stops again. */
+  /** Reads the pending input, then pauses again. */
   readOnce(): void {
     this.#isReadingOnce = true;
     this.#link.resume();
@@ -175,7 +175,7 @@ export class RawPeer implements LinkReceiver {
     return this.frames.filter((seen) => seen.type === type && (id === undefined || seen.id === id));
   }
 
-  /** Code and text of the GOAWAY heard last, null without. */
+  /** The last GOAWAY received, or null. */
   get goAway(): { readonly code: number; readonly text: string; readonly lastId: number } | null {
     const seen = this.of(FrameType.GOAWAY).at(-1);
     if (seen === undefined) return null;
@@ -184,23 +184,23 @@ export class RawPeer implements LinkReceiver {
     return { code: payload.readUInt32BE(4), text: payload.toString("utf8", 8), lastId };
   }
 
-  /** Codes of the RST_STREAMs heard on a stream. */
+  /** The RST_STREAM codes received on a stream. */
   resets(id: number): number[] {
     return this.of(FrameType.RST_STREAM, id).map(({ payload }) => payload.readUInt32BE(0));
   }
 
-  /** All DATA heard on a stream. */
+  /** All DATA received on a stream. */
   body(id: number): Buffer {
     return Buffer.concat(this.of(FrameType.DATA, id).map(({ payload }) => payload));
   }
 
-  /** All fields heard on a stream, head and trailers. */
+  /** All header and trailer fields received on a stream. */
   fieldsOf(id: number): string[] {
     return this.of(FrameType.HEADERS, id).flatMap(({ fields }) => [...fields]);
   }
 }
 
-/** A raw peer and the link of whoever it talks to. */
+/** A raw peer, and the link for the other end. */
 export function rawPeer(
   clock: Clock,
   options: { readonly isServer: boolean },
@@ -221,13 +221,13 @@ export interface RawClient {
   readonly clock: VirtualClock;
   readonly server: RpcServer;
   readonly peer: RawPeer;
-  /** Sends frames and lets both sides finish what they have to say. */
+  /** Sends frames, and runs both sides until they are idle. */
   say(...frames: readonly Uint8Array[]): void;
 }
 
 /**
- * A server with an echo (`/t.S/Echo`, unary), a call that is never answered (`/t.S/Never`, unary) and an echo of
- * messages until half-close (`/t.S/Chat`, stream); and a peer that may send it anything.
+ * A raw peer connected to a server with three methods: `/t.S/Echo` (unary), `/t.S/Never` (unary, never answered) and `/t.S/Chat` (a stream
+ * that echoes messages until half-close).
  */
 export function rawClient(options: RpcServerOptions = {}): RawClient {
   const clock = new VirtualClock();
@@ -255,7 +255,7 @@ export function chat(stream: ServerStream): ServerStreamHandler {
   };
 }
 
-/** The same, past the preface and the SETTINGS of both sides. */
+/** Like {@link rawClient}, after the preface and SETTINGS have been exchanged. */
 export function greetedClient(options: RpcServerOptions = {}): RawClient {
   const client = rawClient(options);
   client.peer.sendPreface();
@@ -275,7 +275,7 @@ interface Ended {
   response: string | null;
 }
 
-/** A channel whose server is a raw peer; each connection it makes is a new one. */
+/** A channel whose server is a raw peer. Each connection gets a new peer. */
 export class RawServer {
   readonly clock = new VirtualClock();
   readonly peers: RawPeer[] = [];
@@ -311,7 +311,7 @@ export class RawServer {
       ended.status = status;
       ended.response = response === null ? null : Buffer.from(response).toString();
     });
-    expect(ended.status).toBeNull(); // never from inside
+    expect(ended.status).toBeNull(); // never synchronously
     this.clock.advance(0);
     return ended;
   }
@@ -337,7 +337,7 @@ export class RawServer {
     this.clock.advance(0);
   }
 
-  /** A good answer. */
+  /** Sends a successful response. */
   answer(id: number, text = "answer"): void {
     this.say(
       this.peer.headers(id, END_HEADERS, HEAD),

@@ -1,8 +1,8 @@
 import { DecodeError } from "@conclave/wire";
 
-/** What a command of kind AUTH asks for: the first byte of its body. The rest is the message named here. */
+/** The operation of an AUTH command, stored in the first byte of its body. The rest of the body is the request. */
 export const AuthChange = {
-  /** etcdserverpb.AuthEnableRequest. The others, but for the last, are etcd's, too. Of a password there is only the bcrypt hash. */
+  /** etcdserverpb.AuthEnableRequest. All bodies except SIGN_IN are etcd's requests, with passwords replaced by their bcrypt hashes. */
   ENABLE: 1,
   DISABLE: 2,
   USER_ADD: 3,
@@ -14,7 +14,7 @@ export const AuthChange = {
   ROLE_DELETE: 9,
   ROLE_GRANT_PERMISSION: 10,
   ROLE_REVOKE_PERMISSION: 11,
-  /** See {@link encodeSignIn}. The user of the command signs in. */
+  /** Signs in the command's user. See {@link encodeSignIn}. */
   SIGN_IN: 12,
 } as const;
 export type AuthChange = (typeof AuthChange)[keyof typeof AuthChange];
@@ -26,11 +26,11 @@ export function encodeAuthChange(change: AuthChange, request: Uint8Array): Uint8
   return body;
 }
 
-/** A token for a user whose password was found right. */
+/** A token for a user whose password was verified. */
 export interface SignIn {
-  /** The password was compared with that of this revision: see `UserDirectory.since`. */
+  /** The revision of the password that was verified. See `UserDirectory.since`. */
   readonly since: number;
-  /** Of the token: the log and the backups hold nothing that could be used. */
+  /** Only the hash is stored, so that the log and backups contain no usable token. */
   readonly tokenHash: Uint8Array;
 }
 
@@ -44,7 +44,7 @@ export function encodeSignIn({ since, tokenHash }: SignIn): Uint8Array {
 
 /** @throws DecodeError */
 export function decodeSignIn(bytes: Uint8Array): SignIn {
-  if (bytes.length < 8) throw new DecodeError("a sign-in is cut short", bytes.length);
+  if (bytes.length < 8) throw new DecodeError("truncated sign-in command", bytes.length);
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   return { since: Number(view.getBigUint64(0)), tokenHash: new Uint8Array(bytes.subarray(8)) };
 }

@@ -1,18 +1,18 @@
 import { type ByteString, byteStringOf } from "@conclave/base";
 
-/** Greater than every key: keys are texts of characters up to 0xff. */
+/** Greater than every key, because keys are byte strings. */
 const AFTER_ALL_KEYS = "\u0100";
 
 /**
- * A set of keys, as ranges of them: what permissions add up to. Ranges that touch or overlap count as one, as in etcd, so whoever may read
- * `[a, b)` and `[b, c)` may read `[a, c)`.
+ * The union of the key ranges of a set of permissions. Adjacent and overlapping ranges are merged, as in etcd, so permissions for `[a, b)`
+ * and `[b, c)` cover `[a, c)`.
  */
 export class KeyRanges {
-  /** In order, none touching the next. */
+  /** Sorted, disjoint and not adjacent. */
   readonly #starts: string[] = [];
   readonly #ends: string[] = [];
 
-  /** @param ranges keys from a first one on; an empty end stands for one key, one zero byte for all that follow */
+  /** @param ranges in etcd's notation: an empty end means a single key, and one zero byte means no upper bound */
   constructor(ranges: Iterable<readonly [key: Uint8Array, rangeEnd: Uint8Array]>) {
     const sorted = [...ranges]
       .map(([key, rangeEnd]) => [byteStringOf(key), endOf(byteStringOf(key), rangeEnd)] as const)
@@ -32,14 +32,14 @@ export class KeyRanges {
     return this.#starts.map((start, at) => [start, this.#ends[at]!]);
   }
 
-  /** Whether all keys from `key` to `rangeEnd` are in it. */
+  /** Whether the set contains the whole range. */
   covers(key: Uint8Array, rangeEnd: Uint8Array): boolean {
     if (rangeEnd.length === 0) return this.#coversBytes(key);
     const start = byteStringOf(key);
     return this.coversBetween(start, endOf(start, rangeEnd));
   }
 
-  /** As {@link coversKey}, without a text made of the key: every get asks. */
+  /** Like {@link coversKey}, but without allocating a string, because every get calls it. */
   #coversBytes(key: Uint8Array): boolean {
     let low = 0;
     let high = this.#starts.length;
@@ -60,11 +60,11 @@ export class KeyRanges {
   coversBetween(start: string, rangeEnd: string | null): boolean {
     const end = rangeEnd ?? AFTER_ALL_KEYS;
     const at = this.#lastFrom(start);
-    // A range that ends before it begins has no keys. Its end still has to lie within, as in etcd: nothing is learned by asking.
+    // An inverted range is empty, but its end must still be covered, as in etcd, so that the response reveals nothing.
     return at >= 0 && end <= this.#ends[at]! && start < this.#ends[at]! && end > this.#starts[at]!;
   }
 
-  /** The last range that begins at `key` or before it; -1 if there is none. */
+  /** The index of the last range that starts at or before `key`, or -1. */
   #lastFrom(key: string): number {
     let low = 0;
     let high = this.#starts.length;
@@ -77,7 +77,7 @@ export class KeyRanges {
   }
 }
 
-/** Below 0 if the key comes before `text`, 0 if it is the same. */
+/** Negative if the key sorts before `text`, and 0 if they are equal. */
 function compare(key: Uint8Array, text: string): number {
   const length = Math.min(key.length, text.length);
   for (let at = 0; at < length; at += 1) {
@@ -92,7 +92,7 @@ function endOf(key: string, rangeEnd: Uint8Array): string {
   return isOpenEnd(rangeEnd) ? AFTER_ALL_KEYS : byteStringOf(rangeEnd);
 }
 
-/** Whether a range goes on to the last key: its end is one zero byte. */
+/** Whether a range end is one zero byte, which means no upper bound. */
 export function isOpenEnd(rangeEnd: Uint8Array): boolean {
   return rangeEnd.length === 1 && rangeEnd[0] === 0;
 }

@@ -21,7 +21,7 @@ interface WatchedRange {
   readonly end: ByteString | null;
 }
 
-/** The keys that hang on a lease. Where a first and a last one are named, all of them lie between. */
+/** The keys attached to a lease. If set, `first` and `last` are inclusive bounds of all of them. */
 export interface KeysOnLease extends Iterable<ByteString> {
   readonly first?: ByteString | undefined;
   readonly last?: ByteString | undefined;
@@ -29,16 +29,16 @@ export interface KeysOnLease extends Iterable<ByteString> {
 
 export type KeysOfLease = (lease: bigint) => KeysOnLease;
 
-/** What root may do with keys, as etcd tells it. */
+/** The root role's key permission, as etcd reports it. */
 export const ROOT_PERMISSION: Permission = {
   permType: PermissionType.READWRITE,
   key: new Uint8Array(0),
   rangeEnd: new Uint8Array(1),
 };
 
-/** What a user may do: all that the user's roles permit. What a request needs is decided here and nowhere else. */
+/** The combined permissions of a user's roles. This class alone defines which permissions each request requires. */
 export class Rights {
-  /** May do everything, also change users and the cluster. */
+  /** Root may do everything, including managing users and the cluster. */
   readonly isRoot: boolean;
   readonly #read: KeyRanges;
   readonly writable: KeyRanges;
@@ -59,7 +59,7 @@ export class Rights {
     return this.#read.covers(key, rangeEnd);
   }
 
-  /** As the state machine names the keys: a null end is an open one. */
+  /** A null `end` means no upper bound. */
   mayWatch({ key, isSingle, end }: WatchedRange): boolean {
     return isSingle ? this.#read.coversKey(key) : this.#read.coversBetween(key, end);
   }
@@ -68,12 +68,12 @@ export class Rights {
     return coversAll(this.#read, keys);
   }
 
-  /** Whoever ends a lease, or keeps it, decides over all keys on it. */
+  /** Revoking or renewing a lease affects all its keys, so it requires write permission for each. */
   mayWriteAll(keys: KeysOnLease): boolean {
     return coversAll(this.writable, keys);
   }
 
-  /** A put may tell the pair before it, and ties the key to the fate of the others on its lease. */
+  /** `prevKv` also requires read permission, and a lease requires write permission for the keys already attached to it. */
   mayPut(request: PutRequest, keysOfLease: KeysOfLease): boolean {
     const { key, lease, prevKv } = request;
     if (prevKv && !this.#read.covers(key, NOTHING)) return false;
@@ -85,7 +85,7 @@ export class Rights {
     return this.writable.covers(key, rangeEnd) && (!prevKv || this.#read.covers(key, rangeEnd));
   }
 
-  /** Of both branches: which one runs would tell of keys that the user may not read. */
+  /** Checks both branches, because the choice of branch could reveal keys that the user may not read. */
   mayRunTxn(request: TxnRequest, keysOfLease: KeysOfLease): boolean {
     const { compare, success, failure } = request;
     const mayRun = (operation: RequestOp): boolean => this.#mayRun(operation, keysOfLease);
@@ -105,7 +105,7 @@ export class Rights {
 
 const NOTHING = new Uint8Array(0);
 
-/** A lease may have very many keys, mostly in one range: then none of them is looked at. */
+/** A lease may have very many keys. They usually lie in one range, and then only the bounds are checked. */
 function coversAll(ranges: KeyRanges, keys: KeysOnLease): boolean {
   const { first, last } = keys;
   if (first !== undefined && last !== undefined && ranges.coversBetween(first, `${last}\0`)) {

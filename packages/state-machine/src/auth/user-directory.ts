@@ -24,20 +24,20 @@ import { isOpenEnd } from "./key-ranges.ts";
 import { Rights } from "./rights.ts";
 
 const SETTINGS = TABLE.auth as string as ByteString;
-/** The user and the role that may do everything. */
+/** The name of the administrator user and role. */
 const ROOT = "root";
 const ROOT_NAME = utf8ByteString(ROOT);
-/** etcd counts the making of its own store. */
+/** etcd counts the creation of its auth store as a revision. */
 const FIRST_REVISION = 1;
 
 /** What can be limited for a user. */
 export const RESOURCES = ["storedBytes", "leases", "watches", "requestsPerSecond"] as const;
 export type Resource = (typeof RESOURCES)[number];
 
-/** Told of those who signed in: tokens are for a while, so they are no part of the state. */
+/** Notified of each sign-in. Tokens are temporary, so they are not part of the state. */
 export type SignInObserver = (user: ByteString, signIn: SignIn) => void;
 
-/** Changes by which users lose rights. */
+/** Changes that can remove permissions. */
 const TAKES_RIGHTS: ReadonlySet<number | undefined> = new Set([
   AuthChange.USER_DELETE,
   AuthChange.USER_REVOKE_ROLE,
@@ -45,16 +45,16 @@ const TAKES_RIGHTS: ReadonlySet<number | undefined> = new Set([
   AuthChange.ROLE_REVOKE_PERMISSION,
 ]);
 
-/** Names are their UTF-8 bytes: that is their order, and what keys of records are made of. */
+/** Names are stored as UTF-8 byte strings, which determines their order and their record keys. */
 interface KnownUser {
   readonly message: User;
-  /** The revision that made the user, or set the password: what was proved before it is worth nothing any more. */
+  /** The revision that created the user or last set the password. Earlier authentications are invalid. */
   readonly since: number;
 }
 
 /**
- * Who may use the cluster, what each role permits, and whether anybody asks: etcd's auth store. All of it is in records, hence in snapshots
- * and in the digest that members compare. While a received state is loaded, the one before it stays in force.
+ * The auth store: users, roles and whether authentication is enabled. All of it is stored in records, and so is part of snapshots and of
+ * the digest. While a snapshot is being loaded, the previous state stays in effect.
  */
 export class UserDirectory {
   readonly #store: StateStore;
@@ -64,7 +64,7 @@ export class UserDirectory {
   #users = new Map<ByteString, KnownUser>();
   #roles = new Map<ByteString, Role>();
   #limits = new Map<ByteString, UserResources>();
-  /** Made when first asked for, void with each change. */
+  /** Computed on demand, and cleared on every change. */
   readonly #rights = new Map<ByteString, Rights>();
   #isEnabled = false;
   #revision = FIRST_REVISION;
@@ -77,23 +77,23 @@ export class UserDirectory {
     this.#digest = digest;
   }
 
-  /** Whether whoever asks for something has to be a user who may do it. */
+  /** Whether authentication is enabled. */
   get isEnabled(): boolean {
     return this.#isEnabled;
   }
 
-  /** Grows with each change of users and roles. */
+  /** Incremented by each change to users and roles. */
   get revision(): number {
     return this.#revision;
   }
 
-  /** `onDisable` tells that all have to sign in anew once users count again, as in etcd. */
+  /** `onDisable` is called when authentication is disabled, which invalidates all tokens, as in etcd. */
   observeSignIns(observer: SignInObserver, onDisable: () => void = () => {}): void {
     this.#onSignIn = observer;
     this.#onDisable = onDisable;
   }
 
-  /** Told before the next entry is applied: what that one writes is not for those who lost their right. */
+  /** The observer is called when permissions are removed, before the next entry is applied, so that its events do not reach those users. */
   observeLosses(observer: () => void): void {
     this.#onRightsTaken = observer;
   }
@@ -114,17 +114,17 @@ export class UserDirectory {
     return this.#roles.get(name) ?? null;
   }
 
-  /** The users that have any limit. A limit of 0 is none. */
+  /** The users that have any limit. A limit of 0 means unlimited. */
   get limits(): ReadonlyMap<ByteString, UserResources> {
     return this.#limits;
   }
 
-  /** See {@link KnownUser}; null: there is no such user. */
+  /** See {@link KnownUser}. Returns null for an unknown user. */
   since(name: ByteString): number | null {
     return this.#users.get(name)?.since ?? null;
   }
 
-  /** @returns why `user`, or nobody if it is empty, may not do what `test` stands for; null: go ahead */
+  /** @param user empty if unauthenticated @returns the refusal if the user's rights fail `test`, or else null */
   refusal(user: ByteString, test: (rights: Rights) => boolean): Refusal | null {
     if (!this.#isEnabled) return null;
     if (user === "") return "userEmpty";
@@ -132,13 +132,13 @@ export class UserDirectory {
     return rights !== null && (rights.isRoot || test(rights)) ? null : "permissionDenied";
   }
 
-  /** As {@link refusal}, for what only root may do. */
+  /** Like {@link refusal}, for operations that require root. */
   refusalButRoot(user: ByteString): Refusal | null {
     const refusal = this.refusal(user, ({ isRoot }) => isRoot);
     return refusal === "permissionDenied" && !this.#users.has(user) ? "userNotFound" : refusal;
   }
 
-  /** Null: there is no such user. */
+  /** Returns null for an unknown user. */
   rightsOf(name: ByteString): Rights | null {
     const known = this.#rights.get(name);
     if (known !== undefined) return known;
@@ -152,7 +152,7 @@ export class UserDirectory {
     return rights;
   }
 
-  /** Carries out a command of kind AUTH that `user` gave. @returns why not, or null */
+  /** Executes an AUTH command from `user`. @returns why it was refused, or null */
   execute(body: Uint8Array, user: ByteString): Refusal | null {
     const change = body[0];
     const request = body.subarray(1);
@@ -213,7 +213,7 @@ export class UserDirectory {
     }
   }
 
-  /** The role `root` need not exist as a role: it is known by its name. */
+  /** The `root` role is recognized by name, and need not have been created. */
   #enable(): Refusal | null {
     if (this.#isEnabled) return null;
     const root = this.user(ROOT_NAME);
@@ -326,7 +326,7 @@ export class UserDirectory {
     this.#saveUser(name, { ...user, roles }, this.since(name)!);
   }
 
-  /** Bytes of a request are views of the log: what is kept is read back from the record. */
+  /** Decodes the record again, so that the stored user does not keep views of the log entry. */
   #saveUser(name: ByteString, user: User, since: number): void {
     const record = Buffer.concat([encodeCounts(since), User.encode(user)]);
     this.#save(TABLE.user + name, record);
@@ -345,8 +345,8 @@ export class UserDirectory {
   }
 
   /**
-   * For a state that went back in time: later password changes must also end the tokens that were issued in the lost part of its history.
-   * A state that never had users gets no record, because the first release cannot load one.
+   * For a state that was rolled back: later password changes must also invalidate the tokens issued in the lost history. A state that never
+   * had users gets no record, because the first release cannot load one.
    */
   skipTo(revision: number): void {
     if (this.#revision === FIRST_REVISION || this.#revision >= revision) return;
@@ -360,7 +360,7 @@ export class UserDirectory {
     this.#save(SETTINGS, encodeCounts(isEnabled ? 1 : 0, revision));
   }
 
-  /** @param value null: there is no such record any more */
+  /** @param value null to delete the record */
   #save(text: string, value: Uint8Array | null): void {
     const key = text as ByteString;
     const before = this.#records.get(key);
@@ -375,18 +375,18 @@ export class UserDirectory {
     }
   }
 
-  /** All records, in their order. */
+  /** All records, in key order. */
   records(): (readonly [key: ByteString, value: Uint8Array])[] {
     return [...this.#records].sort(([a], [b]) => (a < b ? -1 : 1));
   }
 
-  /** Boot: takes in one record. */
+  /** Loads one record. */
   load(key: string, value: Uint8Array): void {
     this.#records.set(key as ByteString, value);
     this.#digest.add(hashOfRecord(key, value));
   }
 
-  /** Boot: all records were loaded, and are in force now. */
+  /** Puts the loaded records into effect. */
   finishLoad(): void {
     const settings = this.#records.get(SETTINGS);
     this.#isEnabled = settings !== undefined && countAt(settings, 0) === 1;
@@ -430,7 +430,7 @@ function inOrderOfKeys({ key: a }: Permission, { key: b }: Permission): number {
   return Buffer.compare(a, b);
 }
 
-/** A range that ends before it begins permits nothing, which nobody means. */
+/** An inverted range permits nothing, so it must be a mistake. */
 function isRange({ key, rangeEnd }: Permission): boolean {
   if (key.length === 0) return false;
   if (rangeEnd.length === 0 || isOpenEnd(rangeEnd)) return true;

@@ -5,22 +5,22 @@ import { NO_SLOT } from "./revision.ts";
 import type { MvccStore } from "./store.ts";
 
 /**
- * Removes what a compaction made void, a bounded piece at a time. Of every key stays the newest revision not after the
- * compact revision, unless that is a tombstone from before it: what was changed at the compact revision itself stays, since
- * a watch may begin there (etcd #18089). The sweep changes nothing that can be read, so members may be at different places.
+ * Removes compacted revisions in bounded steps. For each key it keeps the newest revision at or before the compact revision, unless that is
+ * an earlier tombstone. Changes at the compact revision itself are kept, because a watch may start there (etcd #18089). The sweep does not
+ * affect reads, so members need not progress together.
  *
- * A key's records go oldest first: whatever a crash leaves is a suffix of its history, with the tombstone that ends it,
- * and the sweep begins anew after a restart.
+ * A key's records are removed oldest first. A crash therefore leaves a suffix of its history, including any final tombstone, and the sweep
+ * restarts after boot.
  */
 export class CompactionSweep {
   readonly #store: MvccStore;
-  /** Everything superseded up to here is gone. */
+  /** All superseded records up to this revision have been removed. */
   #sweptRevision: number;
-  /** Compact revision of the sweep under way. */
+  /** The compact revision of the current sweep. */
   #targetRevision = 0;
-  /** Next key to look at; null: no sweep is under way. */
+  /** The next key to visit, or null if no sweep is in progress. */
   #nextKey: ByteString | null = null;
-  /** Cut off their chains and not removed yet, newest first. */
+  /** Slots that are unlinked from their chains but not removed yet, newest first. */
   #condemned: number[] = [];
 
   constructor(store: MvccStore, sweptRevision: number) {
@@ -37,7 +37,7 @@ export class CompactionSweep {
   }
 
   /**
-   * Looks at keys and removes records, about `budget` of both together.
+   * Visits keys and removes records, about `budget` in total.
    * @returns whether there is more to do
    */
   step(budget: number): boolean {
@@ -66,7 +66,7 @@ export class CompactionSweep {
     return removed;
   }
 
-  /** Steps over keys that lose nothing, up to the first that does. @returns how many keys were looked at */
+  /** Visits keys up to the first that has revisions to remove. @returns the number visited */
   #visitKeys(budget: number): number {
     let visited = 0;
     let victim: ByteString | null = null;
@@ -135,9 +135,9 @@ export class CompactionSweep {
 }
 
 /**
- * The hash that members compare: CRC-32C over the table's name and every record up to a revision, in order. Of what is
- * not after the compact revision only the newest live revision of each key counts, so that members whose sweeps are at
- * different places agree. The caller feeds all records of the revision table and holds its sweep meanwhile.
+ * The HashKV hash: CRC-32C over the table name and every record up to a revision, in order. At or before the compact revision, only the
+ * newest live revision of each key is included, so that members agree regardless of their sweep progress. The caller supplies all records
+ * of the revision table, and pauses the sweep meanwhile.
  */
 export class KeyValueHash {
   readonly revision: number;
@@ -146,16 +146,16 @@ export class KeyValueHash {
   readonly #view = new KeyValueView();
   #crc = crc32c(Buffer.from("key"));
 
-  /** @param revision hash up to it; 0: the store's revision now */
+  /** @param revision the last revision to include, or 0 for the current one */
   constructor(store: MvccStore, revision: number) {
     this.#store = store;
     this.revision = revision === 0 ? store.revision : revision;
     this.compactRevision = store.compactRevision;
   }
 
-  /** Takes in one record. Records come in key order. @returns false once no later record counts */
+  /** Adds one record. Records must be in key order. @returns false once the remaining records are irrelevant */
   add(key: string, pair: Uint8Array): boolean {
-    assert(key.startsWith(TABLE.revision), "a record of another table");
+    assert(key.startsWith(TABLE.revision), "expected a record of the revision table");
     const main = mainOfRevisionKey(key);
     if (main > this.revision) return false;
     if (main <= this.compactRevision && !this.#isKept(main, subOfRevisionKey(key), pair))

@@ -8,8 +8,8 @@ import type { MvccStore } from "./store.ts";
 const view = new KeyValueView();
 
 /**
- * Whether a comparison holds for every key of its range. A range without keys is compared like one key of which all is
- * zero; but its value never compares, not even as unequal, since the wire has no word for a missing value.
+ * Whether a comparison holds for every key in its range. An empty range compares like one key whose fields are all zero, except that a
+ * value comparison always fails, even NOT_EQUAL, because the protocol cannot express a missing value.
  */
 export function compareHolds(store: MvccStore, compare: CompareView): boolean {
   const range = rangeOf(compare);
@@ -23,7 +23,7 @@ export function compareHolds(store: MvccStore, compare: CompareView): boolean {
   return found ? holds : absentHolds(compare);
 }
 
-/** Below, at or above 0, as what the key has is below, at or above what the comparison names. */
+/** Negative, zero or positive if the key's field is less than, equal to or greater than the operand. */
 function difference(store: MvccStore, compare: CompareView, key: ByteString, slot: number): number {
   const { revisions } = store.index;
   switch (compare.target) {
@@ -71,13 +71,12 @@ function countDifference(
   }
 }
 
-/** Below, at or above 0, as `a` is below, at or above `b`. */
 function order<T extends number | bigint>(a: T, b: T): number {
   if (a < b) return -1;
   return a > b ? 1 : 0;
 }
 
-/** Whether a difference is what the comparison asks for. */
+/** Whether a difference satisfies the comparison's operator. */
 function isResult(result: number, difference: number): boolean {
   switch (result) {
     case CompareResult.EQUAL:

@@ -20,7 +20,7 @@ export interface Created {
   readonly createRevision: number;
 }
 
-/** Which keys are wanted. A bound of 0 is absent. */
+/** A selection of keys. A bound of 0 means no bound. */
 export interface CreationQuery {
   readonly count: number;
   readonly isDescending: boolean;
@@ -34,7 +34,7 @@ interface OrderedRange {
   /** The existing keys of [start, end), the oldest first. */
   readonly entries: Created[];
   sizeBytes: number;
-  /** Since the range was last read. */
+  /** Deletions since the range was last read. */
   deletions: number;
 }
 

@@ -4,22 +4,22 @@ import { type Created, CreationOrders, type CreationQuery } from "./creation-ord
 import { NO_SLOT, RevisionTable } from "./revision.ts";
 
 /**
- * Which revisions each key has, in key order, wholly in memory; what was written at them is in the store. A key whose
- * newest revision is a tombstone stays until compaction passes that tombstone.
+ * The in-memory index of each key's revisions, in key order. The values are in the store. A deleted key stays in the index until its
+ * tombstone is compacted.
  */
 export class KeyIndex {
   readonly revisions = new RevisionTable();
-  /** What counts of it are the keys that exist now. */
+  /** The counted entries are the live keys. */
   readonly #newest = new KeyTree();
   readonly #creationOrders = new CreationOrders();
   #latest = 0;
 
-  /** Keys that exist now. */
+  /** Number of live keys. */
   get liveCount(): number {
     return this.#newest.counted;
   }
 
-  /** Keys that have any revision, deleted ones included. */
+  /** Number of keys, including deleted ones. */
   get size(): number {
     return this.#newest.size;
   }
@@ -29,19 +29,19 @@ export class KeyIndex {
     return this.#newest.find(key) ? this.#newest.foundNumber() : NO_SLOT;
   }
 
-  /** As {@link newest}, for keys that come about in order. */
+  /** Like {@link newest}, but faster for keys in roughly sorted order. */
   newestNear(key: ByteString): number {
     return this.#newest.findNear(key) ? this.#newest.foundNumber() : NO_SLOT;
   }
 
-  /** Newest revision of a key not after `at` if the key existed then, or {@link NO_SLOT}. */
+  /** The key's newest revision at or before `at` if the key existed then, or {@link NO_SLOT}. */
   liveAt(key: ByteString, at: number): number {
     return this.live(this.newest(key), at);
   }
 
   /**
-   * Adds a revision to the key last asked for with {@link newest} or {@link newestNear}. `create` and `version` are those of the stored
-   * pair; both are 0 for a tombstone. Revisions come in order.
+   * Adds a revision to the key last looked up with {@link newest} or {@link newestNear}. `create` and `version` are both 0 for a tombstone.
+   * Revisions must be added in order.
    */
   add(
     key: ByteString,
@@ -66,7 +66,7 @@ export class KeyIndex {
     if (!existed && create !== 0) this.#creationOrders.onCreated(key, create);
   }
 
-  /** See {@link CreationOrders.select}; of the keys that exist now. @param mayOrder whether so many keys may be sorted now */
+  /** Selects live keys; see {@link CreationOrders.select}. @param mayOrder whether this many keys may be sorted now */
   selectByCreation(
     start: string,
     end: string,
@@ -85,7 +85,7 @@ export class KeyIndex {
     });
   }
 
-  /** Forgets a key whose last revision was removed. Requires: it does not exist now. */
+  /** Removes a key whose last revision was compacted. Requires: the key is deleted. */
   forget(key: ByteString): void {
     this.#newest.delete(key);
   }
@@ -104,9 +104,8 @@ export class KeyIndex {
   }
 
   /**
-   * Visits keys of [start, end) with their newest revision, in order, until `visit` returns false: all that existed at `at`,
-   * and some that did not. The latest revision is read without visiting deleted keys, as locks and
-   * elections leave them in their queues.
+   * Visits keys of [start, end) in order, with their newest revision, until `visit` returns false. This includes all keys that existed at
+   * `at`, and possibly others. At the latest revision it skips deleted keys, which accumulate in the queues of locks and elections.
    */
   visitAt(
     start: string,
@@ -118,12 +117,12 @@ export class KeyIndex {
     else this.#newest.visitCounted(start, end, visit as (key: string, newest: number) => boolean);
   }
 
-  /** Whether what exists at `at` is what exists now. */
+  /** Whether nothing has changed since `at`. */
   isLatest(at: number): boolean {
     return at >= this.#latest;
   }
 
-  /** Keys of [start, end) that exist now; logarithmic in their number. */
+  /** Counts the live keys of [start, end) in logarithmic time. */
   countLive(start: string, end: string | null): number {
     return this.#newest.countRange(start, end);
   }
@@ -144,7 +143,7 @@ export class KeyIndex {
     this.#latest = 0;
   }
 
-  /** The revision of a key's chain that is not after `at`, if the key existed then, or {@link NO_SLOT}. */
+  /** The newest revision in a key's chain at or before `at` if the key existed then, or {@link NO_SLOT}. */
   live(newest: number, at: number): number {
     const { revisions } = this;
     if (newest === NO_SLOT) return NO_SLOT;

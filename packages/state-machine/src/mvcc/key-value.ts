@@ -2,7 +2,7 @@ import { type ByteString, byteStringOf } from "@conclave/base";
 import { Reader } from "@conclave/wire";
 import { varint64Size, varintSize, writeVarint, writeVarint64 } from "../protobuf.ts";
 
-/** Node's own writer of byte strings, without the dispatch over encodings that `write` begins with. */
+/** Node's latin1 writer, which skips the encoding dispatch of `write`. */
 const latin1Write: (this: Uint8Array, text: string, at: number, length: number) => number =
   Buffer.prototype.latin1Write;
 
@@ -16,8 +16,8 @@ const TAG_LEASE = 0x30;
 const FIELDS: ReadonlySet<number> = new Set([1, 2, 3, 4, 5, 6]);
 
 /**
- * Encodes an mvccpb.KeyValue, the form in which a pair is stored, answered and sent to watchers: it is encoded once in
- * its life. The value is `source[valueStart, valueEnd)`, so that a put copies it from the log entry only here.
+ * Encodes an mvccpb.KeyValue. A pair is encoded once, and the same bytes are stored, returned and sent to watchers. The value is
+ * `source[valueStart, valueEnd)`, so this is the only copy that a put makes from the log entry.
  */
 export function encodeKeyValue(
   key: ByteString,
@@ -58,7 +58,7 @@ export function encodeKeyValue(
   return target;
 }
 
-/** Encodes a delete as its event shows it: only key and mod revision. Having no create revision marks a tombstone. */
+/** Encodes a delete as in its watch event: only the key and mod revision. A missing create revision marks a tombstone. */
 export function encodeTombstone(key: ByteString, modRevision: number): Uint8Array {
   const keyLength = key.length;
   const size = 2 + varintSize(keyLength) + keyLength + varintSize(modRevision);
@@ -71,7 +71,7 @@ export function encodeTombstone(key: ByteString, modRevision: number): Uint8Arra
   return target;
 }
 
-/** Whether the stored pair at `start` begins with a short key and a create revision: then it is no tombstone. False says nothing. */
+/** A fast check that the pair at `start` is not a tombstone: a short key followed by a create revision. False is inconclusive. */
 export function isSurelyLive(source: Uint8Array, start: number): boolean {
   const keyLength = source[start + 1]!;
   return (
@@ -154,7 +154,7 @@ export class KeyValueView {
   }
 }
 
-/** Short runs are copied by hand: `set` on a subarray costs an allocation and a call into the runtime. */
+/** Copies short runs in a loop, because `set` on a subarray costs an allocation and a call into the runtime. */
 function copyBytes(
   source: Uint8Array,
   start: number,

@@ -27,7 +27,7 @@ const TAG = {
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 /** Memory of a deferred read before it has selected anything, approximately. Bytes. */
 const READ_BYTES = 1024;
-/** The cost of starting a read, in keys passed over. */
+/** The cost of starting a read, in key visits. */
 const READ_WORK = 8;
 
 /** Pairs that are read later. Those of a range are followed by `more` and `count`. */
@@ -49,8 +49,8 @@ type Part = Uint8Array | Pairs | Message;
 type Deferred = ReadonlyMap<ResponseOpInit, RangeReading>;
 
 /**
- * A response, without its header, whose pairs are still in the store. It is first measured, which takes only the index, and then
- * encoded piece by piece. The store may change in between, but must keep {@link oldestRevision}.
+ * A response, without its header, whose pairs are still in the store. It is first measured, using only the index, and then encoded in
+ * pieces. The store may change in between, but must keep {@link oldestRevision}.
  */
 export class PendingResponse {
   readonly oldestRevision: number;
@@ -112,7 +112,7 @@ export class PendingResponse {
     return this.#reads[0]!.reading.isVoid;
   }
 
-  /** Memory that it holds, approximately. */
+  /** Approximate memory use. */
   get gatheredBytes(): number {
     const current = this.#current ?? this.#reads[0]!.reading;
     return this.#fixedBytes + this.#keptBytes + current.gatheredBytes;
@@ -133,7 +133,7 @@ export class PendingResponse {
     this.#keptBytes = 0;
   }
 
-  /** Measures for about as long as passing over `work` keys takes. @returns whether the size is known */
+  /** Measures for about `work` key visits. @returns whether the size is known */
   measure(work: number): boolean {
     let left = work;
     while (this.#measuredCount < this.#reads.length) {
@@ -170,7 +170,7 @@ export class PendingResponse {
     let bytes = 0;
     while (bytes < bytesMin && this.#encodedBytes + bytes < this.sizeBytes) {
       const { done, value } = this.#fields.next();
-      assert(done !== true, "a response is as long as it was measured");
+      assert(done !== true, "the response is shorter than its measured size");
       if (!value) break;
       fields.push(value);
       bytes += value.length;

@@ -7,7 +7,7 @@ import { NO_SLOT } from "./revision.ts";
 import { type Sorting, sortingOf } from "./sliced-sort.ts";
 import type { MvccStore } from "./store.ts";
 
-/** Which keys a request means: one key, or [key, end), where a null end means everything from key on. */
+/** The keys of a request: a single key, or [key, end), where a null end means no upper bound. */
 export interface KeyRange {
   readonly key: ByteString;
   readonly isSingle: boolean;
@@ -15,15 +15,15 @@ export interface KeyRange {
 }
 
 /**
- * etcd's three forms of a range: an absent end means the key alone, an end of one zero byte means all keys from `key`
- * on, anything else is the first key outside. An end not after the key makes an empty range, which is no error.
+ * Parses etcd's range notation: an empty end means a single key, one zero byte means no upper bound, and anything else is an exclusive
+ * bound. An end at or before the key is a valid, empty range.
  */
 export function keyRangeFrom(key: ByteString, rangeEnd: ByteString): KeyRange {
   const isSingle = rangeEnd === "";
   return { key, isSingle, end: isSingle || rangeEnd === "\0" ? null : rangeEnd };
 }
 
-/** As {@link keyRangeFrom}, of bytes. */
+/** Like {@link keyRangeFrom}, for byte arrays. */
 export function keyRangeOf(key: Uint8Array, rangeEnd: Uint8Array): KeyRange {
   const end = rangeEnd.length === 0 ? ("" as ByteString) : byteStringOf(rangeEnd);
   return keyRangeFrom(byteStringOf(key), end);
@@ -34,7 +34,7 @@ export function rangeContains(range: KeyRange, key: ByteString): boolean {
   return range.key <= key && (range.end === null || key < range.end);
 }
 
-/** A Range answer without its header. Pairs are encoded mvccpb.KeyValue, to be spliced in as they are. */
+/** A Range response without its header. The pairs are already encoded as mvccpb.KeyValue. */
 export interface RangeAnswer extends RangeResponseInit {
   readonly kvs: readonly Uint8Array[];
   readonly more: boolean;
@@ -46,40 +46,39 @@ type Phase = "select" | "values" | "sort" | "measure" | "done";
 /** The fields of a RangeRequest that select and order pairs. */
 export type RangeOptions = Omit<RangeRequest, "key" | "rangeEnd" | "serializable">;
 
-/** What reading a pair costs, in keys passed over. */
+/** The cost of reading a pair, in key visits. */
 const PAIR_WORK = 8;
-/** Bytes that are copied, on their way out, in the time of passing over a key. */
+/** Response bytes that can be copied in the time of one key visit. */
 const BYTES_PER_WORK = 256;
-/** What adding a key to a cached creation order costs, in keys passed over. */
+/** The cost of adding a key to a cached creation order, in key visits. */
 const ORDERING_WORK = 4;
 /** A step with this much work left may overdraw it to order a queue, which saves later requests a scan. */
 const ORDERING_STEP_WORK_MIN = 5_000;
-/** Bytes of a number in an array of the runtime. */
+/** The size of a number in a JavaScript array. */
 const NUMBER_BYTES = 8;
 /** Bytes of a Uint8Array object, without its contents. */
 const VIEW_BYTES = 96;
 
-/** What reading and sending a pair of this length costs, in keys passed over. */
+/** The cost of reading and sending a pair of this size, in key visits. */
 export function pairWorkOf(bytes: number): number {
   return PAIR_WORK + bytes / BYTES_PER_WORK;
 }
 
 /**
- * One Range over many keys, read as the store was when it began, however long that takes: select by the index alone,
- * sort, cut at the limit, and read only the pairs that are left, each when it is wanted. `count` is of all keys in the range: neither limit nor
- * revision bounds touch it (etcd #11990).
+ * An incremental read of a range, at the revision at which it began. It selects keys using only the index, sorts them, applies the limit,
+ * and reads the remaining pairs on demand. `count` covers all keys in the range, regardless of the limit and revision bounds (etcd #11990).
  *
- * A reading that begins inside a write sees the changes that the write has made so far, and none of its later ones.
+ * A read that begins inside a write sees the changes that the write has made so far, but not its later ones.
  *
- * Between two steps the store may change. It must not remove what a reader at {@link revision} sees; once it was
- * emptied, {@link isVoid} says that the reading has to begin again.
+ * The store may change between steps, but must keep everything visible at {@link revision}. If it is cleared, {@link isVoid} becomes true
+ * and the read must be restarted.
  */
 export class RangeReading {
-  /** Revision of the store as it was read; what the header says. */
+  /** The store's revision when the read began, for the response header. */
   readonly storeRevision: number;
-  /** Revision of the keys that are read. */
+  /** The revision at which keys are read. */
   readonly revision: number;
-  /** Of all pairs of the answer, as its fields. Known once {@link step} returned true. */
+  /** The encoded size of all pairs in the response. Valid once {@link step} has returned true. */
   sizeBytes = 0;
   /** Work that the last {@link step} did. */
   stepWork = 0;
@@ -91,25 +90,25 @@ export class RangeReading {
   readonly #start: string;
   readonly #end: string | null;
   readonly #isBounded: boolean;
-  /** Keys that are selected before the answer is sorted and cut. */
+  /** Maximum number of keys selected before sorting and applying the limit. */
   readonly #selectedMax: number;
-  /** Where selecting goes on. */
+  /** Where the selection resumes. */
   #nextKey: string;
   #phase: Phase = "select";
-  /** Of the step under way. */
+  /** The remaining work of the current step. */
   #workLeft = 0;
   #count = 0;
   /** Keys in the range, if the index counted them while {@link revision} was the latest; otherwise -1. */
   #total = -1;
-  /** Of what was selected, if the answer is made of keys alone. */
+  /** The selected keys, for a keys-only request. */
   #keys: ByteString[] = [];
   #keyBytes = 0;
   #slots: number[] = [];
-  /** Of what was selected, while it is sorted by them. */
+  /** The selected values, while sorting by value. */
   #values: Uint8Array[] = [];
   #valueBytes = 0;
   #sort: Sorting | null = null;
-  /** Pairs that were measured. */
+  /** Number of pairs measured. */
   #measured = 0;
 
   constructor(store: MvccStore, request: RangeOptions, range: KeyRange, revision: number) {
@@ -126,12 +125,12 @@ export class RangeReading {
     this.#selectedMax = selectedMax(request);
   }
 
-  /** Whether the store was emptied since: nothing can be read any more. */
+  /** Whether the store has been cleared since the read began. */
   get isVoid(): boolean {
     return this.#store.epoch !== this.#epoch;
   }
 
-  /** Bytes of memory that it holds, about. */
+  /** Approximate memory use. */
   get gatheredBytes(): number {
     const numbers = this.#slots.length * (this.#sort === null ? 1 : 2) + this.#keys.length;
     const values = this.#values.length * VIEW_BYTES + this.#valueBytes;
@@ -158,25 +157,25 @@ export class RangeReading {
     this.sizeBytes = 0;
   }
 
-  /** Pairs of the answer. */
+  /** Number of pairs in the response. */
   get pairCount(): number {
     const { limit } = this.#request;
     const found = this.#slots.length;
-    // What was selected may be cut already; `found` then is the limit plus one.
+    // The selection may already be limited, in which case `found` is the limit plus one.
     return limit > 0 ? Math.min(limit, found) : found;
   }
 
-  /** What reading all pairs costs, in keys passed over. Requires: {@link step} returned true. */
+  /** The cost of reading all pairs, in key visits. Requires: {@link step} returned true. */
   get pairWork(): number {
     return this.pairCount * PAIR_WORK + this.sizeBytes / BYTES_PER_WORK;
   }
 
   /**
-   * Goes on selecting, for about as long as passing over `work` keys takes. Requires: not void.
-   * @returns whether it is known what the answer is made of: its pairs can be read
+   * Continues for about `work` key visits. Requires: not void.
+   * @returns whether the selection is complete, so that the pairs can be read
    */
   step(work: number): boolean {
-    assert(!this.isVoid, "a reading does not outlive what it reads");
+    assert(!this.isVoid, "the store was cleared during a range read");
     this.#workLeft = work;
     while (this.#phase !== "done" && this.#workLeft > 0) {
       if (this.#goOn()) this.#phase = this.#nextPhase();
@@ -185,7 +184,7 @@ export class RangeReading {
     return this.#phase === "done";
   }
 
-  /** @returns whether the phase is over */
+  /** @returns whether the phase is complete */
   #goOn(): boolean {
     switch (this.#phase) {
       case "select":
@@ -228,9 +227,9 @@ export class RangeReading {
     return { kvs, more, count: this.#count };
   }
 
-  /** Whether the limit left any out. Requires: {@link step} returned true. */
+  /** Whether the limit excluded any pairs. Requires: {@link step} returned true. */
   get more(): boolean {
-    assert(this.#phase === "done", "an answer before its end");
+    assert(this.#phase === "done", "the range read is not complete");
     const { limit, countOnly } = this.#request;
     return !countOnly && limit > 0 && this.#slots.length > limit;
   }
@@ -240,7 +239,7 @@ export class RangeReading {
     return this.#count;
   }
 
-  /** The i-th pair of the answer, encoded. Requires: not void, and {@link step} returned true. */
+  /** The i-th encoded pair of the response. Requires: not void, and {@link step} returned true. */
   pairAt(i: number): Uint8Array {
     const at = this.#position(i);
     const slot = this.#slots[at]!;
@@ -248,9 +247,7 @@ export class RangeReading {
     return this.#store.pairAt(slot);
   }
 
-  /**
-   * Encodes the pairs from the i-th on as fields with this tag, until they reach `bytesMin`. Requires: as {@link pairAt}.
-   */
+  /** Encodes pairs, starting at `i`, as fields with this tag until they reach `bytesMin`. Same requirements as {@link pairAt}. */
   encodeFrom(
     i: number,
     bytesMin: number,
@@ -271,11 +268,11 @@ export class RangeReading {
       fields.set(pair, end);
       end += pair.length;
     }
-    assert(end === bytes, "pairs are as long as they were said to be");
+    assert(end === bytes, "encoded pairs differ from their computed size");
     return { fields, next: i + pairs.length };
   }
 
-  /** Collects what the answer is made of, and counts the rest: at the latest revision without visiting it. */
+  /** Selects the keys of the response and counts the rest. At the latest revision, counting needs no scan. */
   #select(): boolean {
     const { index } = this.#store;
     const isLatest = this.#isLatest();
@@ -291,7 +288,7 @@ export class RangeReading {
     return isComplete;
   }
 
-  /** Whether nothing was changed since the point that is read. */
+  /** Whether the store is unchanged since the point being read. */
   #isLatest(): boolean {
     const store = this.#store;
     if (this.#visibleChanges === Number.POSITIVE_INFINITY)
@@ -326,7 +323,7 @@ export class RangeReading {
     return true;
   }
 
-  /** Goes over the keys until the work of the step is done, or only counting is left that needs no visit. */
+  /** Scans keys until the step's work is used up, or the rest can be counted without a scan. */
   #selectKeys(isLatest: boolean, isCounted: boolean): void {
     const { index } = this.#store;
     const { keysOnly } = this.#request;
@@ -335,7 +332,7 @@ export class RangeReading {
     // Only the latest state can be read without visiting deleted keys.
     const at = isLatest ? this.revision : Number.NEGATIVE_INFINITY;
     index.visitAt(this.#nextKey, this.#end, at, (key, newest) => {
-      left -= 1; // A key that is gone costs as much as one that is there.
+      left -= 1; // A deleted key costs as much as a live one.
       lastKey = key;
       const slot = index.live(this.#newestVisible(newest), this.revision);
       if (slot === NO_SLOT) return left > 0;
@@ -366,7 +363,7 @@ export class RangeReading {
     return slot;
   }
 
-  /** Whether no more keys are wanted, but for their number. */
+  /** Whether the remaining keys only need to be counted. */
   #isSelected(): boolean {
     return this.#request.countOnly || this.#slots.length >= this.#selectedMax;
   }
@@ -395,7 +392,7 @@ export class RangeReading {
     return true;
   }
 
-  /** Sums up how long the pairs are: the index knows, but for those without their values. */
+  /** Sums the sizes of the pairs. The index has them, except for a keys-only request. */
   #measure(): boolean {
     const { keysOnly } = this.#request;
     const { pairCount } = this;
@@ -410,21 +407,21 @@ export class RangeReading {
     return true;
   }
 
-  /** Which of the selected keys is the i-th of the answer. */
+  /** The position in the selection of the response's i-th pair. */
   #position(i: number): number {
     const order = this.#order();
     if (order === "asc") return i;
     return order === "desc" ? this.#slots.length - 1 - i : this.#sort!.order[i]!;
   }
 
-  /** Keys were selected in ascending order: by key there is nothing to sort. */
+  /** Keys are selected in ascending order, so ordering by key needs no sort. */
   #order(): "asc" | "desc" | "sorted" {
     const { sortTarget, sortOrder } = this.#request;
     if (!isByKey(sortTarget)) return "sorted";
     return sortOrder === SortOrder.DESCEND ? "desc" : "asc";
   }
 
-  /** Ties stay in key order, whichever the direction. */
+  /** Ties stay in key order in both directions. */
   #comparison(): (a: number, b: number) => number {
     const sign = this.#request.sortOrder === SortOrder.DESCEND ? -1 : 1;
     const { revisions } = this.#store.index;
@@ -443,7 +440,7 @@ export class RangeReading {
   }
 }
 
-/** What a pair takes in an answer: a tag, its length and its bytes. */
+/** The encoded size of a field: tag, length and content. */
 export function fieldBytes(length: number): number {
   return 1 + varintSize(length) + length;
 }
@@ -484,8 +481,8 @@ export function hasRevisionBounds(request: RangeOptions): boolean {
 }
 
 /**
- * How many keys, in their order, a limit lets through to the sorting: one more than it, which tells whether there are more.
- * Like etcd, a sort target without a sort order sorts only these, unless there are revision bounds.
+ * How many keys, in key order, are selected for sorting: the limit plus one, to determine `more`. As in etcd, a sort target without a sort
+ * order sorts only these, unless there are revision bounds.
  */
 function selectedMax(request: RangeOptions): number {
   const { limit, sortOrder } = request;
@@ -494,20 +491,19 @@ function selectedMax(request: RangeOptions): number {
   return isCut ? limit + 1 : Number.POSITIVE_INFINITY;
 }
 
-/** Targets that are unknown do not come this far. */
+/** Unknown targets are refused earlier. */
 function isByKey(target: SortTarget): boolean {
   return target < SortTarget.VERSION || target > SortTarget.VALUE;
 }
 
-/** Sorting by another target than the key without saying how means ascending; by key it means as it is. */
+/** Whether the response is in ascending key order, the default for the KEY target. */
 function isKeyOrder(request: RangeOptions): boolean {
   return request.sortTarget === SortTarget.KEY && request.sortOrder !== SortOrder.DESCEND;
 }
 
-/** Why a read at a revision is refused; null if it is not. */
 type ReadRefusal = "compacted" | "futureRevision";
 
-/** Whether a read asking for `revision` is refused. 0 and less ask for the latest. */
+/** Returns why a read at `revision` is refused, or null. A revision of 0 or less means the latest. */
 export function checkReadRevision(store: MvccStore, revision: number): ReadRefusal | null {
   if (revision <= 0) return null;
   if (revision > store.readRevision) return "futureRevision";

@@ -18,9 +18,9 @@ const COMPARES_PER_KEY = 8;
 const BYTES_PER_KEY = 512;
 
 /**
- * Estimates from the current state what a request costs beyond its own size. The unit is the deletion of one key. Only work that
- * cannot be split is counted, which excludes building the response. The estimate is local to a member: it may decide whether a
- * request is proposed, never how a command is applied. While the state is being loaded, every range costs infinitely much.
+ * Estimates a request's cost beyond its own size, from the current state, in units of one key deletion. Only work that cannot be split is
+ * counted, which excludes building the response. The estimate is local to a member: it may decide whether a request is proposed, but never
+ * how a command is applied. While the state is being loaded, every range has infinite cost.
  */
 export class RequestCosts {
   readonly #store: MvccStore;

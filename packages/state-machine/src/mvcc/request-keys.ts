@@ -14,12 +14,10 @@ interface ViewWithRange extends ViewWithKey {
 
 const NO_END = "" as ByteString;
 
-/** The key that a request names. */
 export function keyOf({ source, keyStart, keyEnd }: ViewWithKey): ByteString {
   return byteStringOf(source, keyStart, keyEnd);
 }
 
-/** The keys that a request names. */
 export function rangeOf(view: ViewWithRange): KeyRange {
   const { source, rangeEndStart: start, rangeEndEnd: end } = view;
   return keyRangeFrom(keyOf(view), start === end ? NO_END : byteStringOf(source, start, end));

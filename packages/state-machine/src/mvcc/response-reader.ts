@@ -19,13 +19,13 @@ import { keyOf, rangeOf } from "./request-keys.ts";
 import { NO_SLOT } from "./revision.ts";
 import type { MvccStore } from "./store.ts";
 
-/** Reads of one request that are done at once: about a millisecond, or 2.5 MB. Keys passed over. */
+/** Work per request that is done synchronously, in key visits: about a millisecond, or 2.5 MB. */
 export const REQUEST_WORK_MAX = 10_000;
-/** The same once the budget of the turn is used up, so that small requests never wait. */
+/** The allowance once the turn's budget is used up, so that small requests never wait. */
 const REQUEST_WORK_MIN = 256;
 /**
- * Selecting keys is charged this many times less than reading pairs. It takes little memory, and costs more once deferred: a read
- * of a past revision also visits deleted keys, of which the queue of a busy lock has many.
+ * The cost of selecting keys is divided by this factor. Selection uses little memory, and costs more if deferred, because a read of a
+ * past revision also visits deleted keys, of which a busy lock has many.
  */
 const SELECTION_DISCOUNT = 10;
 
@@ -33,8 +33,8 @@ const ALL_PAIRS: RangeOptions = RangeRequest.create({});
 const NO_PAIRS: RangeAnswer = { kvs: [], more: false, count: 0 };
 
 /**
- * Reads the pairs of one response: ranges and `prev_kv`. Pairs are read at once up to a limit. A read beyond it returns no pairs
- * and becomes part of a {@link PendingResponse}, which reads them later from the store's history. Reused for every request.
+ * Reads the pairs of one response: ranges and `prev_kv`. Pairs are read immediately up to a limit. A read beyond it returns no pairs and
+ * becomes part of a {@link PendingResponse}, which reads them later from the store's history. Reused for every request.
  */
 export class ResponseReader {
   readonly #store: MvccStore;
@@ -45,7 +45,7 @@ export class ResponseReader {
   /** The operations of a transaction whose reads were deferred. */
   #deferredReads: Map<ResponseOpInit, RangeReading> | null = null;
 
-  /** @param budget null: everything is read at once */
+  /** @param budget null to read everything immediately */
   constructor(store: MvccStore, budget: TurnBudget | null) {
     this.#store = store;
     this.#budget = budget;

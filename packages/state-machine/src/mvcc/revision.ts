@@ -1,7 +1,6 @@
 /**
- * Every revision of every key that compaction has not removed, as rows of numbers: forty-eight bytes a
- * revision and no object for the collector to visit. A revision is named by its slot; the revisions of one key are
- * chained from the newest to the oldest.
+ * All uncompacted revisions of all keys, as rows of numbers: 48 bytes per revision, and no objects for the garbage collector to trace. A
+ * revision is identified by its slot. The revisions of a key are linked from newest to oldest.
  */
 
 /** No revision. Slots count from 1. */
@@ -11,20 +10,20 @@ const CHUNK_BITS = 14;
 const CHUNK_SLOTS = 1 << CHUNK_BITS;
 const CHUNK_MASK = CHUNK_SLOTS - 1;
 
-/** Slots of the first chunk until they are used up: a state of a few keys takes a few kilobytes. */
+/** The initial size of the first chunk, so that a small state needs only a few kilobytes. */
 const FIRST_SLOTS = 1 << 8;
 
-/** Numbers of 8 bytes, and words of 4, that a row takes: the words come behind the first three numbers. */
+/** The size of a row in 8-byte numbers and in 4-byte words. The words follow the first three numbers. */
 const ROW_NUMBERS = 6;
 const ROW_WORDS = 2 * ROW_NUMBERS;
-/** In place of the revision of a slot that is not in use. */
+/** The revision stored in a free slot. */
 const FREE = 0;
 
-/** Places in a row: numbers, counted in numbers. */
+/** Offsets in a row, in 8-byte numbers. */
 const MAIN = 0;
 const CREATE = 1;
 const VERSION = 2;
-/** Places in a row: words, counted in words. */
+/** Offsets in a row, in 4-byte words. */
 const SUB = 6;
 const BYTES = 7;
 const HASH = 8;
@@ -33,8 +32,8 @@ const JUMP = 10;
 const DEPTH = 11;
 
 /**
- * Rows, since whoever reads one number of a revision reads others of it: they come from memory together. The table grows by a
- * chunk, never by copying: a doubling array would stall the loop at a million keys.
+ * Stored by row, because a revision's fields are read together. The table grows by chunks, because doubling an array would stall the event
+ * loop at a million keys.
  */
 class Chunk {
   readonly numbers: Float64Array;
@@ -49,7 +48,7 @@ class Chunk {
     return this.numbers.length / ROW_NUMBERS;
   }
 
-  /** The same slots, with room for a whole chunk. */
+  /** Returns a full-size copy. */
   whole(): Chunk {
     const chunk = new Chunk(CHUNK_SLOTS);
     chunk.words.set(this.words);
@@ -60,18 +59,18 @@ class Chunk {
 export class RevisionTable {
   readonly #chunks: Chunk[] = [new Chunk(FIRST_SLOTS)];
   #nextSlot = 1;
-  /** First slot beyond those there is room for. */
+  /** The first slot beyond the allocated capacity. */
   #endSlot = FIRST_SLOTS;
   #freeSlot = NO_SLOT;
   #count = 0;
   #historyBytes = 0;
 
-  /** Revisions held. */
+  /** Number of revisions. */
   get count(): number {
     return this.#count;
   }
 
-  /** Size of the stored records that are not the present pair of a key: replaced pairs and tombstones. */
+  /** The total size of superseded pairs and tombstones. */
   get historyBytes(): number {
     return this.#historyBytes;
   }
@@ -101,7 +100,7 @@ export class RevisionTable {
     return this.#word(slot, BYTES);
   }
 
-  /** Hash of the stored record: what is read back from the disk must have it. Signed 32 bits. */
+  /** The signed 32-bit hash of the stored record, used to verify reads from disk. */
   hash(slot: number): number {
     return this.#word(slot, HASH) | 0;
   }
@@ -142,10 +141,7 @@ export class RevisionTable {
     return slot;
   }
 
-  /**
-   * The sum of the hashes of all revisions in (after, upTo]. Yields now and then, so that the caller may make a pause; nothing may be
-   * removed meanwhile.
-   */
+  /** Sums the hashes of all revisions in (after, upTo]. Yields periodically so that the caller can pause. Nothing may be removed meanwhile. */
   *sumOfHashes(after: number, upTo: number): Generator<void, number> {
     let sum = 0;
     for (let first = 0; first < this.#nextSlot; first += CHUNK_SLOTS) {
@@ -160,7 +156,7 @@ export class RevisionTable {
     return sum;
   }
 
-  /** Requires: it is not the present pair of a key. */
+  /** Requires: the slot is not a key's current pair. */
   remove(slot: number): void {
     this.#historyBytes -= this.bytes(slot);
     const { numbers, words } = this.#chunks[slot >>> CHUNK_BITS]!;
@@ -171,7 +167,7 @@ export class RevisionTable {
     this.#count -= 1;
   }
 
-  /** The newest revision of the chain from `newest` down that is not after `at`; logarithmic in the chain's length. */
+  /** The newest revision in the chain at or before `at`, found in logarithmic time. */
   atRevision(newest: number, at: number): number {
     let slot = newest;
     while (slot !== NO_SLOT && this.main(slot) > at) {
@@ -182,8 +178,8 @@ export class RevisionTable {
   }
 
   /**
-   * The oldest revision of a chain that a compaction at `at` keeps: the one in force then. A transaction can change a key several
-   * times at `at` itself. All of these stay, since a watch may begin there.
+   * The oldest revision in a chain that a compaction at `at` keeps: the one current at that time. If a transaction changed the key several
+   * times at `at` itself, all those changes are kept, because a watch may start there.
    */
   oldestKept(newest: number, at: number): number {
     let kept = this.atRevision(newest, at);
@@ -195,7 +191,7 @@ export class RevisionTable {
     return kept;
   }
 
-  /** Up to `countMax` revisions after `revision`, the oldest of them, oldest first. */
+  /** The first `countMax` revisions after `revision`, oldest first. */
   oldestAfter(newest: number, revision: number, countMax: number): number[] {
     const before = this.atRevision(newest, revision);
     const firstDepth = before === NO_SLOT ? 0 : this.#depth(before) + 1;
@@ -210,7 +206,7 @@ export class RevisionTable {
     return slots.reverse();
   }
 
-  /** Cuts everything older than `oldest` off the chain that begins at `newest`. The cut slots stay to be removed. */
+  /** Unlinks everything older than `oldest` from the chain. The caller must still remove those slots. */
   cutBelow(newest: number, oldest: number): void {
     const kept: number[] = [];
     for (let slot = newest; slot !== oldest; slot = this.older(slot)) kept.push(slot);
@@ -251,8 +247,8 @@ export class RevisionTable {
   }
 
   /**
-   * Hangs `slot` before `older`, with a second pointer that jumps far back, chosen so that any ancestor is reached in
-   * logarithmic steps: E. Myers, "An applicative random-access stack", 1983.
+   * Links `slot` to `older`, and adds a jump pointer with which any ancestor can be reached in logarithmic time (E. Myers, "An applicative
+   * random-access stack", 1983).
    */
   #link(slot: number, older: number): void {
     const { words } = this.#chunks[slot >>> CHUNK_BITS]!;
@@ -294,14 +290,14 @@ export class RevisionTable {
 }
 
 /**
- * How far the jump from a depth goes. It follows from the depth alone, as the last digit of its skew-binary number, so that
- * no other row need be looked at: those of a chain are far apart, and seldom in the processor's cache.
+ * The length of the jump from a depth: the last digit of its skew-binary representation. Computing it avoids reading other rows of the
+ * chain, which are rarely in the CPU cache.
  */
 function jumpLength(depth: number): number {
   let left = depth;
   let digit = 0;
   while (left > 0) {
-    // The largest 2^n - 1 there is room for.
+    // The largest 2^n - 1 that fits.
     digit = (1 << (31 - Math.clz32(left + 1))) - 1;
     left -= digit;
   }

@@ -1,26 +1,26 @@
-/** Positions sorted at once: the runs that are then merged, two by two. */
+/** The length of the initial runs, which are then merged in pairs. */
 const RUN = 1_024;
-/** Up to so many first positions are picked in one pass instead. Count. */
+/** If at most this many results are wanted, they are selected in one pass instead of sorting. */
 const PICKED_MAX = 4;
 
 type Comparison = (a: number, b: number) => number;
 
-/** Brings the positions 0 … size − 1 into an order, a piece at a time. Equal ones stay in order. */
+/** An incremental, stable sort of the positions 0 … size − 1. */
 export interface Sorting {
-  /** Requires: {@link step} said that it is done. */
+  /** Requires: {@link step} has reported that it is done. */
   readonly order: ArrayLike<number>;
-  /** Goes on for about `workMax` comparisons or more. @returns whether it is done, and the work it took */
+  /** Continues for about `workMax` comparisons. @returns whether it is done, and the work performed */
   step(workMax: number): { readonly isDone: boolean; readonly work: number };
 }
 
-/** @param wanted how many positions at the head of the order will be read */
+/** @param wanted the number of leading positions that will be read */
 export function sortingOf(size: number, wanted: number, compare: Comparison): Sorting {
   return wanted <= PICKED_MAX
     ? new SlicedPick(size, wanted, compare)
     : new SlicedSort(size, compare);
 }
 
-/** Finds the first few in linear time: a lock asks its queue for the oldest or the newest entries. */
+/** Finds the first few positions in linear time, as when a lock reads the oldest or newest entries of its queue. */
 class SlicedPick implements Sorting {
   readonly order: number[] = [];
   readonly #size: number;
@@ -49,16 +49,16 @@ class SlicedPick implements Sorting {
   }
 }
 
-/** Sorts runs first, then merges runs that are twice as long each time: a million positions stall nobody. */
+/** A bottom-up merge sort that can pause, so that a million positions do not block the event loop. */
 class SlicedSort implements Sorting {
   order: Uint32Array;
   readonly #compare: Comparison;
   #spare: Uint32Array;
-  /** Length of the runs that are merged now; 0: the first runs are being sorted. */
+  /** The current run length, or 0 while the initial runs are being sorted. */
   #run = 0;
-  /** How far this round of merging is. */
+  /** The position in the current round. */
   #at = 0;
-  /** Inside the merge under way: next of its left run, and of its right one. */
+  /** The next positions in the left and right runs of the current merge. */
   #left = 0;
   #right = 0;
 
@@ -84,7 +84,7 @@ class SlicedSort implements Sorting {
   #sortRun(): number {
     const end = Math.min(this.order.length, this.#at + RUN);
     this.order.subarray(this.#at, end).sort(this.#compare);
-    const work = (end - this.#at) * 10; // Comparisons of each: the logarithm of a run.
+    const work = (end - this.#at) * 10; // log2(RUN) comparisons each
     this.#at = end;
     if (end === this.order.length) this.#beginRound(RUN);
     return work;

@@ -8,18 +8,18 @@ import { NO_SLOT } from "./revision.ts";
 import { StorageUsage } from "./usage.ts";
 import { ValueCache } from "./value-cache.ts";
 
-/** Revision of a store in which nothing was ever written. */
+/** The revision of an empty store. */
 export const FIRST_REVISION = 1;
-/** Compact revision of a store that was never compacted: below 0, so that compacting at 0 works once, as in etcd. */
+/** The compact revision before the first compaction. Negative, so that compacting at 0 succeeds once, as in etcd. */
 export const NEVER_COMPACTED = -1;
 
-/** One change of one key: what watchers are told of. */
+/** A change to one key, as reported to watchers. */
 export interface Change {
   readonly key: ByteString;
   readonly revision: number;
-  /** Of the record written: see {@link RevisionTable}. Valid until compaction passes it. */
+  /** The new record's slot in the {@link RevisionTable}. Valid until it is compacted. */
   readonly slot: number;
-  /** The pair after the change, encoded; of a delete only key and mod revision. */
+  /** The encoded pair after the change. For a delete, only the key and mod revision. */
   readonly pair: Uint8Array;
   readonly isDelete: boolean;
   /** A put of a key that did not exist. */
@@ -28,17 +28,17 @@ export interface Change {
   readonly isLeased: boolean;
 }
 
-/** Who keeps keys and leases attached to each other. */
+/** Tracks which keys are attached to which leases. */
 export interface LeaseAttachments {
-  /** The lease a key hangs on, 0n for none. */
+  /** The key's lease, or 0n. */
   leaseOf(key: ByteString): bigint;
-  /** Hangs a key on a lease, off the one it was on; 0n: on none. @returns whether it was or is on a lease */
+  /** Moves a key to a lease, or detaches it for 0n. @returns whether it had or now has a lease */
   attach(key: ByteString, lease: bigint): boolean;
 }
 
 /**
- * Keys with all their revisions: index in memory, pairs in the store behind a cache. Writes happen between
- * {@link beginWrite} and {@link endWrite}, all at one revision, and are seen by reads at once.
+ * The multi-version key-value store: an in-memory index, with cached access to the pairs in the state store. All changes between {@link
+ * beginWrite} and {@link endWrite} share one revision, and are visible to reads immediately.
  */
 export class MvccStore {
   readonly index = new KeyIndex();
@@ -54,7 +54,7 @@ export class MvccStore {
   #isWriting = false;
   #epoch = 0;
   #changes: Change[] = [];
-  /** What was done since the start. */
+  /** Totals since the process started. */
   readonly counts = { ranges: 0, puts: 0, putBytes: 0, deletes: 0, txns: 0 };
 
   constructor(
@@ -69,12 +69,12 @@ export class MvccStore {
     this.#cache = new ValueCache(cacheBytesMax);
   }
 
-  /** Revision of the last write that is complete. */
+  /** The revision of the last completed write. */
   get revision(): number {
     return this.#revision;
   }
 
-  /** The revision reads see: inside a write that changed something already the one it will have. */
+  /** The revision that reads see. Inside a write that has made changes, that is the new revision. */
   get readRevision(): number {
     return this.#changes.length > 0 ? this.#revision + 1 : this.#revision;
   }
@@ -84,32 +84,32 @@ export class MvccStore {
     return this.#compactRevision;
   }
 
-  /** Grows when the store is emptied: what was read of it before is void. */
+  /** Incremented when the store is cleared, which invalidates reads in progress. */
   get epoch(): number {
     return this.#epoch;
   }
 
-  /** Bytes of all stored revisions, keys included. Depends on how far the sweep of a compaction is. */
+  /** Bytes of all stored revisions, including keys. Depends on the progress of the compaction sweep. */
   get sizeBytes(): number {
     return this.#sizeBytes;
   }
 
-  /** Whether the write under way changed something already. */
+  /** Whether the current write has made changes. */
   get hasChanges(): boolean {
     return this.#changes.length > 0;
   }
 
-  /** Changes that the write under way has made so far. */
+  /** Number of changes that the current write has made. */
   get changeCount(): number {
     return this.#changes.length;
   }
 
   beginWrite(): void {
-    assert(!this.#isWriting, "writes do not nest");
+    assert(!this.#isWriting, "writes must not be nested");
     this.#isWriting = true;
   }
 
-  /** Ends a write; its changes, in order, become revision + 1 if there are any. The array is the caller's. */
+  /** Ends a write and returns its changes, in order. If there are any, the revision is incremented. The caller owns the array. */
   endWrite(): readonly Change[] {
     assert(this.#isWriting, "endWrite without beginWrite");
     const changes = this.#changes;
@@ -170,22 +170,22 @@ export class MvccStore {
     if (cached !== null) return cached;
     const { revisions } = this.index;
     const pair = this.#store.get(revisionKey(revisions.main(slot), revisions.sub(slot)));
-    assert(pair !== undefined, "the index names a revision that the store does not hold");
+    assert(pair !== undefined, "an indexed revision is missing from the store");
     const isAsWritten = hashOfBytes(pair, revisions.sub(slot)) === revisions.hash(slot);
     assert(
       isAsWritten,
-      "the store gives back another record than was written: the disk is rotting",
+      "a record read from the store does not match its hash: the disk is corrupted",
     );
     this.#cache.set(slot, pair);
     return pair;
   }
 
-  /** How long the encoded pair at a slot is, without reading it. */
+  /** The size of the encoded pair at a slot, from the index. */
   pairBytesAt(slot: number): number {
     return this.index.revisions.bytes(slot) - REVISION_KEY_BYTES;
   }
 
-  /** The pair at a slot without its value. The newest pair of a key costs no read. */
+  /** The pair at a slot without its value. For a key's newest pair, this needs no read. */
   keyOnlyAt(key: ByteString, slot: number): Uint8Array {
     const { revisions } = this.index;
     const isNewest = this.index.newest(key) === slot;
@@ -196,8 +196,8 @@ export class MvccStore {
   }
 
   /**
-   * The slot of the pair that a change replaced, as it was at the revision before. {@link NO_SLOT} if the key did not exist
-   * then or compaction has removed it (etcd #10681). `slot` holds the change made at `revision`, which must not be compacted.
+   * The slot of the pair that a change replaced. Returns {@link NO_SLOT} if the key did not exist at the previous revision, or if that
+   * revision is compacted (etcd #10681). Requires: `slot` holds the change at `revision`, which is not compacted.
    */
   slotBefore(slot: number, revision: number): number {
     if (revision - 1 < this.#compactRevision) return NO_SLOT;
@@ -206,14 +206,14 @@ export class MvccStore {
     return before === NO_SLOT || revisions.isTombstone(before) ? NO_SLOT : before;
   }
 
-  /** Takes a compaction into force. The records it makes void go later, in a sweep. */
+  /** Sets the compact revision. The sweep removes the records later. */
   compactTo(revision: number): void {
-    assert(revision > this.#compactRevision, "compaction does not go back");
-    assert(revision <= this.#revision, "compaction of the future");
+    assert(revision > this.#compactRevision, "the compact revision must increase");
+    assert(revision <= this.#revision, "cannot compact a future revision");
     this.#compactRevision = revision;
   }
 
-  /** Removes the record at a slot that was cut off its key's chain. */
+  /** Removes the record at a slot that was unlinked from its key's chain. */
   removeRecord(slot: number): void {
     const { revisions } = this.index;
     this.#store.delete(revisionKey(revisions.main(slot), revisions.sub(slot)));
@@ -223,11 +223,11 @@ export class MvccStore {
     revisions.remove(slot);
   }
 
-  /** Boot: takes in one record of the revision table, `source[start, end)`. Records come in revision order. */
+  /** Loads one record of the revision table from `source[start, end)`. Records must be in revision order. */
   loadRecord(main: number, sub: number, source: Uint8Array, start: number, end: number): void {
     const view = this.#view.read(source, start, end);
     const key = view.key();
-    assert(view.modRevision === main, "a record is stored under another revision than its own");
+    assert(view.modRevision === main, "a record's mod revision differs from the revision in its key");
     const bytes = REVISION_KEY_BYTES + (end - start);
     const newest = this.index.newestNear(key);
     const slot = this.index.add(key, newest, main, sub, view.createRevision, view.version, bytes);
@@ -237,7 +237,7 @@ export class MvccStore {
     this.leases.attach(key, view.lease);
   }
 
-  /** Boot: the counters as they were persisted. They win over what the surviving records say (etcd #17780). */
+  /** Restores the persisted counters, which take precedence over the remaining records (etcd #17780). */
   loadRevisions(revision: number, compactRevision: number): void {
     this.#revision = Math.max(this.#revision, revision, compactRevision);
     this.#compactRevision = compactRevision;
@@ -272,12 +272,12 @@ export class MvccStore {
     if (this.usage.isTracking) this.usage.onWrite(key, slot);
     const isLeased = this.leases.attach(key, lease);
     const change = { key, revision, slot, pair, isDelete, isCreate, isLeased };
-    // Most writes change one key: an array that is pushed to has room for seventeen.
+    // Most writes change one key, and pushing to an empty array would allocate room for 17.
     if (sub === 0) this.#changes = [change];
     else this.#changes.push(change);
   }
 
-  /** The pair holds its key and revision; only its place inside the revision is not in it. */
+  /** The pair contains its key and revision, so only the sub-revision is needed as the hash's seed. */
   #addToDigest(slot: number, hash: number): void {
     this.index.revisions.setHash(slot, hash);
     this.#digest.add(hash);

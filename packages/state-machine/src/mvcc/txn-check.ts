@@ -12,14 +12,14 @@ import type { Refusal } from "../store/refusal.ts";
 import { keyOf } from "./request-keys.ts";
 
 /**
- * What a transaction must satisfy before it is proposed, whatever the state: keys given, at most `opsMax` compares or
- * operations a branch (a nested transaction has what its parent leaves), and no key written twice.
+ * The checks that do not depend on the state, and run before a transaction is proposed: keys are present, there are at most `opsMax`
+ * compares or operations per branch (a nested transaction gets the remainder), and no key is written twice.
  * @returns the name of the refusal, or null
  */
 export function checkTxnRequest(request: TxnRequestView, opsMax: number): Refusal | null {
   const refusal = checkOperations(request, opsMax);
   if (refusal !== null) return refusal;
-  // After the counts, which bound how much work the comparison of all pairs can be.
+  // Runs last, because the operation limit bounds its cost.
   return writesTwice(request.success) || writesTwice(request.failure) ? "duplicateKey" : null;
 }
 
@@ -90,7 +90,7 @@ function checkOperation(op: RequestOpView, opsMax: number): Refusal | null {
   return "keyNotFound";
 }
 
-/** Whether two writes of a branch meet. Most branches have one write, whose key need not be read then. */
+/** Whether two writes in a branch overlap. Most branches have a single write, whose key then need not be read. */
 function writesTwice(branch: readonly RequestOpView[]): boolean {
   let writes = 0;
   for (const { requestRange, requestTxn } of branch) {
@@ -113,9 +113,9 @@ interface DeletedRange {
 }
 
 /**
- * Collects the writes of a branch in etcd's order, on which it depends what is refused: the deletes of this level, then
- * nested transactions one after another (a later one is checked against the deletes of an earlier one, not the other
- * way round), then the puts of this level. @returns null if two of them meet
+ * Collects the writes of a branch in etcd's order, which determines what is refused: first the deletes at this level, then each nested
+ * transaction (a later one is checked against the deletes of an earlier one, but not the reverse), then the puts at this level.
+ * @returns null if two writes overlap
  */
 function writesOf(branch: readonly RequestOpView[]): Writes | null {
   const writes: Writes = { puts: new Set(), deletes: [] };
@@ -153,7 +153,7 @@ function addNested(writes: Writes, request: TxnRequestView): boolean {
   return true;
 }
 
-/** An end of one zero byte, which deletes everything from the key on, makes an empty range here: etcd's own gap. */
+/** An open-ended delete (an end of one zero byte) yields an empty range here. etcd's check has the same gap. */
 function deletedRangeOf(request: DeleteRangeRequestView): DeletedRange {
   const start = keyOf(request);
   const end = request.rangeEnd.length > 0 ? byteStringOf(request.rangeEnd) : `${start}\0`;

@@ -7,15 +7,15 @@ import type { MvccStore } from "./store.ts";
 import { checkIgnored, checkLease, deleteRange, type LeaseLookup, putPair } from "./write.ts";
 
 /**
- * Evaluates a transaction: all compares on the state before, then checks that nothing of the chosen branches can be
- * refused, then runs them. From `run` on nothing fails.
+ * Evaluates a transaction: runs all compares against the initial state, validates the chosen branches, and then executes them. `run` cannot
+ * fail.
  */
 export class TxnEvaluation {
   /** Whether all compares hold. */
   readonly succeeded: boolean;
   readonly #store: MvccStore;
   readonly #branch: readonly RequestOpView[];
-  /** The nested transactions of the branch, at their places in it. */
+  /** The branch's nested transactions, by operation index. */
   readonly #nested: TxnEvaluation[] = [];
 
   constructor(store: MvccStore, request: TxnRequestView) {
@@ -29,17 +29,16 @@ export class TxnEvaluation {
   }
 
   /**
-   * Why the transaction cannot run, or null. Decided by replicated state alone, the same on every member (etcd #18667). As etcd
-   * does, all puts are checked before any range, and a put that misses its key and its lease is refused for the key, while a
-   * put alone is refused for the lease.
+   * Returns why the transaction is refused, or null. This depends only on replicated state (etcd #18667). As in etcd, all puts are checked
+   * before any range, and a put with both a missing key and a missing lease reports the key, whereas a standalone put reports the lease.
    */
   check(leases: LeaseLookup): Refusal | null {
     return this.#checkEach(checkPut, leases) ?? this.#checkEach(checkRange, leases);
   }
 
   /**
-   * Requires: {@link check} refuses nothing; and, unless the branches only read, a write is under way.
-   * @param reader null on members where no client waits for the response: nothing is read then
+   * Requires: {@link check} returned null, and a write is in progress unless the branches only read.
+   * @param reader null if no local client is waiting, in which case nothing is read
    */
   run(reader: ResponseReader | null): ResponseOpInit[] {
     return this.#branch.map((operation, at) => {
@@ -73,7 +72,7 @@ function checkPut(
   return checkIgnored(store, requestPut) ?? checkLease(leases, requestPut);
 }
 
-/** Unlike in a Range by itself, a negative revision is below any compact revision but that of a fresh store. */
+/** Unlike in a standalone Range, a negative revision counts as compacted, unless it is -1 and the store was never compacted. */
 function checkRange(store: MvccStore, { requestRange }: RequestOpView): Refusal | null {
   const revision = requestRange?.revision ?? 0;
   if (revision === 0) return null;

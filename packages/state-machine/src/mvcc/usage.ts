@@ -7,9 +7,9 @@ type KeyInterval = readonly [start: string, end: string];
 
 /** Stored bytes, in the unit of the space quota. */
 export interface StoredBytes {
-  /** Of the current values. */
+  /** Current values. */
   liveBytes: number;
-  /** Of replaced values and tombstones that are not compacted yet. */
+  /** Superseded values and tombstones that are not compacted yet. */
   historyBytes: number;
 }
 
@@ -21,9 +21,9 @@ export interface UsageSegment extends StoredBytes {
   countedUpTo: string;
 }
 
-/** Revisions that one step of a count visits: about a millisecond. A key's history is not split. Count. */
+/** Revisions visited per counting step (about a millisecond). A key's history is never split between steps. */
 const STEP_REVISIONS = 10_000;
-/** Prefixes that {@link StorageUsage.largestPrefixes} keeps. With more, the smaller half is dropped. Count. */
+/** Prefixes that {@link StorageUsage.largestPrefixes} keeps. Above this number, the smaller half is dropped. */
 const PREFIXES_MAX = 10_000;
 /** The first part of a path, or the first two of one like `/registry/events/…`. Without a separator: up to the first digit. */
 const PREFIX = /^(?:\/[^/]{0,64}\/[^/]{0,64}\/|.[^/:]{0,64}[/:]|.\D{0,64})/s;
@@ -107,14 +107,14 @@ export class StorageUsage {
     else segment.liveBytes += revisions.bytes(slot);
   }
 
-  /** A compaction cut these revisions off the history of `key`. */
+  /** A compaction removed these revisions from the history of `key`. */
   onCompacted(key: ByteString, slots: readonly number[]): void {
     const segment = this.#countedSegmentOf(key);
     if (segment === null) return;
     for (const slot of slots) segment.historyBytes -= this.#index.revisions.bytes(slot);
   }
 
-  /** The key prefixes that take the most space, largest first, tracked or not. Yields now and then, so that the caller can pause. */
+  /** The largest key prefixes, tracked or not, in descending order of size. Yields periodically so that the caller can pause. */
   *largestPrefixes(count: number): Generator<void, [prefix: ByteString, bytes: StoredBytes][]> {
     let totals = new Map<ByteString, StoredBytes>();
     const largest = (kept: number) =>

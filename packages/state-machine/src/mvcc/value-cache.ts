@@ -1,30 +1,29 @@
-/** Places in the cache, at most. A power of two; slots of the revision table are dealt out over them in turn. */
+/** Maximum number of cache entries. A power of two, because revision slots are mapped to entries by masking. */
 const PLACES_MAX = 1 << 17;
-/** What pairs are expected to take at least: decides about the number of places. Bytes. */
+/** The assumed minimum size of a pair, which determines the number of entries. */
 const PAIR_BYTES_MIN = 128;
-/** Slabs that the bytes are divided into. The oldest is given up as a whole when the newest is full. Count. */
+/** Number of slabs. When the newest is full, the oldest is evicted as a whole. */
 const SLABS = 8;
 
 /**
- * The stored pairs read or written last, by revision slot. Direct-mapped: a look at one place finds a pair or not. The bytes
- * lie in slabs that are filled one after another, round and round: a hundred thousand objects that live for seconds would
- * each be moved to the old generation, and make the collector go through all of it several times a second.
+ * A direct-mapped cache of recently read or written pairs, by revision slot. The bytes are kept in a ring of slabs, because a hundred
+ * thousand objects that live for seconds would be promoted to the old generation and cause several full collections per second.
  */
 export class ValueCache {
-  /** Places, less one: what is left of a slot's number is its place. */
+  /** Maps a slot to its entry. */
   readonly #mask: number;
   readonly #slots: Uint32Array;
-  /** Where the pair of a place is: its first byte in the ring of all slabs, its length, and the lap in which it was written. */
+  /** Per entry: the pair's offset in the ring, its length, and the lap in which it was written. */
   readonly #starts: Float64Array;
   readonly #lengths: Uint32Array;
   readonly #laps: Uint32Array;
 
   readonly #slabBytes: number;
-  /** Made when they are come to for the first time. */
+  /** Allocated on first use. */
   readonly #slabs: (Buffer | null)[] = new Array<Buffer | null>(SLABS).fill(null);
-  /** The lap in which each slab was begun last. */
+  /** The lap in which each slab was last started. */
   readonly #slabLaps = new Uint32Array(SLABS);
-  /** The slab that is being filled, how far, and in which lap. */
+  /** The current slab, write offset and lap. */
   #slab = 0;
   #end = 0;
   #lap = 1;
@@ -41,7 +40,7 @@ export class ValueCache {
     this.#slabLaps[0] = 1;
   }
 
-  /** Bytes of the slabs there are. */
+  /** Bytes of the allocated slabs. */
   get bytes(): number {
     return this.#slabs.reduce((sum, slab) => sum + (slab?.length ?? 0), 0);
   }
@@ -52,7 +51,7 @@ export class ValueCache {
     if (this.#slots[place] !== slot) return null;
     const start = this.#starts[place]!;
     const slab = Math.floor(start / this.#slabBytes);
-    if (this.#laps[place] !== this.#slabLaps[slab]) return null; // written over since
+    if (this.#laps[place] !== this.#slabLaps[slab]) return null; // overwritten since
     const length = this.#lengths[place]!;
     const from = start - slab * this.#slabBytes;
     const pair = Buffer.allocUnsafe(length);
@@ -60,7 +59,7 @@ export class ValueCache {
     return pair;
   }
 
-  /** Keeps a copy. A pair that is larger than a slab is not kept. */
+  /** Stores a copy. A pair larger than a slab is not cached. */
   set(slot: number, pair: Uint8Array): void {
     const { length } = pair;
     if (length > this.#slabBytes || length === 0) {
@@ -78,7 +77,7 @@ export class ValueCache {
     this.#end += length;
   }
 
-  /** Must be called before a slot is given to another revision. */
+  /** Must be called before a slot is reused for another revision. */
   drop(slot: number): void {
     const place = slot & this.#mask;
     if (this.#slots[place] === slot) this.#slots[place] = 0;
@@ -91,7 +90,7 @@ export class ValueCache {
     this.#end = 0;
   }
 
-  /** Gives up what the next slab holds. */
+  /** Evicts the contents of the next slab. */
   #beginSlab(): void {
     this.#slab = (this.#slab + 1) % SLABS;
     if (this.#slab === 0) this.#lap += 1;

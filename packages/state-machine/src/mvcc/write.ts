@@ -7,7 +7,6 @@ import { keyOf, rangeOf } from "./request-keys.ts";
 import { NO_SLOT } from "./revision.ts";
 import type { MvccStore } from "./store.ts";
 
-/** Knows which leases exist. */
 export interface LeaseLookup {
   has(id: bigint): boolean;
 }
@@ -34,7 +33,7 @@ export function putPair(store: MvccStore, request: PutRequestView): void {
   let lease = request.lease;
   if (request.ignoreLease) lease = slot === NO_SLOT ? 0n : store.leases.leaseOf(key);
   if (request.ignoreValue) {
-    // An earlier operation of the same transaction may have deleted the key whose value is to stay: then it is empty.
+    // If an earlier operation of the same transaction deleted the key, the kept value is empty.
     const value = slot === NO_SLOT ? EMPTY_BYTES : view.read(store.pairAt(slot)).value();
     store.put(key, value, 0, value.length, lease);
   } else store.put(key, request.source, request.valueStart, request.valueEnd, lease);

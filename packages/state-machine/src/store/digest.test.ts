@@ -155,5 +155,5 @@ test("a record that the store gives back changed is never served", () => {
     key,
     Buffer.from(Buffer.from(pair).toString("latin1").replace("true", "lies"), "latin1"),
   );
-  expect(() => member.kv("a")).toThrow("the disk is rotting");
+  expect(() => member.kv("a")).toThrow("the disk is corrupted");
 });

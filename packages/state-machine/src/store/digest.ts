@@ -1,8 +1,8 @@
 import { type ByteString, bytesOf } from "@conclave/base";
 
 /**
- * A fingerprint of a set of records, kept up to date with every record that comes and goes: the sum of the records'
- * hashes, so it does not depend on their order. Against damage and diverging code, not against an adversary.
+ * An incremental fingerprint of a set of records: the sum of their hashes, which is independent of order. It detects corruption and
+ * diverging code, but not tampering.
  */
 export class StateDigest {
   #sum = 0;
@@ -19,7 +19,7 @@ export class StateDigest {
     this.#sum = 0;
   }
 
-  /** The fingerprint together with counters that no record holds. Unsigned 32 bits. */
+  /** The fingerprint combined with counters that are not in any record, as an unsigned 32-bit value. */
   with(...counters: readonly number[]): number {
     let hash = this.#sum;
     for (const counter of counters) {
@@ -31,8 +31,8 @@ export class StateDigest {
 }
 
 /**
- * Hash of `bytes[from, to)` under a seed. Four bytes a step and two lanes: measured at 0.6 ns a byte, less than half of CRC-32C, for
- * this stands on the path of every write.
+ * A seeded hash of `bytes[from, to)`. It runs on every write, so it processes four bytes at a time in two lanes: measured at 0.6 ns per
+ * byte, less than half the cost of CRC-32C.
  */
 export function hashOfBytes(bytes: Uint8Array, seed: number, from = 0, to = bytes.length): number {
   let even = seed | 0;
@@ -46,12 +46,12 @@ export function hashOfBytes(bytes: Uint8Array, seed: number, from = 0, to = byte
   return scramble(scramble(even ^ (to - from)) + odd);
 }
 
-/** Hash of a record that is not a revision: of its key and its value. */
+/** Hashes the key and value of a record that is not a revision. */
 export function hashOfRecord(key: string, value: Uint8Array): number {
   return hashOfBytes(value, hashOfBytes(bytesOf(key as ByteString), 0));
 }
 
-/** The step of xxHash32: the product spreads a bit upwards, the rotation brings it down again. */
+/** The round function of xxHash32. */
 function round(lane: number, word: number): number {
   const sum = (lane + Math.imul(word, 0x85ebca77)) | 0;
   return Math.imul((sum << 13) | (sum >>> 19), 0x9e3779b1);
@@ -61,7 +61,7 @@ function wordAt(bytes: Uint8Array, at: number): number {
   return bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
 }
 
-/** Every bit of the input reaches every bit of the result. */
+/** Mixes every input bit into every output bit. */
 function scramble(value: number): number {
   let hash = value ^ (value >>> 16);
   hash = Math.imul(hash, 0x7feb352d);
@@ -70,9 +70,9 @@ function scramble(value: number): number {
   return hash ^ (hash >>> 16);
 }
 
-/** Entries between two checkpoints: the same everywhere, so that members have indexes in common. Count. */
+/** Entries between checkpoints. The same on all members, so that they have indexes in common. */
 export const CHECKPOINT_ENTRIES = 100;
-/** Checkpoints remembered: a member this many times {@link CHECKPOINT_ENTRIES} behind can still be compared. Count. */
+/** Checkpoints kept. A member that lags by up to this many times {@link CHECKPOINT_ENTRIES} can still be compared. */
 const CHECKPOINTS_MAX = 64;
 
 /** The digest that the state had when the entry at `index` was applied. */
@@ -81,7 +81,7 @@ export interface StateCheckpoint {
   readonly digest: number;
 }
 
-/** The last digests of this member's state, at indexes at which all members take one. */
+/** The most recent checkpoints of this member's state. */
 export class StateCheckpoints {
   #newestLast: StateCheckpoint[] = [];
 

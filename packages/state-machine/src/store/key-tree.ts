@@ -2,11 +2,11 @@ import { assert } from "@conclave/base";
 import { PackedKeys } from "./packed-keys.ts";
 import { RememberedPlaces } from "./remembered-places.ts";
 
-/** Children of a branch, at most. A leaf may hold as many keys, however long they are. Count. */
+/** Maximum number of children of a branch. A leaf may always hold this many keys, whatever their size. */
 const NODE_ENTRIES_MAX = 64;
-/** A node below this after a removal is evened out with a neighbour. Count. */
+/** A node with fewer entries after a removal is rebalanced with a sibling. */
 const NODE_ENTRIES_MIN = NODE_ENTRIES_MAX / 4;
-/** A leaf takes more keys until it has this size. The time of a full collection grows with the number of leaves. Bytes. */
+/** A leaf accepts more keys up to this size, because the time of a full garbage collection grows with the number of leaves. */
 const LEAF_BYTES_MAX = 16 * 1024;
 
 class Leaf extends PackedKeys {
@@ -16,7 +16,7 @@ class Leaf extends PackedKeys {
     return this.sizeBytes > LEAF_BYTES_MAX && this.count > NODE_ENTRIES_MAX;
   }
 
-  /** Moves the keys from `cut` on into a new leaf behind this one. */
+  /** Moves the keys starting at `cut` to a new leaf after this one. */
   splitAt(cut: number): Leaf {
     const right = new Leaf();
     this.moveKeys(cut, right);
@@ -26,11 +26,11 @@ class Leaf extends PackedKeys {
   }
 }
 
-/** `keys[i]` is not above any key below `children[i + 1]`, and above every key below `children[i]`. */
+/** `keys[i]` is greater than every key under `children[i]`, and at most every key under `children[i + 1]`. */
 class Branch {
   keys: string[] = [];
   children: TreeNode[] = [];
-  /** Entries below it that count. */
+  /** Number of counted entries in the subtree. */
   counted = 0;
 }
 
@@ -60,7 +60,7 @@ function upperBound(keys: readonly string[], key: string): number {
   return low;
 }
 
-/** Inserts by hand: `splice` would allocate the array of what it removed. */
+/** Uses a loop, because `splice` allocates an array for its result. */
 function insertAt<T>(items: T[], at: number, item: T): void {
   items.push(item);
   for (let i = items.length - 1; i > at; i -= 1) items[i] = items[i - 1]!;
@@ -79,44 +79,44 @@ function countedBelow(children: readonly TreeNode[]): number {
 }
 
 /**
- * Byte strings in the order of their bytes, each with a number of 32 bits (a B+ tree). It has no hash table to grow,
- * so an insert costs the same at one key and at ten million, and never stalls the loop.
+ * A B+ tree that maps byte strings, in byte order, to 32-bit numbers. It has no hash table to resize, so an insert never stalls the event
+ * loop, even with ten million keys.
  *
- * The caller says of each entry whether it counts. Every node knows how many entries below it do. So they are counted without a
- * visit, and a visit passes over a node in which none counts.
+ * The caller marks each entry as counted or not. Every node tracks the counted entries in its subtree, so a range can be counted without a
+ * scan, and a scan can skip nodes that have none.
  */
 export class KeyTree {
   #root: TreeNode = new Leaf();
   /** Branches above a leaf. */
   #height = 0;
   #size = 0;
-  /** No place: an empty leaf. */
+  /** An empty leaf that represents no position. */
   readonly #nowhere = new Leaf();
-  /** Where the last search ended; see {@link find}. Nowhere once nodes were split or joined: the path has changed. */
+  /** Where the last search ended; see {@link find}. Reset when nodes are split or merged, which changes the path. */
   #foundLeaf: Leaf = this.#root as Leaf;
   #foundAt = 0;
-  /** The key of the last search, while the place is still its own; and whether it was there. */
+  /** The key of the last search, while its position is still valid, and whether it was found. */
   #foundKey: string | null = null;
   #isFound = false;
-  /** The branches above the place, and the child taken in each; of an earlier search where the place was remembered. */
+  /** The branches and child indexes on the path to that position. Stale if the position came from the cache. */
   readonly #path: Branch[] = [];
   readonly #pathAt: number[] = [];
   #isPathKnown = true;
-  /** Null while there is one leaf, where a search is short. */
+  /** Null while the tree is a single leaf, which is fast to search. */
   #places: RememberedPlaces<Leaf> | null = null;
 
   get size(): number {
     return this.#size;
   }
 
-  /** Entries that count. */
+  /** Number of counted entries. */
   get counted(): number {
     return this.#root.counted;
   }
 
-  /** Whether the key is there. Remembers the place for {@link foundNumber} and {@link setFound} until the next call. */
+  /** Whether the key exists. Its position is kept for {@link foundNumber} and {@link setFound} until the next call. */
   find(key: string): boolean {
-    // One write asks for its key several times.
+    // A write looks up its key several times.
     if (key === this.#foundKey) return this.#isFound;
     if (this.#height === 0) return this.#descend(key);
     this.#places ??= new RememberedPlaces<Leaf>();
@@ -149,12 +149,12 @@ export class KeyTree {
     return this.#findIn(node as Leaf, key);
   }
 
-  /** Whoever changes more than a number needs the way to the place just found. */
+  /** Ensures that the path to the last position is known, which structural and count changes require. */
   #knowPath(): void {
     if (!this.#isPathKnown) this.#descend(this.#foundKey!);
   }
 
-  /** As {@link find}. Quicker if the key lies near the last one searched for, as it mostly does when keys come about in order. */
+  /** Like {@link find}, but faster if the key is near the previous one, as with roughly sorted input. */
   findNear(key: string): boolean {
     const level = this.#height - 1;
     const parent = this.#path[level];
@@ -229,8 +229,8 @@ export class KeyTree {
   }
 
   /**
-   * Visits entries in order, from the first key not before `start`, up to but without `end` (null: to the last), until
-   * `visit` returns false. The tree must not change meanwhile.
+   * Visits the entries of [start, end) in order until `visit` returns false. A null end means no upper bound. The tree must not change
+   * meanwhile.
    */
   visitRange(
     start: string,
@@ -251,7 +251,7 @@ export class KeyTree {
     }
   }
 
-  /** As {@link visitRange}, but only of entries that count. It passes over a node that has none. */
+  /** Like {@link visitRange}, for counted entries only. Skips nodes that have none. */
   visitCounted(
     start: string,
     end: string | null,
@@ -260,7 +260,7 @@ export class KeyTree {
     this.#visitCountedBelow(this.#root, 0, start, end, visit);
   }
 
-  /** @returns whether to go on behind the node */
+  /** @returns whether to continue after this node */
   #visitCountedBelow(
     node: TreeNode,
     level: number,
@@ -287,7 +287,7 @@ export class KeyTree {
     return true;
   }
 
-  /** Entries that count of those from `start` up to but without `end` (null: to the last); logarithmic in their number. */
+  /** The number of counted entries in [start, end), in logarithmic time. A null end means no upper bound. */
   countRange(start: string, end: string | null): number {
     return this.#countBelow(this.#root, 0, start, end);
   }
@@ -309,7 +309,7 @@ export class KeyTree {
     return counted + this.#countBelow(children[last]!, level + 1, "", end);
   }
 
-  /** Adds to what the branches count on the way to where the last search ended. */
+  /** Updates the counts of the branches on the path of the last search. */
   #countAbove(difference: number): void {
     this.#knowPath();
     for (let level = 0; level < this.#height; level += 1) {
@@ -327,7 +327,7 @@ export class KeyTree {
     return numbers;
   }
 
-  /** Entries in order, for callers that may be slow; the tree must not change while it is read. */
+  /** Iterates over the entries in order. The tree must not change meanwhile. */
   *entries(start = "", end: string | null = null): IterableIterator<[string, number]> {
     this.find(start);
     let leaf: Leaf | null = this.#foundLeaf;
@@ -343,7 +343,7 @@ export class KeyTree {
     }
   }
 
-  /** An append at the end leaves the full leaf full, so that keys arriving in order do not leave half-empty leaves. */
+  /** An append to the last leaf keeps that leaf full, so that sorted input does not produce half-empty leaves. */
   #splitLeaf(leaf: Leaf): void {
     this.#foundKey = null;
     const size = leaf.count;
@@ -353,7 +353,7 @@ export class KeyTree {
     this.#insertUpwards(right.keyAt(0), right);
   }
 
-  /** Hangs `child` in beside the node the path ends at, splitting branches that overflow. */
+  /** Inserts `child` after the node at the end of the path, splitting branches that overflow. */
   #insertUpwards(firstKey: string, firstChild: TreeNode): void {
     let key = firstKey;
     let child = firstChild;
@@ -398,8 +398,8 @@ export class KeyTree {
   #evenOutLeaves(branch: Branch, at: number): void {
     const left = branch.children[at] as Leaf;
     const right = branch.children[at + 1] as Leaf | undefined;
-    assert(right !== undefined, "a branch has at least two children");
-    // The right leaf leaves the tree without keys: it may be remembered.
+    assert(right !== undefined, "a branch must have at least two children");
+    // Empty the right leaf, because the position cache may still refer to it.
     right.moveKeys(0, left);
     left.next = right.next;
     if (left.isOverfull) {
@@ -415,7 +415,7 @@ export class KeyTree {
   #evenOutBranches(branch: Branch, at: number): void {
     const left = branch.children[at] as Branch;
     const right = branch.children[at + 1] as Branch | undefined;
-    assert(right !== undefined, "a branch has at least two children");
+    assert(right !== undefined, "a branch must have at least two children");
     const keys = left.keys.concat(branch.keys[at]!, right.keys);
     const children = left.children.concat(right.children);
     left.counted += right.counted;

@@ -2,12 +2,12 @@ import { OrderedMap } from "./ordered-map.ts";
 import type { StateStore } from "./state-store.ts";
 
 /**
- * The storage seam over an ordered map: memory mode, simulation and tests. What was written since the last `seal` can
- * be dropped, as a crash would.
+ * A StateStore backed by an ordered map, for memory mode, simulations and tests. Writes since the last `seal` can be discarded to simulate
+ * a crash.
  */
 export class MemoryStateStore implements StateStore {
   readonly #records = new OrderedMap<Uint8Array>();
-  /** What the open batch overwrote or deleted, by key; undefined: the key was not there. */
+  /** The previous values of the keys in the open batch, or undefined for a key that did not exist. */
   #before = new Map<string, Uint8Array | undefined>();
 
   get size(): number {
@@ -28,12 +28,12 @@ export class MemoryStateStore implements StateStore {
     this.#records.delete(key);
   }
 
-  /** Closes the open batch: what it holds survives {@link crash}. */
+  /** Closes the open batch, so that its writes survive {@link crash}. */
   seal(): void {
     this.#before.clear();
   }
 
-  /** Takes the open batch back, whole: what a crash before its seal leaves behind. */
+  /** Rolls back the open batch, as a crash would. */
   crash(): void {
     const before = this.#before;
     this.#before = new Map();
@@ -43,7 +43,7 @@ export class MemoryStateStore implements StateStore {
     }
   }
 
-  /** Records in key order, in [start, end); an absent end means to the last. */
+  /** The records of [start, end) in key order. A null end means no upper bound. */
   entries(start = "", end: string | null = null): IterableIterator<[string, Uint8Array]> {
     return this.#records.entries(start, end);
   }

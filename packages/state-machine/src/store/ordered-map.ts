@@ -1,8 +1,8 @@
 import { KeyTree } from "./key-tree.ts";
 
-/** A map of byte strings to any values, in the order of the keys' bytes. */
+/** A map with byte string keys, in byte order. */
 export class OrderedMap<V> {
-  /** The number of a key is its place in {@link #values}. */
+  /** Maps each key to its index in {@link #values}. */
   readonly #places = new KeyTree();
   #values: (V | undefined)[] = [];
   #freePlaces: number[] = [];

@@ -1,29 +1,29 @@
 import { assert, type ByteString, byteStringOf } from "@conclave/base";
 
 const WORD_BYTES = 4;
-/** A row: where the key lies (4 bytes), its number (4), whether it counts (1). */
+/** A row contains the key's offset (4 bytes), its number (4) and its counted flag (1). */
 const NUMBER_AT = 4;
 const COUNTED_AT = 8;
 const ROW_BYTES = 9;
-/** Room for more keys in a new buffer, at least. Bytes. */
+/** Minimum spare capacity of a new buffer. */
 const SPARE_BYTES_MIN = 128;
 const NO_BYTES = new Uint8Array(0);
 
 /**
- * A sorted list of byte strings in one buffer, each with a number of 32 bits and a mark that it counts. As objects, ten million keys
- * take a full collection half a second, and requests wait behind it.
+ * A sorted list of byte strings in one buffer, each with a 32-bit number and a counted flag. As separate objects, ten million keys would
+ * make a full garbage collection block requests for half a second.
  *
- * Rows fill the buffer from its start, in the order of the keys. Keys fill it from its end, in the order of their arrival, each behind its
- * length. A removed key leaves a gap until the buffer is replaced.
+ * Rows grow from the start of the buffer, in key order. Length-prefixed keys grow from the end, in insertion order. A removed key leaves a
+ * gap until the buffer is repacked.
  */
 export class PackedKeys {
   count = 0;
-  /** Keys that count. */
+  /** Number of counted keys. */
   counted = 0;
-  /** What the rows and keys take, without gaps. */
+  /** The size of the rows and keys, excluding gaps. */
   sizeBytes = 0;
   #bytes: Uint8Array = NO_BYTES;
-  /** Where the key that arrived last begins. */
+  /** The offset of the most recently inserted key. */
   #keysStart = 0;
 
   keyAt(at: number): ByteString {
@@ -40,7 +40,7 @@ export class PackedKeys {
     return this.#bytes[at * ROW_BYTES + COUNTED_AT] === 1;
   }
 
-  /** How many of the keys at `[from, to)` count. */
+  /** The number of counted keys in `[from, to)`. */
   countedBetween(from: number, to: number): number {
     const bytes = this.#bytes;
     let counted = 0;
@@ -48,7 +48,7 @@ export class PackedKeys {
     return counted;
   }
 
-  /** The first position of `[from, to)` whose key counts, or `to`. */
+  /** The first position in `[from, to)` with a counted key, or `to`. */
   nextCounted(from: number, to: number): number {
     const bytes = this.#bytes;
     for (let at = from; at < to; at += 1) if (bytes[at * ROW_BYTES + COUNTED_AT] === 1) return at;
@@ -63,7 +63,7 @@ export class PackedKeys {
   lowerBound(key: string): number {
     let low = 0;
     let high = this.count;
-    // What `key` shares with the keys on both sides, it shares with all between them.
+    // A prefix that `key` shares with both bounds is shared with every key between them.
     let sharedBelow = 0;
     let sharedAbove = 0;
     while (low < high) {
@@ -81,7 +81,7 @@ export class PackedKeys {
     return low;
   }
 
-  /** @returns by how much {@link counted} has changed */
+  /** @returns the change in {@link counted} */
   setAt(at: number, number: number, isCounted: boolean): number {
     const bytes = this.#bytes;
     const row = at * ROW_BYTES;
@@ -93,7 +93,7 @@ export class PackedKeys {
     return difference;
   }
 
-  /** Adds a key that does not count, until {@link setAt} gives it a number. Requires: the list stays sorted. */
+  /** Inserts an uncounted key. {@link setAt} sets its number. Requires: the list stays sorted. */
   insertKey(at: number, key: string): void {
     const { length } = key;
     const size = ROW_BYTES + WORD_BYTES + length;
@@ -111,7 +111,7 @@ export class PackedKeys {
       letters |= letter;
       bytes[place + WORD_BYTES + i] = letter;
     }
-    assert(letters <= 0xff, "a key is a byte string");
+    assert(letters <= 0xff, "a key must be a byte string");
     this.#keysStart = place;
     this.count += 1;
     this.sizeBytes += size;
@@ -126,7 +126,7 @@ export class PackedKeys {
     if (this.#bytes.length > 2 * capacityFor(this.sizeBytes)) this.#repack(0);
   }
 
-  /** Moves the keys from `from` on to the end of another list. Requires: that list stays sorted. */
+  /** Moves the keys starting at `from` to the end of another list. Requires: that list stays sorted. */
   moveKeys(from: number, target: PackedKeys): void {
     target.#repack(this.#sizeOf(from, this.count));
     target.#append(this.#bytes, from, this.count);
@@ -134,8 +134,8 @@ export class PackedKeys {
   }
 
   /**
-   * Compares the key at `at` with `key`. Requires: their first `shared` letters are equal.
-   * @returns 0 if they are equal; else one more than the letters that they share, negative if the key at `at` comes first
+   * Compares the key at `at` with `key`. Requires: their first `shared` bytes are equal.
+   * @returns 0 if they are equal; otherwise the length of their common prefix plus one, negated if the key at `at` sorts first
    */
   #compare(at: number, key: string, shared: number): number {
     const bytes = this.#bytes;
@@ -182,7 +182,7 @@ export class PackedKeys {
       copy(source, sourcePlace, size, bytes, place);
       setWord(bytes, row, place);
     }
-    assert(place >= end * ROW_BYTES, "rows and keys do not overlap");
+    assert(place >= end * ROW_BYTES, "rows and keys must not overlap");
     this.sizeBytes += (to - from) * ROW_BYTES + this.#keysStart - place;
     this.counted += this.countedBetween(this.count, end);
     this.#keysStart = place;

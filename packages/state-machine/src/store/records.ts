@@ -1,20 +1,20 @@
 import { type ByteString, byteStringOf } from "@conclave/base";
 
 /**
- * How the state lies in the store: one table a prefix byte. The order of the tables is the order in which they are
- * loaded, so leases are known before the keys that hang on them.
+ * The layout of the state in the store. Each table has a one-byte prefix. Tables are loaded in prefix order, so leases are loaded before
+ * their keys.
  *
  * | prefix | key | value |
  * |---|---|---|
  * | `a` | name | see {@link META} |
  * | `b` | alarm type (1 byte; if it needs more: 0, then 4 bytes), member id (8) | empty |
  * | `c` | lease id (8, two's complement) | granted TTL in seconds (8), then the name of its user if that user had limits |
- * | `d` | member id (8) | etcdserverpb.Member; what it leaves empty is as the cluster was founded |
+ * | `d` | member id (8) | etcdserverpb.Member; a founder without peer URLs keeps its initial ones |
  * | `e` | id of a removed member (8) | empty |
- * | `f` | empty | whether users are asked for (0 or 1), revision of users and roles: 8 bytes each |
+ * | `f` | empty | whether authentication is enabled (0 or 1), auth revision: 8 bytes each |
  * | `g` | name of a user | revision of its password (8), authpb.User |
  * | `h` | name of a role | authpb.Role |
- * | `i` | empty | etcdserverpb.DowngradeInfo, while the cluster goes down to a lower version |
+ * | `i` | empty | etcdserverpb.DowngradeInfo, during a downgrade |
  * | `j` | name of a user | conclavepb.UserResources: the limits of the user, if it has any |
  * | `k` | main revision (8), sub-revision (4) | mvccpb.KeyValue; without create revision it is a tombstone |
  *
@@ -37,9 +37,9 @@ export const TABLE = {
 export const META = {
   /** Applied index, applied term, current revision: 8 bytes each. Written with every entry (etcd #13766, etcd #17780). */
   applied: `${TABLE.meta}applied`,
-  /** Compact revision in force, from the moment Compact is applied: 8 bytes. */
+  /** The compact revision, written when Compact is applied: 8 bytes. */
   compact: `${TABLE.meta}compact`,
-  /** Compact revision up to which superseded records are really gone: 8 bytes. */
+  /** The compact revision up to which superseded records have been removed: 8 bytes. */
   swept: `${TABLE.meta}swept`,
   /** The highest version of a command batch that was applied: 8 bytes. Absent: 1. */
   batchVersion: `${TABLE.meta}batch-version`,
@@ -50,7 +50,7 @@ export const REVISION_KEY_BYTES = 13;
 
 const TWO_32 = 2 ** 32;
 
-/** The key of the record written at a revision. From numbers: text is made of bytes by a call out of V8, five times slower. */
+/** The record key for a revision. Built from character codes, which is five times faster than decoding a buffer. */
 export function revisionKey(main: number, sub: number): string {
   const high = Math.floor(main / TWO_32);
   return String.fromCharCode(
@@ -78,7 +78,7 @@ export function subOfRevisionKey(key: string): number {
   return uint32At(key, 9);
 }
 
-/** The same of a key that is there as bytes. */
+/** The same, for a key given as bytes. */
 export function mainOfRevisionKeyBytes(key: Uint8Array): number {
   return uint32In(key, 1) * TWO_32 + uint32In(key, 5);
 }
@@ -123,7 +123,7 @@ export function removedMemberKey(id: bigint): string {
   return TABLE.removedMember + idKey(id);
 }
 
-/** Any 32-bit number may be an alarm: etcd keeps the ones that it has no name for. Requires: it is not 0, which is none. */
+/** An alarm type may be any 32-bit number, because etcd also stores unknown types. Requires: it is not 0 (NONE). */
 export function alarmKey(alarm: number, member: bigint): string {
   const isShort = alarm > 0 && alarm <= 0xff;
   const type = isShort
@@ -138,7 +138,7 @@ export function alarmKey(alarm: number, member: bigint): string {
   return TABLE.alarm + type + idKey(member);
 }
 
-/** The alarm and the member that {@link alarmKey} made a key of. */
+/** The inverse of {@link alarmKey}. */
 export function alarmAt(key: string): { readonly alarm: number; readonly memberID: bigint } {
   const at = TABLE.alarm.length;
   const short = key.charCodeAt(at);
@@ -146,7 +146,7 @@ export function alarmAt(key: string): { readonly alarm: number; readonly memberI
   return { alarm: uint32At(key, at + 1) | 0, memberID: idAt(key, at + 5) };
 }
 
-/** The unsigned 64-bit number written in `key` from `at` on. */
+/** Reads an unsigned 64-bit number from `key` at offset `at`. */
 export function idAt(key: string, at: number): bigint {
   return (BigInt(uint32At(key, at)) << 32n) | BigInt(uint32At(key, at + 4));
 }

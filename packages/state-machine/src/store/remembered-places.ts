@@ -1,20 +1,20 @@
 import type { PackedKeys } from "./packed-keys.ts";
 
-/** Places that are remembered. Count; a power of two. They take 10 bytes each. */
+/** Number of cache entries, 10 bytes each. A power of two. */
 const PLACES = 1 << 15;
-/** Letters at the end of a key that its slot follows from: keys mostly begin alike. Count. */
+/** Number of trailing key bytes that are hashed. Keys usually share a prefix. */
 const SLOT_LETTERS = 16;
 
 /**
- * Where keys of a tree were found last. A search goes down by a dozen comparisons, and under load each of their strings has left the
- * processor's caches since: that was a tenth of a put, and a fifth of a get. What is remembered may be out of date, since keys
- * move between leaves: a place counts only if the key is still there. A leaf that leaves the tree must lose its keys.
+ * A cache of the positions at which keys were last found in a tree. A search takes a dozen comparisons, which miss the CPU cache under load
+ * and measured a tenth of a put and a fifth of a get. Keys move between leaves, so a cached position is used only if the key is still
+ * there. A leaf that is removed from the tree must therefore be emptied.
  */
 export class RememberedPlaces<Leaf extends PackedKeys> {
   readonly #leaves = new Array<Leaf | null>(PLACES).fill(null);
   readonly #positions = new Uint16Array(PLACES);
 
-  /** Where a key's place is kept, and that of others with it: the last one found. */
+  /** The cache slot of a key. On a collision, the last key found wins. */
   slotOf(key: string): number {
     let hash = key.length;
     for (let at = Math.max(0, key.length - SLOT_LETTERS); at < key.length; at += 1) {
@@ -23,7 +23,7 @@ export class RememberedPlaces<Leaf extends PackedKeys> {
     return (hash ^ (hash >>> 15)) & (PLACES - 1);
   }
 
-  /** The leaf that holds the key, at {@link positionAt}; null: not known. */
+  /** The leaf that holds the key at {@link positionAt}, or null on a miss. */
   leafOf(key: string, slot: number): Leaf | null {
     const leaf = this.#leaves[slot]!;
     return leaf?.hasAt(this.#positions[slot]!, key) ? leaf : null;

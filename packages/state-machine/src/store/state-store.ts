@@ -1,10 +1,10 @@
 /**
- * The storage seam of the state machine: a sorted map of byte keys, synchronous. Behind it stands LevelDB (with an
- * overlay of what is not flushed yet) or, in memory mode and simulation, an ordered map.
+ * The state machine's storage interface: a synchronous, sorted map. It is implemented by LevelDB with an overlay of unflushed writes, or by
+ * an ordered map in memory mode and simulations.
  *
- * Writes go into the open batch and are visible to `get` at once. The owner of the store (the raft driver) decides when
- * a batch becomes durable; all writes between two `seal` calls land atomically, together with the applied index.
- * Keys are latin1 byte strings (see base/byte-string); values are bytes the store owns from then on.
+ * Writes go to the open batch, and are visible to `get` immediately. The Raft driver decides when a batch becomes durable. All writes
+ * between two `seal` calls are stored atomically, together with the applied index. Keys are latin1 byte strings (see base/byte-string). The
+ * store takes ownership of the values.
  */
 export interface StateStore {
   get(key: string): Uint8Array | undefined;

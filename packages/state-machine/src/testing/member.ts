@@ -23,12 +23,12 @@ import { StateMachine, type StateMachineOptions } from "../state-machine.ts";
 import { MemoryStateStore } from "../store/memory-state-store.ts";
 import type { WatchStream } from "../watch/watch-stream.ts";
 
-/** For tests of this package: a state machine over a memory store, driven command by command, texts for bytes. */
+/** A test fixture: a state machine on a memory store, driven one command at a time, with strings for keys and values. */
 export class Member {
   store = new MemoryStateStore();
   machine: StateMachine;
   term = 1;
-  /** Who gives the commands; empty: nobody. */
+  /** The user that issues the commands, or empty. */
   user = "";
   readonly #options: Omit<StateMachineOptions, "store">;
 
@@ -38,7 +38,7 @@ export class Member {
     this.machine.finishLoad();
   }
 
-  /** Applies one entry with one command and returns its result. @param user who gives it */
+  /** Applies an entry with one command, and returns its result. */
   execute(kind: CommandKind, body: Uint8Array, user = this.user): CommandResult {
     const batch = new CommandBatch(1 << 20, 1 << 10);
     batch.append(kind, 1, 1, body, utf8ByteString(user));
@@ -124,7 +124,7 @@ export class Member {
     this.store.seal();
   }
 
-  /** Opens the store anew, as after a crash: what was not sealed is gone. */
+  /** Reopens the store as after a crash, discarding unsealed writes. */
   restart(): void {
     this.store.crash();
     this.machine = new StateMachine({ store: this.store, ...this.#options });
@@ -181,13 +181,13 @@ export class TestStream {
     this.stream.onDrain();
   }
 
-  /** Lets the hub catch up and takes what was received since the last time. */
+  /** Runs the hub's catch-up, and returns the responses received since the last call. */
   take(): WatchResponse[] {
     while (this.#member.machine.watchHub.catchUp(1_000));
     return this.received.splice(0);
   }
 
-  /** What {@link take} would give, as one readable line a response. */
+  /** Like {@link take}, with each response formatted as one line. */
   story(): string[] {
     return this.take().map(describe);
   }

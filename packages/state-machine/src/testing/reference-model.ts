@@ -35,15 +35,15 @@ function refuse(refusal: string): never {
 }
 
 /**
- * A second implementation of keys, leases and history, for tests: slow and plain. It keeps the whole state of every
- * revision and a ledger of every event, so that whatever is asked can be looked up instead of computed.
+ * A simple, slow reference implementation of keys, leases and history, for tests. It stores the full state of every revision and every
+ * event, so that queries are lookups.
  */
 export class ReferenceModel {
   readonly states: State[] = [new Map(), new Map()];
   readonly ledger: ModelEvent[] = [];
   readonly leases = new Map<bigint, number>();
   compactRevision = -1;
-  /** State inside the write under way, with the events it made so far. */
+  /** The state and events of the current write. */
   #open: { state: Map<string, ModelPair>; events: ModelEvent[] } | null = null;
 
   get revision(): number {
@@ -110,7 +110,7 @@ export class ReferenceModel {
         request.maxCreateRevision !==
       0;
     const { limit, sortOrder, sortTarget } = request;
-    // etcd cuts before it sorts if the order is left open.
+    // Without a sort order, etcd applies the limit before sorting.
     if (limit > 0 && sortOrder === 0 && !isBounded) pairs = pairs.slice(0, limit + 1);
     const by = [
       (pair: ModelPair) => pair.key,
@@ -214,7 +214,7 @@ export class ReferenceModel {
     else open.state.set(event.key, event.pair);
   }
 
-  /** One answer for each transaction met on the way, depth first. */
+  /** The outcome of each transaction on the executed path, depth first. */
   #choose(request: TxnRequest): boolean[] {
     const succeeded = request.compare.every((compare) => this.#holds(compare));
     const nested = branchOf(request, succeeded).flatMap((op) =>
@@ -223,7 +223,7 @@ export class ReferenceModel {
     return [succeeded, ...nested];
   }
 
-  /** What will run of it, nested ones unfolded. */
+  /** The operations that will run, with nested transactions flattened. */
   #operations(request: TxnRequest, path: boolean[]): RequestOp[] {
     return branchOf(request, path.shift()!).flatMap((op) =>
       op.requestTxn === null ? [op] : this.#operations(op.requestTxn, path),

@@ -13,7 +13,7 @@ export const KEYS = ["a", "ab", "b", "c", "c\0", "ca", "d", "e\xff", "f"];
 export const ENDS = ["", "", "", "\0", "b", "c", "d", "g", "a"];
 export const LEASES = [1n, 2n, -3n, 2n ** 62n];
 
-/** Draws requests to a few keys. The revisions in them are near the model's. */
+/** Generates random requests for a few keys, with revisions near the model's. */
 export class Script<Model extends { readonly revision: number }> {
   readonly prng: Prng;
   readonly model: Model;

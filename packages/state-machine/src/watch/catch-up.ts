@@ -6,28 +6,28 @@ import { EventBatch } from "./event-codec.ts";
 import type { RecentChanges } from "./recent-changes.ts";
 import type { CatchUpPlan, Watcher } from "./watch-stream.ts";
 
-/** Events in one catch-up response; more only to complete a revision. Count. */
+/** Events per catch-up response. Exceeded only to complete a revision. */
 const CATCH_UP_EVENTS_MAX = 1_000;
-/** Bytes of events from which a catch-up response takes no further revision. */
+/** A catch-up response of this size includes no further revisions. */
 export const CATCH_UP_BYTES_MAX = 128 * 1024;
-/** Batches of recent changes kept for others that miss the same. Count. */
+/** Number of recent batches cached for other watchers that missed the same events. */
 const SHARED_BATCHES_MAX = 32;
-/** A batch of one great revision is not kept: they may be as long as a transaction. Bytes. */
+/** Larger batches, which a single large revision can produce, are not cached. */
 const SHARED_BYTES_MAX = 2 * CATCH_UP_BYTES_MAX;
-/** Revisions that a plan remembers; twice as many while it is made, more only to complete a revision. Count. */
+/** Revisions per plan. Doubled while the plan is being built, and exceeded only to complete a revision. */
 const PLAN_SLOTS_MAX = 16_384;
 
-/** A transaction can delete a key, put it and delete it again: deletes "from key on" escape the check for overlaps. */
+/** A transaction can delete a key, put it and delete it again, because open-ended deletes escape the overlap check. */
 const CHANGES_PER_KEY_AND_REVISION_MAX = 3;
 
-/** What to send next to a watcher that lags. */
+/** The next events for a lagging watcher. */
 interface CatchUpBatch {
   readonly events: EventBatch;
-  /** Everything up to here is in the batch, or of no interest to the watcher. */
+  /** All relevant events up to this revision are in the batch. */
   readonly throughRevision: number;
 }
 
-/** A batch, and who else it is for. */
+/** A batch, with the parameters of the watchers that can share it. */
 interface SharedBatch extends CatchUpBatch {
   readonly key: ByteString;
   readonly end: ByteString | null;
@@ -38,16 +38,16 @@ interface SharedBatch extends CatchUpBatch {
 }
 
 /**
- * Reads what a lagging watcher missed, in bounded steps, and nothing else: for a single key its own chain of
- * revisions, for a range the recent changes if they reach back far enough, or else one pass over the keys in it.
- * Requires throughout: the watcher's cursor is not below the compact revision.
+ * Reads the events that a lagging watcher missed, in bounded steps. For a single key it follows that key's revisions. For a range it uses
+ * the recent changes if they reach back far enough, and otherwise scans the range once.
+ * Requires: the watcher's cursor is never below the compact revision.
  */
 export class HistoryReader {
   readonly #mvcc: MvccStore;
   readonly #recent: RecentChanges;
-  /** The batches read last: a crowd that watches one range falls behind together. */
+  /** The most recent batches, because many watchers of one range tend to fall behind together. */
   #shared: SharedBatch[] = [];
-  /** Work done by the last call: keys and changes looked at, events given again. */
+  /** Work done by the last call: keys and changes visited, and events reused. */
   work = 0;
 
   constructor(mvcc: MvccStore, recent: RecentChanges) {
@@ -55,7 +55,7 @@ export class HistoryReader {
     this.#recent = recent;
   }
 
-  /** @returns null if the lookup needs another step before there is something to send */
+  /** @returns null if the lookup needs another step before anything can be sent */
   read(watcher: Watcher, workMax: number): CatchUpBatch | null {
     this.work = 1;
     if (watcher.isSingle) return this.#readKey(watcher);
@@ -65,12 +65,12 @@ export class HistoryReader {
     return this.#readPlanned(watcher, workMax);
   }
 
-  /** Nothing read before is true any more. */
+  /** Discards the cached batches. */
   reset(): void {
     this.#shared = [];
   }
 
-  /** Whether a new watcher of one key has missed nothing since `revision`, known at the price of one lookup. */
+  /** Whether a key is unchanged since `revision`, in which case its new watcher has missed nothing. Costs one lookup. */
   isUnchangedSince(key: ByteString, revision: number): boolean {
     const { index } = this.#mvcc;
     const newest = index.newest(key);
@@ -81,13 +81,13 @@ export class HistoryReader {
     const { index, revision } = this.#mvcc;
     const newest = index.newest(watcher.key);
     const before = watcher.cursor - 1;
-    // One more than a revision can add, so that what is left out of the batch shows where it ends.
+    // Read one more than a revision can add, so that the first omitted event shows where the batch ends.
     const countMax = CATCH_UP_EVENTS_MAX + CHANGES_PER_KEY_AND_REVISION_MAX + 1;
     const found = index.revisions.oldestAfter(newest, before, countMax);
     return this.#batchOf(watcher, found, 0, revision).batch;
   }
 
-  /** What another watcher of the same range was given, unless there would be more by now. */
+  /** Reuses a batch that was read for another watcher of the same range, unless it would now contain more events. */
   #share(watcher: Watcher): CatchUpBatch | null {
     const { cursor, key, end, eventForm } = watcher;
     const { revision } = this.#mvcc;
@@ -177,7 +177,7 @@ export class HistoryReader {
     if (nextKey === null) this.#sort(plan.slots);
   }
 
-  /** Keeps the older half, whole revisions, so that a plan stays small however much was missed. */
+  /** Keeps the older half, in whole revisions, so that a plan stays small however much was missed. */
   #shorten(plan: CatchUpPlan): void {
     const { revisions } = this.#mvcc.index;
     this.#sort(plan.slots);
@@ -195,7 +195,7 @@ export class HistoryReader {
     );
   }
 
-  /** Encodes the events at `slots` from `start` on, up to the limits; `lastRevision` is what all of them reach to. */
+  /** Encodes the events of `slots` from `start`, up to the limits. `lastRevision` is the revision that the whole list covers. */
   #batchOf(
     watcher: Watcher,
     slots: readonly number[],

@@ -16,13 +16,13 @@ const TAG_WATCH_ID = 0x10;
 const TAG_FRAGMENT = 0x38;
 const TAG_EVENTS = 0x5a;
 
-/** Any 64 bits that a client chose: a bigint beyond the safe integers. */
+/** A client-chosen 64-bit id. A bigint only if it is outside the safe integers. */
 export type WatchId = number | bigint;
 
-/** The watch id of answers that are no watcher's: refused creates, progress of a whole stream. */
+/** The watch id of responses that belong to no watcher: refused creates and stream-wide progress. */
 export const NO_WATCH_ID = -1;
 
-/** An answer without events. */
+/** A response without events. */
 export interface WatchNotice {
   readonly watchId: WatchId;
   readonly revision: number;
@@ -32,7 +32,7 @@ export interface WatchNotice {
   readonly cancelReason?: string;
 }
 
-/** What a response takes beside its events at most: a header of 44 bytes, an id, a mark. Bytes. */
+/** Maximum size of a response excluding its events: a 44-byte header, the id and the fragment flag. */
 const HEAD_BYTES_MAX = 64;
 
 /**
@@ -42,12 +42,12 @@ const HEAD_BYTES_MAX = 64;
 export class EventBatch {
   readonly #mvcc: MvccStore;
   readonly #pairs: Uint8Array[] = [];
-  /** Of each event, without its tag and length. Negative: it is a delete. */
+  /** The size of each event, without its tag and length. Negative for a delete. */
   readonly #sizes: number[] = [];
-  /** Null while no event of the batch brings the pair before. */
+  /** Null until an event in the batch has a previous pair. */
   #prevSlots: number[] | null = null;
   #encoded: Uint8Array | null = null;
-  /** As the fields of a response. */
+  /** The encoded size of the events in a response. */
   sizeBytes = 0;
 
   constructor(mvcc: MvccStore) {
@@ -62,7 +62,7 @@ export class EventBatch {
     return this.#pairs.length;
   }
 
-  /** Requires: {@link bytes} was not asked for yet. */
+  /** Requires: {@link bytes} has not been read yet. */
   add(pair: Uint8Array, isDelete: boolean, prevSlot: number): void {
     let size = fieldSize(pair.length);
     if (isDelete) size += 2;
@@ -76,18 +76,18 @@ export class EventBatch {
     this.sizeBytes += fieldSize(size);
   }
 
-  /** All events as the `events` fields of a WatchResponse. Shared: nobody may change them. */
+  /** All events, encoded as the `events` fields of a WatchResponse. The result is shared, and must not be modified. */
   get bytes(): Uint8Array {
     if (this.#encoded !== null) return this.#encoded;
     const target = Buffer.allocUnsafe(this.sizeBytes);
     let at = 0;
     for (let event = 0; event < this.count; event += 1) at = this.#write(target, at, event);
-    assert(at === this.sizeBytes, "events are as long as they were said to be");
+    assert(at === this.sizeBytes, "encoded events differ from their computed size");
     this.#encoded = target;
     return target;
   }
 
-  /** {@link bytes}, cut between events so that no piece reaches `bytesMax` unless it is a single event. */
+  /** Splits {@link bytes} between events, so that only a piece with a single event can reach `bytesMax`. */
   split(bytesMax: number): Uint8Array[] {
     const { bytes, count } = this;
     const pieces: Uint8Array[] = [];
@@ -105,7 +105,7 @@ export class EventBatch {
     return pieces;
   }
 
-  /** Writes one event. @returns where it ends */
+  /** Writes one event. @returns the end offset */
   #write(target: Buffer, start: number, event: number): number {
     const size = this.#sizes[event]!;
     target[start] = TAG_EVENTS;
@@ -145,11 +145,11 @@ export class WatchResponseEncoder {
     const id = Buffer.alloc(11);
     id[0] = TAG_WATCH_ID;
     const end = writeVarint64(id, 1, watchId);
-    // Fields may stand in any order.
+    // Protobuf fields may appear in any order.
     return Buffer.concat([WatchResponse.encode({ header, ...fields }), id.subarray(0, end)]);
   }
 
-  /** A response up to its events. `isFragment`: more of the same revision follows. Valid until the next call. */
+  /** The part of a response before its events, valid until the next call. `isFragment` means that more of the same revision follows. */
   head(watchId: WatchId, revision: number, isFragment = false): Uint8Array {
     const head = this.#head;
     const header = this.#headers.fieldAt(revision);

@@ -2,20 +2,20 @@ import type { KeyRange } from "../mvcc/range.ts";
 import { NO_SLOT } from "../mvcc/revision.ts";
 import type { Change, MvccStore } from "../mvcc/store.ts";
 
-/** Changes that are held, over all ranges. What does not fit is sent at once. Bytes. */
+/** Total size of the held changes of all ranges. Changes beyond it are sent immediately. */
 export const HELD_BYTES_MAX = 256 * 1024;
-/** The pairs that they replaced, which watchers may ask for: gRPC's clients take 4 MiB by default. Bytes. */
+/** Total size of the previous pairs, which watchers may request. gRPC clients accept 4 MiB by default. */
 export const HELD_PREVIOUS_BYTES_MAX = 1024 * 1024;
-/** What an event takes beside its pair, at most, unless it brings the pair before. Bytes. */
+/** Maximum overhead of an event beyond its pair, excluding any previous pair. */
 const EVENT_OVERHEAD_BYTES = 12;
 
-/** Changes of one range that its watchers in step were not sent yet, in order. */
+/** The changes of one range that have not been sent to its synced watchers yet, in order. */
 export interface HeldRange {
   readonly range: KeyRange;
   readonly changes: Change[];
 }
 
-/** Changes that wait for the next ones of their range, so that each watcher of a crowd gets one response for all of them. */
+/** Batches consecutive changes of a range with many watchers, so that each watcher gets one response for all of them. */
 export class HeldChanges {
   readonly #ranges = new Map<string, HeldRange>();
   readonly #mvcc: MvccStore;
@@ -26,12 +26,12 @@ export class HeldChanges {
     this.#mvcc = mvcc;
   }
 
-  /** Whether changes of this range wait: later ones must not overtake them. */
+  /** Whether changes of this range are held. Later changes must not overtake them. */
   has(range: KeyRange): boolean {
     return this.#ranges.size > 0 && this.#ranges.has(nameOf(range));
   }
 
-  /** @returns false, and takes nothing, if they do not fit */
+  /** @returns false, without adding anything, if the changes do not fit */
   maybeAdd({ key, end, isSingle }: KeyRange, changes: readonly Change[]): boolean {
     const bytes = this.#bytes + eventBytesOf(changes);
     const previousBytes = this.#previousBytes + this.#previousBytesOf(changes);
@@ -65,7 +65,7 @@ export class HeldChanges {
   }
 }
 
-/** About how long the events of these changes are. */
+/** The approximate encoded size of the events for these changes. */
 export function eventBytesOf(changes: readonly Change[]): number {
   let bytes = 0;
   for (const { pair } of changes) bytes += pair.length + EVENT_OVERHEAD_BYTES;

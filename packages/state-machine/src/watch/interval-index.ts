@@ -2,14 +2,14 @@ import { assert, type ByteString } from "@conclave/base";
 import type { KeyRange } from "../mvcc/range.ts";
 import type { Watcher } from "./watch-stream.ts";
 
-/** A node of the treap of ranges. Ordered by start, then end; a null end lies behind all others. */
+/** A node in the treap of ranges, ordered by start and then by end. A null end sorts last. */
 class RangeNode {
   /** The range, and the first of its watchers. */
   first: Watcher;
   readonly priority: number;
   left: RangeNode | null = null;
   right: RangeNode | null = null;
-  /** Greatest end in this subtree; null: one of them is open. */
+  /** The greatest end in this subtree, or null if any range in it is unbounded. */
   maxEnd: ByteString | null;
 
   constructor(first: Watcher, priority: number) {
@@ -20,11 +20,11 @@ class RangeNode {
 }
 
 /**
- * Finds the watchers of a key. Single keys, which are nearly all of them, are in a hash map; ranges are in a treap that
- * knows the greatest end below each node. What a lookup costs does not depend on watchers of other keys.
+ * Finds the watchers of a key. Single-key watchers, the vast majority, are in a hash map. Ranges are in a treap augmented with each
+ * subtree's greatest end. The cost of a lookup does not depend on the watchers of other keys.
  *
- * Watchers of the same range are a list, known by its first: a range is looked up, and its events are encoded, once for
- * all of them, and one that is alone needs no object beside its own.
+ * Watchers of the same range form a linked list, represented by its first element. The range is looked up and its events are encoded once
+ * for all of them, and a lone watcher needs no extra object.
  */
 export class IntervalIndex {
   readonly #singles = new Map<ByteString, Watcher>();
@@ -63,12 +63,12 @@ export class IntervalIndex {
     else this.#replaceInNode(watcher, next);
   }
 
-  /** The first watcher of exactly this range; null: it has none. */
+  /** The first watcher of exactly this range, or null. */
   firstOf(range: KeyRange): Watcher | null {
     return (range.isSingle ? this.#singles.get(range.key) : this.#find(range)?.first) ?? null;
   }
 
-  /** Visits every range that holds `key`, in the shape of the first of its watchers. */
+  /** Visits the first watcher of every range that contains `key`. */
   visit(key: ByteString, visit: (first: Watcher) => void): void {
     const single = this.#singles.get(key);
     if (single !== undefined) visit(single);

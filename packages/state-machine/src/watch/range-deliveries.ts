@@ -3,13 +3,13 @@ import type { Change, MvccStore } from "../mvcc/store.ts";
 import { EventBatch } from "./event-codec.ts";
 import { EVENT_FORMS, type Watcher } from "./watch-stream.ts";
 
-/** Collects what the watchers of one range get of revisions that follow each other: each form of it once. */
+/** Builds the event batches of consecutive revisions for the watchers of one range, once for each distinct form. */
 export class RangeDeliveries {
   readonly lastRevision: number;
   readonly #firstRevision: number;
   readonly #mvcc: MvccStore;
   readonly #changes: readonly Change[];
-  /** By where a watcher begins and what it wants; null: no change is left. */
+  /** By start revision and event form. Null if no events match. */
   readonly #batches = new Map<number, EventBatch | null>();
 
   constructor(mvcc: MvccStore, changes: readonly Change[]) {
@@ -19,7 +19,7 @@ export class RangeDeliveries {
     this.lastRevision = changes.at(-1)!.revision;
   }
 
-  /** A watcher may have begun, or caught up, in the middle of these revisions. */
+  /** A watcher may have started or caught up in the middle of these revisions. */
   firstRevisionFor({ startRevision, cursor }: Watcher): number {
     return Math.max(this.#firstRevision, startRevision, cursor);
   }

@@ -1,28 +1,28 @@
 import type { ByteString } from "@conclave/base";
 import type { Change } from "../mvcc/store.ts";
 
-/** Changes remembered for watchers that fall a little behind. Count; a power of two. */
+/** Number of changes kept for watchers that fall slightly behind. A power of two. */
 export const CHANGES_MAX = 1 << 14;
 const MASK = CHANGES_MAX - 1;
-/** Bytes of keys that are remembered. */
+/** Total size of the keys kept. */
 const KEY_BYTES_MAX = 4 * 1024 * 1024;
 const NO_KEY = "" as ByteString;
 
 /**
- * Which keys changed last, in order. Pairs stay in the store's cache: thousands of objects that live for a second would be copied by every
- * collection of the young generation, while requests wait.
+ * The most recently changed keys, in order. The pairs stay in the store's cache, because every young-generation collection would copy
+ * thousands of short-lived objects while requests wait.
  */
 export class RecentChanges {
   readonly #keys = new Array<ByteString>(CHANGES_MAX).fill(NO_KEY);
   readonly #revisions = new Float64Array(CHANGES_MAX);
   readonly #slots = new Uint32Array(CHANGES_MAX);
-  /** Count of all changes ever dropped, and ever added: positions in the ring, modulo its size. */
+  /** Total numbers of changes dropped and added. Modulo the size, they are positions in the ring. */
   #dropped = 0;
   #added = 0;
   #keyBytes = 0;
   #completeFrom = 0;
 
-  /** Every change from this revision on is here. */
+  /** All changes from this revision onward are present. */
   get completeFrom(): number {
     return this.#completeFrom;
   }
@@ -59,13 +59,13 @@ export class RecentChanges {
     }
   }
 
-  /** Remembers nothing up to `revision`, the last there is, and what it held. */
+  /** Skips `revision`, the latest one, and discards all earlier changes. */
   pass(revision: number): void {
     if (this.#added > this.#dropped) this.clear(revision);
     this.#completeFrom = revision + 1;
   }
 
-  /** Forgets everything: the next change comes after `revision`. */
+  /** Discards everything. The next change comes after `revision`. */
   clear(revision: number): void {
     this.#keys.fill(NO_KEY);
     this.#dropped = 0;

@@ -11,20 +11,17 @@ import { CHANGES_MAX, RecentChanges } from "./recent-changes.ts";
 import type { Watcher, WatcherStream } from "./watch-stream.ts";
 import { type WatchRegistry, type WatchSink, WatchStream } from "./watch-stream.ts";
 
-/** Size from which a response to a watcher that takes fragments is split: what a gRPC client receives by default. */
+/** Responses of this size are split for a watcher that accepts fragments. */
 export const FRAGMENT_BYTES_MAX = 2 * 1024 * 1024;
-/**
- * Revisions that follow each other at once go to a watcher in one response, up to here: as much as leaves in one frame of
- * HTTP/2. One revision that is larger goes whole. Bytes.
- */
+/** Consecutive revisions are combined into one response up to this size, which fits in one HTTP/2 frame. A larger revision is not split. */
 const RESPONSE_BYTES_MAX = 15 * 1024;
-/** Watchers of one range that are a crowd: changes may gather for them. Count. */
+/** Number of watchers from which a range is a "crowd", whose changes may be batched. */
 export const CROWD_WATCHERS_MIN = 128;
-/** Lagging watchers whose looked-up history is kept at a time; others look theirs up again. Count. */
+/** Number of lagging watchers whose catch-up plans are kept. The others repeat their lookup. */
 const PLANS_MAX = 64;
-/** A response up to this size is sent even when the budget of the turn is used up. Bytes. */
+/** A response up to this size is sent even if the turn's budget is used up. */
 const SMALL_RESPONSE_BYTES = 16 * 1024;
-/** Pairs of a change and a watched range that are collected at once. Beyond it, all watchers catch up in steps. Count. */
+/** Maximum number of (change, watched range) matches collected at once. Beyond it, all watchers catch up in steps. */
 const MATCHES_MAX = 1_000_000;
 /** Bytes of events that count as one unit of catch-up work. */
 const BYTES_PER_WORK = 1024;
@@ -32,28 +29,28 @@ const BYTES_PER_WORK = 1024;
 const CONVERSION_FACTOR = 4;
 
 export interface WatchHubOptions {
-  /** What the member knows for the headers of responses. Default: zeros. */
+  /** Supplies the fields of response headers. Default: zeros. */
   readonly header?: () => HeaderFacts;
-  /** Called when there is something to catch up with and there was not before: call `catchUp` soon. */
+  /** Called when catch-up work becomes available. The caller should call `catchUp` soon. */
   readonly onCatchUpNeeded?: () => void;
-  /** Called when a crowd of so many watchers was told of changes. True: the next ones gather until `releaseCrowds`. Default: never. */
+  /** Called after changes were sent to a crowd. If it returns true, further changes are held until `releaseCrowds`. Default: false. */
   readonly onCrowdServed?: (watchers: number) => boolean;
   /** Default {@link FRAGMENT_BYTES_MAX}. */
   readonly fragmentBytesMax?: number;
   /** Bytes of events that are encoded in one turn. Watchers whose events do not fit catch up later. Default: no limit. */
   readonly budget?: TurnBudget;
-  /** A watcher whose events of one revision are larger is cancelled. Bytes. Default: no limit. */
+  /** A watcher is cancelled if its events of one revision exceed this size. Default: no limit. */
   readonly responseBytesMax?: number;
 }
 
 const NO_HEADER: HeaderFacts = { clusterId: 0n, memberId: 0n, raftTerm: 0 };
 
 /**
- * Brings changes to watchers. A watcher in step gets each revision with the end of the entry that made it; one whose stream is
- * full, or that began in the past, is a cursor in a queue, and reads what it missed as soon as its stream takes more. There is no
- * timer, which would make a watcher wait though its stream has room.
+ * Delivers changes to watchers. A synced watcher receives each revision at the end of the entry that created it. A watcher whose stream is
+ * full, or that starts in the past, is queued with a cursor, and reads the missed events as soon as its stream is writable. There is no
+ * polling timer, which would delay watchers unnecessarily.
  *
- * Only a crowd may wait. While its range is busy, changes are held and go out together.
+ * The only exception is a range with many watchers. While it is busy, its changes are held and sent together.
  */
 export class WatchHub implements WatchRegistry {
   readonly encoder: WatchResponseEncoder;
@@ -62,7 +59,7 @@ export class WatchHub implements WatchRegistry {
   readonly #recent = new RecentChanges();
   readonly #history: HistoryReader;
   readonly #streams = new Set<WatcherStream>();
-  /** Streams that take more and have watchers that lag. */
+  /** Writable streams that have lagging watchers. */
   #ready: WatcherStream[] = [];
   /** Watchers with a plan, the oldest plan first. */
   readonly #planned = new Set<Watcher>();
@@ -71,21 +68,21 @@ export class WatchHub implements WatchRegistry {
   readonly #fragmentBytesMax: number;
   readonly #responseBytesMax: number;
   readonly #budget: TurnBudget | null;
-  /** Published and not yet sent: the first watcher of each range with changes in it, and those changes. */
+  /** Changes that are published but not sent yet, by the first watcher of each affected range. */
   readonly #touched = new Map<Watcher, Change[]>();
-  /** About how many bytes those changes are. */
+  /** The approximate size of those changes. */
   #pendingBytes = 0;
   /** Their number, summed over the ranges. */
   #matches = 0;
-  /** Older than what is published. */
+  /** These precede the published changes. */
   readonly #held: HeldChanges;
   #isHolding = false;
   #watcherCount = 0;
-  /** Since the start. */
+  /** Total since the process started. */
   eventsSent = 0;
-  /** Changes since anybody watched. */
+  /** Changes since there was last a watcher. */
   #unwatchedChanges = 0;
-  /** The revision there was when the state went, until the next state is loaded; null: there is one. */
+  /** The revision before a reset, until the next state is loaded. Otherwise null. */
   #revisionBeforeReset: number | null = null;
 
   constructor(mvcc: MvccStore, options: WatchHubOptions = {}) {
@@ -108,7 +105,7 @@ export class WatchHub implements WatchRegistry {
     return this.#watcherCount;
   }
 
-  /** Watchers that have not been sent everything yet. */
+  /** Number of lagging watchers. */
   get laggingCount(): number {
     let count = 0;
     for (const { lagging } of this.#streams) count += lagging.size;
@@ -119,7 +116,7 @@ export class WatchHub implements WatchRegistry {
     return this.#streams.size;
   }
 
-  /** Whether {@link catchUp} has something to do now. */
+  /** Whether {@link catchUp} has work to do. */
   get needsCatchUp(): boolean {
     return this.#ready.length > 0;
   }
@@ -130,13 +127,13 @@ export class WatchHub implements WatchRegistry {
     return stream;
   }
 
-  /** Progress for all streams' watchers that asked for it; the caller decides how often. */
+  /** Sends progress notifications to the watchers that requested them. The caller chooses the interval. */
   notifyProgress(): void {
     this.flush();
     for (const stream of this.#streams) stream.notifyProgress();
   }
 
-  /** Takes the changes of one revision for the watchers in step: {@link sendPublished} sends them. */
+  /** Collects the changes of one revision for the synced watchers. {@link sendPublished} sends them. */
   publish(changes: readonly Change[]): void {
     if (this.#watcherCount === 0) {
       this.#publishToNobody(changes);
@@ -180,7 +177,7 @@ export class WatchHub implements WatchRegistry {
     }
   }
 
-  /** Who was cut off may come back in a moment; when nobody has watched for long, nothing is kept. */
+  /** Keeps recent changes for a while, because disconnected watchers may return. After that, nothing is kept. */
   #publishToNobody(changes: readonly Change[]): void {
     this.#unwatchedChanges += changes.length;
     if (this.#unwatchedChanges <= CHANGES_MAX) {
@@ -189,8 +186,8 @@ export class WatchHub implements WatchRegistry {
   }
 
   /**
-   * Sends what was published, or holds it for a crowd. The state machine calls it at the end of each entry: what was written
-   * together, watchers are told together.
+   * Sends the published changes, or holds them for a crowd. The state machine calls it at the end of each entry, so that the changes of one
+   * entry are delivered together.
    */
   sendPublished(): void {
     if (this.#touched.size === 0) return;
@@ -202,31 +199,31 @@ export class WatchHub implements WatchRegistry {
     this.#pendingBytes = 0;
   }
 
-  /** Sends all that is published or held: before rights are taken away, and before a watcher is told how far it is. */
+  /** Sends all published and held changes. Called before permissions are removed and before progress notifications. */
   flush(): void {
     this.sendPublished();
     this.#deliverHeld();
   }
 
-  /** As {@link flush}, but held changes may overfill a stream that has room: a watcher that fell behind by them now would be compacted. */
+  /** Like {@link flush}, but may overfill a writable stream, because a watcher that fell behind now would be compacted. */
   beforeCompaction(): void {
     this.sendPublished();
     this.#deliverHeld(new Set());
   }
 
-  /** Ends the wait that `onCrowdServed` asked for. */
+  /** Ends the hold that `onCrowdServed` requested. */
   releaseCrowds(): void {
     this.#isHolding = false;
     this.flush();
   }
 
   /**
-   * Does about `budget` keys' and events' worth of catching up.
-   * @returns whether there is more to do now
+   * Does catch-up work for about `budget` keys and events.
+   * @returns whether more work is available now
    */
   catchUp(budget: number): boolean {
     if (this.#revisionBeforeReset !== null) return false;
-    assert(this.#touched.size === 0, "what was published is sent before anybody catches up");
+    assert(this.#touched.size === 0, "published changes must be sent before catching up");
     let left = budget;
     while (left > 0) {
       const stream = this.#ready.shift();
@@ -240,7 +237,7 @@ export class WatchHub implements WatchRegistry {
     return this.#ready.length > 0;
   }
 
-  /** The streams': a watcher begins. */
+  /** Called by a stream when a watcher starts. */
   add(watcher: Watcher): void {
     this.#index.add(watcher);
     this.#watcherCount += 1;
@@ -257,9 +254,9 @@ export class WatchHub implements WatchRegistry {
     if (!isInStep) this.#fallBehind(watcher, startRevision);
   }
 
-  /** The streams': a watcher ends. */
+  /** Called by a stream when a watcher ends. */
   remove(watcher: Watcher): void {
-    // An answer may cost a client its connection: others of its range are told of what was published all the same.
+    // Sending a response can close a connection. The other watchers of the range must still receive the published changes.
     if (this.#touched.has(watcher)) this.sendPublished();
     this.#index.remove(watcher);
     this.#planned.delete(watcher);
@@ -274,7 +271,7 @@ export class WatchHub implements WatchRegistry {
     this.#streams.delete(stream);
   }
 
-  /** The state is about to be replaced by a snapshot: every watcher becomes a cursor at what it has seen (etcd #15271). */
+  /** Called before a snapshot replaces the state. Every watcher becomes lagging at its current position (etcd #15271). */
   beforeReset(): void {
     this.flush();
     const { revision } = this;
@@ -284,17 +281,17 @@ export class WatchHub implements WatchRegistry {
     this.#revisionBeforeReset = revision;
   }
 
-  /** The state was loaded. Watchers go on from their cursors. */
+  /** Called after the state is loaded. Watchers resume from their cursors. */
   afterLoad(): void {
     this.#revisionBeforeReset = null;
     this.#recent.clear(this.revision);
     this.#history.reset();
     for (const stream of this.#streams) this.#enqueue(stream);
-    // Some may have been queued before there was a state: nobody was called for them then.
+    // Streams that were queued during the load still need a catch-up.
     if (this.#ready.length > 0) this.#onCatchUpNeeded();
   }
 
-  /** @returns whether the changes wait for more of their range */
+  /** @returns whether the changes were held */
   #maybeHold(first: Watcher, changes: readonly Change[]): boolean {
     const isBehindHeld = this.#held.has(first);
     if (!isBehindHeld && !(this.#isHolding && isCrowd(first))) return false;
@@ -311,8 +308,8 @@ export class WatchHub implements WatchRegistry {
   }
 
   /**
-   * To all watchers of one range, whose first is given.
-   * @param hadRoom collects the streams that had room at their first response: they get all others, too
+   * Delivers changes to all watchers of the range that `first` represents.
+   * @param hadRoom collects the streams that were writable for their first response, which then receive all the others too
    */
   #deliver(first: Watcher, changes: readonly Change[], hadRoom?: Set<WatcherStream>): void {
     const deliveries = new RangeDeliveries(this.#mvcc, changes);
@@ -345,7 +342,7 @@ export class WatchHub implements WatchRegistry {
     return this.#responseBytesMax / (convertsMessages ? CONVERSION_FACTOR : 1);
   }
 
-  /** Everything goes out at once: fragments do not wait for each other, however full the stream gets. */
+  /** Sends all fragments immediately, even if the stream becomes full. */
   #send(watcher: Watcher, revision: number, events: EventBatch): void {
     watcher.wasBusy = true;
     this.eventsSent += events.count;
@@ -377,7 +374,7 @@ export class WatchHub implements WatchRegistry {
     if (this.#ready.length === 1) this.#onCatchUpNeeded();
   }
 
-  /** One step for one lagging watcher. @returns the work it took */
+  /** One catch-up step for a lagging watcher. @returns the work done */
   #advance(watcher: Watcher, workMax: number): number {
     const { stream } = watcher;
     const { revision, compactRevision } = this.#mvcc;
@@ -399,16 +396,16 @@ export class WatchHub implements WatchRegistry {
   }
 
   /**
-   * Sends the next piece of what a watcher missed and moves its cursor. The header's revision is the last one of which
-   * everything was sent: a client may resume after it. @returns false if the lookup is still under way, or
-   * the watcher was cancelled
+   * Sends the next batch of missed events and advances the cursor. The header contains the last completely sent revision, so a client can
+   * resume after it.
+   * @returns false if the lookup is incomplete or the watcher was cancelled
    */
   #sendHistory(watcher: Watcher, workMax: number): boolean {
     const batch = this.#history.read(watcher, workMax);
     this.#limitPlans(watcher);
     if (batch === null) return false;
     const { events, throughRevision } = batch;
-    assert(throughRevision >= watcher.cursor, "catching up makes progress");
+    assert(throughRevision >= watcher.cursor, "catch-up must make progress");
     if (!isFree(watcher.stream, events))
       this.#history.work += Math.floor(events.sizeBytes / BYTES_PER_WORK);
     const bytesMax = this.#bytesMaxFor(watcher.stream);
@@ -444,7 +441,7 @@ function isFree(stream: WatcherStream, events: EventBatch): boolean {
 
 function tooLargeReason(bytes: number, bytesMax: number): string {
   const sizes = `(${bytes} vs. ${bytesMax})`;
-  // The SDK, like etcd, prints the code in the words of grpc-go.
+  // The SDK, like etcd, expects the code in grpc-go's format.
   return `rpc error: code = InvalidArgument desc = etcdserver: the events of one revision are larger than --max-buffer-bytes allows ${sizes}; watch without prev_kv, or read the keys again`;
 }
 

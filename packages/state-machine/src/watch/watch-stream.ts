@@ -9,43 +9,43 @@ import {
   type WatchResponseEncoder,
 } from "./event-codec.ts";
 
-/** What the hub needs of the stream that a watcher belongs to. */
+/** The hub's view of a watcher's stream. */
 export interface WatcherStream {
-  /** False while the stream's buffer is full: its watchers fall behind instead of being sent more. */
+  /** False while the stream's buffer is full. Its watchers then fall behind. */
   readonly isWritable: boolean;
   readonly isClosed: boolean;
   /** See {@link WatchSink}. */
   readonly convertsMessages: boolean;
-  /** Watchers that have something to catch up with, first come first served. The hub's. */
+  /** The lagging watchers, in FIFO order. Maintained by the hub. */
   readonly lagging: Set<Watcher>;
-  /** Whether the hub has the stream in its queue. The hub's. */
+  /** Whether the stream is in the hub's queue. Maintained by the hub. */
   isQueued: boolean;
   watchers(): IterableIterator<Watcher>;
-  /** Sends a response, its events last; what comes before them is free again when this returns. */
+  /** Sends a response. `head` may be reused once this returns. */
   send(head: Uint8Array, events: Uint8Array): void;
   notifyProgress(): void;
-  /** A watcher was overtaken by compaction: ends it. */
+  /** Cancels a watcher whose position was compacted. */
   cancelCompacted(watcher: Watcher, compactRevision: number): void;
-  /** Ends a watcher and tells the client why. */
+  /** Cancels a watcher, and sends the reason to the client. */
   cancelWithReason(watcher: Watcher, cancelReason: string): void;
-  /** A watcher is in step again. */
+  /** Called when a watcher has caught up. */
   onCaughtUp(): void;
 }
 
-/** History of a range, looked up in key order in one or more steps, then sent in revision order. */
+/** The history of a range, collected in key order over one or more steps, and then sent in revision order. */
 export interface CatchUpPlan {
-  /** The plan holds everything from the watcher's cursor to this revision. */
+  /** The plan covers the revisions from the watcher's cursor to this one. */
   lastRevision: number;
-  /** Where the lookup goes on; null once it is complete and `slots` is sorted. */
+  /** Where the lookup resumes. Null once it is complete and `slots` is sorted. */
   nextKey: ByteString | null;
   slots: number[];
-  /** Beyond it the newer half is forgotten, to be looked up again later. */
+  /** Above this size, the newer half is dropped and looked up again later. */
   slotsMax: number;
   /** How many of `slots` were sent. */
   sent: number;
 }
 
-/** Bits of a watcher: one number for all, as there may be very many watchers. */
+/** A watcher's flags, packed into one number because there may be very many watchers. */
 const BITS = {
   puts: 1,
   deletes: 2,
@@ -57,14 +57,14 @@ const BITS = {
   busy: 128,
 } as const;
 
-/** Values that {@link Watcher.eventForm} takes. Count. */
+/** The number of possible values of {@link Watcher.eventForm}. */
 export const EVENT_FORMS = 8;
 
 /**
- * One subscription, and the range that it is to. It is either in step, and gets every event as it is published; or it
- * lags, and then it is no more than a cursor: what it has not been sent is read again later.
+ * A subscription to a key range. A synced watcher receives each event as it is published. A lagging watcher has only a cursor, and its
+ * missed events are read from the store later.
  *
- * There may be a million that never hear anything: what each costs is in docs/inside/architecture.md.
+ * There may be a million idle watchers. See docs/inside/architecture.md for the cost of each.
  */
 export class Watcher implements KeyRange {
   readonly stream: WatcherStream;
@@ -73,15 +73,15 @@ export class Watcher implements KeyRange {
   readonly end: ByteString | null;
   /** Events below this revision are never sent. */
   readonly startRevision: number;
-  /** Of {@link BITS}. */
+  /** See {@link BITS}. */
   #bits: number;
 
-  /** Everything below this revision was sent. It moves only while the watcher lags. */
+  /** All events below this revision were sent. Only updated while the watcher lags. */
   cursor = 0;
   /** Valid only while lagging: history that was looked up and not sent yet. */
   plan: CatchUpPlan | null = null;
 
-  /** Neighbours in the list of watchers of the same range, which the index keeps. */
+  /** Links in the index's list of watchers of the same range. */
   nextOfRange: Watcher | null = null;
   previousOfRange: Watcher | null = null;
 
@@ -130,7 +130,7 @@ export class Watcher implements KeyRange {
     this.#bits = isLagging ? this.#bits | BITS.lagging : this.#bits & ~BITS.lagging;
   }
 
-  /** Whether a response went out since progress was last due. */
+  /** Whether a response was sent since the last progress interval. */
   get wasBusy(): boolean {
     return (this.#bits & BITS.busy) !== 0;
   }
@@ -139,7 +139,7 @@ export class Watcher implements KeyRange {
     this.#bits = wasBusy ? this.#bits | BITS.busy : this.#bits & ~BITS.busy;
   }
 
-  /** What decides how events are encoded for the watcher: those with the same form share the bytes. */
+  /** The options that affect the encoding of events. Watchers with the same form share the encoded bytes. */
   get eventForm(): number {
     return this.#bits & (BITS.puts | BITS.deletes | BITS.prevKv);
   }
@@ -149,23 +149,23 @@ export class Watcher implements KeyRange {
   }
 }
 
-/** Where a stream's responses go. */
+/** The destination of a stream's responses. */
 export interface WatchSink {
   /** True if it makes its own copy of events that other watchers share, for example as JSON. */
   readonly convertsMessages?: boolean | undefined;
   /**
-   * Takes one encoded WatchResponse, always: its events, of which there may be none, are the end of it, and the same bytes for many
-   * watchers. Nobody may change them; a head before events is the hub's again when this returns. @returns false if its buffer is
-   * full now: nothing but answers to requests comes until {@link WatchStream.onDrain}. Must not call back into the hub.
+   * Sends one encoded WatchResponse, and must always accept it. `events` may be empty, is shared between watchers and must not be modified.
+   * If there are events, the hub reuses `head` once this returns. Must not call back into the hub.
+   * @returns false if the buffer is now full. Until {@link WatchStream.onDrain}, only responses to requests are sent.
    */
   send(head: Uint8Array, events: Uint8Array): boolean;
 }
 
-/** What a stream needs of the hub that it belongs to. */
+/** A stream's view of its hub. */
 export interface WatchRegistry {
   readonly revision: number;
   readonly encoder: WatchResponseEncoder;
-  /** Sends the watchers in step all changes up to `revision`. */
+  /** Sends all changes up to `revision` to the synced watchers. */
   flush(): void;
   add(watcher: Watcher): void;
   remove(watcher: Watcher): void;
@@ -173,15 +173,14 @@ export interface WatchRegistry {
   onStreamClosed(stream: WatcherStream): void;
 }
 
-/** Watchers of one stream. Count. */
 export const WATCHERS_PER_STREAM_MAX = 65_536;
 
 const REASON_RANGE_EMPTY = "mvcc: watcher range is empty";
 const REASON_DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
 
 /**
- * The watchers of one client stream, which share a buffer. Requests are answered at once, in order: the caller reads no
- * further requests while the buffer is full.
+ * The watchers of one client stream, which share a buffer. Requests are answered immediately and in order, so the caller must stop reading
+ * requests while the buffer is full.
  */
 export class WatchStream implements WatcherStream {
   readonly #hub: WatchRegistry;
@@ -200,7 +199,7 @@ export class WatchStream implements WatcherStream {
     this.#sink = sink;
   }
 
-  /** False while the sink's buffer is full: read no more requests from the client. */
+  /** False while the sink's buffer is full. The caller must then stop reading requests. */
   get isWritable(): boolean {
     return this.#isWritable;
   }
@@ -217,7 +216,7 @@ export class WatchStream implements WatcherStream {
     return this.#watchers.size;
   }
 
-  /** Begins a watch, or says in its answer why not. Events come after that answer. */
+  /** Starts a watch, or responds with the reason for refusing it. The response precedes any events. */
   create(request: WatchCreateRequest, wishedId: WatchId = request.watchId): void {
     assert(!this.#isClosed, "a create on a closed stream");
     const range = keyRangeOfWatch(request);
@@ -240,14 +239,14 @@ export class WatchStream implements WatcherStream {
     }
   }
 
-  /** Answers a create that is refused: by one of the rules here, or by the caller's (permission). */
+  /** Refuses a create request. The caller also uses this, for permission errors. */
   refuse(cancelReason: string): void {
     const { revision } = this.#hub;
     const watchId = NO_WATCH_ID;
     this.#notify({ watchId, revision, created: true, canceled: true, cancelReason });
   }
 
-  /** Ends the watches for whose keys `reasonOf` has a reason. */
+  /** Cancels the watches for whose range `reasonOf` returns a reason. */
   endForbidden(reasonOf: (range: KeyRange) => string | null): void {
     for (const watcher of [...this.#watchers.values()]) {
       const cancelReason = reasonOf(watcher);
@@ -262,7 +261,7 @@ export class WatchStream implements WatcherStream {
     this.#notify({ watchId: watcher.id, revision, canceled: true, cancelReason });
   }
 
-  /** Ends a watch at the client's wish. An unknown id is met with silence, as in etcd. */
+  /** Cancels a watch at the client's request. An unknown id gets no response, as in etcd. */
   cancel(id: WatchId): void {
     const watcher = this.#watchers.get(id);
     if (watcher === undefined) return;
@@ -271,23 +270,22 @@ export class WatchStream implements WatcherStream {
     this.#maybeSendProgress();
   }
 
-  /** Ends a watch whose cursor was overtaken by compaction: the second message of etcd's two. */
+  /** Cancels a watch whose position was compacted. As in etcd, this is a separate response after `created`. */
   cancelCompacted(watcher: Watcher, compactRevision: number): void {
     this.#remove(watcher);
     this.#notify({ watchId: watcher.id, revision: 0, canceled: true, compactRevision });
   }
 
   /**
-   * Answers once everything up to the answer's revision was sent to all watchers of the stream: at once, or when those
-   * that lag have caught up. Requests that come meanwhile share that answer. A stream without watchers gets none, nor
-   * one with a watcher that waits for a revision still to come.
+   * Responds once all watchers of the stream have received everything up to the response's revision. Requests that arrive meanwhile share
+   * that response. There is no response if the stream has no watchers, or has one that starts at a future revision.
    */
   requestProgress(): void {
     this.#isProgressPending = true;
     this.#maybeSendProgress();
   }
 
-  /** Tells watchers that asked for it, and heard nothing since the last call, how far they are. */
+  /** Sends a progress notification to each watcher that requested them and has received nothing since the last call. */
   notifyProgress(): void {
     if (!this.#isWritable) return;
     const { revision } = this.#hub;
@@ -299,7 +297,7 @@ export class WatchStream implements WatcherStream {
     }
   }
 
-  /** The sink has room again. What was missed meanwhile is read from the store, not remembered. */
+  /** Called when the sink is writable again. Missed events are then read from the store. */
   onDrain(): void {
     if (this.#isClosed || this.#isWritable) return;
     this.#isWritable = true;
@@ -307,7 +305,7 @@ export class WatchStream implements WatcherStream {
     this.#maybeSendProgress();
   }
 
-  /** Ends the stream with all its watchers. Nothing is sent any more. */
+  /** Closes the stream and removes its watchers, without sending responses. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -356,7 +354,7 @@ export class WatchStream implements WatcherStream {
     if (this.#watchers.size > 0) this.#notify({ watchId: NO_WATCH_ID, revision });
   }
 
-  /** The next id that is not taken. Ids of ended watches are not given out again. */
+  /** The next unused id. The ids of cancelled watches are not assigned again. */
   #takeId(): number {
     while (this.#watchers.has(this.#nextId)) this.#nextId += 1;
     const id = this.#nextId;
@@ -367,15 +365,15 @@ export class WatchStream implements WatcherStream {
 
 const NO_EVENTS = new Uint8Array(0);
 
-/** A watch without a key watches from the smallest key there is. */
+/** A watch without a key starts at the smallest key. */
 const SMALLEST_KEY = new Uint8Array(1);
 
-/** The keys that a watch is to be of. */
+/** The key range of a watch request. */
 export function keyRangeOfWatch({ key, rangeEnd }: WatchCreateRequest): KeyRange {
   return keyRangeOf(key.length === 0 ? SMALLEST_KEY : key, rangeEnd);
 }
 
-/** Whether a watcher was sent all it wants up to `revision`, and `revision` is not before what it waits for. */
+/** Whether a watcher has received all its events up to `revision`, and does not start at a later revision. */
 function isInStep(watcher: Watcher, revision: number): boolean {
   return !watcher.isLagging && revision >= watcher.startRevision - 1;
 }

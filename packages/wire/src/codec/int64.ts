@@ -1,4 +1,4 @@
-/** 64-bit integers as two 32-bit halves, for which V8 needs no allocation. */
+/** 64-bit integers as two 32-bit halves, which V8 handles without allocation. */
 
 export const TWO_POW_32 = 2 ** 32;
 
@@ -23,13 +23,13 @@ export function bigintFromHalves(low: number, high: number, isSigned: boolean): 
  */
 export function splitInt64(value: bigint): void {
   signed[0] = value;
-  if (signed[0] !== value) throw new RangeError(`${value} does not fit an int64`);
+  if (signed[0] !== value) throw new RangeError(`${value} is out of range for an int64`);
 }
 
 /** {@link splitInt64} for an unsigned value. */
 export function splitUint64(value: bigint): void {
   unsigned[0] = value;
-  if (unsigned[0] !== value) throw new RangeError(`${value} does not fit a uint64`);
+  if (unsigned[0] !== value) throw new RangeError(`${value} is out of range for a uint64`);
 }
 
 export function lowHalf(): number {

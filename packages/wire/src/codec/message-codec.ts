@@ -2,39 +2,38 @@ import { assert } from "@conclave/base";
 import { NESTING_DEPTH_MAX, Reader } from "./reader.ts";
 import { Writer } from "./writer.ts";
 
-/** A message, or the bytes it encodes to: those are copied into the message around it as they are. */
+/** A message or its encoded bytes, which are copied unchanged into the enclosing message. */
 export type Encodable<T> = T | Uint8Array;
 
 /**
- * Turns one message type into bytes and back. `Init` is what may be given to encode: fields may be
- * absent (they take their default), and inner messages so marked may be encoded already.
+ * Encodes and decodes one message type. `Init` is the input type for encoding: absent fields take their defaults, and {@link Encodable}
+ * fields may already be encoded.
  */
 export interface MessageCodec<Message, Init = Message> {
   /** Full protobuf name, like `etcdserverpb.RangeRequest`. */
   readonly typeName: string;
-  /** Fills in defaults, all the way down. Bytes and strings are shared with `init`. */
+  /** Fills in defaults recursively. Bytes and strings are shared with `init`. */
   create(init?: Init): Message;
-  /** Into bytes that are the caller's (maybe a part of a larger ArrayBuffer). @throws RangeError for a number that its field cannot hold. */
+  /** The caller owns the result, which may be part of a larger ArrayBuffer. @throws RangeError if a number is out of range. */
   encode(message: Init): Uint8Array;
-  /** As {@link encode}, behind fields of the message that are encoded already. */
+  /** Like {@link encode}, but prepends fields that are already encoded. */
   encodeAfter(fields: Uint8Array, message: Init): Uint8Array;
-  /** Appends to the writer. @returns how many bytes. @throws RangeError like {@link encode}. */
+  /** Appends to the writer. @returns the number of bytes written. @throws RangeError like {@link encode}. */
   encodeTo(writer: Writer, message: Init): number;
   /**
-   * `bytes` fields of the result are views of the input: the caller keeps the input alone as long as
-   * the message is in use, or copies what it keeps.
-   * @throws DecodeError if the bytes are no such message, or nest deeper than `depthMax` messages.
+   * The `bytes` fields of the result are views of the input. Do not modify the input while the message is in use.
+   * @throws DecodeError if the input is malformed, or nested deeper than `depthMax` messages.
    */
   decode(bytes: Uint8Array, depthMax?: number): Message;
 }
 
-/** What the generator writes for one message type. */
+/** The generated functions of one message type. */
 interface MessageFunctions<Message, Init> {
   readonly typeName: string;
   create(init: Init): Message;
-  /** First walk of an encoding: the size in bytes, with the ledger of inner sizes filled. */
+  /** First encoding pass: returns the size in bytes, and records the sizes of nested messages in the writer. */
   size(writer: Writer, message: Init): number;
-  /** Second walk. Requires: room for what the first walk returned. */
+  /** Second pass. Requires: the writer has capacity for the size from the first pass. */
   write(writer: Writer, message: Init): void;
   /** Reads fields up to the reader's end. */
   read(reader: Reader): Message;
@@ -43,7 +42,7 @@ interface MessageFunctions<Message, Init> {
 const EMPTY_INIT = {};
 const NO_BYTES = new Uint8Array(0);
 
-/** For `encode`: only its ledger of sizes is reused, the buffer is the caller's afterwards. */
+/** Used by `encode`. Only its list of sizes is reused; the caller owns each buffer. */
 const ownWriter = new Writer();
 
 export function messageCodec<Message, Init extends object>(
@@ -57,7 +56,7 @@ export function messageCodec<Message, Init extends object>(
     writer.reserve(count);
     const start = writer.position;
     write(writer, message);
-    assert(writer.position === start + count, "the two walks of an encoding disagree");
+    assert(writer.position === start + count, "encoded length differs from the computed length");
     return count;
   };
 
@@ -69,7 +68,7 @@ export function messageCodec<Message, Init extends object>(
     ownWriter.bytes = bytes;
     ownWriter.position = fields.length;
     write(ownWriter, message);
-    assert(ownWriter.position === count, "the two walks of an encoding disagree");
+    assert(ownWriter.position === count, "encoded length differs from the computed length");
     ownWriter.bytes = NO_BYTES;
     return bytes;
   };
@@ -91,14 +90,14 @@ export function isEncoded<T>(message: Encodable<T>): message is Uint8Array {
   return ArrayBuffer.isView(message);
 }
 
-/** First walk: @throws TypeError if a sender set two members of a oneof, of which one would be lost. */
+/** @throws TypeError if several members of a oneof are set, because all but one would be lost. */
 export function requireOneMember(oneof: string, membersSet: readonly boolean[]): void {
   let count = 0;
   for (const isSet of membersSet) if (isSet) count += 1;
-  if (count > 1) throw new TypeError(`${count} members of ${oneof} are set`);
+  if (count > 1) throw new TypeError(`only one field of ${oneof} may be set; received ${count}`);
 }
 
-/** One method of a service: where it is on the wire and what travels in each direction. */
+/** A service method: its path and its request and response types. */
 export interface MethodDescriptor<
   Request,
   Response,
@@ -114,7 +113,7 @@ export interface MethodDescriptor<
   readonly responseStream: boolean;
 }
 
-/** Any method, of which nothing is known but its shape. */
+/** A method with unknown message types. */
 export type AnyMethod = MethodDescriptor<unknown, unknown, never, never>;
 
 /** The methods of a service by name. */

@@ -1,9 +1,6 @@
 import { bigintFromHalves, TWO_POW_32 } from "./int64.ts";
 
-/**
- * The bytes are not a message of the expected type. Says nothing about what was already read: a
- * half-decoded message is never returned.
- */
+/** The input is not a valid message of the expected type. A partially decoded message is never returned. */
 export class DecodeError extends Error {
   override readonly name: string = "DecodeError";
   /** Where reading stopped, in bytes from the start of the input. */
@@ -16,18 +13,14 @@ export class DecodeError extends Error {
 }
 
 /**
- * A count (revision, term, size, watch id) outside the safe integers of JavaScript, which the protocol
- * allows and we do not. Told apart because the message itself is well formed. The bounds in requests
- * (`Reader.int64Bound`) never cause it.
+ * A well-formed message contains a counter (revision, term, size, watch id) outside JavaScript's safe integers. The protocol allows this,
+ * but Conclave does not. Bounds in requests (`Reader.int64Bound`) never cause this error.
  */
 export class UnsafeIntegerError extends DecodeError {
   override readonly name: string = "UnsafeIntegerError";
 }
 
-/**
- * Messages inside messages that decoding follows before it gives up, the outermost counted as one.
- * A nested transaction costs two. It bounds the stack an attacker can make us use.
- */
+/** Maximum nesting depth of messages, including the outermost. A nested transaction adds two levels. Limits the stack that a request can use. */
 export const NESTING_DEPTH_MAX = 202;
 
 const VARINT_BYTES_MAX = 10;
@@ -36,7 +29,7 @@ const LENGTH_DELIMITED = 2;
 const GROUP_START = 3;
 const GROUP_END = 4;
 
-/** Every empty `bytes` field: nothing in it can be written to. */
+/** Shared by all empty `bytes` fields. */
 export const EMPTY_BYTES = new Uint8Array(0);
 
 /** `source[start, end)`, not copied. */
@@ -48,16 +41,16 @@ export function bytesBetween(source: Uint8Array, start: number, end: number): Ui
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /**
- * Reads protobuf's wire format straight from the caller's bytes.
+ * Reads protobuf's wire format from the caller's bytes without copying.
  *
- * Invariant: `position <= end <= input length`; `end` closes the innermost message being read, so a
- * length is checked against its parent and nothing is allocated for bytes that are not there.
+ * Invariant: `position <= end <= input length`. `end` is the end of the innermost message, so each length is checked against its parent
+ * before anything is allocated.
  */
 export class Reader {
   position = 0;
   /** End of the message being read. */
   end: number;
-  /** Whether an unknown field so far was a group. */
+  /** Whether a group was encountered among the unknown fields. */
   metGroup = false;
   private readonly input: Uint8Array;
   private depthLeft: number;
@@ -90,13 +83,13 @@ export class Reader {
       }
     }
     this.varint();
-    if (this.high !== 0) throw this.error(`field number beyond ${FIELD_NUMBER_MAX}`);
+    if (this.high !== 0) throw this.error(`field number exceeds ${FIELD_NUMBER_MAX}`);
     return this.low;
   }
 
   /**
-   * Enters a message field. Returns the end of the message around it, for {@link leave}.
-   * @throws DecodeError if it is longer than what is left, or nested too deeply.
+   * Enters a message field, and returns the end of the enclosing message for {@link leave}.
+   * @throws DecodeError if the field exceeds the remaining input or is nested too deeply.
    */
   enter(): number {
     if (this.depthLeft === 0) throw this.error("messages nested too deeply");
@@ -121,12 +114,12 @@ export class Reader {
     this.end = outerEnd;
   }
 
-  /** A view of the input, not a copy: valid as long as the caller leaves the input alone. */
+  /** Returns a view of the input, which is valid while the input is unchanged. */
   bytes(): Uint8Array {
     return bytesBetween(this.input, this.passBytes(), this.position);
   }
 
-  /** Steps over a `bytes` field. @returns where its content begins; it ends at {@link position} */
+  /** Skips a `bytes` field. @returns the start of its content, which ends at {@link position} */
   passBytes(): number {
     const length = this.length();
     const start = this.position;
@@ -134,7 +127,7 @@ export class Reader {
     return start;
   }
 
-  /** @throws DecodeError unless it is UTF-8, as proto3 demands of strings. */
+  /** @throws DecodeError if the string is not valid UTF-8, which proto3 requires. */
   string(): string {
     const length = this.length();
     const start = this.position;
@@ -171,7 +164,7 @@ export class Reader {
     return this.safe((high | 0) * TWO_POW_32 + this.low);
   }
 
-  /** Beyond the safe integers, the nearest of them: for what is only compared with counts of ours. */
+  /** Clamps the value to the safe integers. For fields that are only compared with our own counters. */
   int64Bound(): number {
     this.varint();
     const high = this.high;
@@ -213,14 +206,14 @@ export class Reader {
   }
 
   /**
-   * Steps over a field whose tag the message has no case for: one of a newer protocol.
-   * @param fieldNumbers the fields of the message: a tag of one of these has a wrong wire type.
+   * Skips an unknown field, such as one from a newer protocol version.
+   * @param fieldNumbers the known fields. A tag with one of these numbers has the wrong wire type.
    */
   skip(tag: number, fieldNumbers: ReadonlySet<number>): void {
     const fieldNumber = tag >>> 3;
-    if (fieldNumber === 0) throw this.error("field number 0");
+    if (fieldNumber === 0) throw this.error("invalid field number 0");
     if (fieldNumbers.has(fieldNumber)) {
-      throw this.error(`field ${fieldNumber} has wire type ${tag & 7}`);
+      throw this.error(`field ${fieldNumber} has unexpected wire type ${tag & 7}`);
     }
     this.skipValue(tag);
   }
@@ -243,11 +236,11 @@ export class Reader {
         this.advance(4);
         return;
       default:
-        throw this.error(`wire type ${tag & 7} where a field begins`);
+        throw this.error(`invalid wire type ${tag & 7}`);
     }
   }
 
-  /** Groups left the language long ago, but an unknown field may still be one. */
+  /** Groups are deprecated, but an unknown field may still be one. */
   private skipGroup(fieldNumber: number): void {
     if (this.depthLeft === 0) throw this.error("groups nested too deeply");
     this.metGroup = true;
@@ -255,25 +248,25 @@ export class Reader {
     for (;;) {
       const tag = this.tag();
       if ((tag & 7) === GROUP_END) {
-        if (tag >>> 3 !== fieldNumber) throw this.error("a group ends that did not begin");
+        if (tag >>> 3 !== fieldNumber) throw this.error("end-group tag without a matching start");
         break;
       }
-      if (tag >>> 3 === 0) throw this.error("field number 0");
+      if (tag >>> 3 === 0) throw this.error("invalid field number 0");
       this.skipValue(tag);
     }
     this.depthLeft += 1;
   }
 
   private advance(count: number): void {
-    if (count > this.end - this.position) throw this.error("the input ends inside a field");
+    if (count > this.end - this.position) throw this.error("unexpected end of input");
     this.position += count;
   }
 
-  /** A length that is known to lie within the message. */
+  /** Reads a length and checks that it fits in the current message. */
   private length(): number {
     this.varint();
     if (this.high !== 0 || this.low > this.end - this.position) {
-      throw this.error("a length reaches past the end of the message");
+      throw this.error("field length exceeds the end of the message");
     }
     return this.low;
   }
@@ -317,17 +310,17 @@ export class Reader {
     try {
       return utf8.decode(this.input.subarray(start, end));
     } catch {
-      throw this.error("a string is not UTF-8");
+      throw this.error("string is not valid UTF-8");
     }
   }
 
   private safe(value: number): number {
     if (Number.isSafeInteger(value)) return value;
-    throw new UnsafeIntegerError("a count is not a safe integer", this.position);
+    throw new UnsafeIntegerError("value is not a safe integer", this.position);
   }
 
   private truncated(): never {
-    throw this.error("the input ends inside a field");
+    throw this.error("unexpected end of input");
   }
 
   private error(reason: string): DecodeError {

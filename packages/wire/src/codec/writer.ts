@@ -2,22 +2,20 @@ import { assert } from "@conclave/base";
 import { highHalf, lowHalf, sizeOfVarint, splitInt64, splitUint64, TWO_POW_32 } from "./int64.ts";
 
 const CAPACITY_MIN = 64;
-/** Below this a loop beats the fixed price of `TypedArray.set`. Bytes. */
+/** Up to this size, a loop is faster than the fixed cost of `TypedArray.set`. */
 const LOOP_COPY_BYTES_MAX = 24;
 
 const EMPTY = new Uint8Array(0);
 const utf8 = new TextEncoder();
 
 /**
- * Writes protobuf's wire format into a growable buffer, after a first walk over the message has found
- * out how long it and each message inside it gets. So lengths are written before what they measure,
- * without temporary buffers, and capacity is checked once for a whole message.
+ * Writes protobuf's wire format into a growable buffer, in two passes. The first pass computes the size of the message and of each nested
+ * message. The second can then write length prefixes without temporary buffers, and capacity is checked only once.
  *
- * The first walk leaves the lengths of inner messages in a ledger, in the order in which the second
- * walk needs them. Generated code does both walks; see `message-codec.ts`.
+ * The first pass records the nested sizes in the order in which the second needs them. Generated code runs both; see `message-codec.ts`.
  */
 export class Writer {
-  /** What was written is `bytes[0, position)`. Grows by replacement: do not hold on to it. */
+  /** The output is `bytes[0, position)`. The buffer is replaced when it grows, so do not keep a reference. */
   bytes: Uint8Array;
   position = 0;
   private readonly sizes: number[] = [];
@@ -28,17 +26,17 @@ export class Writer {
     this.bytes = bytes;
   }
 
-  /** Forgets what was written and keeps the buffer. */
+  /** Discards the output and keeps the buffer. */
   reset(): void {
     this.position = 0;
   }
 
-  /** A view of what was written: valid until the next write or reset. */
+  /** A view of the output, valid until the next write or reset. */
   written(): Uint8Array {
     return this.bytes.subarray(0, this.position);
   }
 
-  /** Makes room for `count` more bytes. */
+  /** Ensures capacity for `count` more bytes. */
   reserve(count: number): void {
     const needed = this.position + count;
     if (needed <= this.bytes.length) return;
@@ -47,29 +45,29 @@ export class Writer {
     this.bytes = grown;
   }
 
-  /** Starts a first walk. */
+  /** Starts the first pass. */
   clearSizes(): void {
     this.sizesUsed = 0;
     this.nextSizeAt = 0;
   }
 
-  /** First walk: the place of an inner message in the ledger, taken before its own inner messages. */
+  /** First pass: reserves a slot for the size of a nested message, before those of its children. */
   openSize(): number {
     const slot = this.sizesUsed;
     this.sizesUsed = slot + 1;
     return slot;
   }
 
-  /** First walk: enters the size of an inner message. Returns what it takes with its length prefix. */
+  /** First pass: records the size of a nested message, and returns it including the length prefix. */
   closeSize(slot: number, size: number): number {
     this.sizes[slot] = size;
     return sizeOfVarint(size, 0) + size;
   }
 
-  /** Second walk: writes the length of the next inner message. */
+  /** Second pass: writes the length of the next nested message. */
   nextSize(): void {
     const slot = this.nextSizeAt;
-    assert(slot < this.sizesUsed, "the second walk met more inner messages than the first");
+    assert(slot < this.sizesUsed, "the second encoding pass found more nested messages than the first");
     this.nextSizeAt = slot + 1;
     this.varint32(this.sizes[slot]!);
   }
@@ -99,7 +97,7 @@ export class Writer {
     else this.varint64(value >>> 0, 0xffff_ffff);
   }
 
-  /** A count, signed or not: the size walk has checked its range. */
+  /** Signed or unsigned. The first pass has checked the range. */
   int64Number(value: number): void {
     if (value >= 0 && value < TWO_POW_32) this.varint32(value);
     else this.varint64(value >>> 0, Math.floor(value / TWO_POW_32) >>> 0);
@@ -119,7 +117,7 @@ export class Writer {
     this.varint64(lowHalf(), highHalf());
   }
 
-  /** A `bytes` field, or a message that is encoded already: both are a length and the bytes. */
+  /** Writes a `bytes` field or an already encoded message, with its length prefix. */
   lengthDelimited(value: Uint8Array): void {
     const length = value.length;
     this.varint32(length);
@@ -171,26 +169,26 @@ export function sizeOfString(value: string): number {
   return sizeOfLengthDelimited(utf8Length(value));
 }
 
-/** @throws RangeError unless it is an integer of 32 bits. */
+/** @throws RangeError unless the value is a 32-bit integer. */
 export function sizeOfInt32(value: number): number {
   if ((value | 0) !== value) throw new RangeError(`${value} is not an int32`);
   return value < 0 ? 10 : sizeOfVarint(value, 0);
 }
 
-/** @throws RangeError unless it is an unsigned integer of 32 bits. */
+/** @throws RangeError unless the value is an unsigned 32-bit integer. */
 export function sizeOfUint32(value: number): number {
   if (value >>> 0 !== value) throw new RangeError(`${value} is not a uint32`);
   return sizeOfVarint(value, 0);
 }
 
-/** @throws RangeError unless it is a safe integer. */
+/** @throws RangeError unless the value is a safe integer. */
 export function sizeOfInt64Number(value: number): number {
   if (value >>> 0 === value) return sizeOfVarint(value, 0);
   if (!Number.isSafeInteger(value)) throw new RangeError(`${value} is not a safe integer`);
   return value < 0 ? 10 : sizeOfVarint(0, Math.floor(value / TWO_POW_32));
 }
 
-/** @throws RangeError unless it is a safe integer from zero on. */
+/** @throws RangeError unless the value is a non-negative safe integer. */
 export function sizeOfUint64Number(value: number): number {
   if (value < 0) throw new RangeError(`${value} is negative`);
   return sizeOfInt64Number(value);
@@ -208,7 +206,7 @@ export function sizeOfUint64Bigint(value: bigint): number {
   return sizeOfVarint(lowHalf(), highHalf());
 }
 
-/** Bytes of the text as UTF-8; half a surrogate pair counts as U+FFFD, which is what gets written. */
+/** The UTF-8 length in bytes. A lone surrogate is counted, and written, as U+FFFD. */
 function utf8Length(value: string): number {
   const units = value.length;
   let length = units;

@@ -5,7 +5,7 @@ const KEPT_BYTES_MAX = 64 * 1024;
 /** Writes protobuf from the end to the start: the length of a message is known once its fields are written. */
 export class BackwardWriter {
   #bytes = Buffer.allocUnsafe(FIRST_BYTES);
-  /** Of the first byte that is written. */
+  /** Offset of the first written byte. */
   #position = FIRST_BYTES;
 
   reset(): void {
@@ -13,17 +13,17 @@ export class BackwardWriter {
     this.#position = this.#bytes.length;
   }
 
-  /** Bytes that are written. */
+  /** Number of bytes written. */
   get length(): number {
     return this.#bytes.length - this.#position;
   }
 
-  /** Forgets what was written last. */
+  /** Discards the most recent writes, keeping `length` bytes. */
   truncate(length: number): void {
     this.#position = this.#bytes.length - length;
   }
 
-  /** A copy of what is written. */
+  /** Returns a copy of the output. */
   take(): Buffer {
     return Buffer.from(this.#bytes.subarray(this.#position));
   }
@@ -45,7 +45,7 @@ export class BackwardWriter {
     this.#bytes[this.#position + size - 1] = rest;
   }
 
-  /** Negative numbers take ten bytes, as protobuf has it. */
+  /** Negative numbers take ten bytes, as protobuf specifies. */
   varint64(value: bigint): void {
     let rest = BigInt.asUintN(64, value);
     const octets: number[] = [];
@@ -63,7 +63,7 @@ export class BackwardWriter {
     this.#bytes.write(text, this.#position, "utf8");
   }
 
-  /** @returns false if the text is no base64; line ends in it are ignored, as Go does */
+  /** @returns false if the text is not base64. Line breaks are ignored, as in Go. */
   base64(text: string): boolean {
     const packed = /[\r\n]/.test(text) ? text.replace(/[\r\n]+/g, "") : text;
     if (!/^[A-Za-z0-9+/_-]*={0,2}$/.test(packed)) return false;

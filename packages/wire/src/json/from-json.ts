@@ -2,7 +2,7 @@ import { NESTING_DEPTH_MAX } from "../codec/reader.ts";
 import { BackwardWriter } from "./backward-writer.ts";
 import type { JsonField, JsonType } from "./json-type.ts";
 
-/** JSON that is no such message. */
+/** The JSON value does not match the message type. */
 export class JsonError extends Error {
   override readonly name = "JsonError";
 }
@@ -14,9 +14,9 @@ const UINT64_MAX = 2n ** 64n - 1n;
 const writer = new BackwardWriter();
 
 /**
- * The encoding of a message that came as JSON. Takes what protobuf's JSON mapping takes: names of the proto or in lowerCamel, numbers as
- * numbers or strings, enums by name or number, base64 of either alphabet, padded or not. Fields that it does not know are ignored.
- * @returns bytes that are the caller's
+ * Encodes a message from JSON. Follows protobuf's JSON mapping: it accepts proto or lowerCamelCase field names, integers as numbers or
+ * strings, enums by name or number, and base64 in either alphabet, with or without padding. Unknown fields are ignored.
+ * @returns a buffer that the caller owns
  * @throws JsonError
  */
 export function bytesOfJson(type: JsonType, value: unknown): Buffer {
@@ -27,7 +27,7 @@ export function bytesOfJson(type: JsonType, value: unknown): Buffer {
 
 function writeMessage(type: JsonType, value: unknown, depthLeft: number): void {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
-    throw new JsonError(`${type.fullName} must be an object, got ${kindOf(value)}`);
+    throw new JsonError(`${type.fullName} must be an object; received ${kindOf(value)}`);
   }
   if (depthLeft === 0) throw new JsonError("messages nested too deeply");
   const members = value as Readonly<Record<string, unknown>>;
@@ -36,7 +36,7 @@ function writeMessage(type: JsonType, value: unknown, depthLeft: number): void {
     if (given === undefined || given === null) continue;
     if (!field.repeated) writeField(type, field, given, depthLeft);
     else {
-      if (!Array.isArray(given)) refuse(type, field, "a list", given);
+      if (!Array.isArray(given)) refuse(type, field, "an array", given);
       for (let at = given.length - 1; at >= 0; at -= 1) {
         writeField(type, field, given[at], depthLeft);
       }
@@ -55,7 +55,7 @@ function writeField(type: JsonType, field: JsonField, value: unknown, depthLeft:
   writer.varint(field.number * 8 + field.wireType);
 }
 
-/** @returns whether it is anything but the default, which proto3 leaves out */
+/** @returns whether the value differs from the default, which proto3 omits */
 function writeValue(type: JsonType, field: JsonField, value: unknown, depthLeft: number): boolean {
   switch (field.kind) {
     case "message":
@@ -112,12 +112,12 @@ function writeInteger(
 }
 
 function refuse(type: JsonType, field: JsonField, expected: string, value: unknown): never {
-  throw new JsonError(`${type.fullName}.${field.name} must be ${expected}, got ${kindOf(value)}`);
+  throw new JsonError(`${type.fullName}.${field.name} must be ${expected}; received ${kindOf(value)}`);
 }
 
 function kindOf(value: unknown): string {
   if (value === null) return "null";
-  if (Array.isArray(value)) return "a list";
+  if (Array.isArray(value)) return "an array";
   if (typeof value === "object") return "an object";
   const text = JSON.stringify(value) ?? "nothing";
   return text.length > 64 ? `${text.slice(0, 60)}…` : text;

@@ -1,10 +1,10 @@
 import { enumSchemas, messageSchemas } from "../generated/schema.ts";
 import { type EnumSchema, type FieldSchema, lowerCamel } from "./schema.ts";
 
-/** A message type, made ready to be mapped: what a name or number leads to is looked up once. */
+/** A message type with precomputed lookup tables for the JSON mapping. */
 export interface JsonType {
   readonly fullName: string;
-  /** The last of the proto first: bytes are written from their end. */
+  /** In reverse order, because messages are written backward. */
   readonly fieldsFromLast: readonly JsonField[];
   /** By number; holes are undefined. */
   readonly fieldsByNumber: readonly (JsonField | undefined)[];
@@ -18,31 +18,31 @@ export interface JsonField {
   readonly kind: FieldSchema["kind"];
   readonly repeated: boolean;
   readonly isInOneof: boolean;
-  /** Of a message field. */
+  /** Set for a message field. */
   readonly message: JsonType | null;
-  /** Of an enum field. */
+  /** Set for an enum field. */
   readonly enum: EnumSchema | null;
   readonly enumNames: ReadonlyMap<number, string> | null;
-  /** On the wire, of one value. */
+  /** The wire type of a single value. */
   readonly wireType: 0 | 2;
-  /** What introduces it in JSON: its name, and the bracket of its list. */
+  /** The JSON text before the value: the field name, and the opening bracket if it is repeated. */
   readonly label: string;
 }
 
 const types = new Map<string, JsonType>();
 
-/** @param name as the generated codecs are named: `RangeRequest` */
+/** @param name the name of a generated codec, such as `RangeRequest` */
 export function jsonType(name: string): JsonType {
   const known = types.get(name);
   if (known !== undefined) return known;
   const schema = messageSchemas[name];
-  if (schema === undefined) throw new TypeError(`no message is called ${name}`);
+  if (schema === undefined) throw new TypeError(`unknown message type ${name}`);
   const fieldsFromLast: JsonField[] = [];
   const fieldsByNumber: (JsonField | undefined)[] = [];
   const fieldNumbers = new Set<number>();
   const { fullName } = schema;
   const type: JsonType = { fullName, fieldsFromLast, fieldsByNumber, fieldNumbers };
-  types.set(name, type); // before its fields: a transaction may hold transactions
+  types.set(name, type); // Register it first, because transactions can be nested.
   for (const each of schema.fields) {
     const field = fieldOf(each);
     fieldsFromLast.unshift(field);

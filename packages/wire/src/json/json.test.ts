@@ -126,12 +126,12 @@ describe("in", () => {
   });
 
   test.each([
-    ['{"key":5}', "etcdserverpb.PutRequest.key must be base64, got 5"],
-    ['{"key":"a"}', 'etcdserverpb.PutRequest.key must be base64, got "a"'],
-    ['{"lease":1.5}', "etcdserverpb.PutRequest.lease must be an integer, got 1.5"],
+    ['{"key":5}', "etcdserverpb.PutRequest.key must be base64; received 5"],
+    ['{"key":"a"}', 'etcdserverpb.PutRequest.key must be base64; received "a"'],
+    ['{"lease":1.5}', "etcdserverpb.PutRequest.lease must be an integer; received 1.5"],
     ['{"lease":"9223372036854775808"}', "must be from -9223372036854775808"],
-    ['{"prev_kv":"true"}', 'must be true or false, got "true"'],
-    ["[]", "etcdserverpb.PutRequest must be an object, got a list"],
+    ['{"prev_kv":"true"}', 'must be true or false; received "true"'],
+    ["[]", "etcdserverpb.PutRequest must be an object; received an array"],
   ])("%s is refused, and the text says why", (json, text) => {
     expect(() => bytesOf("PutRequest", json)).toThrow(text);
     expect(() => bytesOf("PutRequest", json)).toThrow(JsonError);

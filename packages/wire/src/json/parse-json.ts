@@ -1,10 +1,10 @@
-/** Integers of so many digits may be beyond those that a number holds exactly. */
+/** An integer with this many digits may not be exactly representable as a number. */
 const LONG_INTEGER = /\d{16}/;
 const LONG_INTEGERS = /(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g;
 
 /**
- * As `JSON.parse`, but integers beyond the safe ones stay exact: they become strings, which the mapping takes as well. Clients send lease
- * and member ids as numbers.
+ * Like `JSON.parse`, but long integers are parsed as strings, which the mapping also accepts. This keeps lease and member ids exact when
+ * clients send them as numbers.
  * @throws SyntaxError
  */
 export function parseJson(text: string): unknown {
@@ -22,7 +22,7 @@ export function parseJson(text: string): unknown {
   return JSON.parse(quoted);
 }
 
-/** Behind the quote that closes the string which opens at `open`. */
+/** Returns the offset after the closing quote of the string that starts at `open`. */
 function endOfString(text: string, open: number): number {
   let at = open + 1;
   for (;;) {

@@ -1,13 +1,13 @@
-/** A field as its proto declares it. What is absent is false, or not there. */
+/** A field as its proto declares it. Absent flags are false. */
 export interface FieldSchema {
   /** As in the proto, such as `range_end`. */
   readonly name: string;
   readonly number: number;
   readonly kind: "message" | "enum" | "bytes" | "string" | "bool" | "uint32" | "int64" | "uint64";
-  /** Of a message or enum: its name among the schemas. */
+  /** For a message or enum field: the name of its schema. */
   readonly type?: string;
   readonly repeated?: boolean;
-  /** The oneof that it is a member of: there it is on the wire even with its default. */
+  /** The oneof that contains the field. Such a field is encoded even if it has its default value. */
   readonly oneof?: string;
   readonly comment?: string;
 }
@@ -24,7 +24,7 @@ export interface EnumSchema {
   readonly values: Readonly<Record<string, number>>;
 }
 
-/** The second name that protobuf's JSON mapping takes for a field: `rangeEnd` for `range_end`. */
+/** The alternative field name in protobuf's JSON mapping: `rangeEnd` for `range_end`. */
 export function lowerCamel(name: string): string {
   return name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
 }

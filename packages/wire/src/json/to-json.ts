@@ -2,15 +2,15 @@ import { Reader } from "../codec/reader.ts";
 import type { JsonField, JsonType } from "./json-type.ts";
 
 /**
- * The JSON of an encoded message, as etcd's gateway writes it: names of the proto, 64-bit integers as strings, bytes as padded base64,
- * enums by name. What is not on the wire is left out, which are the defaults.
- * @throws DecodeError if the bytes are no such message
+ * Converts an encoded message to JSON in the format of etcd's gateway: proto field names, 64-bit integers as strings, bytes as padded
+ * base64, and enums by name. Fields with default values are not encoded, and so are omitted.
+ * @throws DecodeError if the message is malformed
  */
 export function jsonOfBytes(type: JsonType, bytes: Uint8Array): string {
   return objectText(type, new Reader(bytes));
 }
 
-/** A message whose closing brace is still to come. */
+/** A message whose closing brace has not been written yet. */
 interface OpenMessage {
   readonly type: JsonType;
   bytesLeft: number;
@@ -19,7 +19,7 @@ interface OpenMessage {
   isEmpty: boolean;
 }
 
-/** The same for a message that comes in pieces, such as a range over very many keys. At most one incomplete scalar is held. */
+/** Like {@link jsonOfBytes}, for a message that arrives in chunks, such as a very large range. Buffers at most one incomplete scalar. */
 export class PiecewiseJson {
   /** The outermost first. */
   readonly #open: OpenMessage[];
@@ -30,7 +30,7 @@ export class PiecewiseJson {
     this.#open = [{ type, bytesLeft: Number.POSITIVE_INFINITY, listed: null, isEmpty: true }];
   }
 
-  /** @returns the JSON of the fields that are whole now */
+  /** @returns the JSON of the fields that are now complete */
   push(piece: Uint8Array): string {
     let bytes: Buffer = Buffer.concat([this.#rest, piece]);
     let text = this.#opening;
@@ -67,7 +67,7 @@ export class PiecewiseJson {
     return text;
   }
 
-  /** @returns what closes it */
+  /** @returns the closing brackets */
   end(): string {
     return closingOf(this.#open[0]!);
   }
@@ -90,9 +90,9 @@ function objectText(type: JsonType, reader: Reader): string {
 }
 
 /**
- * Requires: values of a repeated field come one after the other, as our codecs write them.
- * @param before the repeated field whose list is open, if one is
- * @returns the text, and the repeated field whose list is open behind it
+ * Requires: the values of a repeated field are consecutive, as our codecs write them.
+ * @param before the repeated field whose array is open, if any
+ * @returns the text, and the repeated field whose array is open after it
  */
 function fieldsText(
   type: JsonType,
@@ -156,7 +156,7 @@ function valueText(field: JsonField, reader: Reader): string {
   }
 }
 
-/** How far the bytes of a message are whole fields. Requires: varints and length-delimited fields only, as all of ours are. */
+/** Returns the end of the last complete field. Requires: only varint and length-delimited fields, as in all our messages. */
 function endOfWholeFields(bytes: Uint8Array): number {
   let end = 0;
   for (;;) {
@@ -170,7 +170,7 @@ function endOfWholeFields(bytes: Uint8Array): number {
   }
 }
 
-/** Beyond the bytes if it is not whole. */
+/** Returns an offset beyond the input if the varint is incomplete. */
 function endOfVarint(bytes: Uint8Array, start: number): number {
   let at = start;
   while (at < bytes.length && bytes[at]! >= 0x80) at += 1;

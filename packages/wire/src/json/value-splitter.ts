@@ -1,7 +1,7 @@
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 
-/** Cuts a stream of JSON objects, with or without space between them, into the texts of each. */
+/** Splits a stream of JSON objects, with or without whitespace between them, into one string per object. */
 export class ValueSplitter {
   readonly #bytesMax: number;
   #kept: Buffer[] = [];
@@ -10,7 +10,7 @@ export class ValueSplitter {
   #isInString = false;
   #isEscaped = false;
 
-  /** @param bytesMax of one value */
+  /** @param bytesMax the maximum size of one value */
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
   }
@@ -20,15 +20,15 @@ export class ValueSplitter {
     return this.#keptBytes > 0;
   }
 
-  /** Whether what has begun is no object or list: it would never end. */
+  /** Whether the current value is neither an object nor an array, in which case it would never end. */
   get isStray(): boolean {
     return this.isInside && this.#depth <= 0;
   }
 
   /**
-   * @param chunk is the splitter's for good
-   * @returns the texts of the values that end in it
-   * @throws RangeError if a value is longer than it may be
+   * @param chunk must not be modified afterwards
+   * @returns the values that end in this chunk
+   * @throws RangeError if a value exceeds the size limit
    */
   push(chunk: Buffer): string[] {
     const values: string[] = [];
