@@ -248,7 +248,8 @@ function decodeBody(reader: Reader, type: MessageType, envelope: Envelope): Mess
       const readId = reader.number();
       const served = reader.flag();
       const index = reader.number();
-      if (!served && index !== 0) throw new MalformedBytes("message: a refused read must have index 0");
+      if (!served && index !== 0)
+        throw new MalformedBytes("message: a refused read must have index 0");
       return { type, from, to, term, readId, index: served ? index : -1 };
     }
     case "log-lost": {
@@ -300,7 +301,8 @@ function decodeEntry(reader: Reader, index: LogIndex): Entry {
 function decodeSnapshotMark(reader: Reader, leaderTerm: Term): SnapshotMark {
   const index = reader.number();
   const term = reader.number();
-  if (term > leaderTerm) throw new MalformedBytes("message: snapshot term exceeds the leader's term");
+  if (term > leaderTerm)
+    throw new MalformedBytes("message: snapshot term exceeds the leader's term");
   return { index, term, membership: decodeMembership(reader) };
 }
 

@@ -323,10 +323,19 @@ export function checkMember(raft: Raft): void {
   assert(deliveredIndex <= commitIndex, "R10: delivered more than is committed");
   assert(commitIndex <= log.lastIndex, "R10: the commit index is beyond the log");
   assert(log.compactedIndex <= deliveredIndex, "R15: compacted more than was delivered");
-  assert(unstable.durableIndex <= unstable.handedIndex, "R10: the durable index is beyond the entries handed to the disk");
-  assert(unstable.handedIndex <= log.lastIndex, "R10: the entries handed to the disk are beyond the log");
+  assert(
+    unstable.durableIndex <= unstable.handedIndex,
+    "R10: the durable index is beyond the entries handed to the disk",
+  );
+  assert(
+    unstable.handedIndex <= log.lastIndex,
+    "R10: the entries handed to the disk are beyond the log",
+  );
   const { leadership } = raft.inner;
-  assert((leadership !== null) === (raft.role === "leader"), "leadership state does not match the role");
+  assert(
+    (leadership !== null) === (raft.role === "leader"),
+    "leadership state does not match the role",
+  );
   if (leadership === null) return;
   const { current, currentIndex } = log.memberships;
   assert(

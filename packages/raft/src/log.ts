@@ -232,7 +232,10 @@ export class Unstable {
       this.durableIndex = Math.max(this.durableIndex, write.lastIndex);
       snapshotIndex = Math.max(snapshotIndex, write.snapshotIndex);
     }
-    assert(this.durableIndex <= this.handedIndex, "the durable index is beyond the entries handed to the disk");
+    assert(
+      this.durableIndex <= this.handedIndex,
+      "the durable index is beyond the entries handed to the disk",
+    );
     return snapshotIndex;
   }
 

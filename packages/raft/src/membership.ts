@@ -207,7 +207,9 @@ export function encodeMembershipEntry(entry: MembershipEntry): Uint8Array {
     throw new RangeError(`a membership must have at most ${MEMBERS_MAX} members`);
   }
   if (entry.context.length > MEMBERSHIP_CONTEXT_BYTES_MAX) {
-    throw new RangeError(`a membership context must be at most ${MEMBERSHIP_CONTEXT_BYTES_MAX} bytes`);
+    throw new RangeError(
+      `a membership context must be at most ${MEMBERSHIP_CONTEXT_BYTES_MAX} bytes`,
+    );
   }
   const ids = [...voters, ...learners];
   const bytes = new Uint8Array(HEADER_BYTES + 8 * ids.length + entry.context.length);

@@ -332,7 +332,9 @@ test("5.3, Figure 2 (5): a follower commits no further than the last entry the m
 
 test("5.3: a leader never deletes or overwrites its own entries", () => {
   const raft = soloLeader({ log: [1, 1] });
-  expect(() => raft.step(append(raft.term, [0, 0], [raft.term]))).toThrow(/leader received "append"/);
+  expect(() => raft.step(append(raft.term, [0, 0], [raft.term]))).toThrow(
+    /leader received "append"/,
+  );
 });
 
 // 5.4

@@ -56,7 +56,9 @@ export function proposeMembership(
 ): ProposeResult<ProposeMembershipRefusal> {
   const context = change.context ?? new Uint8Array(0);
   if (context.length > MEMBERSHIP_CONTEXT_BYTES_MAX) {
-    throw new RangeError(`a membership context must be at most ${MEMBERSHIP_CONTEXT_BYTES_MAX} bytes`);
+    throw new RangeError(
+      `a membership context must be at most ${MEMBERSHIP_CONTEXT_BYTES_MAX} bytes`,
+    );
   }
   const refusal = proposeRefusal(state, context.length) ?? orderRefusal(state);
   if (refusal !== null) return { ok: false, code: refusal };

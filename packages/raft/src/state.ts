@@ -113,7 +113,10 @@ export class RaftState {
     this.deliveredIndex = appliedIndex;
     this.appliedIndex = appliedIndex;
     if (restored.lostTail) {
-      assert(restored.lostTail.term <= hardState.term, "the lost entries have a term above the durable term");
+      assert(
+        restored.lostTail.term <= hardState.term,
+        "the lost entries have a term above the durable term",
+      );
       this.recovery = new Recovery(restored.lostTail, prng);
     }
     this.role = passiveRole(this);

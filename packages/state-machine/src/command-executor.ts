@@ -1,4 +1,3 @@
-import { bytesOf, crc32c } from "@conclave/base";
 import {
   AlarmRequest,
   AlarmType,
@@ -9,7 +8,6 @@ import {
   isRevokeAfterExit,
   LeaseGrantRequest,
   LeaseRevokeRequest,
-  Member,
   PutRequestView,
   Reader,
   type RequestOp,
@@ -17,34 +15,19 @@ import {
   type TxnRequest,
   TxnRequestView,
 } from "@conclave/wire";
-import { type Alarms, WHOLE_CLUSTER } from "./alarms.ts";
+import { WHOLE_CLUSTER } from "./alarms.ts";
 import type { KeysOfLease } from "./auth/rights.ts";
-import type { UserDirectory } from "./auth/user-directory.ts";
 import { CommandKind, type CommandReader, decodeLeaseExpire } from "./command.ts";
-import type { Downgrade } from "./downgrade.ts";
-import type { Lessor } from "./lessor.ts";
-import type { MemberDirectory, MembershipCommand } from "./member-directory.ts";
+import type { MembershipCommand } from "./member-directory.ts";
 import type { PendingResponse } from "./mvcc/pending-response.ts";
 import type { ResponseReader } from "./mvcc/response-reader.ts";
-import { NO_SLOT } from "./mvcc/revision.ts";
-import type { Change, MvccStore } from "./mvcc/store.ts";
+import type { Change } from "./mvcc/store.ts";
 import { TxnEvaluation } from "./mvcc/txn.ts";
 import { checkIgnored, checkLease, deleteRange, putPair } from "./mvcc/write.ts";
+import type { ReplicatedState } from "./replicated-state.ts";
 import type { CommandResult } from "./result.ts";
-import { encodeCounts, idKey, META } from "./store/records.ts";
+import { encodeCounts, META } from "./store/records.ts";
 import type { Refusal } from "./store/refusal.ts";
-import type { StateStore } from "./store/state-store.ts";
-
-/** The state that is computed from the log. */
-export interface ReplicatedState {
-  readonly store: StateStore;
-  readonly mvcc: MvccStore;
-  readonly lessor: Lessor;
-  readonly alarms: Alarms;
-  readonly members: MemberDirectory;
-  readonly users: UserDirectory;
-  readonly downgrade: Downgrade;
-}
 
 /** Commands that a NOSPACE alarm blocks. Deletes and compactions free space, so they are allowed. */
 const STOPPED_BY_NOSPACE: ReadonlySet<number> = new Set([
@@ -318,51 +301,4 @@ function hasPut(request: TxnRequest): boolean {
   const puts = (op: RequestOp): boolean =>
     op.requestPut !== null || (op.requestTxn !== null && hasPut(op.requestTxn));
   return request.success.some(puts) || request.failure.some(puts);
-}
-
-/**
- * CRC-32C over all client-visible state: revisions, readable history, leases with their keys, alarms, members, users and the downgrade
- * target. Compacted records that have not been swept yet are excluded, so that members agree regardless of their sweep progress.
- */
-export function stateHash(state: ReplicatedState): number {
-  const { mvcc, lessor, alarms, members, users, downgrade } = state;
-  const { index } = mvcc;
-  const { revisions } = index;
-  let crc = crc32c(encodeCounts(mvcc.revision, mvcc.compactRevision + 1));
-  const add = (bytes: Uint8Array): void => {
-    crc = crc32c(bytes, crc);
-  };
-  index.visitAll("", null, (key, newest) => {
-    const oldestRead = revisions.oldestKept(newest, mvcc.compactRevision);
-    for (let slot = newest; slot !== NO_SLOT; slot = revisions.older(slot)) {
-      const isVoid = revisions.isTombstone(slot) && revisions.main(slot) < mvcc.compactRevision;
-      if (slot !== oldestRead || !isVoid) {
-        add(bytesOf(key));
-        add(encodeCounts(revisions.main(slot), revisions.sub(slot)));
-        add(mvcc.pairAt(slot));
-      }
-      if (slot === oldestRead) break;
-    }
-    return true;
-  });
-  for (const id of [...lessor.ids()].sort((a, b) => (a < b ? -1 : 1))) {
-    add(bytesOf(idKey(id)));
-    add(encodeCounts(lessor.ttlSecondsOf(id)!));
-    for (const key of lessor.keysOf(id)) add(bytesOf(key));
-  }
-  for (const { alarm, memberID } of alarms.list()) {
-    add(Uint8Array.of(alarm));
-    add(bytesOf(idKey(memberID)));
-  }
-  for (const [id, attributes] of [...members.all()].sort(([a], [b]) => (a < b ? -1 : 1))) {
-    const { name, clientUrls, peerUrls, isLearner } = attributes;
-    add(Member.encode({ ID: id, name, clientURLs: clientUrls, peerURLs: peerUrls, isLearner }));
-  }
-  for (const id of [...members.removed()].sort((a, b) => (a < b ? -1 : 1))) add(bytesOf(idKey(id)));
-  for (const [key, value] of users.records()) {
-    add(bytesOf(key));
-    add(value);
-  }
-  add(Buffer.from(downgrade.target));
-  return crc;
 }

@@ -113,7 +113,10 @@ export class CommandBatch {
     user: ByteString = NOBODY,
   ): boolean {
     assert(origin >>> 0 === origin, "origin must be an unsigned 32-bit integer");
-    assert(Number.isSafeInteger(sequence) && sequence >= 0, "sequence must be a non-negative safe integer");
+    assert(
+      Number.isSafeInteger(sequence) && sequence >= 0,
+      "sequence must be a non-negative safe integer",
+    );
     assert(user.length <= USER_NAME_BYTES_MAX, "the user name is too long");
     const userBytes = user === "" ? 0 : 2 + user.length;
     const needed = HEADER_BYTES + userBytes + body.length;

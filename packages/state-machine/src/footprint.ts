@@ -1,7 +1,7 @@
 import { type ByteString, byteStringOf } from "@conclave/base";
 import type { PutRequest, RequestOp, TxnRequest } from "@conclave/wire";
 import type { Rights } from "./auth/rights.ts";
-import { keyRangeOf, rangeContains } from "./mvcc/range.ts";
+import { keyRangeOf, rangeContains } from "./mvcc/key-range.ts";
 import { NO_SLOT } from "./mvcc/revision.ts";
 import type { MvccStore } from "./mvcc/store.ts";
 import { REVISION_KEY_BYTES } from "./store/records.ts";

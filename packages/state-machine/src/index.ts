@@ -19,15 +19,10 @@ export { LeaseExpiry } from "./lease-expiry.ts";
 export { LEASE_TTL_SECONDS_MAX, type LeaseEnd, type LeaseObserver } from "./lessor.ts";
 export type { ClusterMember, Founder, MembershipCommand } from "./member-directory.ts";
 export { KeyValueHash } from "./mvcc/compaction.ts";
+export { type KeyRange, keyRangeOf, rangeContains } from "./mvcc/key-range.ts";
 export { encodeTombstone, isSurelyLive, KeyValueView } from "./mvcc/key-value.ts";
 export { PendingResponse } from "./mvcc/pending-response.ts";
-export {
-  type KeyRange,
-  keyRangeOf,
-  type RangeAnswer,
-  RangeReading,
-  rangeContains,
-} from "./mvcc/range.ts";
+export { type RangeAnswer, RangeReading } from "./mvcc/range-reading.ts";
 export type { RequestCosts } from "./mvcc/request-cost.ts";
 export {
   checkDeleteRangeRequest,
@@ -38,6 +33,7 @@ export {
   isTxnSerializable,
 } from "./mvcc/txn-check.ts";
 export type { StoredBytes, UsageSegment } from "./mvcc/usage.ts";
+export type { ApplyObserver } from "./observers.ts";
 export type {
   AlarmResult,
   AuthResult,
@@ -57,7 +53,6 @@ export type {
 } from "./result.ts";
 export {
   type AppliedEntry,
-  type ApplyObserver,
   StateMachine,
   type StateMachineOptions,
 } from "./state-machine.ts";

@@ -1,6 +1,6 @@
 import type { AlarmMember, ResponseOpInit } from "@conclave/wire";
 import type { PendingResponse } from "./mvcc/pending-response.ts";
-import type { RangeAnswer } from "./mvcc/range.ts";
+import type { RangeAnswer } from "./mvcc/range-reading.ts";
 import type { Refusal } from "./store/refusal.ts";
 
 /** `revision` is for the response header: the write's revision, or the store's if nothing was written. */

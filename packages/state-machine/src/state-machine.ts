@@ -8,30 +8,33 @@ import type {
   TxnRequestView,
 } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
-import { Alarms } from "./alarms.ts";
 import type { KeysOnLease, Rights } from "./auth/rights.ts";
-import { UserDirectory } from "./auth/user-directory.ts";
+import type { UserDirectory } from "./auth/user-directory.ts";
 import { CommandKind, CommandReader } from "./command.ts";
-import { CommandExecutor, type ReplicatedState, stateHash } from "./command-executor.ts";
-import { Downgrade } from "./downgrade.ts";
+import { CommandExecutor } from "./command-executor.ts";
 import { type Footprint, footprintOf } from "./footprint.ts";
-import { type LeaseEnd, type LeaseObserver, Lessor } from "./lessor.ts";
-import {
-  type ClusterMember,
-  type Founder,
-  MemberDirectory,
-  type MembershipCommand,
-} from "./member-directory.ts";
+import type { LeaseEnd, LeaseObserver, Lessor } from "./lessor.ts";
+import type { ClusterMember, MembershipCommand } from "./member-directory.ts";
 import { CompactionSweep, KeyValueHash } from "./mvcc/compaction.ts";
-import { checkReadRevision, keyRangeOf, type RangeAnswer, RangeReading } from "./mvcc/range.ts";
+import { checkReadRevision, keyRangeOf } from "./mvcc/key-range.ts";
+import { type RangeAnswer, RangeReading } from "./mvcc/range-reading.ts";
 import { RequestCosts } from "./mvcc/request-cost.ts";
 import { REQUEST_WORK_MAX, ResponseReader } from "./mvcc/response-reader.ts";
 import { NO_SLOT } from "./mvcc/revision.ts";
-import { type Change, MvccStore, NEVER_COMPACTED } from "./mvcc/store.ts";
+import { type Change, type MvccStore, NEVER_COMPACTED } from "./mvcc/store.ts";
 import { TxnEvaluation } from "./mvcc/txn.ts";
 import { isTxnReadOnly } from "./mvcc/txn-check.ts";
 import type { StorageUsage } from "./mvcc/usage.ts";
-import type { CommandResult, RangeResult, RefusedResult, TxnResult } from "./result.ts";
+import type { ApplyObserver, KeyObserver } from "./observers.ts";
+import {
+  clearState,
+  createState,
+  maybeLoadRecord,
+  type ReplicatedState,
+  type ReplicatedStateOptions,
+  stateHash,
+} from "./replicated-state.ts";
+import type { RangeResult, RefusedResult, TxnResult } from "./result.ts";
 import {
   CHECKPOINT_ENTRIES,
   type StateCheckpoint,
@@ -42,10 +45,8 @@ import {
   countAt,
   encodeCounts,
   META,
-  mainOfRevisionKey,
   mainOfRevisionKeyBytes,
   REVISION_KEY_BYTES,
-  subOfRevisionKey,
   subOfRevisionKeyBytes,
   TABLE,
 } from "./store/records.ts";
@@ -54,23 +55,11 @@ import type { StateStore } from "./store/state-store.ts";
 import type { TurnBudget } from "./turn-budget.ts";
 import { WatchHub, type WatchHubOptions } from "./watch/watch-hub.ts";
 
-/** The default minimum TTL: 1.5 election timeouts, rounded up, as in etcd. */
-const LEASE_TTL_SECONDS_MIN_DEFAULT = 2;
 const REVISION_TABLE_BYTE = TABLE.revision.charCodeAt(0);
-/** The default size of the cache of recently used pairs. */
-const VALUE_CACHE_BYTES_MAX_DEFAULT = 32 * 1024 * 1024;
-
-export interface StateMachineOptions {
-  readonly store: StateStore;
-  /** Must be the same on all members. Default 2. */
-  readonly leaseTtlSecondsMin?: number;
-  /** Default 32 MiB. */
-  readonly valueCacheBytesMax?: number;
+export interface StateMachineOptions extends ReplicatedStateOptions {
   readonly watch?: WatchHubOptions;
   /** Limits the reads that are done immediately. The rest of a response is left pending. Default: no limit. */
   readonly readBudget?: TurnBudget;
-  /** The initial members. Must be the same on all members. Default: none. */
-  readonly founders?: readonly Founder[];
 }
 
 /** One committed entry of the log. */
@@ -80,23 +69,6 @@ export interface AppliedEntry {
   /** A command batch. Empty for a no-op, which only advances the index, and for a membership change. */
   readonly data: Uint8Array;
   readonly membership?: MembershipCommand;
-}
-
-export interface ApplyObserver {
-  /** Called for each command, in order. The result of a put is valid only during the call. */
-  onResult(origin: number, sequence: number, result: CommandResult): void;
-  /**
-   * Whether a local client waits for the commands of `origin`. If not, `onResult` is not called and the commands' reads are skipped.
-   * Default: true.
-   */
-  wantsResults?(origin: number): boolean;
-}
-
-/** Notified of every key change as it is applied, without the cost of a watch. Must not throw or modify the state. */
-export interface KeyObserver {
-  onChange(change: Change): void;
-  /** The state is being replaced. The resulting changes are not reported. */
-  onReset(): void;
 }
 
 /**
@@ -131,25 +103,10 @@ export class StateMachine {
   #loadedSweptRevision = NEVER_COMPACTED;
 
   constructor(options: StateMachineOptions) {
-    const { store } = options;
-    const lessor = new Lessor(
-      store,
-      options.leaseTtlSecondsMin ?? LEASE_TTL_SECONDS_MIN_DEFAULT,
-      this.#digest,
-    );
-    const cacheBytesMax = options.valueCacheBytesMax ?? VALUE_CACHE_BYTES_MAX_DEFAULT;
-    const mvcc = new MvccStore(store, lessor, cacheBytesMax, this.#digest);
+    this.#state = createState(options, this.#digest);
+    const { store, mvcc, lessor, users } = this.#state;
     this.#store = store;
-    this.users = new UserDirectory(store, this.#digest);
-    this.#state = {
-      store,
-      mvcc,
-      lessor,
-      alarms: new Alarms(store, this.#digest),
-      members: new MemberDirectory(store, this.#digest, options.founders ?? []),
-      users: this.users,
-      downgrade: new Downgrade(store, this.#digest),
-    };
+    this.users = users;
     this.#sweep = new CompactionSweep(mvcc, NEVER_COMPACTED);
     this.watchHub = new WatchHub(mvcc, options.watch);
     this.costs = new RequestCosts(mvcc, lessor, () => this.#isLoaded);
@@ -253,35 +210,7 @@ export class StateMachine {
   /** Loads one record at boot. */
   load(key: string, value: Uint8Array): void {
     assert(!this.#isLoaded, "cannot load a record after loading has finished");
-    const { mvcc, lessor, alarms, members, downgrade } = this.#state;
-    switch (key[0]) {
-      case TABLE.revision:
-        mvcc.loadRecord(mainOfRevisionKey(key), subOfRevisionKey(key), value, 0, value.length);
-        break;
-      case TABLE.lease:
-        lessor.load(key, value);
-        break;
-      case TABLE.alarm:
-        alarms.load(key);
-        break;
-      case TABLE.member:
-        members.load(key, value);
-        break;
-      case TABLE.removedMember:
-        members.loadRemoved(key);
-        break;
-      case TABLE.auth:
-      case TABLE.user:
-      case TABLE.role:
-      case TABLE.limits:
-        this.users.load(key, value);
-        break;
-      case TABLE.downgrade:
-        downgrade.load(value);
-        break;
-      default:
-        this.#loadMeta(key, value);
-    }
+    if (!maybeLoadRecord(this.#state, key, value)) this.#loadMeta(key, value);
   }
 
   /**
@@ -323,13 +252,7 @@ export class StateMachine {
       this.watchHub.beforeReset();
       this.#revisionBeforeReset = this.revision;
     }
-    const { mvcc, lessor, alarms, members, downgrade } = this.#state;
-    lessor.clear();
-    mvcc.clear();
-    alarms.clear();
-    members.clear();
-    this.users.clear();
-    downgrade.clear();
+    clearState(this.#state);
     this.#digest.clear();
     this.#checkpoints.clear();
     this.#isLoaded = false;
@@ -348,7 +271,10 @@ export class StateMachine {
    */
   apply(entry: AppliedEntry, observer: ApplyObserver): void {
     assert(this.#isLoaded, "apply before the state is loaded");
-    assert(entry.index === this.#appliedIndex + 1, "entries must be applied in order, exactly once");
+    assert(
+      entry.index === this.#appliedIndex + 1,
+      "entries must be applied in order, exactly once",
+    );
     assert(entry.term >= this.#appliedTerm, "terms must not decrease");
     if (entry.membership !== undefined) this.#executor.changeMembership(entry.membership);
     const reader = this.#reader;

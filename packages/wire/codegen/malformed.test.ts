@@ -75,7 +75,9 @@ describe("malformed input is a DecodeError", () => {
     expect(() => PutRequest.decode(unhex("0a 01 61 12 09"))).toThrow(
       "field length exceeds the end of the message, at byte 5",
     );
-    expect(() => PutRequest.decode(unhex("0d 00000000"))).toThrow("field 1 has unexpected wire type 5");
+    expect(() => PutRequest.decode(unhex("0d 00000000"))).toThrow(
+      "field 1 has unexpected wire type 5",
+    );
   });
 });
 

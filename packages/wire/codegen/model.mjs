@@ -126,7 +126,8 @@ function fieldOf(field) {
 function kindOf(field) {
   if (field.resolvedType instanceof protobuf.Type) return "message";
   if (field.resolvedType instanceof protobuf.Enum) return "enum";
-  if (!SCALARS.has(field.type)) throw new Error(`${field.fullName}: type ${field.type} is not supported`);
+  if (!SCALARS.has(field.type))
+    throw new Error(`${field.fullName}: type ${field.type} is not supported`);
   if (field.type !== "int64" && field.type !== "uint64") return field.type;
   const isCount = field.options?.jstype === "JS_NUMBER";
   if (!BOUNDS.has(field.fullName)) return `${field.type}${isCount ? "Number" : "Bigint"}`;

@@ -97,5 +97,5 @@ test("R10: a member whose consensus goes back is found with the next event", asy
   await advance(run);
   const raft = first(run.cluster).node?.consensus.raft;
   Object.defineProperty(raft, "commitIndex", { get: () => 0 });
-  await expect(advance(run)).rejects.toThrow("R10: a commit index fell");
+  await expect(advance(run)).rejects.toThrow("R10: a commit index decreased");
 });

@@ -47,6 +47,7 @@ function seedOfTestName(): number {
 function setting(name: "CONCLAVE_SEED" | "CONCLAVE_SEEDS"): number | undefined {
   const text = process.env[name];
   if (text === undefined) return undefined;
-  if (!/^\d+$/.test(text)) throw new RangeError(`${name} must be a non-negative integer; received ${text}`);
+  if (!/^\d+$/.test(text))
+    throw new RangeError(`${name} must be a non-negative integer; received ${text}`);
   return Number(text);
 }

@@ -132,7 +132,10 @@ export class FrameReader {
     const id = readUint32(bytes, at + 5) & 0x7fffffff;
     const start = at + FRAME_HEADER_BYTES;
     if (this.#blockOf !== 0 && (type !== FrameType.CONTINUATION || id !== this.#blockOf)) {
-      throw fault(ErrorCode.PROTOCOL_ERROR, "expected a CONTINUATION frame for the incomplete header block");
+      throw fault(
+        ErrorCode.PROTOCOL_ERROR,
+        "expected a CONTINUATION frame for the incomplete header block",
+      );
     }
     if (this.#settingsDue) this.#requireSettings(type, flags);
     if (type === FrameType.DATA) {
@@ -213,7 +216,8 @@ export class FrameReader {
       this.#sink.countControlFrame();
       return;
     }
-    if ((end - start) % 6 !== 0) throw fault(ErrorCode.FRAME_SIZE_ERROR, "SETTINGS length is not a multiple of 6");
+    if ((end - start) % 6 !== 0)
+      throw fault(ErrorCode.FRAME_SIZE_ERROR, "SETTINGS length is not a multiple of 6");
     this.#sink.onSettings(bytes, start, end);
   }
 
@@ -258,7 +262,8 @@ export class FrameReader {
   }
 
   #continuation(flags: number, id: number, bytes: Buffer, start: number, end: number): void {
-    if (this.#blockOf === 0) throw fault(ErrorCode.PROTOCOL_ERROR, "CONTINUATION without a preceding HEADERS");
+    if (this.#blockOf === 0)
+      throw fault(ErrorCode.PROTOCOL_ERROR, "CONTINUATION without a preceding HEADERS");
     this.#collect(bytes, start, end);
     if ((flags & Flag.END_HEADERS) === 0) return;
     const block = Buffer.concat(this.#block);
@@ -289,7 +294,11 @@ function payloadLength(bytes: Buffer, at: number): number {
 }
 
 function requireLength(length: number, expected: number, what: string): void {
-  if (length !== expected) throw fault(ErrorCode.FRAME_SIZE_ERROR, `${what} length must be ${expected} bytes; received ${length}`);
+  if (length !== expected)
+    throw fault(
+      ErrorCode.FRAME_SIZE_ERROR,
+      `${what} length must be ${expected} bytes; received ${length}`,
+    );
 }
 
 function requireStream(id: number, what: string): void {

@@ -231,7 +231,8 @@ export class HpackDecoder {
   #entry(index: number): HeaderField {
     if (index > 0 && index < DYNAMIC_INDEX_MIN) return STATIC_TABLE[index - 1]!;
     const field = this.#table[this.#table.length - 1 - (index - DYNAMIC_INDEX_MIN)];
-    if (index === 0 || field === undefined) throw compressionFault(`invalid header table index ${index}`);
+    if (index === 0 || field === undefined)
+      throw compressionFault(`invalid header table index ${index}`);
     return field;
   }
 

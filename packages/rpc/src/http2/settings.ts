@@ -35,7 +35,8 @@ export function applySettings(
         target.encoder.setTableBytesMax(value);
         break;
       case Setting.ENABLE_PUSH:
-        if (value > 1) throw new ConnectionFault(ErrorCode.PROTOCOL_ERROR, "ENABLE_PUSH must be 0 or 1");
+        if (value > 1)
+          throw new ConnectionFault(ErrorCode.PROTOCOL_ERROR, "ENABLE_PUSH must be 0 or 1");
         break;
       case Setting.MAX_CONCURRENT_STREAMS:
         target.peerStreamsMax = value;

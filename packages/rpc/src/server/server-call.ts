@@ -142,7 +142,10 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
 
   onMessage(message: Buffer): void {
     if (this.#dispatched) {
-      this.finishWith(Status.INTERNAL, "grpc: received more than one request message for a unary call");
+      this.finishWith(
+        Status.INTERNAL,
+        "grpc: received more than one request message for a unary call",
+      );
       return;
     }
     this.#dispatched = true;

@@ -74,7 +74,10 @@ export class RpcServer implements ServerCore {
 
   #register(path: string, method: Method): this {
     const match = /^\/([^/]+)\/[^/]+$/.exec(path);
-    if (match === null) throw new TypeError(`a method path must have the form /package.Service/Method; received ${path}`);
+    if (match === null)
+      throw new TypeError(
+        `a method path must have the form /package.Service/Method; received ${path}`,
+      );
     assert(!this.methods.has(path), "the method is already registered");
     this.methods.set(path, method);
     this.#services.add(match[1]!);

@@ -1,7 +1,7 @@
 import type { ByteString } from "@conclave/base";
 import { CompareResult, CompareTarget, type CompareView, EMPTY_BYTES } from "@conclave/wire";
+import { visitRange } from "./key-range.ts";
 import { KeyValueView } from "./key-value.ts";
-import { visitRange } from "./range.ts";
 import { rangeOf } from "./request-keys.ts";
 import type { MvccStore } from "./store.ts";
 

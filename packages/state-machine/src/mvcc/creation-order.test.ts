@@ -5,7 +5,7 @@ import { RangeRequest, SortOrder, SortTarget, TxnRequest } from "@conclave/wire"
 import { expect, test } from "vitest";
 import { CommandKind } from "../command.ts";
 import { bytes, Member } from "../testing/member.ts";
-import { RangeReading } from "./range.ts";
+import { RangeReading } from "./range-reading.ts";
 
 type Fields = Parameters<typeof RangeRequest.encode>[0];
 

@@ -9,7 +9,7 @@ import {
   type TxnResponseInit,
 } from "@conclave/wire";
 import { varintSize, writeVarint } from "../protobuf.ts";
-import { fieldBytes, type RangeReading } from "./range.ts";
+import { fieldBytes, type RangeReading } from "./range-reading.ts";
 
 /** Tags of the fields that hold pairs or lead to them. */
 const TAG = {

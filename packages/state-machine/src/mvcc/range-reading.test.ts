@@ -12,7 +12,7 @@ import {
 import { expect, test } from "vitest";
 import { CommandKind } from "../command.ts";
 import { bytes, Member } from "../testing/member.ts";
-import { RangeReading } from "./range.ts";
+import { RangeReading } from "./range-reading.ts";
 import { sortingOf } from "./sliced-sort.ts";
 
 test("a sort in steps of any size is the sort in one go, and equal ones stay in order", () => {

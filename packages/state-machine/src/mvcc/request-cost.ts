@@ -7,7 +7,7 @@ import {
   type TxnRequestView,
 } from "@conclave/wire";
 import type { Lessor } from "../lessor.ts";
-import { visitRange } from "./range.ts";
+import { visitRange } from "./key-range.ts";
 import { keyOf, rangeOf } from "./request-keys.ts";
 import { NO_SLOT } from "./revision.ts";
 import type { MvccStore } from "./store.ts";

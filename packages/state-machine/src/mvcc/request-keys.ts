@@ -1,5 +1,5 @@
 import { type ByteString, byteStringOf } from "@conclave/base";
-import { type KeyRange, keyRangeFrom } from "./range.ts";
+import { type KeyRange, keyRangeFrom } from "./key-range.ts";
 
 interface ViewWithKey {
   readonly source: Uint8Array;

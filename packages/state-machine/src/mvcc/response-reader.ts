@@ -6,15 +6,10 @@ import {
   SortTarget,
 } from "@conclave/wire";
 import type { TurnBudget } from "../turn-budget.ts";
+import type { KeyRange } from "./key-range.ts";
 import { PendingResponse } from "./pending-response.ts";
-import {
-  hasRevisionBounds,
-  type KeyRange,
-  pairWorkOf,
-  type RangeAnswer,
-  type RangeOptions,
-  RangeReading,
-} from "./range.ts";
+import { hasRevisionBounds, type RangeOptions } from "./range-options.ts";
+import { pairWorkOf, type RangeAnswer, RangeReading } from "./range-reading.ts";
 import { keyOf, rangeOf } from "./request-keys.ts";
 import { NO_SLOT } from "./revision.ts";
 import type { MvccStore } from "./store.ts";

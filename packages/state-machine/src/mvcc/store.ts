@@ -227,7 +227,10 @@ export class MvccStore {
   loadRecord(main: number, sub: number, source: Uint8Array, start: number, end: number): void {
     const view = this.#view.read(source, start, end);
     const key = view.key();
-    assert(view.modRevision === main, "a record's mod revision differs from the revision in its key");
+    assert(
+      view.modRevision === main,
+      "a record's mod revision differs from the revision in its key",
+    );
     const bytes = REVISION_KEY_BYTES + (end - start);
     const newest = this.index.newestNear(key);
     const slot = this.index.add(key, newest, main, sub, view.createRevision, view.version, bytes);

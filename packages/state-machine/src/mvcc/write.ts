@@ -1,8 +1,8 @@
 import type { ByteString } from "@conclave/base";
 import { type DeleteRangeRequestView, EMPTY_BYTES, type PutRequestView } from "@conclave/wire";
 import type { Refusal } from "../store/refusal.ts";
+import { visitRange } from "./key-range.ts";
 import { KeyValueView } from "./key-value.ts";
-import { visitRange } from "./range.ts";
 import { keyOf, rangeOf } from "./request-keys.ts";
 import { NO_SLOT } from "./revision.ts";
 import type { MvccStore } from "./store.ts";

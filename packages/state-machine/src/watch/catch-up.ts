@@ -1,5 +1,5 @@
 import type { ByteString } from "@conclave/base";
-import { rangeContains } from "../mvcc/range.ts";
+import { rangeContains } from "../mvcc/key-range.ts";
 import { NO_SLOT } from "../mvcc/revision.ts";
 import type { MvccStore } from "../mvcc/store.ts";
 import { EventBatch } from "./event-codec.ts";

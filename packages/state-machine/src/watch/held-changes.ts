@@ -1,4 +1,4 @@
-import type { KeyRange } from "../mvcc/range.ts";
+import type { KeyRange } from "../mvcc/key-range.ts";
 import { NO_SLOT } from "../mvcc/revision.ts";
 import type { Change, MvccStore } from "../mvcc/store.ts";
 

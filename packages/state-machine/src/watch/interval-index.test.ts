@@ -2,7 +2,7 @@ import { type ByteString, nextBelow, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { WatchCreateRequest } from "@conclave/wire";
 import { expect, test } from "vitest";
-import { type KeyRange, rangeContains } from "../mvcc/range.ts";
+import { type KeyRange, rangeContains } from "../mvcc/key-range.ts";
 import { IntervalIndex } from "./interval-index.ts";
 import { Watcher, type WatcherStream } from "./watch-stream.ts";
 

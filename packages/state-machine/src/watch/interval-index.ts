@@ -1,5 +1,5 @@
 import { assert, type ByteString } from "@conclave/base";
-import type { KeyRange } from "../mvcc/range.ts";
+import type { KeyRange } from "../mvcc/key-range.ts";
 import type { Watcher } from "./watch-stream.ts";
 
 /** A node in the treap of ranges, ordered by start and then by end. A null end sorts last. */

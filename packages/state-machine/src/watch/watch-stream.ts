@@ -1,7 +1,7 @@
 import { assert, type ByteString } from "@conclave/base";
 import { FilterType, type WatchCreateRequest } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
-import { type KeyRange, keyRangeOf } from "../mvcc/range.ts";
+import { type KeyRange, keyRangeOf } from "../mvcc/key-range.ts";
 import {
   NO_WATCH_ID,
   type WatchId,

@@ -67,7 +67,10 @@ export class Writer {
   /** Second pass: writes the length of the next nested message. */
   nextSize(): void {
     const slot = this.nextSizeAt;
-    assert(slot < this.sizesUsed, "the second encoding pass found more nested messages than the first");
+    assert(
+      slot < this.sizesUsed,
+      "the second encoding pass found more nested messages than the first",
+    );
     this.nextSizeAt = slot + 1;
     this.varint32(this.sizes[slot]!);
   }

@@ -112,7 +112,9 @@ function writeInteger(
 }
 
 function refuse(type: JsonType, field: JsonField, expected: string, value: unknown): never {
-  throw new JsonError(`${type.fullName}.${field.name} must be ${expected}; received ${kindOf(value)}`);
+  throw new JsonError(
+    `${type.fullName}.${field.name} must be ${expected}; received ${kindOf(value)}`,
+  );
 }
 
 function kindOf(value: unknown): string {

@@ -1,38 +1,19 @@
-import { assert, type ByteString, byteStringOf } from "@conclave/base";
-import { type RangeRequest, type RangeResponseInit, SortOrder, SortTarget } from "@conclave/wire";
+import { assert, type ByteString } from "@conclave/base";
+import { type RangeResponseInit, SortOrder, SortTarget } from "@conclave/wire";
 import { varintSize, writeVarint } from "../protobuf.ts";
-import { ORDERED_KEYS_MIN } from "./creation-order.ts";
+import type { KeyRange } from "./key-range.ts";
 import { KeyValueView } from "./key-value.ts";
+import {
+  copyOf,
+  hasRevisionBounds,
+  isByKey,
+  isEndOfQueue,
+  type RangeOptions,
+  selectedMax,
+} from "./range-options.ts";
 import { NO_SLOT } from "./revision.ts";
 import { type Sorting, sortingOf } from "./sliced-sort.ts";
 import type { MvccStore } from "./store.ts";
-
-/** The keys of a request: a single key, or [key, end), where a null end means no upper bound. */
-export interface KeyRange {
-  readonly key: ByteString;
-  readonly isSingle: boolean;
-  readonly end: ByteString | null;
-}
-
-/**
- * Parses etcd's range notation: an empty end means a single key, one zero byte means no upper bound, and anything else is an exclusive
- * bound. An end at or before the key is a valid, empty range.
- */
-export function keyRangeFrom(key: ByteString, rangeEnd: ByteString): KeyRange {
-  const isSingle = rangeEnd === "";
-  return { key, isSingle, end: isSingle || rangeEnd === "\0" ? null : rangeEnd };
-}
-
-/** Like {@link keyRangeFrom}, for byte arrays. */
-export function keyRangeOf(key: Uint8Array, rangeEnd: Uint8Array): KeyRange {
-  const end = rangeEnd.length === 0 ? ("" as ByteString) : byteStringOf(rangeEnd);
-  return keyRangeFrom(byteStringOf(key), end);
-}
-
-export function rangeContains(range: KeyRange, key: ByteString): boolean {
-  if (range.isSingle) return range.key === key;
-  return range.key <= key && (range.end === null || key < range.end);
-}
 
 /** A Range response without its header. The pairs are already encoded as mvccpb.KeyValue. */
 export interface RangeAnswer extends RangeResponseInit {
@@ -42,9 +23,6 @@ export interface RangeAnswer extends RangeResponseInit {
 }
 
 type Phase = "select" | "values" | "sort" | "measure" | "done";
-
-/** The fields of a RangeRequest that select and order pairs. */
-export type RangeOptions = Omit<RangeRequest, "key" | "rangeEnd" | "serializable">;
 
 /** The cost of reading a pair, in key visits. */
 const PAIR_WORK = 8;
@@ -443,85 +421,4 @@ export class RangeReading {
 /** The encoded size of a field: tag, length and content. */
 export function fieldBytes(length: number): number {
   return 1 + varintSize(length) + length;
-}
-
-/** Whether a request asks for a few of the oldest or newest keys. */
-function isEndOfQueue(request: RangeOptions): boolean {
-  const { sortTarget, sortOrder, limit, countOnly, minModRevision, maxModRevision } = request;
-  const isSorted = sortTarget === SortTarget.CREATE && sortOrder !== SortOrder.NONE;
-  const isFew = limit > 0 && limit < ORDERED_KEYS_MIN;
-  return isSorted && isFew && !countOnly && minModRevision === 0 && maxModRevision === 0;
-}
-
-/** A request is a view of a large buffer, which a waiting reading must not keep alive. */
-function copyOf(request: RangeOptions): RangeOptions {
-  const { revision, limit, sortOrder, sortTarget, keysOnly, countOnly } = request;
-  const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request;
-  return {
-    revision,
-    limit,
-    sortOrder,
-    sortTarget,
-    keysOnly,
-    countOnly,
-    minModRevision,
-    maxModRevision,
-    minCreateRevision,
-    maxCreateRevision,
-  };
-}
-
-export function hasRevisionBounds(request: RangeOptions): boolean {
-  return (
-    request.minModRevision !== 0 ||
-    request.maxModRevision !== 0 ||
-    request.minCreateRevision !== 0 ||
-    request.maxCreateRevision !== 0
-  );
-}
-
-/**
- * How many keys, in key order, are selected for sorting: the limit plus one, to determine `more`. As in etcd, a sort target without a sort
- * order sorts only these, unless there are revision bounds.
- */
-function selectedMax(request: RangeOptions): number {
-  const { limit, sortOrder } = request;
-  const isUnsorted = sortOrder === SortOrder.NONE && !hasRevisionBounds(request);
-  const isCut = limit > 0 && (isKeyOrder(request) || isUnsorted);
-  return isCut ? limit + 1 : Number.POSITIVE_INFINITY;
-}
-
-/** Unknown targets are refused earlier. */
-function isByKey(target: SortTarget): boolean {
-  return target < SortTarget.VERSION || target > SortTarget.VALUE;
-}
-
-/** Whether the response is in ascending key order, the default for the KEY target. */
-function isKeyOrder(request: RangeOptions): boolean {
-  return request.sortTarget === SortTarget.KEY && request.sortOrder !== SortOrder.DESCEND;
-}
-
-type ReadRefusal = "compacted" | "futureRevision";
-
-/** Returns why a read at `revision` is refused, or null. A revision of 0 or less means the latest. */
-export function checkReadRevision(store: MvccStore, revision: number): ReadRefusal | null {
-  if (revision <= 0) return null;
-  if (revision > store.readRevision) return "futureRevision";
-  if (revision < store.compactRevision) return "compacted";
-  return null;
-}
-
-/** Visits the keys of a range that existed at `at`, in order, until `visit` returns false. */
-export function visitRange(
-  store: MvccStore,
-  range: KeyRange,
-  at: number,
-  visit: (key: ByteString, slot: number) => boolean,
-): void {
-  if (!range.isSingle) {
-    store.index.visitLive(range.key, range.end, at, visit);
-    return;
-  }
-  const slot = store.index.liveAt(range.key, at);
-  if (slot !== NO_SLOT) visit(range.key, slot);
 }

@@ -1,0 +1,155 @@
+import { bytesOf, crc32c } from "@conclave/base";
+import { Member } from "@conclave/wire";
+import { Alarms } from "./alarms.ts";
+import { UserDirectory } from "./auth/user-directory.ts";
+import { Downgrade } from "./downgrade.ts";
+import { Lessor } from "./lessor.ts";
+import { type Founder, MemberDirectory } from "./member-directory.ts";
+import { NO_SLOT } from "./mvcc/revision.ts";
+import { MvccStore } from "./mvcc/store.ts";
+import type { StateDigest } from "./store/digest.ts";
+import {
+  encodeCounts,
+  idKey,
+  mainOfRevisionKey,
+  subOfRevisionKey,
+  TABLE,
+} from "./store/records.ts";
+import type { StateStore } from "./store/state-store.ts";
+
+/** The default minimum TTL: 1.5 election timeouts, rounded up, as in etcd. */
+const LEASE_TTL_SECONDS_MIN_DEFAULT = 2;
+/** The default size of the cache of recently used pairs. */
+const VALUE_CACHE_BYTES_MAX_DEFAULT = 32 * 1024 * 1024;
+
+export interface ReplicatedStateOptions {
+  readonly store: StateStore;
+  /** Must be the same on all members. Default 2. */
+  readonly leaseTtlSecondsMin?: number;
+  /** Default 32 MiB. */
+  readonly valueCacheBytesMax?: number;
+  /** The initial members. Must be the same on all members. Default: none. */
+  readonly founders?: readonly Founder[];
+}
+
+/** The state that is computed from the log. */
+export interface ReplicatedState {
+  readonly store: StateStore;
+  readonly mvcc: MvccStore;
+  readonly lessor: Lessor;
+  readonly alarms: Alarms;
+  readonly members: MemberDirectory;
+  readonly users: UserDirectory;
+  readonly downgrade: Downgrade;
+}
+
+export function createState(options: ReplicatedStateOptions, digest: StateDigest): ReplicatedState {
+  const { store } = options;
+  const lessor = new Lessor(
+    store,
+    options.leaseTtlSecondsMin ?? LEASE_TTL_SECONDS_MIN_DEFAULT,
+    digest,
+  );
+  const cacheBytesMax = options.valueCacheBytesMax ?? VALUE_CACHE_BYTES_MAX_DEFAULT;
+  const mvcc = new MvccStore(store, lessor, cacheBytesMax, digest);
+  return {
+    store,
+    mvcc,
+    lessor,
+    alarms: new Alarms(store, digest),
+    members: new MemberDirectory(store, digest, options.founders ?? []),
+    users: new UserDirectory(store, digest),
+    downgrade: new Downgrade(store, digest),
+  };
+}
+
+/** Loads a record into its table. @returns false for a record of the meta table or an unknown one */
+export function maybeLoadRecord(state: ReplicatedState, key: string, value: Uint8Array): boolean {
+  const { mvcc, lessor, alarms, members, users, downgrade } = state;
+  switch (key[0]) {
+    case TABLE.revision:
+      mvcc.loadRecord(mainOfRevisionKey(key), subOfRevisionKey(key), value, 0, value.length);
+      break;
+    case TABLE.lease:
+      lessor.load(key, value);
+      break;
+    case TABLE.alarm:
+      alarms.load(key);
+      break;
+    case TABLE.member:
+      members.load(key, value);
+      break;
+    case TABLE.removedMember:
+      members.loadRemoved(key);
+      break;
+    case TABLE.auth:
+    case TABLE.user:
+    case TABLE.role:
+    case TABLE.limits:
+      users.load(key, value);
+      break;
+    case TABLE.downgrade:
+      downgrade.load(value);
+      break;
+    default:
+      return false;
+  }
+  return true;
+}
+
+export function clearState(state: ReplicatedState): void {
+  const { mvcc, lessor, alarms, members, users, downgrade } = state;
+  lessor.clear();
+  mvcc.clear();
+  alarms.clear();
+  members.clear();
+  users.clear();
+  downgrade.clear();
+}
+
+/**
+ * CRC-32C over all client-visible state: revisions, readable history, leases with their keys, alarms, members, users and the downgrade
+ * target. Compacted records that have not been swept yet are excluded, so that members agree regardless of their sweep progress.
+ */
+export function stateHash(state: ReplicatedState): number {
+  const { mvcc, lessor, alarms, members, users, downgrade } = state;
+  const { index } = mvcc;
+  const { revisions } = index;
+  let crc = crc32c(encodeCounts(mvcc.revision, mvcc.compactRevision + 1));
+  const add = (bytes: Uint8Array): void => {
+    crc = crc32c(bytes, crc);
+  };
+  index.visitAll("", null, (key, newest) => {
+    const oldestRead = revisions.oldestKept(newest, mvcc.compactRevision);
+    for (let slot = newest; slot !== NO_SLOT; slot = revisions.older(slot)) {
+      const isVoid = revisions.isTombstone(slot) && revisions.main(slot) < mvcc.compactRevision;
+      if (slot !== oldestRead || !isVoid) {
+        add(bytesOf(key));
+        add(encodeCounts(revisions.main(slot), revisions.sub(slot)));
+        add(mvcc.pairAt(slot));
+      }
+      if (slot === oldestRead) break;
+    }
+    return true;
+  });
+  for (const id of [...lessor.ids()].sort((a, b) => (a < b ? -1 : 1))) {
+    add(bytesOf(idKey(id)));
+    add(encodeCounts(lessor.ttlSecondsOf(id)!));
+    for (const key of lessor.keysOf(id)) add(bytesOf(key));
+  }
+  for (const { alarm, memberID } of alarms.list()) {
+    add(Uint8Array.of(alarm));
+    add(bytesOf(idKey(memberID)));
+  }
+  for (const [id, attributes] of [...members.all()].sort(([a], [b]) => (a < b ? -1 : 1))) {
+    const { name, clientUrls, peerUrls, isLearner } = attributes;
+    add(Member.encode({ ID: id, name, clientURLs: clientUrls, peerURLs: peerUrls, isLearner }));
+  }
+  for (const id of [...members.removed()].sort((a, b) => (a < b ? -1 : 1))) add(bytesOf(idKey(id)));
+  for (const [key, value] of users.records()) {
+    add(bytesOf(key));
+    add(value);
+  }
+  add(Buffer.from(downgrade.target));
+  return crc;
+}
