@@ -9,7 +9,7 @@ import {
   VirtualClock,
 } from "./index.ts";
 
-test("a heap gives its items back in order", () => {
+test("a heap pops its items in order", () => {
   const prng = seededPrng(1);
   const heap = new Heap<number>((a, b) => a < b);
   const pushed: number[] = [];
@@ -23,7 +23,7 @@ test("a heap gives its items back in order", () => {
   expect(popped).toEqual(pushed.sort((a, b) => a - b));
 });
 
-test("a heap's first item gives its place to another, which leaves when it is its turn", () => {
+test("replaceFirst moves the new item to its place in the heap", () => {
   const heap = new Heap<number>((a, b) => a < b);
   for (const value of [5, 1, 9, 3]) heap.push(value);
   heap.replaceFirst(7);
@@ -68,7 +68,7 @@ test("a virtual clock fires timers at their own time, in order, and not after ca
   expect(fired).toEqual(["a@10", "nested@15", "b@20"]);
 });
 
-test("the virtual clock fires one timer at a time when asked, and none that is not due", () => {
+test("the virtual clock can fire one due timer at a time", () => {
   const clock = new VirtualClock();
   const fired: number[] = [];
   for (const dueMs of [5, 5, 20]) clock.setTimer(dueMs, () => fired.push(clock.nowMs()));
@@ -88,7 +88,7 @@ test.each([
   expect(crc32c(bytes, crc32c(bytes, 0, 0, 5), 5)).toBe(crc);
 });
 
-test("CRC-32C of a stretch is the same wherever it lies and however it is cut", () => {
+test("CRC-32C is independent of alignment and chunking", () => {
   const prng = seededPrng(1);
   const source = Uint8Array.from({ length: 80 }, () => nextBelow(prng, 256));
   for (let from = 0; from < 12; from += 1) {

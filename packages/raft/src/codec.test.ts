@@ -29,7 +29,7 @@ const TYPES: readonly MessageType[] = [
 ];
 
 const someId = (prng: Prng): MemberId => nextUint64(prng) || 1n;
-/** Small ones mostly, and the largest there is. */
+/** Mostly small values, and the maximum. */
 function someNumber(prng: Prng): number {
   const draw = nextBelow(prng, 10);
   if (draw === 0) return 0;
@@ -120,7 +120,7 @@ function someMessage(prng: Prng, type: MessageType): Message {
   }
 }
 
-test("every message comes back as it was sent", () => {
+test("every message survives a round trip", () => {
   const prng = seededPrng(testSeed(1));
   for (let round = 0; round < 300; round += 1) {
     for (const type of TYPES) {
@@ -130,7 +130,7 @@ test("every message comes back as it was sent", () => {
   }
 });
 
-test("a message inside a larger buffer is read in its own bounds", () => {
+test("a message inside a larger buffer is read within its bounds", () => {
   const bytes = encodeMessage(someMessage(seededPrng(3), "append"));
   const larger = new Uint8Array(bytes.length + 20).fill(0xff);
   larger.set(bytes, 7);
@@ -138,7 +138,7 @@ test("a message inside a larger buffer is read in its own bounds", () => {
   expect(encodeMessage(decodeMessage(view))).toEqual(bytes);
 });
 
-test("a message cut off anywhere, or with a byte too many, is malformed", () => {
+test("a truncated message, or one with a trailing byte, is malformed", () => {
   const prng = seededPrng(5);
   for (const type of TYPES) {
     const bytes = encodeMessage(someMessage(prng, type));
@@ -149,7 +149,7 @@ test("a message cut off anywhere, or with a byte too many, is malformed", () => 
   }
 });
 
-test("whatever the bytes, decoding ends in a message or in MalformedBytes, and what it accepts it would write", () => {
+test("any input either throws MalformedBytes or decodes to a message that can be encoded again", () => {
   const prng = seededPrng(testSeed(1001));
   let accepted = 0;
   for (let round = 0; round < 12_000; round += 1) {
@@ -166,14 +166,14 @@ test("whatever the bytes, decoding ends in a message or in MalformedBytes, and w
       continue;
     }
     accepted += 1;
-    // Members may come in another order than we write them; everything else is canonical.
+    // Members may be listed in any order. Everything else is canonical.
     if (message.type === "install-snapshot") continue;
     if (Buffer.compare(encodeMessage(message), bytes) !== 0) expect.fail(`not canonical: ${bytes}`);
   }
   expect(accepted).toBeGreaterThan(500);
 });
 
-test("random bytes never do more than throw MalformedBytes", () => {
+test("random bytes throw nothing but MalformedBytes", () => {
   const prng = seededPrng(testSeed(2001));
   for (let round = 0; round < 20_000; round += 1) {
     const bytes = someBytes(prng, 80);
@@ -186,7 +186,7 @@ test("random bytes never do more than throw MalformedBytes", () => {
   }
 });
 
-test("a count of entries that the bytes do not bear out is refused before anything is allocated", () => {
+test("an entry count that exceeds the input is rejected before allocation", () => {
   const bytes = encodeMessage({
     type: "append",
     from: 1n,
@@ -225,7 +225,7 @@ test.each([
   expect(() => decodeMessage(bytes)).toThrow(MalformedBytes);
 });
 
-test("a membership entry comes back as it was written; cut off, renamed or doubled it is malformed", () => {
+test("a membership entry survives a round trip, and a corrupted one is malformed", () => {
   const entry = {
     change: "promote" as const,
     id: 2n ** 64n - 1n,

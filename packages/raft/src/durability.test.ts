@@ -12,9 +12,9 @@ import {
   voteRequest,
 } from "./testing/solo.ts";
 
-// What may leave, count or be applied when: the contract of Ready against a disk that takes its time.
+// The Ready contract with a slow disk: when messages may be sent, and entries counted or applied.
 
-test("a vote leaves only when it is durable", () => {
+test("a vote is sent only when it is durable", () => {
   const raft = solo();
   raft.step(voteRequest(1));
   const ready = raft.takeReady()!;
@@ -23,7 +23,7 @@ test("a vote leaves only when it is durable", () => {
   expect(ready.durableMessages).toMatchObject([{ type: "vote-response", granted: true }]);
 });
 
-test("a candidate asks for votes only when its own is durable: crashed before, it might be elected twice in one term", () => {
+test("a candidate requests votes only once its own is durable, so that it cannot win a term twice", () => {
   const raft = solo();
   raft.campaign();
   const ready = raft.takeReady()!;
@@ -51,7 +51,7 @@ test("a candidate counts its own vote only when it is durable", () => {
   expect(raft.role).toBe("candidate");
 });
 
-test("a candidate whose disk is slower than its elections waits for it instead of starting over", () => {
+test("a candidate whose disk is slower than the election timeout waits instead of starting over", () => {
   for (const voters of [[1n], [1n, 2n, 3n]]) {
     const raft = solo({ voters });
     raft.campaign();
@@ -72,7 +72,7 @@ test("a follower acknowledges an append only when it is durable", () => {
   expect(ready.durableMessages).toMatchObject([{ type: "append-response", index: 2 }]);
 });
 
-test("what the disk stands behind already leaves at once", () => {
+test("a message that depends only on durable state is sent immediately", () => {
   const raft = solo({ log: [1, 1], term: 1 });
   raft.step(append(1, [2, 1], [], 2));
   const ready = raft.takeReady()!;
@@ -80,7 +80,7 @@ test("what the disk stands behind already leaves at once", () => {
   expect(ready.durableMessages).toEqual([]);
 });
 
-test("a leader sends its entries while its own disk works (thesis 10.2.1)", () => {
+test("a leader sends entries while writing them to its own disk (thesis 10.2.1)", () => {
   const raft = soloLeader();
   raft.propose(Uint8Array.of(1));
   const ready = raft.takeReady()!;
@@ -88,7 +88,7 @@ test("a leader sends its entries while its own disk works (thesis 10.2.1)", () =
   expect(ready.durableMessages).toEqual([]);
 });
 
-test("a leader counts itself only when its own disk reported (etcd #14370)", () => {
+test("a leader counts its own copy only once it is durable (etcd #14370)", () => {
   const raft = soloLeader({ voters: [1n, 2n] });
   raft.propose(Uint8Array.of(1));
   const ready = raft.takeReady()!;
@@ -98,7 +98,7 @@ test("a leader counts itself only when its own disk reported (etcd #14370)", () 
   expect(raft.commitIndex).toBe(2);
 });
 
-test("an entry is handed out to be applied only when it is durable here, even if a quorum of others has it", () => {
+test("an entry is applied only once it is locally durable, even if a quorum of others has it", () => {
   const raft = soloLeader();
   raft.propose(Uint8Array.of(1));
   const write = raft.takeReady()!;
@@ -141,7 +141,7 @@ test("a snapshot is not acknowledged before it is installed, even where the log 
   expect(raft.takeReady()?.committed).toMatchObject([{ index: 5, term: 2 }]);
 });
 
-test("a report twice, or out of order, changes nothing", () => {
+test("a repeated or out-of-order durability report changes nothing", () => {
   const raft = soloLeader({ voters: [1n] });
   raft.propose(Uint8Array.of(1));
   const first = raft.takeReady()!;
@@ -155,7 +155,7 @@ test("a report twice, or out of order, changes nothing", () => {
   expect(() => raft.onDurable(second.sequence + 9)).toThrow(/before it was taken/);
 });
 
-test("a commit index that moved alone is no reason to write", () => {
+test("a new commit index alone causes no write", () => {
   const raft = solo({ log: [1, 1], term: 1 });
   raft.step({ type: "heartbeat", from: 2n, to: 1n, term: 1, commit: 2, readSequence: 0 });
   const first = raft.takeReady()!;
@@ -170,7 +170,7 @@ test("nothing is ready when nothing happened", () => {
   expect(raft.takeReady()).toBeNull();
 });
 
-test("committed entries come in bounded portions, in order, each once", () => {
+test("committed entries are delivered in bounded batches, in order, exactly once", () => {
   const raft = soloLeader({ voters: [1n], config: { committedBytesMax: 100 } });
   for (let n = 0; n < 10; n += 1) raft.propose(new Uint8Array(20));
   const { readies } = drain(raft);
@@ -179,12 +179,12 @@ test("committed entries come in bounded portions, in order, each once", () => {
   expect(portions.flat().map(({ index }) => index)).toEqual([2, 3, 4, 5, 6, 7, 8, 9, 10, 11]);
 });
 
-test("a restart takes the commit index of the hard state for a hint: it may speak of a tail that was torn off", () => {
+test("a restart treats the stored commit index as a hint, because the tail may be torn", () => {
   const raft = solo({ log: [1, 1], commit: 9 });
   expect(raft.commitIndex).toBe(2);
 });
 
-test("a restarted member goes on from its durable state, and may vote again only for whom it voted", () => {
+test("a restarted member resumes from its durable state and keeps its vote", () => {
   const raft = solo({ log: [1, 2], term: 5, vote: 3n, commit: 1 });
   expect(raft).toMatchObject({
     term: 5,
@@ -198,7 +198,7 @@ test("a restarted member goes on from its durable state, and may vote again only
   expect(drain(raft).messages).toMatchObject([{ type: "vote-response", granted: false }]);
 });
 
-test("nothing of a new term leaves before the term is durable", () => {
+test("no message of a new term is sent before the term is durable", () => {
   const raft = solo({ term: 1 });
   const beat: Message = {
     type: "heartbeat",
@@ -217,7 +217,7 @@ test("nothing of a new term leaves before the term is durable", () => {
   expect(raft.takeReady()?.messages).toMatchObject([{ type: "heartbeat-response", term: 2 }]);
 });
 
-test("a leader whose disk stands still for an election timeout steps down", () => {
+test("a leader whose disk stalls for an election timeout steps down", () => {
   const raft = solo();
   elect(raft);
   acknowledge(raft, 2n);

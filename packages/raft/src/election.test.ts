@@ -27,7 +27,7 @@ test.each([
   expect(quorumOf(voters)).toBe(quorum);
 });
 
-test("the value a quorum has reached is the same as counting says, for every cluster of up to 7", () => {
+test("quorumValue agrees with counting, for every cluster of up to 7", () => {
   for (let size = 1; size <= 7; size += 1) {
     const ids = Array.from({ length: size }, (_, n) => BigInt(n + 1));
     for (let code = 0; code < 3 ** size; code += 1) {
@@ -40,7 +40,7 @@ test("the value a quorum has reached is the same as counting says, for every clu
   }
 });
 
-test("learners and non-members are no part of an election or a quorum", () => {
+test("learners and non-members do not count in elections or quorums", () => {
   const membership = membershipOf([1n, 2n, 3n], [4n, 5n]);
   const votes = new Map<MemberId, boolean>([
     [1n, true],
@@ -52,7 +52,7 @@ test("learners and non-members are no part of an election or a quorum", () => {
   expect(hasQuorum(membership, (id) => votes.get(id) === true)).toBe(false);
 });
 
-test("a pre-vote changes neither term, vote nor timer of anybody (thesis 9.6)", () => {
+test("a pre-vote changes no member's term, vote or timer (thesis 9.6)", () => {
   const raft = solo({ term: 3, vote: 3n, log: [1] });
   for (let n = 0; n < 10; n += 1) raft.tick();
   const before = { ...raft.inner };
@@ -62,7 +62,7 @@ test("a pre-vote changes neither term, vote nor timer of anybody (thesis 9.6)", 
   expect(raft.inner).toMatchObject({ term, vote, electionElapsed, electionTimeout, role });
 });
 
-test("a pre-candidate asks in its next term without entering it, and enters it when a quorum agrees", () => {
+test("a pre-candidate requests the next term, and enters it only when a quorum agrees", () => {
   const raft = solo({ log: [1], ...preVoting });
   raft.campaign();
   const asked = only(drain(raft).messages, "pre-vote");
@@ -72,16 +72,16 @@ test("a pre-candidate asks in its next term without entering it, and enters it w
   expect(raft).toMatchObject({ role: "candidate", term: 2 });
 });
 
-test("a pre-vote granted to an earlier question counts for nothing", () => {
+test("a grant for an earlier pre-vote is ignored", () => {
   const raft = solo({ log: [1], ...preVoting });
   raft.campaign();
   drain(raft);
-  // The answer to what was asked in the term before.
+  // A response to the previous term's request.
   raft.step({ type: "pre-vote-response", from: 3n, to: 1n, term: 1, granted: true });
   expect(raft).toMatchObject({ role: "pre-candidate", term: 1 });
 });
 
-test("a candidate counts no vote that it was granted in an earlier term (Raft 5.1)", () => {
+test("a candidate ignores votes from an earlier term (Raft 5.1)", () => {
   const raft = solo({ log: [1] });
   raft.campaign();
   drain(raft);
@@ -93,7 +93,7 @@ test("a candidate counts no vote that it was granted in an earlier term (Raft 5.
   expect(raft).toMatchObject({ role: "leader", term: 3 });
 });
 
-test("a pre-candidate that is refused by a quorum follows again, its term untouched", () => {
+test("a pre-candidate that a quorum refuses becomes a follower in the same term", () => {
   const raft = solo({ log: [1], ...preVoting });
   raft.campaign();
   drain(raft);
@@ -103,14 +103,14 @@ test("a pre-candidate that is refused by a quorum follows again, its term untouc
   expect(raft).toMatchObject({ role: "follower", term: 1 });
 });
 
-test("a refusal of a newer term brings a pre-candidate up to it", () => {
+test("a pre-candidate adopts the newer term of a refusal", () => {
   const raft = solo({ log: [1], ...preVoting });
   raft.campaign();
   raft.step({ type: "pre-vote-response", from: 2n, to: 1n, term: 7, granted: false });
   expect(raft).toMatchObject({ role: "follower", term: 7 });
 });
 
-test("exactly a quorum alive elects a leader (hashicorp/raft #605)", () => {
+test("a bare quorum of live members elects a leader (hashicorp/raft #605)", () => {
   for (let seed = 1; seed <= 50; seed += 1) {
     const cluster = new Cluster({ seed, voters: [1n, 2n, 3n] });
     const runUntilLeader = (): number => {
@@ -132,7 +132,7 @@ test("exactly a quorum alive elects a leader (hashicorp/raft #605)", () => {
   }
 });
 
-test("an isolated or one-way deaf member that comes and goes never changes the leader (R14)", () => {
+test("a member with an intermittent full or one-way partition never changes the leader (R14)", () => {
   for (let seed = 1; seed <= 100; seed += 1) {
     const cluster = new Cluster({ seed, voters: [1n, 2n, 3n] });
     cluster.act(1n, (raft) => raft.campaign());
@@ -150,7 +150,7 @@ test("an isolated or one-way deaf member that comes and goes never changes the l
   }
 });
 
-test("a leader that hears no quorum for an election timeout steps down; without check-quorum it stays", () => {
+test("with check-quorum, a leader steps down after an election timeout without a quorum", () => {
   for (const checkQuorum of [true, false]) {
     const raft = soloLeader({ config: { checkQuorum } });
     for (let n = 0; n < 20; n += 1) raft.tick();
@@ -158,7 +158,7 @@ test("a leader that hears no quorum for an election timeout steps down; without 
   }
 });
 
-test("learners that answer do not keep a leader in office", () => {
+test("responses from learners do not satisfy check-quorum", () => {
   const raft = soloLeader({ learners: [4n, 5n] });
   for (let n = 0; n < 40 && raft.role === "leader"; n += 1) {
     raft.tick();
@@ -170,13 +170,13 @@ test("learners that answer do not keep a leader in office", () => {
   expect(raft.role).toBe("follower");
 });
 
-test("a learner answers a request for its vote: the candidate may know better (thesis 4.2.1)", () => {
+test("a learner responds to vote requests, because its membership may be stale (thesis 4.2.1)", () => {
   const raft = solo({ voters: [2n, 3n], learners: [1n] });
   expect(raft.role).toBe("learner");
   expect(answerTo(raft, voteRequest(1))).toMatchObject([{ type: "vote-response", granted: true }]);
 });
 
-test("who has no vote never stands for election", () => {
+test("a non-voter never campaigns", () => {
   for (const voters of [[2n, 3n], [2n]]) {
     const raft = solo({ voters, learners: [1n] });
     for (let n = 0; n < 100; n += 1) raft.tick();
@@ -186,7 +186,7 @@ test("who has no vote never stands for election", () => {
   }
 });
 
-test("timeout-now starts the election at once, without pre-vote, in a term of its own", () => {
+test("timeout-now starts an election in a new term immediately, without pre-vote", () => {
   const raft = solo({ log: [1], ...preVoting });
   answerTo(raft, append(1, [1, 1]));
   raft.step({ type: "timeout-now", from: 2n, to: 1n, term: 1 });
@@ -198,7 +198,7 @@ test("timeout-now starts the election at once, without pre-vote, in a term of it
 });
 
 test.each(["append", "heartbeat", "install-snapshot"] as const)(
-  "a member ahead of its leader's term tells it by refusing its %s, or it would be lost",
+  "a member whose term is ahead of the leader's reports it by rejecting the leader's %s",
   (type) => {
     const raft = solo({ term: 5, log: [1] });
     const snapshot = { index: 1, term: 1, membership: raft.membership };
@@ -215,7 +215,7 @@ test.each(["append", "heartbeat", "install-snapshot"] as const)(
   },
 );
 
-// The negative space of the handler table.
+// The forbidden cells of the handler table.
 
 const own = { from: 2n, to: 1n, term: 1 } as const;
 const forbiddenToLeaders: Partial<Record<MessageType, Message>> = {
@@ -230,14 +230,14 @@ const forbiddenToLeaders: Partial<Record<MessageType, Message>> = {
 };
 
 test.each(Object.entries(forbiddenToLeaders))(
-  "two leaders in a term: a leader that gets %s of its own term stops",
+  "a leader that receives %s in its own term stops",
   (_type, message) => {
     const raft = soloLeader();
     expect(() => raft.step(message)).toThrow(InvariantViolation);
   },
 );
 
-test("a follower that hears two leaders in one term stops", () => {
+test("a follower that sees two leaders in one term stops", () => {
   const raft = solo();
   raft.step(append(1, [0, 0]));
   expect(() => raft.step({ ...append(1, [0, 0]), from: 3n })).toThrow(/two leaders/);
@@ -249,14 +249,14 @@ test("an append that would replace a committed entry stops the member", () => {
   expect(() => raft.step({ ...append(3, [2, 1], [3]) })).toThrow(/committed entry/);
 });
 
-test("a heartbeat that commits beyond the log stops the member: its disk lost what it acknowledged", () => {
+test("a heartbeat that commits beyond the log stops the member, which has lost acknowledged entries", () => {
   const raft = solo({ log: [1] });
   expect(() => raft.step({ type: "heartbeat", ...own, commit: 5, readSequence: 0 })).toThrow(
     /lost entries/,
   );
 });
 
-test("late answers of an election, of replication and of reads move nobody who is past them", () => {
+test("stale vote, append and read responses are ignored", () => {
   const late: Message[] = [
     { type: "vote-response", ...own, granted: true },
     { type: "pre-vote-response", ...own, granted: true },
@@ -281,19 +281,19 @@ test("late answers of an election, of replication and of reads move nobody who i
   expect(follower).toMatchObject({ role: "follower", term: 1 });
 });
 
-test("a message for somebody else, or from oneself, is a bug of the caller", () => {
+test("a misaddressed message, or one from the member itself, is a caller's bug", () => {
   const raft = solo();
   expect(() => raft.step({ ...append(1, [0, 0]), to: 3n })).toThrow(InvariantViolation);
   expect(() => raft.step({ ...append(1, [0, 0]), from: 1n })).toThrow(InvariantViolation);
 });
 
-test("a config that cannot work is refused by the name of its field", () => {
+test("an invalid config is rejected with the name of the field", () => {
   expect(() => solo({ config: { electionTicks: 1 } })).toThrow(/electionTicks/);
   expect(() => solo({ config: { inflightMessagesMax: 0 } })).toThrow(/inflightMessagesMax/);
   expect(() => solo({ config: { appendBytesMax: 1.5 } })).toThrow(RangeError);
 });
 
-test("an election while entries are not committed keeps them", () => {
+test("an election keeps uncommitted entries", () => {
   const raft = solo({ log: [1, 1, 1], commit: 1 });
   elect(raft);
   expect(raft.lastIndex).toBe(4);
@@ -303,7 +303,7 @@ test("an election while entries are not committed keeps them", () => {
 const LEASE = 10;
 const hasty = { config: { preVote: true, electionTicks: LEASE } };
 
-/** A follower in term 3 that has just heard its leader, member 2. */
+/** A follower in term 3 that has just heard from its leader, member 2. */
 function followerOf2() {
   const raft = solo({ term: 3, log: [1], ...hasty });
   raft.step({ type: "heartbeat", from: 2n, to: 1n, term: 3, commit: 0, readSequence: 0 });
@@ -311,7 +311,7 @@ function followerOf2() {
   return raft;
 }
 
-test("who is told that its leader is gone gives the others its pre-vote at once, and asks for theirs soon", () => {
+test("a follower whose leader is reported gone grants pre-votes immediately, and campaigns soon", () => {
   const raft = followerOf2();
   const ask = voteRequest(4, [5, 3], 3n, "pre-vote");
   expect(answerTo(raft, ask)).toMatchObject([{ type: "pre-vote-response", granted: false }]);
@@ -330,7 +330,7 @@ test("a heartbeat ends the suspicion that the leader is gone", () => {
   expect(raft).toMatchObject({ role: "follower", leader: 2n, term: 3 });
 });
 
-test("that somebody else is gone, or that a leader is where there is no pre-vote, hastens nothing", () => {
+test("reportGone has no effect for a non-leader, or without pre-vote", () => {
   const raft = followerOf2();
   raft.reportGone(3n);
   const plain = solo({ term: 3, log: [1], config: { preVote: false, electionTicks: LEASE } });
@@ -342,7 +342,7 @@ test("that somebody else is gone, or that a leader is where there is no pre-vote
   }
 });
 
-test("one follower alone that is told so, wrongly, changes no leader (R14)", () => {
+test("a false report to a single follower does not change the leader (R14)", () => {
   for (let seed = 1; seed <= 50; seed += 1) {
     const cluster = new Cluster({ seed, voters: [1n, 2n, 3n] });
     cluster.act(1n, (raft) => raft.campaign());
@@ -356,7 +356,7 @@ test("one follower alone that is told so, wrongly, changes no leader (R14)", () 
   }
 });
 
-test("all that are told so when it is true elect another long before its silence would tell", () => {
+test("a correct report to all followers elects a new leader well before the timeout", () => {
   for (let seed = 1; seed <= 50; seed += 1) {
     const cluster = new Cluster({ seed, voters: [1n, 2n, 3n], config: { electionTicks: 100 } });
     cluster.act(1n, (raft) => raft.campaign());

@@ -22,7 +22,7 @@ test.each([
   expect(changedMembership(base, change)).toEqual(result);
 });
 
-test("the last voter stays, and a membership has a limit", () => {
+test("the last voter cannot be removed, and the number of members is limited", () => {
   expect(changedMembership(membershipOf([1n], [2n]), { type: "remove", id: 1n })).toBe(
     "LAST_VOTER",
   );
@@ -63,7 +63,7 @@ test("one change at a time", () => {
   expect(raft.proposeMembership(next).ok).toBe(true);
 });
 
-test("who does not lead, or hands over, changes no membership", () => {
+test("membership changes are refused by a non-leader and during a transfer", () => {
   const change = { type: "add-voter", id: 4n } as const;
   expect(solo().proposeMembership(change)).toEqual({ ok: false, code: "NOT_LEADER" });
   const raft = soloLeader();
@@ -105,7 +105,7 @@ test("removing a voter may commit at once what the smaller quorum already holds"
   expect(raft.progress).toEqual([]);
 });
 
-test("a removed leader spreads the commit and hands over to the voter that is furthest", () => {
+test("a removed leader replicates the commit and transfers to the most up-to-date voter", () => {
   const raft = soloLeader({ voters: [1n, 2n, 3n, 4n] });
   raft.proposeMembership({ type: "remove", id: 1n });
   drain(raft);
@@ -117,7 +117,7 @@ test("a removed leader spreads the commit and hands over to the voter that is fu
   expect(raft.role).toBe("learner");
 });
 
-test("a truncated change gives the membership back, and says so", () => {
+test("truncating a change restores and reports the previous membership", () => {
   const raft = soloLeader();
   raft.proposeMembership({ type: "add-voter", id: 4n });
   expect(raft.takeReady()?.membership?.voters).toEqual([1n, 2n, 3n, 4n]);
@@ -125,7 +125,7 @@ test("a truncated change gives the membership back, and says so", () => {
   expect(raft.takeReady()?.membership?.voters).toEqual([1n, 2n, 3n]);
 });
 
-test("a member that was removed and knows it stands for no election", () => {
+test("a member whose removal is committed does not campaign", () => {
   const raft = soloLeader({ voters: [1n, 2n] });
   raft.proposeMembership({ type: "remove", id: 1n });
   drain(raft);

@@ -14,8 +14,7 @@ import {
   voteRequest,
 } from "./testing/solo.ts";
 
-// Sentences of "In Search of an Understandable Consensus Algorithm (Extended Version)", sections 6 to 8; section 5 is
-// in paper.test.ts.
+// Statements from "In Search of an Understandable Consensus Algorithm (Extended Version)", sections 6 to 8. Section 5 is in paper.test.ts.
 
 // 6, and thesis 4
 
@@ -27,7 +26,7 @@ test("6: a member accepts entries from a leader, and votes for a candidate, that
   expect(answerTo(other, voteRequest(1, [0, 0], 9n))).toMatchObject([{ to: 9n, granted: true }]);
 });
 
-test("6: a member disregards requests for votes while it hears a leader; its term does not move", () => {
+test("6: a member with an active leader disregards vote requests and keeps its term", () => {
   const raft = solo();
   answerTo(raft, append(1, [0, 0]));
   for (let n = 0; n < 9; n += 1) raft.tick();
@@ -90,7 +89,7 @@ test("7: a snapshot of what the log does not hold replaces the whole log", () =>
   expect(raft).toMatchObject({ appliedIndex: 7, firstIndex: 8, lastIndex: 7, commitIndex: 7 });
 });
 
-test("7, Figure 13 (6): a snapshot that the log agrees with leaves the entries behind it", () => {
+test("7, Figure 13 (6): a snapshot that matches the log keeps the entries after it", () => {
   const raft = solo({ log: [1, 1, 2, 2] });
   const snapshot = { index: 3, term: 2, membership: membershipOf([1n, 2n, 3n]) };
   raft.step({ type: "install-snapshot", from: 2n, to: 1n, term: 2, snapshot });
@@ -101,7 +100,7 @@ test("7, Figure 13 (6): a snapshot that the log agrees with leaves the entries b
   expect(termsOf(raft)).toEqual([1, 1, 2, 2]);
 });
 
-test("7: an old snapshot is not installed: the state never goes back", () => {
+test("7: an old snapshot is not installed", () => {
   const raft = solo({ log: [1, 1, 1], commit: 3 });
   const snapshot = { index: 2, term: 1, membership: membershipOf([1n]) };
   raft.step({ type: "install-snapshot", from: 2n, to: 1n, term: 1, snapshot });
@@ -111,7 +110,7 @@ test("7: an old snapshot is not installed: the state never goes back", () => {
   expect(raft.membership.voters).toEqual([1n, 2n, 3n]);
 });
 
-test("7: a follower that needs entries which are gone is sent a snapshot", () => {
+test("7: a follower that needs compacted entries is sent a snapshot", () => {
   const raft = soloLeader();
   for (let n = 0; n < 5; n += 1) raft.propose(Uint8Array.of(n));
   drain(raft);
@@ -144,7 +143,7 @@ test("8: a leader commits a blank entry at the start of its term", () => {
   expect(raft.inner.log.at(3).data.length).toBe(0);
 });
 
-test("8: a leader answers no read before it exchanged heartbeats with a majority", () => {
+test("8: a leader serves no read before it has exchanged heartbeats with a majority", () => {
   const raft = soloLeader({ voters: [1n, 2n, 3n, 4n, 5n] });
   raft.readIndex(1);
   const first = drain(raft);
@@ -153,7 +152,7 @@ test("8: a leader answers no read before it exchanged heartbeats with a majority
   const answer = (from: MemberId, readSequence: number): void =>
     raft.step({ type: "heartbeat-response", from, to: 1n, term: 1, readSequence });
   answer(2n, beat!.readSequence);
-  // Learners of old rounds and repeated answers are no majority.
+  // Responses to old rounds and duplicates do not form a majority.
   answer(2n, beat!.readSequence);
   answer(3n, beat!.readSequence - 1);
   expect(drain(raft).readies.flatMap((ready) => ready.reads)).toEqual([]);

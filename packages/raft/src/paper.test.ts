@@ -14,8 +14,8 @@ import {
   voteRequest,
 } from "./testing/solo.ts";
 
-// Sentences of "In Search of an Understandable Consensus Algorithm (Extended Version)", section 5. The driver
-// around these members has an instant disk; what waits for a slow one is in durability.test.ts.
+// Statements from "In Search of an Understandable Consensus Algorithm (Extended Version)", section 5. Writes complete immediately here.
+// Slow disks are covered in durability.test.ts.
 
 const heartbeat = (term: number, from: MemberId = 2n): Message => ({
   type: "heartbeat",
@@ -47,7 +47,7 @@ const inEachRole: readonly { readonly role: string; readonly make: () => Raft }[
 // 5.1
 
 test.each(inEachRole)(
-  "5.1: a $role whose term is smaller than another's takes the larger and follows",
+  "5.1: a $role that sees a larger term adopts it and becomes a follower",
   ({ make }) => {
     const raft = make();
     answerTo(raft, append(9, [0, 0]));
@@ -56,7 +56,7 @@ test.each(inEachRole)(
 );
 
 test.each(inEachRole)(
-  "5.1: a $role rejects a request with a stale term, and tells its own",
+  "5.1: a $role rejects a request with a stale term, and reports its own",
   ({ make }) => {
     for (const request of [append(0, [0, 0]), heartbeat(0), voteRequest(0)]) {
       const raft = make();
@@ -97,7 +97,7 @@ test("5.2: a leader sends periodic heartbeats to all followers", () => {
   expect(sent).toEqual([[], [], beat, [], [], beat, [], [], beat]);
 });
 
-test("5.2: a follower stays follower as long as it hears a leader, and stands for election when it hears none", () => {
+test("5.2: a follower campaigns only when it stops hearing from a leader", () => {
   const raft = solo();
   for (let n = 0; n < 100; n += 1) {
     tick(raft, 9);
@@ -108,7 +108,7 @@ test("5.2: a follower stays follower as long as it hears a leader, and stands fo
   expect(raft.role).toBe("candidate");
 });
 
-test("5.2: to begin an election it increments its term, votes for itself and asks each of the others", () => {
+test("5.2: a candidate increments its term, votes for itself and requests votes from the others", () => {
   const raft = solo({ log: [1, 2] });
   tick(raft, 20);
   const { messages, readies } = drain(raft);
@@ -154,7 +154,7 @@ test.each([
   },
 );
 
-test("5.2: a voter is counted once, and who is no voter not at all", () => {
+test("5.2: a voter is counted once, and a non-voter never", () => {
   const raft = solo({ voters: [1n, 2n, 3n, 4n, 5n], learners: [6n] });
   raft.campaign();
   drain(raft);
@@ -175,7 +175,7 @@ test("5.2: each server votes for at most one candidate in a term, first come fir
   expect(granted(2, 2n)).toBe(true);
 });
 
-test("5.2: the vote of a term is remembered over a restart", () => {
+test("5.2: a vote survives a restart", () => {
   const raft = solo({ term: 4, vote: 3n });
   const granted = (from: MemberId) =>
     only(answerTo(raft, voteRequest(4, [9, 3], from)), "vote-response")[0]?.granted;
@@ -183,7 +183,7 @@ test("5.2: the vote of a term is remembered over a restart", () => {
   expect(granted(3n)).toBe(true);
 });
 
-test("5.2: a candidate that hears a leader of its term or a later one recognises it", () => {
+test("5.2: a candidate recognizes a leader of the same or a later term", () => {
   for (const term of [1, 2]) {
     const raft = solo();
     raft.campaign();
@@ -201,7 +201,7 @@ test("5.2: after a split vote a candidate times out and starts a new election wi
   expect(raft).toMatchObject({ role: "candidate", term: 2 });
 });
 
-test("5.2: election timeouts are drawn from an interval, so that votes seldom split", () => {
+test("5.2: election timeouts are randomized, so that split votes are rare", () => {
   const drawn = new Set<number>();
   for (let seed = 0; seed < 200; seed += 1) {
     const raft = solo({ seed, config: { electionTicks: 10 } });
@@ -237,7 +237,7 @@ test("5.3: an entry is committed, and applied, once a majority holds it; never b
   expect(drain(raft).committed).toMatchObject([{ index: 2 }]);
 });
 
-test("5.3: committing an entry commits all that precede it, those of earlier leaders, too", () => {
+test("5.3: committing an entry commits all preceding entries, including those of earlier leaders", () => {
   const raft = solo({ log: [1, 2, 2] });
   elect(raft);
   acknowledge(raft, 2n);
@@ -294,12 +294,12 @@ test.each([
   { why: "(d) has a later term", log: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7] },
   { why: "(e) lacks some, has others", log: [1, 1, 1, 4, 4, 4, 4] },
   { why: "(f) led two terms alone", log: [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3] },
-])("5.3, Figure 7: the leader brings a follower that $why to its own log", ({ log }) => {
+])("5.3, Figure 7: the leader repairs the log of a follower that $why", ({ log }) => {
   const leader = solo({ log: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6], term: 7 });
   const follower = solo({ id: 2n, log });
   elect(leader);
   expect(leader.term).toBe(8);
-  // Its first append was lost; a sign of life brings the next.
+  // The first append was lost. A heartbeat response triggers the next.
   leader.step({ type: "heartbeat-response", from: 2n, to: 1n, term: 8, readSequence: 0 });
   let mail = drain(leader).messages.filter(({ to }) => to === 2n);
   for (let exchanges = 0; mail.length > 0; exchanges += 1) {
@@ -316,15 +316,15 @@ test("5.3, Figure 2 (3): an entry that conflicts, and all that follow it, are de
   expect(termsOf(raft)).toEqual([1, 2]);
 });
 
-test("5.3, Figure 2 (4): entries that are there already stay, and so do those behind them", () => {
+test("5.3, Figure 2 (4): existing entries are kept, as are those after them", () => {
   const raft = solo({ log: [1, 1, 1, 1] });
   const answers = answerTo(raft, append(1, [1, 1], [1, 1]));
   expect(termsOf(raft)).toEqual([1, 1, 1, 1]);
-  // Only what the message covers is acknowledged: what lies behind is not known to agree.
+  // Only the entries in the message are acknowledged, because later ones may not match.
   expect(answers).toMatchObject([{ type: "append-response", rejected: false, index: 3 }]);
 });
 
-test("5.3, Figure 2 (5): a follower commits no further than the last entry the message vouches for", () => {
+test("5.3, Figure 2 (5): a follower commits no further than the last entry in the message", () => {
   const raft = solo({ log: [1, 1, 1, 1] });
   answerTo(raft, append(2, [1, 1], [1], 4));
   expect(raft.commitIndex).toBe(2);

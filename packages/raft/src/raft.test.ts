@@ -18,7 +18,7 @@ function fresh(id: MemberId, voters: readonly MemberId[]): Raft {
   });
 }
 
-test("a sole voter elects itself at its first tick and commits as soon as its disk reports", () => {
+test("a sole voter elects itself at its first tick, and commits once its write is durable", () => {
   const raft = fresh(1n, [1n]);
   raft.tick();
   const vote = raft.takeReady();
@@ -45,7 +45,7 @@ test("a sole voter elects itself at its first tick and commits as soon as its di
   expect(raft.takeReady()).toBeNull();
 });
 
-test("three members elect a leader, replicate a command and prove a follower's read", () => {
+test("three members elect a leader, replicate a command and confirm a follower's read", () => {
   const ids = [1n, 2n, 3n];
   const members = new Map(ids.map((id) => [id, fresh(id, ids)]));
   const applied = new Map<MemberId, Entry[]>(ids.map((id) => [id, []]));

@@ -4,7 +4,7 @@ import { type RunReport, runSeed } from "./testing/random-run.ts";
 
 const seeds = testSeeds(1, 600);
 
-test(`seeds ${seeds[0]} to ${seeds.at(-1)}: whatever is lost, late, doubled, cut off, paused or crashed, every invariant holds, and then the cluster heals`, {
+test(`seeds ${seeds[0]} to ${seeds.at(-1)}: every invariant holds under loss, delay, duplication, partitions, pauses and crashes, and the cluster then recovers`, {
   timeout: 600_000,
 }, () => {
   const total: Record<keyof RunReport, number> = {
@@ -25,7 +25,7 @@ test(`seeds ${seeds[0]} to ${seeds.at(-1)}: whatever is lost, late, doubled, cut
     for (const key of Object.keys(total) as (keyof RunReport)[]) total[key] += report[key];
   }
   if (seeds.length < 100) return;
-  // A simulation that never meets the rare cases proves nothing.
+  // The simulation must actually reach the rare cases.
   for (const [what, count] of Object.entries(total)) {
     if (what === "traceHash") continue;
     expect(count, `${what} in ${seeds.length} seeds`).toBeGreaterThan(seeds.length / 4);

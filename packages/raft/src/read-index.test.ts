@@ -25,7 +25,7 @@ test("one round serves all reads of a turn", () => {
   expect(readsOf(drain(raft).readies).map(({ readId }) => readId)).toEqual([1, 2, 3]);
 });
 
-test("each read takes the commit index of its own arrival (TiKV #7971)", () => {
+test("each read uses the commit index at its own arrival (TiKV #7971)", () => {
   const raft = soloLeader();
   raft.readIndex(1);
   raft.propose(Uint8Array.of(1));
@@ -40,7 +40,7 @@ test("each read takes the commit index of its own arrival (TiKV #7971)", () => {
   ]);
 });
 
-test("an answer to an older round does not prove a newer read (etcd #20418)", () => {
+test("a response to an older round does not confirm a newer read (etcd #20418)", () => {
   const raft = soloLeader();
   raft.readIndex(1);
   drain(raft);
@@ -54,7 +54,7 @@ test("an answer to an older round does not prove a newer read (etcd #20418)", ()
   expect(readsOf(drain(raft).readies)).toEqual([{ readId: 2, index: 1 }]);
 });
 
-test("an answer to a round of an earlier term proves nothing: rounds are counted anew in each", () => {
+test("a response to a round of an earlier term is ignored", () => {
   const raft = soloLeader({ log: [1] });
   raft.readIndex(1);
   drain(raft);
@@ -89,7 +89,7 @@ test("a new leader holds reads until an entry of its term is committed (etcd #73
   expect(only(messages, "read-index-response")).toMatchObject([{ to: 2n, readId: 5, index: 3 }]);
 });
 
-test("a sole voter answers at once, learners or not, but not before its own entry is committed", () => {
+test("a sole voter serves reads immediately once its own entry is committed, even with learners", () => {
   const raft = solo({ voters: [1n], learners: [2n] });
   raft.tick();
   raft.onDurable(raft.takeReady()!.sequence);
@@ -102,7 +102,7 @@ test("a sole voter answers at once, learners or not, but not before its own entr
   expect(raft.takeReady()?.reads).toEqual([{ readId: 2, index: 1 }]);
 });
 
-test("reads in excess of the limit are refused, one's own and a follower's", () => {
+test("local and forwarded reads beyond the limit are refused", () => {
   const raft = soloLeader({ config: { pendingReadsMax: 1 } });
   raft.readIndex(1);
   raft.readIndex(2);
@@ -118,7 +118,7 @@ test("reads in excess of the limit are refused, one's own and a follower's", () 
   expect(refusedOf(drain(follower).readies)).toEqual([2]);
 });
 
-test("a leader that steps down refuses every read, its own and the followers'", () => {
+test("a leader that steps down refuses all local and forwarded reads", () => {
   const raft = soloLeader();
   raft.readIndex(1);
   raft.step({ type: "read-index", from: 2n, to: 1n, term: 1, readId: 7 });
@@ -129,7 +129,7 @@ test("a leader that steps down refuses every read, its own and the followers'", 
   expect(only(messages, "read-index-response")).toMatchObject([{ to: 2n, readId: 7, index: -1 }]);
 });
 
-test("who knows no leader refuses at once", () => {
+test("a member without a leader refuses reads immediately", () => {
   const raft = solo();
   raft.readIndex(1);
   expect(raft.takeReady()?.refusedReads).toEqual([1]);
@@ -147,7 +147,7 @@ function followerWithReads(): { raft: Raft; requestId: number } {
   return { raft, requestId: request!.readId };
 }
 
-test("the reads of one turn travel to the leader under one request, and its answer serves them all", () => {
+test("the reads of one turn are forwarded in one request, whose response serves them all", () => {
   const { raft, requestId } = followerWithReads();
   const answer = {
     type: "read-index-response",
@@ -163,7 +163,7 @@ test("the reads of one turn travel to the leader under one request, and its answ
     { readId: 1, index: 4 },
     { readId: 2, index: 4 },
   ]);
-  // A repeated answer serves nobody.
+  // A duplicate response is ignored.
   raft.step(answer);
   expect(raft.hasReady()).toBe(false);
 });
@@ -197,7 +197,7 @@ test("forwarded reads whose answer is lost are refused after an election timeout
   expect(refusedOf(drain(raft).readies)).toEqual([1, 2]);
 });
 
-test("requests are named anew after a restart: an answer to the life before serves nobody", () => {
+test("request ids change after a restart, so a response to the previous process is ignored", () => {
   const names = [1, 2, 3, 4].map((seed) => {
     const reads = new ForwardedReads(seededPrng(seed));
     reads.add(1);
@@ -207,7 +207,7 @@ test("requests are named anew after a restart: an answer to the life before serv
   for (const name of names) expect(name).toSatisfy(Number.isSafeInteger);
 });
 
-test("a member that does not lead, or leads a newer term, says no to a forwarded read at once", () => {
+test("a non-leader, or the leader of a newer term, refuses a forwarded read immediately", () => {
   const request = { type: "read-index", from: 2n, to: 1n, term: 1, readId: 3 } as const;
   for (const raft of [solo({ term: 1 }), soloLeader({ log: [4] })]) {
     raft.step(request);

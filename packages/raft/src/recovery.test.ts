@@ -29,7 +29,7 @@ describe("a member whose disk lost entries that it had acknowledged (docs/inside
     { why: "one of a later term, however short", last: [1, 3], granted: true },
     { why: "one that has what is left here, but not what is lost", last: [4, 2], granted: false },
     { why: "one of an earlier term, however long", last: [99, 1], granted: false },
-  ] as const)("votes by what it acknowledged: $why", ({ last, granted }) => {
+  ] as const)("votes according to what it acknowledged: $why", ({ last, granted }) => {
     for (const type of ["vote", "pre-vote"] as const) {
       const raft = solo({ term: 7, log: [1, 1], lostTail: { term: 2, index: 5 } });
       const [answer] = answerTo(raft, voteRequest(8, last, 3n, type));
@@ -37,7 +37,7 @@ describe("a member whose disk lost entries that it had acknowledged (docs/inside
     }
   });
 
-  test("that knows no end of its log votes for nobody without an entry of a later term", () => {
+  test("votes only for a log with a later term if the end of its own is unknown", () => {
     const granted = (last: readonly [number, number]) => {
       const raft = solo({ term: 7, log: [1, 1], lostTail: { term: 7, index: ALL } });
       return only(answerTo(raft, voteRequest(9, last)), "vote-response")[0]?.granted;
@@ -46,7 +46,7 @@ describe("a member whose disk lost entries that it had acknowledged (docs/inside
     expect(granted([3, 8])).toBe(true);
   });
 
-  test("starts no election, whatever time passes and whoever asks for one", () => {
+  test("never starts an election, on timeout or on request", () => {
     const raft = solo({ log: [1, 1], lostTail: { term: 1, index: 5 } });
     for (let tick = 0; tick < 100; tick += 1) raft.tick();
     raft.campaign();
@@ -55,14 +55,14 @@ describe("a member whose disk lost entries that it had acknowledged (docs/inside
     expect(raft.term).toBe(1);
   });
 
-  test("keeps the vote that it gave", () => {
+  test("keeps its vote", () => {
     const raft = solo({ term: 4, vote: 3n, log: [1], lostTail: { term: 2, index: 5 } });
     const [answer] = answerTo(raft, voteRequest(4, [9, 3], 2n));
     expect(answer).toMatchObject({ type: "vote-response", granted: false });
   });
 
-  test("does not believe a commit that rests on what it acknowledged before", () => {
-    // What is left may be an older version of the log: entries 3 and 4 here were overwritten later, and that is lost.
+  test("ignores a commit index that is based on its earlier acknowledgements", () => {
+    // The remaining log may be an older version: entries 3 and 4 were later overwritten, and those writes are lost.
     const raft = solo({ term: 2, log: [1, 1, 1, 1], commit: 2, lostTail: { term: 2, index: 4 } });
     drain(raft);
     raft.step(heartbeat(2, 4));
@@ -72,7 +72,7 @@ describe("a member whose disk lost entries that it had acknowledged (docs/inside
     expect(raft.isRecovering).toBe(false);
   });
 
-  test("tells each leader that speaks, until it holds everything again, and then the disk", () => {
+  test("reports the loss to each leader until it has recovered, and then records the recovery", () => {
     const raft = solo({ log: [1, 1], lostTail: { term: 1, index: 4 } });
     const [told] = only(answerTo(raft, heartbeat(1, 0)), "log-lost");
     expect(told).toMatchObject({ to: 2n, term: 1, verifiedIndex: 0, lastIndex: 2 });
@@ -85,7 +85,7 @@ describe("a member whose disk lost entries that it had acknowledged (docs/inside
     expect(only(answerTo(raft, heartbeat(1, 0)), "log-lost")).toEqual([]);
   });
 
-  test("is not whole by what is left, however long: it may be an older version of the log", () => {
+  test("does not trust the remaining log, which may be an older version", () => {
     const raft = solo({ term: 6, log: [1, 5, 5, 5], lostTail: { term: 4, index: 3 } });
     drain(raft);
     raft.step(heartbeat(6, 0));
@@ -95,7 +95,7 @@ describe("a member whose disk lost entries that it had acknowledged (docs/inside
     expect(raft.isRecovering).toBe(false);
   });
 
-  test("learns from the leader of that term how far it ever was sent", () => {
+  test("learns from the leader of that term how far it had been sent", () => {
     const raft = solo({ log: [1, 1], lostTail: { term: 1, index: ALL } });
     const [told] = only(answerTo(raft, heartbeat(1, 0)), "log-lost");
     const { recoveryId } = told as MessageOf<"log-lost">;
@@ -108,7 +108,7 @@ describe("a member whose disk lost entries that it had acknowledged (docs/inside
     expect(raft.isRecovering).toBe(false);
   });
 
-  test("takes no word of a later term's leader for the end of an earlier term", () => {
+  test("does not let the leader of a later term lower the mark", () => {
     const raft = solo({ log: [1, 1], lostTail: { term: 1, index: ALL } });
     const [told] = only(answerTo(raft, heartbeat(2, 0)), "log-lost");
     const { recoveryId } = told as MessageOf<"log-lost">;
@@ -120,7 +120,7 @@ describe("a member whose disk lost entries that it had acknowledged (docs/inside
     expect(raft.isRecovering).toBe(false);
   });
 
-  test("takes a snapshot for the whole", () => {
+  test("completes its recovery with a snapshot", () => {
     const raft = solo({ lostTail: { term: 3, index: 9 }, term: 3 });
     const { membership } = raft;
     const snapshot = { index: 12, term: 3, membership };
@@ -134,7 +134,7 @@ describe("the leader of such a member", () => {
   const progressOf = (raft: ReturnType<typeof soloLeader>) =>
     raft.progress.find((p) => p.id === 2n);
 
-  test("takes back what it believes of that log, and searches from where it ends", () => {
+  test("lowers the match index, and probes from the end of that log", () => {
     const raft = soloLeader({ log: [1, 1, 1, 1, 1] });
     expect(progressOf(raft)).toMatchObject({ match: 6, state: "replicate" });
     raft.step(lost(raft.term, 77, 0, 3));
@@ -145,7 +145,7 @@ describe("the leader of such a member", () => {
     expect(raft.commitIndex).toBe(6);
   });
 
-  test("does so again if an acknowledgement from before the loss comes late", () => {
+  test("does so again if an acknowledgement from before the loss arrives late", () => {
     const raft = soloLeader({ log: [1, 1, 1] });
     raft.step(lost(raft.term, 77, 0, 1));
     acknowledge(raft, 2n, 2);
@@ -154,7 +154,7 @@ describe("the leader of such a member", () => {
     expect(progressOf(raft)).toMatchObject({ match: 2, next: 3 });
   });
 
-  test("keeps to the end of its log at the first word of a loss: later entries were never acknowledged before it", () => {
+  test("keeps reporting its last index as of the first notice of the loss", () => {
     const raft = soloLeader();
     raft.step(lost(raft.term, 77, 0, 0));
     raft.propose(Uint8Array.of(1));
@@ -165,7 +165,7 @@ describe("the leader of such a member", () => {
     expect(other).toMatchObject({ lastIndex: 2 });
   });
 
-  test("lets a snapshot on its way arrive", () => {
+  test("waits for a snapshot in flight", () => {
     const raft = soloLeader({ log: [1, 1, 1] });
     raft.compactLog(3);
     raft.step(lost(raft.term, 77, 0, 0));

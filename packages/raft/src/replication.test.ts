@@ -39,7 +39,7 @@ function refuse(raft: Raft, from: MemberId, index: number, hint: readonly [numbe
   });
 }
 
-test("a window is full by messages or by bytes, and frees in order", () => {
+test("a window is limited by messages and by bytes, and is freed in order", () => {
   const window = new Inflight(limits);
   for (let n = 1; n <= 3; n += 1) window.push(n, 10);
   expect(window.isFull).toBe(true);
@@ -54,7 +54,7 @@ test("a window is full by messages or by bytes, and frees in order", () => {
   expect(window.isFull).toBe(true);
   window.clear();
   expect(window.count).toBe(0);
-  // Round and round: the ring keeps its count.
+  // The count stays correct when the ring wraps around.
   for (let n = 6; n < 50; n += 1) {
     window.push(n, 1);
     window.onMatch(n);
@@ -62,7 +62,7 @@ test("a window is full by messages or by bytes, and frees in order", () => {
   }
 });
 
-test("a refusal that is not of the last probe, or below what matched, does not count", () => {
+test("a rejection of an earlier probe, or below the match index, is ignored", () => {
   const progress = new Progress(10, true, limits);
   expect(progress.onRejected(5, 4)).toBe(false);
   expect(progress.onRejected(9, 4)).toBe(true);
@@ -76,21 +76,21 @@ test("a refusal that is not of the last probe, or below what matched, does not c
   expect(progress).toMatchObject({ state: "probe", next: 5, match: 4 });
 });
 
-test("a match index never falls, whatever order the answers come in", () => {
+test("the match index never decreases when responses are reordered", () => {
   const progress = new Progress(1, true, limits);
   expect(progress.onAccepted(7)).toBe(true);
   expect(progress.onAccepted(3)).toBe(false);
   expect(progress).toMatchObject({ match: 7, next: 8 });
 });
 
-test("a probe never goes below what matched, however low the hint", () => {
+test("a probe never goes below the match index, however low the hint", () => {
   const progress = new Progress(10, true, limits);
   progress.match = 6;
   expect(progress.onRejected(9, 0)).toBe(true);
   expect(progress.next).toBe(7);
 });
 
-test("probing sends one append at a time; an answer or a heartbeat's frees the next", () => {
+test("probing sends one append at a time, and the next after an append or heartbeat response", () => {
   const raft = solo({ log: [1, 1, 1], ...twoMembers });
   elect(raft);
   raft.propose(Uint8Array.of(1));
@@ -103,7 +103,7 @@ test("probing sends one append at a time; an answer or a heartbeat's frees the n
   expect(appendsTo(raft, 2n)).toMatchObject([{ previousIndex: 1 }]);
 });
 
-test("once logs agree appends are pipelined, each going on where the one before ended", () => {
+test("once the logs match, consecutive appends are pipelined", () => {
   const raft = soloLeader({ ...twoMembers, config: { appendBytesMax: 1 } });
   const previous: number[] = [];
   for (let n = 0; n < 5; n += 1) {
@@ -120,7 +120,7 @@ test("an append is bounded in bytes, but one entry always fits", () => {
   expect(sizes).toEqual([[50, 50], [50], [500], [50]]);
 });
 
-/** Proposes commands of so many bytes, one a turn. @returns how many entries each append held that they led to */
+/** Proposes commands of the given sizes, one per turn. @returns the number of entries in each resulting append */
 function sentFor(raft: Raft, ...sizes: readonly number[]): number[] {
   return sizes.flatMap((size) => {
     raft.propose(new Uint8Array(size));
@@ -128,7 +128,7 @@ function sentFor(raft: Raft, ...sizes: readonly number[]): number[] {
   });
 }
 
-test("small appends gather while two are on their way, and go as one when these are acknowledged", () => {
+test("small appends are batched while two are in flight, and sent when those are acknowledged", () => {
   const raft = soloLeader(twoMembers);
   expect(sentFor(raft, 1, 1, 1, 1, 1)).toEqual([1, 1]);
   expect(raft.hasReady()).toBe(false);
@@ -138,13 +138,13 @@ test("small appends gather while two are on their way, and go as one when these 
   ]);
 });
 
-test("what fills an append does not wait for others on their way", () => {
+test("a full append does not wait for those in flight", () => {
   const raft = soloLeader({ ...twoMembers, config: { appendBytesMax: 200 } });
   expect(sentFor(raft, 1, 1, 100, 100)).toEqual([1, 1, 1]);
   expect(sentFor(raft, 300)).toEqual([1, 1]);
 });
 
-test("entries that gather wait no longer than a tick: where the way is long, nothing waits for answers", () => {
+test("batched entries wait at most one tick", () => {
   const raft = soloLeader(twoMembers);
   expect(sentFor(raft, 1, 1, 1, 1)).toEqual([1, 1]);
   raft.tick();
@@ -152,7 +152,7 @@ test("entries that gather wait no longer than a tick: where the way is long, not
   expect(sentFor(raft, 1, 1, 1)).toEqual([1]);
 });
 
-test("what gathered and was compacted away meanwhile is not waited for: a snapshot goes", () => {
+test("batched entries that were compacted in the meantime are replaced by a snapshot", () => {
   const raft = soloLeader({ voters: [1n, 2n, 3n] });
   expect(sentFor(raft, 1, 1, 1, 1)).toEqual([1, 1]);
   acknowledge(raft, 3n, 5);
@@ -164,7 +164,7 @@ test("what gathered and was compacted away meanwhile is not waited for: a snapsh
   ]);
 });
 
-test("the news of a commit waits for appends on their way, and comes with the next entries or when they are acknowledged", () => {
+test("a new commit index waits for appends in flight, until they are acknowledged or more entries follow", () => {
   const raft = soloLeader({ voters: [1n, 2n, 3n] });
   expect(sentFor(raft, 1, 1, 1)).toEqual([1, 1]);
   acknowledge(raft, 3n, 3);
@@ -186,14 +186,14 @@ test("a full window stops appends until something is acknowledged", () => {
   expect(appendsTo(raft, 2n)).toMatchObject([{ previousIndex: 3, commit: 2 }]);
 });
 
-test("a window full by bytes stops appends, too", () => {
+test("a window that reaches its byte limit also stops appends", () => {
   const config = { appendBytesMax: 1, inflightBytesMax: 100 };
   const raft = soloLeader({ ...twoMembers, config });
   for (let n = 0; n < 5; n += 1) raft.propose(new Uint8Array(50));
   expect(appendsTo(raft, 2n)).toHaveLength(2);
 });
 
-test("a window whose messages were all lost is found out by an empty append after the next heartbeat", () => {
+test("an empty append after the next heartbeat detects that a whole window was lost", () => {
   const config = { appendBytesMax: 1, inflightMessagesMax: 2 };
   const raft = soloLeader({ ...twoMembers, config });
   for (let n = 0; n < 3; n += 1) raft.propose(Uint8Array.of(n));
@@ -214,9 +214,9 @@ test("a follower that cannot be reached is probed, one append at a time", () => 
   expect(appendsTo(raft, 2n)).toHaveLength(1);
 });
 
-test("a refusal names the last place where the logs may agree, skipping whole terms (thesis 3.3)", () => {
+test("a rejection hints at the last index where the logs may match, skipping whole terms (thesis 3.3)", () => {
   const raft = solo({ log: [1, 1, 2, 2, 5, 5, 5], term: 6 });
-  // Entry 7 of the leader is of term 4: nothing of term 5 here can be in its log.
+  // The leader's entry 7 has term 4, so no local entry of term 5 can match.
   expect(answerTo(raft, append(6, [7, 4]))).toMatchObject([
     { rejected: true, index: 7, hintIndex: 4, hintTerm: 2 },
   ]);
@@ -260,13 +260,13 @@ test("one entry always fits, however large", () => {
   expect(raft.propose(new Uint8Array(0))).toMatchObject({ code: "TOO_MUCH_UNCOMMITTED" });
 });
 
-test("who does not lead refuses proposals, and nothing has happened", () => {
+test("a non-leader refuses proposals without any effect", () => {
   const raft = solo();
   expect(raft.propose(Uint8Array.of(1))).toEqual({ ok: false, code: "NOT_LEADER" });
   expect(raft.hasReady()).toBe(false);
 });
 
-test("a failed snapshot waits for a sign of life, a delivered one for its acknowledgement", () => {
+test("a failed snapshot waits for a heartbeat response, and a delivered one for its acknowledgement", () => {
   const raft = soloLeader();
   for (let n = 0; n < 5; n += 1) raft.propose(Uint8Array.of(n));
   drain(raft);
@@ -292,7 +292,7 @@ test("a failed snapshot waits for a sign of life, a delivered one for its acknow
   expect(appendsTo(raft, 3n)).toMatchObject([{ previousIndex: 6, entries: [{ index: 7 }] }]);
 });
 
-test("compaction keeps the term and the membership at its point, and refuses what is not applied", () => {
+test("compaction keeps the term and membership at its index, and refuses unapplied entries", () => {
   const raft = soloLeader({ voters: [1n] });
   raft.proposeMembership({ type: "add-learner", id: 5n });
   raft.propose(Uint8Array.of(1));

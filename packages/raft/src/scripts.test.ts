@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { Script } from "./testing/script.ts";
 
-/** CONCLAVE_REWRITE=1 writes what happens into the scripts; the difference is then read in review. */
+/** CONCLAVE_REWRITE=1 writes the actual output into the scripts. Review the diff afterwards. */
 const REWRITES = process.env.CONCLAVE_REWRITE === "1";
 const FOLDER = new URL("../scripts/", import.meta.url);
 
@@ -22,11 +22,11 @@ function play(text: string): string {
 
 const files = readdirSync(FOLDER).filter((name) => name.endsWith(".txt"));
 
-test("there are scripts to play", () => {
+test("there are scripts to run", () => {
   expect(files.length).toBeGreaterThanOrEqual(25);
 });
 
-test.each(files)("%s goes as its script tells", (name) => {
+test.each(files)("%s produces the expected output", (name) => {
   const file = new URL(name, FOLDER);
   const text = readFileSync(file, "utf8");
   const played = play(text);

@@ -4,7 +4,7 @@ import { acknowledge, drain, only, soloLeader } from "./testing/solo.ts";
 
 // Thesis 3.10.
 
-test("the target is told to start once it has the whole log, not before, and once", () => {
+test("the target gets one timeout-now, once it has the whole log", () => {
   const raft = soloLeader();
   raft.propose(Uint8Array.of(1));
   expect(raft.transferLeadership(2n)).toEqual({ ok: true });
@@ -19,7 +19,7 @@ test("the target is told to start once it has the whole log, not before, and onc
   expect(only(drain(raft).messages, "timeout-now")).toEqual([]);
 });
 
-test("another target takes the place of the first", () => {
+test("a new target replaces the first", () => {
   const raft = soloLeader();
   raft.transferLeadership(2n);
   raft.transferLeadership(3n);
@@ -27,7 +27,7 @@ test("another target takes the place of the first", () => {
   expect(only(drain(raft).messages, "timeout-now")).toMatchObject([{ to: 2n }, { to: 3n }]);
 });
 
-test("proposals are refused while it lasts, and it lasts an election timeout at most", () => {
+test("proposals are refused during a transfer, which lasts at most an election timeout", () => {
   const raft = soloLeader({ config: { checkQuorum: false } });
   raft.transferLeadership(2n);
   for (let ticks = 0; ticks < 10; ticks += 1) {
@@ -38,7 +38,7 @@ test("proposals are refused while it lasts, and it lasts an election timeout at 
   expect(raft.propose(Uint8Array.of(1)).ok).toBe(true);
 });
 
-test("learners, non-members and the leader itself are no targets", () => {
+test("learners, non-members and the leader itself are invalid targets", () => {
   const raft = soloLeader({ learners: [4n] });
   expect(raft.transferLeadership(4n)).toEqual({ ok: false, code: "NOT_A_VOTER" });
   expect(raft.transferLeadership(9n)).toEqual({ ok: false, code: "NOT_A_VOTER" });

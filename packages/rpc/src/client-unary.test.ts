@@ -226,7 +226,7 @@ describe("a unary call", () => {
     ]);
   });
 
-  test("a signal is let go with its last call, unless it is to last until it aborts", () => {
+  test("a signal's listener is removed after its last call, unless keepListening was called", () => {
     const server = new RawServer();
     const passing = new AbortController().signal;
     const lasting = new AbortController();

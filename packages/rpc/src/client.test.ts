@@ -50,7 +50,7 @@ describe("mayHaveReachedServer", () => {
     expect(ended.status!.message).toContain("connection to raw:1 lost");
   });
 
-  test("false: no connection came about", () => {
+  test("false: no connection was established", () => {
     const server = new RawServer({
       dial: (_target, result) => {
         server.clock.setTimer(0, () => result.onFailed("connect ECONNREFUSED"));
@@ -78,7 +78,7 @@ describe("mayHaveReachedServer", () => {
 });
 
 describe("a stream", () => {
-  test("sends what was queued before there was a connection, and reports its opening", () => {
+  test("sends the messages queued before it was connected, and reports its opening", () => {
     const server = new RawServer();
     const { stream, seen, ended } = (() => {
       const opened = server.channel;
@@ -115,7 +115,7 @@ describe("a stream", () => {
     expect(ended.ended!.code).toBe(Status.OK);
   });
 
-  test("cancel resets it, and onEnd follows in a moment", () => {
+  test("cancel resets it, and onEnd follows asynchronously", () => {
     const server = new RawServer();
     const { stream, ended } = server.open();
     stream.cancel();
@@ -127,7 +127,7 @@ describe("a stream", () => {
     expect(stream.send(Buffer.from("x"))).toBe(false);
   });
 
-  test("ended by the server while we still send: it is reset and over", () => {
+  test("is reset if the server ends it while we are still sending", () => {
     const server = new RawServer();
     const { ended } = server.open();
     server.say(server.peer.headers(1, END_HEADERS | END_STREAM, [...HEAD, ["grpc-status", "5"]]));
@@ -135,7 +135,7 @@ describe("a stream", () => {
     expect(server.peer.resets(1)).toEqual([ErrorCode.NO_ERROR]);
   });
 
-  test("send says false above the high-water mark, and onDrain follows", () => {
+  test("send returns false above the high-water mark, and onDrain follows", () => {
     const server = new RawServer(
       { limits: { streamHighWaterBytes: 1_000 } },
       settings([Setting.INITIAL_WINDOW_SIZE, 0]),
@@ -151,7 +151,7 @@ describe("a stream", () => {
 });
 
 describe("the peer's limits and ours", () => {
-  test("MAX_CONCURRENT_STREAMS of the peer is kept: further calls wait in order (RFC 9113 5.1.2)", () => {
+  test("calls beyond the peer's MAX_CONCURRENT_STREAMS wait in order (RFC 9113 5.1.2)", () => {
     const server = new RawServer({}, settings([Setting.MAX_CONCURRENT_STREAMS, 1]));
     const [first, second] = [server.call(), server.call()];
     expect(server.peer.of(FrameType.HEADERS).map(({ id }) => id)).toEqual([1]);
@@ -161,7 +161,7 @@ describe("the peer's limits and ours", () => {
     expect([first.response, second.response]).toEqual(["one", "two"]);
   });
 
-  test("pendingCallsMax: one more that would wait is RESOURCE_EXHAUSTED", () => {
+  test("pendingCallsMax: a further call fails with RESOURCE_EXHAUSTED", () => {
     const server = new RawServer({ pendingCallsMax: 1, dial: () => () => {} });
     const [waits, refused] = [server.call(), server.call()];
     expect(waits.status).toBeNull();
@@ -184,7 +184,7 @@ describe("the peer's limits and ours", () => {
   const keepalive = { limits: { keepaliveTimeMs: 1_000, keepaliveTimeoutMs: 500 } };
   const PING_ACK = frame(FrameType.PING, 1, 0, Buffer.alloc(8));
 
-  test("keepalive: PINGs only while calls are open, and an end without an answer", () => {
+  test("keepalive: pings only while calls are open, and closes if there is no response", () => {
     const server = new RawServer(keepalive);
     const first = server.call();
     server.answer(1);
@@ -198,7 +198,7 @@ describe("the peer's limits and ours", () => {
     expect(server.peer.of(FrameType.PING)).toEqual([]);
   });
 
-  test("after a long silence a call is sent once the server has given a sign of life", () => {
+  test("after a long idle period, a call is sent once the server has answered a PING", () => {
     const server = new RawServer(keepalive);
     server.call();
     server.answer(1);
@@ -212,7 +212,7 @@ describe("the peer's limits and ours", () => {
     expect(server.peers).toHaveLength(1);
   });
 
-  test("a call after a long silence goes over another connection if the old one is dead", () => {
+  test("after a long idle period, a call uses a new connection if the old one is dead", () => {
     const server = new RawServer(keepalive);
     server.call();
     server.answer(1);
@@ -226,7 +226,7 @@ describe("the peer's limits and ours", () => {
   });
 
   // grpc proposal A8
-  test("a server that is asked too often is asked half as often from then on", () => {
+  test("too_many_pings halves the ping rate", () => {
     const server = new RawServer(keepalive);
     server.call();
     const debug = Buffer.from("too_many_pings");
@@ -270,7 +270,7 @@ describe("the peer's limits and ours", () => {
     ],
   ];
   test.each(faults)(
-    "a server that breaks RFC 9113 %s is left, and the call fails",
+    "a server that violates RFC 9113 %s is disconnected, and the call fails",
     (_why, code, act) => {
       const server = new RawServer();
       const ended = server.call();
@@ -281,7 +281,7 @@ describe("the peer's limits and ours", () => {
     },
   );
 
-  test("close ends everything: calls in progress, calls that wait, connections", () => {
+  test("close ends active calls, waiting calls and connections", () => {
     const server = new RawServer({}, settings([Setting.MAX_CONCURRENT_STREAMS, 1]));
     const [going, waiting] = [server.call(), server.call()];
     server.channel.close();

@@ -14,9 +14,9 @@ const same = (bytes: Buffer): Buffer => bytes;
 const LARGE = Buffer.alloc(1_900_000, "large "); // beyond a frame, and beyond every initial window
 
 interface Harness {
-  /** Makes a unary call and tells its end. */
+  /** Makes a unary call and returns its result. */
   unary(path: string, request: Buffer, options?: CallOptions): Promise<Answer>;
-  /** Sends all messages, half-closes, collects what comes. */
+  /** Sends all messages, half-closes, and collects the responses. */
   chat(path: string, requests: readonly Buffer[], cancelAfter?: number): Promise<Conversation>;
 }
 
@@ -32,7 +32,7 @@ interface Conversation {
   readonly responses: Buffer[];
 }
 
-/** What every pair of client and server must do alike. */
+/** The behavior required of every combination of client and server. */
 function behaves(harness: () => Harness): void {
   test("unary, many at once", async () => {
     const answers = await Promise.all(
@@ -48,18 +48,18 @@ function behaves(harness: () => Harness): void {
     expect((await harness().unary("/t.S/Echo", LARGE)).response?.equals(LARGE)).toBe(true);
   });
 
-  test("an error with its text, whatever is in it", async () => {
+  test("an error with arbitrary text", async () => {
     const answer = await harness().unary("/t.S/Fail", Buffer.from("10% ö \n€ etcdserver: x"));
     expect(answer).toMatchObject({ code: Status.ABORTED, message: "10% ö \n€ etcdserver: x" });
   });
 
-  test("a method nobody serves", async () => {
+  test("an unknown method", async () => {
     expect(await harness().unary("/t.S/Nope", Buffer.alloc(0))).toMatchObject({
       code: Status.UNIMPLEMENTED,
     });
   });
 
-  test("metadata there and back", async () => {
+  test("metadata in both directions", async () => {
     const answer = await harness().unary("/t.S/Meta", Buffer.alloc(0), { metadata: { ask: "7" } });
     expect(answer).toMatchObject({ code: Status.OK, trailer: "got 7" });
   });
@@ -85,7 +85,7 @@ function behaves(harness: () => Harness): void {
   });
 }
 
-/** Our server, with everything that `behaves` asks of it. */
+/** Our server, with the methods that `behaves` requires. */
 function ourServer() {
   return createRpcServer()
     .unary("/t.S/Echo", (call, message) => call.reply(message))
@@ -257,7 +257,7 @@ describe("grpc-js calls our server", () => {
   });
   behaves(() => theirClient(client));
 
-  test("a message over the limit is RESOURCE_EXHAUSTED in the words of grpc-go, and the connection goes on", async () => {
+  test("a message over the limit is RESOURCE_EXHAUSTED with grpc-go's text, and the connection stays open", async () => {
     const answer = await theirClient(client).unary("/t.S/Echo", Buffer.alloc(3_000_000));
     expect(answer).toMatchObject({
       code: Status.RESOURCE_EXHAUSTED,
@@ -324,7 +324,7 @@ describe("our channel calls our server over TLS", () => {
   });
   behaves(() => ourClient(channel));
 
-  test("a certificate that nobody vouches for is refused, by name", async () => {
+  test("an untrusted certificate is rejected, with the reason", async () => {
     const strict = createChannel({ endpoints: channel.endpoints.map(({ endpoint }) => endpoint) });
     const answer = await ourClient(strict).unary("/t.S/Echo", Buffer.alloc(0));
     strict.close();

@@ -4,7 +4,7 @@ import { CommandKind } from "./command.ts";
 import { Member } from "./testing/member.ts";
 
 test.each([1, 2, 3, 255, 256, 257, 513, 2 ** 31 - 1, -1, -255])(
-  "alarm %i is the same number after a restart, and can be taken back",
+  "alarm %i keeps its number after a restart, and can be deactivated",
   (alarm) => {
     const member = new Member();
     const ask = (action: AlarmAction, memberID: bigint) =>

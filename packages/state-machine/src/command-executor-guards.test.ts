@@ -9,7 +9,7 @@ import { Member } from "./testing/member.ts";
 
 type Draw = (member: Member) => CommandResult;
 
-/** A command that may be refused for reasons of its own: a lease or revision that is not there, a key given twice. */
+/** A command that may be refused for unrelated reasons: a missing lease or revision, or a duplicate key. */
 function drawCommand(prng: Prng): Draw {
   const key = `k${nextBelow(prng, 4)}`;
   const lease = BigInt(nextBelow(prng, 3));
@@ -36,9 +36,9 @@ function setAlarm(member: Member, alarm: AlarmType, isRaised: boolean): void {
   member.execute(CommandKind.ALARM, body);
 }
 
-// etcd PR 22386: the mode after an alarm was built by hand and had lost a guard.
+// etcd PR 22386: the applier used after an alarm was assembled separately, and lacked a check.
 test.each(testSeeds(1, 10))(
-  "an alarm adds guards and takes none away, and what it refuses changes nothing (seed %i)",
+  "an alarm only adds checks, and a refused command changes nothing (seed %i)",
   (seed) => {
     printReplayOnFailure(seed);
     const prng = seededPrng(seed);
@@ -59,7 +59,7 @@ test.each(testSeeds(1, 10))(
       if (without.kind === "refused") refusedAnyway += 1;
       else refusedByAlarm += 1;
       const isForAlarm = under.refusal === "noSpace" || under.refusal === "corrupt";
-      // Refused for a reason of its own: then it is without the alarm, too, and for the same one.
+      // An unrelated refusal must be the same without the alarm.
       if (!isForAlarm) expect(without).toMatchObject({ kind: "refused", refusal: under.refusal });
       expect(member.machine.revision).toBeGreaterThanOrEqual(revision);
     }
@@ -68,7 +68,7 @@ test.each(testSeeds(1, 10))(
 );
 
 test.each(testSeeds(1, 10))(
-  "what is let through under an alarm is what would be done without it (seed %i)",
+  "a command that an alarm allows has the same effect as without it (seed %i)",
   (seed) => {
     printReplayOnFailure(seed);
     const prng = seededPrng(seed);

@@ -22,7 +22,7 @@ function read(data: Uint8Array) {
   return commands;
 }
 
-test("a batch gives back its commands in order, with the largest ids there are", () => {
+test("a batch returns its commands in order, including the largest ids", () => {
   const batch = new CommandBatch(1_000, 64);
   batch.append(CommandKind.PUT, 0xffffffff, Number.MAX_SAFE_INTEGER, bytes("one"));
   batch.append(CommandKind.TXN, 0, 0, bytes(""));
@@ -34,7 +34,7 @@ test("a batch gives back its commands in order, with the largest ids there are",
   expect(batch.take()).toHaveLength(0);
 });
 
-test("a batch tells which commands came from a user, and from whom", () => {
+test("a batch records the user of each command", () => {
   const batch = new CommandBatch(1_000, 64);
   const names = ["", "shop", "\u00fc".repeat(40), ""].map(utf8ByteString);
   for (const name of names) batch.append(CommandKind.PUT, 1, 1, bytes("body"), name);
@@ -48,7 +48,7 @@ test("a batch tells which commands came from a user, and from whom", () => {
   expect(reader.next()).toBe(false);
 });
 
-test("what was taken is never written again, across slabs", () => {
+test("a batch is never modified after it is taken, across slabs", () => {
   const batch = new CommandBatch(1_000, 100);
   const taken: Uint8Array[] = [];
   for (let i = 0; i < 50; i += 1) {
@@ -63,7 +63,7 @@ test("what was taken is never written again, across slabs", () => {
   }
 });
 
-test("a full batch refuses a command and stays as it is; a command too long for any batch goes alone", () => {
+test("a full batch refuses a command, and an oversized command gets its own batch", () => {
   const batch = new CommandBatch(50, 64);
   expect(batch.append(CommandKind.PUT, 1, 1, bytes("x".repeat(20)))).toBe(true);
   expect(batch.append(CommandKind.PUT, 1, 2, bytes("y".repeat(20)))).toBe(false);
@@ -77,7 +77,7 @@ test("a lease expiry keeps its term and its leases, negative ones too", () => {
   expect(decodeLeaseExpire(encodeLeaseExpire(expire))).toEqual(expire);
 });
 
-test("a batch has the least version that knows all its commands, so that members without one of them stop at it", () => {
+test("a batch has the lowest version that supports all its commands", () => {
   const batch = new CommandBatch(1_000);
   const versionOf = (...kinds: readonly CommandKind[]): number => {
     for (const kind of kinds) batch.append(kind, 1, 1, bytes(""));
@@ -119,19 +119,19 @@ test("each kind of command keeps the version of its batch, and none is above the
   );
 });
 
-test("an entry of another version stops the member: it would diverge", () => {
+test("an entry with an unknown version stops the member", () => {
   expect(() => read(Uint8Array.of(9, 0))).toThrow(InvariantViolation);
   expect(() => read(Uint8Array.of(1, 1, 0, 0))).toThrow("truncated command");
 });
 
-test("an empty entry moves the applied index and nothing else", () => {
+test("an empty entry only advances the applied index", () => {
   const member = new Member();
   member.applyData(new Uint8Array(0));
   expect(member.machine.appliedIndex).toBe(1);
   expect(member.machine.revision).toBe(1);
 });
 
-test("entries are applied without gap, each once", () => {
+test("entries must be applied in order, exactly once", () => {
   const { machine } = new Member();
   const apply = (index: number) =>
     machine.apply({ index, term: 1, data: new Uint8Array(0) }, { onResult() {} });
@@ -140,7 +140,7 @@ test("entries are applied without gap, each once", () => {
   expect(() => apply(1)).toThrow(InvariantViolation);
 });
 
-test("bytes that are no request are refused alike by every member, and do not stop it", () => {
+test("a malformed request is refused by every member, and does not stop it", () => {
   const member = new Member();
   const garbage = Uint8Array.of(0x0a, 0xff);
   for (const kind of [CommandKind.PUT, CommandKind.TXN, CommandKind.COMPACT, 200 as CommandKind]) {
@@ -149,7 +149,7 @@ test("bytes that are no request are refused alike by every member, and do not st
   expect(member.put("a", "1")).toMatchObject({ kind: "put", revision: 2 });
 });
 
-test("results come for each command in order, and only for origins that somebody waits for", () => {
+test("results are reported in order, and only for origins with a waiting client", () => {
   const member = new Member();
   const batch = new CommandBatch(1_000);
   for (const [origin, sequence] of [
@@ -173,7 +173,7 @@ test("results come for each command in order, and only for origins that somebody
 });
 
 // etcd #13766: the applied index and the entry's effects are one atomic unit.
-test("what a crash leaves is the state at an entry's end, with that entry's index", () => {
+test("a crash leaves the state at the end of an entry, with that entry's index", () => {
   const member = new Member();
   member.put("a", "1");
   member.machine.apply(

@@ -20,7 +20,7 @@ class Cluster extends Member {
   }
 }
 
-test("the cluster goes down to one version at a time, until that is taken back", () => {
+test("only one downgrade can be in progress until it is cancelled", () => {
   const cluster = new Cluster();
   const { ENABLE, CANCEL } = DowngradeAction;
   expect(cluster.downgrade(CANCEL)).toBe("noInflightDowngrade");
@@ -32,7 +32,7 @@ test("the cluster goes down to one version at a time, until that is taken back",
   expect(cluster.machine.downgradeTarget).toBe("");
 });
 
-test("members compare the version, and a restart keeps it, as it keeps which commands the log has", () => {
+test("the downgrade target is in the digest, and survives a restart like the batch version", () => {
   const cluster = new Cluster();
   const digests = [cluster.machine.digest];
   expect(cluster.machine.batchVersion).toBe(1);

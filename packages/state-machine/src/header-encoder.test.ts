@@ -4,7 +4,7 @@ import { HeaderEncoder, type HeaderFacts } from "./header-encoder.ts";
 
 const IDS = { clusterId: 0xcdf818194e3a8c32n, memberId: 0x8e9e05c52164694dn };
 
-test("a header alone is the whole response of a put, byte for byte as the codec writes it", () => {
+test("a header alone is a complete put response, identical to the codec's output", () => {
   let facts: HeaderFacts = { ...IDS, raftTerm: 2 };
   const encoder = new HeaderEncoder(() => facts);
   for (const raftTerm of [2, 3, 3, 300, 2 ** 40, 0]) {

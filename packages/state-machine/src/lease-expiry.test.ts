@@ -10,7 +10,7 @@ function leading(nowMs = 0): LeaseExpiry {
 }
 
 describe("deadlines", () => {
-  test("a lease falls due when its TTL has passed since its grant or last renewal, not before", () => {
+  test("a lease expires when its TTL has passed since its grant or last renewal, not before", () => {
     const expiry = leading();
     expiry.onLeaseGranted(1n, 5);
     expect(expiry.takeDue(4_999, 10)).toEqual([]);
@@ -19,7 +19,7 @@ describe("deadlines", () => {
     expect(expiry.remainingMs(1n, 9_000)).toBe(999);
   });
 
-  test("the most overdue come first, at most as many as asked for", () => {
+  test("the most overdue leases come first, up to the requested number", () => {
     const expiry = leading();
     expiry.onLeaseGranted(1n, 9);
     expiry.onLeaseGranted(2n, 3);
@@ -29,7 +29,7 @@ describe("deadlines", () => {
     expect(expiry.takeDue(20_000, 2)).toEqual([]);
   });
 
-  test("very many renewed at once are looked at a few thousand at a time, and none is late for long", () => {
+  test("a burst of renewals is processed a few thousand at a time, without long delays", () => {
     const expiry = leading();
     const count = 20_000;
     for (let id = 1; id <= count; id += 1) expiry.onLeaseGranted(BigInt(id), 5);
@@ -41,7 +41,7 @@ describe("deadlines", () => {
     expect(expiry.takeDue(9_000, count)).toHaveLength(count - 1);
   });
 
-  test("those that are granted and revoked again leave nothing behind", () => {
+  test("revoked leases do not accumulate in the heap", () => {
     const expiry = leading();
     for (let id = 1n; id <= 10_000n; id += 1n) {
       expiry.onLeaseGranted(id, 60);
@@ -52,7 +52,7 @@ describe("deadlines", () => {
     expect(expiry.queuedCount).toBe(0);
   });
 
-  test("a TTL of 285 years is a deadline like any other", () => {
+  test("a TTL of 285 years is supported", () => {
     const expiry = leading();
     expiry.onLeaseGranted(1n, 9_000_000_000);
     expect(expiry.takeDue(2 ** 31, 1)).toEqual([]);
@@ -61,8 +61,8 @@ describe("deadlines", () => {
   });
 });
 
-describe("a lease whose end is under way", () => {
-  test("cannot be renewed, nor can one whose time is over and nobody noticed", () => {
+describe("an expiring lease", () => {
+  test("cannot be renewed, even if its expiry has not been noticed yet", () => {
     const expiry = leading();
     expiry.onLeaseGranted(1n, 5);
     expect(expiry.renew(1n, 5_000)).toBe(0);
@@ -73,7 +73,7 @@ describe("a lease whose end is under way", () => {
     expect(expiry.takeDue(99_000, 1)).toEqual([]);
   });
 
-  test("falls due again if its proposal failed, through any number of renewals of others", () => {
+  test("is due again if its proposal failed, however many other leases are renewed", () => {
     const expiry = leading();
     expiry.onLeaseGranted(1n, 5);
     expiry.onLeaseGranted(2n, 100);
@@ -85,7 +85,7 @@ describe("a lease whose end is under way", () => {
     expect(expiry.takeDue(6_000, 10)).toEqual([1n]);
   });
 
-  test("is gone once revoked; a new lease with its id is not touched by old deadlines", () => {
+  test("is removed once revoked, and its deadline does not affect a new lease with the same id", () => {
     const expiry = leading();
     expiry.onLeaseGranted(1n, 5);
     expiry.onLeaseRevoked(1n);
@@ -99,7 +99,7 @@ describe("a lease whose end is under way", () => {
 
 describe("leadership", () => {
   // etcd #14758: a change of leader must never shorten a lease.
-  test("a new leader gives every lease its full TTL, and what is added for the time without one", () => {
+  test("a new leader gives every lease its full TTL plus the extension", () => {
     const expiry = new LeaseExpiry();
     expiry.onLeaseGranted(1n, 5);
     expiry.advance(100_000);
@@ -110,7 +110,7 @@ describe("leadership", () => {
     expect(expiry.takeDue(106_500, 1)).toEqual([1n]);
   });
 
-  test("a renewal does not take what a new leader added", () => {
+  test("a renewal keeps the extension from a leader change", () => {
     const expiry = new LeaseExpiry();
     expiry.onLeaseGranted(1n, 5);
     expiry.promote(0, 1_500);
@@ -122,7 +122,7 @@ describe("leadership", () => {
     expect(expiry.takeDue(7_000, 1)).toEqual([1n]);
   });
 
-  test("who leads no longer neither renews nor lets anything fall due", () => {
+  test("a former leader neither renews nor expires leases", () => {
     const expiry = leading();
     expiry.onLeaseGranted(1n, 5);
     expiry.demote();
@@ -132,14 +132,14 @@ describe("leadership", () => {
     expect(expiry.renew(1n, 64_999)).toBe(5);
   });
 
-  test("time does not go back", () => {
+  test("time must not decrease", () => {
     const expiry = leading(1_000);
     expect(() => expiry.takeDue(999, 1)).toThrow(InvariantViolation);
   });
 });
 
-// L1, L2, against a plain list of deadlines.
-test("renewals, grants and revokes in any order: due are exactly those whose time is over", () => {
+// L1 and L2, checked against a plain list of deadlines.
+test("exactly the expired leases are due, after any sequence of grants, renewals and revocations", () => {
   const prng = seededPrng(testSeed(99));
   const expiry = leading();
   const dueMs = new Map<bigint, number>();

@@ -8,9 +8,8 @@ import { Member, text } from "./testing/member.ts";
 const refused = (refusal: string) => ({ kind: "refused", refusal });
 const keysOf = (member: Member, id: bigint) => member.machine.lease(id)?.keys().map(text);
 
-// wire.md 5
 describe("grant", () => {
-  test("takes any id but 0, once, and raises a TTL that is too short", () => {
+  test("accepts any unused id except 0, and raises a TTL that is too short", () => {
     const member = new Member({ leaseTtlSecondsMin: 2 });
     expect(member.grant(-5n, 10)).toMatchObject({ kind: "lease-grant", id: -5n, ttlSeconds: 10 });
     expect(member.grant(-5n, 10)).toMatchObject(refused("leaseExists"));
@@ -55,7 +54,7 @@ describe("attachment", () => {
     expect(keysOf(member, 2n)).toEqual([]);
   });
 
-  test("a put on a lease that is not there writes nothing", () => {
+  test("a put with an unknown lease writes nothing", () => {
     const member = new Member();
     expect(member.put("a", "", { lease: 1n })).toMatchObject(refused("leaseNotFound"));
     expect(member.machine.revision).toBe(1);
@@ -63,7 +62,7 @@ describe("attachment", () => {
 });
 
 describe("revoke", () => {
-  // L3: lease and keys go in one step, in byte order, at one revision.
+  // L3: the lease and its keys are deleted atomically, in byte order, at one revision.
   test("deletes its keys in byte order at one revision, and watchers see deletes", () => {
     const member = new Member();
     member.grant(1n);
@@ -86,7 +85,7 @@ describe("revoke", () => {
 
 describe("expire", () => {
   // etcd #12528, L6: a deposed leader revoked leases that its successor had renewed.
-  test("is void in another term than that of the leader who proposed it", () => {
+  test("is ignored outside the term of the leader that proposed it", () => {
     const member = new Member();
     member.grant(1n);
     member.put("a", "", { lease: 1n });
@@ -97,7 +96,7 @@ describe("expire", () => {
     expect(member.pairs("a")).toEqual([]);
   });
 
-  test("ends each lease at a revision of its own, and passes over those that are gone", () => {
+  test("revokes each lease at its own revision, and skips unknown leases", () => {
     const member = new Member();
     for (const id of [1n, 2n, 3n]) member.grant(id);
     member.put("a", "", { lease: 1n });
@@ -114,7 +113,7 @@ describe("alarms", () => {
   const { ACTIVATE, DEACTIVATE } = AlarmAction;
   const { NONE, NOSPACE, CORRUPT } = AlarmType;
 
-  test("are raised and taken back by name and member, and survive a restart", () => {
+  test("are activated and deactivated by type and member, and survive a restart", () => {
     const member = new Member();
     const raised = [{ memberID: 2n ** 63n, alarm: NOSPACE }];
     expect(alarm(member, ACTIVATE, NOSPACE, 2n ** 63n)).toMatchObject({ alarms: raised });
@@ -128,7 +127,7 @@ describe("alarms", () => {
     expect(alarm(member, ACTIVATE, NONE)).toMatchObject({ alarms: [] });
   });
 
-  test("NOSPACE stops what takes space; deletes, compaction and transactions without put pass", () => {
+  test("NOSPACE blocks writes, but allows deletes, compactions and transactions without a put", () => {
     const member = new Member();
     member.put("a");
     alarm(member, ACTIVATE, NOSPACE);
@@ -145,7 +144,7 @@ describe("alarms", () => {
     expect(member.put("a")).toMatchObject({ kind: "put" });
   });
 
-  test("CORRUPT for the whole cluster stops every change of keys and leases", () => {
+  test("CORRUPT for the whole cluster blocks all changes to keys and leases", () => {
     const member = new Member();
     member.put("a");
     alarm(member, ACTIVATE, CORRUPT, WHOLE_CLUSTER);
@@ -155,7 +154,7 @@ describe("alarms", () => {
     }
   });
 
-  test("CORRUPT for one member stops nothing in the log: that member stands back, the others go on", () => {
+  test("CORRUPT for one member blocks no commands", () => {
     const member = new Member();
     alarm(member, ACTIVATE, CORRUPT, 2n);
     expect(member.machine.isAlarmRaisedFor(CORRUPT, 2n)).toBe(true);
@@ -164,7 +163,7 @@ describe("alarms", () => {
   });
 });
 
-test("what a member publishes about itself replaces what it published before, and survives a restart", () => {
+test("a member's published attributes replace the previous ones, and survive a restart", () => {
   const id = 2n ** 63n + 1n;
   const founder = { id, name: "one", peerUrls: ["http://one:2380"] };
   const member = new Member({ founders: [founder] });

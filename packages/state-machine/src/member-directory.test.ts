@@ -9,7 +9,7 @@ const founders = [
   { id: 2n, name: "two", peerUrls: ["http://two:2380"] },
 ];
 
-/** A state machine that computes the ids a change leaves, as consensus would say them. */
+/** A state machine that computes the member ids after each change, as Raft would. */
 class Directory {
   readonly member = new Member({ founders });
 
@@ -35,8 +35,8 @@ class Directory {
   }
 }
 
-describe("the directory of members", () => {
-  test("begins with those who formed the cluster, without a record", () => {
+describe("the member directory", () => {
+  test("starts with the founders, without any record", () => {
     const directory = new Directory();
     expect(directory.get(2n)).toEqual({
       name: "two",
@@ -47,7 +47,7 @@ describe("the directory of members", () => {
     expect(directory.member.store.size).toBe(0);
   });
 
-  test("knows an added member at its peer URLs, and its name once that member has told it", () => {
+  test("lists an added member's peer URLs, and its name once it is published", () => {
     const directory = new Directory();
     directory.change("add-learner", 3n, { peerURLs: ["http://three:2380"] });
     expect(directory.get(3n)).toMatchObject({ name: "", clientUrls: [], isLearner: false });
@@ -56,7 +56,7 @@ describe("the directory of members", () => {
   });
 
   // etcd 3.6.12: MemberUpdate overwrote the whole record, and with it whether the member is a learner.
-  test("an update of the peer URLs leaves a learner a learner, and its name its name (E24)", () => {
+  test("keeps a member's name and learner flag when its peer URLs are updated (E24)", () => {
     const directory = new Directory();
     directory.change("add-learner", 3n, { peerURLs: ["http://three:2380"], isLearner: true });
     directory.publish(3n, "three");
@@ -71,7 +71,7 @@ describe("the directory of members", () => {
     expect(directory.get(3n)).toMatchObject({ isLearner: false, name: "three" });
   });
 
-  test("a removed member is nobody for ever: it cannot publish, raise alarms, or come back under its id (E23)", () => {
+  test("does not let a removed member publish, raise alarms or rejoin with its id (E23)", () => {
     const directory = new Directory();
     const { member } = directory;
     const raise = AlarmRequest.encode({
@@ -93,7 +93,7 @@ describe("the directory of members", () => {
     expect(() => directory.change("add-learner", 2n)).toThrow("must not be reused");
   });
 
-  test("survives a restart, and is in digest and hash whatever led to it", () => {
+  test("survives a restart, and is included in the digest and the state hash", () => {
     const directory = new Directory();
     const empty = directory.member.machine.digest;
     directory.change("add-learner", 3n, { peerURLs: ["http://three:2380"], isLearner: true });
@@ -114,7 +114,7 @@ describe("the directory of members", () => {
     expect(after.stateHash()).toBe(before.hash);
   });
 
-  test("that does not have the members that consensus has is a bug, and said at once", () => {
+  test("throws if it disagrees with the Raft membership", () => {
     const { member } = new Directory();
     const membership = {
       change: "remove",

@@ -41,7 +41,7 @@ function comparable(result: CommandResult | RangeResult): unknown {
   }
 }
 
-/** A transaction's answer as a client decodes it. */
+/** A transaction's response as a client decodes it. */
 function normal(answer: TxnResponseInit) {
   const { succeeded, responses } = TxnResponse.decode(
     TxnResponse.encode({ succeeded: answer.succeeded, responses: answer.responses }),
@@ -59,7 +59,7 @@ function expected(model: ReferenceModel, run: () => unknown): unknown {
   }
 }
 
-/** Runs one drawn command on both and compares what they answer. */
+/** Runs one random command on the state machine and the model, and compares the responses. */
 function step(script: Script<ReferenceModel>, member: Member): void {
   const { model } = script;
   const kind = nextBelow(script.prng, 100);
@@ -114,7 +114,7 @@ function checkRange(script: Script<ReferenceModel>, member: Member): void {
   }
 }
 
-/** A client that follows a range, and holds the server to what it promises a watcher. */
+/** A client that watches a range and checks the watch guarantees. */
 class Follower {
   readonly key: string;
   readonly end: string;
@@ -126,7 +126,7 @@ class Follower {
   readonly capacity: number;
   readonly model: ReferenceModel;
   stream!: TestStream;
-  /** Where a new watch would go on. */
+  /** Where a new watch would resume. */
   next: number;
   /** How far the ledger was compared. */
   compared: number;
@@ -175,7 +175,7 @@ class Follower {
       return;
     }
     const { revision } = response.header!;
-    // Bookmarkable: everything this follower wants up to the header's revision is in this response or came before.
+    // Bookmarkable: all matching events up to the header's revision are in this or an earlier response.
     const wanted = this.#wanted(this.compared, revision);
     this.compared = Math.max(this.compared, revision + 1);
     expect(response.events.map((event) => this.#eventOf(event))).toEqual(
@@ -214,7 +214,7 @@ class Follower {
     );
   }
 
-  /** After everything was drained: nothing is missing. */
+  /** Checks, after draining, that no event is missing. */
   finish(): void {
     if (this.isCompacted) return;
     expect(this.#wanted(this.compared, this.model.revision)).toEqual([]);
@@ -224,7 +224,7 @@ class Follower {
 describe.each(testSeeds(1, 6))("CONCLAVE_SEED=%i", (seed) => {
   beforeEach(() => printReplayOnFailure(seed));
 
-  test("answers and history agree with the reference model, through compactions and crashes", () => {
+  test("responses and history agree with the reference model, through compactions and crashes", () => {
     const model = new ReferenceModel();
     const script = new Script(seededPrng(seed), model);
     const member = new Member();
@@ -246,14 +246,14 @@ describe.each(testSeeds(1, 6))("CONCLAVE_SEED=%i", (seed) => {
     for (let i = 0; i < 200; i += 1) checkRange(script, member);
   });
 
-  test("a sweep changes nothing that can be read, and two members agree whatever theirs have done", () => {
+  test("a sweep does not affect reads, and two members agree regardless of their sweep progress", () => {
     const script = new Script(seededPrng(seed + 1000), new ReferenceModel());
     const [swept, lazy] = [new Member(), new Member()];
     for (let at = 0; at < STEPS / 3; at += 1) {
       step(script, swept);
       if (script.chance(0.1)) swept.sweep();
     }
-    // The same entries again: what came out of one member's log goes into the other's.
+    // Replay one member's entries on the other.
     const again = new Script(seededPrng(seed + 1000), new ReferenceModel());
     for (let at = 0; at < STEPS / 3; at += 1) {
       step(again, lazy);

@@ -18,7 +18,7 @@ function inField(number: number, content: Uint8Array): Uint8Array {
   return Buffer.concat([Buffer.from([...prefix, rest]), content]);
 }
 
-/** `success: [{ requestTxn: … }]`, so many times. Each level is two messages. */
+/** `success: [{ requestTxn: … }]`, nested to this depth. Each level is two messages. */
 function nestedTransaction(levels: number): Uint8Array {
   let bytes: Uint8Array = new Uint8Array(0);
   for (let level = 0; level < levels; level += 1) bytes = inField(2, inField(4, bytes));
@@ -54,10 +54,10 @@ describe("malformed input is a DecodeError", () => {
     expect(() => PutRequest.decode(unhex(bytes))).toThrow(DecodeError);
   });
 
-  test("a field that reaches past the message it is in, though not past the input", () => {
+  test("a field that exceeds its enclosing message, but not the input", () => {
     // The pair is 2 bytes long; its key claims 4, which the outer message would still have.
     expect(() => RangeResponse.decode(unhex("12 02 0a 04 20 05 20 05"))).toThrow(DecodeError);
-    // A varint of the inner message that goes on in the outer one.
+    // A varint of the inner message that continues into the outer one.
     expect(() => RangeResponse.decode(unhex("12 02 10 80 20 05"))).toThrow(DecodeError);
     // The same for packed numbers.
     expect(() => wire.WatchCreateRequest.decode(unhex("2a 01 80 01 01"))).toThrow(DecodeError);
@@ -71,7 +71,7 @@ describe("malformed input is a DecodeError", () => {
     },
   );
 
-  test("the error says what and where", () => {
+  test("the error gives the reason and the position", () => {
     expect(() => PutRequest.decode(unhex("0a 01 61 12 09"))).toThrow(
       "field length exceeds the end of the message, at byte 5",
     );
@@ -95,7 +95,7 @@ describe("nesting", () => {
     expect(() => TxnRequest.decode(nestedTransaction(100), 201)).not.toThrow();
   });
 
-  test("a bomb of a million levels ends at the limit, not at the end of the stack", () => {
+  test("a million levels fail at the limit, without a stack overflow", () => {
     const groups = Buffer.alloc(1_000_000, unhex("a306"));
     expect(() => TxnRequest.decode(groups)).toThrow(/nested too deeply/);
     expect(() => TxnRequest.decode(nestedTransaction(5_000))).toThrow(/nested too deeply/);
@@ -107,7 +107,7 @@ describe("nesting", () => {
   });
 });
 
-describe("whatever the bytes", () => {
+describe("arbitrary input", () => {
   const root = reflection();
   const codecs = Object.values(wire as Record<string, unknown>).filter(
     (value): value is wire.MessageCodec<object> =>
@@ -115,7 +115,7 @@ describe("whatever the bytes", () => {
   );
   const deep = codecs.filter((codec) => /Txn|Watch|Range|Member|Status/.test(codec.typeName));
 
-  /** Decodes, and lets nothing pass but a message or a DecodeError. */
+  /** Decodes, and allows only a message or a DecodeError. */
   function decodeOrRefuse(codec: wire.MessageCodec<object>, bytes: Uint8Array): boolean {
     try {
       codec.decode(bytes);
@@ -126,7 +126,7 @@ describe("whatever the bytes", () => {
     }
   }
 
-  test.each(deep)("$typeName cut off at any byte is a message or a DecodeError", (codec) => {
+  test.each(deep)("$typeName truncated at any byte is a message or a DecodeError", (codec) => {
     const type = root.lookupType(codec.typeName);
     const prng = seededPrng(testSeed(SEED));
     for (let instance = 0; instance < 8; instance += 1) {
@@ -137,7 +137,7 @@ describe("whatever the bytes", () => {
     }
   });
 
-  test("a message cut off inside its only field is always refused", () => {
+  test("a message truncated inside its only field is always rejected", () => {
     const bytes = PutRequest.encode({ value: new Uint8Array(300) });
     for (let length = 1; length < bytes.length; length += 1) {
       expect(decodeOrRefuse(PutRequest, bytes.subarray(0, length))).toBe(false);
@@ -145,7 +145,7 @@ describe("whatever the bytes", () => {
     expect(decodeOrRefuse(PutRequest, bytes)).toBe(true);
   });
 
-  test("a message with bytes turned at random decodes or is refused", () => {
+  test("a message with randomly changed bytes decodes or is rejected", () => {
     const prng = seededPrng(testSeed(SEED));
     let refused = 0;
     for (const codec of deep) {
@@ -162,7 +162,7 @@ describe("whatever the bytes", () => {
     expect(refused).toBeGreaterThan(0);
   });
 
-  test("noise decodes or is refused", () => {
+  test("random bytes decode or are rejected", () => {
     const prng = seededPrng(testSeed(SEED));
     for (let instance = 0; instance < 4_000; instance += 1) {
       const noise = Uint8Array.from({ length: nextBelow(prng, 64) }, () => nextBelow(prng, 256));

@@ -35,18 +35,18 @@ function forRandomMessages(type: Type, check: (plain: ReturnType<typeof randomMe
   }
 }
 
-// protobufjs, reading the same protos by reflection, is the second opinion.
+// The reference is protobufjs, which reads the same protos by reflection.
 describe.each(codecs)("$typeName", (codec) => {
   const type = root.lookupType(codec.typeName);
 
-  test("what we encode, protobufjs decodes to the same", () => {
+  test("protobufjs decodes our encoding", () => {
     forRandomMessages(type, (plain) => {
       const bytes = codec.encode(toOurs(type, plain));
       expect(decodeByReflection(type, bytes)).toEqual(plain);
     });
   });
 
-  test("what protobufjs encodes, we decode to the same", () => {
+  test("we decode protobufjs's encoding", () => {
     forRandomMessages(type, (plain) => {
       const bytes = encodeByReflection(type, plain);
       expect(fromOurs(type, codec.decode(bytes))).toEqual(plain);
@@ -62,14 +62,14 @@ describe.each(codecs)("$typeName", (codec) => {
     });
   });
 
-  test("the empty message is no bytes, and no bytes are the message of defaults", () => {
+  test("the default message encodes to no bytes, and the reverse", () => {
     expect(codec.encode({}).length).toBe(0);
     expect(codec.decode(new Uint8Array(0))).toEqual(codec.create());
     expect(codec.encode(codec.create()).length).toBe(0);
   });
 });
 
-test("a writer takes many messages one after another and grows as they need", () => {
+test("a writer accepts consecutive messages and grows as needed", () => {
   const type = root.lookupType("etcdserverpb.TxnResponse");
   const writer = new wire.Writer();
   const parts: Uint8Array[] = [];

@@ -5,8 +5,8 @@ import { type EtcdError, goErrorText } from "./index.ts";
 
 const all: [string, EtcdError][] = Object.entries(EtcdErrors);
 
-// A second copy of etcd 3.6's table (api/v3rpc/rpctypes/error.go), by code, so that no text or code
-// of ours changes by a slip: clients compare them as strings.
+// A second copy of etcd 3.6's table (api/v3rpc/rpctypes/error.go), by code. It guards against accidental changes, because clients compare
+// the messages as strings.
 const declared: Record<number, readonly string[]> = {
   [Status.CANCELLED]: ["watch canceled", "request canceled"],
   [Status.INVALID_ARGUMENT]: [
@@ -104,8 +104,8 @@ describe("etcd's error texts", () => {
     ]);
   });
 
-  // Seen on etcd 3.4: a client-side error object is returned by the server, and gRPC knows no code of it.
-  test("three lose their code on the way and arrive as UNKNOWN", () => {
+  // Observed in etcd 3.4: the server returns a client-side error object, for which gRPC has no code.
+  test("three errors lose their code and arrive as UNKNOWN", () => {
     const lost = all.filter(([, error]) => error.declaredCode !== undefined);
     expect(lost.map(([name, error]) => [name, error.code, error.declaredCode])).toEqual([
       ["notEnoughStartedMembers", Status.UNKNOWN, Status.FAILED_PRECONDITION],
@@ -120,13 +120,13 @@ describe("etcd's error texts", () => {
   });
 
   // A watch refused by the authorization check carries this form in cancel_reason.
-  test("Go prints them with its own name of the code", () => {
+  test("they are formatted with Go's name for the code", () => {
     expect(goErrorText(EtcdErrors.permissionDenied)).toBe(
       "rpc error: code = PermissionDenied desc = etcdserver: permission denied",
     );
   });
 
-  test("a code that gRPC does not define has a name all the same", () => {
+  test("a code that gRPC does not define still has a name", () => {
     expect([0, 1, 16, 17].map(codeName)).toEqual(["OK", "Canceled", "Unauthenticated", "Code(17)"]);
   });
 });

@@ -7,7 +7,7 @@ import * as wire from "./index.ts";
 const directory = new URL("./generated/", import.meta.url);
 
 describe("generated code", () => {
-  test("what is checked in is what the generator makes of the protos now", () => {
+  test("the checked-in files match the generator's output", () => {
     const checkedIn = new Map(
       readdirSync(directory).map((name) => [name, readFileSync(new URL(name, directory), "utf8")]),
     );
@@ -67,7 +67,7 @@ describe("method tables", () => {
     expect(actual).toEqual(expected);
   });
 
-  // The five that stream; etcd's API 3.6 has no other.
+  // etcd's API 3.6 has no other streaming methods.
   test("only range stream, watch, keep-alive, snapshot, observe and health watch stream", () => {
     const streaming = Object.values(tables)
       .flatMap((table) => Object.values(table))

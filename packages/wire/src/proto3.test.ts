@@ -29,7 +29,7 @@ const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString("hex");
 const unhex = (text: string): Uint8Array => Buffer.from(text.replaceAll(" ", ""), "hex");
 const utf8 = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));
 
-// Bytes put down by hand from the protobuf encoding guide, to be independent of any library.
+// The bytes are written out from the protobuf encoding guide, independently of any library.
 describe("golden bytes", () => {
   test("a put of foo=bar on lease 1234 with prev_kv", () => {
     const bytes = unhex("0a 03 666f6f  12 03 626172  18 d209  20 01");
@@ -89,17 +89,17 @@ describe("golden bytes", () => {
 
 // protobuf.dev, "Encoding".
 describe("proto3", () => {
-  test("of a field that comes twice, the last value stands", () => {
+  test("the last value of a field that occurs twice wins", () => {
     expect(hex(PutRequest.decode(unhex("0a 01 61  20 01  0a 01 62  20 00")).key)).toBe("62");
     expect(PutRequest.decode(unhex("20 01  20 00")).prevKv).toBe(false);
   });
 
-  test("of a message field that comes twice, the two are merged", () => {
+  test("two occurrences of a message field are merged", () => {
     const { header } = PutResponse.decode(unhex("0a 02 08 01  0a 02 18 07"));
     expect(header).toEqual({ clusterId: 1n, memberId: 0n, revision: 7, raftTerm: 0 });
   });
 
-  test("of a oneof, the last member stands and unsets the others", () => {
+  test("the last member of a oneof wins and clears the others", () => {
     expect(Compare.decode(unhex("20 05  40 09"))).toMatchObject({ version: null, lease: 9n });
     expect(Compare.decode(unhex("40 09  20 05"))).toMatchObject({ version: 5, lease: null });
     const request = WatchRequest.decode(unhex("0a 00  12 02 08 03"));
@@ -115,26 +115,26 @@ describe("proto3", () => {
     expect(hex(RequestOp.encode({ requestTxn: {} }))).toBe("2200");
   });
 
-  test("two members of a oneof are refused rather than one of them lost", () => {
+  test("setting two members of a oneof is an error", () => {
     expect(() => Compare.encode({ version: 1, lease: 1n })).toThrow(TypeError);
     expect(() => RequestOp.encode({ requestRange: {}, requestPut: {} })).toThrow(
       /RequestOp.request/,
     );
   });
 
-  test("repeated numbers are taken packed, one by one, and mixed", () => {
+  test("repeated numbers are accepted packed, unpacked and mixed", () => {
     expect(WatchCreateRequest.decode(unhex("28 01  2a 02 00 01  28 00")).filters).toEqual([
       1, 0, 1, 0,
     ]);
   });
 
-  test("an enum value we do not know stays the number it is, negative ones too", () => {
+  test("an unknown enum value is kept as a number, even if it is negative", () => {
     expect(RangeRequest.decode(unhex("28 4d")).sortOrder).toBe(77);
     expect(RangeRequest.decode(unhex("28 ffffffffffffffffff01")).sortOrder).toBe(-1);
     expect(hex(RangeRequest.encode({ sortOrder: -1 }))).toBe("28ffffffffffffffffff01");
   });
 
-  test("any varint but zero is true", () => {
+  test("any non-zero varint is true", () => {
     expect(PutRequest.decode(unhex("20 8080808010")).prevKv).toBe(true);
     expect(PutRequest.decode(unhex("20 8000")).prevKv).toBe(false);
   });
@@ -159,7 +159,7 @@ describe("proto3", () => {
     expect(PutResponse.decode(unhex(bytes))).toEqual(PutResponse.create());
   });
 
-  test("a string half of a surrogate pair goes out as U+FFFD", () => {
+  test("a lone surrogate is encoded as U+FFFD", () => {
     const bytes = WatchResponse.encode({ cancelReason: "\ud83d!" });
     expect(WatchResponse.decode(bytes).cancelReason).toBe("\ufffd!");
   });
@@ -174,7 +174,7 @@ describe("numbers", () => {
   const revisionOf = (count: string): number =>
     ResponseHeader.decode(unhex(`18 ${count}`)).revision;
 
-  test("counts reach to both ends of the safe integers", () => {
+  test("counters cover the whole range of safe integers", () => {
     for (const limit of [
       Number.MAX_SAFE_INTEGER,
       Number.MIN_SAFE_INTEGER,
@@ -186,7 +186,7 @@ describe("numbers", () => {
     }
   });
 
-  test("a count beyond them is an UnsafeIntegerError, which is a DecodeError", () => {
+  test("a counter outside that range is an UnsafeIntegerError, which is a DecodeError", () => {
     expect(revisionOf("ffffffffffffff0f")).toBe(Number.MAX_SAFE_INTEGER);
     expect(() => revisionOf("8080808080808010")).toThrow(UnsafeIntegerError);
     expect(() => revisionOf("ffffffffffffffff7f")).toThrow(UnsafeIntegerError); // int64 max
@@ -197,7 +197,7 @@ describe("numbers", () => {
   });
 
   // etcd's Go client: STM without reads compares mod_revision with the largest int64.
-  test("a bound beyond them is the nearest safe integer, as it compares the same", () => {
+  test("a bound outside that range is clamped to the nearest safe integer", () => {
     const most = "ffffffffffffffff7f";
     const least = "80808080808080808001";
     expect(Compare.decode(unhex(`30 ${most}`)).modRevision).toBe(Number.MAX_SAFE_INTEGER);
@@ -210,18 +210,18 @@ describe("numbers", () => {
     expect(LeaseGrantRequest.decode(unhex(`08 ${most}`)).TTL).toBe(Number.MAX_SAFE_INTEGER);
   });
 
-  test("an unsigned count above the int64 range is never taken for a negative one", () => {
+  test("an unsigned counter above the int64 range is never read as negative", () => {
     expect(StatusResponse.decode(unhex("28 ffffffffffffff0f")).raftIndex).toBe(2 ** 53 - 1);
   });
 
   test.each([0.5, Number.NaN, Number.POSITIVE_INFINITY, 2 ** 53, -(2 ** 53)])(
-    "%d is no count and is not encoded",
+    "%d is not a valid counter and is not encoded",
     (limit) => {
       expect(() => RangeRequest.encode({ limit })).toThrow(RangeError);
     },
   );
 
-  test("what does not fit its field is a RangeError", () => {
+  test("a value that does not fit its field is a RangeError", () => {
     expect(() => LeaseGrantRequest.encode({ ID: 2n ** 63n })).toThrow(RangeError);
     expect(() => LeaseGrantRequest.encode({ ID: -(2n ** 63n) - 1n })).toThrow(RangeError);
     expect(() => StatusResponse.encode({ leader: -1n })).toThrow(RangeError);
@@ -230,7 +230,7 @@ describe("numbers", () => {
     expect(() => RangeRequest.encode({ sortOrder: 2 ** 31 })).toThrow(RangeError);
   });
 
-  test("minus zero is zero, and so is left out", () => {
+  test("negative zero is omitted like zero", () => {
     expect(RangeRequest.encode({ limit: -0 }).length).toBe(0);
   });
 });
@@ -239,7 +239,7 @@ describe("messages that are encoded in advance", () => {
   const pair = { key: utf8("k"), value: utf8("v".repeat(200)), modRevision: 9, lease: -5n };
   const bytesOfPair = KeyValue.encode(pair);
 
-  test("stored pairs give the same range answer as decoded ones", () => {
+  test("stored pairs give the same range response as decoded ones", () => {
     const spliced = RangeResponse.encode({ kvs: [bytesOfPair, pair, bytesOfPair], count: 3 });
     expect(hex(spliced)).toBe(hex(RangeResponse.encode({ kvs: [pair, pair, pair], count: 3 })));
     expect(hex(PutResponse.encode({ prevKv: bytesOfPair }))).toBe(
@@ -247,14 +247,14 @@ describe("messages that are encoded in advance", () => {
     );
   });
 
-  test("an event is encoded once, whatever streams it goes to", () => {
+  test("an event is encoded once for any number of streams", () => {
     const event = { type: EventType.PUT, kv: bytesOfPair, prevKv: pair };
     const spliced = WatchResponse.encode({ watchId: 3, events: [Event.encode(event)] });
     expect(hex(spliced)).toBe(hex(WatchResponse.encode({ watchId: 3, events: [event] })));
     expect(WatchResponse.decode(spliced).events[0]?.prevKv?.modRevision).toBe(9);
   });
 
-  test("answers inside a transaction's answer, to any depth", () => {
+  test("responses inside a transaction's response, to any depth", () => {
     const inner = { responseRange: { kvs: [pair], count: 1 } };
     const txn = { responseTxn: { succeeded: true, responses: [ResponseOp.encode(inner), inner] } };
     const spliced = TxnResponse.encode({ responses: [txn, ResponseOp.encode(txn)] });
@@ -262,11 +262,11 @@ describe("messages that are encoded in advance", () => {
     expect(hex(spliced)).toBe(hex(TxnResponse.encode({ responses: [plain, plain] })));
   });
 
-  test("no bytes at all stand for the empty message", () => {
+  test("an empty buffer represents the empty message", () => {
     expect(hex(RangeResponse.encode({ kvs: [EMPTY_BYTES, {}] }))).toBe("12001200");
   });
 
-  test("create decodes them, so that its result is plain through and through", () => {
+  test("create decodes them, so that its result contains only plain objects", () => {
     const response = RangeResponse.create({ kvs: [bytesOfPair, pair] });
     expect(response.kvs).toEqual([KeyValue.create(pair), KeyValue.create(pair)]);
   });
@@ -287,7 +287,7 @@ describe("ownership", () => {
     expect(hex(PutRequest.decode(larger.subarray(7, 7 + message.length)).key)).toBe(hex(utf8("k")));
   });
 
-  test("lists of a decoded message are its own", () => {
+  test("decoded messages do not share arrays", () => {
     MemberListResponse.decode(EMPTY_BYTES).members.push({} as never);
     expect(MemberListResponse.decode(EMPTY_BYTES).members).toEqual([]);
   });

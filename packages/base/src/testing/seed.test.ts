@@ -13,7 +13,7 @@ test("without variables the seeds are the same in every run", () => {
   expect(testSeeds(20, 3)).toEqual([20, 21, 22]);
 });
 
-test("CONCLAVE_SEED runs one seed, CONCLAVE_SEEDS so many from there or from the usual one on", () => {
+test("CONCLAVE_SEED selects the first seed, and CONCLAVE_SEEDS the number of seeds", () => {
   vi.stubEnv("CONCLAVE_SEED", "41");
   expect([chooseSeed(7), chooseSeed(), testSeeds(20, 3)]).toEqual([41, 41, [41]]);
   vi.stubEnv("CONCLAVE_SEEDS", "2");
@@ -22,12 +22,12 @@ test("CONCLAVE_SEED runs one seed, CONCLAVE_SEEDS so many from there or from the
   expect(testSeeds(20, 3)).toEqual([20, 21]);
 });
 
-test("a seed that is no number is refused", () => {
+test("a non-numeric seed is rejected", () => {
   vi.stubEnv("CONCLAVE_SEED", "0x2a");
   expect(() => chooseSeed()).toThrow("CONCLAVE_SEED must be a non-negative integer; received 0x2a");
 });
 
-test("the command replays this file, with what else was set", () => {
+test("the replay command includes the file and the other settings", () => {
   vi.stubEnv("CONCLAVE_SEEDS", "9");
   vi.stubEnv("CONCLAVE_STEPS", "50");
   const command = replayCommand(41);

@@ -10,7 +10,7 @@ function expiring(deadlineMs: number, onDeadline: () => void): Expiring {
 }
 
 describe("deadline wheel", () => {
-  test("at rest it has no timer, unless something is waited for", () => {
+  test("rest cancels the timer unless a deadline is pending", () => {
     const virtual = new VirtualClock();
     let timers = 0;
     const clock: Clock = {
@@ -40,7 +40,7 @@ describe("deadline wheel", () => {
     expect([fired, timers]).toEqual([1, 0]);
   });
 
-  test("each fires once, never early, at most a tick late, near ones and those of later revolutions", () => {
+  test("each deadline fires once, never early and at most a tick late, in any revolution", () => {
     const prng = seededPrng(testSeed(5));
     const clock = new VirtualClock();
     const wheel = new DeadlineWheel(clock);
@@ -77,7 +77,7 @@ describe("deadline wheel", () => {
     expect(fired).toEqual(["early"]);
   });
 
-  test("one deadline may take another with it", () => {
+  test("a deadline's callback may remove another deadline", () => {
     const clock = new VirtualClock();
     const wheel = new DeadlineWheel(clock);
     const fired: string[] = [];
@@ -107,7 +107,7 @@ describe("grpc-timeout", () => {
     expect(parseTimeoutMs(text)).toBeCloseTo(ms, 9);
   });
 
-  test("what is formatted is never shorter than asked, and has eight digits at most", () => {
+  test("a formatted timeout is never shorter than requested, and has at most eight digits", () => {
     const prng = seededPrng(9);
     for (let round = 0; round < 1_000; round += 1) {
       const ms = (prng.nextUint32() / 2 ** 32) * 10 ** nextBelow(prng, 12);
@@ -120,7 +120,7 @@ describe("grpc-timeout", () => {
 });
 
 describe("grpc-message", () => {
-  test("any text survives, and travels as plain ASCII without spaces at its ends", () => {
+  test("any text survives a round trip, encoded as ASCII without leading or trailing spaces", () => {
     for (const text of ["", "plain", "50% off", " ends ", "ö€😀", "a\r\nb\0", "%41"]) {
       const encoded = encodeGrpcMessage(text);
       expect(encoded).toMatch(/^$|^[\x21-\x7e]([\x20-\x7e]*[\x21-\x7e])?$/);
@@ -128,12 +128,12 @@ describe("grpc-message", () => {
     }
   });
 
-  test("what is no encoding is kept as it is", () => {
+  test("invalid escapes are kept", () => {
     expect(decodeGrpcMessage("100% %zz %4")).toBe("100% %zz %4");
   });
 });
 
-test("a token bucket allows its burst, then its rate; work earns some back, never above the burst", () => {
+test("a token bucket allows its burst and then its rate, and earns tokens up to the burst", () => {
   const clock = new VirtualClock();
   const bucket = new TokenBucket({ burst: 3, perSecond: 2 }, clock);
   const take = (count: number): boolean[] => Array.from({ length: count }, () => bucket.take());

@@ -23,11 +23,11 @@ function ask(client: RawClient, id: number, path: string, body = message("x")): 
   );
 }
 
-/** Asks for an answer of so many octets. */
+/** Requests a response of the given size. */
 const askFor = (client: RawClient, id: number, octets: number): void =>
   ask(client, id, "/t.S/Large", message(String(octets)));
 
-/** A client whose windows never close: what it does not read waits on its socket. */
+/** A client with unlimited windows, so that unread output waits on its socket. */
 function openClient(options: Parameters<typeof greetedClient>[0] = {}): RawClient {
   const client = greetedClient(options);
   client.server.unary("/t.S/Large", (call, body) => {
@@ -38,7 +38,7 @@ function openClient(options: Parameters<typeof greetedClient>[0] = {}): RawClien
   return client;
 }
 
-/** The peer reads what is on its way, and no more. */
+/** The peer reads only the pending input. */
 function readSome({ peer, say }: RawClient): void {
   peer.readOnce();
   say();
@@ -47,7 +47,7 @@ function readSome({ peer, say }: RawClient): void {
 const octetsOf = (peer: RawPeer, id: number): number =>
   peer.of(FrameType.DATA, id).reduce((sum, { payload }) => sum + payload.length, 0);
 
-test("large answers that wait side by side arrive whole, once the client reads", () => {
+test("concurrent large responses arrive intact once the client reads", () => {
   const client = openClient();
   client.peer.stopReading();
   for (const id of [1, 3]) askFor(client, id, 40 * MIB);
@@ -57,7 +57,7 @@ test("large answers that wait side by side arrive whole, once the client reads",
   expect(client.server.outputBudget.bytes).toBe(0);
 });
 
-test("an open stream is heard and answered while the client takes in a long answer slowly", () => {
+test("an open stream is served while the client slowly reads a large response", () => {
   const client = openClient();
   client.say(client.peer.headers(1, END_HEADERS, requestFields("/t.S/Chat")));
   client.peer.stopReading();
@@ -70,7 +70,7 @@ test("an open stream is heard and answered while the client takes in a long answ
   expect(octetsOf(client.peer, 3)).toBeLessThan(60 * MIB);
 });
 
-test("a stream that was told to stop goes on in its turn, not at the end of a long answer", () => {
+test("a blocked stream resumes in its turn, without waiting for a large response to end", () => {
   const client = openClient();
   let sent = 0;
   client.server.stream("/t.S/Watch", (stream) => {
@@ -90,7 +90,7 @@ test("a stream that was told to stop goes on in its turn, not at the end of a lo
   expect(octetsOf(client.peer, 1)).toBeLessThan(60 * MIB);
 });
 
-test("an answer in pieces is made as the client reads it", () => {
+test("a response in pieces is produced as the client reads it", () => {
   const client = openClient();
   const PIECE = 100 * KIB;
   let made = 0;
@@ -118,7 +118,7 @@ test("an answer in pieces is made as the client reads it", () => {
   expect(client.peer.fieldsOf(1)).toContain("grpc-status: 0");
 });
 
-test("an answer in pieces that fails ends with the status, at once", () => {
+test("a response in pieces that fails ends with its status immediately", () => {
   const client = openClient();
   client.server.unary("/t.S/Pieces", (call) => {
     call.replyInPieces(10 * MIB);
@@ -135,7 +135,7 @@ test("an answer in pieces that fails ends with the status, at once", () => {
   expect(client.peer.body(3)).toEqual(message("x"));
 });
 
-test("many large answers that are asked for at once are made as the client reads them", () => {
+test("many concurrent large responses are produced as the client reads them", () => {
   const client = openClient();
   let made = 0;
   const answer = (call: UnaryCall): void => {
@@ -157,7 +157,7 @@ test("many large answers that are asked for at once are made as the client reads
   for (const id of ids) expect(octetsOf(client.peer, id)).toBe(100 * KIB + 5);
 });
 
-test("a call that waits for room is told when nobody waits for its answer any more", () => {
+test("a call that waits for room is notified when it is cancelled", () => {
   const client = openClient();
   const ended: boolean[] = [];
   client.server.unary("/t.S/Get", (call) => {
@@ -177,7 +177,7 @@ test("a call that waits for room is told when nobody waits for its answer any mo
   expect(ended).toEqual([true, true, true]);
 });
 
-test("a client that asks without reading is not heard any more, and is cut in the end", () => {
+test("a client that sends requests without reading is paused, and eventually disconnected", () => {
   const client = openClient({ limits: { outputFullBytes: 300_000, concurrentStreamsMax: 1e6 } });
   let asked = 0;
   client.server.unary("/t.S/Ask", (call) => {

@@ -19,7 +19,7 @@ import { ConnectionFault, Flag, FrameType, PREFACE, Setting } from "./frame.ts";
 import { HpackDecoder } from "./hpack.ts";
 import { clockTurn } from "./turn.ts";
 
-/** Seeds of each test. Count. */
+/** Number of seeds per test. */
 const SEEDS = Number(process.env.CONCLAVE_SEEDS ?? 100);
 
 /** Runs the seeds, and names the one that failed. */
@@ -40,7 +40,7 @@ function randomBytes(prng: Prng, lengthMax: number): Buffer {
   );
 }
 
-/** A frame that is in order, mostly, so that the fuzz gets past the first check. */
+/** A mostly valid frame, so that the input gets past the first check. */
 function plausibleFrame(prng: Prng, peer: RawPeer, nextId: () => number): Buffer {
   const id = nextChance(prng, 0.7) ? 1 + 2 * nextBelow(prng, 20) : nextId();
   switch (nextBelow(prng, 12)) {
@@ -85,7 +85,7 @@ function plausibleFrame(prng: Prng, peer: RawPeer, nextId: () => number): Buffer
   }
 }
 
-/** Flips, drops and repeats octets. */
+/** Flips, drops and repeats bytes. */
 function mutate(prng: Prng, bytes: Buffer): Buffer {
   const mutated = Buffer.from(bytes);
   for (let count = nextBelow(prng, 3); count > 0 && mutated.length > 0; count -= 1) {

@@ -127,7 +127,7 @@ describe("RFC 7541 Appendix C decodes as printed", () => {
   });
 });
 
-describe("what a peer must not send is COMPRESSION_ERROR (RFC 9113 4.3)", () => {
+describe("an invalid block is COMPRESSION_ERROR (RFC 9113 4.3)", () => {
   test.each([
     ["RFC 7541 6.1: index 0", "80"],
     ["RFC 7541 2.3.3: an index beyond both tables", "be"],
@@ -169,7 +169,7 @@ describe("decoder", () => {
     expect(decodeWith(decoder, bytes("be"))).toEqual(["a: c"]);
   });
 
-  test("a list over the limit is cut short, but the table goes on", () => {
+  test("a list over the limit is truncated, but the table is still updated", () => {
     const decoder = new HpackDecoder({ headerListBytesMax: 16_384, headerListPairsMax: 2 });
     expect(decodeWith(decoder, bytes("82 84 400161 0162"))).toHaveLength(2);
     expect(decoder.overflowed).toBe(true);
@@ -202,7 +202,7 @@ describe("encoder", () => {
     fc.constantFrom("field", "passingField", "secretField"),
   );
 
-  test("whatever it encodes decodes to the same, across blocks and table sizes", () => {
+  test("blocks survive a round trip, across table sizes", () => {
     const blocks = fc.array(
       fc.record({
         fields: fc.array(field, { maxLength: 12 }),
@@ -230,7 +230,7 @@ describe("encoder", () => {
     );
   });
 
-  test("a field that repeats is one octet from its second time on", () => {
+  test("a repeated field is encoded as one byte", () => {
     const encoder = new HpackEncoder();
     const sizes = [1, 2, 3].map(() => {
       encoder.begin();
@@ -248,7 +248,7 @@ describe("encoder", () => {
   });
 });
 
-test("Huffman: every octet string survives, and lengths are announced right", () => {
+test("Huffman: every byte string survives a round trip, with the computed length", () => {
   const prng = seededPrng(11);
   for (let round = 0; round < 300; round += 1) {
     const length = prng.nextUint32() % 64;

@@ -37,7 +37,7 @@ function ask(client: RawClient, id: number, path: string, body: Buffer = message
 }
 
 describe("messageBytesMax", () => {
-  test("is checked on the prefix, before the message comes", () => {
+  test("is checked against the prefix, before the message arrives", () => {
     const client = greetedClient({ limits: { messageBytesMax: 100 } });
     client.say(
       client.peer.headers(1, END_HEADERS, requestFields("/t.S/Echo")),
@@ -48,7 +48,7 @@ describe("messageBytesMax", () => {
     expect(client.peer.fieldsOf(1)).toContain("grpc-status: 8");
   });
 
-  test("allows exactly as much", () => {
+  test("allows a message of exactly that size", () => {
     const client = greetedClient({ limits: { messageBytesMax: 100 } });
     ask(client, 1, "/t.S/Echo", message("x".repeat(100)));
     expect(client.peer.body(1)).toHaveLength(105);
@@ -56,7 +56,7 @@ describe("messageBytesMax", () => {
 });
 
 describe("headers", () => {
-  test("headerListBytesMax: more is RESOURCE_EXHAUSTED, and the connection goes on", () => {
+  test("headerListBytesMax: more is RESOURCE_EXHAUSTED, and the connection stays open", () => {
     const client = greetedClient({ limits: { headerListBytesMax: 1_000 } });
     const fields = requestFields("/t.S/Echo", [["x", "y".repeat(1_000)]]);
     client.say(client.peer.headers(1, END_HEADERS | END_STREAM, fields));
@@ -78,7 +78,7 @@ describe("headers", () => {
     expect(announced[Setting.MAX_CONCURRENT_STREAMS]).toBe(1_000);
   });
 
-  test("a hundred fields that proxies and tracing add are taken, and long ones", () => {
+  test("a hundred proxy and tracing headers are accepted, including long ones", () => {
     const client = greetedClient();
     const extra = Array.from(
       { length: 100 },
@@ -122,7 +122,7 @@ describe("headers", () => {
 });
 
 describe("streams", () => {
-  test("concurrentStreamsMax: more is REFUSED_STREAM, and room comes back", () => {
+  test("concurrentStreamsMax: more is REFUSED_STREAM until a stream ends", () => {
     const client = greetedClient({ limits: { concurrentStreamsMax: 2 } });
     for (const id of [1, 3, 5]) ask(client, id, NEVER);
     expect(client.peer.resets(5)).toEqual([ErrorCode.REFUSED_STREAM]);
@@ -147,7 +147,7 @@ describe("streams", () => {
     expectCut(client, CALM, "too many resets");
   });
 
-  test("resets: 50 in a second go on for ever", () => {
+  test("resets: 50 per second are allowed indefinitely", () => {
     const client = greetedClient({ limits: { resets: { burst: 50, perSecond: 50 } } });
     for (let count = 0; count < 500; count += 1) {
       const id = count * 2 + 1;
@@ -160,7 +160,7 @@ describe("streams", () => {
     expect(client.peer.goAway).toBeNull();
   });
 
-  test("resets: a reset that came with its request did not wait for the answer, and counts", () => {
+  test("resets: a reset that arrives with its request is counted", () => {
     const client = greetedClient({ limits: { resets } });
     for (let count = 0; count <= 200; count += 1) {
       const id = count * 2 + 1;
@@ -173,7 +173,7 @@ describe("streams", () => {
     expectCut(client, CALM, "too many resets");
   });
 
-  test("resets: calls that were waited for are given up by the thousand, again and again", () => {
+  test("resets: thousands of pending calls can be cancelled repeatedly", () => {
     const client = greetedClient({ limits: { resets } });
     let next = 1;
     for (let round = 0; round < 10; round += 1) {
@@ -188,7 +188,7 @@ describe("streams", () => {
     expect(client.peer.body(next)).toEqual(message("x"));
   });
 
-  test("resets: thousands of calls that both sides end at their deadline are no flood", () => {
+  test("resets: thousands of calls that both sides end at their deadline are not a flood", () => {
     const client = greetedClient({ limits: { concurrentStreamsMax: 5_000 } });
     const ids = Array.from({ length: 5_000 }, (_, at) => at * 2 + 1);
     const fields = requestFields(NEVER, [["grpc-timeout", "100m"]]);
@@ -204,7 +204,7 @@ describe("streams", () => {
     expect(client.peer.goAway).toBeNull();
   });
 
-  test("faults: those that make us reset end the connection (MadeYouReset, CVE-2025-8671)", () => {
+  test("faults: too many stream errors end the connection (MadeYouReset, CVE-2025-8671)", () => {
     const client = greetedClient();
     for (let count = 0; count <= 200; count += 1) {
       const id = count * 2 + 1;
@@ -236,7 +236,7 @@ describe("controlFrames: a flood ends the connection", () => {
     expectCut(client, CALM, "too many control frames");
   });
 
-  test("WINDOW_UPDATEs of a client that does work are none", () => {
+  test("WINDOW_UPDATEs of an active client are not a flood", () => {
     const client = greetedClient();
     for (let count = 0; count < 3_000; count += 1) {
       ask(client, count * 2 + 1, "/t.S/Echo");
@@ -246,7 +246,7 @@ describe("controlFrames: a flood ends the connection", () => {
   });
 });
 
-/** Asks for an answer that does not fit into the windows, of which a part has to be waited for. */
+/** Requests a response that exceeds the windows, so that part of it is queued. */
 function askForMuch(client: RawClient, octets: number): void {
   client.say(settings([Setting.INITIAL_WINDOW_SIZE, 0]));
   client.say(client.peer.headers(1, END_HEADERS, requestFields("/t.S/Echo")));
@@ -260,8 +260,8 @@ function askForMuch(client: RawClient, octets: number): void {
 const widened = (octets: number) =>
   [0, 1].map((id) => frame(FrameType.WINDOW_UPDATE, 0, id, uint32(octets)));
 
-describe("a client that reads a long answer piece by piece", () => {
-  test("may say so with every piece: WINDOW_UPDATEs of its size are no flood", () => {
+describe("a client that reads a large response in pieces", () => {
+  test("may send a WINDOW_UPDATE for every piece", () => {
     const client = greetedClient({ limits: { controlFrames: { burst: 20, perSecond: 1 } } });
     askForMuch(client, 800_000);
     for (let read = 0; read < 800_000 + 5; read += 4_096) client.say(...widened(4_096));
@@ -269,14 +269,14 @@ describe("a client that reads a long answer piece by piece", () => {
     expect(client.peer.body(1)).toHaveLength(800_005);
   });
 
-  test("is cut when the pieces are of an octet (CVE-2019-9511)", () => {
+  test("is disconnected if the pieces are single bytes (CVE-2019-9511)", () => {
     const client = greetedClient();
     askForMuch(client, 10_000);
     for (let read = 0; read < 600; read += 1) client.say(...widened(1));
     expectCut(client, CALM, "too many control frames");
   });
 
-  test("may measure the way with a PING after each piece, as grpc-go does", () => {
+  test("may send a bandwidth probe after each piece, as grpc-go does", () => {
     const client = greetedClient();
     askForMuch(client, 800_000);
     for (let read = 0; read < 800_000 + 5; read += 65_536) {
@@ -291,7 +291,7 @@ describe("a client that reads a long answer piece by piece", () => {
 describe("pings", () => {
   const ping = frame(FrameType.PING, 0, 0, Buffer.alloc(8));
 
-  test("pingIntervalMinMs: three that come too soon end the connection, as grpc-go does", () => {
+  test("pingIntervalMinMs: three early PINGs end the connection, as in grpc-go", () => {
     const client = greetedClient();
     for (let count = 0; count < 4; count += 1) {
       client.say(ping);
@@ -300,7 +300,7 @@ describe("pings", () => {
     expectCut(client, CALM, "too_many_pings");
   });
 
-  test("one in five seconds, or any with work in between, is welcome", () => {
+  test("a PING is allowed every five seconds, or after any response", () => {
     const client = greetedClient();
     for (let count = 0; count < 10; count += 1) {
       client.say(ping);
@@ -313,7 +313,7 @@ describe("pings", () => {
     expect(client.peer.goAway).toBeNull();
   });
 
-  test("a PING beside answers measures the way, and is answered a little later; one into silence at once", () => {
+  test("a PING is acknowledged after a short delay on a busy connection, and immediately on an idle one", () => {
     const client = greetedClient();
     const answered = () => client.peer.of(FrameType.PING).length;
     ask(client, 1, "/t.S/Echo");
@@ -325,7 +325,7 @@ describe("pings", () => {
     expect(answered()).toBe(2);
   });
 
-  test("a PING that has waited a little is answered with the next answer, not by itself", () => {
+  test("a deferred PING is acknowledged together with the next response", () => {
     const client = greetedClient();
     const answered = () => client.peer.of(FrameType.PING).length;
     ask(client, 1, "/t.S/Echo");
@@ -340,7 +340,7 @@ describe("pings", () => {
     expect(answered()).toBe(1);
   });
 
-  test("a PING beside much data is answered at once: the peer's windows follow from how long that took", () => {
+  test("a PING during a large transfer is acknowledged immediately, because it determines the peer's windows", () => {
     const client = greetedClient();
     const answered = () => client.peer.of(FrameType.PING).length;
     const quarter = message("x".repeat(PING_MEASURED_BYTES / 4));
@@ -355,7 +355,7 @@ describe("pings", () => {
     expect(answered()).toBe(2);
   });
 
-  test("no more than eight PINGs wait to be answered", () => {
+  test("at most eight PINGs are deferred", () => {
     const client = greetedClient();
     const answered = () => client.peer.of(FrameType.PING).length;
     for (let count = 1; count < LATE_PINGS_MAX; count += 1) {
@@ -368,7 +368,7 @@ describe("pings", () => {
     expect(answered()).toBe(LATE_PINGS_MAX);
   });
 
-  test("a connection that ends answers no PING any more", () => {
+  test("a closed connection acknowledges no deferred PINGs", () => {
     const client = greetedClient();
     ask(client, 1, "/t.S/Echo");
     client.say(ping);
@@ -377,7 +377,7 @@ describe("pings", () => {
     expect(client.peer.of(FrameType.PING)).toEqual([]);
   });
 
-  test("keepaliveTimeMs and keepaliveTimeoutMs: a silent peer is asked, then given up", () => {
+  test("keepaliveTimeMs and keepaliveTimeoutMs: an idle peer is pinged, then disconnected", () => {
     const client = greetedClient({ limits: { keepaliveTimeMs: 1_000, keepaliveTimeoutMs: 500 } });
     client.clock.advance(1_000);
     const [probe] = client.peer.of(FrameType.PING);
@@ -392,7 +392,7 @@ describe("pings", () => {
 });
 
 describe("output", () => {
-  test("outputBytesMax: a client that never reads is cut, with bounded memory", () => {
+  test("outputBytesMax: a client that never reads is disconnected, with bounded memory", () => {
     const client = greetedClient({
       limits: { outputBytesMax: 1_000_000, outputHighWaterBytes: 100_000 },
     });
@@ -421,7 +421,7 @@ describe("output", () => {
 });
 
 describe("connections", () => {
-  test("handshakeTimeoutMs: a preface that does not come", () => {
+  test("handshakeTimeoutMs: a connection without a preface is closed", () => {
     const client = rawClient();
     client.clock.advance(9_999);
     client.say(PREFACE); // and no SETTINGS
@@ -429,7 +429,7 @@ describe("connections", () => {
     expectCut(client, ErrorCode.SETTINGS_TIMEOUT, "timed out waiting for SETTINGS");
   });
 
-  test("connectionsMax: one more is closed as it comes, and room comes back", () => {
+  test("connectionsMax: further connections are closed until one ends", () => {
     let refused = 0;
     const onRefused = (): void => {
       refused += 1;

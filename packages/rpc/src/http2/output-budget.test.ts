@@ -4,7 +4,7 @@ import { OutputBudget, type OutputHolder } from "./output-budget.ts";
 import { clockTurn } from "./turn.ts";
 
 const KIB = 1024;
-/** What may wait. */
+/** The limit. */
 const MAX = 1_000 * KIB;
 
 function fixture() {
@@ -12,7 +12,7 @@ function fixture() {
   clock.advance(60_000);
   const budget = new OutputBudget(MAX, clock, clockTurn(clock));
   const cut: string[] = [];
-  /** A peer that took something so long ago, for which buffers of these sizes wait. */
+  /** A peer that last accepted output this long ago, with queued buffers of these sizes. */
   const holder = (name: string, tookMsAgo: number, ...buffers: Buffer[]): OutputHolder => {
     const it: OutputHolder = {
       heldBytes: 0,
@@ -31,7 +31,7 @@ function fixture() {
 
 const buffer = (kib: number): Buffer => Buffer.allocUnsafeSlow(kib * KIB);
 
-test("over the limit those that took nothing for long are cut first, then who holds the most", () => {
+test("above the limit, stalled peers are disconnected first, then those that hold the most", () => {
   const { budget, cut, holder, endTurn } = fixture();
   holder("deaf", 10_000, buffer(100), buffer(100));
   holder("greedy", 10, ...Array.from({ length: 9 }, () => buffer(100)));
@@ -45,7 +45,7 @@ test("over the limit those that took nothing for long are cut first, then who ho
   expect(budget.bytes).toBe(280 * KIB);
 });
 
-test("one answer may be larger than the limit, two may not", () => {
+test("one response may exceed the limit, but two may not", () => {
   const { cut, holder, endTurn } = fixture();
   holder("one", 0, buffer(5_000));
   endTurn();
@@ -55,7 +55,7 @@ test("one answer may be larger than the limit, two may not", () => {
   expect(cut).toEqual(["one"]);
 });
 
-test("an event that waits for many watchers counts once", () => {
+test("an event that is queued for many watchers counts once", () => {
   const { budget, cut, holder, endTurn } = fixture();
   const event = buffer(900);
   const watchers = Array.from({ length: 50 }, (_, at) => holder(`${at}`, 0, event));

@@ -21,7 +21,7 @@ function open(client: RawClient, id: number, path = CHAT): void {
   client.say(client.peer.headers(id, END_HEADERS, requestFields(path)));
 }
 
-/** That the connection still serves. */
+/** Asserts that the connection still works. */
 function expectAlive(client: RawClient, id: number): void {
   const { peer } = client;
   const body = message("alive");
@@ -35,7 +35,7 @@ function expectAlive(client: RawClient, id: number): void {
 
 type Case = readonly [string, (client: RawClient) => void];
 
-describe("what must be tolerated", () => {
+describe("tolerated input", () => {
   const cases: readonly Case[] = [
     ["4.1: unknown frame types are ignored", (c) => c.say(frame(0xee, 0xff, 7, Buffer.alloc(10)))],
     [
@@ -110,7 +110,7 @@ describe("what must be tolerated", () => {
     expectAlive(client, 101);
   });
 
-  test("4.1: frames may come an octet at a time", () => {
+  test("4.1: frames may arrive one byte at a time", () => {
     const client = rawClient();
     const { peer } = client;
     const bytes = Buffer.concat([
@@ -124,14 +124,14 @@ describe("what must be tolerated", () => {
   });
 });
 
-describe("what we must do", () => {
+describe("required behavior", () => {
   test("3.4: our first frame is SETTINGS, and theirs is acknowledged (6.5.3)", () => {
     const { peer } = greetedClient();
     expect(peer.frames[0]).toMatchObject({ type: FrameType.SETTINGS, flags: 0 });
     expect(peer.of(FrameType.SETTINGS).at(-1)!.flags).toBe(Flag.ACK);
   });
 
-  test("6.7: PING is answered with the same payload, an answer is not answered", () => {
+  test("6.7: a PING is acknowledged with the same payload, and an acknowledgement is not", () => {
     const client = greetedClient();
     client.say(frame(FrameType.PING, 0, 0, Buffer.from("12345678")));
     client.say(frame(FrameType.PING, Flag.ACK, 0, Buffer.from("87654321")));
@@ -141,7 +141,7 @@ describe("what we must do", () => {
     ]);
   });
 
-  test("6.9.2: INITIAL_WINDOW_SIZE moves open streams, below zero, and DATA waits for it", () => {
+  test("6.9.2: INITIAL_WINDOW_SIZE adjusts open streams, even below zero, and DATA waits", () => {
     const client = greetedClient();
     const { peer } = client;
     open(client, 1);
@@ -175,7 +175,7 @@ describe("what we must do", () => {
     expect(peer.body(3)).toHaveLength(3 * 16_005);
   });
 
-  test("6.5.3: HEADER_TABLE_SIZE of the peer is kept, with the size update it is owed (RFC 7541 4.2)", () => {
+  test("6.5.3: the peer's HEADER_TABLE_SIZE is honored, with a size update (RFC 7541 4.2)", () => {
     const client = greetedClient();
     const { peer } = client;
     expectAlive(client, 1);
@@ -190,7 +190,7 @@ describe("what we must do", () => {
     ]);
   });
 
-  test("6.8: a drained connection serves what is open, refuses what is new, and closes", async () => {
+  test("6.8: a draining connection serves open streams, refuses new ones, and closes", async () => {
     const client = greetedClient();
     const { peer, server } = client;
     open(client, 1);

@@ -21,7 +21,7 @@ function open(client: RawClient, id: number, path = CHAT): void {
   client.say(client.peer.headers(id, END_HEADERS, requestFields(path)));
 }
 
-/** That the connection still serves. */
+/** Asserts that the connection still works. */
 function expectAlive(client: RawClient, id: number): void {
   const { peer } = client;
   const body = message("alive");
@@ -208,7 +208,7 @@ describe("a connection error ends the connection with GOAWAY (RFC 9113 5.4.1)", 
   }
 });
 
-describe("a stream error resets the stream and leaves the connection (RFC 9113 5.4.2)", () => {
+describe("a stream error resets the stream and keeps the connection (RFC 9113 5.4.2)", () => {
   const headers = (fields: readonly (readonly [string, string])[]) => (c: RawClient) =>
     c.say(c.peer.headers(1, END_HEADERS | END_STREAM, fields));
   const without = (name: string) => requestFields(ECHO).filter(([field]) => field !== name);
@@ -389,7 +389,7 @@ describe("a stream error resets the stream and leaves the connection (RFC 9113 5
     expectAlive(client, 3);
   });
 
-  test("6.9: what is read counts at once, and the connection's window is given back by halves", () => {
+  test("6.9: the connection window is replenished once half of it is consumed", () => {
     const client = greetedClient({ limits: { connectionWindowBytes: 65_535 } });
     const flood = Array.from({ length: 5 }, () =>
       frame(FrameType.DATA, 0, 1, message("x".repeat(16_379))),

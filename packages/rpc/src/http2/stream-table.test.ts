@@ -20,7 +20,7 @@ test.each([3, 40, 3_000])("a table agrees with a Map while up to %i streams are 
   expect(table.values()).toEqual(open.map((id) => `stream ${id}`));
 });
 
-test("an id that is not open finds nothing and deletes nothing, though it has the place of one that is", () => {
+test("an unknown id is not found or deleted, even if it shares a slot with an open stream", () => {
   const table = new StreamTable<string>();
   const last = 2 ** 31 - 1;
   table.add(1, "first");

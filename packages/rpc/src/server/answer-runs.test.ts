@@ -6,7 +6,7 @@ import { frame, message, type RawPeer, rawPeer, requestFields } from "../testing
 import { AnswerRuns, EARLY_ANSWERS_MIN } from "./answer-runs.ts";
 import { createRpcServer } from "./server.ts";
 
-/** Two peers of a server whose calls wait to be answered by the test, and whose turn ends when the test says so. */
+/** Two peers of a server. The test answers their calls and ends each turn. */
 function fixture() {
   const clock = new VirtualClock();
   const calls: UnaryCall[] = [];
@@ -43,7 +43,7 @@ function fixture() {
 
 const ANSWER = Buffer.from("!");
 
-test("many answers to one connection leave when the next is answered, before the turn ends", () => {
+test("a long run of responses is flushed when another connection is answered", () => {
   const { connect, ask, endTurn, hasAnswer } = fixture();
   const [first, second] = [connect(), connect()];
   const ofFirst = ask(first, EARLY_ANSWERS_MIN);
@@ -57,7 +57,7 @@ test("many answers to one connection leave when the next is answered, before the
   expect(hasAnswer(second, 1)).toBe(true);
 });
 
-test("a few answers wait for the end of the turn: a write for each would cost more than it brings", () => {
+test("a short run of responses waits for the end of the turn", () => {
   const { connect, ask, endTurn, hasAnswer } = fixture();
   const peers = [connect(), connect(), connect()];
   const calls = peers.flatMap((peer) => ask(peer, EARLY_ANSWERS_MIN - 1));
@@ -67,7 +67,7 @@ test("a few answers wait for the end of the turn: a write for each would cost mo
   expect(peers.map((peer) => hasAnswer(peer, 1))).toEqual([true, true, true]);
 });
 
-test("answers that left with an earlier turn do not count", () => {
+test("responses of an earlier turn do not count", () => {
   const { connect, ask, endTurn, hasAnswer } = fixture();
   const [first, second] = [connect(), connect()];
   const [last, ...before] = ask(first, EARLY_ANSWERS_MIN).reverse();
@@ -80,7 +80,7 @@ test("answers that left with an earlier turn do not count", () => {
   expect(hasAnswer(first, 2 * EARLY_ANSWERS_MIN - 1)).toBe(true);
 });
 
-test("a connection that is gone is neither written to nor kept", () => {
+test("a closed connection is neither flushed nor retained", () => {
   const runs = new AnswerRuns();
   const written: string[] = [];
   const [gone, other] = ["gone", "other"].map((name) => ({ flushEarly: () => written.push(name) }));

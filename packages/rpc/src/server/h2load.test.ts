@@ -1,4 +1,4 @@
-// A foreign client, as the benchmark drives it: right answers under load. Skipped where h2load is not installed.
+// Checks the responses to a third-party client under load, as in the benchmark. Skipped if h2load is not installed.
 import { execFile, execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";

@@ -37,7 +37,7 @@ function fixture(bytesPerTurn = 5_000) {
   return { intake, log, reader, say, endTurn, turns };
 }
 
-test("what a turn has room for is read at once; the rest in the next turns, in order, its sockets held back", () => {
+test("input beyond a turn's limit is read in later turns, in order, with its sockets paused", () => {
   const { reader, say, log, endTurn, turns } = fixture();
   const [a, b, c] = ["a", "b", "c"].map(reader) as [Reader, Reader, Reader];
   for (const each of [a, b, c]) say(each, 4_000);
@@ -49,7 +49,7 @@ test("what a turn has room for is read at once; the rest in the next turns, in o
   expect(turns).toHaveLength(0);
 });
 
-test("who asks for little never waits for who asks for much", () => {
+test("small requests never wait for large ones", () => {
   const { reader, say, log, endTurn } = fixture();
   const [much, little] = [reader("much"), reader("little")];
   for (let count = 0; count < 3; count++) say(much, 9_000);
@@ -59,14 +59,14 @@ test("who asks for little never waits for who asks for much", () => {
   expect(endTurn()).toEqual(["much9000"]);
 });
 
-test("a connection's bytes stay in order, small ones behind large ones", () => {
+test("a connection's small chunks do not overtake its large ones", () => {
   const { reader, say, endTurn } = fixture();
   const a = reader("a");
   for (const bytes of [9_000, 8_000, 10]) say(a, bytes);
   expect([endTurn(), endTurn()]).toEqual([["a9000", "a8000"], ["a10"]]);
 });
 
-test("what a reader that is gone left behind is dropped", () => {
+test("the queued input of a closed reader is discarded", () => {
   const { intake, reader, say, log, endTurn } = fixture();
   const [a, b] = [reader("a"), reader("b")];
   for (const each of [a, b, a]) say(each, 9_000);
@@ -76,7 +76,7 @@ test("what a reader that is gone left behind is dropped", () => {
   expect(intake.waitingCount).toBe(0);
 });
 
-test("a server takes in a crowd by turns, and answers all of it", () => {
+test("a server reads a burst over several turns, and answers all of it", () => {
   const client = greetedClient({ limits: { turnIntakeBytesMax: 2_000 } });
   const calls = Array.from({ length: 40 }, (_, at) => 1 + 2 * at);
   for (const id of calls) {

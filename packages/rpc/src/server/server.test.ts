@@ -41,7 +41,7 @@ describe("requests (gRPC over HTTP/2)", () => {
     }
   });
 
-  test("another method than POST is HTTP status 405", () => {
+  test("a method other than POST is HTTP status 405", () => {
     expect(refused(replaced(":method", "GET"))[0]).toBe(":status: 405");
   });
 
@@ -49,7 +49,7 @@ describe("requests (gRPC over HTTP/2)", () => {
     ["/x.Y/Z", "unknown service x.Y"],
     ["/t.S/Nope", "unknown method Nope for service t.S"],
     ["nonsense", 'malformed method name: "nonsense"'],
-  ])("%s is UNIMPLEMENTED in the words of grpc-go", (path, text) => {
+  ])("%s is UNIMPLEMENTED with grpc-go's text", (path, text) => {
     const fields = refused(requestFields(path));
     expect(fields).toContain("grpc-status: 12");
     expect(fields).toContain(`grpc-message: ${text}`);
@@ -89,7 +89,7 @@ describe("requests (gRPC over HTTP/2)", () => {
     if (encoding === "gzip") expect(fields).toContain("grpc-accept-encoding: identity");
   });
 
-  test("a message may come in any pieces", () => {
+  test("a message may be split at any byte", () => {
     const client = greetedClient();
     const body = message("in pieces");
     client.say(client.peer.headers(1, END_HEADERS, requestFields(ECHO)));
@@ -110,7 +110,7 @@ describe("requests (gRPC over HTTP/2)", () => {
     expect(client.peer.body(1)).toEqual(body);
   });
 
-  test("metadata reaches the handler, and comes back in head and trailers", () => {
+  test("metadata reaches the handler, and is returned in headers and trailers", () => {
     const client = greetedClient();
     let seen: unknown[] = [];
     client.server.unary("/t.S/Meta", (call) => {
@@ -149,7 +149,7 @@ describe("requests (gRPC over HTTP/2)", () => {
 });
 
 describe("unary calls", () => {
-  test("answers of one turn leave in one write", () => {
+  test("the responses of one turn are sent in one write", () => {
     const client = greetedClient();
     const before = client.peer.frames.length;
     const chunksBefore = client.peer.chunks;
@@ -164,7 +164,7 @@ describe("unary calls", () => {
     ]);
   });
 
-  test("an answer before the end of the request is followed by RST_STREAM NO_ERROR (RFC 9113 8.1)", () => {
+  test("a response before the end of the request is followed by RST_STREAM NO_ERROR (RFC 9113 8.1)", () => {
     const client = greetedClient();
     client.say(client.peer.headers(1, END_HEADERS, requestFields(ECHO)));
     client.say(frame(FrameType.DATA, 0, 1, message("x")));
@@ -173,7 +173,7 @@ describe("unary calls", () => {
     expect(client.server.callCount).toBe(0);
   });
 
-  test("an end of the request in the same turn spares the reset", () => {
+  test("there is no reset if the request ends in the same turn", () => {
     const client = greetedClient();
     client.say(
       client.peer.headers(1, END_HEADERS, requestFields(ECHO)),
@@ -205,7 +205,7 @@ describe("unary calls", () => {
   });
 
   test.each(["reset", "disconnect", "deadline"])(
-    "on %s the handler is told, and its answer is dropped",
+    "on %s the handler is notified, and its response is discarded",
     (how) => {
       const client = greetedClient();
       const calls: UnaryCall[] = [];
@@ -262,7 +262,7 @@ describe("unary calls", () => {
     expect(() => client.clock.advance(0)).toThrow("answered exactly once");
   });
 
-  test("a large answer waits for the window and is whole", () => {
+  test("a large response waits for the window and arrives intact", () => {
     const client = greetedClient();
     const large = Buffer.alloc(200_000, "L");
     client.server.unary("/t.S/Large", (call) => call.reply(large));
@@ -305,7 +305,7 @@ describe("streams", () => {
     return { client, stream: opened!, seen };
   }
 
-  test("headers leave when the stream is accepted, before any message", () => {
+  test("headers are sent when the stream is accepted, before any message", () => {
     const { client } = streaming();
     expect(client.peer.of(FrameType.HEADERS, 1)).toHaveLength(1);
   });
@@ -326,7 +326,7 @@ describe("streams", () => {
     expect(seen).not.toContain("cancel");
   });
 
-  test("send says false above the high-water mark, and onDrain follows", () => {
+  test("send returns false above the high-water mark, and onDrain follows", () => {
     const { client, stream, seen } = streaming();
     client.say(settings([Setting.INITIAL_WINDOW_SIZE, 0]));
     expect(stream.send(Buffer.alloc(900))).toBe(true);
@@ -342,7 +342,7 @@ describe("streams", () => {
     expect(seen).toEqual(["drain"]);
   });
 
-  test("a message in two pieces comes as one, and its first piece may be written over at once", () => {
+  test("a message in two parts arrives as one, and its first part may be reused immediately", () => {
     const { client, stream } = streaming();
     const first = Buffer.alloc(3);
     const rest = Buffer.from(" the same for all");
@@ -359,7 +359,7 @@ describe("streams", () => {
     expect(client.peer.body(1)).toEqual(Buffer.concat([...whole, message("alone")]));
   });
 
-  test("an end waits behind what was sent", () => {
+  test("the end of a stream follows its queued messages", () => {
     const { client, stream } = streaming();
     client.say(settings([Setting.INITIAL_WINDOW_SIZE, 0]));
     stream.send(Buffer.from("last words"));
@@ -371,7 +371,7 @@ describe("streams", () => {
     expect(client.peer.fieldsOf(1)).toContain("grpc-status: 0");
   });
 
-  test("pause withholds window, resume gives it back", () => {
+  test("pause withholds window updates, and resume sends them", () => {
     const { client, stream, seen } = streaming();
     stream.pause();
     client.say(frame(FrameType.DATA, 0, 1, message("x".repeat(900))));
@@ -407,7 +407,7 @@ describe("streams", () => {
   });
 });
 
-test("paths must be paths", () => {
+test("an invalid method path is rejected", () => {
   const clock = new VirtualClock();
   const server = createRpcServer({ clock, atTurnEnd: clockTurn(clock) });
   expect(() => server.unary("Echo", () => {})).toThrow(TypeError);

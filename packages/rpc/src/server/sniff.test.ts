@@ -87,7 +87,7 @@ describe("one port", () => {
     expect(posted).toBe("POST /v3 {}");
   });
 
-  test("tells them apart over TLS by ALPN, and without ALPN by the first bytes", async () => {
+  test("distinguishes them over TLS by ALPN, and otherwise by the first bytes", async () => {
     const port = await listenLocally(
       bothProtocols({ tls: { key: TEST_KEY, cert: TEST_CERTIFICATE } }),
     );
@@ -109,7 +109,7 @@ describe("one port", () => {
     silent.destroy();
   });
 
-  test("a unix socket serves as well", async () => {
+  test("also works on a Unix socket", async () => {
     const directory = mkdtempSync(join(tmpdir(), "conclave-rpc-"));
     ends.push(() => rmSync(directory, { recursive: true }));
     const path = join(directory, "s");
@@ -118,7 +118,7 @@ describe("one port", () => {
     expect(await echo(createChannel({ endpoints: [`unix:${path}`] }), "unix")).toBe("unix");
   });
 
-  test("the preface may come an octet at a time", async () => {
+  test("the preface may arrive one byte at a time", async () => {
     const port = await listenLocally(bothProtocols());
     const socket = connect(port, "127.0.0.1");
     socket.setNoDelay(true);
@@ -131,7 +131,7 @@ describe("one port", () => {
     socket.destroy();
   });
 
-  test("handshakeTimeoutMs: a socket that says nothing is closed", async () => {
+  test("handshakeTimeoutMs: a silent socket is closed", async () => {
     const clock = new VirtualClock();
     const listener = bothProtocols({ clock });
     const arrived = new Promise((resolve) => listener.once("connection", resolve));
@@ -142,7 +142,7 @@ describe("one port", () => {
     await gone;
   });
 
-  test("undecidedMax: one more that says nothing is closed as it comes", async () => {
+  test("undecidedMax: further silent sockets are closed immediately", async () => {
     const port = await listenLocally(bothProtocols({ undecidedMax: 1 }));
     const silent = connect(port, "127.0.0.1");
     await new Promise((resolve) => silent.once("connect", resolve));
@@ -154,7 +154,7 @@ describe("one port", () => {
     expect(await textOf((seen) => get(`http://127.0.0.1:${port}/y`, seen))).toBe("GET /y ");
   });
 
-  test("garbage in a TLS handshake harms nobody", async () => {
+  test("garbage in a TLS handshake does not affect other clients", async () => {
     const port = await listenLocally(
       bothProtocols({ tls: { key: TEST_KEY, cert: TEST_CERTIFICATE } }),
     );
@@ -169,7 +169,7 @@ describe("one port", () => {
   });
 });
 
-test("a port that speaks no HTTP/2 at all is named as the cause", async () => {
+test("the error says when a port does not support HTTP/2", async () => {
   const { createServer } = await import("node:net");
   const other = createServer((socket) => socket.end("220 smtp ready\r\n"));
   ends.push(() => other.close());

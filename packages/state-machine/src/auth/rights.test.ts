@@ -154,14 +154,14 @@ test.each([
   expect(rights.mayRunTxn(TxnRequest.create(txn), keysOfLease)).toBe(may);
 });
 
-test("no key on a lease is looked at where all of them lie in one range of the user", () => {
+test("a lease's keys are not checked individually if they all lie in one permitted range", () => {
   const member = new Member();
   member.grant(1n);
   const keys = () => member.machine.keysOnLease(1n);
   for (const key of ["b/5", "b/1", "b/9"]) member.put(key, "", { lease: 1n });
   const unread = { first: keys().first, last: keys().last, [Symbol.iterator]: () => fail() };
   expect(rights.mayWriteAll(unread)).toBe(true);
-  // Between the first and the last lies what the user may not write; whether a key is there decides.
+  // The bounds span a forbidden range, so the result depends on whether a key lies in it.
   member.put("w/1", "", { lease: 1n });
   expect(rights.mayWriteAll(keys())).toBe(true);
   member.put("c", "", { lease: 1n });

@@ -45,7 +45,7 @@ const forbid = (role: string, key: string, end = "") =>
 const enable = (user?: string) => change(AuthChange.ENABLE, Auth.AuthEnable, {}, user);
 const disable = (user?: string) => change(AuthChange.DISABLE, Auth.AuthDisable, {}, user);
 
-/** Users root and shop, of whom shop may do anything below shop/. */
+/** Users root and shop. The latter has full access to the prefix shop/. */
 function protect(): void {
   const steps = [
     addUser("root"),
@@ -60,8 +60,8 @@ function protect(): void {
   member.user = "root";
 }
 
-// Each as etcd answers it: server/auth/store.go.
-test("changes that make no sense are refused", () => {
+// The errors are those of etcd's server/auth/store.go.
+test("invalid changes are refused", () => {
   expect(addUser("")).toBe("userEmpty");
   expect(addRole("")).toBe("roleEmpty");
   expect(addUser("a")).toBe("auth");
@@ -81,7 +81,7 @@ test("changes that make no sense are refused", () => {
   expect(nothing).toBe("permissionNotGiven");
 });
 
-test("users are asked for only once somebody could change that again", () => {
+test("authentication can be enabled only once a root user exists", () => {
   expect(enable()).toBe("rootUserNotExist");
   addUser("root");
   expect(enable()).toBe("rootRoleNotExist");
@@ -94,7 +94,7 @@ test("users are asked for only once somebody could change that again", () => {
   expect(deleteRole("root")).toBe("invalidAuthManagement");
 });
 
-test("the revision of users grows with each change, and not by asking for them", () => {
+test("the auth revision increases with each change, but not when authentication is enabled", () => {
   const { users } = member.machine;
   expect(users.revision).toBe(1);
   protect();
@@ -105,7 +105,7 @@ test("the revision of users grows with each change, and not by asking for them",
   expect(users.revision).toBe(8);
 });
 
-test("a command is refused to whoever has no right to it when it is applied", () => {
+test("permissions are checked when a command is applied", () => {
   protect();
   const put = (key: string, user: string) => {
     const body = PutRequest.encode({ key: bytes(key) });
@@ -126,7 +126,7 @@ test("a command is refused to whoever has no right to it when it is applied", ()
   expect(put("bank/1", "")).toBe("put");
 });
 
-test("a lease is ended by whoever may write all keys on it", () => {
+test("revoking a lease requires write permission for all its keys", () => {
   protect();
   for (const id of [1n, 2n]) {
     member.grant(id);
@@ -137,18 +137,18 @@ test("a lease is ended by whoever may write all keys on it", () => {
   expect(member.revoke(2n)).toMatchObject({ refusal: "permissionDenied" });
   expect(member.put("shop/3", "", { lease: 2n })).toMatchObject({ refusal: "permissionDenied" });
   expect(member.revoke(1n).kind).toBe("lease-revoke");
-  // The cluster itself asks nobody.
+  // Internal commands are not checked.
   member.user = "";
   expect(member.expire(member.term, 2n)).toMatchObject({ expired: [2n] });
 });
 
-test("a role that is deleted is nobody's any more", () => {
+test("a deleted role is revoked from all users", () => {
   protect();
   deleteRole("shop");
   expect(member.machine.users.user(utf8ByteString("shop"))?.roles).toEqual([]);
 });
 
-test("names and keys keep the order of their bytes", () => {
+test("names and keys are sorted bytewise", () => {
   for (const name of ["ü", "z", "\u{1f511}", "\uffee", "a"]) addUser(name);
   const names = member.machine.users.userNames().map((name) => Buffer.from(name, "latin1"));
   expect(names.map(String)).toEqual(["a", "z", "ü", "\uffee", "\u{1f511}"]);
@@ -163,7 +163,7 @@ test("names and keys keep the order of their bytes", () => {
   ]);
 });
 
-test("users outlive a restart, and count in the digest", () => {
+test("users survive a restart, and are included in the digest", () => {
   const before = member.machine.digest;
   protect();
   const { digest } = member.machine;
@@ -178,7 +178,7 @@ test("users outlive a restart, and count in the digest", () => {
   expect(member.put("bank/1").kind).toBe("refused");
 });
 
-test("the rules of before are in force while a received state is loaded", () => {
+test("the previous permissions stay in effect while a snapshot is loaded", () => {
   protect();
   const { machine } = member;
   machine.reset();
@@ -188,7 +188,7 @@ test("the rules of before are in force while a received state is loaded", () => 
   expect(machine.users.isEnabled).toBe(false);
 });
 
-test("a sign-in counts only with the password that was checked", () => {
+test("a sign-in is refused if the password changed after it was verified", () => {
   const signedIn: string[] = [];
   const { users } = member.machine;
   users.observeSignIns((name, { tokenHash }) => signedIn.push(`${name}:${text(tokenHash)}`));

@@ -15,9 +15,8 @@ function deleteAndPut(member: Member, key: string, value: string): void {
 
 const refused = (refusal: string) => ({ kind: "refused", refusal });
 
-// wire.md 3.4
 describe("compact", () => {
-  test("is refused at or below the last one, and in the future; the present revision is fine", () => {
+  test("is refused at or below the last compaction and in the future, but allowed at the current revision", () => {
     const member = new Member();
     member.put("a");
     member.put("a");
@@ -34,7 +33,7 @@ describe("compact", () => {
     expect(member.compact(0)).toMatchObject(refused("compacted"));
   });
 
-  test("keeps of each key the newest revision not after it, and everything after", () => {
+  test("keeps each key's newest revision at or before it, and all later ones", () => {
     const member = new Member();
     for (const value of ["1", "2", "3", "4"]) member.put("a", value);
     member.put("b", "5");
@@ -102,7 +101,7 @@ describe("compact", () => {
     expect(member.machine.revisionCount).toBe(2);
   });
 
-  test("is swept in pieces no larger than asked for, also of one long history", () => {
+  test("is swept in steps of the requested size, even for one long history", () => {
     const member = new Member();
     for (let i = 0; i < 100; i += 1) member.put("hot", `${i}`);
     for (let i = 0; i < 50; i += 1) member.put(`k${i}`);
@@ -138,14 +137,14 @@ describe("compact", () => {
     expect(member.machine.sizeBytes).toBe(sizeBytes - historyBytes);
   });
 
-  test("goes on after a crash, and no deleted key comes back on the way", () => {
+  test("resumes after a crash, without resurrecting a deleted key", () => {
     const member = new Member();
     for (let i = 0; i < 20; i += 1) member.put("gone", `${i}`);
     member.delete("gone");
     member.put("stays", "1");
     member.compact(member.machine.revision);
     const hash = member.machine.stateHash();
-    // A restart begins the sweep anew: pieces large enough to get past what is left come to an end.
+    // A restart starts the sweep over, so the steps must be large enough to get past the remaining keys.
     for (let piece = 3; member.machine.needsCompaction; piece += 1) {
       expect(piece).toBeLessThan(40);
       member.machine.compactStep(piece);
@@ -167,7 +166,7 @@ describe("hash", () => {
     return hash.digest();
   };
 
-  test("is the same whether or not what compaction made void is gone, and differs by content", () => {
+  test("is the same before and after the sweep, and differs by content", () => {
     const [swept, lazy, other] = [new Member(), new Member(), new Member()];
     for (const member of [swept, lazy, other]) {
       member.put("a", "1");
@@ -182,7 +181,7 @@ describe("hash", () => {
     expect(hashOf(other)).not.toBe(hashOf(lazy));
   });
 
-  test("at a revision is not changed by what comes later", () => {
+  test("at a revision is not affected by later writes", () => {
     const member = new Member();
     member.put("a", "1");
     const before = hashOf(member);

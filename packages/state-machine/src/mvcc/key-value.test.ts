@@ -6,7 +6,7 @@ import { encodeKeyValue, encodeTombstone, KeyValueView } from "./key-value.ts";
 
 const COUNTS = [1, 127, 128, 2 ** 31 - 1, 2 ** 31, 2 ** 32, 2 ** 35 + 7, Number.MAX_SAFE_INTEGER];
 
-test("pairs are encoded by hand as wire's codec does, and read back", () => {
+test("hand-encoded pairs match the generated codec, and can be read back", () => {
   const prng = seededPrng(testSeed(11));
   const count = () => COUNTS[nextBelow(prng, COUNTS.length)]!;
   for (let i = 0; i < 2_000; i += 1) {

@@ -15,7 +15,7 @@ import { bytes, Member } from "../testing/member.ts";
 import { RangeReading } from "./range-reading.ts";
 import { sortingOf } from "./sliced-sort.ts";
 
-test("a sort in steps of any size is the sort in one go, and equal ones stay in order", () => {
+test("an incremental sort is stable, and gives the same result for any step size", () => {
   const prng = seededPrng(testSeed());
   for (const size of [0, 1, 2, 1_023, 1_024, 1_025, 3_000, 10_000]) {
     const values = Array.from({ length: size }, () => nextBelow(prng, 1 + size / 3));
@@ -54,7 +54,7 @@ const requestOf = (fields: Parameters<typeof RangeRequest.encode>[0]) =>
     RangeRequest.encode({ key: bytes("k"), rangeEnd: bytes("l"), serializable: true, ...fields }),
   );
 
-test("a range read in steps is the range as it was when it began, whatever is written meanwhile", () => {
+test("a range read in steps is unaffected by concurrent writes", () => {
   const prng = seededPrng(testSeed());
   const member = new Member();
   for (let count = 0; count < 400; count++) {
@@ -91,7 +91,7 @@ test("a range read in steps is the range as it was when it began, whatever is wr
   }
 });
 
-test("keys that are gone are passed over in steps, too, where an older revision is read", () => {
+test("deleted keys are also visited in steps when an older revision is read", () => {
   const member = new Member();
   for (let at = 0; at < 2_000; at++) put(member, `k${at}`, "");
   remove(member, "k", "l");
@@ -101,7 +101,7 @@ test("keys that are gone are passed over in steps, too, where an older revision 
   expect(reading).toBeInstanceOf(RangeReading);
 });
 
-test("keys that are gone cost a read of the latest revision nothing, however many they are", () => {
+test("deleted keys add no cost to a read of the latest revision", () => {
   const member = new Member();
   put(member, "k", "first");
   for (let at = 0; at < 20_000; at++) {
@@ -114,7 +114,7 @@ test("keys that are gone cost a read of the latest revision nothing, however man
   expect(member.machine.readRange(requestOf({}), 300)).toMatchObject({ count: 3 });
 });
 
-test("keys beyond the limit are counted without being passed over", () => {
+test("keys beyond the limit are counted without a scan", () => {
   const member = new Member();
   for (let at = 0; at < 20_000; at++) put(member, `k${at}`, "");
   remove(member, "k777");
@@ -126,7 +126,7 @@ test("keys beyond the limit are counted without being passed over", () => {
   expect(read({ limit: 5, sortOrder: SortOrder.DESCEND })).toBeInstanceOf(RangeReading);
 });
 
-test("a range that takes less than its work is answered at once", () => {
+test("a range that fits in its work allowance is answered immediately", () => {
   const member = new Member();
   for (let at = 0; at < 100; at++) put(member, `k${at}`, "");
   expect(member.machine.readRange(requestOf({ limit: 10 }), 1_000)).toMatchObject({
@@ -136,7 +136,7 @@ test("a range that takes less than its work is answered at once", () => {
   });
 });
 
-test("a reading is void once the state it reads was replaced", () => {
+test("a read is void once the state has been replaced", () => {
   const member = new Member();
   for (let at = 0; at < 100; at++) put(member, `k${at}`, "");
   const reading = member.machine.readRange(requestOf({}), 10) as RangeReading;
@@ -145,7 +145,7 @@ test("a reading is void once the state it reads was replaced", () => {
   expect(reading.isVoid).toBe(true);
 });
 
-test("few keys with large values are read when they are wanted, but those that are sorted by them", () => {
+test("large values are read on demand, unless the range is sorted by value", () => {
   const member = new Member();
   for (let at = 0; at < 20; at++) put(member, `k${at}`, "v".repeat(100_000));
   const reading = member.machine.readRange(requestOf({}), 1_000);

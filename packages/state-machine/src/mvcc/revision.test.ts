@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import { NO_SLOT, RevisionTable } from "./revision.ts";
 
-/** More than a first chunk has in its small and in its whole form (16,384), so that both ways to grow are taken. */
+/** Exceeds both the initial and the full size of the first chunk (16,384), so that both growth paths run. */
 const REVISIONS = 17_000;
 
 test("revisions keep their columns and their chain while the table grows, and after it was cleared", () => {

@@ -24,7 +24,6 @@ const del = (key: string, end = ""): RequestOpInit => ({
 const nested = (request: TxnRequestInit): RequestOpInit => ({ requestTxn: request });
 const success = (...ops: RequestOpInit[]): TxnRequestInit => ({ success: ops });
 
-// wire.md 3.3
 describe("compare", () => {
   const { EQUAL, NOT_EQUAL, GREATER, LESS } = CompareResult;
   const { VERSION, CREATE, MOD, VALUE, LEASE } = CompareTarget;
@@ -110,7 +109,7 @@ describe("compare", () => {
 });
 
 describe("evaluation", () => {
-  test("all compares, nested ones too, are judged on the state before; ranges see earlier writes", () => {
+  test("all compares, including nested ones, see the initial state, and ranges see earlier writes", () => {
     const member = new Member();
     const absent: CompareInit = { key: bytes("a"), target: CompareTarget.VERSION, version: 0 };
     const result = member.txn({
@@ -129,7 +128,7 @@ describe("evaluation", () => {
     expect(member.pairs("a", "z")).toEqual(["a=1", "b=2"]);
   });
 
-  test("an inner header has the revision as it is then: before the first write that of the store", () => {
+  test("an inner header has the store's revision until the first write, and the new one afterwards", () => {
     const member = new Member();
     const result = member.txn(success(get("a"), del("nothing"), put("a"), get("a")));
     expect(result).toMatchObject({
@@ -148,8 +147,8 @@ describe("evaluation", () => {
     expect(member.txn(success(get("a")))).toMatchObject({ revision: 1 });
   });
 
-  // As etcd 3.4 does (apply.go, checkRequests); shown by comparing random requests with it.
-  test("a put that misses its key and its lease refuses for the key, and before any range does", () => {
+  // As in etcd 3.4 (apply.go, checkRequests), confirmed by comparing random requests.
+  test("a put with a missing key and lease reports the key, before any range error", () => {
     const both = put("b", "", { ignoreValue: true, lease: 9n });
     expect(new Member().txn(success(get("a", { revision: 9 }), both))).toMatchObject({
       refusal: "keyNotFound",
@@ -183,12 +182,12 @@ describe("evaluation", () => {
     expect(member.machine.revision).toBe(2);
   });
 
-  // etcd #18667: members that did not hold the client dropped reads, and only one of them failed the transaction.
+  // etcd #18667: members without the client skipped reads, so only one member failed the transaction.
   test.each([
     { what: "a revision that is there", revision: 1, isWritten: true },
     { what: "a revision to come, and is refused", revision: 9, isWritten: false },
   ])(
-    "a member where nobody waits computes the same state, if the transaction reads $what",
+    "a member without a waiting client computes the same state if the transaction reads $what",
     (read) => {
       const { revision, isWritten } = read;
       const [waiting, other] = [new Member(), new Member()];
@@ -206,7 +205,7 @@ describe("evaluation", () => {
     },
   );
 
-  test("a key deleted and put again by one transaction is new; its history has both", () => {
+  test("a key deleted and put by one transaction is new, and its history has both changes", () => {
     const member = new Member();
     member.put("a", "1");
     const stream = member.openStream();
@@ -306,7 +305,7 @@ describe("checks before proposing", () => {
     expect(check(request)).toBe(refusal);
   });
 
-  test("a branch has at most so many operations, and a nested transaction what its parent leaves", () => {
+  test("operations per branch are limited, and a nested transaction gets the remainder", () => {
     const puts = (count: number, prefix: string) =>
       Array.from({ length: count }, (_, i) => put(`${prefix}${i}`));
     expect(check({ success: puts(5, "a") }, 4)).toBe("tooManyOps");
@@ -317,7 +316,7 @@ describe("checks before proposing", () => {
     expect(check(withNested(8), 10)).toBe("tooManyOps");
   });
 
-  test("read-only means ranges alone; without any operation it may even be answered locally", () => {
+  test("a transaction with only ranges is read-only, and an empty one is also serializable", () => {
     const of = (request: TxnRequestInit) => TxnRequestView.decode(TxnRequest.encode(request));
     expect(isTxnReadOnly(of(success(get("a"))))).toBe(true);
     expect(isTxnReadOnly(of(success(nested(success(get("a"))))))).toBe(false);

@@ -11,7 +11,7 @@ test.each([0, 1, 200, 16 * 1024])("a cache of %i bytes stays within them", (byte
   }
 });
 
-test("a small cache finds what was put last, and nothing under another slot of the same place", () => {
+test("a small cache returns the latest pair, and nothing for a colliding slot", () => {
   const cache = new ValueCache(16 * 1024);
   cache.set(1_000, Uint8Array.of(7));
   expect(cache.get(1_000)).toEqual(Buffer.of(7));
@@ -20,7 +20,7 @@ test("a small cache finds what was put last, and nothing under another slot of t
   expect(cache.get(1_000)).toBeNull();
 });
 
-test("what is given is a copy, both ways", () => {
+test("pairs are copied on both set and get", () => {
   const cache = new ValueCache(16 * 1024);
   const pair = Uint8Array.of(7);
   cache.set(1, pair);
@@ -32,7 +32,7 @@ test("what is given is a copy, both ways", () => {
 });
 
 describe.each(testSeeds(1, 5))("seed %i", (seed) => {
-  test("a pair is found as it was set last, or not at all; the newest eighth of the bytes always", () => {
+  test("get returns the latest value or nothing, and always finds the newest eighth of the bytes", () => {
     printReplayOnFailure(seed);
     const prng = seededPrng(seed);
     const cache = new ValueCache(16 * 1024);

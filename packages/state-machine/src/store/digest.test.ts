@@ -6,7 +6,7 @@ import { CommandKind } from "../command.ts";
 import { Member } from "../testing/member.ts";
 import { CHECKPOINT_ENTRIES, hashOfBytes } from "./digest.ts";
 
-/** The same command for every member, drawn once. */
+/** Generates one command and applies it to every member. */
 function drawCommand(prng: Prng): (member: Member) => void {
   const key = `k${nextBelow(prng, 8)}`;
   const lease = BigInt(nextBelow(prng, 4) + 1);
@@ -40,7 +40,7 @@ const alarm = (memberID: bigint, isRaised: boolean) =>
 
 describe("the digest of a state", () => {
   test.each(testSeeds(1, 20))(
-    "is the same wherever the same entries were applied, whatever sweeps, restarts and snapshots did between (seed %i)",
+    "depends only on the applied entries, regardless of sweeps, restarts and snapshots (seed %i)",
     (seed) => {
       printReplayOnFailure(seed);
       const prng = seededPrng(seed);
@@ -65,7 +65,7 @@ describe("the digest of a state", () => {
   );
 
   test.each(testSeeds(1, 5))(
-    "differs after any stored record was changed, lost or invented (seed %i)",
+    "differs after any stored record is changed, lost or added (seed %i)",
     (seed) => {
       printReplayOnFailure(seed);
       const prng = seededPrng(seed);
@@ -96,7 +96,7 @@ describe("the digest of a state", () => {
     },
   );
 
-  test("is not there while a compaction is being swept, nor while a state is loaded", () => {
+  test("is null during a compaction sweep and while the state is loading", () => {
     const member = new Member();
     member.put("a", "1");
     member.put("a", "2");
@@ -109,7 +109,7 @@ describe("the digest of a state", () => {
     expect(member.machine.checkpoints()).toEqual([]);
   });
 
-  test("counts what no record holds: two stores with the same pairs differ in their revisions", () => {
+  test("includes the revision counters, which are not in any record", () => {
     const [behind, ahead] = [new Member(), new Member()];
     for (const member of [behind, ahead]) member.put("a", "1");
     ahead.put("b");
@@ -120,7 +120,7 @@ describe("the digest of a state", () => {
     expect(ahead.machine.digest).not.toBe(behind.machine.digest);
   });
 
-  test("is kept for indexes that members have in common, and is the newest at the present one", () => {
+  test("is kept for the common checkpoint indexes, followed by the current one", () => {
     const member = new Member();
     for (let count = 0; count < 3 * CHECKPOINT_ENTRIES - 1; count += 1) member.put("a", `${count}`);
     expect(member.machine.checkpoints().map(({ index }) => index)).toEqual([
@@ -147,7 +147,7 @@ test("the hash of bytes depends on every bit of them, on their length and on the
   expect(seen.size).toBe(2 + 9 * bytes.length);
 });
 
-test("a record that the store gives back changed is never served", () => {
+test("a record that is corrupted in the store is never served", () => {
   const member = new Member({ valueCacheBytesMax: 0 });
   member.put("a", "true");
   const [key, pair] = [...member.store.entries("k")][0]!;

@@ -8,7 +8,7 @@ function isEven(number: number): boolean {
   return number % 2 === 0;
 }
 
-/** Even numbers count. */
+/** Even numbers are counted. */
 function set(tree: KeyTree, key: string, number: number): void {
   if (tree.find(key)) tree.setFound(number, isEven(number));
   else tree.insertFound(key, number, isEven(number));
@@ -54,7 +54,7 @@ describe.each([
     expect([tree.size, tree.counted, [...tree.entries()]]).toEqual([0, 0, []]);
   });
 
-  test("counts and visits what counts, in any range", () => {
+  test("counts and visits the counted entries of any range", () => {
     const prng = seededPrng(testSeed(4713));
     const tree = new KeyTree();
     const model = new Map<string, number>();
@@ -105,13 +105,13 @@ describe.each([
     expect(tree.countRange(keyOf(500), keyOf(5_500))).toBe(500);
   });
 
-  test("finds and places a key from where the last search ended as it does from the top", () => {
+  test("findNear finds and inserts keys like a search from the root", () => {
     const prng = seededPrng(testSeed(4712));
     const tree = new KeyTree();
     const model = new Map<string, number>();
     let before = "";
     for (let step = 0; step < 36_000; step += 1) {
-      // About in order, now and then from anywhere, and over and over again.
+      // Mostly in order, with occasional jumps and repeats.
       const around = nextBelow(prng, 20) === 0 ? nextBelow(prng, 9_000) : step % 9_000;
       const key = keyOf(around + nextBelow(prng, 40));
       if (nextBelow(prng, 10) < (step < 18_000 ? 2 : 6)) {
@@ -130,7 +130,7 @@ describe.each([
     expect([...tree.entries()]).toEqual(inOrder(model));
   });
 
-  test("finds nothing of what it held once it was emptied, however much it holds since", () => {
+  test("finds no old keys after it is cleared and refilled", () => {
     const tree = new KeyTree();
     const fill = (first: number) => {
       for (let nth = first; nth < first + 2_000; nth += 1) set(tree, keyOf(nth), nth);
@@ -152,7 +152,7 @@ test("a visit can stop early", () => {
   expect(seen).toEqual([5000, 5001, 5002]);
 });
 
-test("the place of a key that was searched for is not that of another, searched for near it since", () => {
+test("findNear does not leave a stale position for the previous key", () => {
   const tree = new KeyTree();
   for (const [at, key] of ["a", "b", "c"].entries()) set(tree, key, at);
   expect(tree.find("a")).toBe(true);
@@ -161,7 +161,7 @@ test("the place of a key that was searched for is not that of another, searched 
   expect(tree.numbers()).toEqual([10, 1, 2]);
 });
 
-test("keys of any bytes and lengths keep their order, also when one begins with another", () => {
+test("keys of any bytes and lengths stay in order, including prefixes of each other", () => {
   const prng = seededPrng(testSeed(4714));
   const parts = ["\0", "a", "\xff", "a".repeat(300)];
   const draw = () =>

@@ -2,7 +2,6 @@ import { SortOrder, SortTarget } from "@conclave/wire";
 import { describe, expect, test } from "vitest";
 import { kvsOf, Member, text } from "./member.ts";
 
-// wire.md 3.1
 describe("revisions", () => {
   test("a store begins at revision 1, and every write that changes something adds one", () => {
     const member = new Member();
@@ -19,7 +18,7 @@ describe("revisions", () => {
     expect(member.delete("a", "a")).toMatchObject({ revision: 2, deleted: 0 });
   });
 
-  test("a key made anew after a delete has version 1 and a new create revision", () => {
+  test("a key that is recreated after a delete has version 1 and a new create revision", () => {
     const member = new Member();
     member.put("a", "1");
     member.put("a", "2");
@@ -31,7 +30,7 @@ describe("revisions", () => {
     expect(member.kv("a", { revision: 4 })).toBeUndefined();
   });
 
-  test("put and delete give the pair before if asked for", () => {
+  test("put and delete return the previous pair on request", () => {
     const member = new Member();
     expect(member.put("a", "1", { prevKv: true })).toMatchObject({ prevKv: null });
     const put = member.put("a", "2", { prevKv: true });
@@ -42,7 +41,7 @@ describe("revisions", () => {
     expect(deleted.kind === "delete-range" && deleted.prevKvs).toHaveLength(2);
   });
 
-  test("ignore_value and ignore_lease keep what is there, and need a key that exists", () => {
+  test("ignore_value and ignore_lease keep the current value and lease, and require an existing key", () => {
     const member = new Member();
     member.grant(7n);
     const refused = { kind: "refused", refusal: "keyNotFound" };
@@ -71,7 +70,6 @@ describe("revisions", () => {
   });
 });
 
-// wire.md 3.2
 describe("range", () => {
   const filled = () => {
     const member = new Member();
@@ -113,12 +111,12 @@ describe("range", () => {
     },
   );
 
-  test("the header's revision is the store's, not the one asked for", () => {
+  test("the header has the store's revision, not the requested one", () => {
     expect(filled().range("a", "", { revision: 2 }).revision).toBe(8);
   });
 
   // etcd #11990: count that stopped at the limit broke Kubernetes.
-  test("count is of all keys of the range, whatever limit and bounds say; more says the limit cut", () => {
+  test("count ignores the limit and bounds, and more reports that the limit applied", () => {
     const member = filled();
     expect(member.range("a", "z", { limit: 2 })).toMatchObject({ count: 5, more: true });
     expect(member.range("a", "z", { limit: 5 })).toMatchObject({ count: 5, more: false });
@@ -132,7 +130,7 @@ describe("range", () => {
     });
   });
 
-  test("keys_only gives no value but the lease, also of old revisions", () => {
+  test("keys_only omits the value but keeps the lease, also for old revisions", () => {
     const member = new Member();
     member.grant(9n);
     member.put("a", "1", { lease: 9n });
@@ -162,7 +160,7 @@ describe("range", () => {
     { sortTarget: MOD, sortOrder: ASCEND, limit: 0, keys: "acdeb" },
     { sortTarget: VALUE, sortOrder: ASCEND, limit: 0, keys: "bacde" },
     { sortTarget: VALUE, sortOrder: NONE, limit: 0, keys: "bacde" },
-    // etcd lets the limit through in key order first if the order is left open.
+    // Without a sort order, etcd applies the limit in key order first.
     { sortTarget: MOD, sortOrder: NONE, limit: 2, keys: "ac" },
   ])("sorted by target $sortTarget, order $sortOrder, limit $limit: $keys", (sorted) => {
     const { keys, ...more } = sorted;

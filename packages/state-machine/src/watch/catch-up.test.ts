@@ -4,13 +4,13 @@ import { Member, memberWithHistory } from "../testing/member.ts";
 import { CATCH_UP_BYTES_MAX } from "./catch-up.ts";
 import { EventBatch } from "./event-codec.ts";
 
-/** Empties the memory of recent changes, so that history has to be looked up in the index. */
+/** Clears the recent changes, so that history must be read from the index. */
 function forgetRecent(member: Member): Member {
   member.restart();
   return member;
 }
 
-describe("the past", () => {
+describe("history", () => {
   test.each([
     { why: "one key", key: "k3", end: "", lines: ["#0 @20 [13 k3=13]"] },
     { why: "a range", key: "k2", end: "k4", lines: ["#0 @20 [12 k2=12] [13 k3=13]"] },
@@ -35,7 +35,7 @@ describe("the past", () => {
   );
 
   // A client may resume after the header's revision: it must not be beyond what was sent.
-  test("comes in pieces whose headers say how far each reaches", () => {
+  test("is sent in batches whose headers give the last complete revision", () => {
     for (const member of [memberWithHistory(3_500), forgetRecent(memberWithHistory(3_500))]) {
       const stream = member.openStream();
       stream.create("k", "l", { startRevision: 2 });
@@ -58,7 +58,7 @@ describe("the past", () => {
     }
   });
 
-  test("of a long-lived hot key is read without walking through what came after", () => {
+  test("of a long-lived hot key is read without scanning later revisions", () => {
     const member = new Member();
     for (let i = 0; i < 3_000; i += 1) member.put("hot", `${i}`);
     const stream = member.openStream();
@@ -68,7 +68,7 @@ describe("the past", () => {
     expect(responses.map((response) => response.header!.revision)).toEqual([1_001, 2_001, 3_001]);
   });
 
-  test("of more changes than a plan remembers is looked up in several passes, losing none", () => {
+  test("that exceeds a plan is read in several passes, without loss", () => {
     const member = new Member();
     for (let i = 0; i < 40_000; i += 1) member.put(`k${i % 7}`, "");
     forgetRecent(member);
@@ -88,7 +88,7 @@ describe("the past", () => {
     expect(revisions).toEqual(Array.from({ length: 60 }, (_, i) => i + 2));
   });
 
-  test("is found also when nobody has watched for so long that no change is kept", () => {
+  test("is found after a long time without watchers, when no recent changes are kept", () => {
     const member = memberWithHistory(17_000);
     const stream = member.openStream();
     stream.create("k0", "k2", { startRevision: 16_990 });
@@ -100,7 +100,7 @@ describe("the past", () => {
     ]);
   });
 
-  test("is found also when its keys are too long to be remembered", () => {
+  test("is found even if its keys are too long for the recent changes", () => {
     const member = new Member();
     for (let at = 0; at < 5; at += 1) member.put(`k${at}`.padEnd(1_000_000));
     const stream = member.openStream();
@@ -109,7 +109,7 @@ describe("the past", () => {
     expect(revisions).toEqual([2, 3, 4, 5, 6]);
   });
 
-  test("the caller is told once when there is something to catch up with", () => {
+  test("the caller is notified once when catch-up is needed", () => {
     let calls = 0;
     const member = new Member({ watch: { onCatchUpNeeded: () => (calls += 1) } });
     member.put("a", "1");
@@ -142,7 +142,7 @@ describe("compaction", () => {
   });
 
   // etcd #17529: the cursor of a slow watcher moved although the notice was not delivered.
-  test("a slow watcher that it overtakes is told once it can listen again", () => {
+  test("a slow watcher whose position is compacted is notified once its stream drains", () => {
     const member = new Member();
     const stream = member.openStream(2);
     stream.create("a");
@@ -156,7 +156,7 @@ describe("compaction", () => {
   });
 
   // #10681: prev_kv goes missing silently.
-  test("the pair before is missing where it took it, and never shown on a create", () => {
+  test("prev_kv is omitted if it was compacted, and for a create", () => {
     const member = new Member();
     for (const value of ["1", "2", "3"]) member.put("a", value);
     member.compact(3);
@@ -189,7 +189,7 @@ describe("a full stream", () => {
     ]);
   });
 
-  test("a crowd that fell behind together is given the same bytes, and who wants something else its own", () => {
+  test("watchers that fall behind together share the same bytes, unless their options differ", () => {
     const member = new Member();
     const crowd = Array.from({ length: 3 }, () => member.openStream(1));
     for (const stream of crowd) stream.create("a", "z");
@@ -224,7 +224,7 @@ describe("a full stream", () => {
     ]);
   });
 
-  test("what a crowd was given is not kept for others if it is long", () => {
+  test("a large batch is not cached for other watchers", () => {
     const member = new Member();
     const crowd = Array.from({ length: 2 }, () => member.openStream(1));
     for (const stream of crowd) stream.create("a", "z");
@@ -238,7 +238,7 @@ describe("a full stream", () => {
     encodings.mockRestore();
   });
 
-  test("what a crowd was given is not all there is for who comes later", () => {
+  test("a cached batch is not reused once there are more events", () => {
     const member = new Member();
     const [early, late] = [member.openStream(1), member.openStream(1)];
     for (const stream of [early, late]) stream.create("a", "z");
@@ -250,7 +250,7 @@ describe("a full stream", () => {
     expect(late.story()).toEqual(["#0 @1 created", "#0 @3 [2 a=1] [3 b=2]"]);
   });
 
-  test("closed, is forgotten with all it owes", () => {
+  test("discards its lagging watchers when it is closed", () => {
     const member = memberWithHistory(9);
     const stream = member.openStream(1);
     stream.create("k3", "", { startRevision: 2 });
@@ -262,7 +262,7 @@ describe("a full stream", () => {
   });
 });
 
-// etcd #15271, etcd #20221: watchers live through a snapshot that replaces the state of a member that fell behind.
+// etcd #15271, etcd #20221: watchers must survive a snapshot that replaces a lagging member's state.
 describe("a snapshot", () => {
   test("watchers get exactly what they have not seen, and nothing twice", () => {
     const [ahead, behind] = [new Member(), new Member()];
@@ -289,7 +289,7 @@ describe("a snapshot", () => {
     expect(range.story()).toEqual(["#0 @7 [7 a=3]"]);
   });
 
-  test("that compacted what a watcher has not seen ends the watch", () => {
+  test("that compacted a watcher's unseen events cancels the watch", () => {
     const [ahead, behind] = [new Member(), new Member()];
     const stream = behind.openStream();
     stream.create("a");
@@ -304,7 +304,7 @@ describe("a snapshot", () => {
   });
 
   // Loading a snapshot takes many turns of the event loop, and clients do not wait.
-  test("while it is being loaded nobody is caught up, and who comes begins at the revision before", () => {
+  test("pauses catch-up while it is loading, and new watchers start at the previous revision", () => {
     const [ahead, behind] = [new Member(), new Member()];
     const stream = behind.openStream();
     stream.create("a", "z");
@@ -327,7 +327,7 @@ describe("a snapshot", () => {
     ]);
   });
 
-  test("the revision does not go back while it is being loaded", () => {
+  test("the revision does not decrease while it is loading", () => {
     const member = new Member();
     member.put("a");
     member.machine.reset();

@@ -5,7 +5,7 @@ import { Member, type TestStream, text } from "../testing/member.ts";
 import { HELD_BYTES_MAX, HELD_PREVIOUS_BYTES_MAX } from "./held-changes.ts";
 import { CROWD_WATCHERS_MIN } from "./watch-hub.ts";
 
-/** A member whose crowd watches `[a, c)`, and was told of revision 2: later changes are held. */
+/** A member with a crowd watching `[a, c)` that has received revision 2, so later changes are held. */
 function busyCrowd(watchers = CROWD_WATCHERS_MIN) {
   const member = new Member({ watch: { onCrowdServed: () => true } });
   const [others, observed] = [member.openStream(), member.openStream()];
@@ -17,7 +17,7 @@ function busyCrowd(watchers = CROWD_WATCHERS_MIN) {
 }
 
 describe("changes for a busy crowd", () => {
-  test("gather, and go out in one response when the crowd is released", () => {
+  test("are held, and sent in one response when the crowd is released", () => {
     const { member, hub, observed } = busyCrowd();
     member.put("a", "3");
     member.put("b", "4");
@@ -26,7 +26,7 @@ describe("changes for a busy crowd", () => {
     expect(observed.story()).toEqual(["#0 @4 [3 a=3 was 2] [4 b=4]"]);
   });
 
-  test("do not gather for one watcher less", () => {
+  test("are not held with one watcher fewer", () => {
     const { member, observed } = busyCrowd(CROWD_WATCHERS_MIN - 1);
     member.put("b", "3");
     expect(observed.story()).toEqual(["#0 @3 [3 b=3]"]);
@@ -61,14 +61,14 @@ describe("changes for a busy crowd", () => {
     expect(late.story().sort()).toEqual(["#0 @4 [4 b=4]", "#1 @4 [4 b=4]"]);
   });
 
-  test("go out before the answer to a progress request", () => {
+  test("are sent before the response to a progress request", () => {
     const { member, observed } = busyCrowd();
     member.put("b", "3");
     observed.stream.requestProgress();
     expect(observed.story()).toEqual(["#0 @3 [3 b=3]", "#-1 @3"]);
   });
 
-  test("go out instead of periodic progress", () => {
+  test("are sent instead of a periodic progress notification", () => {
     const { member, hub, observed } = busyCrowd();
     hub.notifyProgress();
     member.put("b", "3");
@@ -76,7 +76,7 @@ describe("changes for a busy crowd", () => {
     expect(observed.story()).toEqual(["#0 @3 [3 b=3]"]);
   });
 
-  test("go out before a compaction, which ends no watch", () => {
+  test("are sent before a compaction, which cancels no watch", () => {
     const { member, observed } = busyCrowd();
     member.put("a", "3");
     member.put("a", "4");
@@ -98,7 +98,7 @@ describe("changes for a busy crowd", () => {
     expect(full.story()).toEqual(["#0 @0 canceled compacted 4"]);
   });
 
-  test("go out when the pairs that they replaced are many bytes", () => {
+  test("are sent when their previous pairs are large", () => {
     const { member, others, observed } = busyCrowd();
     others.stream.close();
     const large = "x".repeat(HELD_PREVIOUS_BYTES_MAX / 2);
@@ -110,7 +110,7 @@ describe("changes for a busy crowd", () => {
     expect(observed.take().map(({ events }) => events.length)).toEqual([1]);
   });
 
-  test("go out before a snapshot replaces the state", () => {
+  test("are sent before a snapshot replaces the state", () => {
     const { member, observed } = busyCrowd();
     member.put("b", "3");
     member.machine.reset();
@@ -118,7 +118,7 @@ describe("changes for a busy crowd", () => {
     expect(observed.story()).toEqual(["#0 @3 [3 b=3]"]);
   });
 
-  test("go out in order when no more can be held", () => {
+  test("are sent in order when no more can be held", () => {
     const { member, observed } = busyCrowd();
     const revisions = () =>
       observed.take().map(({ events }) => events.map(({ kv }) => kv!.modRevision));

@@ -6,7 +6,7 @@ import { type KeyRange, rangeContains } from "../mvcc/key-range.ts";
 import { IntervalIndex } from "./interval-index.ts";
 import { Watcher, type WatcherStream } from "./watch-stream.ts";
 
-test("the watchers of a key are those whose range holds it, through adds and removes", () => {
+test("finds the watchers whose range contains a key, through adds and removes", () => {
   const prng = seededPrng(testSeed(5));
   const index = new IntervalIndex();
   const watchers: Watcher[] = [];

@@ -3,9 +3,8 @@ import { describe, expect, test } from "vitest";
 import { Member, memberWithHistory } from "../testing/member.ts";
 import { WATCHERS_PER_STREAM_MAX } from "./watch-stream.ts";
 
-// wire.md 4.1
 describe("create", () => {
-  test("is answered first, with the revision after which events come", () => {
+  test("is answered first, with the revision after which events follow", () => {
     const member = memberWithHistory(5);
     const stream = member.openStream();
     stream.create("k6");
@@ -13,7 +12,7 @@ describe("create", () => {
     expect(stream.story()).toEqual(["#0 @5 created", "#0 @6 [6 k6=x]"]);
   });
 
-  test("ids are the next not taken, from 0, or as the client wishes; ended ones do not come again", () => {
+  test("uses the client's id or the next unused one from 0, and does not reuse cancelled ids", () => {
     const stream = new Member().openStream();
     stream.create("a");
     stream.create("a", "", { watchId: 2 });
@@ -48,7 +47,7 @@ describe("create", () => {
     expect(stream.stream.watcherCount).toBe(1);
   });
 
-  test("an empty key is the smallest key: alone, or from there on", () => {
+  test("treats an empty key as the smallest key, alone or as the start of a range", () => {
     const member = new Member();
     const stream = member.openStream();
     stream.create("", "");
@@ -58,7 +57,7 @@ describe("create", () => {
     expect(stream.stream.watcherCount).toBe(2);
   });
 
-  test("a stream has a limit of watchers", () => {
+  test("the number of watchers per stream is limited", () => {
     const member = new Member();
     const stream = member.openStream();
     for (let i = 0; i < WATCHERS_PER_STREAM_MAX; i += 1) stream.create("a");
@@ -70,7 +69,7 @@ describe("create", () => {
   });
 
   // etcd #20221: a watch on a future revision got older events and notices.
-  test("a start in the future gets nothing older, not even progress", () => {
+  test("a future start revision gets no earlier events or progress notifications", () => {
     const member = new Member();
     const stream = member.openStream();
     stream.create("a", "", { startRevision: 5, progressNotify: true });
@@ -83,7 +82,7 @@ describe("create", () => {
   });
 });
 
-describe("what a watcher is sent", () => {
+describe("events", () => {
   test("all events of one revision come in one response, in the order of the transaction", () => {
     const member = new Member();
     const stream = member.openStream();
@@ -113,7 +112,7 @@ describe("what a watcher is sent", () => {
     expect(stream.story().slice(2)).toEqual(["#0 @5 [2 a=1] [3 b=2] [5 a=4]", "#1 @3 [3 b=2]"]);
   });
 
-  test("many large ones come in several responses, each of whole revisions and not much above 15 KiB", () => {
+  test("many large revisions are split into responses of whole revisions, about 15 KiB each", () => {
     const member = new Member();
     const stream = member.openStream();
     stream.create("a");
@@ -126,7 +125,7 @@ describe("what a watcher is sent", () => {
     expect(stream.take()).toHaveLength(1);
   });
 
-  test("a watch that begins in the middle of an entry's revisions gets nothing before", () => {
+  test("a watch that starts in the middle of an entry's revisions gets no earlier events", () => {
     const member = new Member();
     const stream = member.openStream();
     stream.create("a", "", { startRevision: 3 });
@@ -138,7 +137,7 @@ describe("what a watcher is sent", () => {
     expect(stream.story().slice(2)).toEqual(["#1 @3 [2 a=1] [3 a=2]", "#0 @3 [3 a=2]"]);
   });
 
-  test("a full stream's watcher that begins there begins there later, too", () => {
+  test("a watcher on a full stream keeps its start revision when it catches up", () => {
     const member = new Member();
     const stream = member.openStream(2);
     stream.create("a", "", { startRevision: 3 });
@@ -152,7 +151,7 @@ describe("what a watcher is sent", () => {
     expect(stream.story()).toEqual(["#0 @3 [3 a=2]"]);
   });
 
-  test("a stream that ends with an answer to the same entry takes no event from others of its range", () => {
+  test("a stream that closes during an entry does not lose events for other watchers of its range", () => {
     const member = new Member();
     const streams = [member.openStream(), member.openStream(), member.openStream()];
     for (const stream of streams) stream.create("a");
@@ -172,7 +171,7 @@ describe("what a watcher is sent", () => {
     ]);
   });
 
-  test("a compaction in the same entry does not take the pair before", () => {
+  test("a compaction in the same entry does not remove prev_kv", () => {
     const member = new Member();
     member.put("a", "0");
     const stream = member.openStream();
@@ -181,7 +180,7 @@ describe("what a watcher is sent", () => {
     expect(stream.story().at(-1)).toBe("#0 @3 [3 a=1 was 0]");
   });
 
-  test("filters leave out puts or deletes; a revision of which nothing is left sends nothing", () => {
+  test("filters omit puts or deletes, and a fully filtered revision sends nothing", () => {
     const member = new Member();
     const stream = member.openStream();
     stream.create("a", "", { filters: [FilterType.NOPUT] });
@@ -226,7 +225,7 @@ describe("what a watcher is sent", () => {
     ]);
   });
 
-  test("headers carry what the member knows, also after its term changed", () => {
+  test("headers contain the member's ids and its current term", () => {
     let raftTerm = 3;
     const member = new Member({
       watch: { header: () => ({ clusterId: 2n ** 64n - 1n, memberId: 2n, raftTerm }) },
@@ -245,7 +244,7 @@ describe("what a watcher is sent", () => {
     ]);
   });
 
-  test("a watch ends at the client's wish with an answer; an unknown id is met with silence", () => {
+  test("cancelling a watch is acknowledged, and an unknown id gets no response", () => {
     const member = new Member();
     const stream = member.openStream();
     stream.create("a");
@@ -258,7 +257,7 @@ describe("what a watcher is sent", () => {
 });
 
 describe("progress", () => {
-  test("a request is answered with id -1 once all watchers of the stream are in step", () => {
+  test("a request is answered with id -1 once all watchers of the stream are synced", () => {
     const member = memberWithHistory(9);
     const stream = member.openStream();
     stream.create("k3", "", { startRevision: 2 });
@@ -274,8 +273,8 @@ describe("progress", () => {
     expect(stream.story()).toEqual([]);
   });
 
-  // etcd #15220: progress overtook events that were still on their way.
-  test("comes after the events that a full stream still owes", () => {
+  // etcd #15220: progress notifications overtook pending events.
+  test("follows the pending events of a full stream", () => {
     const member = new Member();
     const stream = member.openStream(2);
     stream.create("a", "", { progressNotify: true });
@@ -288,7 +287,7 @@ describe("progress", () => {
     expect(stream.story()).toEqual(["#0 @3 [3 a=2]", "#-1 @3"]);
   });
 
-  test("is not told of a watcher that has not caught up, though its stream takes more", () => {
+  test("is not sent for a lagging watcher, even if its stream is writable", () => {
     const member = memberWithHistory(4);
     const stream = member.openStream();
     stream.create("\0", "\0", { startRevision: 2, progressNotify: true });
@@ -298,7 +297,7 @@ describe("progress", () => {
     expect(next).toMatch(/^#0 @\d \[/);
   });
 
-  test("periodic notices go to watchers that asked and had no event since the last one", () => {
+  test("periodic notifications go to watchers that requested them and have been idle", () => {
     const member = new Member();
     const stream = member.openStream();
     stream.create("a", "", { progressNotify: true });

@@ -24,7 +24,7 @@ const bytesOf = (name: string, json: string): Buffer =>
   bytesOfJson(jsonType(name), parseJson(json));
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
-test("every message comes back from JSON as it went, field by field", () => {
+test("every message survives a round trip through JSON", () => {
   const root = reflection();
   const prng = seededPrng(testSeed());
   const types = Object.entries(messageSchemas);
@@ -37,8 +37,8 @@ test("every message comes back from JSON as it went, field by field", () => {
   }
 });
 
-describe("out", () => {
-  test("names are the proto's, integers of 64 bits strings, bytes base64, and defaults absent", () => {
+describe("encoding", () => {
+  test("uses proto names, strings for 64-bit integers and base64 for bytes, and omits defaults", () => {
     const bytes = RangeResponse.encode({
       header: { clusterId: 2n ** 64n - 1n, revision: 2 },
       kvs: [KeyValue.create({ key: Buffer.from("foo"), createRevision: 2, lease: -1n })],
@@ -51,7 +51,7 @@ describe("out", () => {
   });
 });
 
-test("a message that comes in pieces gives the same text, wherever they are cut", () => {
+test("a message in pieces gives the same text, wherever it is split", () => {
   const kvs = ["a", "b", "c"].map((key) => ({ key: Buffer.from(key), value: Buffer.alloc(200) }));
   const bytes = RangeResponse.encode({ header: { revision: 300 }, kvs, more: true, count: 1_000 });
   for (const size of [1, 2, 7, 150, bytes.length]) {
@@ -86,20 +86,20 @@ test("the pairs of a range inside a transaction are converted as they arrive", (
   expect(json.push(bytes.subarray(0, 50_000)).length).toBeGreaterThan(50_000);
 });
 
-describe("in", () => {
+describe("decoding", () => {
   test.each([
     ["the proto's names", '{"key":"Zm9v","prev_kv":true}'],
     ["lowerCamel", '{"key":"Zm9v","prevKv":true}'],
     ["fields that nobody knows", '{"key":"Zm9v","prev_kv":true,"x":[{}]}'],
     ["null for a field", '{"key":"Zm9v","value":null,"prev_kv":true}'],
-  ])("%s are taken", (_, json) => {
+  ])("%s are accepted", (_, json) => {
     expect(PutRequest.decode(bytesOf("PutRequest", json))).toMatchObject({
       key: new Uint8Array(Buffer.from("foo")),
       prevKv: true,
     });
   });
 
-  test("lease ids are exact as numbers, too, but not what looks like one in a string", () => {
+  test("numeric lease ids stay exact, and digits inside strings are unchanged", () => {
     const json = `{"lease":7587862094035551345,"key":"${base64('"1234567890123456789"')}"}`;
     const request = PutRequest.decode(bytesOf("PutRequest", json));
     expect(request.lease).toBe(7587862094035551345n);
@@ -114,12 +114,12 @@ describe("in", () => {
     ["not padded", "+/8"],
     ["of the alphabet for URLs", "-_8"],
     ["with line ends", "+/\\n8="],
-  ])("base64 %s is taken", (_, value) => {
+  ])("base64 %s is accepted", (_, value) => {
     const { key } = PutRequest.decode(bytesOf("PutRequest", `{"key":"${value}"}`));
     expect([...key]).toEqual([0xfb, 0xff]);
   });
 
-  test("a member of a oneof is kept though it is the default: a key that must not exist", () => {
+  test("a oneof member is kept at its default value, as when a key must not exist", () => {
     const json = '{"compare":[{"target":"CREATE","key":"Zm9v","create_revision":"0"}]}';
     const [compare] = TxnRequest.decode(bytesOf("TxnRequest", json)).compare;
     expect(compare).toMatchObject({ target: 1, createRevision: 0 });
@@ -132,12 +132,12 @@ describe("in", () => {
     ['{"lease":"9223372036854775808"}', "must be from -9223372036854775808"],
     ['{"prev_kv":"true"}', 'must be true or false; received "true"'],
     ["[]", "etcdserverpb.PutRequest must be an object; received an array"],
-  ])("%s is refused, and the text says why", (json, text) => {
+  ])("%s is rejected with the reason", (json, text) => {
     expect(() => bytesOf("PutRequest", json)).toThrow(text);
     expect(() => bytesOf("PutRequest", json)).toThrow(JsonError);
   });
 
-  test("a value of any size is taken, also behind others", () => {
+  test("a value of any size is accepted, in any position", () => {
     const value = Buffer.alloc(100_000, "x");
     const json = JSON.stringify({ key: "YQ==", value: value.toString("base64"), prev_kv: true });
     const request = PutRequest.decode(bytesOf("PutRequest", json));
@@ -145,7 +145,7 @@ describe("in", () => {
     expect(request).toMatchObject({ key: new Uint8Array([97]), prevKv: true });
   });
 
-  test("a bomb of nested transactions ends at the limit", () => {
+  test("deeply nested transactions fail at the limit", () => {
     const depth = 5_000;
     const json = `${'{"success":[{"request_txn":'.repeat(depth)}{}${"}]}".repeat(depth)}`;
     expect(() => bytesOf("TxnRequest", json)).toThrow("nested too deeply");
@@ -156,7 +156,7 @@ describe("a stream of values", () => {
   const stream = ' {"a":"}"}\n{"b":"\\"{"}{"c":[{},{}]} ';
   const values = ['{"a":"}"}', '{"b":"\\"{"}', '{"c":[{},{}]}'];
 
-  test("is cut where values end, wherever its chunks do", () => {
+  test("is split at the ends of values, regardless of chunk boundaries", () => {
     for (let size = 1; size <= stream.length; size += 1) {
       const splitter = new ValueSplitter(100);
       const found: string[] = [];
@@ -168,7 +168,7 @@ describe("a stream of values", () => {
     }
   });
 
-  test("keeps what stands between values with the next one, so that it is refused", () => {
+  test("keeps text between values with the next value, so that it is rejected", () => {
     const splitter = new ValueSplitter(100);
     expect(splitter.push(Buffer.from('{}x {"a":1}'))).toEqual(["{}", 'x {"a":1}']);
   });
@@ -185,7 +185,7 @@ describe("a stream of values", () => {
     expect(splitter.isStray).toBe(isStray);
   });
 
-  test("ends at a value that is too long", () => {
+  test("fails on a value that is too long", () => {
     const splitter = new ValueSplitter(10);
     splitter.push(Buffer.from('{"a":"'));
     expect(() => splitter.push(Buffer.from("xxxxxxxx"))).toThrow(RangeError);
