@@ -87,7 +87,7 @@ export function dispatch(state: RaftState, message: Message): void {
     answerOldTerm(state, message);
     return;
   }
-  if (message.term > state.term && !meetNewTerm(state, message)) return;
+  if (message.term > state.term && !adoptNewTerm(state, message)) return;
   const handler = HANDLERS[state.role][message.type] as Handler<MessageType>;
   handler(state, message);
 }
@@ -96,7 +96,7 @@ export function dispatch(state: RaftState, message: Message): void {
  * Adopts a higher term, unless a pre-vote merely proposes it.
  * @returns whether the message should be passed to its handler.
  */
-function meetNewTerm(state: RaftState, message: Message): boolean {
+function adoptNewTerm(state: RaftState, message: Message): boolean {
   switch (message.type) {
     case "pre-vote":
       return true;
@@ -108,12 +108,12 @@ function meetNewTerm(state: RaftState, message: Message): boolean {
       if (message.granted) return true;
       break;
   }
-  becomeFollower(state, message.term, leaderBehind(message));
+  becomeFollower(state, message.term, leaderOf(message));
   return true;
 }
 
 /** Only a leader sends these messages, so they identify it. */
-function leaderBehind(message: Message): bigint {
+function leaderOf(message: Message): bigint {
   switch (message.type) {
     case "append":
     case "heartbeat":

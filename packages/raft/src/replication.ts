@@ -55,7 +55,7 @@ function isAppendDue(state: RaftState, progress: Progress): boolean {
     // Do not send a snapshot to an inactive member.
     return progress.isActive || progress.next > state.log.compactedIndex;
   }
-  return hasNews && !isGathering(state, progress);
+  return hasNews && !isBatching(state, progress);
 }
 
 /**
@@ -63,7 +63,7 @@ function isAppendDue(state: RaftState, progress: Progress): boolean {
  * write on the follower, and a response. Entries wait at most one tick, so that they do not wait a full round trip on a slow link. A new
  * commit index alone may wait for the next response or heartbeat.
  */
-function isGathering({ log, config }: RaftState, progress: Progress): boolean {
+function isBatching({ log, config }: RaftState, progress: Progress): boolean {
   const { smallAppendsMax, appendBytesMax } = config;
   if (progress.inflight.count < smallAppendsMax) return false;
   if (progress.next > log.lastIndex) return true;
@@ -192,9 +192,9 @@ function maybeRetire(state: RaftState): void {
   if (isVoter(memberships.current, state.id) || memberships.currentIndex > state.commitIndex)
     return;
   replicate(state);
-  const heir = furthestVoter(state);
-  if (heir !== null) {
-    send(state, { type: "timeout-now", from: state.id, to: heir, term: state.term });
+  const successor = furthestVoter(state);
+  if (successor !== null) {
+    send(state, { type: "timeout-now", from: state.id, to: successor, term: state.term });
   }
   becomeFollower(state, state.term, 0n);
 }

@@ -158,8 +158,8 @@ export class CommandExecutor {
 
   #alarm(request: AlarmRequest): CommandResult {
     const { alarms, members, mvcc } = this.#state;
-    const isOfNobody = members.removed().has(request.memberID);
-    const answer = isOfNobody ? [] : alarms.execute(request);
+    const isRemovedMember = members.removed().has(request.memberID);
+    const answer = isRemovedMember ? [] : alarms.execute(request);
     return { kind: "alarm", revision: mvcc.revision, alarms: answer };
   }
 

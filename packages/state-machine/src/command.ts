@@ -20,7 +20,7 @@ const HEADER_BYTES = 17;
 const TWO_32 = 2 ** 32;
 const OF_USER = 0x80;
 const COMMANDS_OF_USERS_SINCE = 2;
-const NOBODY = "" as ByteString;
+const NO_USER = "" as ByteString;
 
 /** Maximum size of a user name. */
 export const USER_NAME_BYTES_MAX = 0xffff;
@@ -110,7 +110,7 @@ export class CommandBatch {
     origin: number,
     sequence: number,
     body: Uint8Array,
-    user: ByteString = NOBODY,
+    user: ByteString = NO_USER,
   ): boolean {
     assert(origin >>> 0 === origin, "origin must be an unsigned 32-bit integer");
     assert(
@@ -174,12 +174,12 @@ export class CommandReader {
   origin = 0;
   sequence = 0;
   /** The authenticated user. Empty for internal commands, or if authentication was disabled. */
-  user = NOBODY;
+  user = NO_USER;
   bodyStart = 0;
   bodyEnd = 0;
   data: Uint8Array = new Uint8Array(0);
   #at = 0;
-  #lastUser = NOBODY;
+  #lastUser = NO_USER;
 
   reset(data: Uint8Array): void {
     this.data = data;
@@ -204,7 +204,7 @@ export class CommandReader {
     this.bodyEnd = this.bodyStart + uint32At(data, at + 13);
     assert(this.bodyEnd <= data.length, "truncated command body");
     this.#at = this.bodyEnd;
-    this.user = NOBODY;
+    this.user = NO_USER;
     if (this.kind >= OF_USER) this.#readUser(data);
     return true;
   }

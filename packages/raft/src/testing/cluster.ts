@@ -8,7 +8,7 @@ import type { Ready } from "../ready.ts";
 import { SimulatedMember, type SnapshotContent } from "./member.ts";
 
 /** A message in flight. A snapshot message also carries its state. */
-export interface Flying {
+export interface InFlight {
   readonly message: Message;
   readonly content: SnapshotContent | null;
 }
@@ -35,11 +35,11 @@ export class Cluster {
   readonly members = new Map<MemberId, SimulatedMember>();
   readonly invariants = new ClusterInvariants();
   /** Sent and neither delivered nor lost, oldest first. */
-  flying: Flying[] = [];
+  flying: InFlight[] = [];
   /** Called for every Ready, for scripts and traces. */
   onReady: (member: SimulatedMember, ready: Ready) => void = () => {};
   /** Called for every message sent. */
-  onSend: (flying: Flying) => void = () => {};
+  onSend: (flying: InFlight) => void = () => {};
   /** Reads that were neither served nor refused. */
   readonly openReads = new Map<number, OpenRead>();
   servedReads = 0;
@@ -153,7 +153,7 @@ export class Cluster {
   }
 
   /** Delivers a message that was already delivered or lost. */
-  redeliver(flying: Flying): void {
+  redeliver(flying: InFlight): void {
     if (!this.isBlocked(flying.message)) this.#arrive(flying);
   }
 
@@ -189,7 +189,7 @@ export class Cluster {
     this.flying.push(flying);
   }
 
-  #withContent(sender: SimulatedMember, message: Message): Flying {
+  #withContent(sender: SimulatedMember, message: Message): InFlight {
     if (message.type !== "install-snapshot") return { message, content: null };
     // As in the real driver, the snapshot is taken when the transfer starts, and may be newer than requested.
     const content = sender.snapshot();
@@ -213,7 +213,7 @@ export class Cluster {
     this.onReady(member, ready);
   }
 
-  #arrive({ message, content }: Flying): void {
+  #arrive({ message, content }: InFlight): void {
     const receiver = this.members.get(message.to);
     if (receiver === undefined || receiver.raft === null) {
       this.#lose({ message, content });
@@ -227,7 +227,7 @@ export class Cluster {
     if (content !== null) this.#reportSnapshot(message, true);
   }
 
-  #lose({ message, content }: Flying): void {
+  #lose({ message, content }: InFlight): void {
     if (content !== null) this.#reportSnapshot(message, false);
   }
 

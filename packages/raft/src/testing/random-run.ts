@@ -4,9 +4,9 @@ import type { RaftConfig } from "../config.ts";
 import type { MembershipChangeType } from "../membership.ts";
 import { isMember } from "../membership.ts";
 import type { MemberId } from "../message.ts";
-import { Cluster, type Flying } from "./cluster.ts";
+import { Cluster, type InFlight } from "./cluster.ts";
+import { drawConfig, drawFaultRates, type FaultRates } from "./fault-rates.ts";
 import type { SimulatedMember } from "./member.ts";
-import { drawConfig, drawWeather, type Weather } from "./weather.ts";
 
 /** Event counts of a run, so that a test can require that rare events occurred. */
 export interface RunReport {
@@ -28,7 +28,7 @@ export interface RunReport {
 /** A paused member, like a stopped process. Messages to it are queued. */
 interface Pause {
   readonly member: SimulatedMember;
-  readonly waiting: Flying[];
+  readonly waiting: InFlight[];
 }
 
 const EVENTS_MAX = 1_500;
@@ -45,12 +45,12 @@ export class RandomRun {
   /** The latest events, for debugging a failure. */
   readonly trace: string[] = [];
   readonly #prng: Prng;
-  readonly #weather: Weather;
+  readonly #rates: FaultRates;
   /** Removed members. Their ids are not reused. */
   readonly #removed = new Set<MemberId>();
   readonly #config: Partial<RaftConfig>;
   /** A sample of the sent messages, for redelivery. */
-  readonly #sent: Flying[] = [];
+  readonly #sent: InFlight[] = [];
   #pause: Pause | null = null;
   #traceHash = 0;
   #nextId: bigint;
@@ -68,7 +68,7 @@ export class RandomRun {
     const voterCount = 1 + nextBelow(prng, 5);
     const voters = Array.from({ length: voterCount }, (_, index) => BigInt(index + 1));
     this.#nextId = BigInt(voterCount + 1);
-    this.#weather = drawWeather(prng);
+    this.#rates = drawFaultRates(prng);
     this.#config = drawConfig(prng);
     this.cluster = new Cluster({ seed: seed + 0.5, voters, config: this.#config });
     this.cluster.onSend = (flying) => this.#remember(flying);
@@ -111,17 +111,17 @@ export class RandomRun {
 
   #event(): void {
     const { cluster } = this;
-    const weather = this.#weather;
-    if (this.#chance(weather.crash)) this.#crashOrRestart();
-    if (this.#chance(weather.partition)) this.#changeWeatherOfLinks();
-    if (this.#chance(weather.stranding)) this.#strandLeader();
+    const rates = this.#rates;
+    if (this.#chance(rates.crash)) this.#crashOrRestart();
+    if (this.#chance(rates.partition)) this.#changePartition();
+    if (this.#chance(rates.stranding)) this.#strandLeader();
     this.#pauseOrWake();
-    if (this.#chance(weather.membership)) this.#changeMembership();
-    if (this.#chance(weather.compaction)) this.#compact();
-    if (this.#chance(weather.replay)) this.#replay();
+    if (this.#chance(rates.membership)) this.#changeMembership();
+    if (this.#chance(rates.compaction)) this.#compact();
+    if (this.#chance(rates.replay)) this.#replay();
     const member = this.#any();
     if (member === null) return;
-    if (member.writes.length > 0 && this.#chance(weather.diskSpeed)) {
+    if (member.writes.length > 0 && this.#chance(rates.diskSpeed)) {
       this.#note(() => `write ${member.id}`);
       cluster.finishWrite(member.id);
     }
@@ -137,15 +137,15 @@ export class RandomRun {
   #deliver(): void {
     const { flying } = this.cluster;
     if (flying.length === 0) return;
-    const isReordered = this.#chance(this.#weather.reordering);
+    const isReordered = this.#chance(this.#rates.reordering);
     const position = isReordered ? nextBelow(this.#prng, flying.length) : 0;
     const { message } = flying[position]!;
     if (message.to === this.#pause?.member.id) {
       this.#pause.waiting.push(...flying.splice(position, 1));
       return;
     }
-    const isLost = this.#chance(this.#weather.loss);
-    const again = this.#chance(this.#weather.duplication);
+    const isLost = this.#chance(this.#rates.loss);
+    const again = this.#chance(this.#rates.duplication);
     this.#note(
       () =>
         `${isLost ? "lose" : "deliver"}${again ? " again" : ""} ${JSON.stringify(message, bigints)}`,
@@ -154,7 +154,7 @@ export class RandomRun {
     else this.cluster.deliver(position, again);
   }
 
-  #remember(flying: Flying): void {
+  #remember(flying: InFlight): void {
     const isSnapshot = flying.content !== null;
     if (this.#sent.length < SENT_MAX) this.#sent.push(flying);
     else if (isSnapshot || this.#chance(0.2)) this.#sent[nextBelow(this.#prng, SENT_MAX)] = flying;
@@ -173,7 +173,7 @@ export class RandomRun {
 
   #tick(member: SimulatedMember): void {
     this.#note(() => `tick ${member.id}`);
-    if (this.#chance(this.#weather.lazyTurn)) member.raft?.tick();
+    if (this.#chance(this.#rates.lazyTurn)) member.raft?.tick();
     else this.cluster.act(member.id, (raft) => raft.tick());
   }
 
@@ -195,7 +195,7 @@ export class RandomRun {
       nextBelow(this.#prng, 256),
     );
     this.#note(() => `propose ${leader.id}`);
-    if (this.#chance(this.#weather.lazyTurn)) leader.raft?.propose(data);
+    if (this.#chance(this.#rates.lazyTurn)) leader.raft?.propose(data);
     else this.cluster.act(leader.id, (raft) => raft.propose(data));
   }
 
@@ -233,7 +233,7 @@ export class RandomRun {
       this.#note(() => `crash ${member.id}, ${kept} of ${member.writes.length} writes kept`);
       this.cluster.crash(member.id, kept);
       this.#crashes += 1;
-      if (this.#chance(this.#weather.damage)) this.#damage(member);
+      if (this.#chance(this.#rates.damage)) this.#damage(member);
     } else {
       this.#restart(member);
     }
@@ -257,7 +257,7 @@ export class RandomRun {
     this.cluster.restart(member.id, appliedIndex);
   }
 
-  #changeWeatherOfLinks(): void {
+  #changePartition(): void {
     this.cluster.heal();
     if (this.#chance(0.4)) {
       this.#note(() => "heal");
@@ -284,15 +284,15 @@ export class RandomRun {
       if (this.#chance(0.5)) this.cluster.finishWrite(leader.id);
     }
     // Sometimes make another member time out early.
-    const heir = this.#any();
-    if (heir === null || heir === leader || this.#chance(0.5)) return;
-    for (let ticks = 0; ticks < 20; ticks += 1) this.#tick(heir);
+    const successor = this.#any();
+    if (successor === null || successor === leader || this.#chance(0.5)) return;
+    for (let ticks = 0; ticks < 20; ticks += 1) this.#tick(successor);
   }
 
   #pauseOrWake(): void {
     const pause = this.#pause;
     if (pause === null) {
-      if (this.#chance(this.#weather.pause)) this.#pauseLeader();
+      if (this.#chance(this.#rates.pause)) this.#pauseLeader();
       return;
     }
     const isLate = this.cluster.leader !== pause.member;

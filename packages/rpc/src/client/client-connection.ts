@@ -1,5 +1,5 @@
 import { SENT_GOAWAY } from "../grpc/call.ts";
-import { formatTimeout, HeadMemory, type ResponseHead, readResponseHead } from "../grpc/heads.ts";
+import { formatTimeout, HeaderCache, type ResponseHead, readResponseHead } from "../grpc/heads.ts";
 import { Connection, type ConnectionContext } from "../http2/connection.ts";
 import {
   ConnectionFault,
@@ -53,7 +53,7 @@ export class ClientConnection extends Connection implements CallConnection {
   readonly #authority: string;
   readonly #owner: ClientConnectionOwner;
   readonly #prefixes = new Map<string, PathPrefix>();
-  readonly #heads: HeadMemory<ResponseHead>;
+  readonly #heads: HeaderCache<ResponseHead>;
   #nextStreamId = 1;
   #draining = false;
   /** Whether a call waits for a sign of life. */
@@ -73,7 +73,7 @@ export class ClientConnection extends Connection implements CallConnection {
     this.endpoint = endpoint;
     this.#authority = authority;
     this.#owner = owner;
-    this.#heads = new HeadMemory(this.decoder, readResponseHead);
+    this.#heads = new HeaderCache(this.decoder, readResponseHead);
     this.writer.raw(PREFACE);
     this.writer.raw(
       settingsFrame([

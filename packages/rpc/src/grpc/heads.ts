@@ -79,12 +79,12 @@ export function decodeGrpcMessage(encoded: string): string {
 }
 
 /** Number of parsed header blocks cached per connection. */
-const REMEMBERED_HEADS = 16;
+const CACHED_BLOCKS_MAX = 16;
 /** Longer blocks are not cached. */
-const REMEMBERED_BLOCK_BYTES = 512;
+const CACHED_BLOCK_BYTES_MAX = 512;
 
 /** A parsed header block, shared by all messages with identical header bytes. */
-interface RememberedHead {
+interface CacheableHead {
   /** The block is unlikely to recur, and is not cached. */
   readonly passing: boolean;
 }
@@ -93,16 +93,16 @@ interface RememberedHead {
  * Decodes header blocks, and caches the results by their bytes: while the decoder's table is unchanged, equal bytes decode to equal fields.
  * gRPC peers send the same few blocks repeatedly.
  */
-export class HeadMemory<Head extends RememberedHead> {
+export class HeaderCache<Head extends CacheableHead> {
   readonly #decoder: HpackDecoder;
   readonly #heads = new Map<string, Head>();
-  readonly #understand: (fields: readonly HeaderField[]) => Head;
+  readonly #parse: (fields: readonly HeaderField[]) => Head;
   /** The table generation for which the cache is valid. */
   #generation = 0;
 
-  constructor(decoder: HpackDecoder, understand: (fields: readonly HeaderField[]) => Head) {
+  constructor(decoder: HpackDecoder, parse: (fields: readonly HeaderField[]) => Head) {
     this.#decoder = decoder;
-    this.#understand = understand;
+    this.#parse = parse;
   }
 
   /** @returns null if the header list exceeds its limits. Throws the decoder's errors. */
@@ -112,16 +112,16 @@ export class HeadMemory<Head extends RememberedHead> {
       this.#heads.clear();
       this.#generation = decoder.tableGeneration;
     }
-    const mayRemember = end - start <= REMEMBERED_BLOCK_BYTES;
-    const key = mayRemember ? latin1(block, start, end) : "";
-    const known = mayRemember ? this.#heads.get(key) : undefined;
+    const isCacheable = end - start <= CACHED_BLOCK_BYTES_MAX;
+    const key = isCacheable ? latin1(block, start, end) : "";
+    const known = isCacheable ? this.#heads.get(key) : undefined;
     if (known !== undefined) return known;
     decoder.decode(block, start, end);
     if (decoder.overflowed) return null;
-    const head = this.#understand(decoder.fields);
-    const tableStoodStill = this.#generation === decoder.tableGeneration;
-    if (mayRemember && tableStoodStill && !head.passing) {
-      if (this.#heads.size >= REMEMBERED_HEADS) this.#heads.clear();
+    const head = this.#parse(decoder.fields);
+    const isTableUnchanged = this.#generation === decoder.tableGeneration;
+    if (isCacheable && isTableUnchanged && !head.passing) {
+      if (this.#heads.size >= CACHED_BLOCKS_MAX) this.#heads.clear();
       this.#heads.set(key, head);
     }
     return head;
@@ -129,7 +129,7 @@ export class HeadMemory<Head extends RememberedHead> {
 }
 
 /** The parsed headers of a request. */
-export interface RequestHead extends RememberedHead {
+export interface RequestHead extends CacheableHead {
   readonly method: string;
   readonly path: string;
   /** From `:authority`, else `host`. */
@@ -244,7 +244,7 @@ function isGrpc(contentType: string): boolean {
 }
 
 /** A header block that a server sent: response headers, trailers, or both in one. */
-export interface ResponseHead extends RememberedHead {
+export interface ResponseHead extends CacheableHead {
   /** `:status`, 0 if there was none, as in trailers. */
   readonly httpStatus: number;
   readonly isGrpc: boolean;

@@ -64,7 +64,7 @@ export abstract class Connection implements LinkReceiver {
   readonly #atTurnEnd: AtTurnEnd;
   readonly #keepalive: Keepalive;
   readonly #backpressure: Backpressure;
-  readonly #pauses = new Set<"output" | "intake">();
+  readonly #pauses = new Set<"output" | "input">();
   #turnEndAsked = false;
   /** Number of streams that ended normally. The peer may still reset each of them once without penalty. */
   #finishedStreams = 0;
@@ -156,12 +156,12 @@ export abstract class Connection implements LinkReceiver {
   }
 
   /** Input is buffered by the kernel until every reason for pausing is cleared. */
-  pauseReading(reason: "output" | "intake"): void {
+  pauseReading(reason: "output" | "input"): void {
     if (this.#pauses.size === 0) this.link.pause();
     this.#pauses.add(reason);
   }
 
-  resumeReading(reason: "output" | "intake"): void {
+  resumeReading(reason: "output" | "input"): void {
     if (this.#pauses.delete(reason) && this.#pauses.size === 0) this.link.resume();
   }
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import {
-  LATE_PINGS_MAX,
-  PING_ANSWER_LATE_MS,
-  PING_ANSWER_RIDES_MS,
+  DEFERRED_PINGS_MAX,
+  PING_ACK_DELAY_MS_MAX,
+  PING_ACK_DELAY_MS_MIN,
   PING_MEASURED_BYTES,
-} from "../server/late-pings.ts";
+} from "../server/deferred-pings.ts";
 import {
   frame,
   greetedClient,
@@ -319,7 +319,7 @@ describe("pings", () => {
     ask(client, 1, "/t.S/Echo");
     client.say(ping);
     expect(answered()).toBe(0);
-    client.clock.advance(PING_ANSWER_LATE_MS);
+    client.clock.advance(PING_ACK_DELAY_MS_MAX);
     expect(answered()).toBe(1);
     client.say(ping);
     expect(answered()).toBe(2);
@@ -332,11 +332,11 @@ describe("pings", () => {
     client.say(ping);
     ask(client, 3, "/t.S/Echo");
     expect(answered()).toBe(0);
-    client.clock.advance(PING_ANSWER_RIDES_MS);
+    client.clock.advance(PING_ACK_DELAY_MS_MIN);
     expect(answered()).toBe(0);
     ask(client, 5, "/t.S/Echo");
     expect(answered()).toBe(1);
-    client.clock.advance(PING_ANSWER_LATE_MS);
+    client.clock.advance(PING_ACK_DELAY_MS_MAX);
     expect(answered()).toBe(1);
   });
 
@@ -358,14 +358,14 @@ describe("pings", () => {
   test("at most eight PINGs are deferred", () => {
     const client = greetedClient();
     const answered = () => client.peer.of(FrameType.PING).length;
-    for (let count = 1; count < LATE_PINGS_MAX; count += 1) {
+    for (let count = 1; count < DEFERRED_PINGS_MAX; count += 1) {
       ask(client, count * 2 + 1, "/t.S/Echo");
       client.say(ping);
     }
     expect(answered()).toBe(0);
     ask(client, 101, "/t.S/Echo");
     client.say(ping);
-    expect(answered()).toBe(LATE_PINGS_MAX);
+    expect(answered()).toBe(DEFERRED_PINGS_MAX);
   });
 
   test("a closed connection acknowledges no deferred PINGs", () => {
@@ -373,7 +373,7 @@ describe("pings", () => {
     ask(client, 1, "/t.S/Echo");
     client.say(ping);
     client.say(frame(FrameType.PING, 0, 1, Buffer.alloc(8)));
-    client.clock.advance(PING_ANSWER_LATE_MS);
+    client.clock.advance(PING_ACK_DELAY_MS_MAX);
     expect(client.peer.of(FrameType.PING)).toEqual([]);
   });
 

@@ -104,17 +104,17 @@ abstract class Direct implements Expiring {
   protected endWith(code: StatusCode, message: string): void {
     if (!this.finish(code)) return;
     this.caller.onEnd(code, message);
-    this.tellCancelled();
+    this.notifyCancelled();
   }
 
-  protected abstract tellCancelled(): void;
+  protected abstract notifyCancelled(): void;
 
   onDeadline(): void {
     this.endWith(Status.DEADLINE_EXCEEDED, DEADLINE_TEXT);
   }
 
   cancel(): void {
-    if (this.finish(Status.CANCELLED)) this.tellCancelled();
+    if (this.finish(Status.CANCELLED)) this.notifyCancelled();
   }
 
   /** @returns whether to pass the message to the handler. If not, the call has ended. */
@@ -196,7 +196,7 @@ class DirectUnary extends Direct implements UnaryCall, DirectCall {
     return isWritable;
   }
 
-  protected tellCancelled(): void {
+  protected notifyCancelled(): void {
     this.cancelled = true;
     const { onCancel } = this;
     this.onCancel = null;
@@ -254,7 +254,7 @@ class DirectStream extends Direct implements ServerStream, DirectCall {
     if (!this.isOver) this.#handler.onDrain();
   }
 
-  protected tellCancelled(): void {
+  protected notifyCancelled(): void {
     this.#handler.onCancel();
   }
 }

@@ -1,17 +1,17 @@
 import { assert, type ByteString, Status, type StatusCode } from "@conclave/base";
 import type { ServerStream, ServerStreamHandler, UnaryCall, UnaryHandler } from "../grpc/call.ts";
 import type { Expiring } from "../grpc/deadlines.ts";
-import type { AnswerRoom, WaitingCall } from "../http2/answer-room.ts";
 import { ErrorCode } from "../http2/frame.ts";
 import type { Metadata } from "../http2/header-field.ts";
 import { NO_METADATA, requireValidField } from "../http2/header-field.ts";
 import type { PeerAddress } from "../http2/link.ts";
+import type { ResponseBacklog, WaitingCall } from "../http2/response-backlog.ts";
 import { Stream, type StreamLoss } from "../http2/stream.ts";
 import type { MethodCounts } from "./method-counts.ts";
 
 type Fields = (readonly [string, string])[];
 
-const NOBODY: PeerAddress = { remoteAddress: "", remotePort: 0, certificateName: null };
+const NO_PEER: PeerAddress = { remoteAddress: "", remotePort: 0, certificateName: null };
 const DEADLINE_TEXT = "context deadline exceeded";
 
 /** The connection methods that a call uses. */
@@ -23,7 +23,7 @@ export interface ServerCallConnection {
   sendOn(call: ServerCall, message: Uint8Array, rest?: Uint8Array): boolean;
   isWritable(call: ServerCall): boolean;
   /** Limits the queued unary responses. */
-  readonly answerRoom: AnswerRoom;
+  readonly backlog: ResponseBacklog;
   /** Writes the response headers and the prefix of a message that follows in pieces. */
   beginAnswer(call: UnaryServerCall, length: number): void;
   /** Like `sendOn`, for part of a message. */
@@ -44,7 +44,7 @@ export interface ServerCallConnection {
 export abstract class ServerCall extends Stream implements Expiring {
   path = "";
   metadata: Metadata = NO_METADATA;
-  peer: PeerAddress = NOBODY;
+  peer: PeerAddress = NO_PEER;
   user = "" as ByteString;
   deadlineMs = Number.POSITIVE_INFINITY;
   nextExpiring: Expiring | null = null;
@@ -180,7 +180,7 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
   }
 
   get hasRoom(): boolean {
-    return this.connection === null || this.connection.answerRoom.hasRoom;
+    return this.connection === null || this.connection.backlog.hasRoom;
   }
 
   whenRoom(callback: () => void): void {
@@ -189,7 +189,7 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
       return;
     }
     this.onRoom = callback;
-    this.connection!.answerRoom.wait(this, this.#requestBytes);
+    this.connection!.backlog.wait(this, this.#requestBytes);
   }
 
   replyInPieces(length: number): void {
@@ -222,11 +222,11 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
     if (this.endQueued) return;
     this.cancelled = true;
     this.endWith(code, message);
-    this.#tellCancelled();
+    this.#notifyCancelled();
   }
 
   /** The callbacks may answer the call, which returns this object to the pool. */
-  #tellCancelled(): void {
+  #notifyCancelled(): void {
     const { onCancel, onRoom } = this;
     this.onCancel = null;
     this.onRoom = null;
@@ -246,13 +246,13 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
     this.connection!.countEnd(this, Status.CANCELLED);
     this.cancelled = true;
     this.#leave();
-    this.#tellCancelled();
+    this.#notifyCancelled();
   }
 
   #leave(): void {
     this.connection!.forgetDeadline(this);
     if (this.waitingBytes > 0) {
-      this.connection!.answerRoom.giveBack(this.waitingBytes);
+      this.connection!.backlog.giveBack(this.waitingBytes);
       this.waitingBytes = 0;
     }
     this.id = 0;

@@ -1,6 +1,10 @@
 import { Status, type StatusCode } from "@conclave/base";
-import { encodeGrpcMessage, HeadMemory, type RequestHead, readRequestHead } from "../grpc/heads.ts";
-import { AnswerRoom } from "../http2/answer-room.ts";
+import {
+  encodeGrpcMessage,
+  HeaderCache,
+  type RequestHead,
+  readRequestHead,
+} from "../grpc/heads.ts";
 import { Connection, type ConnectionContext } from "../http2/connection.ts";
 import {
   ConnectionFault,
@@ -17,10 +21,11 @@ import {
 import { FieldKind } from "../http2/header-field.ts";
 import type { ServerLimits } from "../http2/limits.ts";
 import type { ByteLink } from "../http2/link.ts";
+import { ResponseBacklog } from "../http2/response-backlog.ts";
 import type { Route } from "../http2/route.ts";
 import type { Stream } from "../http2/stream.ts";
 import { MESSAGE_PREFIX_BYTES } from "../http2/stream.ts";
-import { LatePings, PING_MEASURED_BYTES } from "./late-pings.ts";
+import { DeferredPings, PING_MEASURED_BYTES } from "./deferred-pings.ts";
 import {
   type ServerCall,
   type ServerCallConnection,
@@ -42,11 +47,11 @@ export interface ExitWatch {
 
 /** The server's end of a connection. */
 export class ServerConnection extends Connection implements ServerCallConnection, WebConnection {
-  readonly answerRoom = new AnswerRoom();
+  readonly backlog = new ResponseBacklog();
   readonly #core: ServerCore;
   readonly #onGone: (connection: ServerConnection) => void;
   readonly #limits: ServerLimits;
-  readonly #heads: HeadMemory<RequestHead>;
+  readonly #heads: HeaderCache<RequestHead>;
   /** The cached headers and trailers of a successful response, and the encoder generations for which they are valid. */
   #okHead = Buffer.alloc(0);
   #okHeadGeneration = -1;
@@ -62,7 +67,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
   #writtenBytes = 0;
   #lastPingMs = Number.NEGATIVE_INFINITY;
   #pingStrikes = 0;
-  readonly #latePings: LatePings;
+  readonly #deferredPings: DeferredPings;
   #hasGoAway = false;
   #exitWatch: ExitWatch | null = null;
 
@@ -73,10 +78,10 @@ export class ServerConnection extends Connection implements ServerCallConnection
     onGone: (connection: ServerConnection) => void,
   ) {
     super(link, core.limits, context);
-    this.#latePings = new LatePings(context.clock, (payload) => this.answerPing(payload));
+    this.#deferredPings = new DeferredPings(context.clock, (payload) => this.answerPing(payload));
     this.#core = core;
     this.#onGone = onGone;
-    this.#heads = new HeadMemory(this.decoder, readRequestHead);
+    this.#heads = new HeaderCache(this.decoder, readRequestHead);
     this.#limits = core.limits;
     this.frames.expectPreface();
     this.writer.raw(
@@ -92,7 +97,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
   override onBytes(chunk: Buffer): void {
     if (this.phase !== "open") return;
     this.heardAtMs = this.clock.nowMs();
-    this.#core.intake.admit(this, chunk);
+    this.#core.input.admit(this, chunk);
   }
 
   protected isIdle(id: number): boolean {
@@ -348,7 +353,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
       call.endOk();
       return;
     }
-    this.#core.answerRuns.next(this);
+    this.#core.earlyFlush.next(this);
     call.counts?.onSent(message.length);
     this.countEnd(call, Status.OK);
     this.forgetDeadline(call);
@@ -393,16 +398,16 @@ export class ServerConnection extends Connection implements ServerCallConnection
 
   #countWaiting(call: UnaryServerCall, bytes: number): void {
     call.waitingBytes = bytes;
-    this.answerRoom.take(bytes);
+    this.backlog.take(bytes);
   }
 
   protected override hasEnoughToDo(): boolean {
-    return this.answerRoom.isFull;
+    return this.backlog.isFull;
   }
 
   protected override wakeWaiting(): void {
     super.wakeWaiting();
-    this.answerRoom.admit();
+    this.backlog.admit();
   }
 
   #okHeadBlock(): Buffer {
@@ -499,13 +504,13 @@ export class ServerConnection extends Connection implements ServerCallConnection
     this.#writtenLateBytes = writtenLateBytes;
     this.#writtenBytes = writtenBytes;
     this.#lastPingMs = nowMs;
-    if (mayWait) this.#latePings.owe(payload, writtenBytes);
+    if (mayWait) this.#deferredPings.defer(payload, writtenBytes);
     else this.answerPing(payload);
   }
 
   protected override beforeFlush(): void {
-    this.#core.answerRuns.end(this);
-    if (this.#latePings.isOwing) this.#latePings.ride(this.output.writtenBytes);
+    this.#core.earlyFlush.end(this);
+    if (this.#deferredPings.hasPending) this.#deferredPings.beforeFlush(this.output.writtenBytes);
   }
 
   protected onPingAck(bytes: Buffer, start: number): void {
@@ -567,7 +572,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
     this.#exitWatch = watch;
     this.link.watchPeerExit?.(this.clock, () => {
       // Input that has not been processed may contain a GOAWAY.
-      if (this.phase !== "open" || this.#hasGoAway || this.#core.intake.isWaiting(this)) return;
+      if (this.phase !== "open" || this.#hasGoAway || this.#core.input.isWaiting(this)) return;
       watch.hasExited = true;
       this.destroy("the client's process exited");
     });
@@ -581,9 +586,9 @@ export class ServerConnection extends Connection implements ServerCallConnection
   }
 
   protected onConnectionClosed(): void {
-    this.#core.intake.forget(this);
-    this.#core.answerRuns.end(this);
-    this.#latePings.forget();
+    this.#core.input.forget(this);
+    this.#core.earlyFlush.end(this);
+    this.#deferredPings.forget();
     this.#onGone(this);
   }
 }

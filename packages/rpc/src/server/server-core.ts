@@ -2,8 +2,8 @@ import type { Clock, StatusCode } from "@conclave/base";
 import type { StreamOpener, UnaryHandler } from "../grpc/call.ts";
 import type { DeadlineWheel } from "../grpc/deadlines.ts";
 import type { ServerLimits } from "../http2/limits.ts";
-import type { AnswerRuns } from "./answer-runs.ts";
-import type { Intake } from "./intake.ts";
+import type { EarlyFlush } from "./early-flush.ts";
+import type { InputScheduler } from "./input-scheduler.ts";
 import type { MethodCounts } from "./method-counts.ts";
 import type { UnaryServerCall } from "./server-call.ts";
 import type { WebRequest } from "./web-call.ts";
@@ -22,8 +22,8 @@ export interface ServerCore {
   readonly clock: Clock;
   readonly methods: ReadonlyMap<string, Method>;
   readonly deadlines: DeadlineWheel;
-  readonly intake: Intake;
-  readonly answerRuns: AnswerRuns;
+  readonly input: InputScheduler;
+  readonly earlyFlush: EarlyFlush;
   fallback: Fallback;
   onWebRequest: ((request: WebRequest) => void) | null;
   /** Returns a call object from the pool. */

@@ -6,8 +6,8 @@ import { SERVER_LIMITS, type ServerLimits } from "../http2/limits.ts";
 import { type ByteLink, type PeerAddress, SocketLink } from "../http2/link.ts";
 import { OutputBudget } from "../http2/output-budget.ts";
 import { type AtTurnEnd, eventLoopTurn } from "../http2/turn.ts";
-import { AnswerRuns } from "./answer-runs.ts";
-import { Intake } from "./intake.ts";
+import { EarlyFlush } from "./early-flush.ts";
+import { InputScheduler } from "./input-scheduler.ts";
 import { MethodCounts } from "./method-counts.ts";
 import { UnaryServerCall } from "./server-call.ts";
 import { type ExitWatch, ServerConnection } from "./server-connection.ts";
@@ -34,8 +34,8 @@ export class RpcServer implements ServerCore {
   readonly clock: Clock;
   readonly methods = new Map<string, Method>();
   readonly deadlines: DeadlineWheel;
-  readonly intake: Intake;
-  readonly answerRuns = new AnswerRuns();
+  readonly input: InputScheduler;
+  readonly earlyFlush = new EarlyFlush();
   readonly outputBudget: OutputBudget;
   /** Called for unregistered paths. Default: UNIMPLEMENTED, naming the service or method as grpc-go does. */
   fallback: Fallback = (path) => this.#unimplemented(path);
@@ -57,7 +57,7 @@ export class RpcServer implements ServerCore {
     this.#atTurnEnd = options.atTurnEnd ?? eventLoopTurn();
     this.#onRefused = options.onRefused ?? (() => {});
     this.deadlines = new DeadlineWheel(this.clock);
-    this.intake = new Intake(this.limits.turnIntakeBytesMax, this.#atTurnEnd);
+    this.input = new InputScheduler(this.limits.turnIntakeBytesMax, this.#atTurnEnd);
     const { outputBytesMax } = this.limits;
     this.outputBudget = new OutputBudget(outputBytesMax, this.clock, this.#atTurnEnd);
   }

@@ -1,6 +1,6 @@
 import { assert } from "@conclave/base";
 import { PackedKeys } from "./packed-keys.ts";
-import { RememberedPlaces } from "./remembered-places.ts";
+import { PositionCache } from "./position-cache.ts";
 
 /** Maximum number of children of a branch. A leaf may always hold this many keys, whatever their size. */
 const NODE_ENTRIES_MAX = 64;
@@ -103,7 +103,7 @@ export class KeyTree {
   readonly #pathAt: number[] = [];
   #isPathKnown = true;
   /** Null while the tree is a single leaf, which is fast to search. */
-  #places: RememberedPlaces<Leaf> | null = null;
+  #places: PositionCache<Leaf> | null = null;
 
   get size(): number {
     return this.#size;
@@ -119,7 +119,7 @@ export class KeyTree {
     // A write looks up its key several times.
     if (key === this.#foundKey) return this.#isFound;
     if (this.#height === 0) return this.#descend(key);
-    this.#places ??= new RememberedPlaces<Leaf>();
+    this.#places ??= new PositionCache<Leaf>();
     const places = this.#places;
     const slot = places.slotOf(key);
     const remembered = places.leafOf(key, slot);

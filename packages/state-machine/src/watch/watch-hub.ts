@@ -136,7 +136,7 @@ export class WatchHub implements WatchRegistry {
   /** Collects the changes of one revision for the synced watchers. {@link sendPublished} sends them. */
   publish(changes: readonly Change[]): void {
     if (this.#watcherCount === 0) {
-      this.#publishToNobody(changes);
+      this.#publishUnwatched(changes);
       return;
     }
     this.#unwatchedChanges = 0;
@@ -178,7 +178,7 @@ export class WatchHub implements WatchRegistry {
   }
 
   /** Keeps recent changes for a while, because disconnected watchers may return. After that, nothing is kept. */
-  #publishToNobody(changes: readonly Change[]): void {
+  #publishUnwatched(changes: readonly Change[]): void {
     this.#unwatchedChanges += changes.length;
     if (this.#unwatchedChanges <= CHANGES_MAX) {
       for (const change of changes) this.#recent.add(change);
@@ -247,11 +247,11 @@ export class WatchHub implements WatchRegistry {
       return;
     }
     if (startRevision > this.revision) return;
-    const isInStep =
+    const isSynced =
       startRevision >= this.#mvcc.compactRevision &&
       watcher.isSingle &&
       this.#history.isUnchangedSince(watcher.key, startRevision);
-    if (!isInStep) this.#fallBehind(watcher, startRevision);
+    if (!isSynced) this.#fallBehind(watcher, startRevision);
   }
 
   /** Called by a stream when a watcher ends. */

@@ -217,21 +217,21 @@ export class WatchStream implements WatcherStream {
   }
 
   /** Starts a watch, or responds with the reason for refusing it. The response precedes any events. */
-  create(request: WatchCreateRequest, wishedId: WatchId = request.watchId): void {
+  create(request: WatchCreateRequest, requestedId: WatchId = request.watchId): void {
     assert(!this.#isClosed, "a create on a closed stream");
     const range = keyRangeOfWatch(request);
     if (!range.isSingle && range.end !== null && range.end <= range.key) {
       this.refuse(REASON_RANGE_EMPTY);
     } else if (request.startRevision < 0) {
       this.refuse(EtcdErrors.compacted.message);
-    } else if (wishedId !== 0 && this.#watchers.has(wishedId)) {
+    } else if (requestedId !== 0 && this.#watchers.has(requestedId)) {
       this.refuse(REASON_DUPLICATE_ID);
     } else if (this.#watchers.size >= WATCHERS_PER_STREAM_MAX) {
       this.refuse(EtcdErrors.tooManyRequests.message);
     } else {
       const current = this.#hub.revision;
       const startRevision = request.startRevision === 0 ? current + 1 : request.startRevision;
-      const id = wishedId === 0 ? this.#takeId() : wishedId;
+      const id = requestedId === 0 ? this.#takeId() : requestedId;
       const watcher = new Watcher(this, id, range, startRevision, request);
       this.#watchers.set(id, watcher);
       this.#notify({ watchId: id, revision: current, created: true });
@@ -291,7 +291,7 @@ export class WatchStream implements WatcherStream {
     const { revision } = this.#hub;
     for (const watcher of this.#watchers.values()) {
       if (!watcher.wantsProgress) continue;
-      const isDue = !watcher.wasBusy && isInStep(watcher, revision);
+      const isDue = !watcher.wasBusy && isSynced(watcher, revision);
       watcher.wasBusy = false;
       if (isDue && this.#isWritable) this.#notify({ watchId: watcher.id, revision });
     }
@@ -349,7 +349,7 @@ export class WatchStream implements WatcherStream {
     this.#isProgressPending = false;
     const { revision } = this.#hub;
     for (const watcher of this.#watchers.values()) {
-      if (!isInStep(watcher, revision)) return;
+      if (!isSynced(watcher, revision)) return;
     }
     if (this.#watchers.size > 0) this.#notify({ watchId: NO_WATCH_ID, revision });
   }
@@ -374,6 +374,6 @@ export function keyRangeOfWatch({ key, rangeEnd }: WatchCreateRequest): KeyRange
 }
 
 /** Whether a watcher has received all its events up to `revision`, and does not start at a later revision. */
-function isInStep(watcher: Watcher, revision: number): boolean {
+function isSynced(watcher: Watcher, revision: number): boolean {
   return !watcher.isLagging && revision >= watcher.startRevision - 1;
 }

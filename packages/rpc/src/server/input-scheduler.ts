@@ -1,12 +1,12 @@
 import type { AtTurnEnd } from "../http2/turn.ts";
 
 /** A connection whose input is scheduled. */
-export interface IntakeReader {
+export interface ScheduledReader {
   /** Processes a chunk. */
   read(chunk: Buffer): void;
   /** Pauses or resumes reading from the peer. */
-  pauseReading(reason: "intake"): void;
-  resumeReading(reason: "intake"): void;
+  pauseReading(reason: "input"): void;
+  resumeReading(reason: "input"): void;
 }
 
 /** Chunks up to this size, such as a heartbeat, a keep-alive or a single request, are exempt from the limit. */
@@ -17,14 +17,14 @@ const SMALL_BYTES_MAX = 1_024;
  * paused. This keeps turns short, and lets small requests be served in every turn. It buffers one chunk per waiting connection, or rarely
  * two.
  */
-export class Intake {
+export class InputScheduler {
   readonly #bytesPerTurn: number;
   readonly #atTurnEnd: AtTurnEnd;
   #leftBytes: number;
   /** A FIFO queue, which preserves the order within each connection. */
-  #waiting: { readonly reader: IntakeReader; readonly chunk: Buffer }[] = [];
+  #waiting: { readonly reader: ScheduledReader; readonly chunk: Buffer }[] = [];
   /** The number of queued chunks per reader. */
-  readonly #counts = new Map<IntakeReader, number>();
+  readonly #counts = new Map<ScheduledReader, number>();
   #isAsked = false;
 
   constructor(bytesPerTurn: number, atTurnEnd: AtTurnEnd) {
@@ -37,33 +37,33 @@ export class Intake {
     return this.#counts.size;
   }
 
-  isWaiting(reader: IntakeReader): boolean {
+  isWaiting(reader: ScheduledReader): boolean {
     return this.#counts.has(reader);
   }
 
   /** Passes the chunk to its reader, immediately or in a later turn. */
-  admit(reader: IntakeReader, chunk: Buffer): void {
+  admit(reader: ScheduledReader, chunk: Buffer): void {
     const isSmall = chunk.length <= SMALL_BYTES_MAX;
     if (this.#counts.size > 0 && this.#counts.has(reader)) this.#wait(reader, chunk);
     else if (isSmall || this.#leftBytes > 0) this.#take(reader, chunk);
     else {
-      reader.pauseReading("intake");
+      reader.pauseReading("input");
       this.#wait(reader, chunk);
     }
   }
 
   /** Discards the queued chunks of a closed reader. */
-  forget(reader: IntakeReader): void {
+  forget(reader: ScheduledReader): void {
     this.#counts.delete(reader);
   }
 
-  #wait(reader: IntakeReader, chunk: Buffer): void {
+  #wait(reader: ScheduledReader, chunk: Buffer): void {
     this.#counts.set(reader, (this.#counts.get(reader) ?? 0) + 1);
     this.#waiting.push({ reader, chunk });
     this.#askForTurnEnd();
   }
 
-  #take(reader: IntakeReader, chunk: Buffer): void {
+  #take(reader: ScheduledReader, chunk: Buffer): void {
     this.#leftBytes -= chunk.length;
     this.#askForTurnEnd();
     reader.read(chunk);
@@ -88,7 +88,7 @@ export class Intake {
       if (left > 0) this.#counts.set(reader, left);
       else this.#counts.delete(reader);
       this.#take(reader, chunk);
-      if (left === 0) reader.resumeReading("intake");
+      if (left === 0) reader.resumeReading("input");
     }
     this.#waiting = this.#waiting.slice(taken);
     if (this.#waiting.length > 0) this.#askForTurnEnd();

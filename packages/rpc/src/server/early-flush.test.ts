@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { UnaryCall } from "../grpc/call.ts";
 import { Flag, FrameType } from "../http2/frame.ts";
 import { frame, message, type RawPeer, rawPeer, requestFields } from "../testing/raw-peer.ts";
-import { AnswerRuns, EARLY_ANSWERS_MIN } from "./answer-runs.ts";
+import { EARLY_FLUSH_RESPONSES_MIN, EarlyFlush } from "./early-flush.ts";
 import { createRpcServer } from "./server.ts";
 
 /** Two peers of a server. The test answers their calls and ends each turn. */
@@ -46,7 +46,7 @@ const ANSWER = Buffer.from("!");
 test("a long run of responses is flushed when another connection is answered", () => {
   const { connect, ask, endTurn, hasAnswer } = fixture();
   const [first, second] = [connect(), connect()];
-  const ofFirst = ask(first, EARLY_ANSWERS_MIN);
+  const ofFirst = ask(first, EARLY_FLUSH_RESPONSES_MIN);
   const ofSecond = ask(second, 1);
   for (const call of ofFirst) call.reply(ANSWER);
   expect(hasAnswer(first, 1)).toBe(false);
@@ -60,7 +60,7 @@ test("a long run of responses is flushed when another connection is answered", (
 test("a short run of responses waits for the end of the turn", () => {
   const { connect, ask, endTurn, hasAnswer } = fixture();
   const peers = [connect(), connect(), connect()];
-  const calls = peers.flatMap((peer) => ask(peer, EARLY_ANSWERS_MIN - 1));
+  const calls = peers.flatMap((peer) => ask(peer, EARLY_FLUSH_RESPONSES_MIN - 1));
   for (const call of calls) call.reply(ANSWER);
   expect(peers.map((peer) => hasAnswer(peer, 1))).toEqual([false, false, false]);
   endTurn();
@@ -70,21 +70,21 @@ test("a short run of responses waits for the end of the turn", () => {
 test("responses of an earlier turn do not count", () => {
   const { connect, ask, endTurn, hasAnswer } = fixture();
   const [first, second] = [connect(), connect()];
-  const [last, ...before] = ask(first, EARLY_ANSWERS_MIN).reverse();
+  const [last, ...before] = ask(first, EARLY_FLUSH_RESPONSES_MIN).reverse();
   const ofSecond = ask(second, 1);
   for (const call of before) call.reply(ANSWER);
   endTurn();
   for (const call of [last!, ...ofSecond]) call.reply(ANSWER);
-  expect(hasAnswer(first, 2 * EARLY_ANSWERS_MIN - 1)).toBe(false);
+  expect(hasAnswer(first, 2 * EARLY_FLUSH_RESPONSES_MIN - 1)).toBe(false);
   endTurn();
-  expect(hasAnswer(first, 2 * EARLY_ANSWERS_MIN - 1)).toBe(true);
+  expect(hasAnswer(first, 2 * EARLY_FLUSH_RESPONSES_MIN - 1)).toBe(true);
 });
 
 test("a closed connection is neither flushed nor retained", () => {
-  const runs = new AnswerRuns();
+  const runs = new EarlyFlush();
   const written: string[] = [];
   const [gone, other] = ["gone", "other"].map((name) => ({ flushEarly: () => written.push(name) }));
-  for (let count = 0; count < EARLY_ANSWERS_MIN; count++) runs.next(gone!);
+  for (let count = 0; count < EARLY_FLUSH_RESPONSES_MIN; count++) runs.next(gone!);
   runs.end(gone!);
   runs.next(other!);
   expect(written).toEqual([]);

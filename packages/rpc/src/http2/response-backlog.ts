@@ -15,7 +15,7 @@ export const REQUEST_BYTES_MAX = 16 * 1024 * 1024;
  * Limits the unary responses that are queued for one client. Above the limit, services defer their reads from the store, so a thousand
  * concurrent requests for large responses are answered at the rate at which the client reads.
  */
-export class AnswerRoom {
+export class ResponseBacklog {
   #answers = 0;
   #bytes = 0;
   /** A FIFO queue that starts at index `#first`. */

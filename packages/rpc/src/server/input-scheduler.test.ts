@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { Flag, FrameType } from "../http2/frame.ts";
 import { frame, greetedClient, message, requestFields } from "../testing/raw-peer.ts";
-import { Intake, type IntakeReader } from "./intake.ts";
+import { InputScheduler, type ScheduledReader } from "./input-scheduler.ts";
 
-class Reader implements IntakeReader {
+class Reader implements ScheduledReader {
   readonly name: string;
   readonly #log: string[];
   isHeld = false;
@@ -27,14 +27,14 @@ class Reader implements IntakeReader {
 function fixture(bytesPerTurn = 5_000) {
   const log: string[] = [];
   const turns: (() => void)[] = [];
-  const intake = new Intake(bytesPerTurn, (callback) => turns.push(callback));
+  const input = new InputScheduler(bytesPerTurn, (callback) => turns.push(callback));
   const reader = (name: string) => new Reader(name, log);
-  const say = (from: Reader, bytes: number) => intake.admit(from, Buffer.alloc(bytes));
+  const say = (from: Reader, bytes: number) => input.admit(from, Buffer.alloc(bytes));
   const endTurn = (): string[] => {
     for (const callback of turns.splice(0)) callback();
     return log.splice(0);
   };
-  return { intake, log, reader, say, endTurn, turns };
+  return { input, log, reader, say, endTurn, turns };
 }
 
 test("input beyond a turn's limit is read in later turns, in order, with its sockets paused", () => {
@@ -67,13 +67,13 @@ test("a connection's small chunks do not overtake its large ones", () => {
 });
 
 test("the queued input of a closed reader is discarded", () => {
-  const { intake, reader, say, log, endTurn } = fixture();
+  const { input, reader, say, log, endTurn } = fixture();
   const [a, b] = [reader("a"), reader("b")];
   for (const each of [a, b, a]) say(each, 9_000);
-  intake.forget(b);
+  input.forget(b);
   expect(log.splice(0)).toEqual(["a9000"]);
   expect([...endTurn(), ...endTurn()]).toEqual(["a9000"]);
-  expect(intake.waitingCount).toBe(0);
+  expect(input.waitingCount).toBe(0);
 });
 
 test("a server reads a burst over several turns, and answers all of it", () => {

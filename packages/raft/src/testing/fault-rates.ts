@@ -2,7 +2,7 @@ import { nextBelow, nextChance, type Prng } from "@conclave/base";
 import type { RaftConfig } from "../config.ts";
 
 /** The fault rates of one run, drawn from the seed. Probabilities per event, from 0 to 1. */
-export interface Weather {
+export interface FaultRates {
   readonly loss: number;
   readonly duplication: number;
   readonly reordering: number;
@@ -23,7 +23,7 @@ export interface Weather {
   readonly diskSpeed: number;
 }
 
-export function drawWeather(prng: Prng): Weather {
+export function drawFaultRates(prng: Prng): FaultRates {
   /** Often zero, and occasionally high. */
   const chance = (max: number) =>
     nextChance(prng, 0.3) ? 0 : (nextBelow(prng, 1000) / 1000) ** 2 * max;

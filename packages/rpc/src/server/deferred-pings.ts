@@ -1,11 +1,11 @@
 import type { Clock, Timer } from "@conclave/base";
 
 /** After this delay, a deferred PING acknowledgement is sent with the next output. */
-export const PING_ANSWER_RIDES_MS = 5;
+export const PING_ACK_DELAY_MS_MIN = 5;
 /** The maximum delay if there is no other output. */
-export const PING_ANSWER_LATE_MS = 20;
+export const PING_ACK_DELAY_MS_MAX = 20;
 /** This many deferred PINGs are acknowledged immediately. */
-export const LATE_PINGS_MAX = 8;
+export const DEFERRED_PINGS_MAX = 8;
 /**
  * Above this much output, a PING is acknowledged immediately. It is half of grpc-go's initial estimate of the bandwidth-delay product, so a
  * delayed acknowledgement never makes grpc-go enlarge its windows.
@@ -18,12 +18,12 @@ export const PING_MEASURED_BYTES = 32 * 1024;
  * them cheap and rare. RFC 9113 6.7 recommends prioritizing PING responses, so a PING is still acknowledged immediately on an idle
  * connection, and during large transfers, where its timing determines the windows.
  */
-export class LatePings {
+export class DeferredPings {
   readonly #clock: Clock;
   readonly #answer: (payload: Uint8Array) => void;
-  #owed: Uint8Array[] = [];
+  #pending: Uint8Array[] = [];
   /** When the oldest PING arrived, in monotonic ms. */
-  #owedSinceMs = 0;
+  #pendingSinceMs = 0;
   /** Total bytes written at that time. */
   #writtenBytes = 0;
   #timer: Timer | null = null;
@@ -33,24 +33,24 @@ export class LatePings {
     this.#answer = answer;
   }
 
-  get isOwing(): boolean {
-    return this.#owed.length > 0;
+  get hasPending(): boolean {
+    return this.#pending.length > 0;
   }
 
   /** @param writtenBytes the total output so far */
-  owe(payload: Uint8Array, writtenBytes: number): void {
-    this.#owed.push(Uint8Array.from(payload));
-    if (this.#owed.length === 1) {
-      this.#owedSinceMs = this.#clock.nowMs();
+  defer(payload: Uint8Array, writtenBytes: number): void {
+    this.#pending.push(Uint8Array.from(payload));
+    if (this.#pending.length === 1) {
+      this.#pendingSinceMs = this.#clock.nowMs();
       this.#writtenBytes = writtenBytes;
     }
-    if (this.#owed.length >= LATE_PINGS_MAX) this.#answerAll();
-    else this.#timer ??= this.#clock.setTimer(PING_ANSWER_LATE_MS, this.#onTimer);
+    if (this.#pending.length >= DEFERRED_PINGS_MAX) this.#answerAll();
+    else this.#timer ??= this.#clock.setTimer(PING_ACK_DELAY_MS_MAX, this.#onTimer);
   }
 
   /** Call before a flush. Adds the acknowledgements if they are due. */
-  ride(writtenBytes: number): void {
-    const isDue = this.#clock.nowMs() - this.#owedSinceMs >= PING_ANSWER_RIDES_MS;
+  beforeFlush(writtenBytes: number): void {
+    const isDue = this.#clock.nowMs() - this.#pendingSinceMs >= PING_ACK_DELAY_MS_MIN;
     if (isDue || writtenBytes - this.#writtenBytes > PING_MEASURED_BYTES) this.#answerAll();
   }
 
@@ -58,7 +58,7 @@ export class LatePings {
   forget(): void {
     this.#timer?.cancel();
     this.#timer = null;
-    this.#owed = [];
+    this.#pending = [];
   }
 
   readonly #onTimer = (): void => {
@@ -67,8 +67,8 @@ export class LatePings {
   };
 
   #answerAll(): void {
-    const owed = this.#owed;
+    const pending = this.#pending;
     this.forget();
-    for (const payload of owed) this.#answer(payload);
+    for (const payload of pending) this.#answer(payload);
   }
 }

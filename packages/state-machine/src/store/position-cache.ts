@@ -3,21 +3,21 @@ import type { PackedKeys } from "./packed-keys.ts";
 /** Number of cache entries, 10 bytes each. A power of two. */
 const PLACES = 1 << 15;
 /** Number of trailing key bytes that are hashed. Keys usually share a prefix. */
-const SLOT_LETTERS = 16;
+const HASHED_BYTES = 16;
 
 /**
  * A cache of the positions at which keys were last found in a tree. A search takes a dozen comparisons, which miss the CPU cache under load
  * and measured a tenth of a put and a fifth of a get. Keys move between leaves, so a cached position is used only if the key is still
  * there. A leaf that is removed from the tree must therefore be emptied.
  */
-export class RememberedPlaces<Leaf extends PackedKeys> {
+export class PositionCache<Leaf extends PackedKeys> {
   readonly #leaves = new Array<Leaf | null>(PLACES).fill(null);
   readonly #positions = new Uint16Array(PLACES);
 
   /** The cache slot of a key. On a collision, the last key found wins. */
   slotOf(key: string): number {
     let hash = key.length;
-    for (let at = Math.max(0, key.length - SLOT_LETTERS); at < key.length; at += 1) {
+    for (let at = Math.max(0, key.length - HASHED_BYTES); at < key.length; at += 1) {
       hash = Math.imul(hash ^ key.charCodeAt(at), 0x01000193);
     }
     return (hash ^ (hash >>> 15)) & (PLACES - 1);

@@ -1,7 +1,7 @@
 /** Number of consecutive responses to one connection that justify an early write. */
-export const EARLY_ANSWERS_MIN = 8;
+export const EARLY_FLUSH_RESPONSES_MIN = 8;
 
-interface AnsweredConnection {
+interface FlushableConnection {
   /** Only flushes the output, because a handler is running. */
   flushEarly(): void;
 }
@@ -11,23 +11,23 @@ interface AnsweredConnection {
  * done. Its output is flushed immediately, and its callers can continue while the other responses are computed. Short runs wait for the end
  * of the turn, because the extra writes would cost more than they save.
  */
-export class AnswerRuns {
-  #connection: AnsweredConnection | null = null;
+export class EarlyFlush {
+  #connection: FlushableConnection | null = null;
   #answers = 0;
 
   /** Call before writing a response to `connection`. */
-  next(connection: AnsweredConnection): void {
+  next(connection: FlushableConnection): void {
     if (this.#connection === connection) {
       this.#answers += 1;
       return;
     }
-    if (this.#answers >= EARLY_ANSWERS_MIN) this.#connection?.flushEarly();
+    if (this.#answers >= EARLY_FLUSH_RESPONSES_MIN) this.#connection?.flushEarly();
     this.#connection = connection;
     this.#answers = 1;
   }
 
   /** The connection is being flushed, or has closed. */
-  end(connection: AnsweredConnection): void {
+  end(connection: FlushableConnection): void {
     if (this.#connection !== connection) return;
     this.#connection = null;
     this.#answers = 0;
