@@ -114,7 +114,7 @@ function emitInit(message) {
     const type = field.repeated ? list : isNullable(field) ? `${element} | null` : element;
     return `  readonly ${field.name}?: ${type} | undefined;\n`;
   });
-  const doc = `/** What encoding {@link ${message.name}} accepts. */\n`;
+  const doc = `/** The input for encoding {@link ${message.name}}. */\n`;
   return block(`${doc}export interface ${message.name}Init`, fields);
 }
 

@@ -251,7 +251,7 @@ export class UnaryClientCall extends ClientCall {
 
   onMessage(message: Buffer, owned: boolean): void {
     if (this.#response !== null) {
-      this.abort(Status.INTERNAL, "received more than one response message for a unary call");
+      this.abort(Status.INTERNAL, "the response to a unary call has more than one message");
       return;
     }
     this.#response = owned ? message : Buffer.from(message);
@@ -265,7 +265,7 @@ export class UnaryClientCall extends ClientCall {
     if (status.code !== Status.OK) this.#callback(status, null);
     else if (this.#response !== null) this.#callback(status, this.#response);
     else {
-      const message = "received no response message for a unary call";
+      const message = "the response to a unary call has no message";
       this.#callback({ ...status, code: Status.INTERNAL, message }, null);
     }
   }

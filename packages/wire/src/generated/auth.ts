@@ -9,15 +9,15 @@ export const PermissionType = {
   WRITE: 1,
   READWRITE: 2,
 } as const;
-/** A newer peer may send a value we have no name for: it stays the number it is. */
+/** A newer peer may send an unknown value, which is kept as a number. */
 export type PermissionType = (typeof PermissionType)[keyof typeof PermissionType] | (number & Record<never, never>);
 
 export interface UserAddOptions {
-  /** The user can only come by a client certificate. */
+  /** The user can authenticate only with a client certificate. */
   noPassword: boolean;
 }
 
-/** What encoding {@link UserAddOptions} accepts. */
+/** The input for encoding {@link UserAddOptions}. */
 export interface UserAddOptionsInit {
   readonly noPassword?: boolean | undefined;
 }
@@ -82,7 +82,7 @@ export interface User {
   options: UserAddOptions | null;
 }
 
-/** What encoding {@link User} accepts. */
+/** The input for encoding {@link User}. */
 export interface UserInit {
   readonly name?: Uint8Array | undefined;
   readonly password?: Uint8Array | undefined;
@@ -198,7 +198,7 @@ export interface Permission {
   rangeEnd: Uint8Array;
 }
 
-/** What encoding {@link Permission} accepts. */
+/** The input for encoding {@link Permission}. */
 export interface PermissionInit {
   readonly permType?: PermissionType | undefined;
   readonly key?: Uint8Array | undefined;
@@ -290,7 +290,7 @@ export interface Role {
   keyPermission: Permission[];
 }
 
-/** What encoding {@link Role} accepts. */
+/** The input for encoding {@link Role}. */
 export interface RoleInit {
   readonly name?: Uint8Array | undefined;
   readonly keyPermission?: readonly PermissionInit[] | undefined;

@@ -12,7 +12,7 @@ export interface CampaignRequest {
   value: Uint8Array;
 }
 
-/** What encoding {@link CampaignRequest} accepts. */
+/** The input for encoding {@link CampaignRequest}. */
 export interface CampaignRequestInit {
   readonly name?: Uint8Array | undefined;
   readonly lease?: bigint | undefined;
@@ -104,7 +104,7 @@ export interface CampaignResponse {
   leader: LeaderKey | null;
 }
 
-/** What encoding {@link CampaignResponse} accepts. */
+/** The input for encoding {@link CampaignResponse}. */
 export interface CampaignResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly leader?: LeaderKeyInit | null | undefined;
@@ -184,16 +184,16 @@ export const CampaignResponse: MessageCodec<CampaignResponse, CampaignResponseIn
   read: readCampaignResponse,
 });
 
-/** Proof of leadership, to be shown to Proclaim and Resign. */
+/** Proof of leadership, required by Proclaim and Resign. */
 export interface LeaderKey {
   name: Uint8Array;
   key: Uint8Array;
-  /** Create revision of the key: leadership is over once it differs. */
+  /** Create revision of the key. Leadership has ended once it differs. */
   rev: number;
   lease: bigint;
 }
 
-/** What encoding {@link LeaderKey} accepts. */
+/** The input for encoding {@link LeaderKey}. */
 export interface LeaderKeyInit {
   readonly name?: Uint8Array | undefined;
   readonly key?: Uint8Array | undefined;
@@ -299,7 +299,7 @@ export interface LeaderRequest {
   name: Uint8Array;
 }
 
-/** What encoding {@link LeaderRequest} accepts. */
+/** The input for encoding {@link LeaderRequest}. */
 export interface LeaderRequestInit {
   readonly name?: Uint8Array | undefined;
 }
@@ -361,7 +361,7 @@ export interface LeaderResponse {
   kv: KeyValue | null;
 }
 
-/** What encoding {@link LeaderResponse} accepts. */
+/** The input for encoding {@link LeaderResponse}. */
 export interface LeaderResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly kv?: Encodable<KeyValueInit> | null | undefined;
@@ -453,7 +453,7 @@ export interface ResignRequest {
   leader: LeaderKey | null;
 }
 
-/** What encoding {@link ResignRequest} accepts. */
+/** The input for encoding {@link ResignRequest}. */
 export interface ResignRequestInit {
   readonly leader?: LeaderKeyInit | null | undefined;
 }
@@ -518,7 +518,7 @@ export interface ResignResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link ResignResponse} accepts. */
+/** The input for encoding {@link ResignResponse}. */
 export interface ResignResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -584,7 +584,7 @@ export interface ProclaimRequest {
   value: Uint8Array;
 }
 
-/** What encoding {@link ProclaimRequest} accepts. */
+/** The input for encoding {@link ProclaimRequest}. */
 export interface ProclaimRequestInit {
   readonly leader?: LeaderKeyInit | null | undefined;
   readonly value?: Uint8Array | undefined;
@@ -664,7 +664,7 @@ export interface ProclaimResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link ProclaimResponse} accepts. */
+/** The input for encoding {@link ProclaimResponse}. */
 export interface ProclaimResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -726,7 +726,7 @@ export const ProclaimResponse: MessageCodec<ProclaimResponse, ProclaimResponseIn
 });
 
 export const Election = {
-  /** Answers once elected. */
+  /** Responds once the caller is elected. */
   Campaign: {
     path: "/v3electionpb.Election/Campaign",
     request: CampaignRequest,
@@ -749,7 +749,7 @@ export const Election = {
     requestStream: false,
     responseStream: false,
   },
-  /** Every leader and proclaimed value, from the current one on. */
+  /** Streams every leader and proclaimed value, starting with the current one. */
   Observe: {
     path: "/v3electionpb.Election/Observe",
     request: LeaderRequest,

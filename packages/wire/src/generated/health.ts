@@ -10,15 +10,15 @@ export const ServingStatus = {
   NOT_SERVING: 2,
   SERVICE_UNKNOWN: 3,
 } as const;
-/** A newer peer may send a value we have no name for: it stays the number it is. */
+/** A newer peer may send an unknown value, which is kept as a number. */
 export type ServingStatus = (typeof ServingStatus)[keyof typeof ServingStatus] | (number & Record<never, never>);
 
 export interface HealthCheckRequest {
-  /** Empty asks for the server as a whole. */
+  /** Empty for the server as a whole. */
   service: string;
 }
 
-/** What encoding {@link HealthCheckRequest} accepts. */
+/** The input for encoding {@link HealthCheckRequest}. */
 export interface HealthCheckRequestInit {
   readonly service?: string | undefined;
 }
@@ -79,7 +79,7 @@ export interface HealthCheckResponse {
   status: ServingStatus;
 }
 
-/** What encoding {@link HealthCheckResponse} accepts. */
+/** The input for encoding {@link HealthCheckResponse}. */
 export interface HealthCheckResponseInit {
   readonly status?: ServingStatus | undefined;
 }
@@ -144,7 +144,7 @@ export const Health = {
     requestStream: false,
     responseStream: false,
   },
-  /** The current status, then every change of it. */
+  /** Streams the current status, and then every change. */
   Watch: {
     path: "/grpc.health.v1.Health/Watch",
     request: HealthCheckRequest,

@@ -8,7 +8,7 @@ export const EventType = {
   PUT: 0,
   DELETE: 1,
 } as const;
-/** A newer peer may send a value we have no name for: it stays the number it is. */
+/** A newer peer may send an unknown value, which is kept as a number. */
 export type EventType = (typeof EventType)[keyof typeof EventType] | (number & Record<never, never>);
 
 export interface KeyValue {
@@ -17,14 +17,14 @@ export interface KeyValue {
   createRevision: number;
   /** Revision of the last write to the key. */
   modRevision: number;
-  /** Writes since creation: 1 right after it, back to zero by a delete. */
+  /** Number of writes since the key was created, starting at 1. A delete resets it to 0. */
   version: number;
   value: Uint8Array;
-  /** The lease the key dies with; 0 for none. */
+  /** The lease that the key is attached to; 0 for none. */
   lease: bigint;
 }
 
-/** What encoding {@link KeyValue} accepts. */
+/** The input for encoding {@link KeyValue}. */
 export interface KeyValueInit {
   readonly key?: Uint8Array | undefined;
   readonly createRevision?: number | undefined;
@@ -158,13 +158,13 @@ export const KeyValue: MessageCodec<KeyValue, KeyValueInit> = messageCodec({
 
 export interface Event {
   type: EventType;
-  /** Of a deleted key: only key and mod_revision, the revision of the delete. */
+  /** For a delete, only key and mod_revision are set. */
   kv: KeyValue | null;
-  /** The pair before the event, if asked for and not compacted. */
+  /** The pair before the event, if requested and not compacted. */
   prevKv: KeyValue | null;
 }
 
-/** What encoding {@link Event} accepts. */
+/** The input for encoding {@link Event}. */
 export interface EventInit {
   readonly type?: EventType | undefined;
   readonly kv?: Encodable<KeyValueInit> | null | undefined;

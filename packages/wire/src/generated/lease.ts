@@ -4,16 +4,16 @@ import { type MessageCodec, messageCodec } from "../codec/message-codec.ts";
 import { type Reader } from "../codec/reader.ts";
 import { sizeOfInt64Bigint, sizeOfInt64Number, type Writer } from "../codec/writer.ts";
 
-/** etcd's leasepb.Lease: that name is taken by the service. */
+/** etcd's leasepb.Lease, renamed because the service has that name. */
 export interface StoredLease {
   ID: bigint;
   /** Seconds. */
   TTL: number;
-  /** Seconds; 0: all of it. */
+  /** Seconds; 0 for the full TTL. */
   RemainingTTL: number;
 }
 
-/** What encoding {@link StoredLease} accepts. */
+/** The input for encoding {@link StoredLease}. */
 export interface StoredLeaseInit {
   readonly ID?: bigint | undefined;
   readonly TTL?: number | undefined;

@@ -13,7 +13,7 @@ export interface UserResources {
   requestsPerSecond: number;
 }
 
-/** What encoding {@link UserResources} accepts. */
+/** The input for encoding {@link UserResources}. */
 export interface UserResourcesInit {
   readonly storedBytes?: number | undefined;
   readonly leases?: number | undefined;
@@ -121,7 +121,7 @@ export interface SetLimitsRequest {
   limits: UserResources | null;
 }
 
-/** What encoding {@link SetLimitsRequest} accepts. */
+/** The input for encoding {@link SetLimitsRequest}. */
 export interface SetLimitsRequestInit {
   readonly user?: string | undefined;
   readonly limits?: UserResourcesInit | null | undefined;
@@ -201,7 +201,7 @@ export interface SetLimitsResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link SetLimitsResponse} accepts. */
+/** The input for encoding {@link SetLimitsResponse}. */
 export interface SetLimitsResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -266,7 +266,7 @@ export interface GetLimitsRequest {
   user: string;
 }
 
-/** What encoding {@link GetLimitsRequest} accepts. */
+/** The input for encoding {@link GetLimitsRequest}. */
 export interface GetLimitsRequestInit {
   readonly user?: string | undefined;
 }
@@ -333,7 +333,7 @@ export interface GetLimitsResponse {
   historyBytes: number;
 }
 
-/** What encoding {@link GetLimitsResponse} accepts. */
+/** The input for encoding {@link GetLimitsResponse}. */
 export interface GetLimitsResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly limits?: UserResourcesInit | null | undefined;

@@ -7,11 +7,11 @@ import { type ResponseHeader, type ResponseHeaderInit, newResponseHeader, create
 
 export interface LockRequest {
   name: Uint8Array;
-  /** The lock lives as long as this lease; 0 lets the server make one that nobody renews. */
+  /** The lock is released when this lease ends. With 0, the server creates a lease that is never renewed. */
   lease: bigint;
 }
 
-/** What encoding {@link LockRequest} accepts. */
+/** The input for encoding {@link LockRequest}. */
 export interface LockRequestInit {
   readonly name?: Uint8Array | undefined;
   readonly lease?: bigint | undefined;
@@ -85,11 +85,11 @@ export const LockRequest: MessageCodec<LockRequest, LockRequestInit> = messageCo
 
 export interface LockResponse {
   header: ResponseHeader | null;
-  /** The key that stands for the hold: exists while the lock is held, and is what Unlock takes. */
+  /** A key that exists while the lock is held. Pass it to Unlock. */
   key: Uint8Array;
 }
 
-/** What encoding {@link LockResponse} accepts. */
+/** The input for encoding {@link LockResponse}. */
 export interface LockResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly key?: Uint8Array | undefined;
@@ -169,7 +169,7 @@ export interface UnlockRequest {
   key: Uint8Array;
 }
 
-/** What encoding {@link UnlockRequest} accepts. */
+/** The input for encoding {@link UnlockRequest}. */
 export interface UnlockRequestInit {
   readonly key?: Uint8Array | undefined;
 }
@@ -230,7 +230,7 @@ export interface UnlockResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link UnlockResponse} accepts. */
+/** The input for encoding {@link UnlockResponse}. */
 export interface UnlockResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -292,7 +292,7 @@ export const UnlockResponse: MessageCodec<UnlockResponse, UnlockResponseInit> = 
 });
 
 export const Lock = {
-  /** Answers once the lock is held. */
+  /** Responds once the lock is acquired. */
   Lock: {
     path: "/v3lockpb.Lock/Lock",
     request: LockRequest,

@@ -11,7 +11,7 @@ export const SortOrder = {
   ASCEND: 1,
   DESCEND: 2,
 } as const;
-/** A newer peer may send a value we have no name for: it stays the number it is. */
+/** A newer peer may send an unknown value, which is kept as a number. */
 export type SortOrder = (typeof SortOrder)[keyof typeof SortOrder] | (number & Record<never, never>);
 
 export const SortTarget = {
@@ -21,7 +21,7 @@ export const SortTarget = {
   MOD: 3,
   VALUE: 4,
 } as const;
-/** A newer peer may send a value we have no name for: it stays the number it is. */
+/** A newer peer may send an unknown value, which is kept as a number. */
 export type SortTarget = (typeof SortTarget)[keyof typeof SortTarget] | (number & Record<never, never>);
 
 export const CompareResult = {
@@ -30,7 +30,7 @@ export const CompareResult = {
   LESS: 2,
   NOT_EQUAL: 3,
 } as const;
-/** A newer peer may send a value we have no name for: it stays the number it is. */
+/** A newer peer may send an unknown value, which is kept as a number. */
 export type CompareResult = (typeof CompareResult)[keyof typeof CompareResult] | (number & Record<never, never>);
 
 export const CompareTarget = {
@@ -40,15 +40,15 @@ export const CompareTarget = {
   VALUE: 3,
   LEASE: 4,
 } as const;
-/** A newer peer may send a value we have no name for: it stays the number it is. */
+/** A newer peer may send an unknown value, which is kept as a number. */
 export type CompareTarget = (typeof CompareTarget)[keyof typeof CompareTarget] | (number & Record<never, never>);
 
-/** Events of these kinds are left out. */
+/** Events of these kinds are omitted. */
 export const FilterType = {
   NOPUT: 0,
   NODELETE: 1,
 } as const;
-/** A newer peer may send a value we have no name for: it stays the number it is. */
+/** A newer peer may send an unknown value, which is kept as a number. */
 export type FilterType = (typeof FilterType)[keyof typeof FilterType] | (number & Record<never, never>);
 
 export const AlarmType = {
@@ -56,7 +56,7 @@ export const AlarmType = {
   NOSPACE: 1,
   CORRUPT: 2,
 } as const;
-/** A newer peer may send a value we have no name for: it stays the number it is. */
+/** A newer peer may send an unknown value, which is kept as a number. */
 export type AlarmType = (typeof AlarmType)[keyof typeof AlarmType] | (number & Record<never, never>);
 
 export const AlarmAction = {
@@ -64,7 +64,7 @@ export const AlarmAction = {
   ACTIVATE: 1,
   DEACTIVATE: 2,
 } as const;
-/** A newer peer may send a value we have no name for: it stays the number it is. */
+/** A newer peer may send an unknown value, which is kept as a number. */
 export type AlarmAction = (typeof AlarmAction)[keyof typeof AlarmAction] | (number & Record<never, never>);
 
 export const DowngradeAction = {
@@ -72,18 +72,18 @@ export const DowngradeAction = {
   ENABLE: 1,
   CANCEL: 2,
 } as const;
-/** A newer peer may send a value we have no name for: it stays the number it is. */
+/** A newer peer may send an unknown value, which is kept as a number. */
 export type DowngradeAction = (typeof DowngradeAction)[keyof typeof DowngradeAction] | (number & Record<never, never>);
 
 export interface ResponseHeader {
   clusterId: bigint;
   memberId: bigint;
-  /** Store revision when the request was served; 0 from calls that never touch the store. */
+  /** The store's revision when the request was served; 0 for calls that do not access the store. */
   revision: number;
   raftTerm: number;
 }
 
-/** What encoding {@link ResponseHeader} accepts. */
+/** The input for encoding {@link ResponseHeader}. */
 export interface ResponseHeaderInit {
   readonly clusterId?: bigint | undefined;
   readonly memberId?: bigint | undefined;
@@ -185,17 +185,17 @@ export const ResponseHeader: MessageCodec<ResponseHeader, ResponseHeaderInit> = 
   read: readResponseHeader,
 });
 
-/** Keys in [key, range_end). No range_end: that key alone. range_end "\0": from key on. */
+/** Reads the keys in [key, range_end). Without range_end, only key. With range_end "\0", all keys starting at key. */
 export interface RangeRequest {
   key: Uint8Array;
   rangeEnd: Uint8Array;
-  /** Most pairs to return; 0 for all. */
+  /** Maximum number of pairs to return; 0 for no limit. */
   limit: number;
   /** Read as of this revision; 0 or less for the latest. */
   revision: number;
   sortOrder: SortOrder;
   sortTarget: SortTarget;
-  /** Answered by this member from what it has, without asking a quorum. */
+  /** Read this member's local state, without contacting a quorum. */
   serializable: boolean;
   keysOnly: boolean;
   countOnly: boolean;
@@ -205,7 +205,7 @@ export interface RangeRequest {
   maxCreateRevision: number;
 }
 
-/** What encoding {@link RangeRequest} accepts. */
+/** The input for encoding {@link RangeRequest}. */
 export interface RangeRequestInit {
   readonly key?: Uint8Array | undefined;
   readonly rangeEnd?: Uint8Array | undefined;
@@ -445,13 +445,13 @@ export const RangeRequest: MessageCodec<RangeRequest, RangeRequestInit> = messag
 export interface RangeResponse {
   header: ResponseHeader | null;
   kvs: KeyValue[];
-  /** The limit cut the answer short. */
+  /** The result was truncated by the limit. */
   more: boolean;
-  /** Keys in the range, whatever limit and revision filters say. */
+  /** Number of keys in the range, regardless of the limit and revision filters. */
   count: number;
 }
 
-/** What encoding {@link RangeResponse} accepts. */
+/** The input for encoding {@link RangeResponse}. */
 export interface RangeResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly kvs?: readonly (Encodable<KeyValueInit>)[] | undefined;
@@ -578,7 +578,7 @@ export interface RangeStreamResponse {
   rangeResponse: RangeResponse | null;
 }
 
-/** What encoding {@link RangeStreamResponse} accepts. */
+/** The input for encoding {@link RangeStreamResponse}. */
 export interface RangeStreamResponseInit {
   readonly rangeResponse?: Encodable<RangeResponseInit> | null | undefined;
 }
@@ -650,17 +650,17 @@ export const RangeStreamResponse: MessageCodec<RangeStreamResponse, RangeStreamR
 export interface PutRequest {
   key: Uint8Array;
   value: Uint8Array;
-  /** Lease to attach; 0 detaches the key from the one it had. */
+  /** Lease to attach; 0 detaches the key from its current lease. */
   lease: bigint;
   /** Return the pair that was replaced. */
   prevKv: boolean;
-  /** Keep the value the key has. */
+  /** Keep the key's current value. */
   ignoreValue: boolean;
-  /** Keep the lease the key has. */
+  /** Keep the key's current lease. */
   ignoreLease: boolean;
 }
 
-/** What encoding {@link PutRequest} accepts. */
+/** The input for encoding {@link PutRequest}. */
 export interface PutRequestInit {
   readonly key?: Uint8Array | undefined;
   readonly value?: Uint8Array | undefined;
@@ -797,7 +797,7 @@ export interface PutResponse {
   prevKv: KeyValue | null;
 }
 
-/** What encoding {@link PutResponse} accepts. */
+/** The input for encoding {@link PutResponse}. */
 export interface PutResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly prevKv?: Encodable<KeyValueInit> | null | undefined;
@@ -891,7 +891,7 @@ export interface DeleteRangeRequest {
   prevKv: boolean;
 }
 
-/** What encoding {@link DeleteRangeRequest} accepts. */
+/** The input for encoding {@link DeleteRangeRequest}. */
 export interface DeleteRangeRequestInit {
   readonly key?: Uint8Array | undefined;
   readonly rangeEnd?: Uint8Array | undefined;
@@ -984,7 +984,7 @@ export interface DeleteRangeResponse {
   prevKvs: KeyValue[];
 }
 
-/** What encoding {@link DeleteRangeResponse} accepts. */
+/** The input for encoding {@link DeleteRangeResponse}. */
 export interface DeleteRangeResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly deleted?: number | undefined;
@@ -1102,7 +1102,7 @@ export interface RequestOp {
   requestTxn: TxnRequest | null;
 }
 
-/** What encoding {@link RequestOp} accepts. */
+/** The input for encoding {@link RequestOp}. */
 export interface RequestOpInit {
   readonly requestRange?: RangeRequestInit | null | undefined;
   readonly requestPut?: PutRequestInit | null | undefined;
@@ -1244,7 +1244,7 @@ export interface ResponseOp {
   responseTxn: TxnResponse | null;
 }
 
-/** What encoding {@link ResponseOp} accepts. */
+/** The input for encoding {@link ResponseOp}. */
 export interface ResponseOpInit {
   readonly responseRange?: Encodable<RangeResponseInit> | null | undefined;
   readonly responsePut?: PutResponseInit | null | undefined;
@@ -1383,7 +1383,7 @@ export const ResponseOp: MessageCodec<ResponseOp, ResponseOpInit> = messageCodec
   read: readResponseOp,
 });
 
-/** True if every key of [key, range_end) stands in `result` relation to the given target. */
+/** True if the `result` comparison with the target holds for every key in [key, range_end). */
 export interface Compare {
   result: CompareResult;
   target: CompareTarget;
@@ -1401,7 +1401,7 @@ export interface Compare {
   rangeEnd: Uint8Array;
 }
 
-/** What encoding {@link Compare} accepts. */
+/** The input for encoding {@link Compare}. */
 export interface CompareInit {
   readonly result?: CompareResult | undefined;
   readonly target?: CompareTarget | undefined;
@@ -1599,14 +1599,14 @@ export const Compare: MessageCodec<Compare, CompareInit> = messageCodec({
   read: readCompare,
 });
 
-/** All of `success` if every comparison holds, else all of `failure`: one revision, or none. */
+/** Runs `success` if every comparison holds, and otherwise `failure`. Creates at most one revision. */
 export interface TxnRequest {
   compare: Compare[];
   success: RequestOp[];
   failure: RequestOp[];
 }
 
-/** What encoding {@link TxnRequest} accepts. */
+/** The input for encoding {@link TxnRequest}. */
 export interface TxnRequestInit {
   readonly compare?: readonly CompareInit[] | undefined;
   readonly success?: readonly RequestOpInit[] | undefined;
@@ -1724,7 +1724,7 @@ export interface TxnResponse {
   responses: ResponseOp[];
 }
 
-/** What encoding {@link TxnResponse} accepts. */
+/** The input for encoding {@link TxnResponse}. */
 export interface TxnResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly succeeded?: boolean | undefined;
@@ -1831,14 +1831,14 @@ export const TxnResponse: MessageCodec<TxnResponse, TxnResponseInit> = messageCo
   read: readTxnResponse,
 });
 
-/** Forget what was superseded before this revision. */
+/** Discards the history before a revision. */
 export interface CompactionRequest {
   revision: number;
-  /** Answer only once the old revisions are gone from the store. */
+  /** Respond only once the old revisions have been removed from the store. */
   physical: boolean;
 }
 
-/** What encoding {@link CompactionRequest} accepts. */
+/** The input for encoding {@link CompactionRequest}. */
 export interface CompactionRequestInit {
   readonly revision?: number | undefined;
   readonly physical?: boolean | undefined;
@@ -1914,7 +1914,7 @@ export interface CompactionResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link CompactionResponse} accepts. */
+/** The input for encoding {@link CompactionResponse}. */
 export interface CompactionResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -1977,7 +1977,7 @@ export const CompactionResponse: MessageCodec<CompactionResponse, CompactionResp
 
 export interface HashRequest {}
 
-/** What encoding {@link HashRequest} accepts. */
+/** The input for encoding {@link HashRequest}. */
 export interface HashRequestInit {}
 
 export function newHashRequest(): HashRequest {
@@ -2014,11 +2014,11 @@ export const HashRequest: MessageCodec<HashRequest, HashRequestInit> = messageCo
 
 export interface HashResponse {
   header: ResponseHeader | null;
-  /** Over the member's whole store. */
+  /** The hash of the member's whole store. */
   hash: number;
 }
 
-/** What encoding {@link HashResponse} accepts. */
+/** The input for encoding {@link HashResponse}. */
 export interface HashResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly hash?: number | undefined;
@@ -2099,7 +2099,7 @@ export interface HashKVRequest {
   revision: number;
 }
 
-/** What encoding {@link HashKVRequest} accepts. */
+/** The input for encoding {@link HashKVRequest}. */
 export interface HashKVRequestInit {
   readonly revision?: number | undefined;
 }
@@ -2159,13 +2159,13 @@ export const HashKVRequest: MessageCodec<HashKVRequest, HashKVRequestInit> = mes
 export interface HashKVResponse {
   header: ResponseHeader | null;
   hash: number;
-  /** Compacted revision when the hash began. */
+  /** The compact revision when hashing began. */
   compactRevision: number;
-  /** Last revision that is in the hash. */
+  /** The last revision included in the hash. */
   hashRevision: number;
 }
 
-/** What encoding {@link HashKVResponse} accepts. */
+/** The input for encoding {@link HashKVResponse}. */
 export interface HashKVResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly hash?: number | undefined;
@@ -2272,11 +2272,11 @@ export const HashKVResponse: MessageCodec<HashKVResponse, HashKVResponseInit> = 
 });
 
 export interface SnapshotRequest {
-  /** Conclave's own; etcd ignores it and sends everything. Asks for what came after an earlier backup. */
+  /** Requests only the changes since an earlier backup. A Conclave extension; etcd ignores it and sends everything. */
   since: BackupEnd | null;
 }
 
-/** What encoding {@link SnapshotRequest} accepts. */
+/** The input for encoding {@link SnapshotRequest}. */
 export interface SnapshotRequestInit {
   readonly since?: BackupEndInit | null | undefined;
 }
@@ -2337,19 +2337,19 @@ export const SnapshotRequest: MessageCodec<SnapshotRequest, SnapshotRequestInit>
   read: readSnapshotRequest,
 });
 
-/** Where a backup ends that the client has. */
+/** The end of a backup that the client already has. */
 export interface BackupEnd {
   clusterId: bigint;
   revision: number;
   /** SHA-256 of the file. */
   digest: Uint8Array;
-  /** The last change in it: its revision, its place in that, and the hash of its record. */
+  /** The backup's last change: its revision, its sub-revision and the hash of its record. */
   lastMain: number;
   lastSub: number;
   lastHash: number;
 }
 
-/** What encoding {@link BackupEnd} accepts. */
+/** The input for encoding {@link BackupEnd}. */
 export interface BackupEndInit {
   readonly clusterId?: bigint | undefined;
   readonly revision?: number | undefined;
@@ -2483,14 +2483,14 @@ export const BackupEnd: MessageCodec<BackupEnd, BackupEndInit> = messageCodec({
 
 export interface SnapshotResponse {
   header: ResponseHeader | null;
-  /** Bytes still to come after this message. */
+  /** Bytes remaining after this message. */
   remainingBytes: number;
   blob: Uint8Array;
   /** Version of the server that wrote the snapshot. */
   version: string;
 }
 
-/** What encoding {@link SnapshotResponse} accepts. */
+/** The input for encoding {@link SnapshotResponse}. */
 export interface SnapshotResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly remainingBytes?: number | undefined;
@@ -2605,7 +2605,7 @@ export interface WatchRequest {
   progressRequest: WatchProgressRequest | null;
 }
 
-/** What encoding {@link WatchRequest} accepts. */
+/** The input for encoding {@link WatchRequest}. */
 export interface WatchRequestInit {
   readonly createRequest?: WatchCreateRequestInit | null | undefined;
   readonly cancelRequest?: WatchCancelRequestInit | null | undefined;
@@ -2714,19 +2714,19 @@ export const WatchRequest: MessageCodec<WatchRequest, WatchRequestInit> = messag
 export interface WatchCreateRequest {
   key: Uint8Array;
   rangeEnd: Uint8Array;
-  /** First revision to deliver; 0 for what comes next. */
+  /** First revision to deliver; 0 for the next one. */
   startRevision: number;
-  /** Send an empty response now and then while nothing happens. */
+  /** Send an empty response periodically while there are no events. */
   progressNotify: boolean;
   filters: FilterType[];
   prevKv: boolean;
-  /** Wished id; 0 lets the server choose. */
+  /** Requested id; 0 lets the server choose. */
   watchId: number;
-  /** The client can take one revision split over several responses. */
+  /** Allow one revision to be split over several responses. */
   fragment: boolean;
 }
 
-/** What encoding {@link WatchCreateRequest} accepts. */
+/** The input for encoding {@link WatchCreateRequest}. */
 export interface WatchCreateRequestInit {
   readonly key?: Uint8Array | undefined;
   readonly rangeEnd?: Uint8Array | undefined;
@@ -2902,7 +2902,7 @@ export interface WatchCancelRequest {
   watchId: number;
 }
 
-/** What encoding {@link WatchCancelRequest} accepts. */
+/** The input for encoding {@link WatchCancelRequest}. */
 export interface WatchCancelRequestInit {
   readonly watchId?: number | undefined;
 }
@@ -2959,10 +2959,10 @@ export const WatchCancelRequest: MessageCodec<WatchCancelRequest, WatchCancelReq
   read: readWatchCancelRequest,
 });
 
-/** Asks how far the watchers of the stream have come. */
+/** Requests a progress notification for the stream's watchers. */
 export interface WatchProgressRequest {}
 
-/** What encoding {@link WatchProgressRequest} accepts. */
+/** The input for encoding {@link WatchProgressRequest}. */
 export interface WatchProgressRequestInit {}
 
 export function newWatchProgressRequest(): WatchProgressRequest {
@@ -3002,7 +3002,7 @@ export interface WatchResponse {
   watchId: number;
   created: boolean;
   canceled: boolean;
-  /** Why it was canceled, if not 0: the events before this revision are forgotten. */
+  /** If not 0, the watch was canceled because the events before this revision are compacted. */
   compactRevision: number;
   cancelReason: string;
   /** More of the same response follows. */
@@ -3010,7 +3010,7 @@ export interface WatchResponse {
   events: Event[];
 }
 
-/** What encoding {@link WatchResponse} accepts. */
+/** The input for encoding {@link WatchResponse}. */
 export interface WatchResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly watchId?: number | undefined;
@@ -3195,11 +3195,11 @@ export const WatchResponse: MessageCodec<WatchResponse, WatchResponseInit> = mes
 export interface LeaseGrantRequest {
   /** Seconds. */
   TTL: number;
-  /** Wished id; 0 lets the server choose. */
+  /** Requested id; 0 lets the server choose. */
   ID: bigint;
 }
 
-/** What encoding {@link LeaseGrantRequest} accepts. */
+/** The input for encoding {@link LeaseGrantRequest}. */
 export interface LeaseGrantRequestInit {
   readonly TTL?: number | undefined;
   readonly ID?: bigint | undefined;
@@ -3274,12 +3274,12 @@ export const LeaseGrantRequest: MessageCodec<LeaseGrantRequest, LeaseGrantReques
 export interface LeaseGrantResponse {
   header: ResponseHeader | null;
   ID: bigint;
-  /** Seconds granted, maybe more than asked. */
+  /** Seconds granted, which may be more than requested. */
   TTL: number;
   error: string;
 }
 
-/** What encoding {@link LeaseGrantResponse} accepts. */
+/** The input for encoding {@link LeaseGrantResponse}. */
 export interface LeaseGrantResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly ID?: bigint | undefined;
@@ -3389,7 +3389,7 @@ export interface LeaseRevokeRequest {
   ID: bigint;
 }
 
-/** What encoding {@link LeaseRevokeRequest} accepts. */
+/** The input for encoding {@link LeaseRevokeRequest}. */
 export interface LeaseRevokeRequestInit {
   readonly ID?: bigint | undefined;
 }
@@ -3450,7 +3450,7 @@ export interface LeaseRevokeResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link LeaseRevokeResponse} accepts. */
+/** The input for encoding {@link LeaseRevokeResponse}. */
 export interface LeaseRevokeResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -3517,7 +3517,7 @@ export interface LeaseCheckpoint {
   remaining_TTL: number;
 }
 
-/** What encoding {@link LeaseCheckpoint} accepts. */
+/** The input for encoding {@link LeaseCheckpoint}. */
 export interface LeaseCheckpointInit {
   readonly ID?: bigint | undefined;
   readonly remaining_TTL?: number | undefined;
@@ -3593,7 +3593,7 @@ export interface LeaseCheckpointRequest {
   checkpoints: LeaseCheckpoint[];
 }
 
-/** What encoding {@link LeaseCheckpointRequest} accepts. */
+/** The input for encoding {@link LeaseCheckpointRequest}. */
 export interface LeaseCheckpointRequestInit {
   readonly checkpoints?: readonly LeaseCheckpointInit[] | undefined;
 }
@@ -3662,7 +3662,7 @@ export interface LeaseCheckpointResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link LeaseCheckpointResponse} accepts. */
+/** The input for encoding {@link LeaseCheckpointResponse}. */
 export interface LeaseCheckpointResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -3727,7 +3727,7 @@ export interface LeaseKeepAliveRequest {
   ID: bigint;
 }
 
-/** What encoding {@link LeaseKeepAliveRequest} accepts. */
+/** The input for encoding {@link LeaseKeepAliveRequest}. */
 export interface LeaseKeepAliveRequestInit {
   readonly ID?: bigint | undefined;
 }
@@ -3787,11 +3787,11 @@ export const LeaseKeepAliveRequest: MessageCodec<LeaseKeepAliveRequest, LeaseKee
 export interface LeaseKeepAliveResponse {
   header: ResponseHeader | null;
   ID: bigint;
-  /** Seconds; 0 if there is no such lease any more. */
+  /** Seconds; 0 if the lease no longer exists. */
   TTL: number;
 }
 
-/** What encoding {@link LeaseKeepAliveResponse} accepts. */
+/** The input for encoding {@link LeaseKeepAliveResponse}. */
 export interface LeaseKeepAliveResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly ID?: bigint | undefined;
@@ -3888,7 +3888,7 @@ export interface LeaseTimeToLiveRequest {
   keys: boolean;
 }
 
-/** What encoding {@link LeaseTimeToLiveRequest} accepts. */
+/** The input for encoding {@link LeaseTimeToLiveRequest}. */
 export interface LeaseTimeToLiveRequestInit {
   readonly ID?: bigint | undefined;
   readonly keys?: boolean | undefined;
@@ -3969,7 +3969,7 @@ export interface LeaseTimeToLiveResponse {
   keys: Uint8Array[];
 }
 
-/** What encoding {@link LeaseTimeToLiveResponse} accepts. */
+/** The input for encoding {@link LeaseTimeToLiveResponse}. */
 export interface LeaseTimeToLiveResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly ID?: bigint | undefined;
@@ -4096,7 +4096,7 @@ export const LeaseTimeToLiveResponse: MessageCodec<LeaseTimeToLiveResponse, Leas
 
 export interface LeaseLeasesRequest {}
 
-/** What encoding {@link LeaseLeasesRequest} accepts. */
+/** The input for encoding {@link LeaseLeasesRequest}. */
 export interface LeaseLeasesRequestInit {}
 
 export function newLeaseLeasesRequest(): LeaseLeasesRequest {
@@ -4135,7 +4135,7 @@ export interface LeaseStatus {
   ID: bigint;
 }
 
-/** What encoding {@link LeaseStatus} accepts. */
+/** The input for encoding {@link LeaseStatus}. */
 export interface LeaseStatusInit {
   readonly ID?: bigint | undefined;
 }
@@ -4197,7 +4197,7 @@ export interface LeaseLeasesResponse {
   leases: LeaseStatus[];
 }
 
-/** What encoding {@link LeaseLeasesResponse} accepts. */
+/** The input for encoding {@link LeaseLeasesResponse}. */
 export interface LeaseLeasesResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly leases?: readonly LeaseStatusInit[] | undefined;
@@ -4291,7 +4291,7 @@ export interface Member {
   isLearner: boolean;
 }
 
-/** What encoding {@link Member} accepts. */
+/** The input for encoding {@link Member}. */
 export interface MemberInit {
   readonly ID?: bigint | undefined;
   readonly name?: string | undefined;
@@ -4421,7 +4421,7 @@ export interface MemberAddRequest {
   isLearner: boolean;
 }
 
-/** What encoding {@link MemberAddRequest} accepts. */
+/** The input for encoding {@link MemberAddRequest}. */
 export interface MemberAddRequestInit {
   readonly peerURLs?: readonly string[] | undefined;
   readonly isLearner?: boolean | undefined;
@@ -4504,7 +4504,7 @@ export interface MemberAddResponse {
   members: Member[];
 }
 
-/** What encoding {@link MemberAddResponse} accepts. */
+/** The input for encoding {@link MemberAddResponse}. */
 export interface MemberAddResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly member?: MemberInit | null | undefined;
@@ -4611,7 +4611,7 @@ export interface MemberRemoveRequest {
   ID: bigint;
 }
 
-/** What encoding {@link MemberRemoveRequest} accepts. */
+/** The input for encoding {@link MemberRemoveRequest}. */
 export interface MemberRemoveRequestInit {
   readonly ID?: bigint | undefined;
 }
@@ -4673,7 +4673,7 @@ export interface MemberRemoveResponse {
   members: Member[];
 }
 
-/** What encoding {@link MemberRemoveResponse} accepts. */
+/** The input for encoding {@link MemberRemoveResponse}. */
 export interface MemberRemoveResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly members?: readonly MemberInit[] | undefined;
@@ -4762,7 +4762,7 @@ export interface MemberUpdateRequest {
   peerURLs: string[];
 }
 
-/** What encoding {@link MemberUpdateRequest} accepts. */
+/** The input for encoding {@link MemberUpdateRequest}. */
 export interface MemberUpdateRequestInit {
   readonly ID?: bigint | undefined;
   readonly peerURLs?: readonly string[] | undefined;
@@ -4843,7 +4843,7 @@ export interface MemberUpdateResponse {
   members: Member[];
 }
 
-/** What encoding {@link MemberUpdateResponse} accepts. */
+/** The input for encoding {@link MemberUpdateResponse}. */
 export interface MemberUpdateResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly members?: readonly MemberInit[] | undefined;
@@ -4931,7 +4931,7 @@ export interface MemberListRequest {
   linearizable: boolean;
 }
 
-/** What encoding {@link MemberListRequest} accepts. */
+/** The input for encoding {@link MemberListRequest}. */
 export interface MemberListRequestInit {
   readonly linearizable?: boolean | undefined;
 }
@@ -4993,7 +4993,7 @@ export interface MemberListResponse {
   members: Member[];
 }
 
-/** What encoding {@link MemberListResponse} accepts. */
+/** The input for encoding {@link MemberListResponse}. */
 export interface MemberListResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly members?: readonly MemberInit[] | undefined;
@@ -5081,7 +5081,7 @@ export interface MemberPromoteRequest {
   ID: bigint;
 }
 
-/** What encoding {@link MemberPromoteRequest} accepts. */
+/** The input for encoding {@link MemberPromoteRequest}. */
 export interface MemberPromoteRequestInit {
   readonly ID?: bigint | undefined;
 }
@@ -5143,7 +5143,7 @@ export interface MemberPromoteResponse {
   members: Member[];
 }
 
-/** What encoding {@link MemberPromoteResponse} accepts. */
+/** The input for encoding {@link MemberPromoteResponse}. */
 export interface MemberPromoteResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly members?: readonly MemberInit[] | undefined;
@@ -5229,7 +5229,7 @@ export const MemberPromoteResponse: MessageCodec<MemberPromoteResponse, MemberPr
 
 export interface DefragmentRequest {}
 
-/** What encoding {@link DefragmentRequest} accepts. */
+/** The input for encoding {@link DefragmentRequest}. */
 export interface DefragmentRequestInit {}
 
 export function newDefragmentRequest(): DefragmentRequest {
@@ -5268,7 +5268,7 @@ export interface DefragmentResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link DefragmentResponse} accepts. */
+/** The input for encoding {@link DefragmentResponse}. */
 export interface DefragmentResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -5330,11 +5330,11 @@ export const DefragmentResponse: MessageCodec<DefragmentResponse, DefragmentResp
 });
 
 export interface MoveLeaderRequest {
-  /** Member to lead next. */
+  /** The member that should become the leader. */
   targetID: bigint;
 }
 
-/** What encoding {@link MoveLeaderRequest} accepts. */
+/** The input for encoding {@link MoveLeaderRequest}. */
 export interface MoveLeaderRequestInit {
   readonly targetID?: bigint | undefined;
 }
@@ -5395,7 +5395,7 @@ export interface MoveLeaderResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link MoveLeaderResponse} accepts. */
+/** The input for encoding {@link MoveLeaderResponse}. */
 export interface MoveLeaderResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -5463,7 +5463,7 @@ export interface AlarmRequest {
   alarm: AlarmType;
 }
 
-/** What encoding {@link AlarmRequest} accepts. */
+/** The input for encoding {@link AlarmRequest}. */
 export interface AlarmRequestInit {
   readonly action?: AlarmAction | undefined;
   readonly memberID?: bigint | undefined;
@@ -5555,7 +5555,7 @@ export interface AlarmMember {
   alarm: AlarmType;
 }
 
-/** What encoding {@link AlarmMember} accepts. */
+/** The input for encoding {@link AlarmMember}. */
 export interface AlarmMemberInit {
   readonly memberID?: bigint | undefined;
   readonly alarm?: AlarmType | undefined;
@@ -5632,7 +5632,7 @@ export interface AlarmResponse {
   alarms: AlarmMember[];
 }
 
-/** What encoding {@link AlarmResponse} accepts. */
+/** The input for encoding {@link AlarmResponse}. */
 export interface AlarmResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly alarms?: readonly AlarmMemberInit[] | undefined;
@@ -5722,7 +5722,7 @@ export interface DowngradeRequest {
   version: string;
 }
 
-/** What encoding {@link DowngradeRequest} accepts. */
+/** The input for encoding {@link DowngradeRequest}. */
 export interface DowngradeRequestInit {
   readonly action?: DowngradeAction | undefined;
   readonly version?: string | undefined;
@@ -5796,11 +5796,11 @@ export const DowngradeRequest: MessageCodec<DowngradeRequest, DowngradeRequestIn
 
 export interface DowngradeResponse {
   header: ResponseHeader | null;
-  /** Cluster version now. */
+  /** The current cluster version. */
   version: string;
 }
 
-/** What encoding {@link DowngradeResponse} accepts. */
+/** The input for encoding {@link DowngradeResponse}. */
 export interface DowngradeResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly version?: string | undefined;
@@ -5876,12 +5876,12 @@ export const DowngradeResponse: MessageCodec<DowngradeResponse, DowngradeRespons
   read: readDowngradeResponse,
 });
 
-/** In no service: etcd's own tests write it to the log. */
+/** Not used by any service. etcd's own tests write it to the log. */
 export interface DowngradeVersionTestRequest {
   ver: string;
 }
 
-/** What encoding {@link DowngradeVersionTestRequest} accepts. */
+/** The input for encoding {@link DowngradeVersionTestRequest}. */
 export interface DowngradeVersionTestRequestInit {
   readonly ver?: string | undefined;
 }
@@ -5940,7 +5940,7 @@ export const DowngradeVersionTestRequest: MessageCodec<DowngradeVersionTestReque
 
 export interface StatusRequest {}
 
-/** What encoding {@link StatusRequest} accepts. */
+/** The input for encoding {@link StatusRequest}. */
 export interface StatusRequestInit {}
 
 export function newStatusRequest(): StatusRequest {
@@ -5978,7 +5978,7 @@ export const StatusRequest: MessageCodec<StatusRequest, StatusRequestInit> = mes
 export interface StatusResponse {
   header: ResponseHeader | null;
   version: string;
-  /** Bytes of store on disk. */
+  /** Size of the store on disk, in bytes. */
   dbSize: number;
   /** Member id of the leader; 0 for none. */
   leader: bigint;
@@ -5986,7 +5986,7 @@ export interface StatusResponse {
   raftTerm: number;
   raftAppliedIndex: number;
   errors: string[];
-  /** Bytes of store that hold live content. */
+  /** Bytes of the store that are in use. */
   dbSizeInUse: number;
   isLearner: boolean;
   storageVersion: string;
@@ -5994,7 +5994,7 @@ export interface StatusResponse {
   downgradeInfo: DowngradeInfo | null;
 }
 
-/** What encoding {@link StatusResponse} accepts. */
+/** The input for encoding {@link StatusResponse}. */
 export interface StatusResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly version?: string | undefined;
@@ -6248,7 +6248,7 @@ export interface DowngradeInfo {
   targetVersion: string;
 }
 
-/** What encoding {@link DowngradeInfo} accepts. */
+/** The input for encoding {@link DowngradeInfo}. */
 export interface DowngradeInfoInit {
   readonly enabled?: boolean | undefined;
   readonly targetVersion?: string | undefined;
@@ -6322,7 +6322,7 @@ export const DowngradeInfo: MessageCodec<DowngradeInfo, DowngradeInfoInit> = mes
 
 export interface AuthEnableRequest {}
 
-/** What encoding {@link AuthEnableRequest} accepts. */
+/** The input for encoding {@link AuthEnableRequest}. */
 export interface AuthEnableRequestInit {}
 
 export function newAuthEnableRequest(): AuthEnableRequest {
@@ -6361,7 +6361,7 @@ export interface AuthEnableResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link AuthEnableResponse} accepts. */
+/** The input for encoding {@link AuthEnableResponse}. */
 export interface AuthEnableResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -6424,7 +6424,7 @@ export const AuthEnableResponse: MessageCodec<AuthEnableResponse, AuthEnableResp
 
 export interface AuthDisableRequest {}
 
-/** What encoding {@link AuthDisableRequest} accepts. */
+/** The input for encoding {@link AuthDisableRequest}. */
 export interface AuthDisableRequestInit {}
 
 export function newAuthDisableRequest(): AuthDisableRequest {
@@ -6463,7 +6463,7 @@ export interface AuthDisableResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link AuthDisableResponse} accepts. */
+/** The input for encoding {@link AuthDisableResponse}. */
 export interface AuthDisableResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -6526,7 +6526,7 @@ export const AuthDisableResponse: MessageCodec<AuthDisableResponse, AuthDisableR
 
 export interface AuthStatusRequest {}
 
-/** What encoding {@link AuthStatusRequest} accepts. */
+/** The input for encoding {@link AuthStatusRequest}. */
 export interface AuthStatusRequestInit {}
 
 export function newAuthStatusRequest(): AuthStatusRequest {
@@ -6564,11 +6564,11 @@ export const AuthStatusRequest: MessageCodec<AuthStatusRequest, AuthStatusReques
 export interface AuthStatusResponse {
   header: ResponseHeader | null;
   enabled: boolean;
-  /** Counts changes of users and roles. */
+  /** Incremented by each change to users and roles. */
   authRevision: number;
 }
 
-/** What encoding {@link AuthStatusResponse} accepts. */
+/** The input for encoding {@link AuthStatusResponse}. */
 export interface AuthStatusResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly enabled?: boolean | undefined;
@@ -6664,7 +6664,7 @@ export interface AuthenticateRequest {
   password: string;
 }
 
-/** What encoding {@link AuthenticateRequest} accepts. */
+/** The input for encoding {@link AuthenticateRequest}. */
 export interface AuthenticateRequestInit {
   readonly name?: string | undefined;
   readonly password?: string | undefined;
@@ -6741,7 +6741,7 @@ export interface AuthenticateResponse {
   token: string;
 }
 
-/** What encoding {@link AuthenticateResponse} accepts. */
+/** The input for encoding {@link AuthenticateResponse}. */
 export interface AuthenticateResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly token?: string | undefined;
@@ -6824,7 +6824,7 @@ export interface AuthUserAddRequest {
   hashedPassword: string;
 }
 
-/** What encoding {@link AuthUserAddRequest} accepts. */
+/** The input for encoding {@link AuthUserAddRequest}. */
 export interface AuthUserAddRequestInit {
   readonly name?: string | undefined;
   readonly password?: string | undefined;
@@ -6934,7 +6934,7 @@ export interface AuthUserAddResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link AuthUserAddResponse} accepts. */
+/** The input for encoding {@link AuthUserAddResponse}. */
 export interface AuthUserAddResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -6999,7 +6999,7 @@ export interface AuthUserGetRequest {
   name: string;
 }
 
-/** What encoding {@link AuthUserGetRequest} accepts. */
+/** The input for encoding {@link AuthUserGetRequest}. */
 export interface AuthUserGetRequestInit {
   readonly name?: string | undefined;
 }
@@ -7061,7 +7061,7 @@ export interface AuthUserGetResponse {
   roles: string[];
 }
 
-/** What encoding {@link AuthUserGetResponse} accepts. */
+/** The input for encoding {@link AuthUserGetResponse}. */
 export interface AuthUserGetResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly roles?: readonly string[] | undefined;
@@ -7143,7 +7143,7 @@ export const AuthUserGetResponse: MessageCodec<AuthUserGetResponse, AuthUserGetR
 
 export interface AuthUserListRequest {}
 
-/** What encoding {@link AuthUserListRequest} accepts. */
+/** The input for encoding {@link AuthUserListRequest}. */
 export interface AuthUserListRequestInit {}
 
 export function newAuthUserListRequest(): AuthUserListRequest {
@@ -7183,7 +7183,7 @@ export interface AuthUserListResponse {
   users: string[];
 }
 
-/** What encoding {@link AuthUserListResponse} accepts. */
+/** The input for encoding {@link AuthUserListResponse}. */
 export interface AuthUserListResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly users?: readonly string[] | undefined;
@@ -7267,7 +7267,7 @@ export interface AuthUserDeleteRequest {
   name: string;
 }
 
-/** What encoding {@link AuthUserDeleteRequest} accepts. */
+/** The input for encoding {@link AuthUserDeleteRequest}. */
 export interface AuthUserDeleteRequestInit {
   readonly name?: string | undefined;
 }
@@ -7328,7 +7328,7 @@ export interface AuthUserDeleteResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link AuthUserDeleteResponse} accepts. */
+/** The input for encoding {@link AuthUserDeleteResponse}. */
 export interface AuthUserDeleteResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -7395,7 +7395,7 @@ export interface AuthUserChangePasswordRequest {
   hashedPassword: string;
 }
 
-/** What encoding {@link AuthUserChangePasswordRequest} accepts. */
+/** The input for encoding {@link AuthUserChangePasswordRequest}. */
 export interface AuthUserChangePasswordRequestInit {
   readonly name?: string | undefined;
   readonly password?: string | undefined;
@@ -7486,7 +7486,7 @@ export interface AuthUserChangePasswordResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link AuthUserChangePasswordResponse} accepts. */
+/** The input for encoding {@link AuthUserChangePasswordResponse}. */
 export interface AuthUserChangePasswordResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -7552,7 +7552,7 @@ export interface AuthUserGrantRoleRequest {
   role: string;
 }
 
-/** What encoding {@link AuthUserGrantRoleRequest} accepts. */
+/** The input for encoding {@link AuthUserGrantRoleRequest}. */
 export interface AuthUserGrantRoleRequestInit {
   readonly user?: string | undefined;
   readonly role?: string | undefined;
@@ -7628,7 +7628,7 @@ export interface AuthUserGrantRoleResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link AuthUserGrantRoleResponse} accepts. */
+/** The input for encoding {@link AuthUserGrantRoleResponse}. */
 export interface AuthUserGrantRoleResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -7694,7 +7694,7 @@ export interface AuthUserRevokeRoleRequest {
   role: string;
 }
 
-/** What encoding {@link AuthUserRevokeRoleRequest} accepts. */
+/** The input for encoding {@link AuthUserRevokeRoleRequest}. */
 export interface AuthUserRevokeRoleRequestInit {
   readonly name?: string | undefined;
   readonly role?: string | undefined;
@@ -7770,7 +7770,7 @@ export interface AuthUserRevokeRoleResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link AuthUserRevokeRoleResponse} accepts. */
+/** The input for encoding {@link AuthUserRevokeRoleResponse}. */
 export interface AuthUserRevokeRoleResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -7835,7 +7835,7 @@ export interface AuthRoleAddRequest {
   name: string;
 }
 
-/** What encoding {@link AuthRoleAddRequest} accepts. */
+/** The input for encoding {@link AuthRoleAddRequest}. */
 export interface AuthRoleAddRequestInit {
   readonly name?: string | undefined;
 }
@@ -7896,7 +7896,7 @@ export interface AuthRoleAddResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link AuthRoleAddResponse} accepts. */
+/** The input for encoding {@link AuthRoleAddResponse}. */
 export interface AuthRoleAddResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -7961,7 +7961,7 @@ export interface AuthRoleGetRequest {
   role: string;
 }
 
-/** What encoding {@link AuthRoleGetRequest} accepts. */
+/** The input for encoding {@link AuthRoleGetRequest}. */
 export interface AuthRoleGetRequestInit {
   readonly role?: string | undefined;
 }
@@ -8023,7 +8023,7 @@ export interface AuthRoleGetResponse {
   perm: Permission[];
 }
 
-/** What encoding {@link AuthRoleGetResponse} accepts. */
+/** The input for encoding {@link AuthRoleGetResponse}. */
 export interface AuthRoleGetResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly perm?: readonly PermissionInit[] | undefined;
@@ -8109,7 +8109,7 @@ export const AuthRoleGetResponse: MessageCodec<AuthRoleGetResponse, AuthRoleGetR
 
 export interface AuthRoleListRequest {}
 
-/** What encoding {@link AuthRoleListRequest} accepts. */
+/** The input for encoding {@link AuthRoleListRequest}. */
 export interface AuthRoleListRequestInit {}
 
 export function newAuthRoleListRequest(): AuthRoleListRequest {
@@ -8149,7 +8149,7 @@ export interface AuthRoleListResponse {
   roles: string[];
 }
 
-/** What encoding {@link AuthRoleListResponse} accepts. */
+/** The input for encoding {@link AuthRoleListResponse}. */
 export interface AuthRoleListResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
   readonly roles?: readonly string[] | undefined;
@@ -8233,7 +8233,7 @@ export interface AuthRoleDeleteRequest {
   role: string;
 }
 
-/** What encoding {@link AuthRoleDeleteRequest} accepts. */
+/** The input for encoding {@link AuthRoleDeleteRequest}. */
 export interface AuthRoleDeleteRequestInit {
   readonly role?: string | undefined;
 }
@@ -8294,7 +8294,7 @@ export interface AuthRoleDeleteResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link AuthRoleDeleteResponse} accepts. */
+/** The input for encoding {@link AuthRoleDeleteResponse}. */
 export interface AuthRoleDeleteResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -8360,7 +8360,7 @@ export interface AuthRoleGrantPermissionRequest {
   perm: Permission | null;
 }
 
-/** What encoding {@link AuthRoleGrantPermissionRequest} accepts. */
+/** The input for encoding {@link AuthRoleGrantPermissionRequest}. */
 export interface AuthRoleGrantPermissionRequestInit {
   readonly name?: string | undefined;
   readonly perm?: PermissionInit | null | undefined;
@@ -8440,7 +8440,7 @@ export interface AuthRoleGrantPermissionResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link AuthRoleGrantPermissionResponse} accepts. */
+/** The input for encoding {@link AuthRoleGrantPermissionResponse}. */
 export interface AuthRoleGrantPermissionResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -8507,7 +8507,7 @@ export interface AuthRoleRevokePermissionRequest {
   rangeEnd: Uint8Array;
 }
 
-/** What encoding {@link AuthRoleRevokePermissionRequest} accepts. */
+/** The input for encoding {@link AuthRoleRevokePermissionRequest}. */
 export interface AuthRoleRevokePermissionRequestInit {
   readonly role?: string | undefined;
   readonly key?: Uint8Array | undefined;
@@ -8598,7 +8598,7 @@ export interface AuthRoleRevokePermissionResponse {
   header: ResponseHeader | null;
 }
 
-/** What encoding {@link AuthRoleRevokePermissionResponse} accepts. */
+/** The input for encoding {@link AuthRoleRevokePermissionResponse}. */
 export interface AuthRoleRevokePermissionResponseInit {
   readonly header?: ResponseHeaderInit | null | undefined;
 }
@@ -8706,7 +8706,7 @@ export const KV = {
 } as const satisfies ServiceDescriptor;
 
 export const Watch = {
-  /** Many watchers share one stream, told apart by watch_id. */
+  /** Many watchers share one stream, and are identified by watch_id. */
   Watch: {
     path: "/etcdserverpb.Watch/Watch",
     request: WatchRequest,

@@ -9,23 +9,23 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
       {"name":"key","number":1,"kind":"bytes"},
       {"name":"create_revision","number":2,"kind":"int64","comment":"Revision that created this generation of the key."},
       {"name":"mod_revision","number":3,"kind":"int64","comment":"Revision of the last write to the key."},
-      {"name":"version","number":4,"kind":"int64","comment":"Writes since creation: 1 right after it, back to zero by a delete."},
+      {"name":"version","number":4,"kind":"int64","comment":"Number of writes since the key was created, starting at 1. A delete resets it to 0."},
       {"name":"value","number":5,"kind":"bytes"},
-      {"name":"lease","number":6,"kind":"int64","comment":"The lease the key dies with; 0 for none."},
+      {"name":"lease","number":6,"kind":"int64","comment":"The lease that the key is attached to; 0 for none."},
     ],
   },
   Event: {
     fullName: "mvccpb.Event",
     fields: [
       {"name":"type","number":1,"kind":"enum","type":"EventType"},
-      {"name":"kv","number":2,"kind":"message","type":"KeyValue","comment":"Of a deleted key: only key and mod_revision, the revision of the delete."},
-      {"name":"prev_kv","number":3,"kind":"message","type":"KeyValue","comment":"The pair before the event, if asked for and not compacted."},
+      {"name":"kv","number":2,"kind":"message","type":"KeyValue","comment":"For a delete, only key and mod_revision are set."},
+      {"name":"prev_kv","number":3,"kind":"message","type":"KeyValue","comment":"The pair before the event, if requested and not compacted."},
     ],
   },
   UserAddOptions: {
     fullName: "authpb.UserAddOptions",
     fields: [
-      {"name":"no_password","number":1,"kind":"bool","comment":"The user can only come by a client certificate."},
+      {"name":"no_password","number":1,"kind":"bool","comment":"The user can authenticate only with a client certificate."},
     ],
   },
   User: {
@@ -54,11 +54,11 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
   },
   StoredLease: {
     fullName: "leasepb.StoredLease",
-    comment: "etcd's leasepb.Lease: that name is taken by the service.",
+    comment: "etcd's leasepb.Lease, renamed because the service has that name.",
     fields: [
       {"name":"ID","number":1,"kind":"int64"},
       {"name":"TTL","number":2,"kind":"int64","comment":"Seconds."},
-      {"name":"RemainingTTL","number":3,"kind":"int64","comment":"Seconds; 0: all of it."},
+      {"name":"RemainingTTL","number":3,"kind":"int64","comment":"Seconds; 0 for the full TTL."},
     ],
   },
   ResponseHeader: {
@@ -66,21 +66,21 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
     fields: [
       {"name":"cluster_id","number":1,"kind":"uint64"},
       {"name":"member_id","number":2,"kind":"uint64"},
-      {"name":"revision","number":3,"kind":"int64","comment":"Store revision when the request was served; 0 from calls that never touch the store."},
+      {"name":"revision","number":3,"kind":"int64","comment":"The store's revision when the request was served; 0 for calls that do not access the store."},
       {"name":"raft_term","number":4,"kind":"uint64"},
     ],
   },
   RangeRequest: {
     fullName: "etcdserverpb.RangeRequest",
-    comment: "Keys in [key, range_end). No range_end: that key alone. range_end \"\\0\": from key on.",
+    comment: "Reads the keys in [key, range_end). Without range_end, only key. With range_end \"\\0\", all keys starting at key.",
     fields: [
       {"name":"key","number":1,"kind":"bytes"},
       {"name":"range_end","number":2,"kind":"bytes"},
-      {"name":"limit","number":3,"kind":"int64","comment":"Most pairs to return; 0 for all."},
+      {"name":"limit","number":3,"kind":"int64","comment":"Maximum number of pairs to return; 0 for no limit."},
       {"name":"revision","number":4,"kind":"int64","comment":"Read as of this revision; 0 or less for the latest."},
       {"name":"sort_order","number":5,"kind":"enum","type":"SortOrder"},
       {"name":"sort_target","number":6,"kind":"enum","type":"SortTarget"},
-      {"name":"serializable","number":7,"kind":"bool","comment":"Answered by this member from what it has, without asking a quorum."},
+      {"name":"serializable","number":7,"kind":"bool","comment":"Read this member's local state, without contacting a quorum."},
       {"name":"keys_only","number":8,"kind":"bool"},
       {"name":"count_only","number":9,"kind":"bool"},
       {"name":"min_mod_revision","number":10,"kind":"int64"},
@@ -94,8 +94,8 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
     fields: [
       {"name":"header","number":1,"kind":"message","type":"ResponseHeader"},
       {"name":"kvs","number":2,"kind":"message","type":"KeyValue","repeated":true},
-      {"name":"more","number":3,"kind":"bool","comment":"The limit cut the answer short."},
-      {"name":"count","number":4,"kind":"int64","comment":"Keys in the range, whatever limit and revision filters say."},
+      {"name":"more","number":3,"kind":"bool","comment":"The result was truncated by the limit."},
+      {"name":"count","number":4,"kind":"int64","comment":"Number of keys in the range, regardless of the limit and revision filters."},
     ],
   },
   RangeStreamResponse: {
@@ -109,10 +109,10 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
     fields: [
       {"name":"key","number":1,"kind":"bytes"},
       {"name":"value","number":2,"kind":"bytes"},
-      {"name":"lease","number":3,"kind":"int64","comment":"Lease to attach; 0 detaches the key from the one it had."},
+      {"name":"lease","number":3,"kind":"int64","comment":"Lease to attach; 0 detaches the key from its current lease."},
       {"name":"prev_kv","number":4,"kind":"bool","comment":"Return the pair that was replaced."},
-      {"name":"ignore_value","number":5,"kind":"bool","comment":"Keep the value the key has."},
-      {"name":"ignore_lease","number":6,"kind":"bool","comment":"Keep the lease the key has."},
+      {"name":"ignore_value","number":5,"kind":"bool","comment":"Keep the key's current value."},
+      {"name":"ignore_lease","number":6,"kind":"bool","comment":"Keep the key's current lease."},
     ],
   },
   PutResponse: {
@@ -158,7 +158,7 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
   },
   Compare: {
     fullName: "etcdserverpb.Compare",
-    comment: "True if every key of [key, range_end) stands in `result` relation to the given target.",
+    comment: "True if the `result` comparison with the target holds for every key in [key, range_end).",
     fields: [
       {"name":"result","number":1,"kind":"enum","type":"CompareResult"},
       {"name":"target","number":2,"kind":"enum","type":"CompareTarget"},
@@ -173,7 +173,7 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
   },
   TxnRequest: {
     fullName: "etcdserverpb.TxnRequest",
-    comment: "All of `success` if every comparison holds, else all of `failure`: one revision, or none.",
+    comment: "Runs `success` if every comparison holds, and otherwise `failure`. Creates at most one revision.",
     fields: [
       {"name":"compare","number":1,"kind":"message","type":"Compare","repeated":true},
       {"name":"success","number":2,"kind":"message","type":"RequestOp","repeated":true},
@@ -190,10 +190,10 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
   },
   CompactionRequest: {
     fullName: "etcdserverpb.CompactionRequest",
-    comment: "Forget what was superseded before this revision.",
+    comment: "Discards the history before a revision.",
     fields: [
       {"name":"revision","number":1,"kind":"int64"},
-      {"name":"physical","number":2,"kind":"bool","comment":"Answer only once the old revisions are gone from the store."},
+      {"name":"physical","number":2,"kind":"bool","comment":"Respond only once the old revisions have been removed from the store."},
     ],
   },
   CompactionResponse: {
@@ -210,7 +210,7 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
     fullName: "etcdserverpb.HashResponse",
     fields: [
       {"name":"header","number":1,"kind":"message","type":"ResponseHeader"},
-      {"name":"hash","number":2,"kind":"uint32","comment":"Over the member's whole store."},
+      {"name":"hash","number":2,"kind":"uint32","comment":"The hash of the member's whole store."},
     ],
   },
   HashKVRequest: {
@@ -224,24 +224,24 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
     fields: [
       {"name":"header","number":1,"kind":"message","type":"ResponseHeader"},
       {"name":"hash","number":2,"kind":"uint32"},
-      {"name":"compact_revision","number":3,"kind":"int64","comment":"Compacted revision when the hash began."},
-      {"name":"hash_revision","number":4,"kind":"int64","comment":"Last revision that is in the hash."},
+      {"name":"compact_revision","number":3,"kind":"int64","comment":"The compact revision when hashing began."},
+      {"name":"hash_revision","number":4,"kind":"int64","comment":"The last revision included in the hash."},
     ],
   },
   SnapshotRequest: {
     fullName: "etcdserverpb.SnapshotRequest",
     fields: [
-      {"name":"since","number":1001,"kind":"message","type":"BackupEnd","comment":"Conclave's own; etcd ignores it and sends everything. Asks for what came after an earlier backup."},
+      {"name":"since","number":1001,"kind":"message","type":"BackupEnd","comment":"Requests only the changes since an earlier backup. A Conclave extension; etcd ignores it and sends everything."},
     ],
   },
   BackupEnd: {
     fullName: "etcdserverpb.BackupEnd",
-    comment: "Where a backup ends that the client has.",
+    comment: "The end of a backup that the client already has.",
     fields: [
       {"name":"cluster_id","number":1,"kind":"uint64"},
       {"name":"revision","number":2,"kind":"int64"},
       {"name":"digest","number":3,"kind":"bytes","comment":"SHA-256 of the file."},
-      {"name":"last_main","number":4,"kind":"int64","comment":"The last change in it: its revision, its place in that, and the hash of its record."},
+      {"name":"last_main","number":4,"kind":"int64","comment":"The backup's last change: its revision, its sub-revision and the hash of its record."},
       {"name":"last_sub","number":5,"kind":"uint32"},
       {"name":"last_hash","number":6,"kind":"uint32"},
     ],
@@ -250,7 +250,7 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
     fullName: "etcdserverpb.SnapshotResponse",
     fields: [
       {"name":"header","number":1,"kind":"message","type":"ResponseHeader"},
-      {"name":"remaining_bytes","number":2,"kind":"uint64","comment":"Bytes still to come after this message."},
+      {"name":"remaining_bytes","number":2,"kind":"uint64","comment":"Bytes remaining after this message."},
       {"name":"blob","number":3,"kind":"bytes"},
       {"name":"version","number":4,"kind":"string","comment":"Version of the server that wrote the snapshot."},
     ],
@@ -268,12 +268,12 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
     fields: [
       {"name":"key","number":1,"kind":"bytes"},
       {"name":"range_end","number":2,"kind":"bytes"},
-      {"name":"start_revision","number":3,"kind":"int64","comment":"First revision to deliver; 0 for what comes next."},
-      {"name":"progress_notify","number":4,"kind":"bool","comment":"Send an empty response now and then while nothing happens."},
+      {"name":"start_revision","number":3,"kind":"int64","comment":"First revision to deliver; 0 for the next one."},
+      {"name":"progress_notify","number":4,"kind":"bool","comment":"Send an empty response periodically while there are no events."},
       {"name":"filters","number":5,"kind":"enum","type":"FilterType","repeated":true},
       {"name":"prev_kv","number":6,"kind":"bool"},
-      {"name":"watch_id","number":7,"kind":"int64","comment":"Wished id; 0 lets the server choose."},
-      {"name":"fragment","number":8,"kind":"bool","comment":"The client can take one revision split over several responses."},
+      {"name":"watch_id","number":7,"kind":"int64","comment":"Requested id; 0 lets the server choose."},
+      {"name":"fragment","number":8,"kind":"bool","comment":"Allow one revision to be split over several responses."},
     ],
   },
   WatchCancelRequest: {
@@ -284,7 +284,7 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
   },
   WatchProgressRequest: {
     fullName: "etcdserverpb.WatchProgressRequest",
-    comment: "Asks how far the watchers of the stream have come.",
+    comment: "Requests a progress notification for the stream's watchers.",
     fields: [],
   },
   WatchResponse: {
@@ -294,7 +294,7 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
       {"name":"watch_id","number":2,"kind":"int64"},
       {"name":"created","number":3,"kind":"bool"},
       {"name":"canceled","number":4,"kind":"bool"},
-      {"name":"compact_revision","number":5,"kind":"int64","comment":"Why it was canceled, if not 0: the events before this revision are forgotten."},
+      {"name":"compact_revision","number":5,"kind":"int64","comment":"If not 0, the watch was canceled because the events before this revision are compacted."},
       {"name":"cancel_reason","number":6,"kind":"string"},
       {"name":"fragment","number":7,"kind":"bool","comment":"More of the same response follows."},
       {"name":"events","number":11,"kind":"message","type":"Event","repeated":true},
@@ -304,7 +304,7 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
     fullName: "etcdserverpb.LeaseGrantRequest",
     fields: [
       {"name":"TTL","number":1,"kind":"int64","comment":"Seconds."},
-      {"name":"ID","number":2,"kind":"int64","comment":"Wished id; 0 lets the server choose."},
+      {"name":"ID","number":2,"kind":"int64","comment":"Requested id; 0 lets the server choose."},
     ],
   },
   LeaseGrantResponse: {
@@ -312,7 +312,7 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
     fields: [
       {"name":"header","number":1,"kind":"message","type":"ResponseHeader"},
       {"name":"ID","number":2,"kind":"int64"},
-      {"name":"TTL","number":3,"kind":"int64","comment":"Seconds granted, maybe more than asked."},
+      {"name":"TTL","number":3,"kind":"int64","comment":"Seconds granted, which may be more than requested."},
       {"name":"error","number":4,"kind":"string"},
     ],
   },
@@ -358,7 +358,7 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
     fields: [
       {"name":"header","number":1,"kind":"message","type":"ResponseHeader"},
       {"name":"ID","number":2,"kind":"int64"},
-      {"name":"TTL","number":3,"kind":"int64","comment":"Seconds; 0 if there is no such lease any more."},
+      {"name":"TTL","number":3,"kind":"int64","comment":"Seconds; 0 if the lease no longer exists."},
     ],
   },
   LeaseTimeToLiveRequest: {
@@ -486,7 +486,7 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
   MoveLeaderRequest: {
     fullName: "etcdserverpb.MoveLeaderRequest",
     fields: [
-      {"name":"targetID","number":1,"kind":"uint64","comment":"Member to lead next."},
+      {"name":"targetID","number":1,"kind":"uint64","comment":"The member that should become the leader."},
     ],
   },
   MoveLeaderResponse: {
@@ -528,12 +528,12 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
     fullName: "etcdserverpb.DowngradeResponse",
     fields: [
       {"name":"header","number":1,"kind":"message","type":"ResponseHeader"},
-      {"name":"version","number":2,"kind":"string","comment":"Cluster version now."},
+      {"name":"version","number":2,"kind":"string","comment":"The current cluster version."},
     ],
   },
   DowngradeVersionTestRequest: {
     fullName: "etcdserverpb.DowngradeVersionTestRequest",
-    comment: "In no service: etcd's own tests write it to the log.",
+    comment: "Not used by any service. etcd's own tests write it to the log.",
     fields: [
       {"name":"ver","number":1,"kind":"string"},
     ],
@@ -547,13 +547,13 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
     fields: [
       {"name":"header","number":1,"kind":"message","type":"ResponseHeader"},
       {"name":"version","number":2,"kind":"string"},
-      {"name":"dbSize","number":3,"kind":"int64","comment":"Bytes of store on disk."},
+      {"name":"dbSize","number":3,"kind":"int64","comment":"Size of the store on disk, in bytes."},
       {"name":"leader","number":4,"kind":"uint64","comment":"Member id of the leader; 0 for none."},
       {"name":"raftIndex","number":5,"kind":"uint64"},
       {"name":"raftTerm","number":6,"kind":"uint64"},
       {"name":"raftAppliedIndex","number":7,"kind":"uint64"},
       {"name":"errors","number":8,"kind":"string","repeated":true},
-      {"name":"dbSizeInUse","number":9,"kind":"int64","comment":"Bytes of store that hold live content."},
+      {"name":"dbSizeInUse","number":9,"kind":"int64","comment":"Bytes of the store that are in use."},
       {"name":"isLearner","number":10,"kind":"bool"},
       {"name":"storageVersion","number":11,"kind":"string"},
       {"name":"dbSizeQuota","number":12,"kind":"int64"},
@@ -596,7 +596,7 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
     fields: [
       {"name":"header","number":1,"kind":"message","type":"ResponseHeader"},
       {"name":"enabled","number":2,"kind":"bool"},
-      {"name":"authRevision","number":3,"kind":"uint64","comment":"Counts changes of users and roles."},
+      {"name":"authRevision","number":3,"kind":"uint64","comment":"Incremented by each change to users and roles."},
     ],
   },
   AuthenticateRequest: {
@@ -783,14 +783,14 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
     fullName: "v3lockpb.LockRequest",
     fields: [
       {"name":"name","number":1,"kind":"bytes"},
-      {"name":"lease","number":2,"kind":"int64","comment":"The lock lives as long as this lease; 0 lets the server make one that nobody renews."},
+      {"name":"lease","number":2,"kind":"int64","comment":"The lock is released when this lease ends. With 0, the server creates a lease that is never renewed."},
     ],
   },
   LockResponse: {
     fullName: "v3lockpb.LockResponse",
     fields: [
       {"name":"header","number":1,"kind":"message","type":"ResponseHeader"},
-      {"name":"key","number":2,"kind":"bytes","comment":"The key that stands for the hold: exists while the lock is held, and is what Unlock takes."},
+      {"name":"key","number":2,"kind":"bytes","comment":"A key that exists while the lock is held. Pass it to Unlock."},
     ],
   },
   UnlockRequest: {
@@ -822,11 +822,11 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
   },
   LeaderKey: {
     fullName: "v3electionpb.LeaderKey",
-    comment: "Proof of leadership, to be shown to Proclaim and Resign.",
+    comment: "Proof of leadership, required by Proclaim and Resign.",
     fields: [
       {"name":"name","number":1,"kind":"bytes"},
       {"name":"key","number":2,"kind":"bytes"},
-      {"name":"rev","number":3,"kind":"int64","comment":"Create revision of the key: leadership is over once it differs."},
+      {"name":"rev","number":3,"kind":"int64","comment":"Create revision of the key. Leadership has ended once it differs."},
       {"name":"lease","number":4,"kind":"int64"},
     ],
   },
@@ -871,7 +871,7 @@ export const messageSchemas: Readonly<Record<string, MessageSchema>> = {
   HealthCheckRequest: {
     fullName: "grpc.health.v1.HealthCheckRequest",
     fields: [
-      {"name":"service","number":1,"kind":"string","comment":"Empty asks for the server as a whole."},
+      {"name":"service","number":1,"kind":"string","comment":"Empty for the server as a whole."},
     ],
   },
   HealthCheckResponse: {
