@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { BallastKeeper, reserveOf, segmentBytesFor } from "./member/disk-space.ts";
+import { BallastController, reserveOf, segmentBytesFor } from "./member/disk-space.ts";
 import type { Logger } from "./observe/logger.ts";
 import { MEMBER } from "./storage/data-directory.ts";
 import { Ballast } from "./storage/disk/ballast.ts";
@@ -11,7 +11,7 @@ export async function prepareDisk(path: string, logger: Logger) {
   if (space === null) return null;
   const reserveBytes = reserveOf(space.totalBytes);
   const held = await Ballast.open(nodeDisk, join(path, MEMBER), reserveBytes);
-  const ballast = new BallastKeeper(held, () => diskSpaceOf(path), logger);
+  const ballast = new BallastController(held, () => diskSpaceOf(path), logger);
   await ballast.dropIfFull();
   return { ballast, storage: { segmentBytes: segmentBytesFor(reserveBytes) } };
 }

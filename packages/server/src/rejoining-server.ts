@@ -9,7 +9,7 @@ import { MemberRejected } from "./member/introduction.ts";
 import { MemberRemoved } from "./member/own-membership.ts";
 import type { Logger } from "./observe/logger.ts";
 import type { RunningServer } from "./running-server.ts";
-import { isNoData, MEMBER } from "./storage/data-directory.ts";
+import { isIgnoredEntry, MEMBER } from "./storage/data-directory.ts";
 
 /** Pause after a failed attempt to rejoin. */
 const RETRY_MS = 1_000;
@@ -168,6 +168,6 @@ async function removeBlank({
   await rm(join(path, MEMBER), { recursive: true, force: true });
   if (walPath === null) return;
   // The directory itself may be the mount point of a volume.
-  const names = (await readdir(walPath)).filter((name) => !isNoData(name));
+  const names = (await readdir(walPath)).filter((name) => !isIgnoredEntry(name));
   for (const name of names) await rm(join(walPath, name), { recursive: true });
 }

@@ -19,8 +19,8 @@ import { CatchUp } from "./member/catch-up.ts";
 import { Member } from "./member/member.ts";
 import { type Logger, silentLogger } from "./observe/logger.ts";
 import { MetricsRegistry } from "./observe/metrics.ts";
-import { forceNewCluster, rememberForcing } from "./offline/force-new-cluster.ts";
-import { checkRecoveryFinished } from "./offline/go-alone.ts";
+import { forceNewCluster, markForced } from "./offline/force-new-cluster.ts";
+import { checkRecoveryFinished } from "./offline/single-member-recovery.ts";
 import {
   PEER_SERVER_LIMITS,
   type PeerTls,
@@ -147,7 +147,7 @@ async function startListening(
   try {
     if (location.kind === "directory") held = await HeldDirectory.open(join(location.path, MEMBER));
     if (config.forceNewCluster && location.kind === "directory") {
-      await rememberForcing(location.path);
+      await markForced(location.path);
     }
     const clientPort = listeners.client[0]?.port ?? 0;
     const clientUrls = config.advertiseClientUrls.map((url) => withPort(url, clientPort));

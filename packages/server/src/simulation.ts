@@ -12,7 +12,7 @@ export { encodeRestartEntry } from "./member/restart-revision.ts";
 export { type Logger, silentLogger } from "./observe/logger.ts";
 export { PeerHeader, PeerPath, parseId } from "./peer/peer-protocol.ts";
 export type { PeerCaller } from "./peer/peer-transport.ts";
-export { tellingRefusals } from "./peer/refusal-dial.ts";
+export { reportingRefusals } from "./peer/refusal-dial.ts";
 export { knownPeersFile, recordBoot } from "./storage/boot-record.ts";
 export type { Disk, DiskFile } from "./storage/disk/disk.ts";
 export { type CrashMode, DiskImage, type DiskOperation } from "./storage/disk/disk-image.ts";

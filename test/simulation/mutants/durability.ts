@@ -42,7 +42,7 @@ export const DURABILITY_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: REPLAY,
-        find: "if (dirtyEnd > offset) this.#judgeDamage(offset, isLast);",
+        find: "if (dirtyEnd > offset) this.#checkTorn(offset, isLast);",
         replace:
           'if (dirtyEnd > offset) throw this.#corruption(offset, "bytes behind the last group");',
       },
@@ -81,7 +81,7 @@ export const DURABILITY_MUTANTS: readonly Mutant[] = [
     simulator: "cluster",
     edits: [
       {
-        file: "packages/server/src/member/log-keeper.ts",
+        file: "packages/server/src/member/log-truncator.ts",
         find: "const durableIndex = await this.#store.sync();",
         replace: "const durableIndex = this.#raft.appliedIndex;",
       },

@@ -77,14 +77,14 @@ export class BackupChain implements BackupContent, Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const file of this.#files) file.rest();
+    for (const file of this.#files) file.release();
   }
 }
 
 /** There may be thousands of increments, so each is open only while it is read. */
 function opened(path: string, options: SnapshotFileOptions): SnapshotFile {
   const file = new SnapshotFile(path, options);
-  file.rest();
+  file.release();
   return file;
 }
 
@@ -125,7 +125,7 @@ class ChainReader implements BackupReader {
         yield;
         if (isOver) return;
       }
-      if (file !== this.#files.at(-1)) file.rest();
+      if (file !== this.#files.at(-1)) file.release();
     }
   }
 

@@ -8,14 +8,14 @@ import type { EtcdFile } from "./etcd-file.ts";
 import type { BackupEnd } from "./snapshot-survey.ts";
 import script from "./thread-main.ts?script";
 import type {
-  BackupOrder,
   BackupSource,
+  BackupTask,
   SaveProgress,
   SaveReport,
   SendReport,
 } from "./thread-messages.ts";
 
-function threadFor(workerData: BackupOrder): Worker {
+function threadFor(workerData: BackupTask): Worker {
   // The process's flags may preload modules that this thread must not run.
   return new Worker(script, { eval: true, name: "conclave-backup", workerData, execArgv: [] });
 }
@@ -93,9 +93,9 @@ export function labelsOnThread(paths: readonly string[]): Promise<readonly (Back
   });
 }
 
-async function endFrom(order: BackupOrder, options: SaveOptions): Promise<BackupEnd> {
+async function endFrom(task: BackupTask, options: SaveOptions): Promise<BackupEnd> {
   const { onProgress, signal } = options;
-  const worker = threadFor(order);
+  const worker = threadFor(task);
   const stop = (): void => void worker.terminate();
   signal.addEventListener("abort", stop);
   try {

@@ -10,7 +10,7 @@ import {
   writeCount,
   writePageHeader,
 } from "./bolt-format.ts";
-import { GatheredBytes } from "./gathered-bytes.ts";
+import { GrowableBuffer } from "./growable-buffer.ts";
 import { KeyOrder } from "./key-order.ts";
 
 export const PAGE_BYTES = 4096;
@@ -219,7 +219,7 @@ function freelistPagesFor(pages: number): number {
 class Node {
   readonly #type: PageType;
   /** Keys and values, one after another. */
-  readonly #content: GatheredBytes;
+  readonly #content: GrowableBuffer;
   #keyBytes: number[] = [];
   #valueBytes: number[] = [];
   /** For each element: its flags in a leaf, its child page in a branch. */
@@ -227,7 +227,7 @@ class Node {
 
   constructor(type: PageType, sizeBytes: number) {
     this.#type = type;
-    this.#content = new GatheredBytes(sizeBytes);
+    this.#content = new GrowableBuffer(sizeBytes);
   }
 
   get count(): number {

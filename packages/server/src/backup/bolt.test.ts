@@ -62,7 +62,7 @@ function numbered(count: number, valueBytes: (at: number) => number): Records {
   });
 }
 
-describe("what is written is read back", () => {
+describe("a written file reads back", () => {
   test.each([
     { what: "an empty bucket", records: [] },
     { what: "a small bucket, inside the root", records: numbered(3, () => 10) },
@@ -97,7 +97,7 @@ function randomRecords(prng: Prng): Records {
   return numbered(nextBelow(prng, most), () => nextBelow(prng, sizeMax));
 }
 
-test("gaps make up less than a tenth of a large file, whatever the sizes of its values", () => {
+test("padding takes less than a tenth of a large file, for any value sizes", () => {
   for (const valueBytes of [1, 256, 2_100, 4_097]) {
     const records = numbered(Math.ceil(3_000_000 / (valueBytes + 28)), () => valueBytes);
     const content = records.length * (12 + valueBytes + 16);
@@ -109,13 +109,13 @@ describe("a damaged file", () => {
   const file = write({ key: numbered(300, () => 40), meta: numbered(3, () => 8) }, 2_112);
 
   test.each([0, 1, 79, 4_096, PAGE_BYTES * 3 + 17, file.length - 1])(
-    "is refused when cut after %i bytes",
+    "is refused when truncated after %i bytes",
     (length) => {
       expect(() => readAll(file.subarray(0, length))).toThrow(SnapshotDamage);
     },
   );
 
-  test("is refused, or read to its end, whatever byte is wrong", () => {
+  test("is refused or read to its end, whichever byte is corrupt", () => {
     const prng = seededPrng(testSeed(1));
     for (let round = 0; round < 300; round += 1) {
       const damaged = Buffer.from(file);
@@ -128,13 +128,13 @@ describe("a damaged file", () => {
     }
   });
 
-  test("is read by its second meta page when the first is wrong", () => {
+  test("is read from its second meta page when the first is corrupt", () => {
     const damaged = Buffer.from(file);
     damaged[20]! ^= 1;
     expect(digestOf(readAll(damaged))).toEqual(digestOf(readAll(file)));
   });
 
-  test("is refused when one page stands in two places of a tree", () => {
+  test("is refused when a tree refers to one page twice", () => {
     const damaged = Buffer.from(file);
     const reader = readerOf(file);
     expect(reader.buckets).toEqual(["key", "meta"]);

@@ -19,7 +19,7 @@ test("the reader gets all bytes in order, whatever sizes they were written in", 
   expect(received.digest("hex")).toBe(sent.digest("hex"));
 });
 
-test("the writer wakes a reader that found nothing, once", () => {
+test("the writer wakes a reader that found the ring empty, once", () => {
   let wakes = 0;
   const reader = new RingReader();
   const writer = new RingWriter(reader.memory, () => {
@@ -35,7 +35,7 @@ test("the writer wakes a reader that found nothing, once", () => {
   expect(reader.take()?.toString()).toBe("bc");
 });
 
-test("the writer leaves what the reader keeps as it is, and waits while the ring is full", async () => {
+test("the writer does not overwrite bytes that the reader holds, and waits while the ring is full", async () => {
   const reader = new RingReader();
   new RingWriter(reader.memory, () => {}).write(Buffer.alloc(MIB, "a"));
   // Another thread wants to write the next mebibyte: it has to wait, and a wait blocks.

@@ -1,6 +1,6 @@
 import type { BackupReader, FileBytes, RecordPlaceVisitor } from "./backup-reader.ts";
 import { Bucket, type EtcdRecord, encodeUint64, readMain } from "./etcd-records.ts";
-import { GatheredBytes } from "./gathered-bytes.ts";
+import { GrowableBuffer } from "./growable-buffer.ts";
 import { KeyOrder } from "./key-order.ts";
 import { SnapshotDamage } from "./snapshot-damage.ts";
 
@@ -43,7 +43,7 @@ export class IncrementWriter {
   readonly sizeBytes = null;
   readonly #write: (bytes: Uint8Array) => void;
   readonly #head = Buffer.alloc(HEAD_BYTES);
-  readonly #piece = new GatheredBytes(2 * PIECE_BYTES);
+  readonly #piece = new GrowableBuffer(2 * PIECE_BYTES);
 
   constructor(write: (bytes: Uint8Array) => void) {
     this.#write = write;

@@ -49,11 +49,11 @@ async function restored(name: string, ...flags: readonly string[]): Promise<Memb
   return runningMember({ dataDirectory: at("new") });
 }
 
-describe("a restore out of increments", () => {
+describe("a restore from increments", () => {
   test.each([
     { place: "in memory", onDisk: false },
     { place: "on a disk", onDisk: true },
-  ])("has all that a member $place had, with its history", async ({ onDisk }) => {
+  ])("contains all data of a member $place, with its history", async ({ onDisk }) => {
     const member = await savedRounds(onDisk ? at("data") : undefined);
     const before = await member.call(KV.Range, ALL);
     const after = await restored("2.inc", "--bump-revision", "0");
@@ -65,7 +65,7 @@ describe("a restore out of increments", () => {
     }
   });
 
-  test("stops at any revision, with the leases that keys have then", async () => {
+  test("stops at any revision, with the leases that keys had then", async () => {
     const member = await savedRounds();
     for (const revision of [5, 11, 17]) {
       const flags = ["--revision", `${revision}`, "--bump-revision", "0"];
@@ -83,7 +83,7 @@ describe("a restore out of increments", () => {
   });
 });
 
-test("a state that does not change, and one that is empty, have increments, too", async () => {
+test("unchanged and empty states have increments too", async () => {
   const member = await runningMember();
   await save(member, "0.db");
   expect(await save(member, "1.inc", "0.db")).not.toContain("cannot");
@@ -96,7 +96,7 @@ test("a state that does not change, and one that is empty, have increments, too"
   expect((await call(KV.Range, ALL)).kvs).toHaveLength(1);
 });
 
-describe("a restore is refused with one line, and changes nothing,", () => {
+describe("a restore fails with a one-line error and changes nothing", () => {
   const damages: Readonly<Record<string, () => Promise<readonly string[]>>> = {
     "when a backup in between is missing": async () => {
       await rm(at("1.inc"));
@@ -128,7 +128,7 @@ describe("a restore is refused with one line, and changes nothing,", () => {
     ],
     "beyond the end": async () => ["1.inc", "use a later backup", "--revision", "17"],
   };
-  test("whatever is wrong with the files", async () => {
+  test("for any kind of damage to the files", async () => {
     await savedRounds();
     const files = ["0.db", "1.inc", "2.inc"];
     const kept = await temporaryDirectory();
@@ -145,7 +145,7 @@ describe("a restore is refused with one line, and changes nothing,", () => {
   });
 });
 
-test("files that exchanged their names are told apart by their content", async () => {
+test("files with swapped names are identified by their content", async () => {
   await savedRounds();
   await copyFile(at("1.inc"), at("kept"));
   await copyFile(at("0.db"), at("1.inc"));
@@ -155,8 +155,8 @@ test("files that exchanged their names are told apart by their content", async (
   expect(output).toContain("up to revision 23");
 });
 
-describe("everything is saved instead of an increment", () => {
-  test("when the history since then was compacted", async () => {
+describe("a full backup is saved instead of an increment", () => {
+  test("when the history since the last backup was compacted", async () => {
     const member = await savedRounds();
     const { header } = await member.call(KV.Put, { key: bytes("more"), value: bytes("x") });
     await member.call(KV.Compact, { revision: header!.revision });
@@ -164,13 +164,13 @@ describe("everything is saved instead of an increment", () => {
     expect(await restore("3.db")).toMatchObject({ code: 0 });
   });
 
-  test("when the earlier backup is another cluster's, or goes further than the member", async () => {
+  test("when the earlier backup is from another cluster, or is ahead of the member", async () => {
     await savedRounds();
     const other = await runningMember();
     expect(await save(other, "3.db", "2.inc")).toContain("the member lacks the history since");
   });
 
-  test("when the same revisions hold other changes now: an old copy of the data was put back", async () => {
+  test("when the same revisions contain other changes, because an old copy of the data was restored", async () => {
     const dataDirectory = at("data");
     const put = ({ call }: Member, value: string) =>
       call(KV.Put, { key: bytes("k"), value: bytes(value) });
@@ -189,7 +189,7 @@ describe("everything is saved instead of an increment", () => {
   });
 });
 
-test("an increment is not written over what it goes on from, nor from a file that is none", async () => {
+test("an increment does not overwrite its base, and requires a valid base", async () => {
   const { server } = await savedRounds();
   const saving = (...args: readonly string[]) =>
     runConclave("--endpoints", server.clientUrls[0]!, "snapshot", "save", "--since", ...args);
@@ -209,7 +209,7 @@ test("an increment is not written over what it goes on from, nor from a file tha
   });
 });
 
-test("a file that cannot be written is told of in one line", async () => {
+test("an unwritable file is reported in one line", async () => {
   const { server } = await runningMember();
   const endpoints = ["--endpoints", server.clientUrls[0]!];
   const saved = await runConclave(...endpoints, "snapshot", "save", at("none/0.db"));

@@ -10,7 +10,7 @@ import { initialIds } from "../config/resolve.ts";
 import { reserveOf } from "../member/disk-space.ts";
 import { encodeRestartEntry, restartRevision } from "../member/restart-revision.ts";
 import {
-  isNoData,
+  isIgnoredEntry,
   MEMBER,
   makeDirectories,
   UNFINISHED_RESTORE,
@@ -52,7 +52,7 @@ export interface RestoreOptions {
   /** Gives leases new ids. Their clients can then no longer renew them, and their keys are deleted when the TTL ends. */
   readonly expiresLeases?: boolean;
   /** Whether the peer URLs were given explicitly. */
-  readonly isAddressTold?: boolean;
+  readonly hasExplicitPeerUrls?: boolean;
 }
 
 export interface RestoredMember {
@@ -85,7 +85,7 @@ export async function restoreSnapshot(
     await makeDirectories(nodeDisk, resolve(unfinished));
     await writeMember(unfinished, { identity, revision }, file, survey, options);
     if (identity.members.length === 1) {
-      await markRestored(join(unfinished, MEMBER), options.isAddressTold ?? true);
+      await markRestored(join(unfinished, MEMBER), options.hasExplicitPeerUrls ?? true);
     }
     await nodeDisk.rename(join(unfinished, MEMBER), join(path, MEMBER));
     await rmdir(unfinished);
@@ -105,7 +105,7 @@ async function empty(directory: string): Promise<void> {
 }
 
 const namesIn = async (directory: string): Promise<readonly string[]> =>
-  (await nodeDisk.list(directory)).filter((name) => !isNoData(name));
+  (await nodeDisk.list(directory)).filter((name) => !isIgnoredEntry(name));
 
 /** Each member reads its own clock, so several members have to agree on a revision that comes from the clock. */
 const needsAgreement = ({ config, revisionsSkipped }: RestoreOptions): boolean =>

@@ -21,7 +21,7 @@ function warningWith(text: string): { logger: Logger; logged: Promise<void> } {
 }
 
 test(
-  "fences grow over repeated restores and a recovery, and all members agree on the revision",
+  "fences increase across repeated restores and a recovery, and all members agree on the revision",
   async () => {
     const { pathOf, start, stop, conclave, save, restore, callAt, fence } = await clusterOf(3);
     const fences = [await fence()];
@@ -86,7 +86,7 @@ test(
 );
 
 test(
-  "members that were added to a cluster and lose their data form no second cluster",
+  "added members that lose their data do not form a second cluster",
   async () => {
     const { launch, start, stop, erase, peerUrl, callAt } = await clusterOf(3, {
       strictReconfigCheck: false,

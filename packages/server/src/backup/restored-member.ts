@@ -5,35 +5,41 @@ import { readSmallFile, writeSmallFile } from "../storage/disk/small-file.ts";
 import { readIdentity, writeIdentity } from "../storage/identity.ts";
 
 const MARK = "restored-alone";
-const UNTOLD = "the first start tells the peer URLs\n";
-const TOLD = "the restore was told the peer URLs\n";
+const DEFAULT_URLS = "the first start tells the peer URLs\n";
+const EXPLICIT_URLS = "the restore was told the peer URLs\n";
 
-/** Leaves a mark for {@link nameRestored}. @param isAddressTold whether the peer URLs were given explicitly */
-export function markRestored(memberPath: string, isAddressTold: boolean): Promise<void> {
-  return writeSmallFile(nodeDisk, memberPath, MARK, isAddressTold ? TOLD : UNTOLD);
+/** Leaves a mark for {@link nameRestored}. @param hasExplicitPeerUrls whether the peer URLs were given explicitly */
+export function markRestored(memberPath: string, hasExplicitPeerUrls: boolean): Promise<void> {
+  return writeSmallFile(
+    nodeDisk,
+    memberPath,
+    MARK,
+    hasExplicitPeerUrls ? EXPLICIT_URLS : DEFAULT_URLS,
+  );
 }
 
 /**
  * Gives a single restored member the name and peer URLs of its first start. After that they are part of the cluster's state.
  * @param path the data directory
- * @param told the options of this start, without defaults
+ * @param given the options of this start, without defaults
  */
 export async function nameRestored(
   path: string,
   { name, initialMembers }: ServerConfig,
-  told: ServerOptions,
+  given: ServerOptions,
 ): Promise<void> {
   const memberPath = `${path}/${MEMBER}`;
   const names = await nodeDisk.list(memberPath).catch((): string[] => []); // reported when it is opened
   if (!names.includes(MARK)) return;
-  const isUntold = (await readSmallFile(nodeDisk, memberPath, MARK)) === UNTOLD;
+  const hadDefaultUrls = (await readSmallFile(nodeDisk, memberPath, MARK)) === DEFAULT_URLS;
   const identity = await readIdentity(nodeDisk, memberPath);
   const [own, ...others] = initialMembers;
   const [known] = identity?.members ?? [];
   if (identity !== null && known !== undefined && own !== undefined && others.length === 0) {
-    const isToldNow = (told.initialCluster ?? told.initialAdvertisePeerUrls) !== undefined;
-    const peerUrls = isUntold || isToldNow ? own.peerUrls.map(({ text }) => text) : known.peerUrls;
-    const ownName = told.name === undefined ? identity.name : name;
+    const hasUrlsNow = (given.initialCluster ?? given.initialAdvertisePeerUrls) !== undefined;
+    const peerUrls =
+      hadDefaultUrls || hasUrlsNow ? own.peerUrls.map(({ text }) => text) : known.peerUrls;
+    const ownName = given.name === undefined ? identity.name : name;
     const members = [{ id: identity.memberId, name: ownName, peerUrls }];
     await writeIdentity(nodeDisk, memberPath, { ...identity, name: ownName, members });
   }

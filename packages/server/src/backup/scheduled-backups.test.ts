@@ -55,7 +55,7 @@ test(
 );
 
 test(
-  "between full backups a member writes what came since, and keeps each full one with its increments",
+  "a member writes increments between full backups, and keeps each full backup with its increments",
   async () => {
     const directory = join(await temporaryDirectory(), "made");
     const options = { snapshotIncrementsMs: 200, snapshotDirectory: directory, snapshotKeep: 1 };
@@ -88,7 +88,7 @@ test(
   2 * PATIENCE_MS,
 );
 
-test("a directory that cannot be used keeps the member from starting, and says why", async () => {
+test("an unusable directory prevents the start, with the reason", async () => {
   const file = join(await temporaryDirectory(), "file");
   await writeFile(file, "");
   const starting = runningMember({ snapshotScheduleMs: 1_000, snapshotDirectory: file });

@@ -7,7 +7,7 @@ import type { CatchUp } from "../member/catch-up.ts";
 import type { Logger } from "../observe/logger.ts";
 import { makeDirectories } from "../storage/data-directory.ts";
 import { nodeDisk } from "../storage/disk/node-disk.ts";
-import { BackupShelf, FULL, INCREMENT, timeOf } from "./backup-shelf.ts";
+import { BackupDirectory, FULL, INCREMENT, timeOf } from "./backup-directory.ts";
 import { checkOnThread, type SaveOptions } from "./backup-thread.ts";
 import type { BackupWriter } from "./backup-writer.ts";
 import type { SavedBackup } from "./member-backup.ts";
@@ -50,7 +50,7 @@ interface MadeBackup {
 export class ScheduledBackups {
   readonly #o: ScheduledBackupsOptions;
   readonly #now: () => Date;
-  readonly #shelf: BackupShelf;
+  readonly #backups: BackupDirectory;
   readonly #startedMs: number;
   #lastFullMs: number;
   #last: MadeBackup | null;
@@ -61,12 +61,12 @@ export class ScheduledBackups {
 
   private constructor(
     options: ScheduledBackupsOptions,
-    shelf: BackupShelf,
+    backups: BackupDirectory,
     made: readonly string[],
   ) {
     this.#o = options;
     this.#now = options.now ?? (() => new Date());
-    this.#shelf = shelf;
+    this.#backups = backups;
     this.#startedMs = this.#now().getTime();
     const full = made.findLast((name) => name.endsWith(FULL));
     const last = full === undefined ? undefined : made.at(-1);
@@ -85,9 +85,9 @@ export class ScheduledBackups {
         await makeDirectories(nodeDisk, directory);
         logger.warn("created the missing directory for backups", { path: directory });
       }
-      const shelf = new BackupShelf(directory, options.name, options.writer);
-      await shelf.clear();
-      return new ScheduledBackups(options, shelf, await shelf.own());
+      const backups = new BackupDirectory(directory, options.name, options.writer);
+      await backups.clear();
+      return new ScheduledBackups(options, backups, await backups.own());
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       throw new ConfigError("snapshotDirectory", `cannot be used: ${reason}`);
@@ -133,8 +133,8 @@ export class ScheduledBackups {
     const { schedule, logger, save } = this.#o;
     const { directory, everyMs, incrementsEveryMs } = schedule;
     const madeAt = this.#now();
-    const path = this.#shelf.pathFor(madeAt);
-    const unfinishedPath = path + this.#shelf.unfinished;
+    const path = this.#backups.pathFor(madeAt);
+    const unfinishedPath = path + this.#backups.unfinished;
     const options: SaveOptions = {
       signal: this.#stop.signal,
       onProgress: (progress) => logger.info("writing a backup", { path, ...progress }),
@@ -158,7 +158,7 @@ export class ScheduledBackups {
       });
       if (!isIncrement) {
         await this.#warnOfOthers(end.revision);
-        await this.#shelf.keepNewest(schedule.keep);
+        await this.#backups.keepNewest(schedule.keep);
       }
       this.#waitForNext();
     } catch (error) {
@@ -186,7 +186,7 @@ export class ScheduledBackups {
   /** A member that lost its data restarts at revision 1, and would otherwise look healthy. */
   async #warnOfOthers(revision: number): Promise<void> {
     if (this.#hasWarned) return;
-    const path = await this.#shelf.foreignAfter(revision);
+    const path = await this.#backups.foreignAfter(revision);
     if (path === null) return;
     this.#hasWarned = true;
     this.#o.logger.warn(

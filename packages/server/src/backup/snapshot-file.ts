@@ -71,7 +71,7 @@ export class SnapshotFile implements BackupContent, Disposable {
       this.origin = options.skipsChecksum ? null : originIn(this.#settingsIn(Bucket.meta));
       this.base = this.#isIncrement ? baseIn(this.#settingsIn(Bucket.increment)) : null;
     } catch (error) {
-      this.rest();
+      this.release();
       throw error;
     }
   }
@@ -83,7 +83,7 @@ export class SnapshotFile implements BackupContent, Disposable {
   }
 
   /** Releases the descriptor and the buffer until the next read. */
-  rest(): void {
+  release(): void {
     if (this.#descriptor !== null) closeSync(this.#descriptor);
     this.#descriptor = null;
     this.#window = NO_BYTES;
@@ -91,7 +91,7 @@ export class SnapshotFile implements BackupContent, Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.rest();
+    this.release();
   }
 
   #hasMark(sizeBytes: number): boolean {

@@ -41,7 +41,7 @@ export function surveySnapshot(content: BackupContent): SnapshotSurvey {
   const leasedKeys = new Map<ByteString, bigint>();
   let [hash, contentBytes] = [0, 0];
   const counts = new Map<string, number>();
-  const passage = new Passage(content, (bucket) => {
+  const pass = new VerifyingPass(content, (bucket) => {
     hash = crc32c(Buffer.from(bucket), hash);
     let count = 0;
     return (bytes, key, _, end) => {
@@ -49,7 +49,7 @@ export function surveySnapshot(content: BackupContent): SnapshotSurvey {
       count += 1;
       counts.set(bucket, count);
       if (bucket !== Bucket.key) return;
-      const { stored } = passage;
+      const { stored } = pass;
       contentBytes += end - key;
       if (stored.isMark) return;
       const name = stored.key();
@@ -60,8 +60,8 @@ export function surveySnapshot(content: BackupContent): SnapshotSurvey {
       else if (leasedKeys.size > 0) leasedKeys.delete(name);
     };
   });
-  passage.run();
-  const { settings, leases, revision, compactRevision } = passage;
+  pass.run();
+  const { settings, leases, revision, compactRevision } = pass;
   const lostLeases = new Set([...leasedKeys.values()].filter((id) => !leases.has(id)));
   const countOf = (bucket: string): number => counts.get(bucket) ?? 0;
   const known = new Set<string>(Object.values(Bucket));
@@ -82,16 +82,16 @@ export function surveySnapshot(content: BackupContent): SnapshotSurvey {
 
 /** Verifies a file like {@link surveySnapshot}, in a third of the time because it collects no statistics. @throws SnapshotDamage */
 export function findEnd(file: SnapshotFile): BackupEnd {
-  const passage = new Passage(file);
-  passage.run();
-  const { revision, last } = passage;
+  const pass = new VerifyingPass(file);
+  pass.run();
+  const { revision, last } = pass;
   const { digest, origin, base } = file;
   const clusterId = origin?.clusterId ?? null;
   return { revision, digest, clusterId, last: last ?? base?.last ?? null };
 }
 
 /** One verifying pass over all records. */
-class Passage {
+class VerifyingPass {
   readonly stored = new EtcdRevision();
   /** The records of the `meta`, `auth` and `increment` buckets. */
   readonly settings = new Map<string, Buffer>();

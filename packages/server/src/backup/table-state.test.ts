@@ -16,7 +16,7 @@ async function contentOf(source: StateSource): Promise<string[]> {
 }
 
 test.each(testSeeds(1, 4))(
-  "tables that are held have what a snapshot of that moment has, whatever is written after (seed %i)",
+  "held tables match a snapshot of the same moment, regardless of later writes (seed %i)",
   async (seed) => {
     const prng = seededPrng(seed);
     const onFatal = (error: Error) => {

@@ -2,9 +2,9 @@ import { parentPort, workerData } from "node:worker_threads";
 import { labelOf } from "./backup-label.ts";
 import { RingWriter } from "./byte-ring.ts";
 import { etcdFileOf } from "./etcd-file.ts";
-import { letOthersFirst } from "./let-others-first.ts";
 import { TableState } from "./table-state.ts";
-import type { BackupOrder, BackupSource, SaveReport, SendReport } from "./thread-messages.ts";
+import type { BackupSource, BackupTask, SaveReport, SendReport } from "./thread-messages.ts";
+import { lowerThreadPriority } from "./thread-priority.ts";
 import { checkFile, writeFile } from "./write-file.ts";
 
 const port = parentPort!;
@@ -21,13 +21,13 @@ async function send(source: BackupSource, memory: SharedArrayBuffer): Promise<vo
   report(null);
 }
 
-async function run(order: BackupOrder): Promise<void> {
+async function run(task: BackupTask): Promise<void> {
   const report = (message: SaveReport): void => port.postMessage(message);
-  if (order.kind === "send") await send(order.source, order.ring);
-  else if (order.kind === "check") report(checkFile(order.path));
-  else if (order.kind === "label") port.postMessage(order.paths.map(labelOf));
-  else report(await writeFile(await fileOf(order.source), order.path, report));
+  if (task.kind === "send") await send(task.source, task.ring);
+  else if (task.kind === "check") report(checkFile(task.path));
+  else if (task.kind === "label") port.postMessage(task.paths.map(labelOf));
+  else report(await writeFile(await fileOf(task.source), task.path, report));
 }
 
-letOthersFirst();
-void run(workerData as BackupOrder);
+lowerThreadPriority();
+void run(workerData as BackupTask);

@@ -9,7 +9,7 @@ export interface BackupSource {
 }
 
 /** The task of a backup thread. */
-export type BackupOrder =
+export type BackupTask =
   /** Reports the file size (0 if unknown) and writes the file to a ring. Reports 0 to wake the reader, and null at the end. */
   | { readonly kind: "send"; readonly source: BackupSource; readonly ring: SharedArrayBuffer }
   /** Writes and verifies a file. Reports progress, then its `BackupEnd`. */

@@ -17,7 +17,7 @@ export async function writeFile(
 ): Promise<BackupEnd> {
   const descriptor = openSync(path, "w", 0o600); // contains all keys
   try {
-    let [writtenBytes, unsyncedBytes, toldMs] = [0, 0, performance.now()];
+    let [writtenBytes, unsyncedBytes, reportedMs] = [0, 0, performance.now()];
     for await (const piece of pieces) {
       writeFileSync(descriptor, piece);
       writtenBytes += piece.length;
@@ -26,8 +26,8 @@ export async function writeFile(
         fdatasyncSync(descriptor);
         unsyncedBytes = 0;
       }
-      if (performance.now() - toldMs < PROGRESS_INTERVAL_MS) continue;
-      toldMs = performance.now();
+      if (performance.now() - reportedMs < PROGRESS_INTERVAL_MS) continue;
+      reportedMs = performance.now();
       onProgress({ writtenBytes, ofBytes });
     }
     fsyncSync(descriptor);

@@ -2,9 +2,9 @@ import { connect } from "node:net";
 import { idText } from "../config/initial-cluster.ts";
 import { ConfigError } from "../config/values.ts";
 import { silentLogger } from "../observe/logger.ts";
-import { goAlone } from "../offline/go-alone.ts";
 import { type DirectoryReport, inspectDirectory, reportOf } from "../offline/inspect.ts";
 import { OfflineMember } from "../offline/offline-member.ts";
+import { recoverAsSingleMember } from "../offline/single-member-recovery.ts";
 import { prepareDisk } from "../prepare-disk.ts";
 import { DataDirectoryError } from "../storage/disk/errors.ts";
 import { exitCodes, refusalOf } from "./exit.ts";
@@ -119,7 +119,7 @@ async function recover(directory: string, line: ProgressLine): Promise<string> {
     await checkOthersStopped(member);
     const { others } = member;
     const { name, revision, keys, isIncomplete } = reportOf(member);
-    await goAlone(member, directory);
+    await recoverAsSingleMember(member, directory);
     const removed = [...others.values()].map(
       (other) => `${other.name || "an unstarted member"} at ${other.peerUrls.join()}`,
     );

@@ -157,9 +157,9 @@ async function restore(host: ProcessHost, args: readonly string[]): Promise<stri
     const survey = surveySnapshot(file);
     if (upToRevision !== null) checkHas(survey, upToRevision);
     line.setLabel(`writing ${path}`);
-    const isAddressTold =
+    const hasExplicitPeerUrls =
       (values["initial-cluster"] ?? values["initial-advertise-peer-urls"]) !== undefined;
-    const settings = { config, path, walPath, revisionsSkipped, dropsLeases, isAddressTold };
+    const settings = { config, path, walPath, revisionsSkipped, dropsLeases, hasExplicitPeerUrls };
     const expiresLeases = values["expire-leases"] === true;
     const restored = await restoreSnapshot(file, survey, { ...settings, expiresLeases });
     const { clusterId, name, members } = restored.identity;

@@ -25,7 +25,7 @@ const put = { requestPut: { key: Buffer.from("k"), value: Buffer.alloc(100) } };
 const get = { requestRange: { key: Buffer.from("k") } };
 const txnOf = (init: Parameters<typeof TxnRequest.create>[0]) => TxnRequest.create(init);
 
-test("what fits passes, what does not is refused and raises the alarm", () => {
+test("a request within the quota passes, and a larger one is refused and raises the alarm", () => {
   const { quota, alarms } = quotaOf(1_000);
   expect(quota.check(700)).toBeNull();
   expect(alarms()).toBe(0);
@@ -33,13 +33,13 @@ test("what fits passes, what does not is refused and raises the alarm", () => {
   expect(alarms()).toBe(1);
 });
 
-test("what is stored counts", () => {
+test("stored data counts toward the quota", () => {
   const { quota, apply } = quotaOf(1_000);
   apply(CommandKind.PUT, PutRequest.encode({ key: Buffer.from("k"), value: Buffer.alloc(500) }));
   expect(quota.check(700)).toMatchObject(NO_SPACE);
 });
 
-test("a transaction is weighed by the branch that puts more; one that puts nothing always passes", () => {
+test("a transaction is charged for the branch with more puts, and always passes without puts", () => {
   const { quota } = quotaOf(1_000);
   expect(quota.checkTxn(txnOf({ success: [get], failure: [get] }), 5_000)).toBeNull();
   expect(quota.checkTxn(txnOf({ success: [put] }), 100)).toBeNull();
@@ -48,7 +48,7 @@ test("a transaction is weighed by the branch that puts more; one that puts nothi
   expect(quota.checkTxn(txnOf({ success: [nested] }), 100)).toMatchObject(NO_SPACE);
 });
 
-test("an alarm raised anywhere refuses everything that grows, until it is taken back", () => {
+test("an alarm for any member refuses all growth until it is cleared", () => {
   const { quota, apply } = quotaOf(Number.POSITIVE_INFINITY);
   const alarm = { memberID: 9n, alarm: AlarmType.NOSPACE };
   apply(CommandKind.ALARM, AlarmRequest.encode({ action: AlarmAction.ACTIVATE, ...alarm }));

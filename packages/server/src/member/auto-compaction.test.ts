@@ -85,8 +85,8 @@ class Compacted {
 }
 
 // etcd, server/etcdserver/api/v3compactor/periodic.go.
-describe("a retention in time", () => {
-  test("keeps what is younger: the first compaction comes when it is over, then one an hour at most", () => {
+describe("a time-based retention", () => {
+  test("keeps younger revisions: the first compaction follows the period, then at most one per hour", () => {
     const member = new Compacted({ kind: "time", ms: 8 * HOUR });
     member.pass(8 * HOUR, MINUTE);
     expect(member.compactions).toBe(0);
@@ -99,7 +99,7 @@ describe("a retention in time", () => {
     expect(revision - compactRevision).toBeLessThan(9.2 * 60);
   });
 
-  test("of less than an hour is the interval, too", () => {
+  test("of less than an hour is also the interval", () => {
     const member = new Compacted({ kind: "time", ms: 5 * SECOND });
     member.pass(60 * SECOND, SECOND);
     expect(member.compactions).toBe(11);
@@ -113,7 +113,7 @@ describe("a retention in time", () => {
     expect(member.compactions).toBe(1);
   });
 
-  test("is kept by the leader only, and by the next one from its first moment on", () => {
+  test("is enforced only by the leader, and immediately by its successor", () => {
     const member = new Compacted({ kind: "time", ms: HOUR });
     member.isLeading = false;
     member.pass(3 * HOUR, MINUTE);
@@ -124,7 +124,7 @@ describe("a retention in time", () => {
     expect(member.machine.compactRevision).toBeGreaterThan(2 * 60 - 7);
   });
 
-  test("that cannot be kept is told, and tried again after a tenth of the interval", () => {
+  test("logs a failed compaction, and retries after a tenth of the interval", () => {
     const member = new Compacted({ kind: "time", ms: 10 * MINUTE });
     member.isCutOff = true;
     member.pass(10 * MINUTE + SECOND, SECOND);
@@ -144,8 +144,8 @@ describe("a retention in time", () => {
 });
 
 // etcd, server/etcdserver/api/v3compactor/revision.go.
-describe("a retention in revisions", () => {
-  test("leaves so many every five minutes", () => {
+describe("a revision-based retention", () => {
+  test("compacts to that count every five minutes", () => {
     const member = new Compacted({ kind: "revisions", count: 100 });
     member.pass(5 * MINUTE - SECOND, SECOND);
     expect(member.compactions).toBe(0);
@@ -156,7 +156,7 @@ describe("a retention in revisions", () => {
     expect(member.machine.revision - member.machine.compactRevision).toBe(100);
   });
 
-  test("leaves what a watch may still want: all of the last ten seconds", () => {
+  test("keeps the last ten seconds for watches", () => {
     const member = new Compacted({ kind: "revisions", count: 1 });
     member.pass(5 * MINUTE, 100);
     expect(member.compactions).toBe(1);
@@ -171,7 +171,7 @@ describe("without a retention", () => {
     return made;
   };
 
-  test("history stays until half of the room is used; then what is older than an hour goes", () => {
+  test("history is kept until half of the quota is used, then revisions older than an hour are compacted", () => {
     const filling = member(2_000_000);
     filling.pass(2 * HOUR, SECOND);
     expect(filling.machine.sizeBytes).toBeLessThan(1_000_000);
@@ -193,7 +193,7 @@ describe("without a retention", () => {
   test.each([
     { rate: "half of it in ten minutes", bytesPerSecond: 2_000 },
     { rate: "half of it in twenty seconds", bytesPerSecond: 50_000 },
-  ])("the store never gets full of history, written at a rate that fills $rate", (written) => {
+  ])("history never fills the store at a write rate that fills $rate", (written) => {
     const filling = member(2_000_000);
     let sizeBytesMax = 0;
     for (let second = 0; second < 1_200; second += 1) {
@@ -204,7 +204,7 @@ describe("without a retention", () => {
     expect(sizeBytesMax).toBeLessThan(1_900_000);
   });
 
-  test("a watch may always be ten seconds behind", () => {
+  test("a watch can always lag by ten seconds", () => {
     const filling = member(100_000);
     for (let second = 0; second < 600; second += 1) {
       filling.pass(SECOND, SECOND, 10_000);
@@ -217,7 +217,7 @@ describe("without a retention", () => {
   test.each([
     { what: "more than half", keys: 700 },
     { what: "more than all", keys: 1_100 },
-  ])("pairs that are present take $what of the room: there is nothing to compact", ({ keys }) => {
+  ])("nothing is compacted when current values take $what of the quota", ({ keys }) => {
     const filling = member(1_000 * 150);
     for (let at = 0; at < keys; at += 1) filling.put(`key ${at}`);
     filling.pass(3 * HOUR);
@@ -228,7 +228,7 @@ describe("without a retention", () => {
   });
 });
 
-test("a revision is as old as the moment at which the store had it", () => {
+test("a revision's age starts with the first sample that includes it", () => {
   const ages = new RevisionAges(10, 1_000);
   for (let nowMs = 0; nowMs <= 100; nowMs += 10) ages.note(nowMs, nowMs / 10 + 1);
   expect(ages.newestOf(0, 100)).toBe(11);
@@ -237,7 +237,7 @@ test("a revision is as old as the moment at which the store had it", () => {
   expect(ages.newestOf(101, 100)).toBeNull();
 });
 
-test("a store that rests for longer than the span has a revision that is older", () => {
+test("a store that is idle for longer than the span has an older revision", () => {
   const ages = new RevisionAges(10, 100);
   for (let nowMs = 0; nowMs <= 50; nowMs += 10) ages.note(nowMs, nowMs + 1);
   for (let nowMs = 60; nowMs <= 1_000; nowMs += 10) ages.note(nowMs, 51);
@@ -247,7 +247,7 @@ test("a store that rests for longer than the span has a revision that is older",
   expect(ages.newestOf(0, 1_010)).toBe(52);
 });
 
-test("a state that is replaced by one that has come less far leaves no revision that it does not have", () => {
+test("replacing the state with an earlier one discards the samples of later revisions", () => {
   const ages = new RevisionAges(10, 1_000);
   for (let nowMs = 0; nowMs <= 100; nowMs += 10) ages.note(nowMs, nowMs + 1);
   ages.note(110, 45);

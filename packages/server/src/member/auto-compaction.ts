@@ -32,13 +32,13 @@ const PERIODIC_INTERVAL_MS_MAX = HOUR_MS;
 const RETRY_PART = 1 / 10;
 
 /** Maximum number of samples within a retention period. */
-const MOMENTS_MAX = 1_000;
+const SAMPLES_MAX = 1_000;
 
 /** A retention that compacts. */
 export type LimitedRetention = Exclude<HistoryRetention, { readonly kind: "everything" }>;
 
 /** A compaction that is due. */
-interface Wish {
+interface Plan {
   readonly revision: number;
   /** Describes the compacted revisions, for the log. */
   readonly reason: string;
@@ -81,32 +81,32 @@ export class AutoCompaction {
     if (this.#isUnderWay || nowMs < this.#notBeforeMs || !isLeading()) return;
     // The previous compaction is still being swept.
     if (machine.needsCompaction) return;
-    const wish = this.#wish(nowMs);
-    if (wish === null || wish.revision <= machine.compactRevision) return;
-    if (nowMs >= this.#lastMs + wish.intervalMs) this.#compact(wish, nowMs);
+    const plan = this.#plan(nowMs);
+    if (plan === null || plan.revision <= machine.compactRevision) return;
+    if (nowMs >= this.#lastMs + plan.intervalMs) this.#compact(plan, nowMs);
   }
 
-  #wish(nowMs: number): Wish | null {
+  #plan(nowMs: number): Plan | null {
     const { retention } = this.#o;
     switch (retention.kind) {
       case "time": {
         const intervalMs = Math.min(retention.ms, PERIODIC_INTERVAL_MS_MAX);
-        return this.#wishByAge(retention.ms, intervalMs, nowMs);
+        return this.#planByAge(retention.ms, intervalMs, nowMs);
       }
       case "revisions":
-        return this.#wishByCount(retention.count, nowMs);
+        return this.#planByCount(retention.count, nowMs);
       case "room":
-        return this.#wishForRoom(nowMs);
+        return this.#planByQuota(nowMs);
     }
   }
 
-  #wishByAge(ageMs: number, intervalMs: number, nowMs: number): Wish | null {
+  #planByAge(ageMs: number, intervalMs: number, nowMs: number): Plan | null {
     const revision = this.#ages.newestOf(ageMs, nowMs);
     const reason = `older than ${ageMs / SECOND_MS} s`;
     return revision === null ? null : { revision, reason, intervalMs };
   }
 
-  #wishByCount(count: number, nowMs: number): Wish | null {
+  #planByCount(count: number, nowMs: number): Plan | null {
     const oldEnough = this.#ages.newestOf(WATCH_AGE_MS, nowMs);
     if (oldEnough === null) return null;
     const revision = Math.min(this.#o.machine.revision - count, oldEnough);
@@ -114,7 +114,7 @@ export class AutoCompaction {
     return { revision, reason, intervalMs: REVISION_MODE_INTERVAL_MS };
   }
 
-  #wishForRoom(nowMs: number): Wish | null {
+  #planByQuota(nowMs: number): Plan | null {
     const { sizeBytes, historyBytes } = this.#o.machine;
     const roomBytes = this.#o.roomBytes();
     if (historyBytes === 0 || sizeBytes < USED_PART_MIN * roomBytes) return null;
@@ -122,17 +122,17 @@ export class AutoCompaction {
     const historyRoomBytes = Math.max(roomBytes - presentBytes, HISTORY_ROOM_PART_MIN * roomBytes);
     const stage = STAGES.find(({ historyPart }) => historyBytes >= historyPart * historyRoomBytes);
     if (stage === undefined) return null;
-    const wish = this.#wishByAge(stage.ageMs, stage.ageMs / 10, nowMs);
+    const plan = this.#planByAge(stage.ageMs, stage.ageMs / 10, nowMs);
     const usedPercent = Math.floor((100 * sizeBytes) / roomBytes);
     return (
-      wish && {
-        ...wish,
-        reason: `${wish.reason}, because ${usedPercent} % of the space quota is used`,
+      plan && {
+        ...plan,
+        reason: `${plan.reason}, because ${usedPercent} % of the space quota is used`,
       }
     );
   }
 
-  #compact({ revision, reason, intervalMs }: Wish, nowMs: number): void {
+  #compact({ revision, reason, intervalMs }: Plan, nowMs: number): void {
     const { machine, propose, logger } = this.#o;
     const revisions = revision - Math.max(machine.compactRevision, 0);
     this.#isUnderWay = true;
@@ -165,10 +165,10 @@ function agesFor(retention: LimitedRetention): RevisionAges {
   }
   const { ms } = retention;
   const intervalMs = Math.min(ms, PERIODIC_INTERVAL_MS_MAX) * RETRY_PART;
-  return new RevisionAges(Math.max(intervalMs, ms / MOMENTS_MAX), ms);
+  return new RevisionAges(Math.max(intervalMs, ms / SAMPLES_MAX), ms);
 }
 
-interface Moment {
+interface Sample {
   readonly atMs: number;
   /** The store's revision at that time. */
   readonly revision: number;
@@ -182,7 +182,7 @@ export class RevisionAges {
   readonly #intervalMs: number;
   readonly #spanMs: number;
   /** Oldest first. */
-  #moments: Moment[] = [];
+  #samples: Sample[] = [];
 
   /**
    * @param intervalMs the minimum time between samples
@@ -194,22 +194,22 @@ export class RevisionAges {
   }
 
   note(nowMs: number, revision: number): void {
-    const last = this.#moments.at(-1);
+    const last = this.#samples.at(-1);
     if (last !== undefined && revision < last.revision) {
       // A repair replaced the state.
-      this.#moments = this.#moments.filter((moment) => moment.revision <= revision);
+      this.#samples = this.#samples.filter((sample) => sample.revision <= revision);
     } else if (last === undefined || this.#isDue(last, nowMs, revision)) {
-      this.#moments.push({ atMs: nowMs, revision });
-      while ((this.#moments[1]?.atMs ?? nowMs) <= nowMs - this.#spanMs) this.#moments.shift();
+      this.#samples.push({ atMs: nowMs, revision });
+      while ((this.#samples[1]?.atMs ?? nowMs) <= nowMs - this.#spanMs) this.#samples.shift();
     }
   }
 
   /** The newest revision known to be at least `ageMs` old, or null. */
   newestOf(ageMs: number, nowMs: number): number | null {
-    return this.#moments.findLast(({ atMs }) => atMs <= nowMs - ageMs)?.revision ?? null;
+    return this.#samples.findLast(({ atMs }) => atMs <= nowMs - ageMs)?.revision ?? null;
   }
 
-  #isDue(last: Moment, nowMs: number, revision: number): boolean {
+  #isDue(last: Sample, nowMs: number, revision: number): boolean {
     return revision > last.revision && nowMs >= last.atMs + this.#intervalMs;
   }
 }

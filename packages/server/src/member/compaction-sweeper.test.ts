@@ -34,7 +34,7 @@ function compacted(voids: number) {
   return { records, machine, sweeper, sealed, turn };
 }
 
-test("a sweep goes on in slices, one a turn, until nothing void is left", () => {
+test("a sweep runs one slice per turn until no compacted record is left", () => {
   const { machine, sweeper, sealed, turn } = compacted(1_200);
   sweeper.wake();
   for (let turns = 0; turns < 10; turns += 1) turn();
@@ -43,7 +43,7 @@ test("a sweep goes on in slices, one a turn, until nothing void is left", () => 
   expect(sealed.length).toBeGreaterThan(2);
 });
 
-test("a sweep under way while the state is replaced leaves the new records alone, and seals nothing", () => {
+test("a sweep that overlaps a state replacement neither changes nor seals the new records", () => {
   const { records, machine, sweeper, sealed, turn } = compacted(1_200);
   sweeper.wake();
   turn();

@@ -13,7 +13,7 @@ import type { CommandKind } from "@conclave/state-machine";
 import { AlarmType, type EtcdError } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Wal } from "../storage/log/wal.ts";
-import { LogKeeper } from "./log-keeper.ts";
+import { LogTruncator } from "./log-truncator.ts";
 import type { MemberOptions } from "./member-options.ts";
 import type { Peers } from "./peers.ts";
 import { DEFAULT_PROPOSER_LIMITS, type ProposalWaiter, Proposer } from "./proposer.ts";
@@ -27,7 +27,7 @@ const READS_MAX = 100_000;
 /** Election timeouts are drawn in ticks: short ticks make it unlikely that two members draw the same. */
 const TICKS_PER_HEARTBEAT = 10;
 /** How often a leader checks whether its leadership transfer has completed. Milliseconds. */
-const HAND_OVER_LOOK_MS = 2;
+const HAND_OVER_POLL_MS = 2;
 
 /** Events that consensus sends to the other parts of the member, without importing them. */
 export interface ConsensusListener {
@@ -94,9 +94,9 @@ export class Consensus {
   readonly #driver: RaftDriver;
   readonly #proposer: Proposer;
   readonly #reads: ReadGate;
-  readonly #logKeeper: LogKeeper;
+  readonly #logTruncator: LogTruncator;
   #listeners: readonly ConsensusListener[] = [];
-  #standsBack = false;
+  #isQuarantined = false;
   /** The latest term with a known leader. A term has at most one. */
   #ledTerm: Term = 0;
   /** Leaders seen since startup. Count. */
@@ -129,7 +129,7 @@ export class Consensus {
       clock,
       askRaft: (readId) => raft.readIndex(readId),
     });
-    this.#logKeeper = new LogKeeper({
+    this.#logTruncator = new LogTruncator({
       raft,
       wal: storage.wal,
       store,
@@ -150,7 +150,7 @@ export class Consensus {
       tickMs: tickMsOf(options),
       defer: options.defer,
     });
-    peers.tell({
+    peers.setListener({
       step: (message) => this.#driver.step(message),
       wake: () => this.#driver.wake(),
       onRemoved: () => {
@@ -160,7 +160,7 @@ export class Consensus {
   }
 
   /** Sets the listeners, which are notified in this order. */
-  tell(listeners: readonly ConsensusListener[]): void {
+  setListeners(listeners: readonly ConsensusListener[]): void {
     this.#listeners = listeners;
   }
 
@@ -172,7 +172,7 @@ export class Consensus {
   /** Stops, and rejects the pending commands and reads. */
   stop(): void {
     this.#driver.stop();
-    this.#logKeeper.stop();
+    this.#logTruncator.stop();
     this.#proposer.close();
     this.#reads.close();
   }
@@ -180,7 +180,7 @@ export class Consensus {
   /** Called at every heartbeat interval. */
   onTick(nowMs: number): void {
     this.#slowRequests.onTick(nowMs);
-    this.#logKeeper.onTick();
+    this.#logTruncator.onTick();
   }
 
   /**
@@ -239,12 +239,12 @@ export class Consensus {
 
   /** Like {@link isLeading}, but false in quarantine. Only then may this member respond on behalf of the cluster. */
   get isSoundLeader(): boolean {
-    return this.#driver.isLeading && !this.#standsBack;
+    return this.#driver.isLeading && !this.#isQuarantined;
   }
 
-  /** @param standsBack the state of this member is known to be damaged */
-  standBack(standsBack: boolean): void {
-    this.#standsBack = standsBack;
+  /** @param isQuarantined the state of this member is known to be damaged */
+  setQuarantined(isQuarantined: boolean): void {
+    this.#isQuarantined = isQuarantined;
   }
 
   /** Processes the core's pending work at the end of this turn. */
@@ -298,23 +298,23 @@ export class Consensus {
     this.#driver.wake();
     await new Promise<void>((resolve) => {
       const deadlineMs = clock.nowMs() + electionTimeoutMs;
-      const look = (): void => {
+      const poll = (): void => {
         const { role, leader } = raft;
         const isHandedOver = role !== "leader" && leader !== 0n;
         if (isHandedOver || clock.nowMs() >= deadlineMs) resolve();
-        else clock.setTimer(HAND_OVER_LOOK_MS, look);
+        else clock.setTimer(HAND_OVER_POLL_MS, poll);
       };
-      look();
+      poll();
     });
     return raft.leader;
   }
 
   #log(): DriverLog {
     const { wal } = this.#o.storage;
-    const logKeeper = this.#logKeeper;
+    const logTruncator = this.#logTruncator;
     return {
       append: (batch, onDurable) => {
-        logKeeper.onAppended(batch.entries ?? []);
+        logTruncator.onAppended(batch.entries ?? []);
         wal.append(batch, onDurable);
       },
       get isFull() {
@@ -343,7 +343,7 @@ export class Consensus {
         for (const part of this.#listeners) part.beforeApply?.();
       },
       onApplied: (index) => {
-        this.#logKeeper.onApplied(index);
+        this.#logTruncator.onApplied(index);
         for (const part of this.#listeners) part.onApplied?.(index);
       },
       onAnswered: (batch, index) => {

@@ -10,15 +10,15 @@ function paced() {
   return { clock, pace, releasedAtMs };
 }
 
-describe("a crowd of watchers", () => {
-  test("of a thousand gets three events in a row at once, and the next ones after 20 ms", () => {
+describe("a watcher group", () => {
+  test("of a thousand receives three consecutive events immediately, and the next ones after 20 ms", () => {
     const { clock, pace, releasedAtMs } = paced();
     expect([1, 2, 3].map(() => pace.onServed(1_000))).toEqual([false, false, true]);
     clock.advance(100);
     expect(releasedAtMs).toEqual([20]);
   });
 
-  test("waits for nothing again after a quiet time, and not before", () => {
+  test("is served immediately again after an idle period, and not before", () => {
     const { clock, pace } = paced();
     pace.onServed(BURST_RESPONSES);
     clock.advance(QUIET_MS - 1);
@@ -27,7 +27,7 @@ describe("a crowd of watchers", () => {
     expect(pace.onServed(1_000)).toBe(false);
   });
 
-  test("waits no longer than the limit, however large it is and however many others there are", () => {
+  test("waits no longer than the limit, regardless of its size and the number of groups", () => {
     const { clock, pace, releasedAtMs } = paced();
     for (let ms = 0; ms < HOLD_MS_MAX; ms += 1) {
       pace.onServed(100_000);

@@ -10,11 +10,11 @@ export interface DiskSpace {
 const MIB = 1024 * 1024;
 
 /** Interval between free space checks while little is written. Milliseconds. */
-const LOOK_INTERVAL_MS = 1_000;
+const CHECK_INTERVAL_MS = 1_000;
 /** Growth of the state that triggers an immediate check, as a fraction of the reserve. The log and LevelDB write data several times. */
 const GROWTH_PART = 1 / 8;
 /** Checks in a row that must find the alarm cleared before the mark is removed: after a start its entry may not be applied yet. Count. */
-const QUIET_LOOKS = 5;
+const QUIET_CHECKS = 5;
 /** Space that new log segments and LevelDB compactions may need before an operator can react. Bytes. */
 const RESERVE_BYTES = 128 * MIB;
 /** On a small file system, the reserve is limited to this fraction. */
@@ -27,7 +27,7 @@ export interface AlarmMark {
 }
 
 /** A mark that is not persisted. */
-export function forgetfulMark(): AlarmMark {
+export function volatileMark(): AlarmMark {
   let isSet = false;
   return {
     get isSet() {
@@ -40,15 +40,15 @@ export function forgetfulMark(): AlarmMark {
 }
 
 /** Space that is reserved for when the disk is full. */
-export interface PutAside {
+export interface ReservedSpace {
   /** Space that still has to be reserved. */
   readonly missingBytes: number;
   /** Called at each free space check. */
-  onLook(nowMs: number): Promise<void>;
+  onCheck(nowMs: number): Promise<void>;
 }
 
 export interface DiskSpaceWatchOptions {
-  readonly look: () => Promise<DiskSpace>;
+  readonly check: () => Promise<DiskSpace>;
   /** Size of the state, which grows with what is written. */
   readonly stateBytes: () => number;
   readonly mark: AlarmMark;
@@ -58,7 +58,7 @@ export interface DiskSpaceWatchOptions {
   readonly raise: () => boolean;
   readonly clear: () => void;
   /** Null if there is no ballast. */
-  readonly ballast: PutAside | null;
+  readonly ballast: ReservedSpace | null;
   readonly logger: Logger;
 }
 
@@ -78,11 +78,11 @@ export function segmentBytesFor(reserveBytes: number): number {
  */
 export class DiskSpaceWatch {
   readonly #o: DiskSpaceWatchOptions;
-  #nextLookMs = 0;
-  #isLooking = false;
+  #nextCheckMs = 0;
+  #isChecking = false;
   #reserveBytes = RESERVE_BYTES;
   #stateBytes = 0;
-  #quietLooks = 0;
+  #quietChecks = 0;
 
   constructor(options: DiskSpaceWatchOptions) {
     this.#o = options;
@@ -92,26 +92,26 @@ export class DiskSpaceWatch {
   onTick(nowMs: number): void {
     const stateBytes = this.#o.stateBytes();
     const isGrowing = stateBytes - this.#stateBytes > this.#reserveBytes * GROWTH_PART;
-    if ((nowMs < this.#nextLookMs && !isGrowing) || this.#isLooking) return;
+    if ((nowMs < this.#nextCheckMs && !isGrowing) || this.#isChecking) return;
     this.#stateBytes = stateBytes;
-    this.#nextLookMs = nowMs + LOOK_INTERVAL_MS;
-    this.#isLooking = true;
+    this.#nextCheckMs = nowMs + CHECK_INTERVAL_MS;
+    this.#isChecking = true;
     const done = (): void => {
-      this.#isLooking = false;
+      this.#isChecking = false;
     };
     // Errors are ignored: such a file system also fails the next write, which reports it.
     this.#o
-      .look()
+      .check()
       .then(
-        (space) => this.#judge(space, nowMs),
+        (space) => this.#onSpace(space, nowMs),
         () => {},
       )
       .finally(done);
   }
 
-  #judge({ availableBytes, totalBytes }: DiskSpace, nowMs: number): void {
+  #onSpace({ availableBytes, totalBytes }: DiskSpace, nowMs: number): void {
     const { logger, mark, ballast } = this.#o;
-    const roomyBytes = 2 * reserveOf(totalBytes) + (ballast?.missingBytes ?? 0);
+    const clearAboveBytes = 2 * reserveOf(totalBytes) + (ballast?.missingBytes ?? 0);
     this.#reserveBytes = reserveOf(totalBytes);
     const availableMiB = Math.floor(availableBytes / MIB);
     if (availableBytes < this.#reserveBytes && this.#o.raise()) {
@@ -122,13 +122,13 @@ export class DiskSpaceWatch {
           availableMiB,
         },
       );
-    } else if (mark.isSet && availableBytes > roomyBytes) {
-      this.#takeBack(availableMiB);
+    } else if (mark.isSet && availableBytes > clearAboveBytes) {
+      this.#clearAlarm(availableMiB);
     }
-    ballast?.onLook(nowMs).catch(() => {});
+    ballast?.onCheck(nowMs).catch(() => {});
   }
 
-  #takeBack(availableMiB: number): void {
+  #clearAlarm(availableMiB: number): void {
     const isRaised = this.#o.isRaised();
     if (isRaised === true) {
       this.#o.clear();
@@ -136,34 +136,34 @@ export class DiskSpaceWatch {
         availableMiB,
       });
     }
-    this.#quietLooks = isRaised === false ? this.#quietLooks + 1 : 0;
-    if (this.#quietLooks >= QUIET_LOOKS) this.#o.mark.set(false);
+    this.#quietChecks = isRaised === false ? this.#quietChecks + 1 : 0;
+    if (this.#quietChecks >= QUIET_CHECKS) this.#o.mark.set(false);
   }
 }
 
 /** A disk with less than this fraction of the reserve counts as full. Startup writes a LevelDB table and possibly a log segment. */
 const FULL_PART = 1 / 2;
 /** The disk must stay full this long before the ballast is deleted, or the cause would consume that space too. Milliseconds. */
-const FULL_PATIENCE_MS = 5_000;
+const DROP_DELAY_MS = 5_000;
 /** With less free space than this many reserves, the ballast is written at once. Count. */
 const RESERVES_TO_SPARE = 10;
 /** With more free space it is written after this time, so that a short run writes none. Milliseconds. */
-const FILL_PATIENCE_MS = 60_000;
+const FILL_DELAY_MS = 60_000;
 
 /** Deletes the ballast when the disk is full, and writes it again when there is enough room. */
-export class BallastKeeper implements PutAside {
+export class BallastController implements ReservedSpace {
   readonly #ballast: Ballast;
-  readonly #look: () => Promise<DiskSpace>;
+  readonly #check: () => Promise<DiskSpace>;
   readonly #logger: Logger;
-  #firstLookMs: number | null = null;
+  #firstCheckMs: number | null = null;
   /** Null: the disk is not full. */
   #fullSinceMs: number | null = null;
   #isFilling = false;
 
   /** @param check reports on the ballast's disk, which may differ from the log's */
-  constructor(ballast: Ballast, look: () => Promise<DiskSpace>, logger: Logger) {
+  constructor(ballast: Ballast, check: () => Promise<DiskSpace>, logger: Logger) {
     this.#ballast = ballast;
-    this.#look = look;
+    this.#check = check;
     this.#logger = logger;
   }
 
@@ -173,7 +173,7 @@ export class BallastKeeper implements PutAside {
 
   /** Also called before the member opens its files, because opening needs space. */
   async dropIfFull(): Promise<void> {
-    if (!isFull(await this.#look()) || !(await this.#ballast.drop())) return;
+    if (!isFull(await this.#check()) || !(await this.#ballast.drop())) return;
     this.#logger.warn(
       "disk full; the member released its reserve file member/ballast to keep running: free space on the disk",
       {
@@ -183,14 +183,14 @@ export class BallastKeeper implements PutAside {
   }
 
   /** Drops or fills the ballast as needed. A failure is retried at the next check. */
-  async onLook(nowMs: number): Promise<void> {
-    const space = await this.#look();
-    this.#firstLookMs ??= nowMs;
+  async onCheck(nowMs: number): Promise<void> {
+    const space = await this.#check();
+    this.#firstCheckMs ??= nowMs;
     this.#fullSinceMs = isFull(space) ? (this.#fullSinceMs ?? nowMs) : null;
     if (this.#isFilling) return;
     if (this.#fullSinceMs !== null) {
-      if (nowMs - this.#fullSinceMs >= FULL_PATIENCE_MS) await this.dropIfFull();
-    } else if (!this.#ballast.isWhole && this.#isTimeToFill(space, nowMs - this.#firstLookMs)) {
+      if (nowMs - this.#fullSinceMs >= DROP_DELAY_MS) await this.dropIfFull();
+    } else if (!this.#ballast.isWhole && this.#isTimeToFill(space, nowMs - this.#firstCheckMs)) {
       this.#isFilling = true;
       await this.#ballast.fill().catch(() => {});
       this.#isFilling = false;
@@ -204,7 +204,7 @@ export class BallastKeeper implements PutAside {
   #isTimeToFill({ availableBytes, totalBytes }: DiskSpace, runningMs: number): boolean {
     const reserveBytes = reserveOf(totalBytes);
     if (availableBytes < this.#ballast.sizeBytes + 2 * reserveBytes) return false;
-    return availableBytes <= RESERVES_TO_SPARE * reserveBytes || runningMs >= FILL_PATIENCE_MS;
+    return availableBytes <= RESERVES_TO_SPARE * reserveBytes || runningMs >= FILL_DELAY_MS;
   }
 }
 

@@ -21,17 +21,17 @@ test.each<{ part: string; ms: number; times: Times }>([
   { part: "majority", ms: 870, times: [10, 30, 900, 930] },
   { part: "apply", ms: 900, times: [10, 20, 30, 930] },
 ])(
-  "a request says that its part $part took longest, if appended, durable, committed and answered at $times",
+  "the slowest part is $part for a request appended, durable, committed and answered at $times",
   ({ part, ms, times }) => {
     expect(slowestOf(times)).toEqual({ part, ms });
   },
 );
 
-test("a member that passed a request on knows only that it waited for the leader", () => {
+test("a member that forwarded a request reports only that it waited for the leader", () => {
   expect(slowestOf([890, 895, 900, 930], false)).toEqual({ part: "leader", ms: 900 });
 });
 
-test("entries of a new leader take the place of those that never were committed", () => {
+test("entries of a new leader replace uncommitted ones", () => {
   const entries = new EntryTimes();
   entries.onAppended(7, 10);
   entries.onAppended(5, 500);

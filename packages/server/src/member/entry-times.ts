@@ -23,31 +23,31 @@ export interface SlowestPart {
 /** Times that are this close share one sample. Milliseconds. */
 const SAME_MS = 5;
 /** Samples to keep: more than a second under load, and any wait for a stalled disk. Count. */
-const MOMENTS_MAX = 400;
+const SAMPLES_MAX = 400;
 
 /** The times at which entries passed a stage. Entries pass in index order. */
 class Stage {
-  readonly #moments: { lastIndex: LogIndex; readonly ms: number }[] = [];
+  readonly #samples: { lastIndex: LogIndex; readonly ms: number }[] = [];
 
   reached(index: LogIndex, nowMs: number): void {
-    let latest = this.#moments.at(-1);
+    let latest = this.#samples.at(-1);
     while (latest !== undefined && latest.lastIndex >= index) {
       // A new leader has overwritten these entries.
-      this.#moments.pop();
-      latest = this.#moments.at(-1);
+      this.#samples.pop();
+      latest = this.#samples.at(-1);
     }
     if (latest !== undefined && nowMs - latest.ms < SAME_MS) {
       latest.lastIndex = index;
       return;
     }
-    this.#moments.push({ lastIndex: index, ms: nowMs });
-    if (this.#moments.length > 2 * MOMENTS_MAX) this.#moments.splice(0, MOMENTS_MAX);
+    this.#samples.push({ lastIndex: index, ms: nowMs });
+    if (this.#samples.length > 2 * SAMPLES_MAX) this.#samples.splice(0, SAMPLES_MAX);
   }
 
   /** Null if the entry has not passed the stage yet. */
   when(index: LogIndex): number | null {
-    const moment = this.#moments.find(({ lastIndex }) => lastIndex >= index);
-    return moment?.ms ?? null;
+    const sample = this.#samples.find(({ lastIndex }) => lastIndex >= index);
+    return sample?.ms ?? null;
   }
 }
 

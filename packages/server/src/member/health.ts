@@ -3,7 +3,7 @@ import { AlarmType, type EtcdError } from "@conclave/wire";
 import { ClusterAlarms, Quota } from "./alarms.ts";
 import { AutoCompaction } from "./auto-compaction.ts";
 import type { Consensus, ConsensusListener } from "./consensus.ts";
-import { DiskSpaceWatch, forgetfulMark } from "./disk-space.ts";
+import { DiskSpaceWatch, volatileMark } from "./disk-space.ts";
 import { logLargestPrefixes } from "./limits/largest-prefixes.ts";
 import type { MemberOptions } from "./member-options.ts";
 import type { Peers } from "./peers.ts";
@@ -66,7 +66,7 @@ export class Health implements ConsensusListener, StateListener {
       peers.missingVoters(),
     );
     this.#diskSpace = this.#watchDiskSpace();
-    this.#compaction = this.#compactByItself();
+    this.#compaction = this.#makeAutoCompaction();
   }
 
   stop(): void {
@@ -92,13 +92,13 @@ export class Health implements ConsensusListener, StateListener {
   }
 
   onApplied(): void {
-    this.#tellAlarms();
-    this.stateCheck.quarantine.look();
+    this.#logAlarms();
+    this.stateCheck.quarantine.check();
   }
 
   onLoaded(): void {
-    this.#tellAlarms();
-    this.stateCheck.quarantine.look();
+    this.#logAlarms();
+    this.stateCheck.quarantine.check();
   }
 
   /** Why clients are refused, or null: this member's state is in doubt. */
@@ -118,7 +118,7 @@ export class Health implements ConsensusListener, StateListener {
   }
 
   /** All members refuse writes when one has a full disk, so each logs which member that is. */
-  #tellAlarms(): void {
+  #logAlarms(): void {
     const { machine } = this.#state;
     if (this.#full.size === 0 && !machine.isAlarmActive(AlarmType.NOSPACE)) return;
     const full = new Set(machine.alarms(AlarmType.NOSPACE).map(({ memberID }) => memberID));
@@ -143,14 +143,14 @@ export class Health implements ConsensusListener, StateListener {
   }
 
   #watchDiskSpace(): DiskSpaceWatch | null {
-    const { id, logger, diskSpace: look, diskAlarmMark, ballast } = this.#o;
-    if (look === undefined) return null;
+    const { id, logger, diskSpace: check, diskAlarmMark, ballast } = this.#o;
+    if (check === undefined) return null;
     const { machine } = this.#state;
     const { raft } = this.#consensus;
     return new DiskSpaceWatch({
-      look,
+      check,
       stateBytes: () => machine.sizeBytes,
-      mark: diskAlarmMark ?? forgetfulMark(),
+      mark: diskAlarmMark ?? volatileMark(),
       isRaised: () =>
         machine.isLoaded && raft.leader !== 0n
           ? machine.isAlarmRaisedFor(AlarmType.NOSPACE, id)
@@ -162,7 +162,7 @@ export class Health implements ConsensusListener, StateListener {
     });
   }
 
-  #compactByItself(): AutoCompaction | null {
+  #makeAutoCompaction(): AutoCompaction | null {
     const { historyRetention: retention = { kind: "room" }, quotaBytes, clock, logger } = this.#o;
     if (retention.kind === "everything") return null;
     const consensus = this.#consensus;

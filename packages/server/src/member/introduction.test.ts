@@ -41,11 +41,11 @@ function newcomer(peers: readonly bigint[]) {
   return { clock, asked, events, introduction, answer };
 }
 
-test("a member alone takes part at once", () => {
+test("a single member is admitted immediately", () => {
   expect(newcomer([]).events).toEqual(["admitted"]);
 });
 
-test("members that are added later are told, but do not decide whether this one takes part", () => {
+test("members added later are notified, but do not decide the admission", () => {
   const { clock, asked, events, introduction, answer } = newcomer([2n, 3n]);
   introduction.follow(new Set([2n, 3n, 4n]));
   expect(asked.map(({ peer }) => peer)).toEqual([2n, 3n]);
@@ -63,7 +63,7 @@ test("members that are added later are told, but do not decide whether this one 
   expect(asked.map(({ peer }) => peer)).toEqual([4n]);
 });
 
-test("one of three takes part when one other knows it, and goes on until all do", () => {
+test("one of three is admitted when one peer accepts it, and continues until all do", () => {
   const { clock, asked, events, answer } = newcomer([2n, 3n]);
   expect(events).toEqual([]);
   answer(2n, "unavailable");
@@ -77,7 +77,7 @@ test("one of three takes part when one other knows it, and goes on until all do"
   expect(events).toEqual(["admitted"]);
 });
 
-test("one of five takes part when two others know it", () => {
+test("one of five is admitted when two peers accept it", () => {
   const { events, answer } = newcomer([2n, 3n, 4n, 5n]);
   answer(2n, "admitted");
   expect(events).toEqual([]);
@@ -85,7 +85,7 @@ test("one of five takes part when two others know it", () => {
   expect(events).toEqual(["admitted"]);
 });
 
-test("those who were removed do not count, once a peer has said so, and are not asked again", () => {
+test("members that a peer reports as removed do not count, and are not contacted again", () => {
   const { clock, asked, events, answer } = newcomer([2n, 3n, 4n]);
   answer(2n, "admitted");
   expect(events).toEqual([]);
@@ -100,7 +100,7 @@ test("those who were removed do not count, once a peer has said so, and are not 
   expect(asked.map(({ peer }) => peer)).toEqual([4n, 3n]);
 });
 
-test("the welcome of one who came after all that it remembers is enough: those may be gone", () => {
+test("acceptance by one unknown member is enough, because the known ones may be gone", () => {
   const { asked, events, introduction, answer } = newcomer([2n, 3n]);
   introduction.onHeard(2n, false);
   introduction.onHeard(9n, false);
@@ -111,7 +111,7 @@ test("the welcome of one who came after all that it remembers is enough: those m
 });
 
 // Members that come and go in virtual time, seed 5: most of the founders were gone, and the newcomer counted them for ever.
-test("a leader's welcome is enough, whether it is heard before or after", () => {
+test("acceptance by the leader is enough, before or after its first message", () => {
   const before = newcomer([2n, 3n, 4n, 5n]);
   before.introduction.onHeard(4n, true);
   before.answer(2n, "admitted");
@@ -125,7 +125,7 @@ test("a leader's welcome is enough, whether it is heard before or after", () => 
   expect(after.events).toEqual(["admitted"]);
 });
 
-test("one refusal ends it, whatever others say", () => {
+test("one rejection is final, regardless of other responses", () => {
   const { clock, asked, events, answer } = newcomer([2n, 3n]);
   answer(2n, "unavailable");
   asked[0]?.answer({ type: "refused", reason: "an old copy" });
@@ -157,10 +157,10 @@ function peer(promise: { readonly term: number; readonly match: number } | null 
   return { start, stored: () => stored };
 }
 
-describe("whether a member may take part", () => {
-  test("whoever was never seen may, and is remembered durably before it is told so", async () => {
+describe("the check of an introduction", () => {
+  test("accepts an unknown member, and records it durably before responding", async () => {
     const { start, stored } = peer();
-    expect(await (await start()).judge(MEMBER, REQUEST)).toBeNull();
+    expect(await (await start()).checkIntroduction(MEMBER, REQUEST)).toBeNull();
     expect(stored().get(MEMBER)).toEqual({ directory: 7n, boots: 3, nonce: 30n });
   });
 
@@ -172,27 +172,27 @@ describe("whether a member may take part", () => {
       reason: null,
     },
     {
-      why: "a start some of whose forerunners others saw, not we",
+      why: "a start whose predecessors only other peers saw",
       request: { boots: 5, nonce: 50n, earlier: [40n, 30n, 20n, 10n] },
       reason: null,
     },
     {
-      why: "a start that does not remember so far back",
+      why: "a start whose history does not reach the known one",
       request: { boots: 5_000, nonce: 50n, earlier: [49n] },
       reason: null,
     },
     {
-      why: "a copy of before that start, started again and again by its supervisor",
+      why: "an earlier copy that its supervisor restarted repeatedly",
       request: { boots: 5, nonce: 52n, earlier: [41n, 31n, 20n, 10n] },
       reason: /is an old copy: it reports start number 5, .* known start number 3/,
     },
     {
-      why: "a directory made anew",
+      why: "a recreated directory",
       request: { directory: 8n, boots: 1, nonce: 10n },
       reason: /was replaced by another directory.*remove it from the cluster, then add it again/,
     },
     {
-      why: "a copy of before that start, started",
+      why: "an earlier copy, started once",
       request: { nonce: 31n },
       reason: /is an old copy: it reports start number 3, .* known start number 3/,
     },
@@ -203,8 +203,8 @@ describe("whether a member may take part", () => {
     },
   ])("after a restart of the peer: $why", async ({ request, reason }) => {
     const { start } = peer();
-    await (await start()).judge(MEMBER, REQUEST);
-    const answer = await (await start()).judge(MEMBER, { ...REQUEST, ...request });
+    await (await start()).checkIntroduction(MEMBER, REQUEST);
+    const answer = await (await start()).checkIntroduction(MEMBER, { ...REQUEST, ...request });
     if (reason === null) expect(answer).toBeNull();
     else expect(answer).toMatch(reason);
   });
@@ -216,7 +216,12 @@ describe("whether a member may take part", () => {
       match: 90,
       isRefused: false,
     },
-    { why: "lacks an entry that was", log: { term: 4, lastIndex: 89 }, match: 90, isRefused: true },
+    {
+      why: "lacks an acknowledged entry",
+      log: { term: 4, lastIndex: 89 },
+      match: 90,
+      isRefused: true,
+    },
     { why: "is of an older term", log: { term: 3, lastIndex: 95 }, match: 90, isRefused: true },
     {
       why: "acknowledged nothing in this term",
@@ -225,28 +230,30 @@ describe("whether a member may take part", () => {
       isRefused: false,
     },
     { why: "saw a newer term since", log: { term: 5, lastIndex: 5 }, match: 90, isRefused: false },
-    { why: "recovers, or runs already", log: null, match: 90, isRefused: false },
+    { why: "is recovering or already in use", log: null, match: 90, isRefused: false },
   ])("by the leader of term 4, if its disk $why", async ({ log, match, isRefused }) => {
     const leader = await peer({ term: 4, match }).start();
-    const answer = await leader.judge(MEMBER, { ...REQUEST, log });
+    const answer = await leader.checkIntroduction(MEMBER, { ...REQUEST, log });
     expect(answer !== null, answer ?? "").toBe(isRefused);
   });
 
   // Simulation, seed 167: welcomed by another, it acknowledged entries before the leader had read its introduction.
-  test("by a leader that read the introduction late, what it promised in this start does not count", async () => {
+  test("on a leader that receives it late ignores acknowledgements from the same start", async () => {
     const promise = { term: 4, match: 90 };
     const leader = await peer(promise).start();
     leader.onLink(MEMBER, REQUEST.nonce);
     promise.match = 95;
     leader.onLink(MEMBER, REQUEST.nonce);
-    expect(await leader.judge(MEMBER, REQUEST)).toBeNull();
+    expect(await leader.checkIntroduction(MEMBER, REQUEST)).toBeNull();
     const short = { term: 4, lastIndex: 89 };
-    expect(await leader.judge(MEMBER, { ...REQUEST, log: short })).toMatch(/is an old copy/);
+    expect(await leader.checkIntroduction(MEMBER, { ...REQUEST, log: short })).toMatch(
+      /is an old copy/,
+    );
     promise.term = 5;
-    expect(await leader.judge(MEMBER, { ...REQUEST, log: short })).toBeNull();
+    expect(await leader.checkIntroduction(MEMBER, { ...REQUEST, log: short })).toBeNull();
   });
 
-  test("what cannot be remembered is no welcome, and the next may be one", async () => {
+  test("fails if the start cannot be recorded, and the next attempt can succeed", async () => {
     let isFull = true;
     const file: KnownPeersFile = {
       read: async () => new Map(),
@@ -255,13 +262,13 @@ describe("whether a member may take part", () => {
       },
     };
     const knownPeers = new KnownPeers(file, new Map(), () => null);
-    await expect(knownPeers.judge(MEMBER, REQUEST)).rejects.toThrow("ENOSPC");
+    await expect(knownPeers.checkIntroduction(MEMBER, REQUEST)).rejects.toThrow("ENOSPC");
     isFull = false;
-    expect(await knownPeers.judge(MEMBER, REQUEST)).toBeNull();
+    expect(await knownPeers.checkIntroduction(MEMBER, REQUEST)).toBeNull();
   });
 });
 
-test("a request travels as bytes, and what is none is told", () => {
+test("a request survives encoding, and malformed bytes are detected", () => {
   for (const request of [REQUEST, { ...REQUEST, log: null }]) {
     expect(decodeIntroductionRequest(encodeIntroductionRequest(request))).toEqual(request);
   }
@@ -285,6 +292,6 @@ test.each([
   const peer = new KnownPeers(file, boots, () => ({ term: 2, match: 36 }));
   const log = { term: 0, lastIndex: 0 };
   const request = { directory: 1n, boots: 1, nonce: 1n, earlier: [], log };
-  const reason = await peer.judge(3n, request as unknown as IntroductionRequest);
+  const reason = await peer.checkIntroduction(3n, request as unknown as IntroductionRequest);
   expect(new MemberRejected(3n, reason ?? "").hasLostDirectory).toBe(lost);
 });

@@ -116,7 +116,7 @@ export class Introduction {
   }
 
   #maybeAdmit(): void {
-    if (this.#isAdmitted || !(this.#isKnownToMajority || this.#isKnownToOneOfToday)) return;
+    if (this.#isAdmitted || !(this.#isKnownToMajority || this.#isKnownToCurrentMember)) return;
     this.#isAdmitted = true;
     this.#o.onAdmitted();
   }
@@ -127,7 +127,7 @@ export class Introduction {
     return admissions + 1 >= quorumOf(peers.length + 1);
   }
 
-  get #isKnownToOneOfToday(): boolean {
+  get #isKnownToCurrentMember(): boolean {
     const { peers } = this.#o;
     return [...this.#admittedBy].some((by) => !peers.includes(by) || this.#leaders.has(by));
   }
@@ -151,7 +151,7 @@ export class MemberRejected extends Error {
 }
 
 /** What a peer has acknowledged to this member as the leader of a term. */
-export interface HeardPromise {
+export interface Acknowledged {
   readonly term: Term;
   /** The last entry that is durable there; 0: none. */
   readonly match: LogIndex;
@@ -174,20 +174,20 @@ export const REPLACED_DIRECTORY = `${REPLACED}; ${REMEDY}`;
  */
 export class KnownPeers {
   readonly #file: KnownPeersFile;
-  readonly #promiseOf: (member: MemberId) => HeardPromise | null;
+  readonly #promiseOf: (member: MemberId) => Acknowledged | null;
   readonly #known: Map<MemberId, KnownBoot>;
   /** For each member, what it had acknowledged when its current start opened its first link. */
   readonly #before = new Map<
     MemberId,
-    { readonly boot: bigint; readonly promise: HeardPromise | null }
+    { readonly boot: bigint; readonly promise: Acknowledged | null }
   >();
   /** Serializes the checks: each waits until the previous result is durable. */
-  #judged: Promise<unknown> = Promise.resolve();
+  #lastCheck: Promise<unknown> = Promise.resolve();
 
   constructor(
     file: KnownPeersFile,
     known: KnownBoots,
-    promiseOf: (member: MemberId) => HeardPromise | null,
+    promiseOf: (member: MemberId) => Acknowledged | null,
   ) {
     this.#file = file;
     this.#known = new Map(known);
@@ -208,7 +208,7 @@ export class KnownPeers {
     return this.#known.has(member);
   }
 
-  #promisedBefore(member: MemberId, boot: bigint): HeardPromise | null {
+  #promisedBefore(member: MemberId, boot: bigint): Acknowledged | null {
     const now = this.#promiseOf(member);
     const before = this.#before.get(member);
     if (now === null || before?.boot !== boot) return now;
@@ -216,13 +216,13 @@ export class KnownPeers {
   }
 
   /** @returns null if the member may take part, once that is recorded durably; else the reason. Rejects if it cannot be recorded. */
-  judge(member: MemberId, request: IntroductionRequest): Promise<string | null> {
-    const judged = this.#judged.then(() => this.#judge(member, request));
-    this.#judged = judged.catch(() => {});
-    return judged;
+  checkIntroduction(member: MemberId, request: IntroductionRequest): Promise<string | null> {
+    const checked = this.#lastCheck.then(() => this.#checkIntroduction(member, request));
+    this.#lastCheck = checked.catch(() => {});
+    return checked;
   }
 
-  async #judge(member: MemberId, request: IntroductionRequest): Promise<string | null> {
+  async #checkIntroduction(member: MemberId, request: IntroductionRequest): Promise<string | null> {
     const known = this.#known.get(member);
     const refusal = refusalOf(request, known, this.#promisedBefore(member, request.nonce));
     if (refusal !== null) return refusal;
@@ -237,7 +237,7 @@ export class KnownPeers {
 function refusalOf(
   request: IntroductionRequest,
   known: KnownBoot | undefined,
-  promise: HeardPromise | null,
+  promise: Acknowledged | null,
 ): string | null {
   const { log } = request;
   if (known !== undefined && known.directory !== request.directory) {

@@ -118,7 +118,7 @@ function keeper() {
   };
 }
 
-test("the leader proposes the end of a lease whose time is over, in its term, and not before", () => {
+test("the leader proposes to revoke an expired lease in its term, and not earlier", () => {
   const { lead, grant, tick, expired } = keeper();
   lead();
   grant(5n, 10);
@@ -128,7 +128,7 @@ test("the leader proposes the end of a lease whose time is over, in its term, an
   expect(expired).toEqual([{ term: TERM, leases: [5n] }]);
 });
 
-test("a renewal gives a lease its whole TTL again", () => {
+test("a renewal resets a lease to its full TTL", () => {
   const { lead, grant, tick, renew, expired, remaining } = keeper();
   lead();
   grant(5n, 10);
@@ -140,14 +140,14 @@ test("a renewal gives a lease its whole TTL again", () => {
 });
 
 // etcd: an unknown lease is not an error of a keep-alive, its TTL is 0.
-test("renewing a lease that is not there answers 0, at once", () => {
+test("renewing a missing lease returns 0 immediately", () => {
   const { lead, renew, remaining } = keeper();
   lead();
   expect(renew(9n).text).toBe("TTL 0");
   expect(remaining(9n)).toBe(-1);
 });
 
-test("renewing a lease whose end is under way answers 0 once it is really gone", () => {
+test("renewing a lease that is being revoked returns 0 after the revocation", () => {
   const { lead, grant, tick, renew, revoke } = keeper();
   lead();
   grant(5n, 10);
@@ -159,7 +159,7 @@ test("renewing a lease whose end is under way answers 0 once it is really gone",
 });
 
 // As etcd does: the lease lives on under a new leader that has not seen its end.
-test("renewing a lease whose end is under way is asked of the next leader if this one stops leading", () => {
+test("renewing a lease that is being revoked goes to the next leader if this one steps down", () => {
   const { cluster, leases, lead, grant, tick, renew, clock } = keeper();
   lead();
   grant(5n, 10);
@@ -175,7 +175,7 @@ test("renewing a lease whose end is under way is asked of the next leader if thi
   expect(answers).toEqual([null]);
 });
 
-test("an end that could not be proposed is proposed again", () => {
+test("a failed expiration proposal is retried", () => {
   const { lead, grant, tick, expired, proposals } = keeper();
   lead();
   grant(5n, 10);
@@ -188,7 +188,7 @@ test("an end that could not be proposed is proposed again", () => {
 });
 
 // What the predecessor knew of renewals is lost.
-test("a new leader gives every lease its whole TTL and an election timeout again", () => {
+test("a new leader gives every lease its full TTL plus an election timeout", () => {
   const { lead, grant, tick, expired, remaining } = keeper();
   grant(5n, 10);
   tick(60_000);
@@ -201,7 +201,7 @@ test("a new leader gives every lease its whole TTL and an election timeout again
 });
 
 // etcd 15247: a leader that was paused renews nothing until it knows that it still leads.
-test("a leader that cannot prove that it leads does not renew", () => {
+test("a leader that cannot confirm its leadership does not renew", () => {
   const { cluster, lead, grant, renew, reads, leases, clock } = keeper();
   lead();
   grant(5n, 10);
@@ -216,7 +216,7 @@ test("a leader that cannot prove that it leads does not renew", () => {
   expect(outcome.text).toBe("TTL 60"); // from the new leader
 });
 
-test("a follower proposes no end and asks the leader, again and again, until its time is over", () => {
+test("a follower proposes no expiration, and retries at the leader until the timeout", () => {
   const { cluster, grant, tick, renew, asked, expired, clock } = keeper();
   grant(5n, 10);
   tick(60_000);
@@ -230,7 +230,7 @@ test("a follower proposes no end and asks the leader, again and again, until its
   expect(outcome.text).toBe("etcdserver: request timed out");
 });
 
-test("a question asked without a leader is answered once there is one", () => {
+test("a request made without a leader is answered once there is one", () => {
   const { cluster, renew, clock } = keeper();
   const outcome = renew(5n);
   clock.advance(3_000);

@@ -64,7 +64,7 @@ function fixture(options: { isReadable?: () => boolean } = {}) {
   return { clock, turns, reads, turn };
 }
 
-test("reads get on by turns, and a turn takes no more of the loop than a slice", () => {
+test("reads alternate, and use at most one slice per turn", () => {
   const { clock, reads, turn } = fixture();
   const slow = () => clock.advance(1);
   const [first, second] = [new Read(10, slow), new Read(10, slow)];
@@ -76,7 +76,7 @@ test("reads get on by turns, and a turn takes no more of the loop than a slice",
   expect([first.isDone, second.isDone]).toEqual([true, true]);
 });
 
-test("no more than so many run; others wait in order, and beyond these they are refused", () => {
+test("a limited number of reads runs, further ones are queued, and the rest is refused", () => {
   const { reads, turn, clock } = fixture();
   const all = Array.from({ length: 5 }, () => new Read(2, () => clock.advance(3)));
   for (const read of all) reads.submit(read);
@@ -91,7 +91,7 @@ test("no more than so many run; others wait in order, and beyond these they are 
   expect(all.map(({ isDone }) => isDone)).toEqual([true, true, true, true, false]);
 });
 
-test("a read whose client is slow keeps nobody from running, and goes on when the client has read", () => {
+test("a read with a slow client does not block others, and resumes when the client has read", () => {
   const { reads, turn } = fixture();
   const slow = [new Read(4), new Read(4)];
   for (const read of slow) read.blocksAt = 2;
@@ -106,7 +106,7 @@ test("a read whose client is slow keeps nobody from running, and goes on when th
   expect(reads.pending).toBe(1);
 });
 
-test("a client that takes nothing in for a minute loses its answer", () => {
+test("a read is refused when its client stalls for a minute", () => {
   const { reads, turn, clock } = fixture();
   const read = new Read(4);
   read.blocksAt = 2;
@@ -119,7 +119,7 @@ test("a client that takes nothing in for a minute loses its answer", () => {
   expect(reads.pending).toBe(0);
 });
 
-test("a client that reads slowly for ten minutes holds up compactions no longer", () => {
+test("a slow client delays compactions for at most ten minutes", () => {
   const { reads, turn, clock } = fixture();
   const read = new Read(1_000);
   reads.submit(read);
@@ -135,7 +135,7 @@ test("a client that reads slowly for ten minutes holds up compactions no longer"
   expect(read.refusal).toBeNull();
 });
 
-test("when they hold too much memory the youngest begin anew, then who reads nothing is refused", () => {
+test("above the memory limit, the newest reads restart, and then stalled ones are refused", () => {
   const { reads, turn, clock } = fixture();
   const gather = (bytes: number) => {
     const read = new Read(9, () => clock.advance(3));
@@ -154,7 +154,7 @@ test("when they hold too much memory the youngest begin anew, then who reads not
   expect([first.isDone, second.isDone]).toEqual([true, true]);
 });
 
-test("a read that nobody waits for, and all at the member's end, are told so", () => {
+test("an abandoned read is rejected, and so are all reads when the member stops", () => {
   const { reads, turn } = fixture();
   const [unwanted, blocked, waiting] = [new Read(9), new Read(9), new Read(9)];
   blocked.blocksAt = 8;
@@ -170,7 +170,7 @@ test("a read that nobody waits for, and all at the member's end, are told so", (
   }
 });
 
-test("while another state is loaded they wait, without a turn spent", () => {
+test("reads wait without polling while a new state is loaded", () => {
   let isReadable = false;
   const { reads, turn, turns } = fixture({ isReadable: () => isReadable });
   const read = new Read(1);

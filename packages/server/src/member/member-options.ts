@@ -5,8 +5,8 @@ import type { Logger } from "../observe/logger.ts";
 import type { Dial } from "../peer/peer-transport.ts";
 import type { KnownMember } from "../storage/identity.ts";
 import type { MemberStorage } from "../storage/recovery.ts";
-import type { AlarmMark, BallastKeeper, DiskSpace } from "./disk-space.ts";
-import type { LogLimits } from "./log-keeper.ts";
+import type { AlarmMark, BallastController, DiskSpace } from "./disk-space.ts";
+import type { LogLimits } from "./log-truncator.ts";
 
 export interface MemberOptions {
   readonly id: MemberId;
@@ -51,7 +51,7 @@ export interface MemberOptions {
   /** Persists the origin of the NOSPACE alarm. Default: kept in memory. */
   readonly diskAlarmMark?: AlarmMark;
   /** Reserves space for when the disk is full. Default: none. */
-  readonly ballast?: BallastKeeper;
+  readonly ballast?: BallastController;
   readonly watchProgressIntervalMs: number;
   /** A watcher whose events of one revision are larger is cancelled. Bytes. Default: no limit. */
   readonly watchResponseBytesMax?: number;

@@ -43,9 +43,9 @@ async function lonelyMember() {
   });
   onTestFinished(() => member.stop());
   /** Lets time pass until there is a value. */
-  const until = async <T>(look: () => T | null): Promise<T> => {
+  const until = async <T>(check: () => T | null): Promise<T> => {
     for (let steps = 0; steps < 1_000; steps += 1) {
-      const value = look();
+      const value = check();
       if (value !== null) return value;
       clock.advance(10);
       await new Promise(setImmediate);
@@ -66,7 +66,7 @@ async function lonelyMember() {
   return { member, until, propose };
 }
 
-test("a member alone elects itself, publishes its name, and answers a command once it is applied", async () => {
+test("a single member elects itself, publishes its name, and answers a command once it is applied", async () => {
   const { member, until, propose } = await lonelyMember();
   const { state, consensus, membership } = member;
   member.start();
@@ -82,7 +82,7 @@ test("a member alone elects itself, publishes its name, and answers a command on
   expect(state.machine.range(RangeRequest.create({ key }))).toMatchObject({ count: 1 });
 });
 
-test("a leader whose state is in doubt refuses clients and renews no lease, until its state is the cluster's again", async () => {
+test("a quarantined leader refuses clients and renews no lease until its state matches the cluster's", async () => {
   const { member, until, propose } = await lonelyMember();
   const { consensus, health, leases } = member;
   const refusals: string[] = [];
@@ -105,7 +105,7 @@ test("a leader whose state is in doubt refuses clients and renews no lease, unti
   expect(await until(() => renewed[1] ?? null)).toBe(0);
 });
 
-test("a member that stops tells everybody who waits", async () => {
+test("a stopping member rejects all pending requests", async () => {
   const { member } = await lonelyMember();
   const told: string[] = [];
   const waiter = {

@@ -55,8 +55,8 @@ export class Member {
     const health = new Health(options, state, consensus, peers);
     const limits = new Limits(options, state.machine, health.quota);
     const membership = new Membership(options, state, consensus, peers);
-    consensus.tell([leases, health, limits, state, membership]);
-    state.tell([leases, health, limits, membership]);
+    consensus.setListeners([leases, health, limits, state, membership]);
+    state.setListeners([leases, health, limits, membership]);
     this.id = options.id;
     this.clusterId = options.clusterId;
     this.clock = clock;

@@ -158,7 +158,7 @@ const add = (url = "http://new:2380", isLearner = false): MembershipRequest => (
 const removal = (id: MemberId): MembershipRequest => ({ type: "remove", id });
 
 describe("a leader", () => {
-  test("proposes a change at once and answers when it is applied here", () => {
+  test("proposes a change immediately, and responds when it is applied locally", () => {
     const rig = new Rig();
     const told = rig.submit(add());
     expect(rig.proposed).toMatchObject([{ type: "add-learner" }]);
@@ -168,7 +168,7 @@ describe("a leader", () => {
     expect(rig.changes.pending).toBe(0);
   });
 
-  test("keeps an addition waiting while a member connected a moment ago", () => {
+  test("delays an addition while a member has only just connected", () => {
     const rig = new Rig();
     rig.connectedSinceMs = rig.clock.nowMs();
     rig.submit(add());
@@ -178,13 +178,13 @@ describe("a leader", () => {
     expect(rig.proposed).toMatchObject([{ type: "add-learner" }]);
   });
 
-  test("refuses an addition at once while a member that it needs is gone", () => {
+  test("refuses an addition immediately while a required member is down", () => {
     const rig = new Rig();
     rig.connectedSinceMs = null;
     expect(rig.submit(add()).outcome).toBe(EtcdErrors.unhealthy.message);
   });
 
-  test("judges a change by what the one before it leaves", () => {
+  test("validates a change against the result of the previous one", () => {
     const rig = new Rig();
     rig.submit(add("http://same:2380", true));
     const second = rig.submit(add("http://same:2380", true));
@@ -195,7 +195,7 @@ describe("a leader", () => {
     expect(second.outcome).toBe(EtcdErrors.peerUrlExists.message);
   });
 
-  test("cannot tell what became of a change in whose place another entry was applied", () => {
+  test("reports an unknown outcome for a change that another entry replaced", () => {
     const rig = new Rig();
     const told = rig.submit(add());
     rig.apply(false);
@@ -207,7 +207,7 @@ describe("a leader", () => {
     "NO_COMMIT_IN_TERM",
     "CHANGE_PENDING",
     "TOO_MUCH_UNCOMMITTED",
-  ] as const)("lets a change wait that consensus cannot take now (%s)", (code) => {
+  ] as const)("delays a change that Raft cannot accept yet (%s)", (code) => {
     const rig = new Rig();
     rig.refusal = code;
     const told = rig.submit(add());
@@ -218,7 +218,7 @@ describe("a leader", () => {
     expect(rig.proposed).toHaveLength(1);
   });
 
-  test("tells at once what consensus will never take", () => {
+  test("immediately refuses a change that Raft will never accept", () => {
     const rig = new Rig();
     rig.refusal = "LEARNER_BEHIND";
     rig.members.set(3n, { ...named(3n), isLearner: true });
@@ -226,7 +226,7 @@ describe("a leader", () => {
     expect(told.outcome).toBe(EtcdErrors.learnerNotReady.message);
   });
 
-  test("that is to be removed hands over first, and the one who leads then is asked to remove it", async () => {
+  test("that is being removed transfers leadership first, and forwards the removal to its successor", async () => {
     const rig = new Rig();
     const told = rig.submit(removal(SELF));
     expect(rig.proposed).toEqual([]);
@@ -241,7 +241,7 @@ describe("a leader", () => {
     expect(told.outcome).toBe("1 changed at 99");
   });
 
-  test("that is to be removed and finds nobody to take over removes itself", async () => {
+  test("that is being removed and has no successor removes itself", async () => {
     const rig = new Rig();
     rig.submit(removal(SELF));
     rig.handOvers[0]?.();
@@ -251,7 +251,7 @@ describe("a leader", () => {
 });
 
 describe("a follower", () => {
-  test("asks the leader, and answers when the change is applied here as well", () => {
+  test("forwards a change, and responds when it is also applied locally", () => {
     const rig = new Rig();
     rig.follow(OTHER);
     const told = rig.submit(add());
@@ -262,7 +262,7 @@ describe("a follower", () => {
     expect(told.outcome).toBe("7 changed at 11");
   });
 
-  test("passes the leader's refusal on in its words", () => {
+  test("passes on the leader's refusal unchanged", () => {
     const rig = new Rig();
     rig.follow(OTHER);
     const told = rig.submit(add());
@@ -270,7 +270,7 @@ describe("a follower", () => {
     expect(told.outcome).toBe(EtcdErrors.unhealthy.message);
   });
 
-  test("asks again when it is certain that the leader never heard it, and never else: a second addition would be another member", () => {
+  test("retries only if the leader definitely did not receive the change, to avoid adding two members", () => {
     const rig = new Rig();
     rig.follow(OTHER);
     const told = rig.submit(add());
@@ -283,7 +283,7 @@ describe("a follower", () => {
     expect(told.outcome).toBe(EtcdErrors.timeoutDueToLeaderFail.message);
   });
 
-  test("goes to the next leader when the one it asked is none", () => {
+  test("tries the next leader if the first one has stepped down", () => {
     const rig = new Rig();
     rig.follow(OTHER);
     rig.submit(add());
@@ -293,7 +293,7 @@ describe("a follower", () => {
     expect(rig.asked.map(({ to }) => to)).toEqual([OTHER, 3n]);
   });
 
-  test("without a leader waits for one, until the time is over", () => {
+  test("waits for a leader until the timeout", () => {
     const rig = new Rig();
     rig.follow(0n);
     const told = rig.submit(add());
@@ -303,7 +303,7 @@ describe("a follower", () => {
     expect(told.outcome).toBe(EtcdErrors.timeout.message);
   });
 
-  test("that another member takes for the leader says that it is none, and asks nobody", () => {
+  test("that receives a forwarded change responds that it is not the leader, and does not forward it", () => {
     const rig = new Rig();
     rig.follow(OTHER);
     const answers: (MembershipOutcome | null)[] = [];
@@ -314,7 +314,7 @@ describe("a follower", () => {
   });
 });
 
-describe("a member that is to vote", () => {
+describe("a new voter", () => {
   const progress = (told: Partial<MemberProgress>): MemberProgress => ({
     ...{ id: 3n, match: 9, next: 10, state: "replicate", isActive: true },
     ...{ snapshotIndex: 0, takenBack: 0 },
@@ -329,22 +329,22 @@ describe("a member that is to vote", () => {
     return rig;
   }
 
-  test("gets its vote by itself once it has caught up and is heard", () => {
+  test("is promoted automatically once it is active and has caught up", () => {
     expect(learning({}).proposed).toEqual([{ type: "promote", id: 3n }]);
   });
 
   test.each([
-    { why: "it was not heard of late", told: { isActive: false } },
+    { why: "it has not responded recently", told: { isActive: false } },
     { why: "it is being sent a snapshot", told: { state: "snapshot" } },
   ] as const)("waits while $why", ({ told }) => {
     expect(learning(told).proposed).toEqual([]);
   });
 
-  test("is none that was added as a learner: somebody has to promote it", () => {
+  test("is not promoted automatically if it was added as a learner", () => {
     expect(learning({}, true).proposed).toEqual([]);
   });
 
-  test("keeps a removal waiting until it votes, which is refused if that takes too long", () => {
+  test("delays a removal until its promotion, and the removal is refused if that takes too long", () => {
     const rig = new Rig();
     for (const id of [3n, 4n]) rig.members.set(id, named(id));
     rig.raft.membership.voters.push(3n);
@@ -359,7 +359,7 @@ describe("a member that is to vote", () => {
     expect(rig.proposed).toEqual([removal(OTHER)]);
   });
 
-  test("waits while another change is on its way", () => {
+  test("waits while another change is in progress", () => {
     const rig = new Rig();
     rig.submit(add());
     rig.members.set(3n, named(3n));
@@ -370,8 +370,8 @@ describe("a member that is to vote", () => {
   });
 });
 
-describe("changes that wait", () => {
-  test("are 64 at most; the next is refused", () => {
+describe("pending changes", () => {
+  test("are limited to 64", () => {
     const rig = new Rig();
     rig.follow(0n);
     for (let count = 0; count < 64; count += 1) rig.submit(add());
@@ -379,7 +379,7 @@ describe("changes that wait", () => {
     expect(rig.changes.pending).toBe(64);
   });
 
-  test("are told when the member stops, each once", () => {
+  test("are each rejected once when the member stops", () => {
     const rig = new Rig();
     const proposed = rig.submit(add());
     const waiting = rig.submit(add("http://other:2380"));
@@ -388,7 +388,7 @@ describe("changes that wait", () => {
     expect([proposed.outcome, waiting.outcome]).toEqual(Array(2).fill(EtcdErrors.stopped.message));
   });
 
-  test("that a member asks for in bytes that mean nothing are refused", () => {
+  test("are refused if a peer's request is malformed", () => {
     const rig = new Rig();
     const answers: (MembershipOutcome | null)[] = [];
     rig.changes.onForwarded(Buffer.from("{}"), (bytes) =>

@@ -60,7 +60,7 @@ const promote = (id: bigint) => ({ type: "promote", id }) as const;
 
 describe("an addition", () => {
   test.each([
-    { why: "from one to two there is no other way", told: [up], error: null },
+    { why: "one member may always grow to two", told: [up], error: null },
     { why: "a healthy cluster may grow", told: [up, up, up], error: null },
     { why: "one of three may be down", told: [up, up, down], error: null },
     {
@@ -69,12 +69,12 @@ describe("an addition", () => {
       error: EtcdErrors.unhealthy,
     },
     {
-      why: "who came a moment ago may go again",
+      why: "a member that just connected does not count as healthy",
       told: [up, fresh],
       error: EtcdErrors.unhealthy,
     },
     {
-      why: "with one that never started, the started would be fewer than a quorum",
+      why: "with an unstarted member, the started ones would not be a quorum",
       told: [up, unstarted],
       error: EtcdErrors.notEnoughStartedMembers,
     },
@@ -84,7 +84,7 @@ describe("an addition", () => {
     expect(refusalOf(add(), view(told, false))).toBeNull();
   });
 
-  test("of a learner loses no quorum, but there is one at a time", () => {
+  test("of a learner cannot lose the quorum, but only one learner is allowed", () => {
     expect(refusalOf(add(true), view([up, down, down]))).toBeNull();
     expect(refusalOf(add(true), view([up, learner]))).toBe(EtcdErrors.tooManyLearners);
     expect(refusalOf(add(false), view([up, learner]))).toBeNull();
@@ -95,7 +95,7 @@ describe("an addition", () => {
     (url) => expect(refusalOf(add(false, url), view([up]))).toBe(EtcdErrors.memberBadUrls),
   );
 
-  test("without a URL, or with one that a member has, is refused", () => {
+  test("without a URL, or with one that is in use, is refused", () => {
     const none = { type: "add", peerUrls: [], isLearner: false } as const;
     expect(refusalOf(none, view([up]))).toBe(EtcdErrors.memberBadUrls);
     const taken = add(false, "http://m2:2380");
@@ -106,10 +106,15 @@ describe("an addition", () => {
 describe("a removal", () => {
   test.each([
     { why: "a healthy cluster may shrink", told: [up, up, up], id: 2n, error: null },
-    { why: "the leader may go", told: [up, up, up], id: 1n, error: null },
-    { why: "who is down is no part of the quorum", told: [up, up, down], id: 3n, error: null },
+    { why: "the leader may be removed", told: [up, up, up], id: 1n, error: null },
     {
-      why: "who is up may be needed: one of the two that stay is down",
+      why: "a member that is down does not contribute to the quorum",
+      told: [up, up, down],
+      id: 3n,
+      error: null,
+    },
+    {
+      why: "a running member is needed if one of the other two is down",
       told: [up, up, down],
       id: 2n,
       error: EtcdErrors.unhealthy,
@@ -120,14 +125,14 @@ describe("a removal", () => {
       id: 2n,
       error: EtcdErrors.notEnoughStartedMembers,
     },
-    { why: "a learner may always go", told: [up, learner], id: 2n, error: null },
-    { why: "who never started may go", told: [up, unstarted], id: 2n, error: null },
+    { why: "a learner may always be removed", told: [up, learner], id: 2n, error: null },
+    { why: "an unstarted member may be removed", told: [up, unstarted], id: 2n, error: null },
   ])("$why", ({ told, id, error }) => {
     expect(refusalOf(remove(id), view(told))).toBe(error);
     expect(refusalOf(remove(id), view(told, false))).toBeNull();
   });
 
-  test("of the last voter is refused even if nobody asks for care; of nobody always", () => {
+  test("of the last voter is refused even without strict checks, and so is that of an unknown member", () => {
     const alone = view([up, learner], false);
     expect(refusalOf(remove(1n), alone)).toBe(EtcdErrors.notEnoughStartedMembers);
     expect(refusalOf(remove(9n), alone)).toBe(EtcdErrors.memberNotFound);
@@ -135,15 +140,25 @@ describe("a removal", () => {
 });
 
 // Of three listed members any one may fail: not while one of them has no vote.
-describe("a removal waits for the vote of a new member", () => {
+describe("a removal waits for the promotion of a new member", () => {
   test.each([
     { why: "that is catching up", told: [up, up, up, behind], id: 2n, awaits: true },
     { why: "that starts in a moment", told: [up, up, up, unstarted], id: 2n, awaits: true },
     { why: "unless it votes already", told: [up, up, up, up], id: 2n, awaits: false },
-    { why: "unless it is to go itself", told: [up, up, up, behind], id: 4n, awaits: false },
-    { why: "unless who goes is down", told: [up, down, up, behind], id: 2n, awaits: false },
     {
-      why: "unless the others can bear as many failures without it",
+      why: "unless it is the one being removed",
+      told: [up, up, up, behind],
+      id: 4n,
+      awaits: false,
+    },
+    {
+      why: "unless the member being removed is down",
+      told: [up, down, up, behind],
+      id: 2n,
+      awaits: false,
+    },
+    {
+      why: "unless the others tolerate as many failures without it",
       told: [up, up, up, up, behind],
       id: 2n,
       awaits: false,
@@ -154,7 +169,7 @@ describe("a removal waits for the vote of a new member", () => {
   });
 });
 
-test("an update needs a member, and URLs that no other has; its own it may keep", () => {
+test("an update requires an existing member, and URLs that no other member uses", () => {
   const update = (id: bigint, url: string) => ({ type: "update", id, peerUrls: [url] }) as const;
   const cluster = view([up, down, down]);
   expect(refusalOf(update(2n, "http://elsewhere:2380"), cluster)).toBeNull();
@@ -164,7 +179,7 @@ test("an update needs a member, and URLs that no other has; its own it may keep"
   expect(refusalOf(update(9n, "http://m9:2380"), cluster)).toBe(EtcdErrors.memberNotFound);
 });
 
-test("a promotion needs a learner, and enough started voters beside it", () => {
+test("a promotion requires a learner, and enough started voters", () => {
   expect(refusalOf(promote(2n), view([up, learner]))).toBeNull();
   expect(refusalOf(promote(1n), view([up, learner]))).toBe(EtcdErrors.memberNotLearner);
   expect(refusalOf(promote(9n), view([up, learner]))).toBe(EtcdErrors.memberNotFound);

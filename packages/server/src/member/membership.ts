@@ -28,7 +28,7 @@ export class Membership implements ConsensusListener, StateListener {
   readonly #removal: Removal;
   /** Null once this member has received the cluster's state. */
   #joining: JoiningMember | null = null;
-  #heard = 0;
+  #messagesSeen = 0;
   #isStarted = false;
 
   constructor(options: MemberOptions, state: MemberState, consensus: Consensus, peers: Peers) {
@@ -44,7 +44,7 @@ export class Membership implements ConsensusListener, StateListener {
   start(): void {
     this.#isStarted = true;
     this.#followMembers();
-    this.#maybeArrive();
+    this.#maybeStartJoining();
   }
 
   /** Rejects the pending changes. */
@@ -56,7 +56,7 @@ export class Membership implements ConsensusListener, StateListener {
   onTick(): void {
     this.#publication.maybePublish();
     this.changes.onTick();
-    this.#lookAtJoining();
+    this.#checkJoining();
   }
 
   onRole(): void {
@@ -70,18 +70,18 @@ export class Membership implements ConsensusListener, StateListener {
   onMembership(index: LogIndex, term: Term): void {
     this.changes.onMembership(index, term);
     this.#followMembers();
-    this.#removal.look();
+    this.#removal.check();
   }
 
   onLoaded(): void {
     if (!this.#isStarted) return;
     this.#followMembers();
-    this.#removal.look();
+    this.#removal.check();
     this.changes.onApplied(this.#machine.appliedIndex);
   }
 
   onRemoved(): void {
-    this.#removal.onTold();
+    this.#removal.onReported();
   }
 
   /** Resolves once the cluster knows this member's name and client URLs: it has a leader and takes part. */
@@ -141,18 +141,18 @@ export class Membership implements ConsensusListener, StateListener {
   }
 
   /** Until an added member receives the log, it knows only the contacts that it was given when it joined. */
-  #maybeArrive(): void {
+  #maybeStartJoining(): void {
     const { id, founders, contacts = [], clock } = this.#o;
     if (founders.some((founder) => founder.id === id) || this.#machine.appliedIndex > 0) return;
     this.#joining = new JoiningMember(clock, () => this.#machine.appliedIndex > 0);
     for (const contact of contacts) this.#peers.links.onPeerSeen(contact.id, contact.peerUrls);
   }
 
-  #lookAtJoining(): void {
+  #checkJoining(): void {
     if (this.#joining === null) return;
-    if (this.#peers.heard > this.#heard) this.#joining.onHeard();
-    this.#heard = this.#peers.heard;
-    const state = this.#joining.look();
+    if (this.#peers.messagesReceived > this.#messagesSeen) this.#joining.onHeard();
+    this.#messagesSeen = this.#peers.messagesReceived;
+    const state = this.#joining.check();
     if (state === "waiting") return;
     this.#joining = null;
     if (state === "forgotten") this.#o.onFatal(new JoinTimeout(this.#o.id));

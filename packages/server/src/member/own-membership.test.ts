@@ -24,7 +24,7 @@ function newMember(isLearner: boolean) {
   return { publication, voters, published };
 }
 
-test("a member that is to vote publishes its name when it votes: until then it is listed as unstarted", () => {
+test("a new voter publishes its name after its promotion, and is listed as unstarted until then", () => {
   const { publication, voters, published } = newMember(false);
   publication.maybePublish();
   expect(published).toEqual([]);
@@ -45,30 +45,30 @@ function waiting() {
   return { clock, state, joining: new JoiningMember(clock, () => state.isThere) };
 }
 
-test("a new member that nobody speaks to has waited long enough after five minutes", () => {
+test("a new member that receives no messages times out after five minutes", () => {
   const { clock, joining } = waiting();
   clock.advance(JOIN_WAIT_MS);
-  expect(joining.look()).toBe("waiting");
+  expect(joining.check()).toBe("waiting");
   clock.advance(1);
-  expect(joining.look()).toBe("forgotten");
+  expect(joining.check()).toBe("forgotten");
 });
 
-test("a new member waits on for a snapshot that takes long, as long as anybody speaks to it", () => {
+test("a new member keeps waiting for a slow snapshot while it receives messages", () => {
   const { clock, joining } = waiting();
   clock.advance(JOIN_WAIT_MS);
   joining.onHeard();
   clock.advance(JOIN_WAIT_MS);
-  expect(joining.look()).toBe("waiting");
+  expect(joining.check()).toBe("waiting");
 });
 
-test("a member that has been sent the state waits for as long as its cluster is down", () => {
+test("a member that has received the state waits for as long as its cluster is down", () => {
   const { clock, state, joining } = waiting();
   state.isThere = true;
   clock.advance(10 * JOIN_WAIT_MS);
-  expect(joining.look()).toBe("arrived");
+  expect(joining.check()).toBe("arrived");
 });
 
-test("a new member that gives up says what to do", () => {
+test("the timeout error of a new member gives the remedy", () => {
   const { message } = new JoinTimeout(0xabcn);
   expect(message).toMatch(
     /new member abc .* for 5 minutes and is stopping; .*restart it.*add it again/,

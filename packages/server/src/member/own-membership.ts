@@ -114,12 +114,12 @@ export class Removal {
   }
 
   /** Call after the local membership has changed. */
-  look(): void {
+  check(): void {
     const { error } = this;
     if (error !== null) this.#notice(error, GRACE_MS);
   }
 
-  onTold(): void {
+  onReported(): void {
     this.#notice(new MemberRemoved(this.#o.id), 0);
   }
 
@@ -167,7 +167,7 @@ export class JoiningMember {
   }
 
   /** `arrived`: the member has the cluster's state. `forgotten`: it has timed out. */
-  look(): "waiting" | "arrived" | "forgotten" {
+  check(): "waiting" | "arrived" | "forgotten" {
     if (this.#hasState()) return "arrived";
     return this.#clock.nowMs() - this.#heardMs > JOIN_WAIT_MS ? "forgotten" : "waiting";
   }

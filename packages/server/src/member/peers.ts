@@ -14,8 +14,8 @@ import { PeerTransport } from "../peer/peer-transport.ts";
 import { SnapshotReceiver, SnapshotSender } from "../peer/snapshot-transfer.ts";
 import type { KnownBoots } from "../storage/boot-record.ts";
 import {
+  type Acknowledged,
   answerOf,
-  type HeardPromise,
   Introduction,
   KnownPeers,
   MemberRejected,
@@ -52,7 +52,7 @@ export class Peers {
   /** How long a request may wait for the cluster. Milliseconds. */
   readonly timeoutMs: number;
   /** Messages received from all peers. Count. */
-  heard = 0;
+  messagesReceived = 0;
   readonly #o: MemberOptions;
   readonly #raft: Raft;
   readonly #state: MemberState;
@@ -101,7 +101,7 @@ export class Peers {
     this.#known = new KnownPeers(knownPeers, known, (peer) => this.#promisedBy(peer));
   }
 
-  tell(listener: PeersListener): void {
+  setListener(listener: PeersListener): void {
     this.#listener = listener;
   }
 
@@ -171,16 +171,16 @@ export class Peers {
     const members = this.#state.machine.members();
     const known = [...this.#o.founders, ...(this.#o.contacts ?? [])];
     const missing = voters.flatMap((id) => {
-      const trouble = id === this.#o.id ? null : this.links.troubleOf(id);
-      if (trouble === null) return [];
+      const failure = id === this.#o.id ? null : this.links.failureOf(id);
+      if (failure === null) return [];
       const { name = "", peerUrls = [] } =
         members.get(id) ?? known.find((each) => each.id === id) ?? {};
       // In TLS 1.3, a server that rejects a client certificate closes an established connection.
       const mayRejectCertificate =
         peerUrls.some((url) => url.startsWith("https:")) &&
-        /connection closed|ECONNRESET|EPIPE/.test(trouble);
+        /connection closed|ECONNRESET|EPIPE/.test(failure);
       const hint = mayRejectCertificate ? " (it may reject this member's peer certificate)" : "";
-      return [`${name || formatId(id)} at ${peerUrls.join()}: ${trouble}${hint}`];
+      return [`${name || formatId(id)} at ${peerUrls.join()}: ${failure}${hint}`];
     });
     return missing.sort();
   }
@@ -202,13 +202,13 @@ export class Peers {
   }
 
   /** Checks a peer's introduction. @returns null if it may take part, otherwise the reason */
-  async judge(
+  async checkIntroduction(
     from: MemberId,
     request: IntroductionRequest,
     batchVersion: number,
   ): Promise<string | null> {
     const refusal = this.sharedCommands.refusalOfMember(batchVersion);
-    return refusal ?? (await this.#known.judge(from, request));
+    return refusal ?? (await this.#known.checkIntroduction(from, request));
   }
 
   /**
@@ -217,7 +217,7 @@ export class Peers {
    * second cluster.
    * @returns why the caller must stop; null if it is not such a member
    */
-  judgeOutsider(
+  checkOutsider(
     from: MemberId,
     peerUrls: readonly string[],
     { boots, log }: IntroductionRequest,
@@ -238,13 +238,13 @@ export class Peers {
 
   /** Messages are dropped until this member is admitted, so that it promises nothing before then. */
   onMessage(message: Message): void {
-    this.heard += 1;
+    this.messagesReceived += 1;
     if (this.#isAdmitted) this.#listener?.step(message);
     else this.#introduction?.onHeard(message.from, isOfLeader(message));
   }
 
   /** What a peer has acknowledged in this term; null unless this member is the leader. */
-  #promisedBy(peer: MemberId): HeardPromise | null {
+  #promisedBy(peer: MemberId): Acknowledged | null {
     const { role, term, progress } = this.#raft;
     const match = progress.find(({ id }) => id === peer)?.match ?? 0;
     return role === "leader" ? { term, match } : null;

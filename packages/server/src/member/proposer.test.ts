@@ -48,7 +48,7 @@ function bodiesOf(batch: ProposalBatch | null): string {
   return letters;
 }
 
-test("what one turn brought leaves as one batch, in order", () => {
+test("the commands of one turn form one batch, in order", () => {
   const { proposer, submit } = proposerWith();
   for (const name of "abc") submit(name);
   expect(bodiesOf(proposer.takeBatch())).toBe("abc");
@@ -74,7 +74,7 @@ test("each command is answered once, and not by another boot's command with its 
   expect(proposer.pending).toBe(1);
 });
 
-test("a batch given back leaves first, before what came later", () => {
+test("a returned batch is sent before later ones", () => {
   const { proposer, submit } = proposerWith();
   submit("a");
   const batch = proposer.takeBatch();
@@ -84,7 +84,7 @@ test("a batch given back leaves first, before what came later", () => {
   expect(bodiesOf(proposer.takeBatch())).toBe("b");
 });
 
-test("a command waits its time and no longer", () => {
+test("a command times out at its deadline", () => {
   const { clock, proposer, outcomes, submit } = proposerWith();
   submit("a");
   clock.advance(4_000);
@@ -94,7 +94,7 @@ test("a command waits its time and no longer", () => {
   expect(outcomes).toEqual(["a: etcdserver: request timed out"]);
 });
 
-test("a batch is awaited until its last command is answered or given up", () => {
+test("a batch is awaited until its last command completes or times out", () => {
   const { clock, proposer, submit } = proposerWith();
   submit("a");
   submit("b");
@@ -109,31 +109,31 @@ test("a batch is awaited until its last command is answered or given up", () => 
 test.each([
   { what: "commands waiting", limits: { waitersMax: 2 }, bytes: 10 },
   { what: "bytes not sent", limits: { unsentBytesMax: 2_050 }, bytes: 900 },
-])(
-  "beyond its limit of $what it takes what is urgent, such as the end of leases",
-  ({ limits, bytes }) => {
-    const { outcomes, submit, proposer } = proposerWith(limits);
-    submit("a", bytes);
-    submit("b", bytes);
-    const waiter = { onResult: () => {}, onRefused: () => outcomes.push("urgent: refused") };
-    proposer.submit(CommandKind.LEASE_EXPIRE, new Uint8Array(bytes), waiter, true);
-    expect(outcomes).toEqual([]);
-    expect(proposer.pending).toBe(3);
-  },
-);
+])("urgent commands, such as lease expirations, bypass the limit of $what", ({ limits, bytes }) => {
+  const { outcomes, submit, proposer } = proposerWith(limits);
+  submit("a", bytes);
+  submit("b", bytes);
+  const waiter = { onResult: () => {}, onRefused: () => outcomes.push("urgent: refused") };
+  proposer.submit(CommandKind.LEASE_EXPIRE, new Uint8Array(bytes), waiter, true);
+  expect(outcomes).toEqual([]);
+  expect(proposer.pending).toBe(3);
+});
 
 test.each([
   { what: "commands waiting", limits: { waitersMax: 2 }, bytes: 10 },
   { what: "bytes not sent", limits: { unsentBytesMax: 2_050 }, bytes: 900 },
-])("beyond its limit of $what it refuses early: too many requests", ({ limits, bytes }) => {
-  const { outcomes, submit } = proposerWith(limits);
-  submit("a", bytes);
-  submit("b", bytes);
-  submit("c", bytes);
-  expect(outcomes).toEqual(["c: etcdserver: too many requests"]);
-});
+])(
+  "beyond the limit of $what, commands are refused with too many requests",
+  ({ limits, bytes }) => {
+    const { outcomes, submit } = proposerWith(limits);
+    submit("a", bytes);
+    submit("b", bytes);
+    submit("c", bytes);
+    expect(outcomes).toEqual(["c: etcdserver: too many requests"]);
+  },
+);
 
-test("bytes that were handed on no longer count", () => {
+test("sent bytes no longer count toward the limit", () => {
   const { proposer, outcomes, submit } = proposerWith({ unsentBytesMax: 2_050 });
   for (const name of "abcdef") {
     submit(name, 900);
@@ -142,7 +142,7 @@ test("bytes that were handed on no longer count", () => {
   expect(outcomes).toEqual([]);
 });
 
-test("a member that stops tells everyone who waits", () => {
+test("a stopping member rejects all waiters", () => {
   const { proposer, outcomes, submit } = proposerWith();
   submit("a");
   submit("b");
@@ -154,7 +154,7 @@ test("a member that stops tells everyone who waits", () => {
 const waiter = (): ProposalWaiter => ({ onResult: () => {}, onRefused: () => {} });
 
 describe.each(testSeeds(1, 5))("seed %i", (seed) => {
-  test("agrees with a map through any order of answers, deadlines and growth", () => {
+  test("matches a map for any order of results, deadlines and growth", () => {
     printReplayOnFailure(seed);
     const prng = seededPrng(seed);
     const waiting = new WaitingProposals();
@@ -187,7 +187,7 @@ describe.each(testSeeds(1, 5))("seed %i", (seed) => {
   });
 });
 
-test("sequences come without gap", () => {
+test("sequences must be consecutive", () => {
   const waiting = new WaitingProposals();
   waiting.add(1, waiter(), 0);
   expect(() => waiting.add(3, waiter(), 0)).toThrow("sequences must be consecutive");

@@ -179,16 +179,16 @@ export interface ProposalWaiter {
 }
 
 /** Initial size of the ring. Must be a power of two. */
-const PLACES_MIN = 1_024;
+const SLOTS_MIN = 1_024;
 
 /**
  * The waiters, indexed by sequence number. Sequences are consecutive and complete roughly in order, so a ring buffer avoids the garbage
  * that a map would create. It spans the oldest to the newest pending sequence; the owner bounds their number and age.
  */
 export class WaitingProposals {
-  #waiters: (ProposalWaiter | null)[] = new Array<ProposalWaiter | null>(PLACES_MIN).fill(null);
-  #deadlinesMs = new Float64Array(PLACES_MIN);
-  #mask = PLACES_MIN - 1;
+  #waiters: (ProposalWaiter | null)[] = new Array<ProposalWaiter | null>(SLOTS_MIN).fill(null);
+  #deadlinesMs = new Float64Array(SLOTS_MIN);
+  #mask = SLOTS_MIN - 1;
   /** No lower sequence has a waiter. */
   #first = 1;
   #next = 1;
@@ -216,10 +216,10 @@ export class WaitingProposals {
   /** Removes and returns the waiter for `sequence`, or null. */
   take(sequence: number): ProposalWaiter | null {
     if (sequence < this.#first || sequence >= this.#next) return null;
-    const place = sequence & this.#mask;
-    const waiter = this.#waiters[place]!;
+    const slot = sequence & this.#mask;
+    const waiter = this.#waiters[slot]!;
     if (waiter === null) return null;
-    this.#waiters[place] = null;
+    this.#waiters[slot] = null;
     this.#count -= 1;
     if (sequence === this.#first) this.#skipGone();
     return waiter;
@@ -247,15 +247,15 @@ export class WaitingProposals {
   }
 
   #grow(): void {
-    const places = 2 * (this.#mask + 1);
-    const waiters = new Array<ProposalWaiter | null>(places).fill(null);
-    const deadlinesMs = new Float64Array(places);
+    const slots = 2 * (this.#mask + 1);
+    const waiters = new Array<ProposalWaiter | null>(slots).fill(null);
+    const deadlinesMs = new Float64Array(slots);
     for (let sequence = this.#first; sequence < this.#next; sequence += 1) {
-      waiters[sequence & (places - 1)] = this.#waiters[sequence & this.#mask]!;
-      deadlinesMs[sequence & (places - 1)] = this.#deadlinesMs[sequence & this.#mask]!;
+      waiters[sequence & (slots - 1)] = this.#waiters[sequence & this.#mask]!;
+      deadlinesMs[sequence & (slots - 1)] = this.#deadlinesMs[sequence & this.#mask]!;
     }
     this.#waiters = waiters;
     this.#deadlinesMs = deadlinesMs;
-    this.#mask = places - 1;
+    this.#mask = slots - 1;
   }
 }

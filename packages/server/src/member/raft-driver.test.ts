@@ -126,7 +126,7 @@ function follower() {
 
 const EMPTY = new Uint8Array(0);
 
-test("a batch that its leader refused is offered again with the next tick", () => {
+test("a batch that its leader refused is proposed again at the next tick", () => {
   const { put, append, forwarded, clock, outcomes } = follower();
   append(1, 1, 0);
   put("a");
@@ -137,7 +137,7 @@ test("a batch that its leader refused is offered again with the next tick", () =
   expect(outcomes).toEqual(["a at 2"]);
 });
 
-test("a batch that a change of term has lost is offered again", () => {
+test("a batch that was lost in a term change is proposed again", () => {
   const { put, append, forwarded, clock } = follower();
   append(1, 1, 0);
   put("a");
@@ -146,7 +146,7 @@ test("a batch that a change of term has lost is offered again", () => {
   expect(forwarded.map(({ term }) => term)).toEqual([1, 2]);
 });
 
-test("a refusal that comes after the batch was offered again does not offer it a third time", () => {
+test("a late refusal of a resent batch does not propose it a third time", () => {
   const { put, append, forwarded, clock } = follower();
   append(1, 1, 0);
   put("a");
@@ -160,7 +160,7 @@ test("a refusal that comes after the batch was offered again does not offer it a
   expect(forwarded.map(({ term }) => term)).toEqual([1, 2, 2]);
 });
 
-test("a batch is not offered while there is no leader, and keeps its waiters", () => {
+test("a batch is not proposed while there is no leader, and keeps its waiters", () => {
   const { put, append, forwarded, outcomes } = follower();
   put("a");
   expect(forwarded).toEqual([]);
@@ -193,7 +193,7 @@ test("no read is served while a snapshot is being installed", () => {
   expect(served).toBe(1);
 });
 
-test("a follower that may not apply takes no more entries than it has room for, and goes on once it has room", () => {
+test("a follower that cannot apply stops accepting entries at its limit, and resumes below it", () => {
   const { driver, raft, append } = follower();
   const data = Buffer.alloc(APPLY_QUEUE_BYTES_MAX / 4);
   driver.holdApplying();

@@ -49,7 +49,7 @@ test("a read is served only once the index of its round is applied", () => {
   expect(outcomes).toEqual(["a"]);
 });
 
-test("a read that arrives while a round is on its way is not in it", () => {
+test("a read that arrives after a round has started is not part of it", () => {
   const { gate, asked, outcomes, submit } = gateWith();
   submit("a");
   gate.ask();
@@ -62,7 +62,7 @@ test("a read that arrives while a round is on its way is not in it", () => {
 });
 
 // etcd 20418: an acknowledgement of an earlier round confirmed its retry.
-test("a round asked again has a new id, and the old one's confirmation counts for nothing", () => {
+test("a retried round has a new id, and a confirmation of the old id is ignored", () => {
   const { gate, asked, outcomes, submit, tick } = gateWith();
   submit("a");
   gate.ask();
@@ -76,7 +76,7 @@ test("a round asked again has a new id, and the old one's confirmation counts fo
   expect(outcomes).toEqual(["a"]);
 });
 
-test("a refused round is asked again with the next tick", () => {
+test("a refused round is retried at the next tick", () => {
   const { gate, asked, submit, tick } = gateWith();
   submit("a");
   gate.ask();
@@ -85,7 +85,7 @@ test("a refused round is asked again with the next tick", () => {
   expect(asked).toEqual([1, 2]);
 });
 
-test("a read waits its time and no longer, confirmed or not", () => {
+test("a read times out at its deadline, confirmed or not", () => {
   const { gate, outcomes, submit, tick } = gateWith();
   submit("a");
   gate.ask();
@@ -100,13 +100,13 @@ test("a read waits its time and no longer, confirmed or not", () => {
   expect(gate.pending).toBe(0);
 });
 
-test("beyond its limit it refuses early: too many requests", () => {
+test("beyond the limit, reads are refused with too many requests", () => {
   const { outcomes, submit } = gateWith(2);
   for (const name of "abc") submit(name);
   expect(outcomes).toEqual(["c: etcdserver: too many requests"]);
 });
 
-test("a member that stops tells everyone who waits: arriving, asked or confirmed", () => {
+test("a stopping member rejects new, unconfirmed and confirmed reads", () => {
   const { gate, outcomes, submit } = gateWith();
   submit("a");
   gate.ask();
@@ -120,7 +120,7 @@ test("a member that stops tells everyone who waits: arriving, asked or confirmed
   expect(gate.pending).toBe(0);
 });
 
-test("beyond its limit a lease's renewal is still let in", () => {
+test("lease renewals bypass the limit", () => {
   const { gate, outcomes, submit } = gateWith(1);
   submit("a");
   const waiter = {

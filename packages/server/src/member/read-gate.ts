@@ -128,13 +128,13 @@ export class ReadGate {
         continue;
       }
       this.#waiters -= round.waiters.length;
-      this.#tellIfSlow(round);
+      this.#logIfSlow(round);
       for (const waiter of round.waiters) waiter.onReadable();
     }
     this.#confirmed = later;
   }
 
-  #tellIfSlow({ waiters, deadlineMs, confirmedMs }: Round): void {
+  #logIfSlow({ waiters, deadlineMs, confirmedMs }: Round): void {
     if (this.#slowRequests === null) return;
     const nowMs = this.#clock.nowMs();
     const sinceMs = deadlineMs - this.#limits.timeoutMs;

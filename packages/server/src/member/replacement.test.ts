@@ -47,7 +47,7 @@ test("a member that lost its data is removed, and a new one is added at its addr
   expect(answers).toEqual([{ kind: "changed", id: 4n, index: 2 }]);
 });
 
-test("a member that still runs is not replaced, even if the leader has just forgotten whom it heard", () => {
+test("a running member is not replaced, even if the leader has just reset its activity flags", () => {
   let looks = 0;
   const { requests, answers } = asked({ isHeard: () => looks++ > 0 });
   expect(requests).toEqual([]);
@@ -56,6 +56,6 @@ test("a member that still runs is not replaced, even if the leader has just forg
   ]);
 });
 
-test("a member that does not lead says so, and changes nothing", () => {
+test("a member that is not the leader reports that, and changes nothing", () => {
   expect(asked({ isLeading: false })).toEqual({ requests: [], answers: [{ kind: "not-leading" }] });
 });

@@ -16,7 +16,7 @@ function clusterOfThree() {
   return { members, machine, commands: new SharedCommands(1n, machine) };
 }
 
-test("a command that the first release lacks waits until each member has said that it understands it", () => {
+test("a command that the first release lacks is refused until every member reports support for it", () => {
   const { members, commands } = clusterOfThree();
   const refusal = () => commands.refusalOf(CommandKind.DOWNGRADE);
   commands.onLink(2n, TODAY);
@@ -36,7 +36,7 @@ test("a command that the first release lacks waits until each member has said th
   expect(refusal()?.message).toContain("member 4 (http://:2380) has not connected yet");
 });
 
-test("once such a command is in the log nobody is asked again, and members of the first release are refused", () => {
+test("once such a command is in the log it is not checked again, and members of the first release are rejected", () => {
   const { machine, commands } = clusterOfThree();
   expect(commands.refusalOfMember(FIRST_RELEASE)).toBeNull();
   machine.batchVersion = TODAY;

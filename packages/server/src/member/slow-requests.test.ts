@@ -25,7 +25,7 @@ const key = (text: string): Uint8Array => Buffer.from(text);
 const DISK = { part: "disk", ms: 90 } as const;
 const msg = "apply request took too long";
 
-test("a command that took more than 100 ms is logged as etcd words it, with its keys, its size and without values", () => {
+test("a command that took more than 100 ms is logged with etcd's message, its keys and its size, but no values", () => {
   const { slow, lines } = logged();
   const put = PutRequest.encode({ key: key("a"), value: key("secret") });
   const batch = batchOf(
@@ -44,7 +44,7 @@ test("a command that took more than 100 ms is logged as etcd words it, with its 
   ]);
 });
 
-test("what the member asks of itself is no slow request", () => {
+test("internal requests are not logged as slow", () => {
   const { slow, lines } = logged();
   const batch = batchOf([CommandKind.ALARM, key("")], [CommandKind.LEASE_EXPIRE, key("")]);
   slow.onAnswered(batch, 999, () => DISK);
@@ -52,7 +52,7 @@ test("what the member asks of itself is no slow request", () => {
   expect(lines).toEqual([]);
 });
 
-test("three lines a second, and then how many were left out", () => {
+test("three lines are logged per second, followed by the number of suppressed ones", () => {
   const { slow, lines } = logged();
   for (let nth = 0; nth < 10; nth += 1) {
     slow.onRead({ method: "Range", key: key(`${nth}`) }, 150, DISK, 1_000);

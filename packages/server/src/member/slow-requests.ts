@@ -27,7 +27,7 @@ export class SlowRequests {
   readonly #reader = new CommandReader();
   #second = 0;
   #lines = 0;
-  #leftOut = 0;
+  #suppressed = 0;
   /** Requests that take longer are logged. Milliseconds. */
   readonly slowMs: number;
   /** Batches of commands that took longer. Count. */
@@ -54,7 +54,7 @@ export class SlowRequests {
       if (kind in DESCRIPTIONS && this.#hasLine(nowMs)) {
         const body = this.#reader.body();
         slowest ??= findSlowestPart();
-        this.#tell(tookMs, slowest, { ...DESCRIPTIONS[kind]!(body), bytes: body.length });
+        this.#log(tookMs, slowest, { ...DESCRIPTIONS[kind]!(body), bytes: body.length });
       }
     }
   }
@@ -68,16 +68,16 @@ export class SlowRequests {
   ): void {
     if (description === undefined || tookMs <= this.slowMs || !this.#hasLine(nowMs)) return;
     const { method, key, rangeEnd, bytes } = description;
-    this.#tell(tookMs, slowest, { method, ...rangeFields(key, rangeEnd), bytes });
+    this.#log(tookMs, slowest, { method, ...rangeFields(key, rangeEnd), bytes });
   }
 
   /** Logs the number of suppressed messages. */
   onTick(nowMs: number): void {
-    if (this.#leftOut === 0 || secondOf(nowMs) === this.#second) return;
+    if (this.#suppressed === 0 || secondOf(nowMs) === this.#second) return;
     this.#logger.warn("apply request took too long: similar messages suppressed", {
-      count: this.#leftOut,
+      count: this.#suppressed,
     });
-    this.#leftOut = 0;
+    this.#suppressed = 0;
   }
 
   #hasLine(nowMs: number): boolean {
@@ -88,11 +88,11 @@ export class SlowRequests {
       this.#lines += 1;
       return true;
     }
-    this.#leftOut += 1;
+    this.#suppressed += 1;
     return false;
   }
 
-  #tell(tookMs: number, { part, ms }: SlowestPart, fields: LogFields): void {
+  #log(tookMs: number, { part, ms }: SlowestPart, fields: LogFields): void {
     const time = { tookMs: Math.round(tookMs), slowestPart: part, partMs: Math.round(ms) };
     this.#logger.warn("apply request took too long", { ...time, ...fields });
   }

@@ -125,7 +125,7 @@ export class StateCheck {
   }
 
   #onQuarantine(isQuarantined: boolean): void {
-    this.#consensus.standBack(isQuarantined);
+    this.#consensus.setQuarantined(isQuarantined);
     const { logger, id } = this.#o;
     const fields = { member: formatId(id), index: this.#state.machine.appliedIndex };
     if (isQuarantined) {
@@ -177,7 +177,7 @@ class Quarantine {
   }
 
   /** Checks the alarms. Call after entries were applied or a state was loaded. */
-  look(): void {
+  check(): void {
     const { machine, self } = this.#o;
     const isQuarantined = machine.isAlarmRaisedFor(AlarmType.CORRUPT, self);
     const isClusterInDoubt = machine.isAlarmRaisedFor(AlarmType.CORRUPT, WHOLE_CLUSTER);

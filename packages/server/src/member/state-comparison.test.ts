@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { judgeStates, type MemberReport } from "./state-comparison.ts";
+import { compareStates, type MemberReport } from "./state-comparison.ts";
 
 /** `index:digest` for each checkpoint. */
 const report = (member: number, ...checkpoints: readonly string[]): MemberReport => ({
@@ -27,7 +27,7 @@ describe("states are compared at equal index, newest first", () => {
       differing: [{ member: 2n, index: 100 }],
     },
     {
-      why: "the one who asks is the odd one out",
+      why: "the leader is the one that differs",
       voters: 3,
       reports: [report(2, "100:7"), report(3, "100:7"), report(1, "100:9")],
       agreeing: [2n, 3n],
@@ -46,7 +46,7 @@ describe("states are compared at equal index, newest first", () => {
       undecidedIndex: 200,
     },
     {
-      why: "of five two cannot be asked and one of three differs: two are no majority",
+      why: "two of five are unreachable and one differs: two are not a majority",
       voters: 5,
       reports: [report(1, "100:7"), report(2, "100:7"), report(3, "100:8")],
       undecidedIndex: 100,
@@ -58,44 +58,44 @@ describe("states are compared at equal index, newest first", () => {
       agreeing: [1n, 2n],
     },
     {
-      why: "a member behind is judged at the newest index that it has in common with a majority",
+      why: "a lagging member is compared at the newest index that it shares with a majority",
       voters: 3,
       reports: [report(1, "100:7", "200:5"), report(2, "100:7", "200:5"), report(3, "100:9")],
       agreeing: [1n, 2n],
       differing: [{ member: 3n, index: 100 }],
     },
     {
-      why: "what differed before and agrees now agrees",
+      why: "states that differed earlier but match now agree",
       voters: 3,
       reports: [report(1, "1:7", "2:5"), report(2, "1:8", "2:5"), report(3, "1:7", "2:5")],
       agreeing: [1n, 2n, 3n],
     },
     {
-      why: "no index in common says nothing",
+      why: "without a common index there is no result",
       voters: 3,
       reports: [report(1, "100:7"), report(2, "200:8"), report(3)],
     },
   ])("$why", ({ voters, reports, agreeing = [], differing = [], undecidedIndex = null }) => {
-    const judgement = judgeStates(reports, voters);
+    const judgement = compareStates(reports, voters);
     expect(judgement.agreeing).toEqual(agreeing);
     expect(judgement.differing).toEqual(differing);
     expect(judgement.undecidedIndex).toBe(undecidedIndex);
   });
 });
 
-describe("a state that was copied is no second opinion", () => {
+describe("a copied state is not independent evidence", () => {
   const copy = (member: number, ...checkpoints: readonly string[]): MemberReport => ({
     ...report(member, ...checkpoints),
     copiedAt: 50,
   });
   test.each([
     {
-      why: "a copy that agrees with one member outvotes nobody",
+      why: "a copy that agrees with one member does not form a majority",
       reports: [report(1, "100:7"), report(2, "100:8"), copy(3, "100:7")],
       undecidedIndex: 100,
     },
     {
-      why: "nor does it once the others are not asked at the newest index",
+      why: "even if the others report nothing at the newest index",
       reports: [report(1, "100:7", "200:5"), report(2, "100:8"), copy(3, "100:7", "200:5")],
       undecidedIndex: 100,
     },
@@ -114,7 +114,7 @@ describe("a state that was copied is no second opinion", () => {
       isProven: true,
     },
     {
-      why: "once it was right it is a witness of what came later",
+      why: "once confirmed, it counts for later indexes",
       reports: [
         report(1, "100:7", "200:5"),
         report(2, "100:7", "200:6"),
@@ -126,7 +126,7 @@ describe("a state that was copied is no second opinion", () => {
       isProven: true,
     },
     {
-      why: "what was right before it was copied proves nothing",
+      why: "a match before the index of the copy proves nothing",
       reports: [report(1, "40:7", "200:5"), report(2, "40:7", "200:6"), copy(3, "40:7", "200:5")],
       undecidedIndex: 200,
     },
@@ -147,6 +147,6 @@ describe("a state that was copied is no second opinion", () => {
     },
   ])("$why", ({ why: _, reports, ...expected }) => {
     const nothing = { agreeing: [], differing: [], confirmed: [], isProven: false };
-    expect(judgeStates(reports, 3)).toEqual({ ...nothing, undecidedIndex: null, ...expected });
+    expect(compareStates(reports, 3)).toEqual({ ...nothing, undecidedIndex: null, ...expected });
   });
 });

@@ -59,12 +59,12 @@ export class StateComparison {
         if (!this.#o.isLeading()) return;
         const checkpoints = [...before, ...machine.checkpoints()];
         reports.push({ member: self, checkpoints, copiedAt: this.#o.copiedAt() });
-        this.#act(judgeStates(reports, voters.length));
+        this.#act(compareStates(reports, voters.length));
       });
     }
   }
 
-  #act({ agreeing, differing, confirmed, isProven, undecidedIndex }: StateJudgement): void {
+  #act({ agreeing, differing, confirmed, isProven, undecidedIndex }: ComparisonResult): void {
     for (const { member, index } of confirmed) this.#o.confirm(member, index);
     const { alarms, logger } = this.#o;
     if (agreeing.length > 0 || undecidedIndex !== null) this.rounds += 1;
@@ -102,19 +102,19 @@ export interface MemberReport extends StateReport {
   readonly member: MemberId;
 }
 
-export interface JudgedMember {
+export interface MemberAtIndex {
   readonly member: MemberId;
   readonly index: LogIndex;
 }
 
 /** The result of comparing the reports of the reachable members. */
-export interface StateJudgement {
+export interface ComparisonResult {
   /** Members with the majority's state, at the newest index at which they can be compared. */
   readonly agreeing: readonly MemberId[];
   /** Members whose state differs from the majority's, and the index of the difference. */
-  readonly differing: readonly JudgedMember[];
+  readonly differing: readonly MemberAtIndex[];
   /** Agreeing members whose copied state is now confirmed, and the index of the confirmation. */
-  readonly confirmed: readonly JudgedMember[];
+  readonly confirmed: readonly MemberAtIndex[];
   /** Whether the correct state is known: a majority agrees, not counting unconfirmed copies. */
   readonly isProven: boolean;
   /** The newest index at which states differ and none is known to be correct, or null. */
@@ -126,66 +126,69 @@ export interface StateJudgement {
  * did not respond, because a minority may hold the damaged state. A copied state is not independent evidence: it counts only after an index
  * at which it was confirmed, or if all voters agree.
  */
-export function judgeStates(reports: readonly MemberReport[], voterCount: number): StateJudgement {
+export function compareStates(
+  reports: readonly MemberReport[],
+  voterCount: number,
+): ComparisonResult {
   const digests = digestsByIndex(reports);
   const indexes = [...digests.keys()].sort((a, b) => b - a);
   const copies = new Map(
     reports.flatMap(({ member, copiedAt }) => (copiedAt === null ? [] : [[member, copiedAt]])),
   );
-  const isOwn = ownOpinions(copies, digests, indexes, voterCount);
-  const unjudged = new Set(reports.map(({ member }) => member));
+  const isIndependent = independenceOf(copies, digests, indexes, voterCount);
+  const undecided = new Set(reports.map(({ member }) => member));
   const agreeing: MemberId[] = [];
-  const differing: JudgedMember[] = [];
-  const confirmed: JudgedMember[] = [];
+  const differing: MemberAtIndex[] = [];
+  const confirmed: MemberAtIndex[] = [];
   /** Members of a majority that includes copies, at an index where no state differs. */
   const unproven = new Set<MemberId>();
-  const judgement = { agreeing, differing, confirmed };
+  const result = { agreeing, differing, confirmed };
   let isProven = false;
   for (const index of indexes) {
-    if (unjudged.size === 0) break;
+    if (undecided.size === 0) break;
     const digestOf = digests.get(index)!;
-    const own = [...digestOf].filter(([member]) => isOwn(member, index));
+    const own = [...digestOf].filter(([member]) => isIndependent(member, index));
     const isUnanimous = new Set(digestOf.values()).size === 1;
-    const voices = isUnanimous && digestOf.size === voterCount ? [...digestOf] : own;
+    const counted = isUnanimous && digestOf.size === voterCount ? [...digestOf] : own;
     const right = majorityDigest(
-      voices.map(([, digest]) => digest),
+      counted.map(([, digest]) => digest),
       voterCount,
     );
     if (right !== null) {
       isProven = true;
       for (const [member, digest] of digestOf) {
-        if (!unjudged.delete(member)) continue;
+        if (!undecided.delete(member)) continue;
         if (digest !== right) differing.push({ member, index });
         else {
           agreeing.push(member);
           if (copies.has(member)) confirmed.push({ member, index });
         }
       }
-    } else if (!isUnanimous) return { ...judgement, isProven, undecidedIndex: index };
+    } else if (!isUnanimous) return { ...result, isProven, undecidedIndex: index };
     else if (2 * digestOf.size > voterCount) {
       for (const member of digestOf.keys()) unproven.add(member);
     }
   }
-  agreeing.push(...[...unproven].filter((member) => unjudged.has(member)));
-  return { ...judgement, isProven, undecidedIndex: null };
+  agreeing.push(...[...unproven].filter((member) => undecided.has(member)));
+  return { ...result, isProven, undecidedIndex: null };
 }
 
 /**
  * Returns a predicate for whether a member's state is independent evidence at an index. A confirmed copy has applied later entries by
  * itself, so it counts after the index of its confirmation.
  */
-function ownOpinions(
+function independenceOf(
   copies: ReadonlyMap<MemberId, LogIndex>,
   digests: ReadonlyMap<LogIndex, ReadonlyMap<MemberId, number>>,
   indexes: readonly LogIndex[],
   voterCount: number,
 ): (member: MemberId, index: LogIndex) => boolean {
   const rightAt = new Map<MemberId, LogIndex>();
-  const isOwn = (member: MemberId, index: LogIndex): boolean =>
+  const isIndependent = (member: MemberId, index: LogIndex): boolean =>
     !copies.has(member) || index > (rightAt.get(member) ?? Number.POSITIVE_INFINITY);
   for (const index of indexes.toReversed()) {
     const digestOf = [...digests.get(index)!];
-    const own = digestOf.filter(([member]) => isOwn(member, index));
+    const own = digestOf.filter(([member]) => isIndependent(member, index));
     const right = majorityDigest(
       own.map(([, digest]) => digest),
       voterCount,
@@ -197,7 +200,7 @@ function ownOpinions(
       if (isRight && !rightAt.has(member)) rightAt.set(member, index);
     }
   }
-  return isOwn;
+  return isIndependent;
 }
 
 function digestsByIndex(reports: readonly MemberReport[]): Map<number, Map<MemberId, number>> {

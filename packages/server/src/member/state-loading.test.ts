@@ -69,12 +69,12 @@ async function load(store: DurableStateStore) {
 }
 
 test.each([
-  { why: "no quicker way than a scan", recordsMax: null, way: "scan" },
-  { why: "a quick way to all records", recordsMax: Number.POSITIVE_INFINITY, way: "tables" },
-  { why: "a quick way that ends in the middle", recordsMax: KEYS / 2, way: "scan" },
-  { why: "a quick way that is barred", recordsMax: 0, way: "scan" },
+  { why: "no fast path", recordsMax: null, way: "scan" },
+  { why: "a complete fast path", recordsMax: Number.POSITIVE_INFINITY, way: "tables" },
+  { why: "a fast path that fails midway", recordsMax: KEYS / 2, way: "scan" },
+  { why: "an unavailable fast path", recordsMax: 0, way: "scan" },
 ])(
-  "a state is loaded whole, and no record twice, over $why, and the log names the way",
+  "every record is loaded exactly once with $why, and the log names the method",
   async ({ recordsMax, way }) => {
     const { store, digest } = filled();
     const { machine, logged } = await load(
@@ -87,7 +87,7 @@ test.each([
 );
 
 // The index of the old state names records that the new one does not hold.
-test("a state that is replaced cannot be read from before the switch until the new one is loaded", async () => {
+test("a state that is being replaced is unreadable until the new one is loaded", async () => {
   const { store } = filled();
   const { machine, loading } = await load(store);
   expect(machine.isLoaded).toBe(true);

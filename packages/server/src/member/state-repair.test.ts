@@ -43,7 +43,7 @@ function repairing() {
   };
 }
 
-test("a repair goes on for as long as the state and then the log come any further", async () => {
+test("a repair continues while the transfer, and then the log, make progress", async () => {
   const { log, seen, pass, progress, arrive } = repairing();
   for (let minute = 0; minute < 20; minute += 1) {
     await pass(59_000);
@@ -57,7 +57,7 @@ test("a repair goes on for as long as the state and then the log come any furthe
   expect(seen).toEqual(["hold", "replace", "release", "repaired at 500"]);
 });
 
-test("a repair is given up when no more of the state arrives for a minute", async () => {
+test("a repair fails when the transfer stalls for a minute", async () => {
   const { seen, pass, progress } = repairing();
   await pass(30_000);
   progress();
@@ -67,7 +67,7 @@ test("a repair is given up when no more of the state arrives for a minute", asyn
   expect(seen).toEqual(["hold", "release", "the leader stopped sending its state"]);
 });
 
-test("a repair is given up when the log did not reach the index of the received state in time", async () => {
+test("a repair fails when the log does not reach the index of the received state in time", async () => {
   const { seen, pass, arrive } = repairing();
   arrive();
   for (let second = 0; second < 62; second += 1) await pass(1_000);

@@ -8,7 +8,7 @@ const STALL_MS_MAX = 60_000;
 /** Time between two attempts. Milliseconds. */
 const RETRY_MS = 10_000;
 /** How often the commit index is compared with the received state's index. Milliseconds. */
-const LOOK_MS = 10;
+const POLL_MS = 10;
 
 export interface StateRepairOptions {
   readonly clock: Clock;
@@ -89,12 +89,12 @@ export class StateRepair {
     const { clock } = this.#o;
     return new Promise((resolve, reject) => {
       let heardMs = clock.nowMs();
-      const look = (): void => {
+      const check = (): void => {
         const leftMs = heardMs + STALL_MS_MAX - clock.nowMs();
-        if (leftMs > 0) timer = clock.setTimer(leftMs, look);
+        if (leftMs > 0) timer = clock.setTimer(leftMs, check);
         else reject(new Error("the leader stopped sending its state"));
       };
-      let timer = clock.setTimer(STALL_MS_MAX, look);
+      let timer = clock.setTimer(STALL_MS_MAX, check);
       this.#o.awaitState({
         onProgress: () => {
           heardMs = clock.nowMs();
@@ -124,7 +124,7 @@ export class StateRepair {
         throw new Error("the log did not reach the index of the received state in time");
       }
       await new Promise<void>((resolve) => {
-        clock.setTimer(LOOK_MS, resolve);
+        clock.setTimer(POLL_MS, resolve);
       });
     }
   }

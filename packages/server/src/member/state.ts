@@ -119,7 +119,7 @@ export class MemberState {
   }
 
   /** Sets the listeners, which are notified in this order whenever a state is loaded. */
-  tell(listeners: readonly StateListener[]): void {
+  setListeners(listeners: readonly StateListener[]): void {
     this.#listeners = listeners;
   }
 

@@ -30,7 +30,7 @@ function watchedDisk() {
 const HANGS =
   "disk stalled: a write to the write-ahead log has not returned; this member cannot commit until it does";
 
-test("a write that takes no longer than an election timeout is no reason to do anything", () => {
+test("a write within an election timeout is not a stall", () => {
   const { state, lines, watchdog, tick } = watchedDisk();
   tick(PATIENCE_MS);
   expect(lines).toEqual([]);
@@ -39,7 +39,7 @@ test("a write that takes no longer than an election timeout is no reason to do a
 });
 
 // Heartbeats still leave, so nobody would replace it.
-test("a leader whose disk hangs hands over, and says so once however long it hangs", () => {
+test("a leader with a stalled disk transfers leadership, and logs the stall once", () => {
   const { state, lines, watchdog, tick } = watchedDisk();
   for (const stalledMs of [1_001, 1_101, 9_000]) tick(stalledMs);
   expect(lines).toEqual([HANGS]);
@@ -47,7 +47,7 @@ test("a leader whose disk hangs hands over, and says so once however long it han
   expect(state.handOvers).toHaveLength(1);
 });
 
-test("a leader that found nobody to take over tries again while its disk hangs", async () => {
+test("a leader that found no successor retries while its disk is stalled", async () => {
   const { state, tick } = watchedDisk();
   tick(1_001);
   state.handOvers[0]?.();
@@ -56,7 +56,7 @@ test("a leader that found nobody to take over tries again while its disk hangs",
   expect(state.handOvers).toHaveLength(2);
 });
 
-test("a follower whose disk hangs has nothing to hand over", () => {
+test("a follower with a stalled disk attempts no transfer", () => {
   const { state, lines, tick } = watchedDisk();
   state.isLeader = false;
   tick(1_001);
@@ -64,7 +64,7 @@ test("a follower whose disk hangs has nothing to hand over", () => {
   expect(state.handOvers).toEqual([]);
 });
 
-test("a disk that answers again and hangs again is a second stall", () => {
+test("a disk that recovers and stalls again counts as a second stall", () => {
   const { lines, watchdog, tick } = watchedDisk();
   for (const stalledMs of [1_001, 0, 2_000]) tick(stalledMs);
   expect(lines).toEqual([
@@ -97,14 +97,14 @@ function watchedLoop() {
   return { watchdog, lines, run };
 }
 
-test("a timer that runs when it is due, or a little later, says nothing", () => {
+test("a timer that is on time or slightly late is not logged", () => {
   const { watchdog, lines, run } = watchedLoop();
   for (const lateMs of [0, 5, 150, 200, 0]) run(lateMs);
   expect(watchdog).toMatchObject({ lateCount: 0, lateMsMax: 200 });
   expect(lines).toEqual([]);
 });
 
-test("one that is later than 200 ms is counted, and told", () => {
+test("a timer that is more than 200 ms late is counted and logged", () => {
   const { watchdog, lines, run } = watchedLoop();
   run(900);
   run(0);
@@ -112,7 +112,7 @@ test("one that is later than 200 ms is counted, and told", () => {
   expect(lines.map((line) => JSON.parse(line))).toMatchObject([{ lateMs: 900, times: 1 }]);
 });
 
-test("one that is late all the time is a line in ten seconds", () => {
+test("a timer that is always late is logged once in ten seconds", () => {
   const { watchdog, lines, run } = watchedLoop();
   for (let times = 0; times < 100; times += 1) run(300);
   expect(watchdog.lateCount).toBe(100);
@@ -133,14 +133,14 @@ function watching(term: number) {
   return { watch, lines };
 }
 
-test("elections, one after another or a thousand missed, are no jump", () => {
+test("consecutive elections, or a thousand missed ones, are not a term jump", () => {
   const { watch, lines } = watching(7);
   for (const term of [7, 8, 9, 1_009, 2_009]) watch.onTerm(term);
   expect(watch.jumps).toBe(0);
   expect(lines).toEqual([]);
 });
 
-test("a term that is further away than elections can bring it is told, and counted", () => {
+test("a term that rises more than elections can explain is logged and counted", () => {
   const { watch, lines } = watching(7);
   watch.onTerm(1_008);
   watch.onTerm(2 ** 50);
@@ -152,7 +152,7 @@ test("a term that is further away than elections can bring it is told, and count
   ]);
 });
 
-test("a member that lost its leader says so once elections should be over, then once a minute", () => {
+test("a member that lost its leader logs that once elections should have ended, then once a minute", () => {
   const lines: string[] = [];
   const write = (message: string) => void lines.push(message);
   const watch = new LeaderWatch(3_000, { ...silentLogger, info: write, error: write }, () => []);
@@ -169,7 +169,7 @@ test("a member that lost its leader says so once elections should be over, then 
   ]);
 });
 
-test("a member that starts without a majority says for whom it waits after five seconds, then once a minute", () => {
+test("a member that starts without a majority logs the missing members after five seconds, then once a minute", () => {
   const lines: string[] = [];
   const write = (line: string): number => lines.push(line.slice(13).trim());
   const logger = createLogger({ level: "info", format: "console", write, now: () => new Date(0) });

@@ -145,7 +145,7 @@ export class LeaderWatch {
   readonly #findMissing: () => readonly string[];
   /** When there was last a leader, or when this member started waiting for the first. Null before the first tick. */
   #sinceMs: number | null = null;
-  #wasLed = false;
+  #hadLeader = false;
   /** Null if nothing was logged since there was last a leader. */
   #loggedMs: number | null = null;
 
@@ -163,19 +163,19 @@ export class LeaderWatch {
   onTick(nowMs: number, hasLeader: boolean): void {
     this.#sinceMs ??= nowMs;
     if (hasLeader) {
-      if (this.#loggedMs !== null) this.#logger.info(this.#newsOfLeader);
+      if (this.#loggedMs !== null) this.#logger.info(this.#leaderMessage);
       this.#loggedMs = null;
       this.#sinceMs = nowMs;
-      this.#wasLed = true;
+      this.#hadLeader = true;
       return;
     }
     const leaderlessMs = nowMs - this.#sinceMs;
-    if (leaderlessMs < (this.#wasLed ? this.#patienceMs : START_PATIENCE_MS)) return;
+    if (leaderlessMs < (this.#hadLeader ? this.#patienceMs : START_PATIENCE_MS)) return;
     if (this.#loggedMs !== null && nowMs - this.#loggedMs < LEADERLESS_LOGGED_EVERY_MS) return;
     this.#loggedMs = nowMs;
     const forSeconds = Math.round(leaderlessMs / 1_000);
     const missing = this.#findMissing();
-    if (this.#wasLed) {
+    if (this.#hadLeader) {
       this.#logger.error(
         "writes through this member have stopped: there is no leader, because this member cannot reach a majority of the members; start the others, or check the network; if their data is permanently lost, stop this member and run conclave recover",
         { forSeconds, missing },
@@ -188,7 +188,7 @@ export class LeaderWatch {
     }
   }
 
-  get #newsOfLeader(): string {
-    return this.#wasLed ? "there is a leader again; writes continue" : "there is a leader";
+  get #leaderMessage(): string {
+    return this.#hadLeader ? "there is a leader again; writes continue" : "there is a leader";
   }
 }

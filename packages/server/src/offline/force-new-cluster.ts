@@ -1,8 +1,8 @@
 import type { Logger } from "../observe/logger.ts";
 import { identityOf, MEMBER } from "../storage/data-directory.ts";
 import { nodeDisk } from "../storage/disk/node-disk.ts";
-import { goAlone, isRecoveryUnfinished } from "./go-alone.ts";
 import { OfflineMember } from "./offline-member.ts";
+import { isRecoveryUnfinished, recoverAsSingleMember } from "./single-member-recovery.ts";
 
 const MARK = "new-cluster-forced";
 
@@ -24,7 +24,7 @@ export async function forceNewCluster(path: string, logger: Logger): Promise<voi
     // A log that ends with a membership change may come from an interrupted recovery.
     const isHalfDone = member.storage.recovered.entries.at(-1)?.kind === "membership";
     if (others.length === 0 && !isHalfDone && !(await isRecoveryUnfinished(path))) return;
-    await goAlone(member, path);
+    await recoverAsSingleMember(member, path);
     logger.warn("--force-new-cluster removed all other members; this member continues alone", {
       others,
     });
@@ -34,7 +34,7 @@ export async function forceNewCluster(path: string, logger: Logger): Promise<voi
 }
 
 /** Records that the member was started with the flag. */
-export async function rememberForcing(path: string): Promise<void> {
+export async function markForced(path: string): Promise<void> {
   const directory = `${path}/${MEMBER}`;
   if ((await nodeDisk.list(directory)).includes(MARK)) return;
   await (await nodeDisk.open(`${directory}/${MARK}`, { create: true })).close();

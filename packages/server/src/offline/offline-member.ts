@@ -60,8 +60,8 @@ export class OfflineMember {
     try {
       const machine = new StateMachine({ store: storage.store, founders: identity.members });
       const ofBytes = await storage.store.sizeBytes();
-      const telling = setInterval(() => onProgress?.(machine.sizeBytes, ofBytes), 200);
-      await readState(storage.store, machine).finally(() => clearInterval(telling));
+      const progressTimer = setInterval(() => onProgress?.(machine.sizeBytes, ofBytes), 200);
+      await readState(storage.store, machine).finally(() => clearInterval(progressTimer));
       // These entries are not sealed, so they change only the store's memory. They remain in the log.
       for (const entry of storage.recovered.entries) {
         if (entry.index > machine.appliedIndex) applyEntry(machine, entry, { onResult() {} });

@@ -3,7 +3,7 @@ import type { Clock } from "@conclave/base";
 import type { MemberId } from "@conclave/raft";
 import { type ChannelOptions, createChannel, type Dial, socketDial } from "@conclave/rpc";
 import type { PeerCaller } from "./peer-transport.ts";
-import { tellingRefusals } from "./refusal-dial.ts";
+import { reportingRefusals } from "./refusal-dial.ts";
 
 const MIB = 1024 * 1024;
 
@@ -61,7 +61,7 @@ export function peerChannels(
     createChannel({
       endpoints,
       // With several addresses, one refusal does not prove that the member is down.
-      dial: endpoints.length === 1 ? tellingRefusals(dial, onRefused) : dial,
+      dial: endpoints.length === 1 ? reportingRefusals(dial, onRefused) : dial,
       clock,
       ...(atTurnEnd && { atTurnEnd }),
       limits: PEER_LINK_LIMITS,

@@ -21,19 +21,19 @@ const heartbeat: Message = {
 };
 
 describe("a sealed frame", () => {
-  test("gives its body back, of any length", () => {
+  test("returns its body, for any length", () => {
     for (const length of [0, 1, 4, 300, 70_000]) {
       const body = Buffer.alloc(length, "b");
       expect(Buffer.from(openFrame(sealFrame(body))!).equals(body)).toBe(true);
     }
   });
 
-  test("is the same whether its body was copied or written where it goes", () => {
+  test("is the same whether its body was copied or written in place", () => {
     const inPlace = sealInPlace(encodeMessage(heartbeat, FRAME_CHECK_BYTES));
     expect(Buffer.from(inPlace)).toEqual(sealFrame(encodeMessage(heartbeat)));
   });
 
-  test("shows every bit that was turned, and every burst of up to 32", () => {
+  test("detects every flipped bit, and every burst of up to 32", () => {
     const frame = sealFrame(encodeMessage(heartbeat));
     for (let bit = 0; bit < frame.length * 8; bit += 1) {
       const turned = Uint8Array.from(frame);
@@ -49,7 +49,7 @@ describe("a sealed frame", () => {
     }
   });
 
-  test("that was cut, or that something was added to, is none", () => {
+  test("is invalid if it was truncated or extended", () => {
     const frame = sealFrame(encodeMessage(heartbeat));
     for (let length = 0; length < frame.length; length += 1) {
       expect(openFrame(frame.subarray(0, length))).toBeNull();
@@ -58,7 +58,7 @@ describe("a sealed frame", () => {
   });
 });
 
-test("of a peer's damaged frames the first is logged, then each that doubles their number", () => {
+test("a peer's first damaged frame is logged, then every doubling of the count", () => {
   const lines: string[] = [];
   const frames = new DamagedFrames(
     createLogger({

@@ -90,7 +90,7 @@ test("a link opens, and carries messages", () => {
   expect(peer.received).toBe(1);
 });
 
-test("a link that ended is opened again, and the core is told to probe", () => {
+test("a link that ended is reopened, and the core is notified", () => {
   const { clock, link, peer, listen, unreachable } = linkTo();
   clock.advance(50);
   peer.server?.close();
@@ -103,7 +103,7 @@ test("a link that ended is opened again, and the core is told to probe", () => {
   expect(link.isOpen).toBe(true);
 });
 
-test("a peer that goes on refusing is one line a minute in the log, with its name and address", () => {
+test("a peer that keeps refusing is logged once a minute, with its name and address", () => {
   const { clock, peer, logged } = linkTo();
   peer.refusal = "cluster ID mismatch";
   clock.advance(5_000);
@@ -114,7 +114,7 @@ test("a peer that goes on refusing is one line a minute in the log, with its nam
   expect(told()).toHaveLength(2);
 });
 
-test("messages to a peer that does not read are dropped beyond the stream's limit, and the core is told", () => {
+test("messages to a peer that does not read are dropped beyond the stream's limit, and the core is notified", () => {
   const { clock, link, peer, unreachable } = linkTo({ streamHighWaterBytes: 64 * 1024 });
   peer.isReading = false;
   clock.advance(50);
@@ -126,7 +126,7 @@ test("messages to a peer that does not read are dropped beyond the stream's limi
   expect(unreachable.length).toBeGreaterThan(1_000);
 });
 
-test("a link holds all appends that Raft keeps in flight, also while the peer does not read", () => {
+test("a link buffers all appends that Raft keeps in flight, even while the peer does not read", () => {
   const { clock, link, peer, unreachable } = linkTo(PEER_LINK_LIMITS);
   peer.isReading = false;
   clock.advance(50);

@@ -81,8 +81,8 @@ function peerPort() {
       traffic: new PeerTraffics(),
       removedMembers: () => removed,
       onLink: (from, caller) => seen.push({ from, ...caller }),
-      judge: async () => null,
-      judgeOutsider: () => null,
+      checkIntroduction: async () => null,
+      checkOutsider: () => null,
       onMessage: (message) => messages.push(message),
       snapshots: {
         accept: (_from, stream) => endStream(stream),
@@ -146,7 +146,7 @@ const heartbeat = (from: bigint, to: bigint): Message => {
   return { type: "heartbeat", from, to, term: 3, commit: 0, readSequence: 1 };
 };
 
-test("a member that was removed is told so on the link it has open, though it says nothing", () => {
+test("a removed member is notified on its open link, even if it sends nothing", () => {
   const { clock, channel, removed, openLinks } = peerPort();
   const { link } = openLink(channel, IDENTITY);
   const { link: other, stream } = openLink(channel, { ...IDENTITY, [PeerHeader.from]: "4" });
@@ -164,7 +164,7 @@ test("a member that was removed is told so on the link it has open, though it sa
   expect(openLinks.count).toBe(0);
 });
 
-test("a member that the log here does not know yet is served, and what it says of itself is heard", () => {
+test("a member that is not yet in the local log is served, and its metadata is passed on", () => {
   const { clock, channel, messages, seen } = peerPort();
   const urls = "http://10.0.0.4:2380,http://10.0.0.5:2380";
   const from = { [PeerHeader.from]: "4", [PeerHeader.peerUrls]: urls, [PeerHeader.boot]: "b0" };
@@ -183,7 +183,7 @@ test("a member that the log here does not know yet is served, and what it says o
   ]);
 });
 
-test("whoever is to join is told who the members are without being one", () => {
+test("a joining process can list the members without being one", () => {
   const { clock, channel } = peerPort();
   let description: ClusterDescription | null = null;
   channel.unary(PeerPath.describeCluster, NO_MORE, {}, (_status, body) => {
@@ -198,28 +198,28 @@ test("whoever is to join is told who the members are without being one", () => {
   ).toBeNull();
 });
 
-describe("a link is refused by name", () => {
+describe("a link is rejected with a reason", () => {
   test.each([
     {
-      who: "one of another cluster",
+      who: "a member of another cluster",
       header: PeerHeader.clusterId,
       value: "c2",
       why: /cluster ID mismatch: 2 belongs to cluster c2, but 1 \(one at http:\/\/10.0.0.1:2380\) belongs to c1: start all members .* after a restore from the same backup file/,
     },
     {
-      who: "one who looks for another member",
+      who: "a caller that expects another member",
       header: PeerHeader.to,
       value: "3",
       why: /member ID mismatch: 2 expected member 3 at this address, but reached 1 \(one at .*correct the peer URLs/,
     },
     {
-      who: "one who speaks another version",
+      who: "a caller with another protocol version",
       header: PeerHeader.version,
       value: "1",
       why: /version mismatch/,
     },
     {
-      who: "one with its own name",
+      who: "a caller with this member's id",
       header: PeerHeader.from,
       value: "1",
       why: /the same id as this member/,
@@ -232,7 +232,7 @@ describe("a link is refused by name", () => {
       code: Status.NOT_FOUND,
     },
     {
-      who: "one without a name",
+      who: "a caller without an id",
       header: PeerHeader.from,
       value: "x",
       why: /sent no member id/,
@@ -248,7 +248,7 @@ describe("a link is refused by name", () => {
     expect(messages).toEqual([]);
   });
 
-  test("and so is each other method", () => {
+  test("and so is every other method", () => {
     const { clock, channel, forwarded } = peerPort();
     const metadata = { ...IDENTITY, [PeerHeader.clusterId]: "c2" };
     const codes: number[] = [];
@@ -264,7 +264,7 @@ describe("a link is refused by name", () => {
 });
 
 describe("an open link", () => {
-  test("brings messages in order", () => {
+  test("delivers messages in order", () => {
     const { clock, channel, messages } = peerPort();
     const { link, stream } = openLink(channel, IDENTITY);
     clock.advance(10);
@@ -277,9 +277,9 @@ describe("an open link", () => {
   });
 
   test.each([
-    { what: "a message of somebody else", bytes: encodeMessage(heartbeat(0x3n, SELF)) },
-    { what: "a message to somebody else", bytes: encodeMessage(heartbeat(PEER, 0x3n)) },
-    { what: "bytes that are no message", bytes: Buffer.from("nonsense") },
+    { what: "a message from another member", bytes: encodeMessage(heartbeat(0x3n, SELF)) },
+    { what: "a message to another member", bytes: encodeMessage(heartbeat(PEER, 0x3n)) },
+    { what: "a malformed message", bytes: Buffer.from("nonsense") },
   ])("ends at $what", ({ bytes }) => {
     const { clock, channel, messages } = peerPort();
     const { link, stream } = openLink(channel, IDENTITY);
@@ -308,14 +308,14 @@ describe("an open link", () => {
   });
 });
 
-describe("a frame that was damaged on its way", () => {
+describe("a frame that was damaged in transit", () => {
   const damaged = (bytes: Uint8Array): Uint8Array => {
     const frame = sealFrame(bytes);
     frame[9]! ^= 1;
     return frame;
   };
 
-  test("ends the connection, with all that came behind it, and is counted", () => {
+  test("closes the connection, discards the frames after it, and is counted", () => {
     const { clock, channel, messages, damagedFrames } = peerPort();
     const { link, stream } = openLink(channel, IDENTITY);
     clock.advance(10);
@@ -330,7 +330,7 @@ describe("a frame that was damaged on its way", () => {
     expect(other.link.status).toMatchObject({ code: Status.UNAVAILABLE });
   });
 
-  test("is no command, whatever it says", () => {
+  test("is never proposed as a command", () => {
     const { clock, channel, forwarded, damagedFrames } = peerPort();
     const ends: CallStatus[] = [];
     const body = damaged(encodeForward(7, Buffer.from("batch")));
@@ -341,7 +341,7 @@ describe("a frame that was damaged on its way", () => {
     expect(ends).toMatchObject([{ code: Status.UNAVAILABLE, mayHaveReachedServer: true }]);
   });
 
-  test("of who was removed is not even counted: he is refused before", () => {
+  test("from a removed member is not counted, because the member is rejected first", () => {
     const { clock, channel, damagedFrames } = peerPort();
     const metadata = { ...IDENTITY, [PeerHeader.from]: "9" };
     channel.unary(PeerPath.checkpoints, Buffer.from("?"), { metadata }, () => {});
@@ -361,13 +361,13 @@ describe("a forwarded batch", () => {
     return { ...port, status: answers[0] };
   };
 
-  test("meant for this leader's term is taken", () => {
+  test("for this leader's term is accepted", () => {
     const { status, forwarded } = forward(encodeForward(7, Buffer.from("batch")));
     expect(status).toMatchObject({ code: Status.OK });
     expect(forwarded).toEqual([{ data: "batch", term: 7 }]);
   });
 
-  test("meant for another term is refused: its sender may propose it again elsewhere", () => {
+  test("for another term is refused, so that its sender can propose it elsewhere", () => {
     const { status, forwarded } = forward(encodeForward(6, Buffer.from("batch")));
     expect(status).toMatchObject({ code: Status.FAILED_PRECONDITION });
     expect(forwarded).toEqual([]);
@@ -378,7 +378,7 @@ describe("a forwarded batch", () => {
   });
 });
 
-describe("a follower's question about a lease", () => {
+describe("a follower's lease request", () => {
   const ask = (path: string, id: bigint, count: number) => {
     const { clock, channel } = peerPort();
     const answers: (number[] | number | null)[] = [];
@@ -389,21 +389,21 @@ describe("a follower's question about a lease", () => {
     return answers;
   };
 
-  test("is answered with the TTL renewed, 0 for a lease that is not there", () => {
+  test("returns the renewed TTL, or 0 for a missing lease", () => {
     expect(ask(PeerPath.leaseRenew, 5n, 1)).toEqual([[60]]);
     expect(ask(PeerPath.leaseRenew, -1n, 1)).toEqual([[0]]);
   });
 
-  test("is refused by a member that does not lead", () => {
+  test("is refused by a member that is not the leader", () => {
     expect(ask(PeerPath.leaseRenew, 6n, 1)).toEqual([Status.FAILED_PRECONDITION]);
   });
 
-  test("is answered with the time left and granted", () => {
+  test("returns the remaining and granted TTL", () => {
     expect(ask(PeerPath.leaseRemaining, 5n, 2)).toEqual([[12, 60]]);
   });
 });
 
-describe("a question about the state", () => {
+describe("a state request", () => {
   const ask = (path: string, body: Uint8Array) => {
     const { clock, channel, confirmed } = peerPort();
     const answers: [number, Uint8Array | null, readonly number[]][] = [];
@@ -414,7 +414,7 @@ describe("a question about the state", () => {
     return answers[0] ?? [-1, null, confirmed];
   };
 
-  test("is answered with the digests at the indexes remembered, and where the state was copied", () => {
+  test("returns the remembered digests, and the index at which the state was copied", () => {
     const [code, body, confirmed] = ask(PeerPath.checkpoints, NO_MORE);
     expect(code).toBe(Status.OK);
     expect(decodeStateReport(body ?? NO_MORE)).toEqual(STATE_REPORT);
@@ -423,12 +423,12 @@ describe("a question about the state", () => {
     expect(confirmed).toEqual([]);
   });
 
-  test("may say that the state was right", () => {
+  test("can confirm the state", () => {
     const [code, , confirmed] = ask(PeerPath.checkpoints, encodeNumbers(117));
     expect([code, confirmed]).toEqual([Status.OK, [117]]);
   });
 
-  test("a state that this member does not hold, or not yet, is not sent; a malformed index is refused", () => {
+  test("is refused for an index that this member has not reached, or a malformed one", () => {
     expect(ask(PeerPath.stateWanted, encodeNumbers(40))[0]).toBe(Status.OK);
     expect(ask(PeerPath.stateWanted, encodeNumbers(41))[0]).toBe(Status.FAILED_PRECONDITION);
     expect(ask(PeerPath.stateWanted, NO_MORE)[0]).toBe(Status.INVALID_ARGUMENT);

@@ -44,7 +44,7 @@ export interface LinkCaller {
 }
 
 /** The parts of a member that serve peer requests. */
-interface AskedMember {
+interface PeerServiceMember {
   readonly id: MemberId;
   readonly clusterId: bigint;
   readonly peers: {
@@ -59,13 +59,13 @@ interface AskedMember {
     onLink(from: MemberId, caller: LinkCaller): void;
     onMessage(message: Message): void;
     /** Resolves with null if the caller may take part, otherwise with the reason. Rejects if its start cannot be recorded. */
-    judge(
+    checkIntroduction(
       from: MemberId,
       request: IntroductionRequest,
       batchVersion: number,
     ): Promise<string | null>;
     /** For a caller of another cluster: why it must stop, or null. */
-    judgeOutsider(
+    checkOutsider(
       from: MemberId,
       peerUrls: readonly string[],
       request: IntroductionRequest,
@@ -123,14 +123,14 @@ interface Refusal {
   readonly reason: string;
 }
 
-const TWO_WAYS_IN =
+const CLUSTER_MISMATCH_REMEDY =
   "start all members of a new cluster with the same --initial-cluster, and after a restore from the same backup file; to join an existing cluster, add the member there first, then start it with --initial-cluster-state existing and an empty data directory";
 
 const NOTHING = sealFrame(new Uint8Array(0));
 const DAMAGED_TEXT = "the frame was damaged in transit";
 
 /** Registers the methods that members call on each other. */
-export function registerPeerService(server: RpcServer, member: AskedMember): void {
+export function registerPeerService(server: RpcServer, member: PeerServiceMember): void {
   const { peers, consensus, leases, health, membership } = member;
   const identify = (metadata: Metadata): MemberId | Refusal => identifyPeer(metadata, member);
   const stream = (
@@ -232,7 +232,7 @@ export function registerPeerService(server: RpcServer, member: AskedMember): voi
 }
 
 /** @returns the caller's id, or why it is not served. */
-function identifyPeer(metadata: Metadata, member: AskedMember): MemberId | Refusal {
+function identifyPeer(metadata: Metadata, member: PeerServiceMember): MemberId | Refusal {
   const denied = (reason: string): Refusal => ({ code: Status.PERMISSION_DENIED, reason });
   const from = parseId(metadata.get(PeerHeader.from));
   if (from === null || from === 0n) return denied("the caller sent no member id");
@@ -244,7 +244,7 @@ function identifyPeer(metadata: Metadata, member: AskedMember): MemberId | Refus
   }
   if (parseId(metadata.get(PeerHeader.clusterId)) !== member.clusterId) {
     return denied(
-      `cluster ID mismatch: ${callerText(from, metadata)} belongs to cluster ${metadata.get(PeerHeader.clusterId)}, but ${ownText(member)} belongs to ${formatId(member.clusterId)}: ${TWO_WAYS_IN}`,
+      `cluster ID mismatch: ${callerText(from, metadata)} belongs to cluster ${metadata.get(PeerHeader.clusterId)}, but ${ownText(member)} belongs to ${formatId(member.clusterId)}: ${CLUSTER_MISMATCH_REMEDY}`,
     );
   }
   // Checked before the target id, because every member that the caller knew may have been replaced too.
@@ -265,7 +265,7 @@ function callerText(from: MemberId, metadata: Metadata): string {
   return urls.length === 0 ? formatId(from) : `${formatId(from)} at ${urls.join()}`;
 }
 
-function ownText({ id, membership }: AskedMember): string {
+function ownText({ id, membership }: PeerServiceMember): string {
   const { name, peerUrls } = membership.describe().members.find((member) => member.id === id) ?? {};
   return name ? `${formatId(id)} (${name} at ${peerUrls?.join()})` : formatId(id);
 }
@@ -289,14 +289,14 @@ function introduce(
   call: UnaryCall,
   body: Uint8Array,
   from: MemberId,
-  peers: AskedMember["peers"],
+  peers: PeerServiceMember["peers"],
 ): void {
   const request = decodeIntroductionRequest(body);
   if (request === null) {
     call.fail(Status.INVALID_ARGUMENT, "malformed introduction");
     return;
   }
-  peers.judge(from, request, statedBatchVersion(call.metadata)).then(
+  peers.checkIntroduction(from, request, statedBatchVersion(call.metadata)).then(
     (refusal) => {
       if (refusal === null) {
         call.reply(sealFrame(encodeIntroductionAnswer(peers.removedMembers())));
@@ -312,13 +312,13 @@ function introduce(
 function outsiderRefusal(
   { metadata }: UnaryCall,
   frame: Uint8Array,
-  { clusterId, peers }: AskedMember,
+  { clusterId, peers }: PeerServiceMember,
 ): string | null {
   const from = parseId(metadata.get(PeerHeader.from));
   if (from === null || parseId(metadata.get(PeerHeader.clusterId)) === clusterId) return null;
   const body = openFrame(frame);
   const request = body && decodeIntroductionRequest(body);
-  return request && peers.judgeOutsider(from, peerUrlsOf(metadata), request);
+  return request && peers.checkOutsider(from, peerUrlsOf(metadata), request);
 }
 
 /** Refuses an introduction, which stops the caller. */
@@ -376,7 +376,7 @@ export function openingFrames(
 function linkHandler(
   stream: ServerStream,
   from: MemberId,
-  { id, peers }: AskedMember,
+  { id, peers }: PeerServiceMember,
 ): ServerStreamHandler {
   const { openLinks, logger } = peers;
   openLinks.add(stream, from);

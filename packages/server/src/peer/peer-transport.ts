@@ -57,14 +57,14 @@ interface Peer {
   /** The URLs that are dialed. */
   readonly peerUrls: readonly string[];
   /** The URLs in the local log; null if the log does not contain this member yet. */
-  readonly toldUrls: readonly string[] | null;
+  readonly loggedUrls: readonly string[] | null;
 }
 
 /** How long a restart or a brief network outage may take. Milliseconds. */
 const RESTART_MS_MAX = 10_000;
 
 /** Maximum number of links to peers that are not yet in the local log. */
-const GUESTS_MAX = 16;
+const UNKNOWN_PEERS_MAX = 16;
 
 /** This member's links to all the others. */
 export class PeerTransport {
@@ -88,23 +88,23 @@ export class PeerTransport {
     }
     for (const [id, peer] of this.#peers) {
       const isKnown = peerUrlsById.has(id);
-      if (isKnown || (peer.toldUrls === null && !removed.has(id))) continue;
+      if (isKnown || (peer.loggedUrls === null && !removed.has(id))) continue;
       this.#peers.delete(id);
       closePeer(peer);
     }
   }
 
-  #setPeer(id: MemberId, toldUrls: readonly string[]): void {
+  #setPeer(id: MemberId, loggedUrls: readonly string[]): void {
     const peer = this.#peers.get(id);
     if (peer === undefined) {
-      this.#peers.set(id, this.#connect(id, toldUrls, toldUrls));
+      this.#peers.set(id, this.#connect(id, loggedUrls, loggedUrls));
       return;
     }
-    const isMoved = peer.toldUrls !== null && !sameUrls(peer.toldUrls, toldUrls);
-    if (isMoved && !sameUrls(peer.peerUrls, toldUrls)) {
+    const isMoved = peer.loggedUrls !== null && !sameUrls(peer.loggedUrls, loggedUrls);
+    if (isMoved && !sameUrls(peer.peerUrls, loggedUrls)) {
       closePeer(peer);
-      this.#peers.set(id, this.#connect(id, toldUrls, toldUrls));
-    } else this.#peers.set(id, { ...peer, toldUrls });
+      this.#peers.set(id, this.#connect(id, loggedUrls, loggedUrls));
+    } else this.#peers.set(id, { ...peer, loggedUrls });
   }
 
   /**
@@ -115,15 +115,16 @@ export class PeerTransport {
     const peer = this.#peers.get(id);
     if (peer?.link.isOpen === true || peerUrls.length === 0) return;
     if (peer === undefined) {
-      const guests = [...this.#peers.values()].filter(({ toldUrls }) => toldUrls === null);
-      if (guests.length < GUESTS_MAX) this.#peers.set(id, this.#connect(id, peerUrls, null));
+      const unknown = [...this.#peers.values()].filter(({ loggedUrls }) => loggedUrls === null);
+      if (unknown.length < UNKNOWN_PEERS_MAX)
+        this.#peers.set(id, this.#connect(id, peerUrls, null));
     } else if (!sameUrls(peer.peerUrls, peerUrls)) {
       closePeer(peer);
-      this.#peers.set(id, this.#connect(id, peerUrls, peer.toldUrls));
+      this.#peers.set(id, this.#connect(id, peerUrls, peer.loggedUrls));
     }
   }
 
-  #connect(to: MemberId, peerUrls: readonly string[], toldUrls: readonly string[] | null): Peer {
+  #connect(to: MemberId, peerUrls: readonly string[], loggedUrls: readonly string[] | null): Peer {
     const { clock, logger, onUnreachable, onGone, onRemoved } = this.#o;
     const caller = this.#o.dial(to, peerUrls, () => onGone(to));
     const identity = this.#identity(to);
@@ -131,7 +132,7 @@ export class PeerTransport {
     const traffic = this.#o.traffic.of(to);
     const reports = { onUnreachable, onRemoved };
     const options = { to, describe, caller, identity, clock, logger, traffic, ...reports };
-    return { caller, link: new PeerLink(options), identity, peerUrls, toldUrls };
+    return { caller, link: new PeerLink(options), identity, peerUrls, loggedUrls };
   }
 
   /** When the link to a member opened; null while it is closed. */
@@ -146,7 +147,7 @@ export class PeerTransport {
   }
 
   /** Why a member is unreachable, or null if its link is open. */
-  troubleOf(id: MemberId): string | null {
+  failureOf(id: MemberId): string | null {
     const peer = this.#peers.get(id);
     if (peer?.link.isOpen === true) return null;
     const failures = peer?.caller.endpoints?.flatMap(({ failure }) => failure ?? []) ?? [];

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { type DialResult, parseTarget, socketDial } from "@conclave/rpc";
 import { expect, test } from "vitest";
-import { tellingRefusals } from "./refusal-dial.ts";
+import { reportingRefusals } from "./refusal-dial.ts";
 
 /** What becomes of one attempt to connect to `endpoint`. */
 function attempt(endpoint: string, onRefused: () => void): Promise<string> {
@@ -14,11 +14,11 @@ function attempt(endpoint: string, onRefused: () => void): Promise<string> {
       },
       onFailed: (reason) => resolve(reason),
     };
-    tellingRefusals(socketDial(undefined), onRefused)(parseTarget(endpoint), result);
+    reportingRefusals(socketDial(undefined), onRefused)(parseTarget(endpoint), result);
   });
 }
 
-test("a port that nobody listens at any more is told of, one that somebody listens at is not", async () => {
+test("a closed port is reported, and an open one is not", async () => {
   const listener = createServer((socket) => socket.on("error", () => {}));
   listener.listen(0, "127.0.0.1");
   await once(listener, "listening");
@@ -36,7 +36,7 @@ test("a port that nobody listens at any more is told of, one that somebody liste
   expect(refusals).toBe(1);
 });
 
-test("a name that leads nowhere is no refusal: its host has said nothing", async () => {
+test("an unresolvable name is not a refusal", async () => {
   let refusals = 0;
   await attempt("no-such-host.invalid:2380", () => {
     refusals += 1;

@@ -4,7 +4,7 @@ import type { PeerTraffics } from "./peer-traffic.ts";
 import type { PeerTransport } from "./peer-transport.ts";
 
 /** Interval between pings to a peer. Milliseconds. */
-const ASKED_EVERY_MS = 5_000;
+const PING_INTERVAL_MS = 5_000;
 
 const NOTHING = new Uint8Array(0);
 
@@ -13,7 +13,7 @@ export class RoundTrips {
   readonly #links: Pick<PeerTransport, "connected" | "call">;
   readonly #traffic: PeerTraffics;
   readonly #clock: Clock;
-  #askedMs = Number.NEGATIVE_INFINITY;
+  #pingedMs = Number.NEGATIVE_INFINITY;
 
   constructor(
     links: Pick<PeerTransport, "connected" | "call">,
@@ -27,8 +27,8 @@ export class RoundTrips {
 
   /** Called at every heartbeat interval. */
   onTick(nowMs: number): void {
-    if (nowMs - this.#askedMs < ASKED_EVERY_MS) return;
-    this.#askedMs = nowMs;
+    if (nowMs - this.#pingedMs < PING_INTERVAL_MS) return;
+    this.#pingedMs = nowMs;
     for (const peer of this.#links.connected) {
       const startedMs = this.#clock.nowMs();
       this.#links.call(peer, PeerPath.ping, NOTHING, ({ code }) => {

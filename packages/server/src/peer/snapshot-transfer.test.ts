@@ -97,14 +97,14 @@ describe("frames of a snapshot", () => {
     ["last", Buffer.from("v")],
   ];
 
-  test("give back every record, in order", () => {
+  test("return every record, in order", () => {
     const decoded = [...encodeRecords(records)].flatMap((frame) => [...decodeRecords(frame)]);
     expect(decoded.map(([key, value]) => [key, Buffer.from(value)])).toEqual(
       records.map(([key, value]) => [key, Buffer.from(value)]),
     );
   });
 
-  test("that are cut short are refused, wherever the cut is", () => {
+  test("are refused if truncated at any offset", () => {
     const frame = [...encodeRecords(records.slice(0, 2))][0]!;
     for (let length = 1; length < frame.length; length += 1) {
       let read: unknown[] = [];
@@ -119,7 +119,7 @@ describe("frames of a snapshot", () => {
   });
 });
 
-test("a snapshot arrives whole, the core is asked with what is really in it, and only a commit makes it the state", async () => {
+test("a complete snapshot is offered to the core with its actual index, and only a commit installs it", async () => {
   const { clock, follower, receiver, sender, stepped, reports } = await twoMembers(3_000);
   sender.send(2n, wish(40));
   await until(clock, () => reports.length > 0);
@@ -133,7 +133,7 @@ test("a snapshot arrives whole, the core is asked with what is really in it, and
   }
 });
 
-test("a second snapshot comes after one that consensus counts on, and does not sweep it away", async () => {
+test("a second snapshot waits for one that Raft has accepted, and does not discard it", async () => {
   const { clock, leader, follower, receiver, sender, reports } = await twoMembers(10);
   sender.send(2n, wish(40));
   await until(clock, () => reports.length === 1);
@@ -165,7 +165,7 @@ test("a connection that breaks midway is reported as a failure, and the next att
   expect(follower.store.appliedIndex).toBe(0);
 });
 
-test("a snapshot that is wanted while the member receives a state is reported as failed, and the next attempt succeeds", async () => {
+test("a snapshot that is requested while the member receives a state is reported as failed, and the next attempt succeeds", async () => {
   const { clock, sender, reports } = await twoMembers(10);
   expect(sender.sendState(2n)).toBe(true);
   sender.send(2n, wish(40));
@@ -185,7 +185,7 @@ test("a snapshot that is not newer than the state is refused", async () => {
   expect(stepped).toEqual([]);
 });
 
-test("a stream that begins with anything but its message is refused, and harms nothing", async () => {
+test("a stream that does not begin with an install-snapshot message is refused without harm", async () => {
   const { clock, channel, stepped } = await twoMembers(1);
   const codes: number[] = [];
   for (const first of [Buffer.from("nonsense"), encodeMessage({ ...wish(50), from: 3n })]) {

@@ -54,7 +54,7 @@ export class SnapshotReceiver {
   }
 
   accept(from: MemberId, stream: ServerStream): ServerStreamHandler {
-    return new Reception(stream, from, this.#o, {
+    return new IncomingSnapshot(stream, from, this.#o, {
       isRepair: false,
       onReceived: (install, message) => {
         if (this.#o.offer(message)) {
@@ -77,7 +77,7 @@ export class SnapshotReceiver {
       if (awaited !== null) awaited.onState(state);
       else if (!(state instanceof Error)) state.abort().catch(() => {});
     };
-    return new Reception(stream, from, this.#o, {
+    return new IncomingSnapshot(stream, from, this.#o, {
       isRepair: true,
       onProgress: () => this.#awaited?.onProgress(),
       onReceived: answer,
@@ -96,7 +96,7 @@ export class SnapshotReceiver {
   }
 }
 
-interface ReceptionPurpose {
+interface IncomingSnapshotHooks {
   /** The current state is damaged, so a snapshot at the same index is accepted too. */
   readonly isRepair: boolean;
   readonly onProgress?: () => void;
@@ -105,11 +105,11 @@ interface ReceptionPurpose {
 }
 
 /** One stream of a snapshot. Frames wait in order while the store opens or is full. */
-class Reception implements ServerStreamHandler {
+class IncomingSnapshot implements ServerStreamHandler {
   readonly #stream: ServerStream;
   readonly #from: MemberId;
   readonly #o: SnapshotReceiverOptions;
-  readonly #purpose: ReceptionPurpose;
+  readonly #hooks: IncomingSnapshotHooks;
   #message: Message | null = null;
   #install: StateInstall | null = null;
   /** Serializes the processing of the stream. */
@@ -120,12 +120,12 @@ class Reception implements ServerStreamHandler {
     stream: ServerStream,
     from: MemberId,
     options: SnapshotReceiverOptions,
-    purpose: ReceptionPurpose,
+    hooks: IncomingSnapshotHooks,
   ) {
     this.#stream = stream;
     this.#from = from;
     this.#o = options;
-    this.#purpose = purpose;
+    this.#hooks = hooks;
   }
 
   onMessage(bytes: Uint8Array, isOwned: boolean): void {
@@ -146,7 +146,7 @@ class Reception implements ServerStreamHandler {
       if (!this.#install.isReceiving) throw new Error("a newer snapshot has replaced this one");
       this.#isOver = true;
       this.#stream.end(Status.OK);
-      this.#purpose.onReceived(this.#install, this.#message);
+      this.#hooks.onReceived(this.#install, this.#message);
     });
   }
 
@@ -164,7 +164,7 @@ class Reception implements ServerStreamHandler {
       throw new Error("the install-snapshot message names another sender or receiver");
     }
     const { index } = message.snapshot;
-    const { isRepair } = this.#purpose;
+    const { isRepair } = this.#hooks;
     const { appliedIndex } = this.#o.storage.store;
     const isOld = isRepair ? index < appliedIndex : index <= appliedIndex;
     if (isOld) throw new Error("the snapshot is older than this member's state");
@@ -177,7 +177,7 @@ class Reception implements ServerStreamHandler {
     const install = this.#install;
     if (install === null) throw new Error("received records before the install-snapshot message");
     for (const [key, value] of decodeRecords(frame)) install.put(key, value);
-    this.#purpose.onProgress?.();
+    this.#hooks.onProgress?.();
     if (install.isFull) await new Promise<void>((resolve) => install.whenBelowLimit(resolve));
   }
 
@@ -199,7 +199,7 @@ class Reception implements ServerStreamHandler {
     this.#install = null;
     // A newer one may have replaced it already.
     install?.abort().catch(() => {});
-    this.#purpose.onFailed?.(new Error(reason));
+    this.#hooks.onFailed?.(new Error(reason));
   }
 }
 
@@ -226,7 +226,7 @@ export class SnapshotSender {
   }
 
   /** Handles the core's request for a snapshot. Always reports the outcome, because the core sends `to` nothing else until then. */
-  send(to: MemberId, wish: Message): void {
+  send(to: MemberId, request: Message): void {
     const report = (isStored: boolean): void => {
       this.#o.raft.reportSnapshot(to, isStored);
       this.#o.onReported();
@@ -240,7 +240,7 @@ export class SnapshotSender {
       this.#sending.delete(to);
       report(isStored);
     };
-    this.#transfer(to, PeerPath.snapshot, wish.term).then(done, (error: unknown) => {
+    this.#transfer(to, PeerPath.snapshot, request.term).then(done, (error: unknown) => {
       const reason = error instanceof Error ? error.message : String(error);
       this.#o.logger.warn("failed to send a snapshot", { peer: formatId(to), reason });
       done(false);

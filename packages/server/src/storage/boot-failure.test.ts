@@ -40,7 +40,7 @@ async function madeBy(seed: number): Promise<DiskImage> {
 }
 
 // A start on such a disk once waited for ever, for what was written was never reported as durable.
-describe("a disk that fails at any moment of a start ends it with the disk's own word, and a start on the mended disk finds everything", () => {
+describe("a disk failure at any point of a start is reported with the disk's error, and the next start on a working disk finds all data", () => {
   test.each([
     { what: "an empty directory", make: async () => new DiskImage({ tracksDurability: true }) },
     ...[1, 2, 3].map((seed) => ({ what: `one with data (${seed})`, make: () => madeBy(seed) })),

@@ -10,7 +10,7 @@ const BOOT_NAMES = ["boots-1", "boots-2"] as const;
  * Earlier starts that a record lists. A supervisor restarts a rejected member repeatedly, and these restarts must not make an old copy look
  * newer than its original. Count.
  */
-const STARTS_REMEMBERED = 1_000;
+const EARLIER_STARTS_MAX = 1_000;
 
 /** One start of a data directory, as recorded by peers. */
 export interface KnownBoot {
@@ -44,7 +44,7 @@ export async function recordBoot(
     directory,
     boots: (before?.boots ?? 0) + 1,
     nonce: draw(),
-    earlier: earlier.slice(0, STARTS_REMEMBERED),
+    earlier: earlier.slice(0, EARLIER_STARTS_MAX),
   };
   for (const name of BOOT_NAMES) {
     await writeSmallFile(disk, memberPath, name, `${JSON.stringify(recordFields(record))}\n`);
@@ -103,7 +103,7 @@ export function recordOf(value: unknown): BootRecord | null {
   const boot = bootOf(value);
   if (boot === null) return null;
   const { earlier }: Record<string, unknown> = { ...(value as object) };
-  if (!Array.isArray(earlier) || earlier.length > STARTS_REMEMBERED) return null;
+  if (!Array.isArray(earlier) || earlier.length > EARLIER_STARTS_MAX) return null;
   if (!earlier.every(isHex)) return null;
   return { ...boot, earlier: earlier.map((nonce) => BigInt(`0x${nonce}`)) };
 }

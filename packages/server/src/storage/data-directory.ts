@@ -157,11 +157,11 @@ export async function findDirectoryProblem(
 const NOTES = ["fixtures", "member_id", "new_member_envs"];
 
 /** Also ignores entries that volumes create, such as `lost+found`, `.volume` and `.snapshot`. */
-export const isNoData = (name: string): boolean =>
+export const isIgnoredEntry = (name: string): boolean =>
   name === "lost+found" || name.startsWith(".") || NOTES.includes(name);
 
 async function checkOurs(disk: Disk, path: string): Promise<void> {
-  const names = (await disk.list(path)).filter((name) => !isNoData(name));
+  const names = (await disk.list(path)).filter((name) => !isIgnoredEntry(name));
   if (names.length === 0) return;
   const inMember = names.includes(MEMBER) ? await disk.list(`${path}/${MEMBER}`) : [];
   if (inMember.includes(IDENTITY_NAME)) return;

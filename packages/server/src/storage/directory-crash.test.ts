@@ -95,7 +95,7 @@ async function cutWhileBooting(image: DiskImage, cut: Cut, prng: Prng): Promise<
   }
 }
 
-describe("after a power cut at any moment a data directory boots with all that it promised", () => {
+describe("after a power failure at any moment, a data directory starts with all acknowledged data", () => {
   test.each(testSeeds(1, SEEDS))(
     "CONCLAVE_SEED=%i",
     async (seed) => {
@@ -126,7 +126,7 @@ describe("after a power cut at any moment a data directory boots with all that i
   });
 });
 
-test("the runs whose crashes are tried do all that a member does to its directory", async () => {
+test("the crash tests cover every operation of a member on its directory", async () => {
   const steps = new Set<string>();
   const types = new Set<string>();
   const names = new Set<string>();

@@ -122,7 +122,7 @@ function print(what: string, counts: ReadonlyMap<string, number>): void {
   printCounts("flips", `whole data directories, a member ${what}`, Object.fromEntries(counts));
 }
 
-test(`any bit of a data directory flipped: with peers it boots, knows what it voted and what it lacks (${FLIPS} flips)`, async () => {
+test(`after any bit flip in a data directory, a member with peers starts and knows its vote and its lost entries (${FLIPS} flips)`, async () => {
   const origin = await usedDirectory(PEERS);
   const counts = new Map<string, number>();
   for await (const { path, where } of flips(origin, testSeed(4))) {
@@ -133,7 +133,7 @@ test(`any bit of a data directory flipped: with peers it boots, knows what it vo
   expect(counts.get("repaired by peers")).toBeGreaterThan(FLIPS / 10);
 }, 240_000);
 
-test(`any bit of a data directory flipped: alone it refuses with the file, or nothing is missing (${FLIPS} flips)`, async () => {
+test(`after any bit flip in a data directory, a single member fails with the file name or loses nothing (${FLIPS} flips)`, async () => {
   const alone = PEERS.slice(0, 1);
   const origin = await usedDirectory(alone);
   const counts = new Map<string, number>();

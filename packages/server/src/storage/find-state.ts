@@ -6,14 +6,14 @@ import type { Disk } from "./disk/disk.ts";
 import { DataDirectoryError, errorCode, StateCorruption, textOf } from "./disk/errors.ts";
 import { nodeDisk } from "./disk/node-disk.ts";
 import { segmentNames } from "./log/wal-replay.ts";
-import type { StateBeside, StorageOptions } from "./open-log.ts";
+import type { StateSummary, StorageOptions } from "./open-log.ts";
 import { isCorruption, levelDatabases } from "./state/level-database.ts";
 import { LevelStore } from "./state/level-store.ts";
 import type { StateGenerations, StatePointer } from "./state/state-generations.ts";
 import type { DurableStateStore } from "./state/state-store.ts";
 
 /** The state found in a data directory. */
-export interface FoundState extends StateBeside {
+export interface FoundState extends StateSummary {
   readonly pointer: StatePointer;
   /** Null if it is damaged. */
   readonly store: LevelStore | null;
@@ -37,7 +37,7 @@ export async function findState(
   await generations.removeOthers(generation);
   const path = generations.pathOf(generation);
   try {
-    await checkSound(path, options);
+    await checkIntact(path, options);
     const store = await openState(path, options);
     const { appliedIndex } = store;
     const members = await membersOfState(store, founders);
@@ -93,7 +93,7 @@ async function readPointer(
 }
 
 /** Runs before LevelDB opens the files, because it would rewrite damaged data as valid. @throws StateCorruption */
-async function checkSound(path: string, options: StorageOptions): Promise<void> {
+async function checkIntact(path: string, options: StorageOptions): Promise<void> {
   const { databases = levelDatabases } = options;
   const damage = await databases.findDamage(path);
   if (damage === null) return databases.removeLeftovers(path);

@@ -16,7 +16,7 @@ test.each([
       await cp(`${path}-before`, path, { recursive: true });
     },
   ],
-])("a member whose data directory was %s ends, and acknowledges nothing more", async (_, lose) => {
+])("a member whose data directory was %s stops, and acknowledges nothing more", async (_, lose) => {
   const dataDirectory = join(await temporaryDirectory(), "data");
   const { call, server } = await runningMember({ dataDirectory });
   await call(KV.Put, put);

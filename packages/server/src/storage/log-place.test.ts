@@ -21,7 +21,7 @@ const writeLog = async (at: string): Promise<void> => {
   await writeFile(join(at, segmentName(1, 1)), "");
 };
 
-test("a new member's log lies where it is told to be, and stays there", async () => {
+test("a new member's log is created in the configured directory, and stays there", async () => {
   await placeLog(path, fast);
   expect(await readlink(path)).toBe(fast);
   await writeLog(fast);
@@ -29,7 +29,7 @@ test("a new member's log lies where it is told to be, and stays there", async ()
   expect(await readlink(path)).toBe(fast);
 });
 
-test("a log that is elsewhere is not left behind: it is moved first", async () => {
+test("a log in another directory must be moved first", async () => {
   await writeLog(path);
   await expect(placeLog(path, fast)).rejects.toThrow(`move that directory to ${fast} first`);
   await rm(fast, { recursive: true });
@@ -44,7 +44,7 @@ test("a log that is elsewhere is not left behind: it is moved first", async () =
   expect(await readlink(path)).toBe(faster);
 });
 
-test("a log whose disk is not mounted is missed, not begun anew", async () => {
+test("a log on an unmounted disk is reported as missing, not recreated", async () => {
   await placeLog(path, fast);
   await rm(fast, { recursive: true });
   await expect(placeLog(path, join(directory, "new"))).rejects.toThrow(`the log is in ${fast}`);

@@ -1,6 +1,6 @@
 import { readlink, symlink, unlink } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
-import { isNoData, makeDirectories } from "./data-directory.ts";
+import { isIgnoredEntry, makeDirectories } from "./data-directory.ts";
 import { DataDirectoryError, errorCode } from "./disk/errors.ts";
 import { checkDirectoryAccess, nodeDisk } from "./disk/node-disk.ts";
 import { parseSegmentName } from "./log/wal-format.ts";
@@ -16,7 +16,7 @@ export async function placeLog(path: string, directory: string): Promise<void> {
   if (held === wanted) return;
   await makeDirectories(nodeDisk, wanted);
   await checkDirectoryAccess(wanted);
-  const names = (await nodeDisk.list(wanted)).filter((name) => !isNoData(name));
+  const names = (await nodeDisk.list(wanted)).filter((name) => !isIgnoredEntry(name));
   const hasLog = names.some((name) => parseSegmentName(name) !== null);
   if (held !== null && (!hasLog || (await exists(held)))) {
     const message = `the log is in ${held}: stop the member and move that directory to ${wanted} first`;

@@ -58,7 +58,7 @@ export interface RecoveredMember {
 }
 
 /** The facts about the state that are needed to open the log. */
-export interface StateBeside {
+export interface StateSummary {
   readonly appliedIndex: LogIndex;
   /** The snapshot from which the state was installed; null if it started empty. */
   readonly installed: SnapshotMark | null;
@@ -84,11 +84,11 @@ export async function openLog(
   disk: Disk,
   path: string,
   options: StorageOptions,
-  state: StateBeside,
+  state: StateSummary,
 ): Promise<OpenedLog> {
   const { appliedIndex, damage } = state;
   const wal = walOptions(options, state);
-  const opened = await openSoundLog(disk, path, options, wal, state);
+  const opened = await openOrSalvageLog(disk, path, options, wal, state);
   const fresh = isAsInstalled(state);
   const recovered =
     fresh === null ? opened.recovered : await finishInstall(opened.wal, opened.recovered, fresh);
@@ -106,18 +106,18 @@ export async function openLog(
     `${path} begins after index ${floorIndex}, but the state ends at index ${appliedIndex}`;
   const { voters, learners } = membersOfLog(recovered);
   if (!hasPeers(options, [...voters, ...learners])) {
-    throw new DataDirectoryError("DAMAGED", `${reason}${nextStepOf(options)}`);
+    throw new DataDirectoryError("DAMAGED", `${reason}${remedyOf(options)}`);
   }
   options.onRepair?.(
     `${reason}; this member discards its log and state, and receives both from the leader`,
   );
-  await Wal.beginAnew(disk, path, wal, contentWithoutState(recovered));
+  await Wal.replace(disk, path, wal, contentWithoutState(recovered));
   const again = await Wal.open(disk, path, { ...wal, durableIndex: 0 });
   return { wal: again.wal, recovered: { ...again.recovered, appliedIndex: 0 }, keepsState: false };
 }
 
 /** The remedy for the error message. For an offline command, other members may still have the lost data. */
-function nextStepOf({ isLastCopy = false }: StorageOptions): string {
+function remedyOf({ isLastCopy = false }: StorageOptions): string {
   const start = isLastCopy
     ? "if a majority of the other members is running, start this member, which then repairs itself; otherwise"
     : "no other member has a copy:";
@@ -142,7 +142,7 @@ export function membersOfLog({
   return floor?.membership ?? membershipOf([]);
 }
 
-function walOptions(options: StorageOptions, state: StateBeside): WalOptions {
+function walOptions(options: StorageOptions, state: StateSummary): WalOptions {
   const { clusterId, memberId } = options.identity;
   const { clock, onFatal, segmentBytes, schedule } = options;
   return {
@@ -158,24 +158,24 @@ function walOptions(options: StorageOptions, state: StateBeside): WalOptions {
 }
 
 /** @returns the installed snapshot if no entry has been applied since; otherwise null */
-function isAsInstalled({ installed, appliedIndex }: StateBeside): SnapshotMark | null {
+function isAsInstalled({ installed, appliedIndex }: StateSummary): SnapshotMark | null {
   return installed !== null && installed.index === appliedIndex ? installed : null;
 }
 
 /** Opens the log. A damaged log is salvaged first, if there are peers to supply the rest. */
-async function openSoundLog(
+async function openOrSalvageLog(
   disk: Disk,
   path: string,
   options: StorageOptions,
   wal: WalOptions,
-  state: StateBeside,
+  state: StateSummary,
 ): Promise<{ readonly wal: Wal; readonly recovered: WalRecovery }> {
   try {
     return await Wal.open(disk, path, wal);
   } catch (error) {
     if (!(error instanceof WalCorruption)) throw error;
     if (!hasPeers(options, state.members)) {
-      error.message += nextStepOf(options);
+      error.message += remedyOf(options);
       throw error;
     }
     const membership = membershipOf(options.identity.members.map(({ id }) => id));

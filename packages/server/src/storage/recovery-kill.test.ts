@@ -61,7 +61,7 @@ function runAndKill(program: string, directory: string, afterMs: number): Promis
   });
 }
 
-test("after kill -9, again and again, every acknowledged entry is there and the state is as of one index", async () => {
+test("after repeated kill -9, every acknowledged entry survives and the state matches a single index", async () => {
   const base = await temporaryDirectory();
   const program = await bundleWriter(base);
   const directory = join(base, "data");

@@ -62,7 +62,7 @@ const DAMAGES: readonly { readonly what: string; readonly to: (state: string) =>
   ];
 
 test.each(DAMAGES)(
-  "a state whose log is whole is made anew from it, even alone: $what",
+  "a damaged state is rebuilt from a complete log, even without peers: $what",
   async ({ to }) => {
     const path = await usedDirectory(1, 0);
     const state = join(path, "member", "state");
@@ -82,7 +82,7 @@ test.each(DAMAGES)(
 );
 
 test.each(DAMAGES)(
-  "a state whose log was released comes from the peers, and the vote is bound: $what",
+  "after the log was released, a damaged state is fetched from the peers and the vote is kept: $what",
   async ({ to }) => {
     const path = await usedDirectory(3, 10);
     await to(join(path, "member", "state"));
@@ -101,7 +101,7 @@ test.each(DAMAGES)(
 );
 
 test.each(DAMAGES)(
-  "alone, and with a released log, it is refused by name: $what",
+  "after the log was released, a single member with a damaged state fails to start: $what",
   async ({ to }) => {
     const path = await usedDirectory(1, 10);
     await to(join(path, "member", "state"));
@@ -109,7 +109,7 @@ test.each(DAMAGES)(
   },
 );
 
-test("so it is of a member whose peers were all removed: there is nobody to have it from", async () => {
+test("a member whose peers were all removed also fails to start", async () => {
   const path = await usedDirectory(3, 10);
   const left = membershipOf([0xa1n]);
   const storage = await openStorage(path, options(3));

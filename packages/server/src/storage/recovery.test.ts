@@ -55,8 +55,8 @@ async function allFiles(path: string): Promise<string[]> {
   return (await readdir(path, { recursive: true })).sort();
 }
 
-describe("log and state come back together", () => {
-  test("a new directory is made, for its owner only, and is found again", async () => {
+describe("log and state are recovered together", () => {
+  test("a new directory is created with owner-only permissions, and can be reopened", async () => {
     const path = join(await temporaryDirectory(), "made", "data");
     const storage = await openStorage(path, options());
     expect(storage.recovered).toEqual({
@@ -80,7 +80,7 @@ describe("log and state come back together", () => {
     await again.close();
   });
 
-  test("the entries from the floor on, and how far the state is", async () => {
+  test("with the entries after the floor, and the applied index", async () => {
     const path = await usedDirectory(30, 20);
     const storage = await openStorage(path, options());
     expect(storage.recovered).toMatchObject({
@@ -117,7 +117,7 @@ describe("log and state come back together", () => {
     await expectRefusal(path, "DAMAGED", /begins after index 25, but the state ends at index 20/);
   });
 
-  test("in memory the same parts work without a file", async () => {
+  test("in memory, without any file", async () => {
     const storage = await openVolatileStorage(options({ segmentBytes: 4096 }));
     await appendDurably(storage.wal, { reset: FOUNDING, entries: entries(1, 500) });
     await applyAll(storage, 400);
@@ -148,22 +148,22 @@ async function expectRefusal(
   expect((error as Error).message).not.toContain("\n");
 }
 
-describe("a directory that is not ours to use is refused in one line, and left as it was", () => {
-  test("somebody else's files", async () => {
+describe("an unusable directory is refused with a one-line error, and left unchanged", () => {
+  test("foreign files", async () => {
     const path = await temporaryDirectory();
     await writeFile(join(path, "thesis.tex"), "years of work");
     await expectRefusal(path, "FOREIGN", /is not empty and contains no Conclave data/);
     expect(await allFiles(path)).toEqual(["thesis.tex"]);
   });
 
-  test("but not for what volumes and start scripts of etcd keep in it", async () => {
+  test("except for the files of volumes and etcd's startup scripts", async () => {
     const path = await temporaryDirectory();
     for (const name of ["lost+found", "fixtures"]) await mkdir(join(path, name));
     await writeFile(join(path, "member_id"), "1234");
     await (await openStorage(path, options())).close();
   });
 
-  test("etcd's data, by name", async () => {
+  test("etcd's data, with a specific message", async () => {
     const path = await temporaryDirectory();
     await mkdir(join(path, "member", "snap"), { recursive: true });
     await mkdir(join(path, "member", "wal"));
@@ -173,7 +173,7 @@ describe("a directory that is not ours to use is refused in one line, and left a
     expect(await allFiles(path)).toEqual(before);
   });
 
-  test("another cluster's, another member's", async () => {
+  test("data of another cluster or member", async () => {
     const path = await usedDirectory(3, 2);
     const clusterId = 0xc2n;
     const memberId = 0xa2n;
@@ -188,7 +188,7 @@ describe("a directory that is not ours to use is refused in one line, and left a
     await storage.close();
   });
 
-  test("a newer version's", async () => {
+  test("data of a newer version", async () => {
     const path = await usedDirectory(3, 2);
     const identity = join(path, "member", "identity");
     const [text = ""] = (await readFile(identity, "utf8")).split(/^crc32/m);
@@ -196,14 +196,14 @@ describe("a directory that is not ours to use is refused in one line, and left a
     await expectRefusal(path, "NEWER_FORMAT", /written by a newer release \(format 2/);
   });
 
-  test("one whose identity cannot be read, and whose vote file does not name us", async () => {
+  test("an unreadable identity, if the vote file does not match", async () => {
     const path = await usedDirectory(3, 2);
     await writeFile(join(path, "member", "identity"), "{");
     await rm(join(path, "member", "wal", "vote"));
     await expectRefusal(path, "DAMAGED", /identity is damaged: checksum mismatch/);
   });
 
-  test("but one whose identity cannot be read is, if its vote file names us: it is written anew", async () => {
+  test("except for an unreadable identity with a matching vote file, which is rewritten", async () => {
     const path = await usedDirectory(3, 2);
     await writeFile(join(path, "member", "identity"), "{");
     const another = { ...IDENTITY, memberId: 0xa2n };
@@ -215,7 +215,7 @@ describe("a directory that is not ours to use is refused in one line, and left a
     expect(await identityOf(nodeDisk, path)).toEqual(IDENTITY);
   });
 
-  test("one that is in use", async () => {
+  test("a directory that is in use", async () => {
     const path = await temporaryDirectory();
     const storage = await openStorage(path, options());
     await expectRefusal(path, "LOCKED", /is in use by another process/);
@@ -224,7 +224,7 @@ describe("a directory that is not ours to use is refused in one line, and left a
     await again.close();
   });
 
-  test("one that cannot be written, or is no directory", async () => {
+  test("a path that is unwritable or not a directory", async () => {
     const path = await temporaryDirectory();
     const file = join(path, "file");
     await writeFile(file, "");
@@ -233,7 +233,7 @@ describe("a directory that is not ours to use is refused in one line, and left a
     await expectRefusal("/proc/none", "UNWRITABLE", /ENOENT|EACCES|EPERM/);
   });
 
-  test("but one whose first start was cut short is", async () => {
+  test("except after an interrupted first start", async () => {
     const path = await temporaryDirectory();
     await mkdir(join(path, "member", "lock"), { recursive: true });
     await writeFile(join(path, "member", "identity.tmp"), "{");
@@ -260,7 +260,7 @@ describe("installing a snapshot", () => {
     return install;
   }
 
-  test("the state is the new one at once, and the log continues after it", async () => {
+  test("switches to the new state immediately, and the log continues after it", async () => {
     const { path, storage } = await behind();
     const install = await receive(storage);
     expect(storage.store.get("new 1")).toBeUndefined();
@@ -280,7 +280,7 @@ describe("installing a snapshot", () => {
     await again.close();
   });
 
-  test("the state is another member's word until it is confirmed there or later, also after a restart", async () => {
+  test("leaves the state unconfirmed until it is confirmed at that index or later, across restarts", async () => {
     const { path, storage } = await behind();
     expect(storage.copiedAt).toBeNull();
     await (await receive(storage)).commit();
@@ -298,7 +298,7 @@ describe("installing a snapshot", () => {
     await last.close();
   });
 
-  test("one that is begun anew drops what was received before (H2, E22)", async () => {
+  test("a new install discards the data of an incomplete one", async () => {
     const { storage } = await behind();
     await receive(storage);
     const second = await storage.beginInstall(NEW);
@@ -309,7 +309,7 @@ describe("installing a snapshot", () => {
     await storage.close();
   });
 
-  test("one that consensus counts on is not swept away by the next that comes, but by the end of the member", async () => {
+  test("an accepted install is not discarded by the next one, only when the member stops", async () => {
     const { storage } = await behind();
     const install = await receive(storage);
     install.accept();
@@ -324,7 +324,7 @@ describe("installing a snapshot", () => {
     await refused;
   });
 
-  test("one that comes while another is put in place waits for that, and is not swept away by it (E22)", async () => {
+  test("an install that starts during a commit waits for it, and is not discarded by it", async () => {
     const { path, storage } = await behind();
     const committed = (await receive(storage)).commit();
     const begun = storage.beginInstall(mark(200, 6));
@@ -358,7 +358,7 @@ describe("installing a snapshot", () => {
     }
   });
 
-  test("a log that holds the snapshot's last entry keeps what follows it (H6)", async () => {
+  test("a log that contains the snapshot's last entry keeps the entries after it", async () => {
     const { path, storage } = await behind();
     const install = await storage.beginInstall(mark(25));
     install.put("new", Buffer.of(1));
@@ -373,7 +373,7 @@ describe("installing a snapshot", () => {
     await again.close();
   });
 
-  test("stopped at any step of the commit, the directory boots to the old state or the new, never a mix", async () => {
+  test("after a crash at any step of the commit, the directory has the old or the new state, never a mix", async () => {
     const outcomes = new Set<string>();
     for (let step = 0; ; step += 1) {
       const failing = stopAfter(Number.POSITIVE_INFINITY);

@@ -15,7 +15,7 @@ import { StateInstall } from "./state/state-install.ts";
 import { type DurableStateStore, SwitchableStore, VolatileStore } from "./state/state-store.ts";
 
 /** Identifies this directory and start, and those of the peers. */
-interface DirectoryMemory {
+interface BootHistory {
   readonly boot: BootRecord;
   readonly knownPeers: KnownPeersFile;
 }
@@ -25,7 +25,7 @@ export class MemberStorage {
   readonly wal: Wal;
   readonly store: DurableStateStore;
   readonly recovered: RecoveredMember;
-  readonly memory: DirectoryMemory;
+  readonly memory: BootHistory;
   readonly #store: SwitchableStore;
   readonly #place: StoragePlace;
   #install: StateInstall | null = null;
@@ -38,7 +38,7 @@ export class MemberStorage {
     store: DurableStateStore,
     recovered: RecoveredMember,
     place: StoragePlace,
-    memory: DirectoryMemory,
+    memory: BootHistory,
   ) {
     this.memory = memory;
     this.wal = wal;

@@ -122,7 +122,7 @@ function checkPromises(recovered: RecoveredMember, where: string): void {
 }
 
 describe("any bit of the log or the vote file flipped", () => {
-  test(`in a member with peers: nothing it promised is forgotten, and it boots (${FLIPS} flips)`, async () => {
+  test(`a member with peers starts, and keeps all its promises (${FLIPS} flips)`, async () => {
     const seed = testSeed(1);
     printReplayOnFailure(seed);
     const prng = seededPrng(seed);
@@ -150,7 +150,7 @@ describe("any bit of the log or the vote file flipped", () => {
     printCounts("flips", "log and vote file, with peers", { whole, repaired });
   }, 240_000);
 
-  test(`in a member alone: it refuses with file and offset, or nothing is missing (${FLIPS} flips)`, async () => {
+  test(`a single member fails with the file and offset, or loses nothing (${FLIPS} flips)`, async () => {
     const seed = testSeed(2);
     printReplayOnFailure(seed);
     const prng = seededPrng(seed);
@@ -180,7 +180,7 @@ describe("any bit of the log or the vote file flipped", () => {
   }, 240_000);
 });
 
-describe("what is certain of a damaged log", () => {
+describe("salvaging a damaged log", () => {
   /** Damages the log in its second segment, and does something else besides. */
   async function damaged(also: (image: DiskImage) => void = () => {}): Promise<DiskImage> {
     const image = imageOf(await record());
@@ -190,7 +190,7 @@ describe("what is certain of a damaged log", () => {
     return image;
   }
 
-  test("without a proven vote the member refuses by name, and changes nothing", async () => {
+  test("fails with a specific error and changes nothing if the vote is uncertain", async () => {
     for (const also of [
       (image: DiskImage) => flip(image, `${WAL_DIRECTORY}/${VOTE_NAME}`, 40, 0),
       (image: DiskImage) => flip(image, `${WAL_DIRECTORY}/${VOTE_NAME}`, 4096 + 40, 0),
@@ -205,7 +205,7 @@ describe("what is certain of a damaged log", () => {
     }
   });
 
-  test("with the newest segment missing nothing is known of its end but the term", async () => {
+  test("knows only the term of the log's end if the newest segment is missing", async () => {
     const image = imageOf(await record());
     const newest = filesOf(image)
       .filter((file) => file.path.endsWith(".wal"))
@@ -215,7 +215,7 @@ describe("what is certain of a damaged log", () => {
     expect(lostTail).toEqual({ term: 4, index: Number.MAX_SAFE_INTEGER });
   });
 
-  test("damaged once more before it recovered, it forgets nothing of the first time", async () => {
+  test("keeps the first lost tail if the log is damaged again before it has recovered", async () => {
     const image = await damaged();
     const first = await boot(image);
     expect(first.lostTail).toEqual(END);
@@ -228,7 +228,7 @@ describe("what is certain of a damaged log", () => {
     expect(lostTail).toEqual({ term: 4, index: Number.MAX_SAFE_INTEGER });
   });
 
-  test("the damaged segments are kept aside, those of the last damage", async () => {
+  test("keeps the damaged segments of the latest damage only", async () => {
     const image = await damaged();
     await boot(image);
     await boot(image);

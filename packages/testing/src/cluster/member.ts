@@ -18,11 +18,11 @@ import {
   type PeerCaller,
   type RecoveredMember,
   registerServices,
+  reportingRefusals,
   resolveServerConfig,
   type ServerConfig,
   StartupGate,
   silentLogger,
-  tellingRefusals,
   WalCorruption,
 } from "@conclave/server/simulation";
 import { forkPrng, IncarnationClock } from "./clock.ts";
@@ -386,7 +386,7 @@ export class SimulatedMember {
       snapshotCount: options.snapshotCount,
       logLimits: {
         cutBytes: 64 * 1024,
-        stretchBytes: 1024,
+        spanBytes: 1024,
         keptEntriesMax: options.keptEntriesMax,
         neededBytesMax: 8 * 1024,
         neededEntriesMax: 2 * options.keptEntriesMax,
@@ -431,7 +431,10 @@ export class SimulatedMember {
       clock,
       atTurnEnd: clockTurn(clock),
       prng: forkPrng(this.#prng),
-      dial: tellingRefusals(network.dialer(this.name, this.name, peer, `${peer}/peer`), onRefused),
+      dial: reportingRefusals(
+        network.dialer(this.name, this.name, peer, `${peer}/peer`),
+        onRefused,
+      ),
       connectTimeoutMs: 1_000,
       backoff: { initialMs: 50, maxMs: 500 },
     });

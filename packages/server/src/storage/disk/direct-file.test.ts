@@ -19,9 +19,9 @@ async function newFile(): Promise<Required<DiskFile>> {
   return (await nodeDisk.open(path, { create: true })) as Required<DiskFile>;
 }
 
-describe("a file of the log", () => {
+describe("a log file", () => {
   test.each(testSeeds(1, 4))(
-    "holds what was appended, and zeros behind it, over restarts, CONCLAVE_SEED=%i",
+    "contains the appended bytes followed by zeros, across restarts, CONCLAVE_SEED=%i",
     async (seed) => {
       const prng = seededPrng(seed);
       const path = join(await temporaryDirectory(), "log");
@@ -50,7 +50,7 @@ describe("a file of the log", () => {
   );
 
   test.skipIf(!hasDirectWrites)(
-    "passes the page cache once a write reached a new block (needs ext4 or XFS)",
+    "bypasses the page cache once a write has reached a new block (needs ext4 or XFS)",
     async () => {
       const cached = await newFile();
       const file = await DirectFile.over(cached);

@@ -34,7 +34,7 @@ function nextTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 
-test("small writes are made at once, large ones beside the loop", async () => {
+test("small writes are synchronous, and large ones use the thread pool", async () => {
   const clock = new VirtualClock();
   const watched = await watchedFile(clock);
   const writer = new DurableWriter(clock);
@@ -45,7 +45,7 @@ test("small writes are made at once, large ones beside the loop", async () => {
   expect(watched.ways).toEqual(["now", "pool", "now"]);
 });
 
-test("one write in a turn of the loop is made at once: what else comes in it shall gather", async () => {
+test("only one write per turn is synchronous, so that the others can form a group", async () => {
   const clock = new VirtualClock();
   const watched = await watchedFile(clock);
   const writer = new DurableWriter(clock);
@@ -69,7 +69,7 @@ async function stallsOf(
   return watched.ways.filter((way) => way === "now").length;
 }
 
-test("a disk that is slow stalls the loop ever less often", async () => {
+test("a slow disk stalls the loop less and less often", async () => {
   const clock = new VirtualClock();
   const watched = await watchedFile(clock);
   const writer = new DurableWriter(clock);
@@ -80,7 +80,7 @@ test("a disk that is slow stalls the loop ever less often", async () => {
 });
 
 // Threads of the pool wait for a processor: their writes say little of the disk.
-test("a disk that stalled once is written at once again after 64 writes, however long those took", async () => {
+test("after a single stall, writes are synchronous again after 64 writes, however long those took", async () => {
   const clock = new VirtualClock();
   const watched = await watchedFile(clock);
   const writer = new DurableWriter(clock);
@@ -97,7 +97,7 @@ test("a disk that stalled once is written at once again after 64 writes, however
   expect(await stallsOf(writer, watched, 64)).toBe(0);
 });
 
-test("a disk that is quick but for its outliers is written at once", async () => {
+test("writes stay synchronous on a fast disk with outliers", async () => {
   const clock = new VirtualClock();
   const watched = await watchedFile(clock);
   const writer = new DurableWriter(clock);
@@ -111,7 +111,7 @@ test("a disk that is quick but for its outliers is written at once", async () =>
   }
 });
 
-test("a disk that takes 6 ms for each write leaves the loop alone after a few", async () => {
+test("a disk that takes 6 ms per write moves to the thread pool after a few writes", async () => {
   const clock = new VirtualClock();
   const watched = await watchedFile(clock);
   const writer = new DurableWriter(clock);
@@ -120,7 +120,7 @@ test("a disk that takes 6 ms for each write leaves the loop alone after a few", 
   expect(await stallsOf(writer, watched, 1 + 128)).toBe(1);
 });
 
-test("a failure is reported on either way", async () => {
+test("failures of both synchronous and pooled writes are reported", async () => {
   const clock = new VirtualClock();
   const { file } = await watchedFile(clock);
   const writer = new DurableWriter(clock);

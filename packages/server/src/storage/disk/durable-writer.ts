@@ -14,7 +14,7 @@ const LAST_WRITE_SHARE = 1 / 16;
 const POOL_WRITES_MIN = 64;
 const POOL_WRITES_MAX = 4_096;
 /** Fast synchronous writes that reset this backoff. Count. */
-const QUICK_WRITES_TO_FORGIVE = 64;
+const FAST_WRITES_TO_RESET = 64;
 
 /**
  * Chooses between synchronous and pooled durable writes by measuring the disk. The median 400-byte write to a preallocated file takes 0.09
@@ -59,7 +59,7 @@ export class DurableWriter {
         done({ cause });
         return;
       }
-      this.#learnFrom(this.#clock.nowMs() - startedMs);
+      this.#recordDuration(this.#clock.nowMs() - startedMs);
       this.#isTurnUsed = true;
       setImmediate(() => {
         this.#isTurnUsed = false;
@@ -74,11 +74,11 @@ export class DurableWriter {
     );
   }
 
-  #learnFrom(elapsedMs: number): void {
+  #recordDuration(elapsedMs: number): void {
     this.#averageMs += (elapsedMs - this.#averageMs) * LAST_WRITE_SHARE;
     if (this.#averageMs <= WRITE_NOW_MS_MAX) {
       this.#quickWrites += 1;
-      if (this.#quickWrites >= QUICK_WRITES_TO_FORGIVE) this.#poolWritesNext = POOL_WRITES_MIN;
+      if (this.#quickWrites >= FAST_WRITES_TO_RESET) this.#poolWritesNext = POOL_WRITES_MIN;
       return;
     }
     this.#averageMs = WRITE_NOW_MS_MAX; // the next write on this thread decides

@@ -21,15 +21,15 @@ async function afterCrash(disk: MemoryDisk, mode: CrashMode, path = "/d/a") {
   return Buffer.from(await file.read(0, await file.size())).toString();
 }
 
-describe("after a power cut", () => {
-  test("synced bytes are there; what came later may be lost or kept", async () => {
+describe("after a power failure", () => {
+  test("synced bytes survive, and later ones may be lost or kept", async () => {
     const { disk, file } = await diskWithFile();
     await file.write(6, [Buffer.from(" not"), Buffer.from(" synced")]);
     expect(await afterCrash(disk, "nothing")).toBe("synced");
     expect(await afterCrash(disk, "everything")).toBe("synced not synced");
   });
 
-  test("each sector of an unsynced write goes its own way, and may be torn", async () => {
+  test("each sector of an unsynced write is kept or lost independently, and may be torn", async () => {
     const { disk, file } = await diskWithFile();
     await file.write(0, [Buffer.alloc(512 * 64, "x")]);
     const some = (await afterCrash(disk, "some")) ?? "";
@@ -52,7 +52,7 @@ describe("after a power cut", () => {
 });
 
 describe("faults", () => {
-  test("a hook may refuse an operation, or let only a part of a write through", async () => {
+  test("a hook can fail an operation, or cause a partial write", async () => {
     let mode: "fine" | "refuse" | "short" = "fine";
     const disk = new MemoryDisk({
       beforeOperation: (operation) => {

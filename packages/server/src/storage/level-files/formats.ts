@@ -78,10 +78,10 @@ function isBegin(type: number | undefined): boolean {
  * one was once complete.
  */
 function isTorn(bytes: Buffer, at: number, lastWrite: LastWrite): boolean {
-  const isWholeButForItsLength =
+  const hasOnlyWrongLength =
     at + HEADER_BYTES <= bytes.length &&
     maskedCrc32c(bytes, at + 6, bytes.length) === bytes.readUInt32LE(at);
-  if (isWholeButForItsLength) return false;
+  if (hasOnlyWrongLength) return false;
   const isLong = at + HEADER_BYTES <= bytes.length;
   const end = isLong ? at + HEADER_BYTES + bytes.readUInt16LE(at + 4) : bytes.length + 1;
   if (lastWrite === "cut-short" && end <= bytes.length) return false;

@@ -60,7 +60,7 @@ async function checkIsOfOneIndex(path: string, where: string): Promise<void> {
   await store.close();
 }
 
-test(`every bit flipped in a database is found before it is opened, or ends it at an earlier write (${FLIPS} flips)`, async () => {
+test(`every bit flip in a database is detected before opening, or truncates it to an earlier write (${FLIPS} flips)`, async () => {
   const prng = seededPrng(testSeed(3));
   const path = await usedDatabase();
   const image = new DiskImage({ tracksDurability: false });
@@ -110,7 +110,7 @@ test(`every bit flipped in a database is found before it is opened, or ends it a
   printCounts("flips", "LevelDB's files", { detected, "as a write cut short": torn });
 }, 120_000);
 
-test("a last write that lacks any of its pages was torn by a power cut, and an earlier one that does is damaged", async () => {
+test("a missing page means a torn write in the last write, and damage in an earlier one", async () => {
   const path = join(await temporaryDirectory(), "state-1");
   const store = await open(path);
   const ends: number[] = [];
@@ -144,7 +144,7 @@ test("a last write that lacks any of its pages was torn by a power cut, and an e
   }
 });
 
-test("a table or a MANIFEST that is missing, short or of another time is found", async () => {
+test("a missing, truncated or outdated table or MANIFEST is detected", async () => {
   const path = await usedDatabase();
   const disk = new MemoryDisk();
   await disk.makeDirectory(DIRECTORY);

@@ -84,7 +84,7 @@ function waitUntil(isSo: () => boolean): void {
 }
 
 test.each(testSeeds(1, 6))(
-  "the tables hold what LevelDB reads from them, whatever was written over, deleted and compacted (seed %i)",
+  "reading the tables matches LevelDB after any overwrites, deletions and compactions (seed %i)",
   async (seed) => {
     printReplayOnFailure(seed);
     const prng = seededPrng(seed);
@@ -108,7 +108,7 @@ test("an empty database has no records", async () => {
   await level.close();
 });
 
-test("tables are read to the end though a compaction puts others in their place meanwhile", async () => {
+test("tables are read to the end even if a compaction replaces them meanwhile", async () => {
   const path = await temporaryDirectory();
   for (const key of ["a", "b", "c", "d", "e"]) {
     const writing = await openLevel(path);
@@ -132,7 +132,7 @@ test("tables are read to the end though a compaction puts others in their place 
   await level.close();
 });
 
-test("a table that is gone is no table without records: LevelDB has to be asked", async () => {
+test("a missing table causes a fallback to LevelDB instead of reading as empty", async () => {
   const path = await temporaryDirectory();
   await usedDatabase(path, seededPrng(4), 3);
   const level = await openLevel(path);
@@ -154,7 +154,7 @@ test("compressed tables are left to LevelDB", async () => {
   await level.close();
 });
 
-test("what a visitor throws is its own, and leaves nothing open", async () => {
+test("a visitor's error is passed on unchanged, and leaves no file open", async () => {
   const path = await temporaryDirectory();
   await usedDatabase(path, seededPrng(5), 3);
   const level = await openLevel(path);

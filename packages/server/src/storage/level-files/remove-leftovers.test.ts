@@ -6,7 +6,7 @@ import { nodeDisk } from "../disk/node-disk.ts";
 import { openLevel } from "../state/level-database.ts";
 import { removeLeftovers } from "./remove-leftovers.ts";
 
-test("a table that a broken merge left goes before the database is opened, and those of the database stay", async () => {
+test("a table left by a failed compaction is removed before opening, and live tables are kept", async () => {
   const directory = await mkdtemp(join(tmpdir(), "leftovers-"));
   try {
     const tablesAfter = async (key: string): Promise<readonly string[]> => {

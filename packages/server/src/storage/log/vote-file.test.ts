@@ -23,7 +23,7 @@ async function bytesOf(image: DiskImage): Promise<Uint8Array> {
   return file.read(0, await file.size());
 }
 
-test("a vote that was read back at boot is durable before anybody relies on it", async () => {
+test("a vote read at startup is made durable before it is used", async () => {
   const image = await diskWith(1);
   const disk = new MemoryDisk({ image });
   // The process died after it had written the vote of term 2, before it had synced it.

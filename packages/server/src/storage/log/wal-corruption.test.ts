@@ -94,7 +94,7 @@ function snapshotOf(image: DiskImage): Buffer {
   return Buffer.concat(names.flatMap((name) => [Buffer.from(name), contentOf(image, name)]));
 }
 
-describe("rot is refused or harmless, and never costs an acknowledged entry", () => {
+describe("corruption is refused or harmless, and never loses an acknowledged entry", () => {
   test.each([
     { log: "a log that was closed", isClosed: true, durableIndex: 0 },
     {
@@ -146,7 +146,7 @@ describe("rot is refused or harmless, and never costs an acknowledged entry", ()
     }
   });
 
-  test("a write that the disk confirmed and lost", async () => {
+  test("a write that the disk confirmed but lost", async () => {
     const operations = await recordLog({ isClosed: true });
     for (const [at, operation] of operations.entries()) {
       if (operation.type !== "write") continue;
@@ -156,7 +156,7 @@ describe("rot is refused or harmless, and never costs an acknowledged entry", ()
     }
   });
 
-  test("a write that went to the wrong place", async () => {
+  test("a misdirected write", async () => {
     const operations = await recordLog({ isClosed: true });
     for (const [at, operation] of operations.entries()) {
       if (operation.type !== "write" || operation.bytes.length === SEGMENT_BYTES) continue;
@@ -167,8 +167,8 @@ describe("rot is refused or harmless, and never costs an acknowledged entry", ()
   });
 });
 
-describe("what is refused is named", () => {
-  test("a damaged group with good ones after it: file, offset and the index it follows", async () => {
+describe("the error identifies the damage", () => {
+  test("a damaged group followed by valid ones: file, offset and preceding index", async () => {
     const operations = await recordLog({ isClosed: false });
     const name = segmentsOf(imageOf(operations)).at(-1)!;
     const firstGroup = 64;
@@ -200,7 +200,7 @@ describe("what is refused is named", () => {
     expect("refused" in outcome && String(outcome.refused)).toMatch(reason);
   });
 
-  test("a segment under another's name", async () => {
+  test("a segment with the name of another", async () => {
     const operations = await recordLog({ isClosed: false });
     const [first] = segmentsOf(imageOf(operations));
     const image = imageOf(operations);
@@ -212,7 +212,7 @@ describe("what is refused is named", () => {
     );
   });
 
-  test("a segment that cannot be read is an error of the disk, not the end of the log", async () => {
+  test("an unreadable segment is a disk error, not the end of the log", async () => {
     const image = imageOf(await recordLog({ isClosed: false }));
     const disk = new MemoryDisk({
       image,
@@ -224,8 +224,8 @@ describe("what is refused is named", () => {
   });
 });
 
-describe("a torn tail is cut", () => {
-  test("whatever stands where the next group would have stood, as long as it proves nothing", async () => {
+describe("a torn tail is truncated", () => {
+  test("for any bytes at the next group's offset that are not a valid group", async () => {
     const operations = await recordLog({ isClosed: true });
     const image = imageOf(operations);
     const name = segmentsOf(image).at(-1)!;

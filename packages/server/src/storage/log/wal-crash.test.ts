@@ -110,7 +110,7 @@ function cachedTextOf(content: LogContent): string {
   return text;
 }
 
-describe("after a power cut at any moment the log boots with everything it acknowledged", () => {
+describe("after a power failure at any moment, the log starts with everything it acknowledged", () => {
   test.each(testSeeds(20, 4))(
     "CONCLAVE_SEED=%i",
     async (seed) => {

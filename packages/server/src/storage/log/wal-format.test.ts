@@ -77,7 +77,7 @@ describe("a group reads back as it was written", () => {
     expect(decoded(bytes)?.records).toEqual([]);
   });
 
-  test("the encoder's buffer, used again, leaves nothing of a longer group in a shorter one's padding", () => {
+  test("reusing the encoder's buffer leaves no stale bytes in a shorter group's padding", () => {
     const encoder = new GroupEncoder();
     encoder.encode([{ entries: entries(42, 60) }], TAIL, 0, SEED);
     const { bytes } = encoder.encode(
@@ -91,7 +91,7 @@ describe("a group reads back as it was written", () => {
   });
 });
 
-describe("what is not the group that was written is not taken for it", () => {
+describe("an altered group is rejected", () => {
   const { bytes } = new GroupEncoder().encode([{ entries: entries(42, 44) }], TAIL, 0, SEED);
   const bodyBytes = decodeGroupHeader(bytes, 0, SEED)!.bodyBytes;
 
@@ -108,7 +108,7 @@ describe("what is not the group that was written is not taken for it", () => {
     expect(decodeGroupHeader(Buffer.concat([Buffer.alloc(8), bytes]), 8, SEED)).toBeNull();
   });
 
-  test("a length beyond the file is refused before it is believed (E27)", () => {
+  test("a length beyond the file is refused before it is used", () => {
     for (let length = 0; length < 40 + bodyBytes; length += 1) {
       expect(decoded(bytes.subarray(0, length))).toBeNull();
     }
@@ -125,7 +125,7 @@ describe("what is not the group that was written is not taken for it", () => {
 describe("segments", () => {
   const header = {
     formatVersion: 1,
-    beginsAnew: false,
+    replacesLog: false,
     previousCrc: 77,
     clusterId: 2n ** 63n,
     memberId: 9n,
@@ -134,7 +134,7 @@ describe("segments", () => {
     tailTerm: 6,
   };
 
-  test("names sort in the order of their sequences and give them back", () => {
+  test("names sort by sequence number, and can be parsed", () => {
     expect(segmentName(12, 2 ** 40 + 1)).toBe("000000000000000c-0000010000000001.wal");
     expect(parseSegmentName(segmentName(12, 2 ** 40 + 1))).toEqual({
       sequence: 12,
@@ -143,7 +143,7 @@ describe("segments", () => {
     expect(parseSegmentName("prepared.tmp")).toBeNull();
   });
 
-  test("a header reads back, and not with any bit flipped", () => {
+  test("a header reads back, unless any bit is flipped", () => {
     const bytes = Buffer.alloc(64);
     const seed = encodeSegmentHeader(header, bytes);
     expect(decodeSegmentHeader(bytes)).toEqual({ header, seed });
@@ -154,7 +154,7 @@ describe("segments", () => {
     }
   });
 
-  test("the first group repeats the hard state and floor in force", () => {
+  test("the first group repeats the current hard state and floor", () => {
     const hardState = { term: 3, vote: 1n, commit: 40 };
     const tail = { ...TAIL, hardState, floor: FOUNDING };
     const group = new GroupEncoder().encodeSegment([{ entries: entries(42, 42) }], tail, header);

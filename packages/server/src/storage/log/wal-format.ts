@@ -29,7 +29,7 @@ export interface SegmentHeader {
   /** Set when decoding. The encoder writes the oldest version that can represent the segment. */
   readonly formatVersion?: number;
   /** This segment replaces a damaged log, and all earlier segments are ignored. */
-  readonly beginsAnew: boolean;
+  readonly replacesLog: boolean;
   readonly previousCrc: number;
   readonly clusterId: bigint;
   readonly memberId: MemberId;
@@ -68,14 +68,14 @@ export function parseSegmentName(name: string): { sequence: number; firstIndex: 
 export function encodeSegmentHeader(header: SegmentHeader, target: Buffer): number {
   target.fill(0, 0, SEGMENT_HEADER_BYTES);
   target.set(SEGMENT_MAGIC, 0);
-  target.writeUInt32LE(header.beginsAnew ? FORMAT_VERSION : FORMAT_VERSION_BEFORE, 8);
+  target.writeUInt32LE(header.replacesLog ? FORMAT_VERSION : FORMAT_VERSION_BEFORE, 8);
   target.writeUInt32LE(header.previousCrc, 12);
   target.writeBigUInt64LE(header.clusterId, 16);
   target.writeBigUInt64LE(header.memberId, 24);
   writeUint53(target, header.sequence, 32);
   writeUint53(target, header.tailIndex, 40);
   writeUint53(target, header.tailTerm, 48);
-  target.writeUInt32LE(header.beginsAnew ? 1 : 0, 56);
+  target.writeUInt32LE(header.replacesLog ? 1 : 0, 56);
   const seed = crc32(target.subarray(0, 60));
   target.writeUInt32LE(seed, 60);
   return seed;
@@ -95,7 +95,7 @@ export function decodeSegmentHeader(
   if (sequence === null || tailIndex === null || tailTerm === null) return null;
   const header = {
     formatVersion: bytes.readUInt32LE(8),
-    beginsAnew: bytes.readUInt32LE(56) === 1,
+    replacesLog: bytes.readUInt32LE(56) === 1,
     previousCrc: bytes.readUInt32LE(12),
     clusterId: bytes.readBigUInt64LE(16),
     memberId: bytes.readBigUInt64LE(24),

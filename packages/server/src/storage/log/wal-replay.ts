@@ -70,7 +70,7 @@ export interface Replay {
   readonly lostTail: LogPosition | null;
   readonly segments: SegmentSummary[];
   /** Obsolete segments of a log that was replaced. */
-  readonly voidNames: readonly string[];
+  readonly obsoleteNames: readonly string[];
   /** Null if there is no segment. */
   readonly tail: SegmentTail | null;
 }
@@ -119,8 +119,8 @@ async function replayInto(
   options: ReplayOptions,
 ): Promise<Replay> {
   const allNames = await segmentNames(disk, directory);
-  const first = await newestBeginning(disk, directory, allNames);
-  const voidNames = allNames.slice(0, first);
+  const first = await firstLiveSegment(disk, directory, allNames);
+  const obsoleteNames = allNames.slice(0, first);
   const names = allNames.slice(first);
   const segments: SegmentSummary[] = [];
   let tail: SegmentTail | null = null;
@@ -134,7 +134,17 @@ async function replayInto(
   log.checkNewest(options.newestSegment, segments.at(-1)?.sequence ?? 0, tail);
   log.checkReaches(options.durableIndex, tail);
   const { hardState, floor, entries, lastIndex, lastTerm, lostTail } = log;
-  return { hardState, floor, entries, lastIndex, lastTerm, lostTail, segments, voidNames, tail };
+  return {
+    hardState,
+    floor,
+    entries,
+    lastIndex,
+    lastTerm,
+    lostTail,
+    segments,
+    obsoleteNames,
+    tail,
+  };
 }
 
 /** Oldest first. */
@@ -144,14 +154,14 @@ export async function segmentNames(disk: Disk, directory: string): Promise<strin
 }
 
 /** Position in `names` of the log's first segment: the newest one that replaces the log, or else the oldest. */
-async function newestBeginning(
+async function firstLiveSegment(
   disk: Disk,
   directory: string,
   names: readonly string[],
 ): Promise<number> {
   for (let at = names.length - 1; at > 0; at -= 1) {
     const bytes = await readSegment(disk, `${directory}/${names[at]}`, SEGMENT_HEADER_BYTES);
-    if (decodeSegmentHeader(bytes)?.header.beginsAnew === true) return at;
+    if (decodeSegmentHeader(bytes)?.header.replacesLog === true) return at;
   }
   return 0;
 }
@@ -344,7 +354,7 @@ class SegmentReader {
         ? null
         : { ...last, bytes: Buffer.from(this.#bytes.subarray(last.offset, offset)) };
     const dirtyEnd = this.#dirtyEnd(offset);
-    if (dirtyEnd > offset) this.#judgeDamage(offset, isLast);
+    if (dirtyEnd > offset) this.#checkTorn(offset, isLast);
     return {
       name: this.#name,
       seed: this.#seed,
@@ -392,7 +402,7 @@ class SegmentReader {
   }
 
   /** Only the last write can be torn, because it was never acknowledged. Any other unreadable data is corruption. */
-  #judgeDamage(offset: number, isLast: boolean): void {
+  #checkTorn(offset: number, isLast: boolean): void {
     if (!isLast)
       throw this.#corruption(offset, "a group of records is damaged, and a later segment exists");
     const start = offset + GROUP_ALIGNMENT;

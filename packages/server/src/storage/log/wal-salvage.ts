@@ -27,7 +27,7 @@ import {
 const ANY_INDEX = Number.MAX_SAFE_INTEGER;
 
 /** Information from outside the log. */
-export interface SalvagedBeside {
+export interface SalvageContext {
   /** The state holds what was committed up to here. */
   readonly appliedIndex: LogIndex;
   /** Used if the replacement log has to start empty. */
@@ -44,7 +44,7 @@ export async function salvageLog(
   directory: string,
   options: ReplayOptions,
   votes: VoteReading,
-  state: SalvagedBeside,
+  state: SalvageContext,
 ): Promise<WalBatch> {
   const damaged = await replayToDamage(disk, directory, options);
   const { corruption, log } = damaged;
@@ -64,7 +64,7 @@ export async function salvageLog(
 function keptOf(
   log: LogReplay,
   { term, vote }: VoteRecord,
-  { appliedIndex, membership }: SalvagedBeside,
+  { appliedIndex, membership }: SalvageContext,
 ): Pick<WalBatch, "reset" | "entries" | "hardState"> {
   const { floor, hardState, entries } = log;
   const certain = Math.max(hardState?.commit ?? 0, floor?.index ?? 0);
@@ -113,7 +113,7 @@ function endOf(
   const { seed, header } = segment;
   // A tail lost to earlier damage is recorded in the first group of each segment.
   const first = goodGroupAt(bytes, SEGMENT_HEADER_BYTES, seed);
-  if (header.beginsAnew || first === null) return null;
+  if (header.replacesLog || first === null) return null;
   if (first.records.some(({ type }) => type === "lost-tail")) return null;
   let last = first;
   for (let at = SEGMENT_HEADER_BYTES; at < bytes.length; ) {

@@ -66,7 +66,7 @@ export class WalSegments {
   async repair(replay: Replay): Promise<void> {
     const names = await this.#disk.list(this.#directory);
     await removePrepared(this.#disk, this.#directory);
-    await this.#setAside(names, replay.voidNames);
+    await this.#setAside(names, replay.obsoleteNames);
     const summary = this.#summaries.at(-1);
     if (replay.tail !== null && summary !== undefined) {
       const file = await this.#disk.open(this.#path(summary.name), { create: false, isLog: true });
@@ -90,7 +90,7 @@ export class WalSegments {
   nextHeader(tail: Pick<SegmentHeader, "previousCrc" | "tailIndex" | "tailTerm">): SegmentHeader {
     const { clusterId, memberId } = this.#options;
     const sequence = (this.#summaries.at(-1)?.sequence ?? 0) + 1;
-    return { beginsAnew: false, clusterId, memberId, sequence, ...tail };
+    return { replacesLog: false, clusterId, memberId, sequence, ...tail };
   }
 
   /**
@@ -129,12 +129,12 @@ export class WalSegments {
   }
 
   /** Keeps the segments of a damaged log for inspection, and deletes those of any earlier damage. */
-  async #setAside(names: readonly string[], voidNames: readonly string[]): Promise<void> {
-    if (voidNames.length === 0) return;
+  async #setAside(names: readonly string[], obsoleteNames: readonly string[]): Promise<void> {
+    if (obsoleteNames.length === 0) return;
     for (const name of names) {
       if (name.endsWith(DAMAGED_SUFFIX)) await this.#disk.remove(this.#path(name));
     }
-    for (const name of voidNames) {
+    for (const name of obsoleteNames) {
       await this.#disk.rename(this.#path(name), this.#path(name + DAMAGED_SUFFIX));
     }
   }

@@ -15,7 +15,7 @@ import {
   WAL_DIRECTORY,
 } from "../testing/wal-fixture.ts";
 
-describe("what was appended is read back", () => {
+describe("appended data is read back", () => {
   test("hard state, entries, floor and membership survive a restart", async () => {
     const disk = await diskForWal();
     const { wal, recovered } = await openWal(disk);
@@ -41,7 +41,7 @@ describe("what was appended is read back", () => {
     });
   });
 
-  test("entries written again at a lower index void the old tail", async () => {
+  test("entries written at a lower index replace the old tail", async () => {
     const disk = await diskForWal();
     const { wal } = await openWal(disk);
     await appendDurably(wal, { reset: FOUNDING, entries: entries(1, 40) });
@@ -51,7 +51,7 @@ describe("what was appended is read back", () => {
     expect(recovered.entries).toEqual([...entries(1, 2), entry(3, 2)]);
   });
 
-  test("a reset voids everything before it: the log continues after the installed snapshot", async () => {
+  test("a reset discards everything before it, and the log continues after the installed snapshot", async () => {
     const disk = await diskForWal();
     const { wal } = await openWal(disk);
     await appendDurably(wal, { reset: FOUNDING, entries: entries(1, 40) });
@@ -61,7 +61,7 @@ describe("what was appended is read back", () => {
     expect(recovered).toMatchObject({ floor: mark(100, 7), entries: entries(101, 102, 7) });
   });
 
-  test("a log of many segments reads back whole, and goes on after each restart", async () => {
+  test("a log of many segments reads back completely, and continues after each restart", async () => {
     const disk = await diskForWal();
     for (let round = 0; round < 5; round += 1) {
       const { wal, recovered } = await openWal(disk);
@@ -90,7 +90,7 @@ describe("what was appended is read back", () => {
 });
 
 describe("group commit", () => {
-  test("what arrives while a group is written is one next group, and completions keep the order", async () => {
+  test("batches that arrive during a write form the next group, and complete in order", async () => {
     const writes: number[] = [];
     const disk = await diskForWal({
       afterOperation: (operation) => {
@@ -141,7 +141,7 @@ describe("group commit", () => {
     await wal.close();
   });
 
-  test("it tells for how long the disk has been at it", async () => {
+  test("reports how long the current write has been in flight", async () => {
     const clock = new VirtualClock();
     const disk = await diskForWal();
     const { wal } = await openWal(disk, { clock });
@@ -155,7 +155,7 @@ describe("group commit", () => {
     await wal.close();
   });
 
-  test("it says that it is full while more than its limit waits for the disk", async () => {
+  test("reports that the log is full while pending batches exceed the limit", async () => {
     const disk = await diskForWal();
     const { wal } = await openWal(disk, { pendingBytesMax: 1000 });
     const first = appendDurably(wal, { reset: FOUNDING, entries: entries(1, 5) });
@@ -188,7 +188,7 @@ describe("the disk fails", () => {
     { why: "a write finds the disk full", type: "write", code: "ENOSPC" },
   ] as const;
 
-  test.each(failures)("final: $why", async ({ type, code }) => {
+  test.each(failures)("the failure is permanent: $why", async ({ type, code }) => {
     let isBroken = false;
     const disk = await diskForWal({
       beforeOperation: (operation) => {
@@ -215,7 +215,7 @@ describe("the disk fails", () => {
     expect(recovered.entries[0]).toEqual(entry(1));
   });
 
-  test("a write that took only a part of its bytes acknowledges nothing, and the part is cut at the next start", async () => {
+  test("a partial write acknowledges nothing, and is truncated at the next start", async () => {
     let isBroken = false;
     const disk = await diskForWal({
       beforeOperation: (operation) => {
@@ -236,7 +236,7 @@ describe("the disk fails", () => {
     expect(recovered.tornBytes).toBeGreaterThan(0);
   });
 
-  test("the last group and the last vote are written again at the next start: their sync may have failed unseen", async () => {
+  test("the last group and vote are rewritten at the next start, because their sync may have failed unnoticed", async () => {
     const disk = await diskForWal();
     const { wal } = await openWal(disk);
     await appendDurably(wal, { reset: FOUNDING });
@@ -270,7 +270,7 @@ describe("release", () => {
     return { disk, wal, hardState };
   }
 
-  test("removes the segments below the floor and nothing that is still needed (E25)", async () => {
+  test("removes the segments below the floor and nothing that is still needed", async () => {
     const { disk, wal, hardState } = await longLog();
     const before = wal.segmentNames.length;
     await wal.release(mark(200));
@@ -285,7 +285,7 @@ describe("release", () => {
     });
   });
 
-  test("the head may be purged again and again, with restarts between", async () => {
+  test("can be repeated, with restarts in between", async () => {
     const { disk, wal } = await longLog();
     await wal.close();
     let last = 300;
@@ -299,7 +299,7 @@ describe("release", () => {
     }
   });
 
-  test("entries that were overwritten keep their segment only as long as they would if they counted", async () => {
+  test("overwritten entries keep their segment no longer than live ones would", async () => {
     const { disk, wal } = await longLog();
     for (let index = 100; index <= 140; index += 1) {
       await appendDurably(wal, { entries: entries(index, index, 2) });
@@ -312,7 +312,7 @@ describe("release", () => {
 });
 
 describe("the seal", () => {
-  test("is written once after the log fell quiet, not while it is busy", async () => {
+  test("is written once after the log becomes idle, and not while it is busy", async () => {
     const clock = new VirtualClock();
     const writes: number[] = [];
     const disk = await diskForWal({
@@ -338,7 +338,7 @@ describe("the seal", () => {
     expect(writes).toHaveLength(11);
   });
 
-  test("waits 1 ms at least when its timer fired a rounding error too early", async () => {
+  test("waits at least 1 ms when its timer fired early by a rounding error", async () => {
     const clock = new VirtualClock();
     const delaysMs: number[] = [];
     const early: Clock = {
@@ -359,7 +359,7 @@ describe("the seal", () => {
   });
 });
 
-describe("a log that is not ours is left alone", () => {
+describe("a foreign log is left unchanged", () => {
   test("of another cluster or member", async () => {
     const disk = await diskForWal();
     const { wal } = await openWal(disk);

@@ -78,12 +78,12 @@ function replayOptions(options: WalOptions, { reading }: VoteFile): ReplayOption
 }
 
 /** Encodes the first segment of a replacement log, as arguments for `WalSegments.begin`. */
-function encodeBeginning(
+function encodeReplacement(
   place: { readonly clusterId: bigint; readonly memberId: MemberId; readonly sequence: number },
   content: WalBatch,
   encoder: GroupEncoder,
 ): [SegmentHeader, number, Uint8Array] {
-  const header = { ...place, beginsAnew: true, previousCrc: 0, tailIndex: 0, tailTerm: 0 };
+  const header = { ...place, replacesLog: true, previousCrc: 0, tailIndex: 0, tailTerm: 0 };
   const nothing = {
     previousCrc: 0,
     index: 0,
@@ -187,14 +187,14 @@ export class Wal {
   ): Promise<{ readonly wal: Wal; readonly recovered: WalRecovery }> {
     const votes = await VoteFile.open(disk, directory, options);
     try {
-      return await Wal.#openBeside(votes, disk, directory, options);
+      return await Wal.#openWith(votes, disk, directory, options);
     } catch (error) {
       await votes.close();
       throw error;
     }
   }
 
-  static async #openBeside(
+  static async #openWith(
     votes: VoteFile,
     disk: Disk,
     directory: string,
@@ -236,7 +236,7 @@ export class Wal {
       const { durableIndex: appliedIndex = 0 } = options;
       const state = { appliedIndex, membership };
       const content = await salvageLog(disk, directory, replay, votes.reading, state);
-      await Wal.beginAnew(disk, directory, options, content, votes.reading.record?.segment ?? 0);
+      await Wal.replace(disk, directory, options, content, votes.reading.record?.segment ?? 0);
     } finally {
       await votes.close();
     }
@@ -246,7 +246,7 @@ export class Wal {
    * Replaces the log atomically: the old segments remain valid until the new segment is renamed into place.
    * Requires: the log is not open, and `content` is complete (reset, hard state, lost tail).
    */
-  static async beginAnew(
+  static async replace(
     disk: Disk,
     directory: string,
     options: WalOptions,
@@ -262,7 +262,7 @@ export class Wal {
     const segments = new WalSegments(disk, directory, segmentOptions, []);
     try {
       await segments.begin(
-        ...encodeBeginning({ clusterId, memberId, sequence }, content, new GroupEncoder()),
+        ...encodeReplacement({ clusterId, memberId, sequence }, content, new GroupEncoder()),
       );
       await segments.close();
     } catch (cause) {

@@ -76,7 +76,7 @@ describe.each(implementations)("the $kind store", ({ open }) => {
     await store.close();
   });
 
-  test("keeps the applied index with its effects, and refuses keys of its own", async () => {
+  test("stores the applied index with its effects, and refuses reserved keys", async () => {
     const store: DurableStateStore = await open();
     store.put("a", Buffer.of(1));
     store.seal(3);
@@ -89,7 +89,7 @@ describe.each(implementations)("the $kind store", ({ open }) => {
 });
 
 describe("on disk", () => {
-  test("what was sealed is there after a restart, with its applied index; the open batch is not", async () => {
+  test("sealed writes survive a restart with their applied index, and the open batch does not", async () => {
     const directory = await temporaryDirectory();
     const store = await openStore(directory);
     store.put("sealed", Buffer.from("yes"));
@@ -104,7 +104,7 @@ describe("on disk", () => {
     await again.close();
   });
 
-  test("an applied index without effects becomes durable all the same", async () => {
+  test("an applied index without effects also becomes durable", async () => {
     const directory = await temporaryDirectory();
     const store = await openStore(directory);
     store.seal(5);
@@ -115,7 +115,7 @@ describe("on disk", () => {
     await again.close();
   });
 
-  test("every write to LevelDB is synced, few, and no more than one at a time", async () => {
+  test("writes to LevelDB are synced, batched and sequential", async () => {
     const writes: { readonly sync: boolean }[] = [];
     let underWay = 0;
     const watch = (batch: LevelBatch): LevelBatch => ({
@@ -141,7 +141,7 @@ describe("on disk", () => {
     await store.close();
   });
 
-  test("a small write goes to disk when its time has come", async () => {
+  test("a small write is flushed after the delay", async () => {
     const clock = new VirtualClock();
     const directory = await temporaryDirectory();
     const store = await openStore(directory, { clock, flushAfterMs: 100 });
@@ -155,7 +155,7 @@ describe("on disk", () => {
     await store.close();
   });
 
-  test("the time of a small write counts from the write before it", async () => {
+  test("the flush delay of a small write starts at the previous write", async () => {
     const clock = new VirtualClock();
     const store = await openStore(await temporaryDirectory(), { clock, flushAfterMs: 100 });
     store.put("a", Buffer.of(1));
@@ -173,7 +173,7 @@ describe("on disk", () => {
     await store.close();
   });
 
-  test("beyond its limit it says so, and calls back when it is below again", async () => {
+  test("reports a full overlay, and calls back when it is below the limit again", async () => {
     const store = await openStore(await temporaryDirectory(), { overlayBytesMax: 50_000 });
     let index = 0;
     while (!store.isOverlayFull) {
@@ -189,7 +189,7 @@ describe("on disk", () => {
     await store.close();
   });
 
-  test("a failed write is final: told once, and nothing is durable any more", async () => {
+  test("a failed write is permanent: it is reported once, and nothing becomes durable afterwards", async () => {
     const fatal: StorageFailure[] = [];
     let isBroken = false;
     const fail = (batch: LevelBatch): LevelBatch => ({
@@ -214,7 +214,7 @@ describe("on disk", () => {
     await store.close();
   });
 
-  test("a write that is gone from the middle is noticed: its applied index would cover lost effects (E1)", async () => {
+  test("a missing intermediate write is detected, because the applied index would cover lost effects", async () => {
     const directory = await temporaryDirectory();
     let write = 0;
     const loseThird = (batch: LevelBatch): LevelBatch => ({
@@ -236,7 +236,7 @@ describe("on disk", () => {
     await expect(openStore(directory)).rejects.toThrow(StateCorruption);
   });
 
-  test("compaction gives back the space of what was deleted", async () => {
+  test("compaction frees the space of deleted records", async () => {
     const store = await openStore(await temporaryDirectory());
     for (let index = 1; index <= 2000; index += 1) store.put(`key ${index}`, noise(1000, index));
     store.seal(1);

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { Overlay } from "./overlay.ts";
 
 describe.each(testSeeds(1, 5))("seed %i", (seed) => {
-  test("what is read is what was written last, in whatever order it came", () => {
+  test("reads return the latest write, for any order of keys", () => {
     printReplayOnFailure(seed);
     const prng = seededPrng(seed);
     for (let round = 0; round < 50; round += 1) {
@@ -32,7 +32,7 @@ describe.each(testSeeds(1, 5))("seed %i", (seed) => {
   });
 });
 
-test("it is empty until something was written, if only a deletion", () => {
+test("is empty until the first put or deletion", () => {
   const overlay = new Overlay();
   expect(overlay.isEmpty).toBe(true);
   overlay.delete("a");

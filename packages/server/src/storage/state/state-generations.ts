@@ -87,8 +87,8 @@ function encodePointer({ generation, installed, isUnconfirmed }: StatePointer): 
   const { index, term, membership } = installed;
   const hex = (ids: readonly bigint[]) => ids.map((id) => id.toString(16));
   const mark = { index, term, voters: hex(membership.voters), learners: hex(membership.learners) };
-  const doubt = isUnconfirmed === true ? { isUnconfirmed } : {};
-  return `${JSON.stringify({ generation, installed: mark, ...doubt })}\n`;
+  const unconfirmed = isUnconfirmed === true ? { isUnconfirmed } : {};
+  return `${JSON.stringify({ generation, installed: mark, ...unconfirmed })}\n`;
 }
 
 function decodePointer(text: string): StatePointer | null {

@@ -26,7 +26,7 @@ test.each([
   { size: "small", valueBytes: 100, records: 5_000 },
   { size: "large", valueBytes: 40 * KIB, records: 100 },
   { size: "larger than the limit", valueBytes: 300 * KIB, records: 5 },
-])("an install of $size records goes on after each time that its store is full", async (terms) => {
+])("an install of $size records resumes each time its store has been full", async (terms) => {
   const install = await installOnLevel(256 * KIB);
   let waits = 0;
   for (let at = 0; at < terms.records; at += 1) {

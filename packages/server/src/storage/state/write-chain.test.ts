@@ -128,7 +128,7 @@ async function emptyMemoryDatabase(): Promise<OpenDatabase> {
 const PATH = "/d/state";
 
 describe.each(testSeeds(1, 20))("writes of all sizes, CONCLAVE_SEED=%i", (seed) => {
-  test("are all there after any number of restarts, and the chain itself is not seen", async () => {
+  test("survive any number of restarts, and the chain's records stay hidden", async () => {
     const prng = seededPrng(seed);
     const openDatabase = await emptyMemoryDatabase();
     const writer = new Writer(prng);
@@ -146,7 +146,7 @@ describe.each(testSeeds(1, 20))("writes of all sizes, CONCLAVE_SEED=%i", (seed) 
     }
   });
 
-  test("any of which is gone are noticed, unless it was the last (E1)", async () => {
+  test("are detected as missing if any but the last is lost", async () => {
     const prng = seededPrng(seed);
     const openDatabase = await emptyMemoryDatabase();
     const writer = new Writer(prng);
@@ -177,21 +177,16 @@ function ordersOf(writes: number): number[][] {
   );
 }
 
-test.each([1, 2, 3, 4])(
-  "the loss of write %i of five is noticed, whatever their sizes",
-  async (lost) => {
-    for (const kinds of ordersOf(5)) {
-      const openDatabase = await emptyMemoryDatabase();
-      const writer = new Writer(seededPrng(1));
-      const store = await openStore(PATH, { openDatabase: losing(lost, openDatabase) });
-      for (const [at, kind] of kinds.entries()) await writer.write(store, at + 1, kind);
-      await store.close();
-      await expect(openStore(PATH, { openDatabase }), kinds.join()).rejects.toThrow(
-        StateCorruption,
-      );
-    }
-  },
-);
+test.each([1, 2, 3, 4])("the loss of write %i of five is detected, for any sizes", async (lost) => {
+  for (const kinds of ordersOf(5)) {
+    const openDatabase = await emptyMemoryDatabase();
+    const writer = new Writer(seededPrng(1));
+    const store = await openStore(PATH, { openDatabase: losing(lost, openDatabase) });
+    for (const [at, kind] of kinds.entries()) await writer.write(store, at + 1, kind);
+    await store.close();
+    await expect(openStore(PATH, { openDatabase }), kinds.join()).rejects.toThrow(StateCorruption);
+  }
+});
 
 async function milestonesIn(openDatabase: OpenDatabase): Promise<number> {
   const level = await openDatabase(PATH);
@@ -215,7 +210,7 @@ async function putRevisions(store: LevelStore, first: number, last: number): Pro
 describe("milestones", () => {
   const MANY = MILESTONES_MAX + 3;
 
-  test("begin a new chain once there are many, and a write lost from it is noticed", async () => {
+  test("start a new chain at the limit, and a write lost from it is detected", async () => {
     const openDatabase = await emptyMemoryDatabase();
     let store = await openStore(PATH, { openDatabase });
     await putRevisions(store, 1, MANY);
@@ -229,7 +224,7 @@ describe("milestones", () => {
   test.each([
     { when: "at once", isRestarted: false },
     { when: "after a restart", isRestarted: true },
-  ])("before the chain are deleted with the revisions around them, $when", async (row) => {
+  ])("that are retired are deleted with the surrounding revisions, $when", async (row) => {
     const openDatabase = await emptyMemoryDatabase();
     let store = await openStore(PATH, { openDatabase });
     await putRevisions(store, 1, MANY);
@@ -250,7 +245,7 @@ describe("milestones", () => {
     await store.close();
   });
 
-  test("before the chain are found by a start that reads LevelDB's tables", async () => {
+  test("that are retired are found by a start that reads LevelDB's tables", async () => {
     const path = join(await temporaryDirectory(), "state");
     let store = await openStore(path, {});
     await putRevisions(store, 1, MANY);
@@ -265,7 +260,7 @@ describe("milestones", () => {
     expect(await milestonesIn(() => openLevel(path))).toBe(MANY + 1 - MILESTONES_MAX);
   });
 
-  test("a database from before there were any opens, and goes on", async () => {
+  test("a database from before milestones opens, and accepts writes", async () => {
     const path = join(await temporaryDirectory(), "state");
     const level = await openLevel(path);
     const batch = level.batch();
@@ -289,7 +284,7 @@ describe("milestones", () => {
     await store.close();
   });
 
-  test("LevelDB merges no table of a busy server once the small writes of its start are behind", async () => {
+  test("LevelDB merges no table of a busy server after the small writes of its start", async () => {
     const path = join(await temporaryDirectory(), "state");
     const store = await openStore(path, {});
     const writer = new Writer(seededPrng(1));

@@ -1,12 +1,12 @@
 import { seededPrng } from "@conclave/base";
 import { type Entry, type Message, membershipOf, Raft, type SnapshotMark } from "@conclave/raft";
 import { expect, test } from "vitest";
-import { LogKeeper, type LogLimits } from "./log-keeper.ts";
+import { type LogLimits, LogTruncator } from "./log-truncator.ts";
 
 const MEGABYTE = 1024 * 1024;
 const ROOMY: LogLimits = {
   cutBytes: MEGABYTE,
-  stretchBytes: MEGABYTE,
+  spanBytes: MEGABYTE,
   keptEntriesMax: 1_000,
   neededBytesMax: MEGABYTE,
   neededEntriesMax: 1_000,
@@ -36,7 +36,7 @@ function logOf100(
   const store = { durableIndex: 0, syncs: 0 };
   const lost = { isLost: false };
   let finishRelease: (() => void) | null = null;
-  const keeper = new LogKeeper({
+  const keeper = new LogTruncator({
     raft,
     wal: {
       release: (floor: SnapshotMark) => {
@@ -109,7 +109,7 @@ async function leaderWithSnapshotOnItsWay(limits: Partial<LogLimits> = {}) {
   return { ...log, answer, write };
 }
 
-test("the log is cut once that many entries were applied since the last cut", async () => {
+test("the log is truncated after the configured number of applied entries", async () => {
   const { applied, released } = logOf100({});
   await applied(9);
   expect(released).toEqual([]);
@@ -119,7 +119,7 @@ test("the log is cut once that many entries were applied since the last cut", as
   expect(released).toEqual([10, 20]);
 });
 
-test("the log is cut once its entries have that many bytes, however few they are", async () => {
+test("the log is truncated when its entries reach the size limit, regardless of their number", async () => {
   const { keeper, entries, applied, released } = logOf100({ cutBytes: 50 }, 1_000);
   keeper.onAppended(entries.slice(0, 4));
   await applied(4);
@@ -135,33 +135,33 @@ test("the log is released only as far as the state is durable", async () => {
   expect(released).toEqual([12]);
 });
 
-test("nothing is released twice while the state's durable index stands still", async () => {
+test("nothing is released twice while the state's durable index is unchanged", async () => {
   const { applied, released } = logOf100({});
   await applied(30, 12);
   await applied(60, 12);
   expect(released).toEqual([12]);
 });
 
-test("behind the cut, entries stay in memory up to a number", async () => {
-  const { applied, raft } = logOf100({ keptEntriesMax: 7, stretchBytes: 1 });
+test("a limited number of entries stays in memory after a truncation", async () => {
+  const { applied, raft } = logOf100({ keptEntriesMax: 7, spanBytes: 1 });
   await applied(50);
   expect(raft.firstIndex).toBe(44);
 });
 
-test("behind the cut, the newest stretches of entries stay in memory, whatever their number", async () => {
-  const { keeper, entries, applied, raft } = logOf100({ stretchBytes: 100 });
+test("the newest spans of entries stay in memory after a truncation, regardless of their number", async () => {
+  const { keeper, entries, applied, raft } = logOf100({ spanBytes: 100 });
   keeper.onAppended(entries); // a stretch begins with every tenth entry
   await applied(100);
   expect(raft.firstIndex).toBe(71);
 });
 
-test("a member without others keeps nothing behind the cut", async () => {
+test("a single member keeps no entries after a truncation", async () => {
   const { applied, raft } = logOf100({ keptEntriesMax: 7 }, 10, membershipOf([1n], []));
   await applied(50);
   expect(raft.firstIndex).toBe(51);
 });
 
-test("a member without others keeps a short log whole, and of a longer one only what the state lacks", async () => {
+test("a single member keeps all of a short log, and only the entries of a longer one that the state lacks", async () => {
   const alone = membershipOf([1n], []);
   const { keeper, applied, raft, released } = logOf100({ cutBytes: 9 * MEGABYTE }, 50, alone);
   await applied(20, 15);
@@ -173,7 +173,7 @@ test("a member without others keeps a short log whole, and of a longer one only 
   expect([raft.firstIndex, released]).toEqual([51, [50]]);
 });
 
-test("one cut at a time", async () => {
+test("truncations do not overlap", async () => {
   const { keeper, store } = logOf100({});
   store.durableIndex = 20;
   keeper.onApplied(20);
@@ -182,14 +182,14 @@ test("one cut at a time", async () => {
   expect(store.syncs).toBe(1);
 });
 
-test("after the member stopped nothing is cut any more", async () => {
+test("nothing is truncated after the member has stopped", async () => {
   const { keeper, applied, released, store } = logOf100({});
   keeper.stop();
   await applied(50);
   expect([released.length, store.syncs]).toEqual([0, 0]);
 });
 
-test("the entries after a snapshot stay until the member that it was sent to has caught up", async () => {
+test("the entries after a snapshot are kept until its receiver has caught up", async () => {
   const { raft, keeper, answer, write } = await leaderWithSnapshotOnItsWay();
   const { snapshotIndex = 0 } = raft.progress[0] ?? {};
   await write(50);
@@ -205,7 +205,7 @@ test("the entries after a snapshot stay until the member that it was sent to has
   expect(raft.firstIndex).toBe(raft.lastIndex - 4);
 });
 
-test("nothing stays for a member that is lost", async () => {
+test("no entries are kept for a lost member", async () => {
   const { raft, keeper, write, lost } = await leaderWithSnapshotOnItsWay();
   await write(50);
   lost.isLost = true;
@@ -215,8 +215,8 @@ test("nothing stays for a member that is lost", async () => {
 
 test.each([
   { limit: "their number", limits: { neededEntriesMax: 20 }, kept: 20 },
-  { limit: "their bytes", limits: { neededBytesMax: 200, stretchBytes: 10 }, kept: 19 },
-])("the entries that stay for a member that is behind are limited by $limit", async (terms) => {
+  { limit: "their bytes", limits: { neededBytesMax: 200, spanBytes: 10 }, kept: 19 },
+])("the entries kept for a lagging member are limited by $limit", async (terms) => {
   const { raft, write } = await leaderWithSnapshotOnItsWay(terms.limits);
   await write(100);
   expect(raft.lastIndex - raft.firstIndex + 1).toBe(terms.kept);

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { REVISIONS_SKIPPED } from "../member/restart-revision.ts";
 import { startServer } from "../server.ts";
-import { goAlone } from "./go-alone.ts";
 import { inspectDirectory } from "./inspect.ts";
 import { OfflineMember } from "./offline-member.ts";
+import { recoverAsSingleMember } from "./single-member-recovery.ts";
 
 test.each(["recover", "--force-new-cluster"])(
   "a member refuses to start after an interrupted recovery, until %s completes it",
@@ -24,13 +24,13 @@ test.each(["recover", "--force-new-cluster"])(
     vi.spyOn(interrupted.machine, "skipRevisions").mockImplementation(() => {
       throw new Error("interrupted after the log was written");
     });
-    await expect(goAlone(interrupted, dataDirectory)).rejects.toThrow("interrupted");
+    await expect(recoverAsSingleMember(interrupted, dataDirectory)).rejects.toThrow("interrupted");
     await interrupted.close();
     await expect(startAndStop()).rejects.toThrow("was not finished; run conclave recover");
 
     if (way === "recover") {
       const member = await OfflineMember.open(dataDirectory);
-      await goAlone(member, dataDirectory).finally(() => member.close());
+      await recoverAsSingleMember(member, dataDirectory).finally(() => member.close());
     }
     await startAndStop(way === "--force-new-cluster");
     expect((await inspectDirectory(dataDirectory)).revision).toBeGreaterThan(REVISIONS_SKIPPED);

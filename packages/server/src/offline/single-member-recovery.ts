@@ -21,14 +21,14 @@ const TERMS_SKIPPED = 2_000_000;
  */
 const UNFINISHED = "recovery-unfinished";
 
-/** Whether {@link goAlone} was interrupted in this data directory. */
+/** Whether {@link recoverAsSingleMember} was interrupted in this data directory. */
 export async function isRecoveryUnfinished(path: string): Promise<boolean> {
   // Opening the directory reports why it cannot be read.
   const names = await nodeDisk.list(`${path}/${MEMBER}`).catch((): string[] => []);
   return names.includes(UNFINISHED);
 }
 
-/** @throws DataDirectoryError if {@link goAlone} was interrupted in this data directory */
+/** @throws DataDirectoryError if {@link recoverAsSingleMember} was interrupted in this data directory */
 export async function checkRecoveryFinished(path: string): Promise<void> {
   if (!(await isRecoveryUnfinished(path))) return;
   const message = `the recovery of ${path} was not finished; run conclave recover --data-dir ${path} again`;
@@ -42,7 +42,7 @@ export async function checkRecoveryFinished(path: string): Promise<void> {
  * @param path the member's data directory
  * @throws DataDirectoryError if the member has no data, or was removed
  */
-export async function goAlone(member: OfflineMember, path: string): Promise<void> {
+export async function recoverAsSingleMember(member: OfflineMember, path: string): Promise<void> {
   const { identity, storage, machine, others } = member;
   const { hardState, entries, floor, lostTail } = storage.recovered;
   const self = identity.memberId;

@@ -2,7 +2,7 @@
 const SHORT_BYTES = 32;
 
 /** A growable buffer to which byte ranges are appended. */
-export class GatheredBytes {
+export class GrowableBuffer {
   length = 0;
   #bytes: Buffer;
   /** Cached, because hundreds of ranges come from one source, and reading `.buffer` calls into the runtime. */

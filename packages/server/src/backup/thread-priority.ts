@@ -9,7 +9,7 @@ import { basename } from "node:path";
 const NICENESS = 8;
 
 /** Lowers the priority of this thread on Linux, where priorities are per thread. Does nothing on other platforms. */
-export function letOthersFirst(): void {
+export function lowerThreadPriority(): void {
   try {
     const niceness = Math.min(getPriority() + NICENESS, constants.priority.PRIORITY_LOW);
     setPriority(Number(basename(readlinkSync("/proc/thread-self"))), niceness);

@@ -43,7 +43,7 @@ async function backUp(directory: string, fulls: number, puts: number, options: S
 const namesIn = async (directory: string) => (await readdir(directory)).sort();
 
 test(
-  "a member that starts on an empty data directory keeps the backups of before, and warns",
+  "a member that starts on an empty data directory keeps earlier backups, and warns",
   async () => {
     const [directory, dataDirectory] = [await temporaryDirectory(), await temporaryDirectory()];
     await backUp(directory, 1, 5, { dataDirectory });
@@ -82,7 +82,7 @@ test(
 );
 
 test(
-  "backups that do not say who wrote them go by name and cluster, unless they are older than the data",
+  "backups without a writer id are matched by name and cluster, unless they are older than the data",
   async () => {
     const [directory, dataDirectory] = [await temporaryDirectory(), await temporaryDirectory()];
     const server = await startServer({ ...IN_MEMORY, dataDirectory });

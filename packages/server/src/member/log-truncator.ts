@@ -10,7 +10,7 @@ export interface LogLimits {
    * Size of one span of entries. {@link SPANS_KEPT} spans stay in memory after a truncation, so that a slightly lagging follower needs no
    * snapshot. They cover seconds of full load, whereas etcd's 5,000 entries cover a fraction of one. A single member keeps none. Bytes.
    */
-  readonly stretchBytes: number;
+  readonly spanBytes: number;
   /** Maximum number of entries kept in memory after a truncation. */
   readonly keptEntriesMax: number;
   /**
@@ -23,13 +23,13 @@ export interface LogLimits {
 
 export const DEFAULT_LOG_LIMITS: LogLimits = {
   cutBytes: 16 * 1024 * 1024,
-  stretchBytes: 8 * 1024 * 1024,
+  spanBytes: 8 * 1024 * 1024,
   keptEntriesMax: 50_000,
   neededBytesMax: 256 * 1024 * 1024,
   neededEntriesMax: 500_000,
 };
 
-const STRETCHES_KEPT = 4;
+const SPANS_KEPT = 4;
 /** A single member keeps its whole log in memory up to this size, so that a joining member needs no snapshot. Bytes. */
 const WHOLE_LOG_BYTES_MAX = 1024 * 1024;
 
@@ -38,7 +38,7 @@ const WHOLE_LOG_BYTES_MAX = 1024 * 1024;
  * leader keeps a longer tail while a member is behind. Otherwise, under steady load, that member would need another snapshot as soon as it
  * had installed one.
  */
-export class LogKeeper {
+export class LogTruncator {
   readonly #raft: Raft;
   readonly #wal: Pick<Wal, "release">;
   readonly #store: Pick<DurableStateStore, "sync" | "durableIndex">;
@@ -48,8 +48,8 @@ export class LogKeeper {
   #floorIndex: number;
   #bytesSinceCut = 0;
   /** First indexes of the newest spans, oldest first, as far back as entries may be kept. */
-  #stretches: LogIndex[] = [];
-  #stretchBytes = 0;
+  #spans: LogIndex[] = [];
+  #spanBytes = 0;
   #isCutting = false;
   #isStopped = false;
 
@@ -74,14 +74,14 @@ export class LogKeeper {
 
   /** Called for all entries that are appended to the log. */
   onAppended(entries: readonly Entry[]): void {
-    const { stretchBytes } = this.#limits;
+    const { spanBytes } = this.#limits;
     for (const { index, data } of entries) {
       this.#bytesSinceCut += data.length;
-      this.#stretchBytes += data.length;
-      if (this.#stretchBytes < stretchBytes) continue;
-      this.#stretchBytes = 0;
-      this.#stretches.push(index);
-      if (this.#stretches.length > this.#stretchesNeededMax) this.#stretches.shift();
+      this.#spanBytes += data.length;
+      if (this.#spanBytes < spanBytes) continue;
+      this.#spanBytes = 0;
+      this.#spans.push(index);
+      if (this.#spans.length > this.#spansNeededMax) this.#spans.shift();
     }
   }
 
@@ -138,19 +138,19 @@ export class LogKeeper {
   #dropUpTo(cutIndex: LogIndex): LogIndex {
     if (this.#isAlone) return cutIndex;
     const { keptEntriesMax, neededEntriesMax } = this.#limits;
-    const usual = this.#beginOf(STRETCHES_KEPT, cutIndex - keptEntriesMax);
-    const least = this.#beginOf(this.#stretchesNeededMax, cutIndex - neededEntriesMax);
+    const usual = this.#beginOf(SPANS_KEPT, cutIndex - keptEntriesMax);
+    const least = this.#beginOf(this.#spansNeededMax, cutIndex - neededEntriesMax);
     return Math.max(least, Math.min(usual, ...this.#neededAfter()));
   }
 
   /** Start of the given number of newest spans, but not before `index`. */
-  #beginOf(stretches: number, index: LogIndex): LogIndex {
-    return Math.max(this.#stretches.at(-stretches) ?? 0, index);
+  #beginOf(spans: number, index: LogIndex): LogIndex {
+    return Math.max(this.#spans.at(-spans) ?? 0, index);
   }
 
-  get #stretchesNeededMax(): number {
-    const { neededBytesMax, stretchBytes } = this.#limits;
-    return Math.max(STRETCHES_KEPT, Math.floor(neededBytesMax / stretchBytes));
+  get #spansNeededMax(): number {
+    const { neededBytesMax, spanBytes } = this.#limits;
+    return Math.max(SPANS_KEPT, Math.floor(neededBytesMax / spanBytes));
   }
 
   /** For each member that the log can bring up to date: the last entry that it has, or will have with its snapshot. */

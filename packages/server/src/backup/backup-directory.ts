@@ -13,7 +13,7 @@ const UNFINISHED = ".db.part";
  * The directory of a member's scheduled backups. It can contain backups with the same member name from other clusters, or from before this
  * member lost its data, so ownership is determined from each file's label.
  */
-export class BackupShelf {
+export class BackupDirectory {
   readonly #directory: string;
   readonly #prefix: string;
   readonly #writer: BackupWriter;
