@@ -104,7 +104,7 @@ function fixture(keys: number, valueBytes: number, limits = LIMITS) {
     },
     longReads: {
       submit: (read: LongResponse) => submitted.push(read),
-      goOn: (read: LongResponse) => went.push(read),
+      resume: (read: LongResponse) => went.push(read),
     },
   } as unknown as MemberState;
   const call = new SlowCall();
@@ -210,7 +210,7 @@ test("a response that no longer blocks compaction fails when its revision is com
   const { machine, apply, put, call, range } = fixture(3_000, 10);
   const read = range();
   while (call.pieces.length === 0) read.step(1_000);
-  read.letGo();
+  read.releaseRevision();
   expect(read.step(1_000)).toBe("blocked");
   put(1);
   apply(CommandKind.COMPACT, CompactionRequest.encode({ revision: machine.revision }));
@@ -243,7 +243,7 @@ test("a delete sends the previous pairs from history, which compactions keep unt
   expect(held).toEqual([before]);
   put(1);
   response.step(100);
-  response.beginAnew();
+  response.restart();
   finish(response);
   const { header, deleted, prevKvs } = DeleteRangeResponse.decode(Buffer.concat(call.pieces));
   expect([header?.revision, deleted, prevKvs.length]).toEqual([before + 1, 300, 300]);

@@ -60,20 +60,20 @@ export class LongResponse implements LongRead {
   }
 
   refuse(error: EtcdError): void {
-    this.letGo();
+    this.releaseRevision();
     failWith(this.#o.call, this.#o.evaluate === undefined ? afterWrite(error) : error);
   }
 
-  letGo(): void {
+  releaseRevision(): void {
     this.#release?.();
     this.#release = null;
   }
 
-  beginAnew(): void {
+  restart(): void {
     if (this.#isSending) return;
     if (this.#o.evaluate === undefined) this.#unsent!.pending.rewind();
     else {
-      this.letGo();
+      this.releaseRevision();
       this.#unsent = null;
     }
   }
@@ -99,9 +99,9 @@ export class LongResponse implements LongRead {
     const { call, state } = this.#o;
     // Every response has its header in field 1.
     const header = RangeResponse.encode({ header: state.header(revision) });
-    const goOn = (): void => state.longReads.goOn(this);
-    call.onDrain = goOn;
-    call.onCancel = goOn;
+    const resume = (): void => state.longReads.resume(this);
+    call.onDrain = resume;
+    call.onCancel = resume;
     call.replyInPieces(header.length + pending.sizeBytes);
     this.#isSending = true;
     return this.#send(pending, Buffer.concat([header, pending.encodeNext(PIECE_BYTES, work)]));
@@ -116,7 +116,7 @@ export class LongResponse implements LongRead {
   }
 
   #waitForRoom(): Progress {
-    this.#o.call.whenRoom(() => this.#o.state.longReads.goOn(this));
+    this.#o.call.whenRoom(() => this.#o.state.longReads.resume(this));
     return "blocked";
   }
 
@@ -141,7 +141,7 @@ export class LongResponse implements LongRead {
   /** A snapshot replaced the state, or a compaction stopped waiting. */
   #onGone(pending: PendingResponse): Progress {
     if (!this.#isSending && this.#o.evaluate !== undefined) {
-      this.beginAnew();
+      this.restart();
       return "more";
     }
     this.refuse(pending.isVoid ? EtcdErrors.leaderChanged : EtcdErrors.compacted);
@@ -150,7 +150,7 @@ export class LongResponse implements LongRead {
 
   #send(pending: PendingResponse, piece: Uint8Array): Progress {
     if (piece.length === 0) return "more";
-    if (pending.isEncoded) this.letGo();
+    if (pending.isEncoded) this.releaseRevision();
     this.#pieceBytes = piece.length;
     const isWritable = this.#o.call.sendPiece(piece);
     if (pending.isEncoded) return "done";

@@ -170,8 +170,8 @@ export class MemberClient implements LocalClient {
         }
         return "done";
       },
-      beginAnew: () => reading.rewind(),
-      letGo: () => {},
+      restart: () => reading.rewind(),
+      releaseRevision: () => {},
       refuse,
     });
   }

@@ -13,7 +13,7 @@ import { bytes, clientOf, IN_MEMORY } from "../testing/running-member.ts";
 const PATIENCE = { timeout: 60_000 };
 const TEST_MS = 2 * PATIENCE.timeout;
 
-/** Runs a member until it has made so many full backups. @returns what it logged */
+/** Runs a member until it has made the given number of full backups. @returns its log */
 async function backUp(directory: string, fulls: number, puts: number, options: ServerOptions) {
   let log = "";
   const logger = createLogger({
@@ -50,7 +50,7 @@ test(
     const good = await namesIn(directory);
     await backUp(directory, 2, 5, { dataDirectory });
     const later = await namesIn(directory);
-    expect(later).not.toContain(good[0]); // the same data: the older ones go
+    expect(later).not.toContain(good[0]); // same data, so the older ones are rotated
     await rm(join(dataDirectory, "member"), { recursive: true });
     const log = await backUp(directory, 2, 0, { dataDirectory });
     expect(await namesIn(directory)).toEqual(expect.arrayContaining([...later]));

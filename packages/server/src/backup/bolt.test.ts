@@ -55,7 +55,7 @@ function readAll(file: Buffer): Record<string, Records> {
   return Object.fromEntries(buckets);
 }
 
-/** Keys of one length, so that their order is that of their numbers. */
+/** Keys of equal length, so that they sort by number. */
 function numbered(count: number, valueBytes: (at: number) => number): Records {
   return Array.from({ length: count }, (_, at) => {
     return [`key-${String(at).padStart(8, "0")}`, Buffer.alloc(valueBytes(at), at)];
@@ -138,7 +138,7 @@ describe("a damaged file", () => {
     const damaged = Buffer.from(file);
     const reader = readerOf(file);
     expect(reader.buckets).toEqual(["key", "meta"]);
-    // The branch above the leaves: its second element now leads where its first does.
+    // Make the second element of the branch point to the same leaf as the first.
     const branch = findPage(file, 1);
     damaged.copyWithin(branch + 16 + 16 + 8, branch + 16 + 8, branch + 16 + 16);
     expect(() => readAll(damaged)).toThrow("used twice");

@@ -38,7 +38,7 @@ test("the writer wakes a reader that found the ring empty, once", () => {
 test("the writer does not overwrite bytes that the reader holds, and waits while the ring is full", async () => {
   const reader = new RingReader();
   new RingWriter(reader.memory, () => {}).write(Buffer.alloc(MIB, "a"));
-  // Another thread wants to write the next mebibyte: it has to wait, and a wait blocks.
+  // The next write blocks, so it runs on another thread.
   const worker = new Worker(
     `const { workerData, parentPort } = require("node:worker_threads");
      const slots = new Int32Array(workerData, 0, 3);

@@ -24,7 +24,7 @@ async function save({ server }: Member, name: string, since?: string) {
   return saved.output;
 }
 
-/** Three rounds of changes, each saved: `0.db` is full, `1.inc` and `2.inc` go on from it. */
+/** Saves three rounds of changes: `0.db` is a full backup, and `1.inc` and `2.inc` are increments. */
 async function savedRounds(dataDirectory: string | { inMemory: true } = { inMemory: true }) {
   const member = await runningMember({ dataDirectory });
   for (let round = 0; round < 3; round += 1) {
@@ -75,7 +75,7 @@ describe("a restore from increments", () => {
       expect(header!.revision).toBe(revision);
       for (const ID of new Set(kvs.map(({ lease }) => lease).filter((id) => id !== 0n))) {
         const { grantedTTL } = await call(Lease.LeaseTimeToLive, { ID });
-        expect(grantedTTL).toBe(ID === 2n ? 60 : 499 + Number(ID)); // nobody knows the second one any more
+        expect(grantedTTL).toBe(ID === 2n ? 60 : 499 + Number(ID)); // the TTL of the second lease is lost
       }
       await server.close();
       await rm(at("new"), { recursive: true });

@@ -111,7 +111,7 @@ test(
   "a member that is restored alone does not stop the cluster that the backup came from",
   async () => {
     const { launch, start, stop, save, restore, fence } = await clusterOf(3);
-    await stop(); // in their first start, members cannot be told from empty ones
+    await stop(); // during their first start, members look like empty ones
     await start();
     await save();
     await restore([2]);
@@ -210,7 +210,7 @@ test.each([1, 2])(
     await save("--user", "root:old");
     const tokens: { metadata: { token: string } }[] = [];
     for (let restores = 0; restores < 2; restores += 1) {
-      // Takes the revision of users beyond what the restored cluster will have.
+      // Raises the auth revision above that of the restored cluster.
       const signIn = async () => ({
         metadata: { token: (await callAt(0)(Auth.Authenticate, root)).token },
       });

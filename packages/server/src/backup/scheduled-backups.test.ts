@@ -9,7 +9,7 @@ import { temporaryDirectory } from "../storage/testing/directory-run.ts";
 import { runConclave } from "../testing/run-conclave.ts";
 import { bytes, runningMember } from "../testing/running-member.ts";
 
-/** A busy machine takes seconds for each backup; a free one has them all in one. */
+/** A busy machine takes seconds for each backup. */
 const PATIENCE_MS = 60_000;
 
 const isBackup = (name: string) => /^default-\d{4}-.*Z\.db$/.test(name);
@@ -33,7 +33,7 @@ test(
       .poll(
         async () => {
           const now = await backups();
-          expect(now.length).toBeLessThanOrEqual(3); // the oldest goes after the newest has come
+          expect(now.length).toBeLessThanOrEqual(3); // the oldest is deleted after the newest is written
           for (const name of now) seen.add(name);
           return seen.size;
         },

@@ -15,7 +15,7 @@ interface Line {
   readonly msg: string;
 }
 
-/** A member whose state and time are moved by hand. */
+/** A member whose state and clock the test controls. */
 class Compacted {
   readonly machine = new StateMachine({ store: new MemoryStateStore() });
   readonly lines: Line[] = [];
@@ -65,7 +65,7 @@ class Compacted {
     );
   }
 
-  /** Lets time pass, with a put of the same key at each interval; sweeps what is compacted. */
+  /** Advances the clock, with a put of the same key and a sweep at each interval. */
   pass(ms: number, intervalMs = Number.POSITIVE_INFINITY, bytes = 100): void {
     const untilMs = this.nowMs + ms;
     for (let nextPutMs = this.nowMs + intervalMs; this.nowMs < untilMs; ) {
@@ -222,7 +222,7 @@ describe("without a retention", () => {
     for (let at = 0; at < keys; at += 1) filling.put(`key ${at}`);
     filling.pass(3 * HOUR);
     expect(filling.compactions).toBe(0);
-    // A little history beside them is compacted now and then, not all the time.
+    // The remaining history is compacted occasionally, not constantly.
     filling.pass(2 * HOUR, 10 * MINUTE);
     expect(filling.compactions).toBeLessThanOrEqual(12);
   });

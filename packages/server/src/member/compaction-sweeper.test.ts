@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import type { DurableStateStore } from "../storage/state/state-store.ts";
 import { CompactionSweeper } from "./compaction-sweeper.ts";
 
-/** A state with `voids` revisions that a compaction has made void, and what the sweeper asked to run later. */
+/** A state with `voids` compacted revisions, and the callbacks that the sweeper deferred. */
 function compacted(voids: number) {
   const records = new MemoryStateStore();
   const machine = new StateMachine({ store: records });

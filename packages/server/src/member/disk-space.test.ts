@@ -6,7 +6,7 @@ import { BallastController, DiskSpaceWatch, volatileMark } from "./disk-space.ts
 
 const MIB = 1024 * 1024;
 
-/** With a ballast that is missing so much. */
+/** The space that the ballast still needs. */
 function watched(totalMiB: number, mark = volatileMark(), missingMiB = 0) {
   const disk = { availableMiB: totalMiB, fails: false, stateMiB: 0 };
   const alarm = { isRaised: false, changes: 0 };
@@ -87,7 +87,7 @@ test("an alarm from before a restart is also cleared, once it is known", async (
   const before = watched(1_000, mark);
   expect(await before.check(10)).toBe(true);
   const { alarm, check } = watched(1_000, mark);
-  await check(900); // its entry of the log is still to come
+  await check(900); // the alarm's entry is not applied yet
   alarm.isRaised = true;
   expect(await check(900)).toBe(false);
   for (let looks = 0; looks < 5; looks += 1) await check(900);
@@ -125,7 +125,7 @@ test("the ballast is written when it and twice the reserve fit, deleted on a ful
   const file = await disk.open("/member/ballast", { create: false });
   expect(await file.size()).toBe(BALLAST_BYTES);
   expect(await check(3, 0)).toEqual(["ballast"]);
-  // What fills the disk may be at it still.
+  // The process that filled the disk may still be writing.
   expect(await check(1, 1_000)).toEqual(["ballast"]);
   expect(await check(1, 5_999)).toEqual(["ballast"]);
   expect(await check(1, 6_000)).toEqual([]);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { EntryTimes } from "./entry-times.ts";
 
-/** When an entry came through its stages, of a request that came at 0. */
+/** The stage times of an entry whose request arrived at 0. */
 type Times = readonly [appended: number, durable: number, committed: number, answered: number];
 
 function slowestOf([appended, durable, committed, answered]: Times, isLeader = true) {

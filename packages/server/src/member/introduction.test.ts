@@ -110,7 +110,7 @@ test("acceptance by one unknown member is enough, because the known ones may be 
   expect(events).toEqual(["admitted"]);
 });
 
-// Members that come and go in virtual time, seed 5: most of the founders were gone, and the newcomer counted them for ever.
+// Found by the membership simulation, seed 5: most initial members were gone, and the new member waited for them forever.
 test("acceptance by the leader is enough, before or after its first message", () => {
   const before = newcomer([2n, 3n, 4n, 5n]);
   before.introduction.onHeard(4n, true);
@@ -143,7 +143,7 @@ const REQUEST: IntroductionRequest = {
   log: { term: 4, lastIndex: 90 },
 };
 
-/** A peer's memory that outlives its process, and the leader's knowledge of a member. */
+/** A peer's persistent records, and the leader's knowledge of a member. */
 function peer(promise: { readonly term: number; readonly match: number } | null = null) {
   let stored: KnownBoots = new Map();
   const file: KnownPeersFile = {
@@ -237,7 +237,7 @@ describe("the check of an introduction", () => {
     expect(answer !== null, answer ?? "").toBe(isRefused);
   });
 
-  // Simulation, seed 167: welcomed by another, it acknowledged entries before the leader had read its introduction.
+  // Found by the simulation, seed 167: admitted by another peer, the member acknowledged entries before the leader read its introduction.
   test("on a leader that receives it late ignores acknowledgements from the same start", async () => {
     const promise = { term: 4, match: 90 };
     const leader = await peer(promise).start();

@@ -15,12 +15,12 @@ import type { ProposalWaiter } from "./proposer.ts";
 import type { ReadWaiter } from "./read-gate.ts";
 
 const TERM = 3;
-/** A leader that answers only when the test says so. */
+/** A leader that responds only when the test releases it. */
 const HUNG = 9n;
 const ANSWERED = { code: Status.OK, message: "", mayHaveReachedServer: true };
 const NOT_LEADING = { ...ANSWERED, code: Status.FAILED_PRECONDITION };
 
-/** A keeper on a real state machine; leadership, its proof and the other members are the test's to decide. */
+/** Leases on a real state machine. The test controls leadership, its confirmation and the other members. */
 function keeper() {
   const clock = new VirtualClock();
   const machine = new StateMachine({ store: new MemoryStateStore(), leaseTtlSecondsMin: 1 });
@@ -139,7 +139,7 @@ test("a renewal resets a lease to its full TTL", () => {
   expect(expired).toEqual([]);
 });
 
-// etcd: an unknown lease is not an error of a keep-alive, its TTL is 0.
+// As in etcd, a keep-alive for an unknown lease returns TTL 0 instead of an error.
 test("renewing a missing lease returns 0 immediately", () => {
   const { lead, renew, remaining } = keeper();
   lead();
@@ -158,7 +158,7 @@ test("renewing a lease that is being revoked returns 0 after the revocation", ()
   expect(late.text).toBe("TTL 0");
 });
 
-// As etcd does: the lease lives on under a new leader that has not seen its end.
+// As in etcd, the lease survives under a new leader that has not seen its revocation.
 test("renewing a lease that is being revoked goes to the next leader if this one steps down", () => {
   const { cluster, leases, lead, grant, tick, renew, clock } = keeper();
   lead();
@@ -187,7 +187,7 @@ test("a failed expiration proposal is retried", () => {
   expect(expired).toHaveLength(2);
 });
 
-// What the predecessor knew of renewals is lost.
+// The previous leader's renewal times are lost.
 test("a new leader gives every lease its full TTL plus an election timeout", () => {
   const { lead, grant, tick, expired, remaining } = keeper();
   grant(5n, 10);
@@ -200,7 +200,7 @@ test("a new leader gives every lease its full TTL plus an election timeout", () 
   expect(expired).toHaveLength(1);
 });
 
-// etcd 15247: a leader that was paused renews nothing until it knows that it still leads.
+// etcd #15247: a paused leader must confirm its leadership before it renews a lease.
 test("a leader that cannot confirm its leadership does not renew", () => {
   const { cluster, lead, grant, renew, reads, leases, clock } = keeper();
   lead();

@@ -12,7 +12,7 @@ const ROOMY: LogLimits = {
   neededEntriesMax: 1_000,
 };
 
-/** A member whose log of 100 entries is committed and applied, with one to follow it. */
+/** A member with 100 committed and applied entries, and one follower. */
 function logOf100(
   limits: Partial<LogLimits>,
   entriesMax = 10,
@@ -36,7 +36,7 @@ function logOf100(
   const store = { durableIndex: 0, syncs: 0 };
   const lost = { isLost: false };
   let finishRelease: (() => void) | null = null;
-  const keeper = new LogTruncator({
+  const truncator = new LogTruncator({
     raft,
     wal: {
       release: (floor: SnapshotMark) => {
@@ -66,20 +66,20 @@ function logOf100(
   };
   const applied = async (index: number, durableIndex = index): Promise<void> => {
     store.durableIndex = durableIndex;
-    keeper.onApplied(index);
+    truncator.onApplied(index);
     await settle();
   };
-  return { raft, keeper, entries, released, store, applied, lost };
+  return { raft, truncator, entries, released, store, applied, lost };
 }
 
-/** The same, but the member leads, keeps 5 entries behind a cut, and has sent a snapshot at index 100 to the other one. */
+/** The same as a leader that keeps 5 entries after a truncation, and has sent its follower a snapshot at index 100. */
 async function leaderWithSnapshotOnItsWay(limits: Partial<LogLimits> = {}) {
   const log = logOf100({ keptEntriesMax: 5, ...limits });
-  const { raft, keeper, applied } = log;
+  const { raft, truncator, applied } = log;
   const carryOut = (): readonly Message[] => {
     const sent: Message[] = [];
     for (let ready = raft.takeReady(); ready !== null; ready = raft.takeReady()) {
-      keeper.onAppended(ready.entries);
+      truncator.onAppended(ready.entries);
       sent.push(...ready.messages);
       raft.onDurable(ready.sequence);
       const last = ready.committed.at(-1);
@@ -100,7 +100,7 @@ async function leaderWithSnapshotOnItsWay(limits: Partial<LogLimits> = {}) {
     carryOut();
   }
   expect(answer(100, true)).toMatchObject([{ type: "install-snapshot" }]);
-  /** Writes so many entries, and cuts the log behind them. */
+  /** Appends the given number of entries, and truncates the log after them. */
   const write = async (count: number): Promise<void> => {
     for (let nth = 0; nth < count; nth += 1) raft.propose(new Uint8Array(10));
     carryOut();
@@ -120,11 +120,11 @@ test("the log is truncated after the configured number of applied entries", asyn
 });
 
 test("the log is truncated when its entries reach the size limit, regardless of their number", async () => {
-  const { keeper, entries, applied, released } = logOf100({ cutBytes: 50 }, 1_000);
-  keeper.onAppended(entries.slice(0, 4));
+  const { truncator, entries, applied, released } = logOf100({ cutBytes: 50 }, 1_000);
+  truncator.onAppended(entries.slice(0, 4));
   await applied(4);
   expect(released).toEqual([]);
-  keeper.onAppended(entries.slice(4, 5));
+  truncator.onAppended(entries.slice(4, 5));
   await applied(5);
   expect(released).toEqual([5]);
 });
@@ -149,8 +149,8 @@ test("a limited number of entries stays in memory after a truncation", async () 
 });
 
 test("the newest spans of entries stay in memory after a truncation, regardless of their number", async () => {
-  const { keeper, entries, applied, raft } = logOf100({ spanBytes: 100 });
-  keeper.onAppended(entries); // a stretch begins with every tenth entry
+  const { truncator, entries, applied, raft } = logOf100({ spanBytes: 100 });
+  truncator.onAppended(entries); // a span starts at every tenth entry
   await applied(100);
   expect(raft.firstIndex).toBe(71);
 });
@@ -163,10 +163,12 @@ test("a single member keeps no entries after a truncation", async () => {
 
 test("a single member keeps all of a short log, and only the entries of a longer one that the state lacks", async () => {
   const alone = membershipOf([1n], []);
-  const { keeper, applied, raft, released } = logOf100({ cutBytes: 9 * MEGABYTE }, 50, alone);
+  const { truncator, applied, raft, released } = logOf100({ cutBytes: 9 * MEGABYTE }, 50, alone);
   await applied(20, 15);
   expect(raft.firstIndex).toBe(1);
-  keeper.onAppended([{ index: 101, term: 1, kind: "command", data: new Uint8Array(2 * MEGABYTE) }]);
+  truncator.onAppended([
+    { index: 101, term: 1, kind: "command", data: new Uint8Array(2 * MEGABYTE) },
+  ]);
   await applied(30, 25);
   expect([raft.firstIndex, released]).toEqual([26, []]);
   await applied(50);
@@ -174,23 +176,23 @@ test("a single member keeps all of a short log, and only the entries of a longer
 });
 
 test("truncations do not overlap", async () => {
-  const { keeper, store } = logOf100({});
+  const { truncator, store } = logOf100({});
   store.durableIndex = 20;
-  keeper.onApplied(20);
-  keeper.onApplied(40);
+  truncator.onApplied(20);
+  truncator.onApplied(40);
   await new Promise((resolve) => setImmediate(resolve));
   expect(store.syncs).toBe(1);
 });
 
 test("nothing is truncated after the member has stopped", async () => {
-  const { keeper, applied, released, store } = logOf100({});
-  keeper.stop();
+  const { truncator, applied, released, store } = logOf100({});
+  truncator.stop();
   await applied(50);
   expect([released.length, store.syncs]).toEqual([0, 0]);
 });
 
 test("the entries after a snapshot are kept until its receiver has caught up", async () => {
-  const { raft, keeper, answer, write } = await leaderWithSnapshotOnItsWay();
+  const { raft, truncator, answer, write } = await leaderWithSnapshotOnItsWay();
   const { snapshotIndex = 0 } = raft.progress[0] ?? {};
   await write(50);
   expect(raft.firstIndex).toBe(snapshotIndex + 1);
@@ -198,18 +200,18 @@ test("the entries after a snapshot are kept until its receiver has caught up", a
   await write(50);
   expect(raft.firstIndex).toBe(snapshotIndex + 1);
   answer(snapshotIndex + 60, false);
-  keeper.onTick();
+  truncator.onTick();
   expect(raft.firstIndex).toBe(snapshotIndex + 61);
   answer(raft.lastIndex, false);
-  keeper.onTick();
+  truncator.onTick();
   expect(raft.firstIndex).toBe(raft.lastIndex - 4);
 });
 
 test("no entries are kept for a lost member", async () => {
-  const { raft, keeper, write, lost } = await leaderWithSnapshotOnItsWay();
+  const { raft, truncator, write, lost } = await leaderWithSnapshotOnItsWay();
   await write(50);
   lost.isLost = true;
-  keeper.onTick();
+  truncator.onTick();
   expect(raft.firstIndex).toBe(raft.lastIndex - 4);
 });
 

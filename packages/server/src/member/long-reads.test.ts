@@ -10,7 +10,7 @@ class Read implements LongRead {
   isHeld = true;
   refusal: EtcdError | null = null;
   stepsLeft: number;
-  /** Waits for its client after so many steps. */
+  /** Blocks on its client after this many steps. */
   blocksAt = -1;
   readonly #onStep: () => void;
 
@@ -27,11 +27,11 @@ class Read implements LongRead {
     return this.stepsLeft === this.blocksAt ? "blocked" : "more";
   }
 
-  beginAnew(): void {
+  restart(): void {
     this.gatheredBytes = 0;
   }
 
-  letGo(): void {
+  releaseRevision(): void {
     this.isHeld = false;
   }
 
@@ -100,7 +100,7 @@ test("a read with a slow client does not block others, and resumes when the clie
   turn();
   expect(slow.map(({ stepsLeft }) => stepsLeft)).toEqual([2, 2]);
   expect(quick.map(({ isDone }) => isDone)).toEqual([true, true]);
-  reads.goOn(slow[1]!);
+  reads.resume(slow[1]!);
   turn();
   expect(slow.map(({ isDone }) => isDone)).toEqual([false, true]);
   expect(reads.pending).toBe(1);
@@ -127,7 +127,7 @@ test("a slow client delays compactions for at most ten minutes", () => {
     read.blocksAt = read.stepsLeft - 1;
     turn();
     clock.advance(10_000);
-    reads.goOn(read);
+    reads.resume(read);
   }
   expect(read.isHeld).toBe(true);
   clock.advance(15_000);

@@ -15,9 +15,9 @@ export interface LongRead {
   /** Runs for about as long as scanning `work` keys takes. A "blocked" read calls {@link LongReads.resume} later. */
   step(work: number): Progress;
   /** Frees the collected results and starts over at the next step. No effect once it has started responding. */
-  beginAnew(): void;
+  restart(): void;
   /** Stops protecting its revision from compaction, so the next step may fail. */
-  letGo(): void;
+  releaseRevision(): void;
   refuse(error: EtcdError): void;
   /** Describes the read for the slow request log. If absent, it is not logged. */
   describe?(): ReadDescription;
@@ -123,7 +123,7 @@ export class LongReads {
   }
 
   /** Resumes a blocked read, whose client can accept more data or has disconnected. */
-  goOn(read: LongRead): void {
+  resume(read: LongRead): void {
     const pending = this.#blocked.get(read);
     if (pending === undefined) return;
     this.#blocked.delete(read);
@@ -215,7 +215,7 @@ export class LongReads {
     for (let at = this.#ready.length - 1; at > 0; at -= 1) {
       if (this.#gatheredBytes <= gatheredBytesMax) return;
       const pending = this.#ready[at]!;
-      pending.read.beginAnew();
+      pending.read.restart();
       this.#count(pending);
     }
     for (const pending of this.#blocked.values()) {
@@ -233,7 +233,7 @@ export class LongReads {
       this.#refuseBlocked(pending, EtcdErrors.timeout);
     }
     for (const { read, beganMs } of [...this.#ready, ...this.#blocked.values()]) {
-      if (nowMs - beganMs >= heldMsMax) read.letGo();
+      if (nowMs - beganMs >= heldMsMax) read.releaseRevision();
     }
     if (this.pending > 0) this.#timer = this.#clock.setTimer(CHECK_MS, this.#onTimer);
   };

@@ -4,7 +4,7 @@ import { type Logger, silentLogger } from "../observe/logger.ts";
 import { startServer } from "../server.ts";
 import { IN_MEMORY } from "../testing/running-member.ts";
 
-/** Held until the test has as many as it needs, so that no two are the same. */
+/** Held until all are allocated, so that they are distinct. */
 async function freePorts(count: number): Promise<readonly number[]> {
   const servers = Array.from({ length: count }, () => createServer());
   const ports: number[] = [];

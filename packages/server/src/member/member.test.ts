@@ -42,7 +42,7 @@ async function lonelyMember() {
     onRemoved: onFatal,
   });
   onTestFinished(() => member.stop());
-  /** Lets time pass until there is a value. */
+  /** Advances the clock until there is a value. */
   const until = async <T>(check: () => T | null): Promise<T> => {
     for (let steps = 0; steps < 1_000; steps += 1) {
       const value = check();
@@ -52,7 +52,7 @@ async function lonelyMember() {
     }
     throw new Error("it does not happen");
   };
-  /** What becomes of a command. */
+  /** The outcome of a command. */
   const propose = (kind: CommandKind, body: Uint8Array): Promise<CommandResult["kind"]> => {
     let outcome: CommandResult["kind"] | null = null;
     member.consensus.propose(kind, body, {

@@ -28,7 +28,7 @@ const TERM = 3;
 
 type Answered = Pick<CallStatus, "code" | "message" | "mayHaveReachedServer">;
 
-/** Members 1 and 2, seen by 1, with a log and a leader that the test plays. */
+/** Members 1 and 2 as seen by member 1. The test simulates the log and the leader. */
 class Rig {
   readonly clock = new VirtualClock();
   readonly members = new Map<MemberId, ClusterMember>([SELF, OTHER].map((id) => [id, named(id)]));
@@ -97,7 +97,7 @@ class Rig {
     this.raft.leader = leader;
   }
 
-  /** What became of a change, as its waiter is told. */
+  /** The outcome of a change, as reported to its waiter. */
   submit(request: MembershipRequest): { outcome: string } {
     const told = { outcome: "" };
     this.changes.submit(request, {
@@ -111,7 +111,7 @@ class Rig {
     return told;
   }
 
-  /** The entry after the last is applied: the last change that was proposed, or somebody else's. */
+  /** Applies the next entry: the last proposed change, or an unrelated entry. */
   apply(isOurs = true): void {
     const change = this.proposed.at(-1);
     const { machine } = this;
@@ -236,7 +236,7 @@ describe("a leader", () => {
     expect(rig.asked.map(({ to, body }) => [to, decodeMembershipRequest(body)])).toEqual([
       [OTHER, removal(SELF)],
     ]);
-    // Nobody sends it the entry that removes it.
+    // It never receives the entry that removes it.
     rig.answer({ kind: "changed", id: SELF, index: 99 });
     expect(told.outcome).toBe("1 changed at 99");
   });

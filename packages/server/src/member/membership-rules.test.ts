@@ -14,9 +14,9 @@ const SELF = 1n;
 interface Told {
   readonly started?: boolean;
   readonly learner?: boolean;
-  /** It is to vote, and has not caught up yet. */
+  /** A new voter that has not caught up yet. */
   readonly voteless?: boolean;
-  /** For how long it has been connected; null: it is not. */
+  /** How long it has been connected; null if it is not. */
   readonly connectedMs?: number | null;
 }
 
@@ -80,7 +80,7 @@ describe("an addition", () => {
     },
   ])("$why", ({ told, error }) => {
     expect(refusalOf(add(), view(told))).toBe(error);
-    // Unless that is not asked for.
+    // Unless strict checks are off.
     expect(refusalOf(add(), view(told, false))).toBeNull();
   });
 
@@ -139,7 +139,7 @@ describe("a removal", () => {
   });
 });
 
-// Of three listed members any one may fail: not while one of them has no vote.
+// Three listed members should tolerate one failure, but do not while one of them has no vote.
 describe("a removal waits for the promotion of a new member", () => {
   test.each([
     { why: "that is catching up", told: [up, up, up, behind], id: 2n, awaits: true },

@@ -17,7 +17,7 @@ interface Forwarded {
   readonly refuse: () => void;
 }
 
-/** Member 2 of two. What member 1, the leader, says to it is up to the test. */
+/** Member 2 of two. The test sends the messages of member 1, the leader. */
 function follower() {
   const clock = new VirtualClock();
   const membership = membershipOf([1n, 2n], []);
@@ -93,7 +93,7 @@ function follower() {
     driver.wake();
     clock.advance(10);
   };
-  /** The leader of a term appends one entry, and says that everything is committed. */
+  /** The leader of a term appends one entry, and commits everything. */
   const append = (term: number, index: LogIndex, previousTerm: number, data?: Uint8Array): void => {
     const entry: Entry = { index, term, kind: "command", data: data ?? EMPTY };
     driver.step({

@@ -5,7 +5,7 @@ import { ReadGate } from "./read-gate.ts";
 
 function gateWith(waitersMax = 100) {
   const clock = new VirtualClock();
-  /** Read ids that the core was asked about. */
+  /** The read ids that were passed to the core. */
   const asked: number[] = [];
   const gate = new ReadGate({
     clock,

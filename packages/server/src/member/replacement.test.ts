@@ -7,7 +7,7 @@ import { replaceMember } from "./replacement.ts";
 const PEER_URLS = ["http://10.0.0.3:2380"];
 const MEMBER = { name: "m3", peerUrls: PEER_URLS, clientUrls: [], isLearner: false };
 
-/** Asks a leader for a new member in place of 3n, which it hears or does not. */
+/** Asks a leader to replace member 3n, which may or may not be active. */
 function asked({ isLeading = true, isHeard = (): boolean => false } = {}) {
   const clock = new VirtualClock();
   const requests: MembershipRequest[] = [];

@@ -17,7 +17,7 @@ async function allButKeys(call: Call) {
   };
 }
 
-// A start reads LevelDB's tables through two buffers in turn, and these records come before the keys.
+// Startup reads LevelDB's tables through two alternating buffers, and these records come before the keys.
 test("users, roles, leases, alarms and members survive a restart with megabytes of keys", async () => {
   const dataDirectory = await mkdtemp(join(tmpdir(), "conclave-tables-"));
   onTestFinished(() => rm(dataDirectory, { recursive: true, force: true }));

@@ -12,7 +12,7 @@ import { StateLoading } from "./state-loading.ts";
 
 const KEYS = 50;
 
-/** The store of a machine that took some puts, and what it knows of itself. */
+/** The store and metadata of a state machine that has applied some puts. */
 function filled(): { readonly store: VolatileStore; readonly digest: number | null } {
   const store = new VolatileStore();
   const machine = new StateMachine({ store });
@@ -27,7 +27,7 @@ function filled(): { readonly store: VolatileStore; readonly digest: number | nu
   return { store, digest: machine.digest };
 }
 
-/** The same store, whose snapshots have a quick way that gives up after so many records. */
+/** The same store, with a fast path that fails after the given number of records. */
 function withQuickWay(store: VolatileStore, recordsMax: number): DurableStateStore {
   const snapshot = store.snapshot.bind(store);
   store.snapshot = async () => {

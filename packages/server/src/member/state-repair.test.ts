@@ -7,7 +7,7 @@ import { StateRepair } from "./state-repair.ts";
 
 const MARK: SnapshotMark = { index: 500, term: 2, membership: { voters: [1n, 2n], learners: [] } };
 
-/** A member that repairs its state at index 400 by that of leader 1. */
+/** A member that replaces its state at index 400 with that of leader 1. */
 function repairing() {
   const clock = new VirtualClock();
   const log = { committed: 400 };

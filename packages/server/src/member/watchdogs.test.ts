@@ -38,7 +38,7 @@ test("a write within an election timeout is not a stall", () => {
   expect(state.handOvers).toEqual([]);
 });
 
-// Heartbeats still leave, so nobody would replace it.
+// It still sends heartbeats, so its followers would not replace it.
 test("a leader with a stalled disk transfers leadership, and logs the stall once", () => {
   const { state, lines, watchdog, tick } = watchedDisk();
   for (const stalledMs of [1_001, 1_101, 9_000]) tick(stalledMs);
@@ -77,7 +77,7 @@ test("a disk that recovers and stalls again counts as a second stall", () => {
 
 const EVERY_MS = 100;
 
-/** A watchdog whose timer runs late by what is asked for. */
+/** A watchdog whose timer fires with a given delay. */
 function watchedLoop() {
   const clock = new VirtualClock();
   const lines: string[] = [];

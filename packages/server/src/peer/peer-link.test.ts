@@ -28,7 +28,7 @@ const append = (bytes: number): Message => ({
   commit: 0,
 });
 
-/** A link to a peer that can be made to refuse, to vanish or not to read. */
+/** A link to a peer that can refuse, disappear or stop reading. */
 function linkTo(limits: { readonly streamHighWaterBytes?: number } = {}) {
   const clock = new VirtualClock();
   const atTurnEnd = clockTurn(clock);
@@ -122,7 +122,7 @@ test("messages to a peer that does not read are dropped beyond the stream's limi
     link.send(append(10_000));
     clock.advance(1);
   }
-  // 20 MB were offered; what is held is the peer's window, its connection's buffers and the limit.
+  // 20 MB were offered. Only the peer's window, the connection's buffers and the stream's limit are buffered.
   expect(unreachable.length).toBeGreaterThan(1_000);
 });
 

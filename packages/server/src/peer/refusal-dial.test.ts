@@ -4,7 +4,7 @@ import { type DialResult, parseTarget, socketDial } from "@conclave/rpc";
 import { expect, test } from "vitest";
 import { reportingRefusals } from "./refusal-dial.ts";
 
-/** What becomes of one attempt to connect to `endpoint`. */
+/** The outcome of one attempt to connect to `endpoint`. */
 function attempt(endpoint: string, onRefused: () => void): Promise<string> {
   return new Promise((resolve) => {
     const result: DialResult = {

@@ -4,13 +4,13 @@ import { systemError } from "./disk/memory-disk.ts";
 import type { MemberStorage } from "./recovery.ts";
 import { DirectoryRun, openDirectory, printCounts } from "./testing/directory-run.ts";
 
-/** What an error came of, in the end. */
+/** The root cause of an error. */
 function rootOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   return error.cause === undefined ? error.message : rootOf(error.cause);
 }
 
-/** Opens a directory on a disk that does so many things and then fails for ever. @returns the error, or how many things it took */
+/** Opens a directory on a disk that fails permanently after some operations. @returns the error, or the operations needed */
 async function openFailing(image: DiskImage, operationsLeft: number): Promise<string | number> {
   let done = 0;
   try {
@@ -39,7 +39,7 @@ async function madeBy(seed: number): Promise<DiskImage> {
   return image;
 }
 
-// A start on such a disk once waited for ever, for what was written was never reported as durable.
+// A start must not hang on a write that is never reported as durable.
 describe("a disk failure at any point of a start is reported with the disk's error, and the next start on a working disk finds all data", () => {
   test.each([
     { what: "an empty directory", make: async () => new DiskImage({ tracksDurability: true }) },

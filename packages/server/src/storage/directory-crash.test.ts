@@ -30,7 +30,7 @@ function lastIndexOf({ entries, floor }: Pick<LogContent, "entries" | "floor">):
   return entries.at(-1)?.index ?? floor?.index ?? 0;
 }
 
-/** Whether a log that was found is that of the model, but for what its state holds anyway. */
+/** Whether a recovered log matches the model, ignoring entries that the state covers. */
 function isSameLog(found: LogContent, wanted: LogContent): boolean {
   if (lastIndexOf(found) !== lastIndexOf(wanted)) return false;
   const above = Math.max(found.floor?.index ?? 0, wanted.floor?.index ?? 0);
@@ -42,7 +42,7 @@ function isSameLog(found: LogContent, wanted: LogContent): boolean {
   return textOf(found) === textOf(wanted);
 }
 
-/** What is promised: the log as some batch since the last acknowledged one left it, and no term or vote forgotten. */
+/** The guarantee: the log matches the last acknowledged batch or a later one, and no term or vote is lost. */
 function checkPromises(storage: MemberStorage, { trace, at, where }: Cut): void {
   const { recovered, store } = storage;
   const { hardState, floor, entries, appliedIndex, lostTail } = recovered;
@@ -56,7 +56,7 @@ function checkPromises(storage: MemberStorage, { trace, at, where }: Cut): void 
   expect(term, `${where}: a term is forgotten`).toBeGreaterThanOrEqual(
     candidates[0]?.hardState?.term ?? 0,
   );
-  // The fixture votes once a term, for a member of the term's number.
+  // The fixture votes once per term, for the member whose id is the term.
   expect(hardState?.vote ?? 0n, `${where}: a vote is forgotten`).toBe(BigInt(term));
   expect(entries[0]?.index ?? (floor?.index ?? 0) + 1, where).toBe((floor?.index ?? 0) + 1);
   expect(hardState?.commit ?? 0, where).toBeLessThanOrEqual(lastIndexOf(recovered));
@@ -78,7 +78,7 @@ async function boot(image: DiskImage, where: string): Promise<MemberStorage> {
   }
 }
 
-/** The power goes again while the member comes up. */
+/** Cuts the power again during startup. */
 async function cutWhileBooting(image: DiskImage, cut: Cut, prng: Prng): Promise<void> {
   let left = 1 + nextBelow(prng, 12);
   await openDirectory(image, {

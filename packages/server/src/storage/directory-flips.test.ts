@@ -16,7 +16,7 @@ const VOTE = { term: 1, vote: 0xa2n };
 const LAST_INDEX = 40;
 const APPLIED_INDEX = 30;
 const PEERS = [0xa1n, 0xa2n, 0xa3n].map((id) => ({ id, name: `${id}`, peerUrls: [] }));
-/** LevelDB's diaries and locks: nobody reads what is in them. */
+/** LevelDB's info logs and lock files, whose contents are never read. */
 const WITHOUT_CONTENT = /LOG(\.old)?$|LOCK$/;
 
 function options(members: typeof PEERS): StorageOptions {
@@ -50,7 +50,7 @@ async function usedDirectory(members: typeof PEERS): Promise<string> {
     });
   }
   await first.close();
-  // Each start makes a table of LevelDB's log before.
+  // Each start turns LevelDB's previous log into a table.
   for (const upTo of [20, 25, APPLIED_INDEX]) {
     const { store, wal, close } = await reopened(path, members);
     for (let index = store.appliedIndex + 1; index <= upTo; index += 1) {
@@ -99,7 +99,7 @@ async function* flips(origin: string, seed: number): AsyncGenerator<Flip> {
   }
 }
 
-/** @returns whether something has to come from the peers */
+/** @returns whether the member needs data from its peers */
 async function checkPromises(path: string, members: typeof PEERS, where: string): Promise<boolean> {
   const storage = await openStorage(path, options(members));
   const { hardState, floor, entries: found, appliedIndex, lostTail } = storage.recovered;

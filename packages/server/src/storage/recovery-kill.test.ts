@@ -39,7 +39,7 @@ async function bundleWriter(directory: string): Promise<string> {
   return join(directory, "writer.mjs");
 }
 
-/** Runs the writer and kills it. @returns the last index it said was durable. */
+/** Runs the writer and kills it. @returns the last index that it reported as durable */
 function runAndKill(program: string, directory: string, afterMs: number): Promise<number> {
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, [program, directory], {

@@ -314,7 +314,7 @@ describe("installing a snapshot", () => {
     const install = await receive(storage);
     install.accept();
     const begun = storage.beginInstall(mark(200, 6));
-    await new Promise((resolve) => setTimeout(resolve, 50)); // more than it takes to begin
+    await new Promise((resolve) => setTimeout(resolve, 50)); // longer than starting an install takes
     await install.commit();
     expect(Buffer.from(storage.store.get("new 1")!).toString()).toBe("1");
     (await begun).accept();
@@ -401,7 +401,7 @@ describe("installing a snapshot", () => {
   });
 });
 
-/** A real disk on which, from some step on, nothing works any more. */
+/** A real disk that fails permanently from a given step on. */
 function stopAfter(steps: number) {
   let left = steps;
   const counted = <A extends unknown[], R>(act: (...args: A) => Promise<R>) => {

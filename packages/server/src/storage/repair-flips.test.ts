@@ -22,7 +22,7 @@ const SEGMENT_BYTES = 2048;
 /** Flips of each test; CONCLAVE_FLIPS raises it. */
 const FLIPS = Number(process.env.CONCLAVE_FLIPS) || 3000;
 const VOTE = { term: 4, vote: 0xa3n };
-/** The log of the fixture ends here, and the state holds this much of it. */
+/** The last index of the fixture's log, and the applied index of its state. */
 const END: LogPosition = { term: 4, index: 70 };
 const APPLIED_INDEX = 30;
 
@@ -39,7 +39,7 @@ function options(members = PEERS): StorageOptions {
   };
 }
 
-/** A log of several segments in which a later leader overwrote entries, with a floor, closed well. */
+/** A cleanly closed log of several segments, with a floor and entries overwritten by a later leader. */
 async function record(): Promise<readonly DiskOperation[]> {
   const operations: DiskOperation[] = [];
   const disk = new MemoryDisk({ afterOperation: (operation) => operations.push(operation) });
@@ -97,7 +97,7 @@ async function boot(image: DiskImage, members = PEERS): Promise<RecoveredMember>
 
 const truth = [...entries(1, 45), ...entries(46, 60, 3), ...entries(61, 70, 4)];
 
-/** Nothing of what this member says after the repair may contradict what it said before. */
+/** After the repair, the member must not contradict any earlier promise. */
 function checkPromises(recovered: RecoveredMember, where: string): void {
   const { hardState, floor, lostTail } = recovered;
   expect(hardState, where).toMatchObject(VOTE);
@@ -181,7 +181,7 @@ describe("any bit of the log or the vote file flipped", () => {
 });
 
 describe("salvaging a damaged log", () => {
-  /** Damages the log in its second segment, and does something else besides. */
+  /** Damages the second segment of the log, and applies a further change. */
   async function damaged(also: (image: DiskImage) => void = () => {}): Promise<DiskImage> {
     const image = imageOf(await record());
     const path = filesOf(image).filter((file) => file.path.endsWith(".wal"))[1]!.path;

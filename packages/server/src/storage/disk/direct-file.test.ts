@@ -66,7 +66,7 @@ describe("a log file", () => {
   test.skipIf(!isLinux)(
     "goes through the page cache when the kernel refuses direct writes (needs Linux)",
     async () => {
-      // This file answers EINVAL to all but a number.
+      // This file fails with EINVAL unless it is given a numeric descriptor.
       const refusing = await openFile("/proc/self/oom_score_adj", constants.O_WRONLY);
       const file = new DirectFile(await newFile(), refusing);
       file.writeDurablyNow(0, Buffer.from("first "));

@@ -4,7 +4,7 @@ import type { DiskFile } from "./disk.ts";
 import { DurableWriter } from "./durable-writer.ts";
 import { MemoryDisk } from "./memory-disk.ts";
 
-/** A file that notes on which way it was written, and takes as long as it is told. */
+/** A file with a configurable latency that records how it was written. */
 async function watchedFile(clock: VirtualClock) {
   const ways: string[] = [];
   const disk = new MemoryDisk();
@@ -55,7 +55,7 @@ test("only one write per turn is synchronous, so that the others can form a grou
   expect(watched.ways).toEqual(["now", "pool", "pool", "now"]);
 });
 
-/** Writes one by one, each in a turn of its own. @returns how many stalled the loop */
+/** Writes once per turn. @returns how many writes stalled the loop */
 async function stallsOf(
   writer: DurableWriter,
   watched: Awaited<ReturnType<typeof watchedFile>>,
@@ -79,7 +79,7 @@ test("a slow disk stalls the loop less and less often", async () => {
   expect(await stallsOf(writer, watched, 1 + 256)).toBe(1);
 });
 
-// Threads of the pool wait for a processor: their writes say little of the disk.
+// Pool threads wait for a CPU, so their latency does not measure the disk.
 test("after a single stall, writes are synchronous again after 64 writes, however long those took", async () => {
   const clock = new VirtualClock();
   const watched = await watchedFile(clock);

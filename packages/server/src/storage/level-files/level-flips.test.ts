@@ -13,9 +13,9 @@ import { findLevelDamage } from "./find-damage.ts";
 /** Flips; CONCLAVE_FLIPS raises it. */
 const FLIPS = Number(process.env.CONCLAVE_FLIPS) || 3000;
 const DIRECTORY = "/state";
-/** What a power cut may leave out of a write. */
+/** The unit in which a power failure loses data. */
 const PAGE_BYTES = 4096;
-/** LevelDB's own diary and its lock: nobody reads what is in them. */
+/** LevelDB's info log and lock file, whose contents are never read. */
 const WITHOUT_CONTENT = ["LOG", "LOG.old", "LOCK"];
 
 const textAt = (index: number): Buffer => Buffer.from(`${index}.`.repeat(1 + (index % 50)));
@@ -45,7 +45,7 @@ async function usedDatabase(): Promise<string> {
   return path;
 }
 
-/** The state is that of one index: its own. */
+/** Checks that the state matches its applied index. */
 async function checkIsOfOneIndex(path: string, where: string): Promise<void> {
   const store = await open(path);
   const applied = store.appliedIndex;
@@ -92,7 +92,7 @@ test(`every bit flip in a database is detected before opening, or truncates it t
       found.set(kind, (found.get(kind) ?? 0) + 1);
       continue;
     }
-    // Only the last write of the log cannot be told from one that was cut short.
+    // Only damage to the last write is indistinguishable from a torn write.
     expect(name, where).toMatch(/\.log$/);
     torn += 1;
     const copy = join(await temporaryDirectory(), "state-1");

@@ -11,7 +11,7 @@ import { temporaryDirectory } from "../testing/directory-run.ts";
 
 type Records = readonly (readonly [key: string, value: string])[];
 
-/** What is read from the tables; null if they cannot be. */
+/** The records in the tables; null if they are unreadable. */
 async function readPastLevel(level: LevelDatabase): Promise<Records | null> {
   const records: [string, string][] = [];
   const isRead = await level.readTables?.(RESERVED_KEYS, (key, keyLength, source, start, end) => {
@@ -37,13 +37,13 @@ function textOf(value: Uint8Array): string {
   return Buffer.from(value).toString("latin1");
 }
 
-/** Few keys, of all bytes, some of them the beginning of others: most are written several times, and deleted. */
+/** A few keys with arbitrary bytes, some of them prefixes of others. Most are overwritten and deleted. */
 function drawKey(prng: Prng): string {
   const bytes = Array.from({ length: nextBelow(prng, 4) }, () => nextBelow(prng, 16) * 17);
   return `k${String.fromCharCode(...bytes)}`;
 }
 
-/** Mostly short; now and then of several blocks, rarely of more than is read at once. */
+/** Usually short; sometimes several blocks long, and rarely longer than a read window. */
 function drawValue(prng: Prng): Buffer {
   const size = nextChance(prng, 0.01)
     ? 300_000
@@ -76,11 +76,11 @@ function tablesIn(path: string): readonly string[] {
   return readdirSync(path).filter((name) => name.endsWith(".ldb"));
 }
 
-/** Holds this thread up, while LevelDB works on its own. */
+/** Blocks this thread while LevelDB's thread continues. */
 function waitUntil(isSo: () => boolean): void {
   const cell = new Int32Array(new SharedArrayBuffer(4));
   for (let waits = 0; waits < 1000 && !isSo(); waits += 1) Atomics.wait(cell, 0, 0, 10);
-  Atomics.wait(cell, 0, 0, 100); // what it no longer needs is removed after that
+  Atomics.wait(cell, 0, 0, 100); // obsolete tables are removed afterwards
 }
 
 test.each(testSeeds(1, 6))(

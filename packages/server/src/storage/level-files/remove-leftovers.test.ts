@@ -18,7 +18,7 @@ test("a table left by a failed compaction is removed before opening, and live ta
       return (await readdir(directory)).filter((name) => name.endsWith(".ldb"));
     };
     await tablesAfter("first");
-    const tables = await tablesAfter("second"); // what the log held is a table after the second start
+    const tables = await tablesAfter("second"); // the second start turns the log into a table
     expect(tables).toHaveLength(1);
     await writeFile(join(directory, "000999.ldb"), "half a table");
     await removeLeftovers(nodeDisk, directory);

@@ -76,7 +76,7 @@ async function outcomeOf(image: DiskImage, durableIndex = 0): Promise<Outcome> {
     const disk = new MemoryDisk({ image });
     const { recovered } = await openWal(disk, { segmentBytes: SEGMENT_BYTES, durableIndex });
     expect(recovered.hardState).toEqual(HARD_STATE);
-    // Losing only the floor costs nothing: the entries below it are still there then.
+    // Losing only the floor is harmless, because the entries below it still exist.
     const floorIndex = recovered.floor?.index ?? 0;
     expect([0, 10]).toContain(floorIndex);
     const whole = entries(floorIndex + 1, LAST_INDEX);
@@ -138,7 +138,7 @@ describe("corruption is refused or harmless, and never loses an acknowledged ent
       for (let at = 0; at < contentOf(image, name).length; at += 512) {
         const garbage = Uint8Array.from({ length: 512 }, () => nextBelow(prng, 256));
         for (const bytes of [new Uint8Array(512), garbage]) {
-          // A whole tail of groups may go with its seal: then the applied index knows better.
+          // Trailing groups can be lost with their seal. The applied index then reveals the loss.
           const outcome = await outcomeOf(damage(operations, name, at, bytes), LAST_INDEX);
           if ("whole" in outcome) expect(outcome.whole, `${name} at ${at}`).toBe(true);
         }
@@ -236,7 +236,7 @@ describe("a torn tail is truncated", () => {
     for (let nth = 0; nth < 150; nth += 1) {
       const length = 1 + nextBelow(prng, content.length - tail);
       const garbage = Uint8Array.from({ length }, () => nextBelow(prng, 256));
-      // The header of a real group with lengths out of this world, now and then (etcd #14098).
+      // Sometimes a real group header with absurd lengths (etcd #14098).
       if (nth % 3 === 0 && length > 40) garbage.set(content.subarray(64, 104), 0);
       const damaged = damage(operations, name, tail, garbage);
       const disk = new MemoryDisk({ image: damaged });

@@ -20,12 +20,12 @@ const MODES: readonly CrashMode[] = ["nothing", "everything", "some", "torn-sect
 interface Recording {
   readonly operations: readonly DiskOperation[];
   readonly model: WalModel;
-  /** How many batches had been appended, and acknowledged, when the disk had done so many operations. */
+  /** The numbers of appended and acknowledged batches at each disk operation. */
   readonly appended: readonly number[];
   readonly acknowledged: readonly number[];
 }
 
-/** Lets a log work under random load, several appends at a time, and records what the disk was asked to do. */
+/** Runs a log under random concurrent appends, and records the disk operations. */
 async function record(seed: number, batchCount: number): Promise<Recording> {
   const prng = seededPrng(seed);
   const operations: DiskOperation[] = [];
@@ -82,8 +82,8 @@ function textOf({ hardState, floor, entries }: LogContent): string {
 }
 
 /**
- * Which of the model's contents the log came back with; null if none in [least, most]. The vote may be of a later one: its other
- * copy can get to the disk before the group does.
+ * The index of the model contents that the recovered log matches; null if none in [least, most]. The vote may be newer, because the vote
+ * file can reach the disk before the group.
  */
 function find(model: WalModel, recovered: WalRecovery, least: number, most: number): number | null {
   const text = textOf(recovered);
@@ -150,7 +150,7 @@ async function boot(image: DiskImage, where: string) {
   }
 }
 
-/** Goes on with a recovered log, cuts the power again in the middle of that, and boots once more. */
+/** Appends to a recovered log, cuts the power again meanwhile, and restarts. */
 async function crashAgain(image: DiskImage, first: WalRecovery, where: string, seed: number) {
   const prng = seededPrng(seed);
   const crashed = image.afterCrash("everything", prng);
@@ -171,7 +171,7 @@ async function crashAgain(image: DiskImage, first: WalRecovery, where: string, s
     if (nth < rounds) await durable;
     else await Promise.resolve();
   }
-  // What is acknowledged later, the copy of the disk cannot know.
+  // The copy of the disk cannot contain batches that are acknowledged later.
   const least = acknowledged;
   const again = await boot(crashed.afterCrash("torn-sectors", prng), `${where}, twice`);
   const count = find(model, again.recovered, least, rounds);

@@ -111,7 +111,7 @@ describe("group commit", () => {
           }),
         ),
       );
-      // The first is on its way to the disk when the others come.
+      // The first batch is in flight when the others arrive.
       if (index === 1) await Promise.resolve();
     }
     expect(done).toEqual([]);
@@ -172,7 +172,7 @@ describe("group commit", () => {
     const disk = await diskForWal({ afterOperation: ({ type }) => operations.push(type) });
     const { wal } = await openWal(disk);
     await appendDurably(wal, { reset: FOUNDING });
-    // The last two are the vote file's, which knows of each segment.
+    // The last two are writes of the vote file, which records each segment.
     const order = ["write", "sync", "rename", "sync-directory", "write", "sync"];
     expect(operations.slice(-6)).toEqual(order);
     operations.length = 0;

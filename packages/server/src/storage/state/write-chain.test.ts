@@ -26,7 +26,7 @@ function openStore(path: string, overrides: Partial<LevelStoreOptions>): Promise
   return LevelStore.open(path, { clock: systemClock(), onFatal, ...overrides });
 }
 
-/** As the state machine names a revision's record. */
+/** The state machine's key for a revision record. */
 function revisionKey(revision: number): string {
   const bytes = Buffer.alloc(13, "k");
   bytes.writeBigUInt64BE(BigInt(revision), 1);
@@ -38,7 +38,7 @@ function appliedRecord(index: number): Uint8Array {
   return Buffer.from(`applied ${index}`);
 }
 
-/** Puts what an entry may put, in writes of all sizes; a write an entry. */
+/** Makes writes of all sizes, one per entry. */
 class Writer {
   readonly #prng: Prng;
   readonly expected = new Map<string, string>();
@@ -96,7 +96,7 @@ async function checkHolds(store: LevelStore, expected: ReadonlyMap<string, strin
   await snapshot.close();
 }
 
-/** The database of `open`, but the write of this number since now never reaches it. */
+/** The database of `open`, except that the nth write from now is lost. */
 function losing(lost: number, open: OpenDatabase): OpenDatabase {
   let write = 0;
   return async (path) => {
@@ -169,7 +169,7 @@ describe.each(testSeeds(1, 20))("writes of all sizes, CONCLAVE_SEED=%i", (seed) 
   });
 });
 
-/** Each order of so many writes: small ones, and large ones that put a revision. */
+/** Every sequence of that many small and large writes. A large one puts a revision. */
 function ordersOf(writes: number): number[][] {
   const kindOf = (order: number, nth: number) => ((order >> nth) & 1 ? LARGE : SMALL);
   return Array.from({ length: 2 ** writes }, (_, order) =>
@@ -299,7 +299,7 @@ describe("milestones", () => {
     await store.close();
     const diary = await readFile(join(path, "LOG"), "utf8");
     expect(diary.match(/Level-0 table #\d+: \d+ bytes OK/g)?.length).toBeGreaterThan(9);
-    // The first table holds the deleted markers. They lie behind all revisions, until one merge removes them.
+    // The first table contains the deleted markers, which sort after all revisions until a compaction removes them.
     expect(diary.match(/Compacting/g) ?? [], diary).toHaveLength(1);
   });
 });
