@@ -1,10 +1,8 @@
-import type { ComponentChildren } from "preact";
 import { exact, span } from "./format.ts";
 import { useNow } from "./now.ts";
-import { Badge, Empty, Since, Waiting } from "./parts.tsx";
-import type { JobRun, Rows } from "./protocol.ts";
-import { addressOf, Link, usePlace } from "./route.tsx";
-import { Search } from "./search.tsx";
+import { Badge, Since } from "./parts.tsx";
+import type { JobRun } from "./protocol.ts";
+import { addressOf, usePlace } from "./route.tsx";
 
 /** In which namespace programs keep what a page shows; it is a part of the address. */
 export function useNamespace() {
@@ -17,9 +15,6 @@ export function useNamespace() {
       addressOf(path, { in: namespace, ...parameters }),
   };
 }
-
-/** Programs that connect with a namespace have their own jobs and queues. */
-export const NamespaceField = () => <Search name="in" label="Namespace" />;
 
 /** When something comes. A second or two late is on time. */
 export function Until({
@@ -78,36 +73,4 @@ export function Outcome({ run }: { readonly run: JobRun | null }) {
       )}
     </td>
   );
-}
-
-/** What a list says before it has rows, or if it has none. */
-export function ListNotes({ list, title, children }: ListNotesProps) {
-  const { query } = usePlace();
-  const { namespace, addressWith } = useNamespace();
-  const kind = query.get("kind") ?? "";
-  const isSearched = (query.get("q") ?? "") !== "";
-  if (list === undefined || (list.total === 0 && list.state === "reading")) return <Waiting />;
-  if (list.state === "cut") {
-    return (
-      <div class="notice warning">
-        This list is incomplete: the console tracks at most 50,000 names.
-      </div>
-    );
-  }
-  if (list.total > 0) return null;
-  return isSearched ? (
-    <Empty title="No matches">
-      The search covers names. <Link to={addressWith({ kind })}>Show all</Link>
-    </Empty>
-  ) : (
-    <Empty title={namespace === "" ? title : `${title} in ${namespace}`}>
-      {children} If your clients use a namespace, enter it above.
-    </Empty>
-  );
-}
-
-interface ListNotesProps {
-  readonly list: Rows<unknown> | undefined;
-  readonly title: string;
-  readonly children: ComponentChildren;
 }

@@ -12,7 +12,7 @@ const MARGIN = 20;
 /** Rows are asked for in steps of so many, so that a page that scrolls seldom asks. */
 const STEP = 50;
 
-interface LongTableProps<Row> {
+export interface LongTableProps<Row> {
   readonly list: Rows<Row>;
   /** To ask the member for the rows from there on. */
   readonly onFrom: (from: number) => void;

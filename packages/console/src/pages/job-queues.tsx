@@ -1,13 +1,9 @@
-import { useState } from "preact/hooks";
-import { plural } from "../format.ts";
 import { Pause } from "../job-actions.tsx";
-import { ListNotes, NamespaceField, useNamespace } from "../job-parts.tsx";
-import { useLive } from "../live.ts";
-import { LongTable } from "../long-table.tsx";
-import { ActionsHead, Badge, CountCell, Page } from "../parts.tsx";
+import { useNamespace } from "../job-parts.tsx";
+import { NamespaceList } from "../namespace-list.tsx";
+import { ActionsHead, Badge, CountCell } from "../parts.tsx";
 import type { JobQueueRow } from "../protocol.ts";
 import { Link, usePlace } from "../route.tsx";
-import { Search } from "../search.tsx";
 import { JobQueuePage } from "./job-queue.tsx";
 
 export function JobQueuesPage() {
@@ -16,47 +12,28 @@ export function JobQueuesPage() {
 }
 
 function List() {
-  const { namespace } = useNamespace();
-  const q = usePlace().query.get("q") ?? "";
-  const [from, setFrom] = useState(0);
-  const list = useLive("job-queues", { in: namespace, q, from: String(from) })?.view;
   return (
-    <Page
+    <NamespaceList
+      view="job-queues"
       title="Queues"
-      about={list && plural(list.total, "queue")}
-      tools={
-        <>
-          <NamespaceField />
-          <Search label="Name" />
-        </>
+      noun="queue"
+      example='client.queue("mails").add({ to: "ada@example.org" })'
+      columns={7}
+      isTall
+      head={
+        <tr>
+          <th class="wide">Name</th>
+          <th class="number">Dead letters</th>
+          <th class="number">Waiting</th>
+          <th class="number">Delayed</th>
+          <th class="number">Running</th>
+          <th class="number">Workers</th>
+          <ActionsHead />
+        </tr>
       }
     >
-      <ListNotes list={list} title="No queues">
-        Try <code>client.queue("mails").add(&#123; to: "ada@example.org" &#125;)</code>.
-      </ListNotes>
-      {list !== undefined && list.total > 0 && (
-        <LongTable
-          list={list}
-          onFrom={setFrom}
-          columns={7}
-          isTall
-          keyOf={({ name }) => name}
-          head={
-            <tr>
-              <th class="wide">Name</th>
-              <th class="number">Dead letters</th>
-              <th class="number">Waiting</th>
-              <th class="number">Delayed</th>
-              <th class="number">Running</th>
-              <th class="number">Workers</th>
-              <ActionsHead />
-            </tr>
-          }
-        >
-          {(row) => <Row row={row} />}
-        </LongTable>
-      )}
-    </Page>
+      {(row) => <Row row={row} />}
+    </NamespaceList>
   );
 }
 

@@ -1,13 +1,10 @@
-import { useState } from "preact/hooks";
-import { plural } from "../format.ts";
 import { Forget, NextRun, RunNow } from "../job-actions.tsx";
-import { ListNotes, NamespaceField, Outcome, RunState, useNamespace } from "../job-parts.tsx";
-import { useLive } from "../live.ts";
-import { LongTable } from "../long-table.tsx";
-import { ActionsHead, CountCell, Page } from "../parts.tsx";
+import { Outcome, RunState, useNamespace } from "../job-parts.tsx";
+import { NamespaceList } from "../namespace-list.tsx";
+import { ActionsHead, CountCell } from "../parts.tsx";
 import type { OnceRow, ScheduleRow } from "../protocol.ts";
 import { Link, usePlace } from "../route.tsx";
-import { Choice, Search } from "../search.tsx";
+import { Choice } from "../search.tsx";
 import { OncePage, SchedulePage } from "./job.tsx";
 
 export function JobsPage() {
@@ -18,46 +15,33 @@ export function JobsPage() {
   return isOnce ? <Onces key="once" /> : <Schedules key="schedules" />;
 }
 
-const TOOLS = (
-  <>
-    <NamespaceField />
-    <Search label="Name" />
-    <Choice name="kind" label="Job type" options={{ "": "Scheduled", once: "Run once" }} />
-  </>
+const JOB_TYPES = (
+  <Choice name="kind" label="Job type" options={{ "": "Scheduled", once: "Run once" }} />
 );
 
 function Schedules() {
-  const { namespace } = useNamespace();
-  const q = usePlace().query.get("q") ?? "";
-  const [from, setFrom] = useState(0);
-  const list = useLive("schedules", { in: namespace, q, from: String(from) })?.view;
   return (
-    <Page title="Jobs" about={list && plural(list.total, "scheduled job")} tools={TOOLS}>
-      <ListNotes list={list} title="No scheduled jobs">
-        Try <code>client.schedule("report", "0 3 * * *", sendReport)</code>.
-      </ListNotes>
-      {list !== undefined && list.total > 0 && (
-        <LongTable
-          list={list}
-          onFrom={setFrom}
-          columns={6}
-          isTall
-          keyOf={({ name }) => name}
-          head={
-            <tr>
-              <th>Name</th>
-              <th>Last run</th>
-              <th>Result</th>
-              <th>Next run</th>
-              <th>Schedule</th>
-              <ActionsHead />
-            </tr>
-          }
-        >
-          {(row) => <Schedule row={row} />}
-        </LongTable>
-      )}
-    </Page>
+    <NamespaceList
+      view="schedules"
+      title="Jobs"
+      noun="scheduled job"
+      example='client.schedule("report", "0 3 * * *", sendReport)'
+      tools={JOB_TYPES}
+      columns={6}
+      isTall
+      head={
+        <tr>
+          <th>Name</th>
+          <th>Last run</th>
+          <th>Result</th>
+          <th>Next run</th>
+          <th>Schedule</th>
+          <ActionsHead />
+        </tr>
+      }
+    >
+      {(row) => <Schedule row={row} />}
+    </NamespaceList>
   );
 }
 
@@ -86,35 +70,26 @@ function Schedule({ row }: { readonly row: ScheduleRow }) {
 }
 
 function Onces() {
-  const { namespace } = useNamespace();
-  const q = usePlace().query.get("q") ?? "";
-  const [from, setFrom] = useState(0);
-  const list = useLive("onces", { in: namespace, q, from: String(from) })?.view;
   return (
-    <Page title="Jobs" about={list && plural(list.total, "run-once job")} tools={TOOLS}>
-      <ListNotes list={list} title="No run-once jobs">
-        Try <code>client.once("import/2026-12", importOrders)</code>.
-      </ListNotes>
-      {list !== undefined && list.total > 0 && (
-        <LongTable
-          list={list}
-          onFrom={setFrom}
-          columns={5}
-          keyOf={({ name }) => name}
-          head={
-            <tr>
-              <th>Name</th>
-              <th>State</th>
-              <th>Result</th>
-              <th class="number">Attempts</th>
-              <ActionsHead />
-            </tr>
-          }
-        >
-          {(row) => <Once row={row} />}
-        </LongTable>
-      )}
-    </Page>
+    <NamespaceList
+      view="onces"
+      title="Jobs"
+      noun="run-once job"
+      example='client.once("import/2026-12", importOrders)'
+      tools={JOB_TYPES}
+      columns={5}
+      head={
+        <tr>
+          <th>Name</th>
+          <th>State</th>
+          <th>Result</th>
+          <th class="number">Attempts</th>
+          <ActionsHead />
+        </tr>
+      }
+    >
+      {(row) => <Once row={row} />}
+    </NamespaceList>
   );
 }
 

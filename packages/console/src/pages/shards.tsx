@@ -1,12 +1,8 @@
-import { useState } from "preact/hooks";
-import { plural } from "../format.ts";
-import { ListNotes, NamespaceField, useNamespace } from "../job-parts.tsx";
-import { useLive } from "../live.ts";
-import { LongTable } from "../long-table.tsx";
-import { CountCell, Page } from "../parts.tsx";
+import { useNamespace } from "../job-parts.tsx";
+import { NamespaceList } from "../namespace-list.tsx";
+import { CountCell } from "../parts.tsx";
 import type { ShardGroupRow } from "../protocol.ts";
 import { Link, usePlace } from "../route.tsx";
-import { Search } from "../search.tsx";
 import { ShardGroupPage } from "./shard-group.tsx";
 
 export function ShardsPage() {
@@ -15,45 +11,26 @@ export function ShardsPage() {
 }
 
 function Groups() {
-  const { namespace } = useNamespace();
-  const q = usePlace().query.get("q") ?? "";
-  const [from, setFrom] = useState(0);
-  const list = useLive("shard-groups", { in: namespace, q, from: String(from) })?.view;
   return (
-    <Page
+    <NamespaceList
+      view="shard-groups"
       title="Shards"
-      about={list && plural(list.total, "group")}
-      tools={
-        <>
-          <NamespaceField />
-          <Search label="Name" />
-        </>
+      noun="shard group"
+      example='client.shards("feeds", { count: 64 }).run(follow)'
+      columns={5}
+      isTall
+      head={
+        <tr>
+          <th class="wide">Group</th>
+          <th class="number">Shards</th>
+          <th class="number">Unowned</th>
+          <th class="number">Failing</th>
+          <th class="number">Workers</th>
+        </tr>
       }
     >
-      <ListNotes list={list} title="No shard groups">
-        Try <code>client.shards("feeds", &#123; count: 64 &#125;).run(follow)</code>.
-      </ListNotes>
-      {list !== undefined && list.total > 0 && (
-        <LongTable
-          list={list}
-          onFrom={setFrom}
-          columns={5}
-          isTall
-          keyOf={({ name }) => name}
-          head={
-            <tr>
-              <th class="wide">Group</th>
-              <th class="number">Shards</th>
-              <th class="number">Unowned</th>
-              <th class="number">Failing</th>
-              <th class="number">Workers</th>
-            </tr>
-          }
-        >
-          {(row) => <Row row={row} />}
-        </LongTable>
-      )}
-    </Page>
+      {(row) => <Row row={row} />}
+    </NamespaceList>
   );
 }
 
