@@ -97,7 +97,6 @@ describe.skipIf(!chromium.present)(`locks and elections${missingOf([chromium])}`
       onTestFinished(() => other.close());
       const value = { host: "billing-1", pid: 4_242 };
       await using _term = await client.election("billing", { value, priority: 20 }).campaign();
-      await using _lock = await other.locks.acquire("export");
       other
         .election("billing", { value: "standby", priority: 5 })
         .campaign()

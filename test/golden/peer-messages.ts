@@ -80,6 +80,13 @@ const CODECS: Readonly<Record<string, readonly [request: Codec<unknown>, answer:
     ],
     [PeerPath.leaseRenew]: [leaseId, numbers],
     [PeerPath.leaseRemaining]: [leaseId, numbers],
+    [PeerPath.leaseProcess]: [
+      leaseId,
+      codec<string>(
+        (body) => Buffer.from(body).toString(),
+        (text) => Buffer.from(text),
+      ),
+    ],
     [PeerPath.ping]: [nothing, nothing],
     [PeerPath.snapshot]: [stateRecords, nothing],
     [PeerPath.checkpoints]: [optionalNumbers, numbers],

@@ -1,3 +1,4 @@
+import { hostname } from "node:os";
 import { type Clock, nextUint64, type Prng, seededPrng, systemClock } from "@conclave/base";
 import type { ChannelOptions, Dial } from "@conclave/rpc";
 import { beforeContinuations } from "./stall-guard.ts";
@@ -34,13 +35,17 @@ export interface Runtime {
   readonly onHold?: (hold: BegunHold) => void;
   /** Default: sockets to the client's endpoints. @internal */
   readonly bindingNetwork?: BindingNetwork;
+  /** The value of the header `conclave-process`. Default: no header is sent. @internal */
+  readonly process?: string;
 }
 
 export function systemRuntime(): Runtime {
   const [low, high] = crypto.getRandomValues(new Uint32Array(2));
   // What the caller awaits must keep the process alive, also while no connection is open.
   const clock = systemClock({ keepsProcessAlive: true });
-  return { clock, prng: seededPrng((high! & 0x1f_ffff) * 2 ** 32 + low!), beforeContinuations };
+  const prng = seededPrng((high! & 0x1f_ffff) * 2 ** 32 + low!);
+  const name = `${process.pid}@${encodeURIComponent(hostname())}`;
+  return { clock, prng, beforeContinuations, process: name };
 }
 
 /** Reads {@link Runtime.wallMs}. */

@@ -30,6 +30,7 @@ export {
   whichWait,
 } from "./lock-queue.ts";
 export { PROBE_INTERVAL_TRAILER } from "./probe-interval.ts";
+export { PROCESS_HEADER } from "./process-header.ts";
 export { quarantined } from "./quarantine-error.ts";
 export { WatchCancelReasons } from "./watch-cancel-reasons.ts";
 export { watchIdOf } from "./watch-id.ts";

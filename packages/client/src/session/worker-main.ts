@@ -16,7 +16,7 @@ assert(parentPort !== null, "must run in a worker thread");
 const port = parentPort;
 const heartbeat = new Heartbeat(heartbeatBuffer);
 const clock = sharedClock(heartbeat);
-const runtime = { clock, prng: systemRuntime().prng };
+const runtime = { ...systemRuntime(), clock };
 // Streams have no time limit and repeat themselves. The only call is the probe for a restore.
 const noRetries = { timeoutMs: 5_000, retry: { retriesMax: 0, delayMinMs: 0, delayMaxMs: 0 } };
 /** The main thread signs in. It is told of a refusal, and hands over each new token. */

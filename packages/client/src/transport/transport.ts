@@ -7,7 +7,7 @@ import {
   SENT_GOAWAY,
   type TlsClientOptions as TlsOptions,
 } from "@conclave/rpc";
-import { KV, type MethodDescriptor } from "@conclave/wire";
+import { KV, Lease, type MethodDescriptor, PROCESS_HEADER } from "@conclave/wire";
 import { endedBy } from "../abort.ts";
 import { ConclaveError } from "../errors.ts";
 import { isOutage, type RetryPlan, retryAfter } from "../retry.ts";
@@ -272,6 +272,7 @@ export class Transport {
       if (endpoint) options.endpoint = endpoint;
       if (avoidEndpoint) options.avoidEndpoint = avoidEndpoint;
       if (needsLeader) options.metadata = REQUIRE_LEADER;
+      if (method.path === Lease.LeaseGrant.path) this.#nameProcess(options);
       if (!endpoint) options.failover = this.#failover[failoverOf(method.path, attempt, canMove)];
       this.#caller.unary(method.path, bytes, options, (status, response) => {
         // A proxy can recycle many connections before a call gets its turn, so this is not counted as a retry.
@@ -315,7 +316,14 @@ export class Transport {
       ...(isUrgent && { isUrgent }),
       ...(failover && { failover: { ...this.#failover.repeatable, ...failover } }),
     };
+    if (method.path === Lease.LeaseKeepAlive.path) this.#nameProcess(options);
     return openMessageStream(this.#caller, method, options, handler, this.restores);
+  }
+
+  /** Lets the console show the process behind a lease. etcd ignores the header. */
+  #nameProcess(options: { metadata?: CallOptions["metadata"] }): void {
+    const { process: name } = this.#runtime;
+    if (name !== undefined) options.metadata = { ...options.metadata, [PROCESS_HEADER]: name };
   }
 }
 

@@ -11,6 +11,9 @@ import { QueuePage } from "./queue.tsx";
 interface Words {
   readonly title: string;
   readonly holder: string;
+  readonly search: string;
+  /** What the search covers. */
+  readonly searched: string;
   readonly empty: string;
   readonly remedy: string;
 }
@@ -19,12 +22,16 @@ const WORDS: Readonly<Record<QueueKind, Words>> = {
   lock: {
     title: "Locks",
     holder: "Holder",
+    search: "Name, host or label",
+    searched: "names, hosts, process IDs and labels",
     empty: "No locks are held",
     remedy: "A lock appears here while a process holds it or waits for it. Try:",
   },
   election: {
     title: "Elections",
     holder: "Leader",
+    search: "Name or value",
+    searched: "names and values",
     empty: "No elections",
     remedy: "An election appears here while it has a candidate. Try:",
   },
@@ -51,7 +58,7 @@ function List({ kind }: { readonly kind: QueueKind }) {
   const waiting = query.get("waiting") ?? "";
   const internal = query.get("internal") ?? "";
   const update = useLive("queues", { kind, q, waiting, internal, from: String(from) });
-  const { title, holder, empty, remedy } = WORDS[kind];
+  const { title, holder, search, searched, empty, remedy } = WORDS[kind];
   const list = update?.view;
   const isSearched = q !== "" || waiting !== "";
   return (
@@ -62,7 +69,7 @@ function List({ kind }: { readonly kind: QueueKind }) {
       }
       tools={
         <>
-          <Search label="Name, host or label" />
+          <Search label={search} />
           <Choice name="waiting" label="Filter" options={{ "": "All", true: "Contended" }} />
           <InternalToggle hidden={list?.hidden} />
         </>
@@ -79,8 +86,7 @@ function List({ kind }: { readonly kind: QueueKind }) {
           <Waiting />
         ) : isSearched ? (
           <Empty title="No matches">
-            The search covers names, hosts, process IDs and labels.{" "}
-            <Link to={addressOf(`${kind}s`)}>Show all</Link>
+            The search covers {searched}. <Link to={addressOf(`${kind}s`)}>Show all</Link>
           </Empty>
         ) : (
           <Empty title={empty}>

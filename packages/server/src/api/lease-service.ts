@@ -21,6 +21,7 @@ import {
   LeaseRevokeResponse,
   LeaseTimeToLiveRequest,
   LeaseTimeToLiveResponse,
+  PROCESS_HEADER,
 } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Member } from "../member/member.ts";
@@ -56,13 +57,12 @@ function registerGrantAndRevoke(register: Register, member: Member, writes: Writ
     Lease.LeaseGrant,
     decoding(LeaseGrantRequest, (call, request) => {
       if (request.TTL > LEASE_TTL_SECONDS_MAX) return failWith(call, EtcdErrors.leaseTtlTooLarge);
-      const waiter = new CommandCall(call, "lease-grant", ({ id, ttlSeconds, revision }) =>
-        LeaseGrantResponse.encode({
-          header: member.state.header(revision),
-          ID: id,
-          TTL: ttlSeconds,
-        }),
-      );
+      const processHeader = call.metadata.get(PROCESS_HEADER);
+      const waiter = new CommandCall(call, "lease-grant", ({ id, ttlSeconds, revision }) => {
+        member.leases.processes.record(id, processHeader);
+        const header = member.state.header(revision);
+        return LeaseGrantResponse.encode({ header, ID: id, TTL: ttlSeconds });
+      });
       const admitted = member.limits.admitLease(request.ID, waiter);
       if (admitted !== null) member.leases.grant(request.TTL, request.ID, admitted);
     }),
@@ -179,6 +179,8 @@ class KeepAliveCall implements ServerStreamHandler {
     this.#member.leases.renew(id, (ttlSeconds, error) => {
       if (ttlSeconds === null) this.#fail(error ?? EtcdErrors.timeout);
       else {
+        const processHeader = this.#stream.metadata.get(PROCESS_HEADER);
+        if (ttlSeconds > 0) this.#member.leases.processes.record(id, processHeader);
         keepAlive.ttlSeconds = ttlSeconds;
         this.#answer();
       }

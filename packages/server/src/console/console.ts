@@ -20,10 +20,10 @@ import type { Samples } from "./feed/samples.ts";
 import type { ViewContext } from "./feed/view-context.ts";
 import { LiveStream, type Moment, SignInNeeded } from "./live-stream.ts";
 import { Sessions } from "./sessions.ts";
-import { readersOfViews, timelessViews } from "./views.ts";
+import { dependsOnFeedOnly, readersOfViews } from "./views.ts";
 
 export interface ConsoleOptions {
-  /** Whose methods are called for whoever looks: with their guards and rights, and the audit log. */
+  /** Serves the requests of console users, so that the usual guards, permissions and audit log apply. */
   readonly server: RpcServer;
   readonly member: Member;
   readonly clock: Clock;
@@ -31,19 +31,19 @@ export interface ConsoleOptions {
     ServerConfig,
     "listenClientUrls" | "listenClientHttpUrls" | "quotaBackendBytes"
   >;
-  /** Of this release. */
+  /** The version of this release. */
   readonly version: string;
-  /** Names that web pages may find it by, besides localhost and any address. */
+  /** Host names that the console accepts, besides localhost and IP addresses. */
   readonly hostNames: readonly string[];
   readonly samples: Samples;
   readonly logger: Logger;
 }
 
-/** Pages that are followed at once; each costs a timer. Count. */
+/** Open page streams. Each costs a timer. Count. */
 const STREAMS_MAX = 1_000;
-/** Texts that are kept for pages that show the same. Count. */
+/** Serialized views that are cached for pages that show the same view. Count. */
 const TEXTS_MAX = 256;
-/** Together with the pulse of a page this is less than a second. Milliseconds. */
+/** Together with a stream's update interval, this keeps the delay below a second. Milliseconds. */
 const READ_AGAIN_MS = 500;
 
 const API = "/ui/api/";
@@ -56,9 +56,9 @@ const JSON_HEADERS: Headers = [
 const READ_ONLY =
   "This cluster has no users and listens on a network address, so the console is read-only. Add users and enable authentication to make changes here.";
 
-/** Who looks at a page. */
+/** The user of a page. */
 interface Person extends Viewer {
-  /** Empty: nobody signed in, and nobody has to. */
+  /** Empty if authentication is disabled. */
   readonly name: ByteString;
 }
 
@@ -84,12 +84,12 @@ export class Console {
     this.#leaseTimes = new LeaseTimes(member);
     const isSecure = urls.every(isEncrypted);
     this.#sessions = new Sessions(member.state.machine.users, clock, member.id, isSecure);
-    // Pages that `--cors` lists may use the API, not the rights of whoever signed in here.
+    // Origins in `--cors` may use the API, but not a console user's session.
     this.#sites = new SiteCheck(new HostCheck(hostNames), false, []);
     this.#isLocal = urls.every((url) => isUnixSocket(url) || isLoopback(url.host));
   }
 
-  /** @param body null: the method has none */
+  /** @param body null for methods without a body */
   answer(request: WebRequest, body: Buffer | null): void {
     try {
       this.#answer(request, body);
@@ -98,7 +98,7 @@ export class Console {
     }
   }
 
-  /** A fault of the console's own is told, and costs nobody a member. */
+  /** A bug in the console is logged, and must not stop the member. */
   #answerFailed(request: WebRequest, error: unknown): void {
     this.#logFault(error);
     answerError(request, 500, "Internal error. See the member's log for details.");
@@ -146,7 +146,7 @@ export class Console {
     return { name, user, hasSession: signedIn !== null, readOnly: null };
   }
 
-  /** Calls for a person: what it may do, and what the audit log says, are as for any other request of the same user. */
+  /** Opens calls as the viewer, with the same permissions and audit records as any other request of that user. */
   #openFor({ peer }: WebRequest, { user }: Viewer): OpenCall {
     const { server } = this.#o;
     const caller = { ...peer, certificateName: user ?? peer.certificateName };
@@ -172,14 +172,14 @@ export class Console {
       request,
       this.#o.clock,
       () => {
-        // While a received state is loaded, there is none to show.
+        // There is no state to show while a snapshot is being loaded.
         if (!this.#o.member.state.machine.isLoaded) return null;
         this.#feed.use();
         const person = this.#personOf({ headers, peer });
         const { consensus, state } = this.#o.member;
         const { revision } = state.machine.users;
         const asked = [person.user, person.readOnly, revision, consensus.raft.leader];
-        const stamp = `${this.#stampOf(name)}|${asked.join("|")}`;
+        const stamp = `${this.#stampOf(name, query)}|${asked.join("|")}`;
         if (stamp === told) return null;
         told = stamp;
         return this.#momentOf(name as ViewName, query, person, newSamples);
@@ -193,7 +193,7 @@ export class Console {
     stream.begin();
   }
 
-  /** Changes below a prefix, one by one, for a page that shows them all. */
+  /** Streams every change below a prefix, for the Events page. */
   #followEvents(request: WebRequest, query: URLSearchParams): void {
     try {
       const open = this.#openFor(request, this.#personOf(request));
@@ -204,9 +204,9 @@ export class Console {
     }
   }
 
-  /** Changes when the view may. */
-  #stampOf(view: string): string {
-    if (timelessViews.has(view)) return `${this.#feed.version}`;
+  /** A string that changes whenever the view may have changed. */
+  #stampOf(view: string, query: URLSearchParams): string {
+    if (dependsOnFeedOnly(view, query)) return `${this.#feed.version}`;
     return `${this.#feed.version}|${Math.floor(this.#o.clock.nowMs() / READ_AGAIN_MS)}`;
   }
 
@@ -234,13 +234,13 @@ export class Console {
     return { revision, head, frame: JSON.stringify(rest).slice(1, -1), view };
   }
 
-  /** A view in JSON: made once for all pages that show the same to the same user. */
+  /** The view as JSON, serialized once for all pages that show it to the same user. */
   #textOf(name: ViewName, query: URLSearchParams, { name: user }: Person): string {
     const { member, config, version, samples } = this.#o;
     const { users } = member.state.machine;
     const rights = `${user} ${users.revision}`;
     const key = `${rights}\n${query}`;
-    const stamp = this.#stampOf(name);
+    const stamp = this.#stampOf(name, query);
     const known = this.#texts.get(key);
     if (known?.stamp === stamp) return known.text;
     const context: ViewContext = {
@@ -275,7 +275,7 @@ export class Console {
     }
   }
 
-  /** Any method would do that takes a user: with a wrong password it is refused, in time and number like every other. */
+  /** Checks the password with an ordinary authenticated request, so the usual delays and limits on failed attempts apply. */
   async #signIn(request: WebRequest, body: Buffer | null): Promise<Headers> {
     const { name, password } = JSON.parse(String(body)) as Record<string, unknown>;
     const basic = Buffer.from(`${name}:${password}`).toString("base64");
@@ -324,7 +324,7 @@ function metadataOf(name: string, value: string): Metadata {
 
 const NOTHING: Metadata = new Map();
 
-/** etcd's texts for people. */
+/** Turns an etcd error message into a sentence. */
 function spoken(message: string): string {
   const text = message.replace(/^etcdserver: |^auth: /, "");
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`.replace(/\.\.$/, ".");

@@ -1,16 +1,22 @@
+import { hostname } from "node:os";
 import { type Client, connect, op } from "@conclave/client";
 import { ShardKeys } from "@conclave/client/internal";
 import type { Action, Update, ViewName, Views } from "@conclave/console";
+import { Lease } from "@conclave/wire";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { startServer } from "../server.ts";
-import { IN_MEMORY } from "../testing/running-member.ts";
+import { clusterOf } from "../testing/restorable-cluster.ts";
+import { clientOf, IN_MEMORY } from "../testing/running-member.ts";
 
 const TIMEOUT_MS = 60_000;
 
 async function startConsole() {
   const server = await startServer({ ...IN_MEMORY, bcryptCost: 4 });
   onTestFinished(() => server.close());
-  const url = server.clientUrls[0]!;
+  return { server, ...(await openConsole(server.clientUrls[0]!)) };
+}
+
+async function openConsole(url: string) {
   const client = await connect(url);
   onTestFinished(() => client.close());
   let cookie = "";
@@ -165,8 +171,8 @@ describe("keys and locks", { timeout: TIMEOUT_MS }, () => {
   });
 
   test("a candidate's process is not taken from a lock that the user may not read", async () => {
-    const { client, read, signInToRead } = await startConsole();
-    const { leaseId } = await client.leases.grant("10m");
+    const { server, client, read, signInToRead } = await startConsole();
+    const { ID: leaseId } = await clientOf(server).call(Lease.LeaseGrant, { TTL: 600 });
     const entry = `${leaseId.toString(16)}-${"0".repeat(16)}`;
     await client.kv.put(`shop/leader/0007${entry}c`, "a", { leaseId });
     await client.kv.put(`bank/vault/${entry}`, '{"host":"bank-1","pid":7}', { leaseId });
@@ -174,6 +180,46 @@ describe("keys and locks", { timeout: TIMEOUT_MS }, () => {
     expect(await leader()).toMatchObject([{ priority: 7, owner: { host: "bank-1", text: "a" } }]);
     await signInToRead("shop/");
     expect(await leader()).toMatchObject([{ owner: { host: null, text: "a" } }]);
+  });
+});
+
+describe("the process of a candidate", { timeout: TIMEOUT_MS }, () => {
+  const own = { host: hostname(), pid: process.pid };
+
+  test("is shown by every member, whatever the value and the session, without another key", async () => {
+    const cluster = await clusterOf(3);
+    const consoles = await Promise.all([0, 1, 2].map((at) => openConsole(cluster.clientUrl(at))));
+    const { client } = consoles[0]!;
+    const election = client.election("billing");
+    const session = client.session.fork({ ttl: "10m" }); // Never renewed during the test.
+    const term = await election.campaign({ session });
+    election.campaign({ value: "standby", session: "own" }).catch(() => {});
+    for (const { read } of consoles) {
+      const list = await read("queues", { kind: "election" }, ({ rows }) => !!rows[0]?.holder?.pid);
+      expect(list.rows).toMatchObject([{ holder: { ...own, text: null } }]);
+      const { waiting } = await read(
+        "queue",
+        { name: "billing" },
+        (q) => !!q.waiting[0]?.owner.pid,
+      );
+      expect(waiting).toMatchObject([{ owner: { ...own, text: "standby" } }]);
+    }
+    expect((await client.kv.get(term.key))?.value).toHaveLength(0);
+    expect(await client.kv.count("")).toBe(2);
+  });
+
+  test("is learned again from a renewal after the member restarts", async () => {
+    const cluster = await clusterOf(1);
+    const { client, read } = await openConsole(cluster.clientUrl(0));
+    const { leaseId } = await client.leases.grant("10m");
+    await client.kv.put(`billing/${leaseId.toString(16)}`, "a", { leaseId });
+    await cluster.stop();
+    await cluster.start();
+    const leader = (isReady = (_pid: unknown) => true) =>
+      read("queue", { name: "billing" }, ({ held }) => isReady(held[0]?.owner.pid));
+    expect((await leader()).held).toMatchObject([{ owner: { host: null } }]);
+    await (await openConsole(cluster.clientUrl(0))).client.leases.keepAliveOnce(leaseId);
+    expect((await leader(Boolean)).held).toMatchObject([{ owner: own }]);
   });
 });
 

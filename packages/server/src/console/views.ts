@@ -11,10 +11,12 @@ import { readSchedule, readSchedules } from "./views/schedules.ts";
 import { readInstance, readInstances, readServices } from "./views/services.ts";
 import { readShardGroups, readShards, readShardWorkers } from "./views/shards.ts";
 
-/** Views that change by their locks alone. All others tell the time of leases, how busy it is, or values: those are read twice a second. */
-export const timelessViews: ReadonlySet<string> = new Set<ViewName>(["frame", "queues"]);
+/** Whether a view changes only when the queue feed does. All other views are read twice a second. */
+export function dependsOnFeedOnly(name: string, query: URLSearchParams): boolean {
+  return name === "frame" || (name === "queues" && query.get("kind") !== "election");
+}
 
-/** One for each view. They run while a page is open, several times a second if much changes: no work that grows with the store. */
+/** Readers run several times a second while a page is open, so their cost must not grow with the store. */
 export const readersOfViews: {
   readonly [Name in ViewName]: (context: ViewContext, query: URLSearchParams) => Views[Name];
 } = {

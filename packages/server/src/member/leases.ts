@@ -13,6 +13,7 @@ import { PeerPath } from "../peer/peer-protocol.ts";
 import { decodeNumbers, encodeLeaseId } from "../peer/peer-service.ts";
 import type { PeerTransport } from "../peer/peer-transport.ts";
 import type { Consensus, ConsensusListener } from "./consensus.ts";
+import { LeaseProcesses } from "./lease-processes.ts";
 import type { MemberOptions } from "./member-options.ts";
 import type { Peers } from "./peers.ts";
 import type { ProposalWaiter } from "./proposer.ts";
@@ -50,6 +51,7 @@ export type LeaseAnswer<T> = (value: T | null, error: EtcdError | null) => void;
  * followers forward requests to it. It confirms its leadership before each renewal, which a successor would not know about (etcd #15247).
  */
 export class Leases implements LeaseObserver, ConsensusListener, StateListener {
+  readonly processes: LeaseProcesses;
   readonly #o: LeaseOptions;
   readonly #machine: StateMachine;
   readonly #consensus: LeaseConsensus;
@@ -73,6 +75,8 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     this.#machine = state.machine;
     this.#consensus = consensus;
     this.#peers = peers;
+    const members = () => state.machine.members().keys();
+    this.processes = new LeaseProcesses(options.clock, { links: peers.links, members });
   }
 
   /** Grants a lease. An id of 0 is replaced before proposing, so that all members grant the same id. */
@@ -105,6 +109,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
 
   onLeaseRevoked(id: bigint): void {
     this.#expiry.onLeaseRevoked(id);
+    this.processes.forget(id);
     const waiting = this.#awaitingEnd.get(id);
     if (waiting === undefined) return;
     this.#awaitingEnd.delete(id);

@@ -18,6 +18,8 @@ export const PeerPath = {
   leaseRenew: "/conclave.Peer/LeaseRenew",
   /** Unary: asks the leader for the remaining time of a lease. */
   leaseRemaining: "/conclave.Peer/LeaseRemaining",
+  /** Unary: a lease id. The response is the `conclave-process` header that the member has seen for that lease, or empty. */
+  leaseProcess: "/conclave.Peer/LeaseProcess",
   /** Client-streaming: an install-snapshot message, then the records of the state. OK: it is stored. */
   snapshot: "/conclave.Peer/Snapshot",
   /**

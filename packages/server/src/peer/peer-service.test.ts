@@ -97,6 +97,7 @@ function peerPort() {
       },
     },
     leases: {
+      processes: { headerOf: () => "" },
       renewAsLeader: (id, answer) => answer(id === 5n ? 60 : id === 6n ? null : 0),
       remainingAsLeader: (_id, answer) => answer({ remaining: 12, granted: 60 }),
     },

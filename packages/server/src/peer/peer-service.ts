@@ -82,6 +82,7 @@ interface PeerServiceMember {
     proposeForwarded(entryData: Uint8Array, term: Term): boolean;
   };
   readonly leases: {
+    readonly processes: { headerOf(id: bigint): string };
     /** Responds with the lease's TTL in seconds, 0 if it does not exist, or null if this member is not the leader. */
     renewAsLeader(id: bigint, answer: (ttlSeconds: number | null) => void): void;
     /** Remaining and granted TTL, in seconds; remaining is -1 if the lease does not exist; null: not leading. */
@@ -222,6 +223,9 @@ export function registerPeerService(server: RpcServer, member: PeerServiceMember
       if (ttl === null) call.fail(Status.FAILED_PRECONDITION, "this member is not the leader");
       else call.reply(sealFrame(encodeNumbers(ttl)));
     });
+  });
+  unary(PeerPath.leaseProcess, (call, body) => {
+    call.reply(sealFrame(Buffer.from(leases.processes.headerOf(decodeLeaseId(body)))));
   });
   unary(PeerPath.leaseRemaining, (call, body) => {
     leases.remainingAsLeader(decodeLeaseId(body), (ttl) => {

@@ -2,6 +2,7 @@ import type { KeyValue } from "@conclave/client/internal";
 import type { LockTotals, LongWait, MemberStatus, Overview } from "@conclave/console";
 import { AlarmType } from "@conclave/wire";
 import type { Member } from "../../member/member.ts";
+import type { Queue } from "../feed/queue-feed.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { JOB_QUEUES } from "./job-queues.ts";
 import { troublesIn } from "./listed.ts";
@@ -12,11 +13,11 @@ import { SCHEDULES } from "./schedules.ts";
 import { unhealthyInstances } from "./services.ts";
 import { SHARD_GROUPS } from "./shards.ts";
 
-/** Of those who wait longest. Count. */
+/** Rows in the table of the longest waits. Count. */
 const LONGEST_MAX = 6;
 
 export function readOverview(context: ViewContext): Overview {
-  const { member, feed, rights, version, quotaBytes, samples } = context;
+  const { member, feed, version, quotaBytes, samples } = context;
   const { machine } = member.state;
   const members = machine.members();
   const alarms = machine.alarms().map(({ memberID, alarm }) => ({
@@ -42,7 +43,7 @@ export function readOverview(context: ViewContext): Overview {
       shardGroups: troublesIn(context, SHARD_GROUPS),
       instances: unhealthyInstances(context),
     },
-    locks: feed.isComplete ? feed.remembered(`totals ${rights}`, () => totalsOf(context)) : null,
+    locks: feed.isComplete ? totalsOf(context) : null,
   };
 }
 
@@ -72,31 +73,49 @@ function roleOf(isLeader: boolean, isLearner: boolean): MemberStatus["role"] {
   return isLearner ? "learner" : "follower";
 }
 
+interface Contended {
+  readonly queue: Queue;
+  readonly holder: KeyValue | undefined;
+  readonly waiter: KeyValue;
+  readonly waiting: number;
+  readonly sinceMs: number | null;
+}
+
+/** Owners are not cached, because a candidate's process may become known later. */
 function totalsOf(context: ViewContext): LockTotals {
-  const { feed } = context;
+  const totals = context.feed.remembered(`totals ${context.rights}`, () => countLocks(context));
+  return { ...totals, longest: totals.longest.map((each) => longWaitOf(context, each)) };
+}
+
+function longWaitOf(context: ViewContext, contended: Contended): LongWait {
+  const { queue, holder, waiter, waiting, sinceMs } = contended;
+  const ownerOf = (kv: KeyValue) =>
+    queue.isElection ? ownerOfCandidate(context, kv) : ownerOfEntry(kv);
+  return {
+    kind: queue.isElection ? "election" : "lock",
+    name: queue.name,
+    sinceMs,
+    waiter: ownerOf(waiter),
+    holder: holder === undefined ? null : ownerOf(holder),
+    waiting,
+  };
+}
+
+function countLocks(context: ViewContext) {
   // Most queues have one entry, which holds the lock.
   let held = readableQueues(context).filter(({ isInternal }) => !isInternal).length;
   let waiting = 0;
-  const waits: LongWait[] = [];
-  for (const queue of feed.shared) {
+  const waits: Contended[] = [];
+  for (const queue of context.feed.shared) {
     if (queue.isInternal || !isReadable(context, queue)) continue;
-    const { name, standing } = queue;
+    const { standing } = queue;
     const waiters = standing.filter(({ isWaiting }) => isWaiting);
     if (waiters.length === standing.length) held -= 1;
-    const [first] = waiters;
-    if (first === undefined) continue;
+    const waiter = waiters[0]?.kv;
+    if (waiter === undefined) continue;
     waiting += waiters.length;
-    const holder = standing.find(({ isWaiting }) => !isWaiting);
-    const ownerOf = (kv: KeyValue) =>
-      queue.isElection ? ownerOfCandidate(context, kv) : ownerOfEntry(kv);
-    waits.push({
-      kind: queue.isElection ? "election" : "lock",
-      name,
-      sinceMs: sinceMsOf(first.kv),
-      waiter: ownerOf(first.kv),
-      holder: holder === undefined ? null : ownerOf(holder.kv),
-      waiting: waiters.length,
-    });
+    const holder = standing.find(({ isWaiting }) => !isWaiting)?.kv;
+    waits.push({ queue, holder, waiter, waiting: waiters.length, sinceMs: sinceMsOf(waiter) });
   }
   // Waiters without a request time come last.
   const longest = waits.sort((a, b) => (a.sinceMs ?? Infinity) - (b.sinceMs ?? Infinity));

@@ -21,10 +21,15 @@ export function processIn(facts: Readonly<Record<string, unknown>> | null): Owne
   return host === null || pid === null ? null : { host, pid, label: null, text: null };
 }
 
-/** A candidate's key holds only its value, so its process is taken from another entry of the same session that the user may read. */
+/**
+ * A candidate's key holds only its value, so its process is that of its lease. For a client that does not name its process in lease
+ * requests, it is taken from another entry on the same lease that the user may read.
+ */
 export function ownerOfCandidate({ member, feed, mayRead }: ViewContext, kv: KeyValue): Owner {
   const owner = ownerOfEntry(kv);
   if (owner.host !== null && owner.pid !== null) return owner;
+  const named = member.leases.processes.find(kv.leaseId);
+  if (named !== null) return { ...owner, ...named };
   let left = SEARCHED_MAX;
   for (const key of member.state.machine.keysOnLease(kv.leaseId)) {
     if (left-- === 0) break;
@@ -36,7 +41,7 @@ export function ownerOfCandidate({ member, feed, mayRead }: ViewContext, kv: Key
   return owner;
 }
 
-/** When an entry was made, by the clock of who made it. Milliseconds since 1970; null: it does not say. */
+/** When an entry was created, by its client's clock. Milliseconds since 1970; null if unknown. */
 export function sinceMsOf(kv: KeyValue): number | null {
   const since = entryFacts(kv)?.since;
   const ms = typeof since === "string" ? Date.parse(since) : Number.NaN;

@@ -35,7 +35,7 @@ export function readQueues(context: ViewContext, query: URLSearchParams): QueueL
   return { all: all.length, hidden: ofKind.length - all.length, ...rows };
 }
 
-/** Not cached, because the leader's process depends on the user's rights. */
+/** Not cached, because the leader's process may become known later, and can depend on the user's permissions. */
 function electionRowOf(context: ViewContext, queue: Queue): QueueRow {
   const [leader] = queue.standing;
   return { ...rowOf(queue), holder: leader ? ownerOfCandidate(context, leader.kv) : null };
@@ -45,7 +45,7 @@ function hasWaiters({ pairs, standing }: Queue): boolean {
   return pairs.size > 1 && standing.some(({ isWaiting }) => isWaiting);
 }
 
-/** By the queue as it stood: most of a list is the same the next time. */
+/** Rows are cached until their queue changes, because most of a list stays the same between updates. */
 const rows = new WeakMap<readonly StandingEntry[], QueueRow>();
 
 function rowOf({ name, standing }: Queue): QueueRow {

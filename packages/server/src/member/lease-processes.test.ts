@@ -1,0 +1,57 @@
+import { Status, VirtualClock } from "@conclave/base";
+import { expect, test } from "vitest";
+import { LeaseProcesses, PROCESSES_MAX, QUERIES_MAX } from "./lease-processes.ts";
+
+/** Member 2 is of an earlier release, and member 3 responds with `remote.header`. */
+function setUp() {
+  const clock = new VirtualClock();
+  const remote = { header: "", calls: 0 };
+  const processes = new LeaseProcesses(clock, {
+    members: () => [2n, 3n],
+    links: {
+      call: (to, _path, _body, onResponse) => {
+        remote.calls += 1;
+        const code = to === 2n ? Status.UNIMPLEMENTED : Status.OK;
+        const body = to === 2n ? null : Buffer.from(remote.header);
+        onResponse({ code, message: "", mayHaveReachedServer: true }, body);
+      },
+    },
+  });
+  return { clock, remote, processes };
+}
+
+test("the first valid header names the process of a lease, until the lease ends", () => {
+  const { processes } = setUp();
+  for (const header of [undefined, "", "7@", "x@a", "7@a b", `7@${"a".repeat(256)}`]) {
+    processes.record(1n, header);
+    expect(processes.find(1n)).toBeNull();
+  }
+  processes.record(1n, "7@b%C3%BCro%");
+  processes.record(1n, "8@other");
+  expect(processes.find(1n)).toEqual({ host: "büro%", pid: 7 });
+  processes.forget(1n);
+  expect(processes.find(1n)).toBeNull();
+});
+
+test("the other members are queried once a second until one knows the process", () => {
+  const { clock, remote, processes } = setUp();
+  processes.find(1n);
+  remote.header = "7@a";
+  expect([processes.find(1n), remote.calls]).toEqual([null, 2]);
+  clock.advance(1_000);
+  processes.find(1n);
+  clock.advance(1_000);
+  expect([processes.find(1n), remote.calls]).toEqual([{ host: "a", pid: 7 }, 4]);
+});
+
+test("the number of queries per second is limited", () => {
+  const { remote, processes } = setUp();
+  for (let id = 0; id <= QUERIES_MAX; id += 1) processes.find(BigInt(id));
+  expect(remote.calls).toBe(2 * QUERIES_MAX);
+});
+
+test("a full table is emptied", () => {
+  const { processes } = setUp();
+  for (let id = 0; id <= PROCESSES_MAX; id += 1) processes.record(BigInt(id), "7@a");
+  expect([processes.headerOf(0n), processes.headerOf(BigInt(PROCESSES_MAX))]).toEqual(["", "7@a"]);
+});
