@@ -13,7 +13,7 @@ import { at, standInLine, startMember } from "./shop.ts";
 /** A browser on a machine that does much else. */
 const TIMEOUT_MS = 90_000;
 
-describe.skipIf(!chromium.present)(`who sees the console, and when${missingOf([chromium])}`, () => {
+describe.skipIf(!chromium.present)(`access to the console${missingOf([chromium])}`, () => {
   const browser = browserOfSuite();
 
   test(
@@ -23,7 +23,7 @@ describe.skipIf(!chromium.present)(`who sees the console, and when${missingOf([c
       const { users, kv } = client;
       await kv.put("bank/vault", "1");
       await kv.put("shop/till", "1");
-      // Their leases go on when this client, without a user, can no longer renew any.
+      // Their leases must outlast this client, which cannot renew any once authentication is enabled.
       await standInLine(client, "bank/audit", at("bank-1", 7, "audit", 60));
       await standInLine(client, "shop/orders", at("shop-1", 8, "ship", 60));
       await users.addRole("root");
@@ -64,7 +64,7 @@ describe.skipIf(!chromium.present)(`who sees the console, and when${missingOf([c
   );
 
   test(
-    "a page that was away while its member restarted misses nothing",
+    "a page catches up after its member restarts",
     async () => {
       const [port = 0] = await freePorts(1);
       const dataDirectory = await mkdtemp(join(tmpdir(), "console-data-"));
@@ -104,7 +104,7 @@ describe.skipIf(!chromium.present)(`who sees the console, and when${missingOf([c
   );
 
   test(
-    "a person moves the leadership, and every member's page tells it",
+    "a user transfers the leadership, and every member's page shows it",
     async () => {
       await using cluster = await Deployment.start({ kind: "conclave", members: 3 });
       const leaderOf = async (endpoint: string) => {

@@ -13,13 +13,13 @@ const FLAGS = [
   "--disable-sync",
   "--disable-quic",
   "--disable-component-update",
-  // Nothing but the servers of the tests is there for it.
+  // The browser can reach only the test servers.
   "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
 ];
 
 const WIDE = { width: 1280, height: 800 };
 
-/** Of what the tests have seen, for people to look at. */
+/** Where the tests save screenshots for review. */
 const PICTURES = join(import.meta.dirname, "../../.cache/pictures");
 
 function executablePath(): string {
@@ -28,7 +28,7 @@ function executablePath(): string {
   return path.includes("/") ? path : (places.find(existsSync) ?? path);
 }
 
-/** A browser with a profile of its own, for all tests of a suite. */
+/** A browser with its own profile, shared by the tests of a suite. */
 export function browserOfSuite(): () => BrowserContext {
   let context: BrowserContext | undefined;
   let profile = "";
@@ -49,7 +49,7 @@ export function browserOfSuite(): () => BrowserContext {
   return () => context!;
 }
 
-/** A page whose errors fail the test, broken rules of its policy among them. */
+/** Opens a page whose errors, including violations of its content security policy, fail the test. */
 export async function openPage(context: BrowserContext, url: string): Promise<Page> {
   const page = await context.newPage();
   onTestFinished(() => page.close());
@@ -64,7 +64,7 @@ export async function openPage(context: BrowserContext, url: string): Promise<Pa
   return page;
 }
 
-/** What axe-core finds: names, contrast, roles. Its script is the debugger's, so the page's policy does not keep it out. */
+/** The violations that axe-core finds. It runs through the debugger, so the content security policy does not block it. */
 export async function accessibilityProblems(page: Page): Promise<readonly string[]> {
   const session = await page.context().newCDPSession(page);
   await session.send("Runtime.evaluate", { expression: axe.source });
@@ -85,7 +85,7 @@ export async function takePicture(page: Page, name: string): Promise<void> {
   await page.screenshot({ path: join(PICTURES, `${name}.png`) });
 }
 
-/** Light and dark, wide and narrow, and nothing beyond the edge. */
+/** Saves light, dark, wide and narrow screenshots, and checks that the page does not overflow. */
 export async function takePictures(page: Page, name: string): Promise<void> {
   for (const colorScheme of ["light", "dark"] as const) {
     await page.emulateMedia({ colorScheme });

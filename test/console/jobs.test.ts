@@ -12,7 +12,7 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
   const browser = browserOfSuite();
 
   test(
-    "a scheduled job that failed stands first, says why, and runs again when a person asks for it",
+    "a failed scheduled job is listed first with its error, and can be run again",
     async () => {
       const { url, client } = await startMember();
       let isFixed = false;
@@ -55,7 +55,7 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
   );
 
   test(
-    "a function that ran once shows its result, and runs again after it was forgotten",
+    "a run-once job shows its result, and runs again after it is forgotten",
     async () => {
       const { url, client } = await startMember();
       let runs = 0;
@@ -93,7 +93,7 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
   );
 
   test(
-    "dead letters are retried and deleted, and a queue is paused, as by the SDK",
+    "dead letters are retried and deleted, and a queue is paused, with the same effect as in the SDK",
     async () => {
       const { url, client } = await startMember();
       const mails = client.queue<{ to: string }>("mails");

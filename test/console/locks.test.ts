@@ -15,7 +15,7 @@ describe.skipIf(!chromium.present)(`locks and elections${missingOf([chromium])}`
   const browser = browserOfSuite();
 
   test(
-    "the person who asks why a job hangs finds the dead holder in two clicks, and frees its lock",
+    "a user finds the dead holder behind a hanging job in two clicks, and releases its lock",
     async () => {
       const { url, client } = await startMember();
       await using program = await sourceProgram(
@@ -45,7 +45,7 @@ describe.skipIf(!chromium.present)(`locks and elections${missingOf([chromium])}`
   );
 
   test(
-    "those behind somebody who is removed from a line move up, and its request fails in its turn",
+    "removing a waiter moves the later ones up, and its request fails when its turn comes",
     async () => {
       const { url, client } = await startMember();
       const held = await client.locks.acquire("seat", { label: "holder" });
@@ -70,7 +70,7 @@ describe.skipIf(!chromium.present)(`locks and elections${missingOf([chromium])}`
   );
 
   test(
-    "the leader of an election resigns when a person asks it to",
+    "a user forces the leader of an election to resign",
     async () => {
       const { url, client } = await startMember();
       const other = await connect(url);
@@ -116,7 +116,7 @@ describe.skipIf(!chromium.present)(`locks and elections${missingOf([chromium])}`
   );
 
   test(
-    "a long list is searched at the member, and pictures of it are fit to be seen",
+    "a long list is searched on the member, and fits wide and narrow screens",
     async () => {
       const { url, client } = await startMember();
       await fillShop(client);
@@ -141,7 +141,7 @@ describe.skipIf(!chromium.present)(`locks and elections${missingOf([chromium])}`
   );
 
   test(
-    "ten thousand locks scroll smoothly, for the page has only those that are seen",
+    "ten thousand locks scroll smoothly, because only visible rows are rendered",
     async () => {
       const { url, client } = await startMember();
       const { leaseId } = await client.leases.grant("10m");

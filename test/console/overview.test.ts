@@ -10,7 +10,7 @@ describe.skipIf(!chromium.present)(`the overview${missingOf([chromium])}`, () =>
   const browser = browserOfSuite();
 
   test(
-    "shows members, totals and who waits longest",
+    "shows members, totals and the longest waits",
     async () => {
       const { url, client } = await startMember();
       await fillShop(client);
@@ -23,7 +23,7 @@ describe.skipIf(!chromium.present)(`the overview${missingOf([chromium])}`, () =>
   );
 
   test(
-    "keeps its chart while other figures change, and gets each point of it once",
+    "keeps its chart while other figures change, and receives each sample once",
     async () => {
       const { url, client } = await startMember();
       const page = await openPage(browser(), `${url}/ui/`);
@@ -49,7 +49,7 @@ describe.skipIf(!chromium.present)(`the overview${missingOf([chromium])}`, () =>
   );
 
   test(
-    "a person disarms an alarm, and the cluster takes writes again",
+    "a user disarms an alarm, and the cluster accepts writes again",
     async () => {
       const { url, client } = await startMember();
       const post = async (path: string, body: object): Promise<unknown> => {

@@ -13,7 +13,7 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
   const browser = browserOfSuite();
 
   test(
-    "a lease is revoked after a person has read which keys end with it",
+    "a lease is revoked after a confirmation that lists its keys",
     async () => {
       const { url, client } = await startMember();
       await fillShop(client);
@@ -35,7 +35,7 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
   );
 
   test(
-    "the lease page tells a process that exited from a lease that expired",
+    "the lease page distinguishes an exited process from an expired lease",
     async () => {
       const { url, client } = await startMember();
       const channel = createChannel({ endpoints: [url] });
@@ -145,7 +145,7 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
   );
 
   test(
-    "an edit that comes too late is refused, and names the reason",
+    "an edit of an outdated version is refused with the reason",
     async () => {
       const { url, client } = await startMember();
       await client.kv.put("shared", "one");
@@ -162,7 +162,7 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
   );
 
   test(
-    "names and values are shown as text, whatever they are",
+    "markup in names and values is shown as text",
     async () => {
       const { url, client } = await startMember();
       const markup = `<img src=x onerror="document.title='owned'">`;
@@ -177,7 +177,7 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
       await page.getByRole("link", { name: "Locks" }).click();
       await page.getByRole("link", { name: markup }).click();
       await page.getByRole("region", { name: "Holder" }).getByText(markup).first().waitFor();
-      expect(await page.locator("img").count()).toBe(1); // the page's own sign
+      expect(await page.locator("img").count()).toBe(1); // the logo
       expect(await page.title()).toContain("onerror=");
     },
     TIMEOUT_MS,

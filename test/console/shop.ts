@@ -3,7 +3,7 @@ import { type ServerOptions, startServer } from "@conclave/server";
 import { onTestFinished } from "vitest";
 import { IN_MEMORY } from "../../packages/server/src/testing/running-member.ts";
 
-/** A member in memory and a client of it, for the test's time. */
+/** Starts an in-memory member and a client for the current test. */
 export async function startMember(options: ServerOptions = {}) {
   const server = await startServer({ ...IN_MEMORY, name: "m1", ...options });
   onTestFinished(() => server.close());
@@ -20,7 +20,7 @@ interface Entry {
   readonly host: string;
   readonly pid: number;
   readonly label: string;
-  /** How long ago it asked. Seconds. */
+  /** How long ago it requested the lock. Seconds. */
   readonly agoSeconds: number;
 }
 
@@ -31,7 +31,7 @@ export const at = (host: string, pid: number, label: string, agoSeconds: number)
   agoSeconds,
 });
 
-/** Who stands in line, as processes of several machines would have written it. */
+/** Holders and waiters, as processes on several machines would have written them. */
 const QUEUES: Readonly<Record<string, readonly Entry[]>> = {
   "orders/settlement": [
     at("worker-eu-3", 41_207, "settle-batch", 1_460),
@@ -49,7 +49,7 @@ const QUEUES: Readonly<Record<string, readonly Entry[]>> = {
   "payments/ledger": [at("ledger-1", 3_300, "post", 1)],
 };
 
-/** Puts an entry into the queue of a name, as the SDK of another process would, on a lease that nobody renews. */
+/** Adds an entry to a queue, as the SDK of another process would, on a lease that is not renewed. */
 export async function standInLine(client: Client, name: string, entry: Entry): Promise<void> {
   const { agoSeconds, ...owner } = entry;
   const { leaseId } = await client.leases.grant(LEASE);
@@ -58,7 +58,7 @@ export async function standInLine(client: Client, name: string, entry: Entry): P
   await client.kv.put(key, JSON.stringify({ ...owner, since }), { leaseId });
 }
 
-/** A cluster in the middle of a day's work. */
+/** Fills the store with the locks of a busy application. */
 export async function fillShop(client: Client): Promise<void> {
   for (const [name, entries] of Object.entries(QUEUES)) {
     for (const entry of entries) await standInLine(client, name, entry);

@@ -13,7 +13,7 @@ import { startMember } from "./shop.ts";
 /** A browser on a machine that does much else. */
 const TIMEOUT_MS = 90_000;
 
-/** nginx as Debian sets it up, with no word about buffers. @returns its URL */
+/** Starts nginx with its default buffering. @returns its URL */
 async function startNginx(target: string, settings: string): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), "console-nginx-"));
   onTestFinished(() => rm(directory, { recursive: true, force: true }));
@@ -76,7 +76,7 @@ describe.skipIf(!chromium.present)(
     );
 
     test(
-      "the events page finds by itself that its connection died, and misses nothing",
+      "the events page detects a dead connection, and misses no event",
       async () => {
         const { url, client } = await startMember();
         await using network = await CuttingProxy.start(url.replace("http://", ""));
@@ -84,7 +84,7 @@ describe.skipIf(!chromium.present)(
         await page.getByText("Live from m1").waitFor();
         await client.kv.put("before", "1");
         await page.getByRole("link", { name: "before" }).waitFor();
-        // As after a laptop's sleep: the network forgot both connections, and neither end was told.
+        // As after a laptop's sleep: the network dropped both connections without notifying either end.
         const hole: Cut = { direction: "down", afterBytes: 0, kind: "black-hole" };
         await new Promise<void>((resolve) => {
           network.arm(hole, resolve);
@@ -144,7 +144,7 @@ describe.skipIf(!chromium.present)(
           await client.kv.put(`key/${round}`, "1");
           await client.leases.grant("1m");
           await client.locks.acquire(`lock/${round}`);
-          await page.waitForTimeout(1_000); // what is promised
+          await page.waitForTimeout(1_000); // The documented maximum delay.
           const shown = [await total("Keys").textContent(), await total("Leases").textContent()];
           const keys = await ask("get", "", "--prefix", "--keys-only");
           const [, ...leases] = await ask("lease", "list");

@@ -8,20 +8,20 @@ interface Point {
 }
 
 interface ChartProps {
-  /** What is drawn, for those who do not see it. */
+  /** The description for screen readers. */
   readonly name: string;
   readonly points: readonly Point[];
   readonly shown: (value: number) => string;
-  /** From the left edge to the right one. Milliseconds. */
+  /** The time range of the x-axis. Milliseconds. */
   readonly spanMs: number;
 }
 
 const HEIGHT = 100;
 const WIDTH = 1_000;
-/** Points further apart have a time between them that nobody counted. Milliseconds. */
+/** The line is interrupted between points that are further apart. Milliseconds. */
 const GAP_MS = 30_000;
 
-/** One quantity over time. The pointer reads single values off it. */
+/** A time series. Hovering shows individual values. */
 export function Chart({ name, points, shown, spanMs }: ChartProps) {
   const [at, setAt] = useState<number | null>(null);
   const endMs = points.at(-1)?.atMs ?? 0;
@@ -101,7 +101,7 @@ function nearest(points: readonly Point[], atMs: number): Point | undefined {
   return best;
 }
 
-/** 1, 2 or 5 times a power of ten, so that the scale seldom moves. */
+/** 1, 2 or 5 times a power of ten, so that the scale rarely changes. */
 function niceTop(value: number): number {
   if (value <= 1) return 1;
   const power = 10 ** Math.floor(Math.log10(value));

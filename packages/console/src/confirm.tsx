@@ -3,17 +3,17 @@ import { useEffect, useId, useRef, useState } from "preact/hooks";
 
 interface ConfirmProps {
   readonly title: string;
-  /** Of the button that runs it. */
+  /** The text of the confirm button. */
   readonly label: string;
   readonly isDangerous?: boolean;
   readonly isWide?: boolean;
   readonly children: ComponentChildren;
-  /** Rejects with what the person is to read. */
+  /** Rejects with an error whose message is displayed. */
   readonly run: () => Promise<void>;
   readonly onClose: () => void;
 }
 
-/** Asks before something is done, and stays until it is. */
+/** A confirmation dialog that stays open until its action has succeeded. */
 export function Confirm(props: ConfirmProps) {
   const { title, label, isDangerous, isWide, children, run, onClose } = props;
   const dialog = useRef<HTMLDialogElement>(null);

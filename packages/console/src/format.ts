@@ -5,7 +5,7 @@ export function count(value: number): string {
   return whole.format(value);
 }
 
-/** Of something in a second: small ones with a decimal. */
+/** A rate. Small values get one decimal. */
 export function rate(value: number): string {
   return value < 100 ? tenths.format(value) : whole.format(value);
 }
@@ -35,7 +35,7 @@ function pair(seconds: number, large: number, name: string, small: number, rest:
 const clock = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
 const day = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short" });
 
-/** `14:02:31`, with the day before it unless that is today. */
+/** `14:02:31`, preceded by the date unless it is today. */
 export function exact(ms: number, nowMs: number): string {
   const date = new Date(ms);
   const isToday = date.toDateString() === new Date(nowMs).toDateString();

@@ -3,7 +3,7 @@ import { useNow } from "./now.ts";
 import { Act, Badge } from "./parts.tsx";
 import type { JobQueueRow, OnceRow, ScheduleRow } from "./protocol.ts";
 
-/** A moment that passed so long ago has no process that waits for it. Milliseconds. */
+/** A run that is this late is overdue: no process is running the schedule. Milliseconds. */
 const LATE_MS = 60_000;
 
 export function NextRun({ row: { nextMs }, isShort = false }: NextRunProps) {

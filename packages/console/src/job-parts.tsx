@@ -4,19 +4,19 @@ import { Badge, Since } from "./parts.tsx";
 import type { JobRun } from "./protocol.ts";
 import { addressOf, usePlace } from "./route.tsx";
 
-/** In which namespace programs keep what a page shows; it is a part of the address. */
+/** The namespace that the page shows. It is stored in the URL. */
 export function useNamespace() {
   const { path, query } = usePlace();
   const namespace = query.get("in") ?? "";
   return {
     namespace,
-    /** Of this page, with other parameters. */
+    /** The URL of this page with other parameters. */
     addressWith: (parameters: Readonly<Record<string, string>>): string =>
       addressOf(path, { in: namespace, ...parameters }),
   };
 }
 
-/** When something comes. A second or two late is on time. */
+/** The time until an event, or "now" once it is due. */
 export function Until({
   ms,
   isShort = false,
@@ -43,7 +43,7 @@ const TONES = {
   skipped: "warning",
 } as const;
 
-/** How a run is, and since when. */
+/** The state of a run, and its age. */
 export function RunState({ run }: { readonly run: JobRun }) {
   const { state, error, endedMs, startedMs, momentMs } = run;
   const isRetried = state === "due" && error !== null;
@@ -62,7 +62,7 @@ export function RunState({ run }: { readonly run: JobRun }) {
   );
 }
 
-/** What came of a run, in one line. */
+/** The result or error of a run, in one line. */
 export function Outcome({ run }: { readonly run: JobRun | null }) {
   return (
     <td class="some mono">

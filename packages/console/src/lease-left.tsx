@@ -7,7 +7,7 @@ export function isSilent({ left, granted }: LeaseTime): boolean {
   return left !== null && left < granted / 2;
 }
 
-/** The time left of a lease, as a bar and in words. */
+/** The remaining time of a lease, as a bar and as text. */
 export function LeaseLeft({ lease }: { readonly lease: LeaseTime }) {
   const { left, granted } = lease;
   if (left === null) return <span class="muted">…</span>;
@@ -22,7 +22,7 @@ export function LeaseLeft({ lease }: { readonly lease: LeaseTime }) {
   );
 }
 
-/** Leads to the lease and its other keys. */
+/** Links to the lease and its other keys. */
 export function LeaseLink({ id }: { readonly id: string }) {
   return (
     <Link class="mono" to={addressOf("leases", { q: id })}>

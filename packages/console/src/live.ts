@@ -3,12 +3,12 @@ import { setMemberTime } from "./now.ts";
 import type { Sample, Update, ViewName, Views } from "./protocol.ts";
 import { signal } from "./signal.ts";
 
-/** The member says something every five seconds. After this time the connection counts as gone: a laptop that slept is not told. */
+/** The member sends a heartbeat every five seconds. A longer silence ends the connection, which reports no error after a laptop sleeps. */
 const SILENCE_MAX_MS = 11_000;
 const RETRY_MS = 1_000;
-/** A page that nobody sees gives its connection back: browsers open six to a host. Milliseconds. */
+/** A hidden page closes its connection, because browsers allow only six per host. Milliseconds. */
 const HIDDEN_MAX_MS = 5_000;
-/** An hour of them. */
+/** One hour of samples. */
 const SAMPLES_MAX = 360;
 
 export type Connection =
@@ -18,10 +18,10 @@ export type Connection =
 
 export const connection = signal<Connection>({ state: "connecting" });
 export const isSignInNeeded = signal(false);
-/** The last one, of whichever view: who looks, and which member serves. */
+/** The latest update of any view. It names the user and the member. */
 export const latest = signal<Update<unknown> | null>(null);
 
-/** Follows one view at the member for as long as the page is seen. */
+/** Streams one view from the member while the page is visible. */
 class Follower {
   readonly #url: string;
   readonly #onUpdate: (update: Update<never>) => void;
@@ -35,7 +35,7 @@ class Follower {
     this.#url = url;
     this.#onUpdate = onUpdate;
     document.addEventListener("visibilitychange", this.#onVisibility);
-    // Timers stand still while a laptop sleeps, and go off when it wakes.
+    // Timers pause while a laptop sleeps, and fire when it wakes.
     this.#watchdog = setInterval(() => {
       if (this.#source !== null && Date.now() - this.#heardMs > SILENCE_MAX_MS) this.#lose();
     }, 1_000);
@@ -74,7 +74,7 @@ class Follower {
     source.addEventListener("error", () => this.#lose());
   }
 
-  /** Tries again by itself: a browser gives up for good where a member that starts refuses. */
+  /** Reconnects explicitly, because a browser gives up permanently if a starting member refuses the request. */
   #lose(): void {
     this.#close();
     if (connection.get().state !== "lost") connection.set({ state: "lost", sinceMs: Date.now() });
@@ -96,8 +96,8 @@ class Follower {
 }
 
 /**
- * What a view shows now, from the first moment on in which it is known. While other parameters are asked for, it is still what the last
- * ones brought. Its `samples` are all so far.
+ * The latest update of a view, or null before the first. After the parameters change, the previous update is returned until the next one
+ * arrives. Its `samples` are all that the stream has sent.
  */
 export function useLive<Name extends ViewName>(
   view: Name,

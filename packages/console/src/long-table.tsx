@@ -7,14 +7,14 @@ function rowHeight(isTall: boolean): number {
   if (!matchMedia("(max-width: 900px)").matches) return 34;
   return isTall ? 82 : 58;
 }
-/** Rows above and below the visible ones that are there already. Count. */
+/** Rows that are rendered above and below the visible ones. Count. */
 const MARGIN = 20;
-/** Rows are asked for in steps of so many, so that a page that scrolls seldom asks. */
+/** Rows are requested in steps of this size, so that scrolling causes few requests. */
 const STEP = 50;
 
 export interface LongTableProps<Row> {
   readonly list: Rows<Row>;
-  /** To ask the member for the rows from there on. */
+  /** Requests the rows that start at this index. */
   readonly onFrom: (from: number) => void;
   readonly head: ComponentChildren;
   readonly columns: number;
@@ -23,7 +23,7 @@ export interface LongTableProps<Row> {
   readonly children: (row: Row) => ComponentChildren;
 }
 
-/** A table of any length: the browser has only the rows that are seen, and the member sends little more. */
+/** A virtualized table: only the rows near the viewport are requested and rendered. */
 export function LongTable<Row>(props: LongTableProps<Row>) {
   const { list, onFrom, head, columns, isTall = false, keyOf, children } = props;
   const { total, from, rows } = list;

@@ -69,7 +69,7 @@ export function MembersTable({ members, isDetailed = false }: MembersTableProps)
   );
 }
 
-/** The others have a console, too. */
+/** Links to the console of another member. */
 function ClientUrl({ url, isHere }: { readonly url: string; readonly isHere: boolean }) {
   return (
     <span class="url">

@@ -1,20 +1,20 @@
 import { useEffect, useState } from "preact/hooks";
 
-/** Between the member's wall clock and the browser's. Milliseconds. */
+/** The offset of the member's wall clock from the browser's. Milliseconds. */
 let offsetMs = 0;
 const listeners = new Set<() => void>();
 let timer: ReturnType<typeof setInterval> | undefined;
 
-/** Times on the page are by the member's clock: a laptop's may be wrong. */
+/** The page uses the member's clock, because the browser's may be wrong. */
 export function setMemberTime(nowMs: number): void {
   const offset = nowMs - Date.now();
-  // What is left is the time that the message took.
+  // A smaller difference is just network latency.
   if (Math.abs(offset - offsetMs) > 1_000) offsetMs = offset;
 }
 
 export const memberNow = (): number => Date.now() + offsetMs;
 
-/** The member's time, anew each second. One timer serves all. */
+/** The member's time, updated every second by one shared timer. */
 export function useNow(): number {
   const [now, setNow] = useState(memberNow);
   useEffect(() => {

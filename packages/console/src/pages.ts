@@ -13,12 +13,12 @@ import { ShardsPage } from "./pages/shards.tsx";
 interface PageEntry {
   /** Below `/ui/`. */
   readonly path: string;
-  /** In the list of pages. */
+  /** The label in the navigation. */
   readonly title: string;
   readonly Page: ComponentType;
 }
 
-/** In the order of the list. */
+/** In the order of the navigation. */
 export const pages: readonly PageEntry[] = [
   { path: "", title: "Overview", Page: OverviewPage },
   { path: "locks", title: "Locks", Page: LocksPage },

@@ -1,7 +1,7 @@
 import { isSignInNeeded } from "./live.ts";
 import type { Action, Refusal } from "./protocol.ts";
 
-/** @throws Error that says why not, in words for people */
+/** @throws Error with a message for the user */
 async function send(method: string, path: string, body: unknown): Promise<void> {
   let answer: Response;
   try {

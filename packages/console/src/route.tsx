@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { signal, useSignal } from "./signal.ts";
 
-/** Where the page is: a path below `/ui/`, and what it is asked to show there. */
+/** The current location: a path below `/ui/`, and its query. */
 export interface Place {
   readonly path: string;
   readonly query: URLSearchParams;
@@ -23,7 +23,7 @@ export function addressOf(path: string, query: Readonly<Record<string, string>> 
   return `/ui/${path}${text === "" ? "" : `?${text}`}`;
 }
 
-/** @param isReplacing whether the address before is not worth going back to, such as half a word of a search */
+/** @param isReplacing whether to replace the current history entry, such as a partly typed search */
 export function go(address: string, isReplacing = false): void {
   if (isReplacing) history.replaceState(null, "", address);
   else history.pushState(null, "", address);
@@ -38,7 +38,7 @@ interface LinkProps {
   readonly isCurrent?: boolean;
 }
 
-/** A real link, so that it opens in a tab of its own, too. */
+/** A real link, so that it can also be opened in a new tab. */
 export function Link({ to, children, class: style, isCurrent }: LinkProps) {
   const onClick = (event: MouseEvent) => {
     if (event.button !== 0 || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) {

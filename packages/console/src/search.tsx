@@ -76,7 +76,7 @@ interface ChoiceProps {
   readonly options: Readonly<Record<string, string>>;
 }
 
-/** A few views of one list. */
+/** A group of buttons that selects the value of a parameter. */
 export function Choice({ name, label, options }: ChoiceProps) {
   const [chosen, choose] = useParameter(name, "from");
   return (

@@ -15,14 +15,14 @@ describe("a value", () => {
     expect(formsOf(text(data))).toEqual(forms);
   });
 
-  test("that is no text is shown as its bytes", () => {
+  test("that is not text is shown as bytes", () => {
     const value: Value = { encoding: "base64", data: "3q1A", isCut: false };
     expect(formsOf(value)).toEqual(["hex"]);
     expect(shownAs(value, "hex")).toMatch(/^000000 {2}de ad 40 +\.\.@$/);
   });
 });
 
-test("a difference names the lines that changed, and keeps the others", () => {
+test("a diff marks the changed lines and keeps the others", () => {
   const lines = difference("a\nb\nc\nd", "a\nB\nc\nd\ne");
   expect(lines.map(({ kind, text }) => `${kind} ${text}`)).toEqual([
     "same a",
@@ -34,7 +34,7 @@ test("a difference names the lines that changed, and keeps the others", () => {
   ]);
 });
 
-test("a difference of very long texts is not computed", () => {
+test("very long texts are not compared line by line", () => {
   const long = "a\n".repeat(1_500);
   expect(new Set(difference(long, long).map(({ kind }) => kind))).toEqual(
     new Set(["removed", "added"]),

@@ -7,14 +7,14 @@ function bytesOf({ encoding, data }: Value): Uint8Array {
   return Uint8Array.from(atob(data), (character) => character.charCodeAt(0));
 }
 
-/** Characters that no text has. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: those are meant
+/** Control characters that do not occur in text. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: it detects them
 const CONTROLS = /[\0-\x08\x0e-\x1a\x1c-\x1f]/;
 
-/** The forms in which a value can be shown, the most telling one first. */
+/** The formats in which a value can be shown, the most readable first. */
 export function formsOf(value: Value): readonly Form[] {
   if (value.encoding === "base64") return ["hex"];
-  // Messages of protobuf are often valid text, and no text.
+  // Protobuf messages are often valid UTF-8 without being text.
   if (CONTROLS.test(value.data)) return ["hex", "text"];
   return /^\s*[[{]/.test(value.data) && parsed(value.data) !== null
     ? ["json", "text", "hex"]
@@ -55,10 +55,10 @@ export interface DiffLine {
   readonly text: string;
 }
 
-/** Beyond it the two are shown as removed and added whole: the work grows with the square. Lines. */
+/** Longer texts are shown as removed and added in full, because the diff takes quadratic time. Lines. */
 const COMPARED_MAX = 1_000;
 
-/** What became of the lines of `before`: their longest common part stays. */
+/** A line diff, based on the longest common subsequence. */
 export function difference(before: string, after: string): readonly DiffLine[] {
   const old = before.split("\n");
   const now = after.split("\n");

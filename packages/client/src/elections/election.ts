@@ -16,7 +16,7 @@ export interface ElectionOptions {
   /** The value that observers see while this candidate leads. Default: an empty string. */
   readonly value?: ElectionValue;
   /**
-   * A whole number from 0 to 999. A leader that runs {@link Election.lead} stops its body and transfers the leadership when a
+   * An integer from 0 to 999. A leader that runs {@link Election.lead} stops its body and transfers the leadership when a
    * candidate with a higher priority joins. Default 0.
    */
   readonly priority?: number;

@@ -96,7 +96,7 @@ function isNews(shown: KeyValue | null, leader: KeyValue | null): boolean {
   return !isResumed || byteStringOf(shown.value) !== byteStringOf(leader.value);
 }
 
-/** Resolves when the leader's key changes or goes, or, if there is no leader, when a candidate comes. */
+/** Resolves when the leader's key changes or is deleted, or, if there is no leader, when a candidate joins. */
 function leaderChange(
   context: ClientContext,
   name: string,

@@ -19,7 +19,7 @@ export class Preemption {
     this.#priority = priorityOfKey(term.key);
   }
 
-  /** Watches until the term ends. Resolves after the first check, so that a body does not start in vain. Never rejects. */
+  /** Watches until the term ends. Resolves after the first check, so that a body is not started only to be stopped. Never rejects. */
   start(reporter: Supervision["reporter"]): Promise<void> {
     if (this.#priority === PRIORITY_MAX) return Promise.resolve();
     const signal = this.#term.ending;

@@ -21,7 +21,7 @@ export function checkedPriority(priority: number): number {
   return priority;
 }
 
-/** What precedes the lease id in the key of a candidate. */
+/** The prefix of the lease id in a candidate's key. */
 export function priorityMark(priority: number): string {
   return priority === 0 ? "" : `${priority}`.padStart(4, "0");
 }

@@ -44,8 +44,8 @@ export async function resumeTerm(
   } catch (error) {
     const reason = givenUp(context, place, session, attempt, error);
     await closeOwn();
-    const told = limit.signal.aborted ? limit.signal.reason : reason;
-    throw attempt.wasUncertain ? inDoubt(told) : told;
+    const thrown = limit.signal.aborted ? limit.signal.reason : reason;
+    throw attempt.wasUncertain ? inDoubt(thrown) : thrown;
   }
 }
 
@@ -76,6 +76,8 @@ interface Place {
   readonly key: string;
   readonly createRevision: number;
 }
+
+const INVALID_TOKEN = "token must be the unmodified value of Term.token";
 
 /** @throws TypeError */
 function placeIn(name: string, token: string): Place {

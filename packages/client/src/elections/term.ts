@@ -42,7 +42,7 @@ async function transferLead(
   options: CallOptions,
 ): Promise<boolean> {
   const { clock } = context.runtime;
-  const what = `handing over ${JSON.stringify(outgoing.name)}`;
+  const what = `transferring ${JSON.stringify(outgoing.name)}`;
   using limit = new OperationLimit(clock, what, limitsOf(options));
   const { signal } = limit;
   const attempt = { wasUncertain: false };
@@ -149,7 +149,7 @@ function planOf(
 }
 
 function refusal(name: string, why: string): ConclaveError {
-  const message = `${JSON.stringify(name)} cannot be handed over: ${why}`;
+  const message = `the leadership of ${JSON.stringify(name)} cannot be transferred: ${why}`;
   return new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
 }
 

@@ -6,9 +6,9 @@ import type { Hold } from "./hold.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 
-/** Holds a lock for ten seconds, with a lease of nine that is renewed, and returns the warnings that this gave. */
+/** Holds a lock for ten seconds on a renewed nine-second lease, and returns the warnings. */
 async function warningsOf(use: (lock: Hold) => unknown): Promise<readonly string[]> {
-  vi.resetModules(); // others may have been warned in this process
+  vi.resetModules(); // The warning is emitted once per process.
   const { connectOver } = await import("../client.ts");
   const [clock, caller] = [new VirtualClock(), new ScriptedCaller()];
   const session = { ttl: "9s", margin: "3s" } as const;
@@ -44,7 +44,7 @@ async function warningsOf(use: (lock: Hold) => unknown): Promise<readonly string
   return warnings;
 }
 
-test("a holder that looks at nothing which tells of a loss is warned, once its lease could have ended", async () => {
+test("a holder that never checks for a loss gets a warning after one TTL", async () => {
   expect(await warningsOf(() => {})).toEqual([
     expect.stringMatching(/^"l" has been held for 9 s, and neither its signal nor its fence/),
   ]);
@@ -60,7 +60,7 @@ test.each<{ what: string; use: (lock: Hold) => unknown }>([
   expect(await warningsOf(use)).toEqual([]);
 });
 
-test("nobody is warned in production", async () => {
+test("there is no warning in production", async () => {
   vi.stubEnv("NODE_ENV", "production");
   expect(await warningsOf(() => {})).toEqual([]);
 });

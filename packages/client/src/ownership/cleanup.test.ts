@@ -47,7 +47,7 @@ test("a key is deleted whenever a late request creates it, for an hour", async (
   expect(watches.size).toBe(0);
 });
 
-test("a key is not watched when no request can come, or the only one has", async () => {
+test("a key is not watched if no request is in flight, or the only one has arrived", async () => {
   const { releases, lost, keys, watches, arrive } = rig();
   keys.add("certain").add("arrived");
   releases.add(lost, "certain", { again: false });
@@ -72,7 +72,7 @@ test.each([
   expect(watches.size).toBe(row.watched);
 });
 
-test("a key whose creation is answered before its event arrives is still deleted", async () => {
+test("a key is deleted even if the response to its creation precedes its event", async () => {
   const { releases, lost, keys, watches, pass } = rig();
   const request = deferred<void>();
   releases.add(lost, "a", { again: true, isOneRequest: true, inFlight: request.promise });
@@ -83,7 +83,7 @@ test("a key whose creation is answered before its event arrives is still deleted
   expect([keys.size, watches.size]).toEqual([0, 0]);
 });
 
-test("a key that cannot be watched is looked for every five seconds", async () => {
+test("a key that cannot be watched is polled every five seconds", async () => {
   const { releases, lost, keys, watches, pass } = rig();
   releases.add(lost, "a", { again: true });
   await turn();
@@ -95,7 +95,7 @@ test("a key that cannot be watched is looked for every five seconds", async () =
   expect(keys.size).toBe(0);
 });
 
-test("the watch ends with the session, and the key's owner is told", async () => {
+test("the watch ends with the session, and the key's owner is notified", async () => {
   const { releases, lost, watches } = rig();
   const onLost = vi.fn();
   releases.add(lost, "a", { again: true, onLost });
@@ -105,7 +105,7 @@ test("the watch ends with the session, and the key's owner is told", async () =>
   expect([watches.size, onLost.mock.calls.length]).toEqual([0, 1]);
 });
 
-test("of more keys than are watched at a time the oldest is given up", async () => {
+test("the oldest watch ends when too many keys are watched", async () => {
   const { releases, lost, watches } = rig();
   for (let key = 0; key <= WATCHED_KEYS_MAX; key += 1)
     releases.add(lost, `${key}`, { again: true });

@@ -5,7 +5,7 @@ import { EntryNonces, FREE_NONCES_MAX } from "./entry-nonces.ts";
 
 const session = () => ({}) as Session;
 
-test("a nonce that was given back is taken again, once, and on its own session alone", () => {
+test("a returned nonce is reused once, and only on its own session", () => {
   const nonces = new EntryNonces({ runtime: { prng: seededPrng(1) } });
   const [one, other] = [session(), session()];
   const first = nonces.take(one);
@@ -17,7 +17,7 @@ test("a nonce that was given back is taken again, once, and on its own session a
   expect([first, second]).not.toContain(nonces.take(one));
 });
 
-test("beyond the limit nonces are forgotten, and others drawn", () => {
+test("beyond the limit, returned nonces are dropped and new ones are drawn", () => {
   const nonces = new EntryNonces({ runtime: { prng: seededPrng(1) } });
   const one = session();
   const taken = Array.from({ length: FREE_NONCES_MAX + 10 }, () => nonces.take(one));

@@ -101,7 +101,7 @@ export function entryKey(name: string, leaseId: bigint, nonce: string, mark = ""
   return `${queuePrefix(name)}${mark}${leaseId.toString(16)}-${nonce}`;
 }
 
-/** True while no leased key lies below the name. */
+/** True while no leased key exists below the name. */
 export function nobodyIn(name: string): Comparison {
   return compare({ prefix: queuePrefix(name) }).leaseId.eq(0n);
 }

@@ -13,9 +13,9 @@ import type { CallOptions } from "../limits.ts";
 import { isUncertain } from "../retry.ts";
 import { warnOfKeysBelow } from "./warnings.ts";
 
-/** What a guard needs of its hold. */
+/** The parts of a hold that guarded writes use. */
 interface Guarded {
-  /** What is held. */
+  /** The held names. */
   readonly names: readonly string[];
   guards(ops: readonly Op<unknown>[]): readonly Comparison[];
   /** @throws LockLostError if it is known to be lost */

@@ -2,7 +2,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { HoldScope } from "./hold-scope.ts";
 
-test("what a scope holds is disposed of when it ends, last in, first out", async () => {
+test("a scope disposes of its resources in reverse order", async () => {
   const order: string[] = [];
   {
     await using scope = new HoldScope(new AbortController().signal);
@@ -22,7 +22,7 @@ test("what a scope holds is disposed of when it ends, last in, first out", async
   expect(order).toEqual(["async", "sync", "adopted", "deferred"]);
 });
 
-test("it ends when the signal aborts, once, and its end waits for that", async () => {
+test("a scope is disposed of once when the signal aborts, and a later disposal waits for that", async () => {
   const hold = new AbortController();
   const scope = new HoldScope(hold.signal);
   let disposals = 0;
@@ -36,13 +36,13 @@ test("it ends when the signal aborts, once, and its end waits for that", async (
   expect(disposals).toBe(1);
 });
 
-test("a scope of a hold that is over already is over too, and ends without an error", async () => {
+test("the scope of an ended hold is already disposed of, without an error", async () => {
   const scope = new HoldScope(AbortSignal.abort());
   expect(scope.disposed).toBe(true);
   await expect(scope[Symbol.asyncDispose]()).resolves.toBeUndefined();
 });
 
-test("after its end nothing can be given to it: that is disposed of, and the giver is told", async () => {
+test("a resource added to an ended scope is disposed of, and the caller gets an error", async () => {
   const hold = new AbortController();
   hold.abort();
   const scope = new HoldScope(hold.signal);
@@ -53,7 +53,7 @@ test("after its end nothing can be given to it: that is disposed of, and the giv
   expect(disposed).toBe(true);
 });
 
-test("every resource is disposed of although others fail, and all failures come out", async () => {
+test("every resource is disposed of even if others fail, and all errors are reported", async () => {
   const scope = new HoldScope(new AbortController().signal);
   const fail = (text: string) => () => {
     throw new Error(text);
@@ -68,7 +68,7 @@ test("every resource is disposed of although others fail, and all failures come 
   expect(reached).toBe(true);
 });
 
-test("what is no resource is refused at once", () => {
+test("a value that is not disposable is rejected immediately", () => {
   const scope = new HoldScope(new AbortController().signal);
   expect(() => scope.use({} as Disposable)).toThrow(TypeError);
 });

@@ -37,7 +37,7 @@ async function grantLease({ caller }: Rig): Promise<void> {
   await settle();
 }
 
-/** Answers the transaction that enters the queue: the entry is the oldest, at revision FENCE. */
+/** Responds to the transaction that enters the queue: the entry is the oldest, at revision FENCE. */
 async function answerEntered({ caller }: Rig): Promise<void> {
   const txn = caller.takeUnary();
   const response: TxnResponseInit = {
@@ -58,7 +58,7 @@ async function acquire(rig: Rig): Promise<Hold> {
 }
 
 // Failure modes 1 and 2.
-test("a hold is proven as long as its session, and its signal aborts at the deadline", async () => {
+test("a hold is valid as long as its session, and its signal aborts at the deadline", async () => {
   const rig = await newRig();
   const lock = await acquire(rig);
   expect(lock.fence.revision).toBe(FENCE);
@@ -73,7 +73,7 @@ test("a hold is proven as long as its session, and its signal aborts at the dead
 });
 
 // Jepsen on etcd 3.4.3; etcd#11456: a lock that is granted to a lease that has died in the queue.
-test("a lock that is granted after the session's deadline is not given out", async () => {
+test("a lock that is granted after the session's deadline is not returned to the caller", async () => {
   const rig = await newRig();
   const acquiring = rig.client.locks.acquire("l", { session: rig.client.session });
   const refused = expect(acquiring).rejects.toMatchObject({ code: "SESSION_LOST" });
@@ -84,7 +84,7 @@ test("a lock that is granted after the session's deadline is not given out", asy
   await refused;
 });
 
-/** Waits until the own key is watched. Returns how to tell the watch that the key was deleted. */
+/** Waits until the hold's key is watched. Returns a function that reports its deletion to the watch. */
 function watchOwnKey({ clock, caller }: Rig): () => void {
   expect(caller.streams).toEqual([]);
   clock.advance(50);
@@ -101,14 +101,14 @@ function watchOwnKey({ clock, caller }: Rig): () => void {
     });
 }
 
-test("the own key is watched from the revision after the acquisition, once the hold has lasted a moment", async () => {
+test("after a short delay, a hold watches its key from the revision after the acquisition", async () => {
   const rig = await newRig();
   const lock = await acquire(rig);
   watchOwnKey(rig)();
   expect(lock.signal.reason).toMatchObject({ reason: "deleted" });
 });
 
-test("a key that went with its lease during a pause is not called deleted: the process was stalled", async () => {
+test("a key that expired during a pause is reported as a stall, not as a deletion", async () => {
   const rig = await newRig();
   const lock = await acquire(rig);
   const deleteKey = watchOwnKey(rig);
@@ -120,7 +120,7 @@ test("a key that went with its lease during a pause is not called deleted: the p
 });
 
 // Failure mode 25: a deleted key may mean that the lease under it is gone.
-test("when the own key is deleted the lease is asked for at once", async () => {
+test("the lease is renewed immediately when the hold's key is deleted", async () => {
   const rig = await newRig();
   const lock = await acquire(rig);
   const verifying = lock.verify();
@@ -137,7 +137,7 @@ test("when the own key is deleted the lease is asked for at once", async () => {
   expect(rig.client.session.state).toBe("lost");
 });
 
-// Failure mode 13: tokens of a restored store go back, so nothing that rests on them may go on.
+// Failure mode 13: the fences of a restored store go back, so every hold must end.
 test("a hold fails closed when the store goes back in time", async () => {
   const rig = await newRig();
   const lock = await acquire(rig);
@@ -157,8 +157,8 @@ test("a hold fails closed when the store goes back in time", async () => {
   expect(lock.signal.aborted).toBe(true);
 });
 
-// Failure mode 1: a loop that computes never lets the timer run.
-test("the signal of a hold that is asked after a pause has aborted", async () => {
+// Failure mode 1: a busy loop never lets the timer run.
+test("a hold's signal is already aborted when it is read after a long pause", async () => {
   const rig = await newRig();
   const { signal } = await acquire(rig);
   expect(signal.aborted).toBe(false);
@@ -166,7 +166,7 @@ test("the signal of a hold that is asked after a pause has aborted", async () =>
   expect(() => signal.throwIfAborted()).toThrow(expect.objectContaining({ reason: "stalled" }));
 });
 
-test("a released hold is no longer proven, and its signal says that it was released", async () => {
+test("a released hold is no longer valid, and its signal reports the release", async () => {
   const rig = await newRig();
   const lock = await acquire(rig);
   const releasing = lock.release();
@@ -181,7 +181,7 @@ test("a released hold is no longer proven, and its signal says that it was relea
   expect(await releasing).toBe("released");
 });
 
-test("a holder that is asked to end still holds: its signal aborts, and lost does not before the hold is over", async () => {
+test("a request to stop aborts signal, but lost aborts only when the hold ends", async () => {
   const rig = await newRig();
   const lock = await acquire(rig);
   const { lost } = lock;
@@ -195,7 +195,7 @@ test("a holder that is asked to end still holds: its signal aborts, and lost doe
   await closing;
 });
 
-test("lost aborts at the release, and a lost signal that is first asked for after it has aborted", async () => {
+test("lost aborts on release, even if it is first read afterwards", async () => {
   const rig = await newRig();
   const lock = await acquire(rig);
   const { lost } = lock;
@@ -207,7 +207,7 @@ test("lost aborts at the release, and a lost signal that is first asked for afte
   expect(late.lost.reason).toMatchObject({ code: "CLOSED" });
 });
 
-test("a scope that ends with lost keeps its resources while the holder is asked to end", async () => {
+test("a scope bound to lost keeps its resources during a request to stop", async () => {
   const rig = await newRig();
   const lock = await acquire(rig);
   const [untilAsked, untilLost] = [await lock.scope(), await lock.scope(lock.lost)];
@@ -217,7 +217,7 @@ test("a scope that ends with lost keeps its resources while the holder is asked 
   expect(untilLost.disposed).toBe(true);
 });
 
-test("the entry of a lost session is deleted once the work under it has ended, and only from the lost lease", async () => {
+test("the entry of a lost session is deleted after its work ends, and only if it is still on the lost lease", async () => {
   const rig = await newRig();
   const lock = await acquire(rig);
   rig.clock.advance(6_000);

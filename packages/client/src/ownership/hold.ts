@@ -43,7 +43,7 @@ type HoldState =
 /** The settings of a hold besides its entry. */
 export interface HoldTerms {
   readonly code: LossCode;
-  /** Of the read or write that proved the grant. */
+  /** The revision of the read or write that proved the grant. */
   readonly revision: number;
   /** Called once the release has been sent. `isQuiet`: no guarded write has an unknown outcome. */
   readonly onLeaving?: (isQuiet: boolean) => void;
@@ -82,7 +82,7 @@ export class Hold implements AsyncDisposable {
   readonly #over = new OwnershipSignal(() => this.session.remaining());
   /** Tells the client's lifecycle that the hold is over. */
   readonly #leaveShutdown: () => void;
-  /** Stop its timers and watches. */
+  /** Functions that stop its timers and watches. */
   readonly #stops: (() => void)[] = [];
   /** Publishes its end on the diagnostics channel; null without subscribers. */
   readonly #observed: ((end: string) => void) | null;

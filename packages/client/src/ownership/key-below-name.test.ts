@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { expect, test, vi } from "vitest";
 import { op } from "../kv/op.ts";
 
-test("a write below the name of its own lock is warned of once, with the reason and a better key", async () => {
-  vi.resetModules(); // others may have been warned in this process
+test("a write below the lock's name causes one warning, with the reason and a better key", async () => {
+  vi.resetModules(); // The warning is emitted once per process.
   const { warnOfKeysBelow } = await import("./warnings.ts");
   const warnings: Error[] = [];
   const note = (warning: Error) => warnings.push(warning);

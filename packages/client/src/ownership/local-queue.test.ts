@@ -12,14 +12,14 @@ function take(lines: LocalQueues, name = "l"): LocalTurn {
   return turn;
 }
 
-/** The turn of a task whose entry was asked for by a key, and not answered yet. */
+/** The turn of a task whose entry was requested and has no response yet. */
 function asked(lines: LocalQueues, key: string, name = "l"): LocalTurn {
   const turn = take(lines, name);
   turn.send(key, 0);
   return turn;
 }
 
-test("tasks that want a name for themselves get their turns one at a time, first come first served", async () => {
+test("tasks that need the whole queue get their turns one at a time, in order", async () => {
   const line = newLine();
   const order: number[] = [];
   const turns: LocalTurn[] = [];
@@ -32,7 +32,7 @@ test("tasks that want a name for themselves get their turns one at a time, first
   await settle();
   expect(order).toEqual([1]);
   turns[0]!.leave();
-  turns[0]!.leave(); // A second call of the same turn is not another's.
+  turns[0]!.leave(); // A second call must not end another turn.
   await settle();
   expect(order).toEqual([1, 2]);
   turns[1]!.leave();
@@ -40,8 +40,8 @@ test("tasks that want a name for themselves get their turns one at a time, first
   expect(order).toEqual([1, 2, 3]);
 });
 
-// Failure mode 16: however many tasks wait in a process, a few of them stand in the remote queue.
-test("tasks that want no more than a place share the places there are, first come first served", async () => {
+// Failure mode 16: however many tasks wait in a process, only a few are in the server's queue.
+test("tasks that need one place share the available places, in order", async () => {
   const line = newLine();
   const order: number[] = [];
   const turns: LocalTurn[] = [];
@@ -62,7 +62,7 @@ test("tasks that want no more than a place share the places there are, first com
   expect(order).toEqual([...Array(LOCAL_PLACES + 2).keys()]);
 });
 
-test("nobody overtakes a task that wants the name for itself, and it shares it with nobody", async () => {
+test("a task that needs the whole queue is not overtaken, and runs alone", async () => {
   const line = newLine();
   const first = await line.enter(never, "place");
   const impatient = new AbortController();
@@ -95,7 +95,7 @@ test("nobody overtakes a task that wants the name for itself, and it shares it w
   expect(order).toEqual(["behind", "whole", "last"]);
 });
 
-test("all who want to know of a waiting task are told, though each listens no more after that", async () => {
+test("all listeners are notified of a waiting task, even if each unsubscribes when called", async () => {
   const line = newLine();
   const first = await line.enter(never);
   const told: string[] = [];
@@ -128,7 +128,7 @@ test("a task that gives up waiting leaves its place to the next", async () => {
   await third;
 });
 
-test("trying gives the turn only if nobody has it", async () => {
+test("a try gets the turn only if it is free", async () => {
   const line = newLine();
   const turn = line.tryEnter();
   expect(turn).not.toBeNull();
@@ -149,7 +149,7 @@ test("beyond the limit of waiters a task is refused with LOCAL_QUEUE_FULL", asyn
   });
 });
 
-test("an entry is found by its queue, its key and the revision that created it, until it is gone", () => {
+test("an entry is found by its queue, key and create revision until it is gone", () => {
   const lines = new LocalQueues();
   const entry = asked(lines, "l/1-a");
   const found = { keyText: "l/1-a", createRevision: 7 };
@@ -163,13 +163,13 @@ test("an entry is found by its queue, its key and the revision that created it, 
   expect(lines.find("l", found)).toBeNull();
 });
 
-test("an entry of a queue below is not found in the one above", () => {
+test("an entry of a nested name is not found in the parent's queue", () => {
   const lines = new LocalQueues();
   asked(lines, "l/x/1-a", "l/x").stand(7);
   expect(lines.find("l", { keyText: "l/x/1-a", createRevision: 7 })).toBeNull();
 });
 
-test("an entry whose key is used again is found no more, and its end leaves the new one alone", () => {
+test("an entry whose key is reused is no longer found, and ending it does not affect the new one", () => {
   const lines = new LocalQueues();
   const old = asked(lines, "l/1-a");
   old.stand(7);
@@ -180,7 +180,7 @@ test("an entry whose key is used again is found no more, and its end leaves the 
   expect(lines.find("l", { keyText: "l/1-a", createRevision: 9 })).toBe(next);
 });
 
-test("an entry comes behind the one that was asked for before it, while that has no answer", () => {
+test("an entry follows the previous one while that has no response", () => {
   const lines = new LocalQueues();
   const first = asked(lines, "l/1-a");
   expect(first.ahead).toBeNull();
@@ -190,14 +190,14 @@ test("an entry comes behind the one that was asked for before it, while that has
   first.stand(7);
   expect(take(lines).ahead).toBe(second);
   second.stand(8);
-  expect(second.ahead).toBeNull(); // Else each would keep all those before it.
+  expect(second.ahead).toBeNull(); // Otherwise each turn would retain all earlier ones.
   const third = take(lines);
   third.send("l/1-c", 0);
   third.end();
-  expect(take(lines).ahead).toBe(third); // for as long as the one before it has no answer
+  expect(take(lines).ahead).toBe(third); // while its predecessor has no response
 });
 
-test("who asked after one that gave up comes after the one before that", async () => {
+test("an entry behind a cancelled one follows that one's predecessor", async () => {
   const lines = new LocalQueues();
   const first = asked(lines, "l/1-a");
   const second = asked(lines, "l/1-b");
@@ -213,7 +213,7 @@ test("who asked after one that gave up comes after the one before that", async (
   await answered;
 });
 
-test("ten thousand that gave up one after the other are answered when the first is", async () => {
+test("a chain of ten thousand cancelled turns resolves with the response to the first", async () => {
   const lines = new LocalQueues();
   const first = asked(lines, "l/1-a");
   let last = first;
@@ -227,7 +227,7 @@ test("ten thousand that gave up one after the other are answered when the first 
   expect(take(lines).ahead).toBeNull();
 });
 
-test("others rely on its place only while its first request is under way, and learn whether it came by that", () => {
+test("an entry is in flight only during its first request, and records whether that request created it", () => {
   const lines = new LocalQueues();
   const entry = take(lines);
   expect(entry.isInFlight).toBe(false);
@@ -245,7 +245,7 @@ test("others rely on its place only while its first request is under way, and le
   expect([refused.isInFlight, refused.wasCreatedFirstTime]).toEqual([false, false]);
 });
 
-test("after requests came in another order the next thousand do not rely on it, and then it is tried again", () => {
+test("after a reordering, the next thousand entries do not rely on request order", () => {
   const lines = new LocalQueues();
   expect(lines.reliesOnOrder()).toBe(true);
   lines.onReordered();
@@ -257,7 +257,7 @@ test.each([
   ["given up and then gone", "given-up"],
   ["gone without that", "otherwise"],
 ] as const)(
-  "who waits for an entry that is %s learns that, before or after",
+  "a waiter learns that the entry is %s, whether it waits before or after",
   async (_what, fate) => {
     const entry = asked(new LocalQueues(), "l/1-a");
     entry.stand(7);
@@ -278,13 +278,13 @@ test("waiting for an entry ends with the reason of the signal that aborts first"
   await expect(entry.untilOver(impatient.signal)).rejects.toThrow("too slow");
 });
 
-test("a line is the same for all who use it, until nobody does", async () => {
+test("a queue is shared by its users, and dropped when it is idle", async () => {
   const lines = new LocalQueues();
   const first = asked(lines, "l/1-a");
   const line = lines.of("l");
   expect(lines.of("l")).toBe(line);
   const second = take(lines);
-  second.end(); // It comes after the first one, which has no answer.
+  second.end(); // It comes after the first one, which has no response.
   first.end();
   await settle();
   expect(lines.of("l")).not.toBe(line);

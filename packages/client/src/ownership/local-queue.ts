@@ -3,7 +3,7 @@ import { onAbort } from "../abort.ts";
 import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 
-/** Tasks of one client that may wait for one name. Beyond it, `enter` is refused with LOCAL_QUEUE_FULL. */
+/** The maximum number of one client's tasks that wait for one name. Beyond it, `enter` is refused with LOCAL_QUEUE_FULL. */
 export const LOCAL_WAITERS_MAX = 10_000;
 /** Tasks of one client that may be in the server's queue of one name at a time. The others wait locally. */
 export const LOCAL_PLACES = 8;

@@ -8,7 +8,7 @@ import { claimFields, disagreement, keepsOut, obstacles, type Place, waitersIn }
 const shared: Claim = { kind: "shared" };
 const permits = (count: number, of = 3): Claim => ({ kind: "permits", permits: count, of });
 
-/** A queue of claims, with keys a, b, c… in the order of asking. */
+/** A queue of claims, with keys a, b, c… in request order. */
 const queueOf = (...claims: Claim[]): Place[] =>
   claims.map((claim, at) => ({
     key: utf8ByteString(String.fromCharCode(97 + at)),
@@ -23,29 +23,29 @@ function waitsFor(...claims: Claim[]): string[] {
 }
 
 describe("the order of a queue", () => {
-  test("an exclusive claim waits for everybody before it, by watching the last of them", () => {
+  test("an exclusive claim waits for all earlier entries by watching the last one", () => {
     expect(waitsFor(EXCLUSIVE)).toEqual([]);
     expect(waitsFor(shared, permits(1), EXCLUSIVE, EXCLUSIVE)).toEqual(["c"]);
   });
 
-  test("a shared claim waits for the writers before it, and not for those that share", () => {
+  test("a shared claim waits for earlier writers, but not for readers", () => {
     expect(waitsFor(shared, shared, shared)).toEqual([]);
     expect(waitsFor(shared, EXCLUSIVE, shared, shared)).toEqual(["b"]);
     expect(waitsFor(EXCLUSIVE, shared, EXCLUSIVE, shared)).toEqual(["c"]);
   });
 
-  test("permits are granted in the order of asking, up to the limit", () => {
+  test("permits are granted in request order, up to the limit", () => {
     expect(waitsFor(permits(1), permits(2))).toEqual([]);
     expect(waitsFor(permits(2), permits(2))).toEqual(["a"]);
     expect(waitsFor(permits(1), permits(1), permits(2))).toEqual(["a", "b"]);
     expect(waitsFor(permits(1), permits(3), permits(1))).toEqual(["b"]);
   });
 
-  test("an exclusive claim before it, as a foreign client makes it, excludes all permits", () => {
+  test("an earlier exclusive claim, such as another client's, blocks all permits", () => {
     expect(waitsFor(EXCLUSIVE, permits(1))).toEqual(["a"]);
   });
 
-  test("a newcomer that disagrees about the limit, or shares what others count, is told so", () => {
+  test("a claim with another limit, or a shared claim among permits, is a conflict", () => {
     expect(disagreement(permits(1, 5), queueOf(permits(1, 3)))).toMatch("out of 3, not out of 5");
     expect(disagreement(shared, queueOf(permits(1)))).toMatch("permits");
     expect(disagreement(permits(1), queueOf(EXCLUSIVE, permits(2)))).toBeNull();
@@ -54,7 +54,7 @@ describe("the order of a queue", () => {
 });
 
 describe("the value of an entry", () => {
-  test("says the claim, and is read back", () => {
+  test("stores the claim", () => {
     for (const claim of [EXCLUSIVE, shared, permits(2, 7)]) {
       expect(claimOf(JSON.stringify({ host: "h", ...claimFields(claim) }))).toEqual(claim);
     }
@@ -85,7 +85,7 @@ const anyPermits = fc.array(
   { maxLength: 12 },
 );
 
-/** Plays a queue to its end: whoever is granted leaves, in an order that `picks` chooses. */
+/** Runs a queue until it is empty: granted claims leave, in an order that `picks` chooses. */
 function play(claims: readonly Claim[], picks: readonly number[], look: (held: Place[]) => void) {
   let queue = queueOf(...claims);
   const granted: string[] = [];
@@ -99,10 +99,10 @@ function play(claims: readonly Claim[], picks: readonly number[], look: (held: P
   return granted;
 }
 
-describe("whatever is asked for", () => {
+describe("for any claims", () => {
   const picks = fc.array(fc.nat(20), { maxLength: 12 });
 
-  test("one pass over a queue tells who waits, and whom for", () => {
+  test("one pass over a queue finds the waiters and their obstacles", () => {
     const anyClaims = fc.array(
       fc.oneof(...[EXCLUSIVE, shared, permits(1), permits(2)].map((claim) => fc.constant(claim))),
     );
@@ -119,7 +119,7 @@ describe("whatever is asked for", () => {
     );
   });
 
-  test("who seems to wait in the newest part of a queue does wait", () => {
+  test("an entry that waits in the newest part of a queue also waits in the whole queue", () => {
     fc.assert(
       fc.property(anyPermits, fc.nat(12), (claims, from) => {
         const queue = queueOf(...claims);
@@ -130,7 +130,7 @@ describe("whatever is asked for", () => {
     );
   });
 
-  test("a writer is alone, and everybody is granted in the order of asking", () => {
+  test("a writer holds alone, and claims are granted in request order", () => {
     fc.assert(
       fc.property(anyReadWrite, picks, (claims, order) => {
         const granted = play(claims, order, (held) => {
@@ -143,7 +143,7 @@ describe("whatever is asked for", () => {
     );
   });
 
-  test("no more permits are granted than there are, and everybody is granted in the order of asking", () => {
+  test("the limit on permits is never exceeded, and claims are granted in request order", () => {
     fc.assert(
       fc.property(anyPermits, picks, (claims, order) => {
         const granted = play(claims, order, (held) => {

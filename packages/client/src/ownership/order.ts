@@ -14,9 +14,9 @@ export interface Place {
   readonly claim: Claim;
 }
 
-/** What a waiter has read of the entries before it. */
+/** The entries ahead of a waiter, as it last read them. */
 export interface View {
-  /** Of the read. */
+  /** The revision of the read. */
   readonly revision: number;
   /** The oldest first. */
   readonly ahead: readonly Place[];

@@ -7,9 +7,9 @@ import { INTERNAL_PREFIX } from "../protocol.ts";
 import { addressOf, Link, usePlace } from "../route.tsx";
 import { InternalToggle, Search } from "../search.tsx";
 
-/** The oldest go first. Count. */
+/** Beyond it, the oldest events are dropped. Count. */
 const EVENTS_MAX = 500;
-/** How often the page draws what came. Milliseconds. */
+/** How often new events are rendered. Milliseconds. */
 const DRAW_MS = 250;
 const RETRY_MS = 1_000;
 const PREVIEW_MAX = 200;
@@ -24,15 +24,15 @@ interface Change {
 }
 
 /**
- * Changes below a prefix as they happen. After a break they go on where they were. A connection that died while a laptop slept is found by
- * what the rest of the page hears: its silence looks like a quiet store.
+ * Streams the changes below a prefix, and resumes from the last revision after a disconnect. A dead connection looks like an idle store,
+ * so it is detected through the heartbeats of the page's other stream.
  */
 class Changes {
   readonly #prefix: string;
   readonly #onChange: (change: Change) => void;
   #source: EventSource | null = null;
   #retry: ReturnType<typeof setTimeout> | undefined;
-  /** Up to which everything is told. */
+  /** The revision up to which all changes have been received. */
   #revision = "";
   #id = 0;
   readonly #ends: readonly (() => void)[];
@@ -70,7 +70,7 @@ class Changes {
       this.#tell("gap", { ...JSON.parse(data), key: "" });
     });
     source.addEventListener("error", () => {
-      if (source.readyState !== EventSource.CLOSED) return; // the browser connects again
+      if (source.readyState !== EventSource.CLOSED) return; // The browser reconnects.
       this.#retry = setTimeout(() => this.#open(), RETRY_MS);
     });
   }

@@ -8,7 +8,7 @@ import { addressOf, Link } from "../route.tsx";
 import { useParameter } from "../search.tsx";
 import { formsOf, shownAs } from "../value.ts";
 
-/** One queue: what failed for good, who works on what, and what comes next. */
+/** One queue: its dead letters, running jobs and next jobs. */
 export function JobQueuePage({ name }: { readonly name: string }) {
   const { namespace, addressWith } = useNamespace();
   const [after] = useParameter("after");
@@ -136,7 +136,7 @@ interface BothProps {
   readonly isAll?: boolean;
 }
 
-/** Retry, or delete. */
+/** The buttons that retry or delete dead letters. */
 function Both({ name, jobs, what, isAll = false }: BothProps) {
   const { namespace } = useNamespace();
   const about = { in: namespace, name, letters: jobs.map(({ letter }) => letter) };

@@ -19,7 +19,7 @@ interface Named {
   readonly name: string;
 }
 
-/** A job with a timetable, and how its last runs ended. */
+/** A scheduled job and its latest runs. */
 export function SchedulePage({ name }: Named) {
   const { namespace, addressWith } = useNamespace();
   const view = useLive("schedule", { in: namespace, name })?.view;
@@ -109,7 +109,7 @@ function processOf({ host, pid, startedMs, endedMs }: JobRun): string {
 
 const lasted = (ms: number): string => (ms < 1_000 ? `${Math.max(0, ms)} ms` : span(ms));
 
-/** Why it failed, or what it returned. */
+/** The error or the result of a run. */
 function Text({ run: { error, result, isCut } }: { readonly run: JobRun }) {
   const value = { encoding: "text", data: result ?? "", isCut } as const;
   const text = error ?? (result === null ? "No result." : shownAs(value, formsOf(value)[0]!));
@@ -124,7 +124,7 @@ function Text({ run: { error, result, isCut } }: { readonly run: JobRun }) {
   );
 }
 
-/** A function that is run once. */
+/** A run-once job. */
 export function OncePage({ name }: Named) {
   const { namespace, addressWith } = useNamespace();
   const view = useLive("once", { in: namespace, name })?.view;

@@ -11,7 +11,7 @@ import { difference, type Form, formsOf, shownAs } from "../value.ts";
 
 const FORMS: Readonly<Record<Form, string>> = { json: "JSON", text: "Text", hex: "Hex" };
 
-/** One key: its value, and what it was before. */
+/** One key: its value and its earlier versions. */
 export function KeyPage({ base64 }: { readonly base64: string }) {
   const view = useLive("key", { key: base64 })?.view;
   const text = textOfKey(base64);
@@ -121,7 +121,7 @@ interface EditorProps {
   readonly onClose: () => void;
 }
 
-/** It changes what was there when it was opened: a value that somebody wrote meanwhile is not lost. */
+/** Edits the version that was current when the editor opened, so that a concurrent write is not overwritten. */
 function Editor({ version, base64, text, onClose }: EditorProps) {
   const [opened] = useState(version);
   const [data, setData] = useState(opened.value.data);
@@ -202,7 +202,7 @@ interface ChangesProps {
 
 const SIGNS = { same: " ", added: "+", removed: "-" } as const;
 
-/** What a version changed, line by line. */
+/** The changes in a version, line by line. */
 function Changes({ before, after }: ChangesProps) {
   const form = formsOf(after.value)[0]!;
   const now = shownAs(after.value, form);

@@ -65,7 +65,7 @@ const ACTIONS: Actions = {
 };
 
 /**
- * Does what a page asks for. It came from outside: its fields may be anything.
+ * Performs an action. It is untrusted input, so every field is validated.
  * @throws CallFailed
  */
 export async function carryOut(action: Action, ask: Ask): Promise<void> {
@@ -74,11 +74,11 @@ export async function carryOut(action: Action, ask: Ask): Promise<void> {
   else throw wrong("unknown action");
 }
 
-/** That the key is still the one that the person saw. */
+/** The condition that the key is still the one that was displayed. */
 const createdAt = (key: Uint8Array, revision: unknown): CompareInit =>
   isAt(key, CompareTarget.CREATE, "createRevision", revision);
 
-/** @throws CallFailed for what is no revision */
+/** @throws CallFailed if the revision is invalid */
 function isAt(
   key: Uint8Array,
   target: CompareTarget,
@@ -92,7 +92,7 @@ function isAt(
 }
 
 /**
- * A registration with another status. The SDK that registered it adopts the status, and writes it again after a lost lease.
+ * Changes the status in a registration. The SDK that registered it adopts the status, and writes it again after a lost lease.
  * @throws CallFailed
  */
 function withStatus(value: Uint8Array, status: string): Uint8Array {

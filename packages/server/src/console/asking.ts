@@ -2,7 +2,7 @@ import { Status } from "@conclave/base";
 import type { MethodDescriptor } from "@conclave/wire";
 import { CallFailed } from "../gateway/errors.ts";
 
-/** Calls a method for the person who acts. Rejects with CallFailed. */
+/** Calls a method as the console's user. Rejects with CallFailed. */
 export type Ask = <Request, Response, RequestInit>(
   method: MethodDescriptor<Request, Response, RequestInit, never>,
   message: RequestInit,

@@ -4,7 +4,7 @@ import type { WebRequest } from "@conclave/rpc";
 import { script, style } from "../../../console/src/main.tsx?page";
 import type { Headers } from "../gateway/errors.ts";
 
-/** Nothing but its own files, no markup out of text, and nobody may frame it to have its buttons clicked. */
+/** Allows only the console's own files, and forbids markup from strings and framing (clickjacking). */
 const POLICY = [
   "default-src 'none'",
   "script-src 'self'",
@@ -18,7 +18,7 @@ const POLICY = [
   "trusted-types 'none'",
 ].join("; ");
 
-/** Addresses of the page name keys, which are nobody else's business. */
+/** The console's URLs contain key names, so no referrer is sent. */
 export const SECURITY_HEADERS: Headers = [
   ["content-security-policy", POLICY],
   ["cross-origin-opener-policy", "same-origin"],
@@ -64,13 +64,13 @@ const ASSETS: ReadonlyMap<string, Asset> = new Map([
   ["/ui/icon.svg", asset("image/svg+xml", ICON)],
 ]);
 
-/** All that a browser loads. Bytes. */
+/** The total size of the console's files. Bytes. */
 export const compressedBytes: number = [PAGE, ...ASSETS.values()].reduce(
   (sum, { gzipped }) => sum + gzipped.length,
   0,
 );
 
-/** Answers with a file of the page, or with the page itself: it finds out from its address what to show. */
+/** Responds with a static file. Any other path gets the page, which routes by its URL. */
 export function answerAsset(request: WebRequest, path: string): void {
   const isFile = /\.[a-z]+$/.test(path);
   const found = ASSETS.get(path) ?? (isFile ? undefined : PAGE);
@@ -80,7 +80,7 @@ export function answerAsset(request: WebRequest, path: string): void {
   }
   const isGzipped = /\bgzip\b/.test(request.headers.get("accept-encoding") ?? "");
   const body = isGzipped ? found.gzipped : found.plain;
-  // A strong tag stands for bytes: each encoding has its own (RFC 9110 8.8.1).
+  // A strong ETag identifies the bytes, so each encoding has its own (RFC 9110 8.8.1).
   const etag = `"${found.hash}${isGzipped ? "-gz" : ""}"`;
   const headers: Headers = [
     ...SECURITY_HEADERS,

@@ -8,7 +8,7 @@ import { type RunningServer, startServer } from "../server.ts";
 import { IN_MEMORY } from "../testing/running-member.ts";
 import { compressedBytes } from "./assets.ts";
 
-/** The first update of a view, as a page with these headers is sent it; null: it has to sign in. */
+/** The first update that a page with these headers receives; null if it must sign in. */
 async function readView<Name extends ViewName>(
   url: string,
   view: Name,
@@ -36,7 +36,7 @@ const act = (url: string, action: Action, headers: Record<string, string> = {}) 
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
-test("a member that still reads its locks tells no part of them as the whole", async () => {
+test("a member that is still loading its locks does not report a partial list as complete", async () => {
   await using server = await startServer(IN_MEMORY);
   const url = server.clientUrls[0]!;
   await using client = await connect(url);
@@ -75,14 +75,14 @@ describe("the console of a cluster without users", () => {
     expect(compressedBytes).toBeLessThanOrEqual(60_000);
   });
 
-  test("is found from the address of the member", async () => {
+  test("redirects a browser from the member's root URL", async () => {
     const headers = { accept: "text/html,*/*" };
     expect((await fetch(url, { headers })).url).toBe(`${url}/ui/`);
     expect((await fetch(`${url}/ui`)).url).toBe(`${url}/ui/`);
-    expect((await fetch(url)).status).toBe(404); // a program looks for something else
+    expect((await fetch(url)).status).toBe(404); // Only browsers are redirected.
   });
 
-  test("sends a file once, and then that it is the same", async () => {
+  test("responds with 304 for an unchanged file", async () => {
     const first = await fetch(`${url}/ui/console.js`);
     const etag = first.headers.get("etag")!;
     expect(etag).toMatch(/^"[\w-]+-gz"$/);
@@ -95,7 +95,7 @@ describe("the console of a cluster without users", () => {
     expect(plain.headers.get("etag")).not.toBe(etag);
   });
 
-  test("forbids its page all that it does not need", async () => {
+  test("sends a restrictive content security policy", async () => {
     const { headers } = await fetch(`${url}/ui/locks?name=a`);
     const policy = headers.get("content-security-policy");
     expect(policy).toMatch(/^default-src 'none'; script-src 'self'; /);
@@ -103,7 +103,7 @@ describe("the console of a cluster without users", () => {
       expect(policy).toContain(rule);
   });
 
-  test("answers no page of another origin, listed or not, and none under a made-up host name", async () => {
+  test("refuses other origins, even those in --cors, and unknown host names", async () => {
     const drop: Action = { kind: "delete-key", key: base64("kept"), createRevision: 1 };
     for (const origin of ["https://listed.example", "http://127.0.0.1:1", "null"]) {
       expect((await act(url, drop, { origin })).status).toBe(403);
@@ -112,7 +112,7 @@ describe("the console of a cluster without users", () => {
     expect((await fetch(`${url}/ui/api/live?view=overview`, { headers })).status).toBe(403);
   });
 
-  test("shows a lock as the SDK has it", async () => {
+  test("shows a lock that the SDK holds", async () => {
     await using held = await client.locks.acquire("orders/42", { label: "ship" });
     const read = async () => (await readView(url, "queue", { name: "orders/42" }))!.view;
     const [holder] = (await vi.waitUntil(read)).held;
@@ -124,7 +124,7 @@ describe("the console of a cluster without users", () => {
     expect(list!.view.rows).toMatchObject([{ name: "orders/42", waiting: 0 }]);
   });
 
-  test("tells locks from elections, those of other clients too", async () => {
+  test("distinguishes locks from elections, including those of other clients", async () => {
     const { leaseId } = await client.leases.grant("1m");
     const id = leaseId.toString(16);
     await client.kv.put(`etcdctl-lock/${id}`, "", { leaseId });
@@ -132,12 +132,12 @@ describe("the console of a cluster without users", () => {
     await using _term = await client.election("sdk-election", { value: { port: 1 } }).campaign();
     const names = async (kind: string) =>
       (await readView(url, "queues", { kind, q: "-" }))!.view.rows.map(({ name }) => name);
-    // What another page was shown a moment ago is still good for this one.
+    // This page may receive the cached view of the previous one.
     await expect.poll(() => names("election")).toEqual(["etcdctl-election", "sdk-election"]);
     await expect.poll(() => names("lock")).toContain("etcdctl-lock");
   });
 
-  test("deletes the key that the person saw, and not the next one of that name", async () => {
+  test("deletes the displayed key, but not a recreated one", async () => {
     const first = await client.kv.put("again", "1");
     await client.kv.delete("again");
     await client.kv.put("again", "2");
@@ -171,7 +171,7 @@ describe("the console of a cluster without users", () => {
     expect(await answer.json()).toEqual({ error: expect.stringMatching(/^[A-Z].+\.$/) });
   });
 
-  test("keeps a value that was written since the person looked", async () => {
+  test("does not overwrite a value that changed after it was displayed", async () => {
     const { revision } = await client.kv.put("shared", "1");
     await client.kv.put("shared", "2");
     const value = { encoding: "text", data: "mine" } as const;
@@ -181,8 +181,8 @@ describe("the console of a cluster without users", () => {
   });
 });
 
-test("without users the console only reads where others may reach it", async () => {
-  // Loopback, in a notation that is not taken for it: a test listens nowhere else.
+test("without users, the console is read-only on a network address", async () => {
+  // Tests listen only on loopback, so this is a spelling of it that the console does not recognize.
   const listenClientUrls = ["http://[::ffff:127.0.0.1]:0"];
   const server = await startServer({ ...IN_MEMORY, listenClientUrls });
   onTestFinished(() => server.close());
@@ -232,7 +232,7 @@ describe("the console of a cluster with users", () => {
 
   const as = (name: string) => ({ cookie: cookies.get(name) ?? "" });
 
-  test("asks who is there", async () => {
+  test("requires a sign-in", async () => {
     expect(await readView(url, "overview")).toBeNull();
     const drop: Action = { kind: "delete-key", key: base64("shop/till"), createRevision: 3 };
     expect((await act(url, drop)).status).toBe(401);
@@ -241,7 +241,7 @@ describe("the console of a cluster with users", () => {
     expect([wrong.status, wrong.headers.get("set-cookie")]).toEqual([401, null]);
   });
 
-  test("shows each user what its roles permit to read", async () => {
+  test("shows each user only what its roles may read", async () => {
     const keys = await readView(url, "keys", {}, as("shop"));
     expect(keys?.view).toMatchObject({ readable: ["shop/…"], total: 0, rows: [] });
     const own = await readView(url, "keys", { prefix: "shop/" }, as("shop"));
@@ -253,7 +253,7 @@ describe("the console of a cluster with users", () => {
     expect((await readView(url, "keys", {}, as("root")))?.view.total).toBe(2);
   });
 
-  test("changes what the user may change, and the audit log says who it was", async () => {
+  test("allows only permitted changes, and records the user in the audit log", async () => {
     const foreign: Action = { kind: "delete-key", key: base64("bank/vault"), createRevision: 2 };
     expect((await act(url, foreign, as("shop"))).status).toBe(403);
     const own: Action = { kind: "delete-key", key: base64("shop/till"), createRevision: 3 };
@@ -267,7 +267,7 @@ describe("the console of a cluster with users", () => {
     }, 10_000);
   });
 
-  test("ends a session with the user's password, and when the user signs out", async () => {
+  test("ends a session when the password changes or the user signs out", async () => {
     await using client = await connect(url, {
       auth: { username: "root", password: "root-password" },
     });

@@ -2,7 +2,7 @@ import type { WebAnswer, WebRequest } from "@conclave/rpc";
 import { expect, test } from "vitest";
 import { ConsoleDoor } from "./door.ts";
 
-test("a console whose files an upgrade has replaced costs its member nothing", async () => {
+test("the member keeps running if an upgrade has replaced the console's files", async () => {
   const errors: string[] = [];
   const nothing = { onTick() {}, clock: { nowMs: () => 0 }, state: { machine: { revision: 0 } } };
   const wal = { writeDurations: { counts: new Float64Array(1) } };

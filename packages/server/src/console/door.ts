@@ -4,21 +4,18 @@ import { HostCheck, type HttpGateway, misdirectedText } from "../http/http-servi
 import type { Console, ConsoleOptions } from "./console.ts";
 import { Samples } from "./feed/samples.ts";
 
-/** Of a request's body: an action, with a value that somebody edited. Bytes. */
+/** The largest request body: an action with an edited value. Bytes. */
 const BODY_BYTES_MAX = 2 * 1024 * 1024;
 
 const ROOT = "/ui/";
 
-/** An upgrade replaces the files under a member that runs. */
+/** An upgrade can replace the files of a running member. */
 const NOT_LOADED = "The console's files do not match the running release. Restart this member.\n";
 
-/** What is loaded with the first request. */
+/** Loads the console's code. */
 type Load = () => Promise<{ readonly Console: typeof Console }>;
 
-/**
- * Where the client port hands over to the console. What a member has no use for until somebody opens the page is loaded then: the page, and
- * the parts of the SDK that read queues.
- */
+/** Routes requests from the client port to the console. The page and the parts of the SDK that it needs are loaded on first use. */
 export class ConsoleDoor implements HttpGateway {
   readonly #o: Omit<ConsoleOptions, "samples">;
   readonly #load: Load;
@@ -34,7 +31,7 @@ export class ConsoleDoor implements HttpGateway {
     this.#samples = new Samples(options.server, options.member);
   }
 
-  /** @returns false if the path is none of the console's; then the request is untouched */
+  /** @returns false, without touching the request, if the path does not belong to the console */
   answer(request: WebRequest): boolean {
     const { method, path } = request;
     if (path === "/" && request.headers.get("accept")?.includes("text/html")) {
@@ -81,7 +78,7 @@ export class ConsoleDoor implements HttpGateway {
     return this.#opening;
   }
 
-  /** Ends all that pages follow: they come back, here or at another member. */
+  /** Ends all streams. Their pages try to reconnect. */
   close(): void {
     this.#console?.close();
   }

@@ -15,10 +15,10 @@ import { CallFailed } from "../gateway/errors.ts";
 import { type Ask, CHANGED, GONE, wrong } from "./asking.ts";
 import { withClient } from "./person-client.ts";
 
-/** The actions on jobs, queues and shards, which the SDK carries out. */
+/** The actions on jobs, queues and shards, which are performed through the SDK. */
 export type JobAction = Extract<Action, { readonly in: string }>;
 
-/** Dead letters of one action: as many as a page shows. Count. */
+/** Dead letters in one action, which is as many as a page shows. Count. */
 const LETTERS_MAX = 50;
 
 type JobActions = {
@@ -36,7 +36,7 @@ const JOB_ACTIONS: JobActions = {
     if ((await requestRun(client, scheduleKeys(name), run)) === null) throw GONE;
   },
   "forget-once": async ({ name, modRevision }, client) => {
-    // The lock only has to be free: its next holder finds that there is no record.
+    // The lock only has to be free: its next holder finds no record.
     const { record, lock } = onceKeys(name);
     const isUnchanged = compare({ key: record }).modRevision.eq(revision(modRevision));
     const lockEntries = { prefix: `${lock}/` };
@@ -75,7 +75,7 @@ const JOB_ACTIONS: JobActions = {
   },
 };
 
-/** Milliseconds. */
+/** The timeout for recording a requested run. Milliseconds. */
 const RECORD_MS = 10_000;
 
 const BUSY = new CallFailed(
@@ -87,7 +87,7 @@ export function isJobAction(action: Action): action is JobAction {
   return Object.hasOwn(JOB_ACTIONS, action?.kind);
 }
 
-/** Its fields may be anything. @throws CallFailed */
+/** Validates and performs the action. @throws CallFailed */
 export async function carryOutJob(action: JobAction, ask: Ask): Promise<void> {
   const { kind, name, in: namespace } = action;
   if (typeof name !== "string" || name === "" || /\p{Surrogate}/u.test(name)) {
@@ -106,7 +106,7 @@ function revision(value: unknown): number {
 /** @throws CallFailed */
 function lettersOf(keys: unknown): readonly { readonly key: string }[] {
   const isList = Array.isArray(keys) && keys.length >= 1 && keys.length <= LETTERS_MAX;
-  // Others of the queue's keys are none that an action may move.
+  // An action must not move any other key of the queue.
   const areLetters = isList && keys.every((key) => /^dead\/\d{15}\/[^/]+$/.test(String(key)));
   if (!areLetters) throw wrong(`expected 1 to ${LETTERS_MAX} dead letters`);
   return keys.map((key) => ({ key: String(key) }));

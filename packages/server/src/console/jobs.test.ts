@@ -46,7 +46,7 @@ describe("jobs and queues in the console", () => {
   const act = (action: Action) =>
     fetch(`${url}/ui/api/act`, { method: "POST", body: JSON.stringify(action) });
 
-  test("of ten thousand schedules the one that failed is the first, and few are sent", async () => {
+  test("among ten thousand schedules the failed one is first, and only a few rows are sent", async () => {
     const definition = JSON.stringify({ cron: "0 3 * * *", timezone: "UTC" });
     for (let from = 0; from < 10_000; from += 50) {
       const puts = Array.from({ length: 50 }, (_, at) => {
@@ -68,7 +68,7 @@ describe("jobs and queues in the console", () => {
     expect(list.rows.slice(0, 2).map(({ name }) => name)).toEqual(["job-07777", "job-00000"]);
   }, 30_000);
 
-  test("keys that no SDK has written neither stop a list nor stand in it", async () => {
+  test("malformed keys are not listed, and do not break the list", async () => {
     const foreign = ["schedule/", "schedule/%zz", "schedule/a/b", "once/", "once/%", "once/x"];
     for (const key of foreign) await client.kv.put(`conclave.jobs/${key}`, "{");
     await client.kv.put("conclave.queue/odd/count/1", "null");
@@ -80,7 +80,7 @@ describe("jobs and queues in the console", () => {
     expect((await readView("schedule", { name: "\ud800" })).schedule).toBeNull();
   });
 
-  test("what changed since the person looked is left as it is", async () => {
+  test("an action is refused if its item changed after it was displayed", async () => {
     const about = { in: "shop/", name: "mails" } as const;
     await client.queue("mails").pause();
     const stale: readonly Action[] = [
@@ -100,7 +100,7 @@ describe("jobs and queues in the console", () => {
     expect((await act(wrong)).status).toBe(400);
   });
 
-  test("a queue shows who goes next, in the order of the workers", async () => {
+  test("a queue shows its next jobs in the order in which workers claim them", async () => {
     const queue = client.queue<number>("line");
     await queue.addAll(Array.from({ length: 2_000 }, (_, at) => at));
     await queue.add(-1, { priority: 1 });

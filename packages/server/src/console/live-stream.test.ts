@@ -3,7 +3,7 @@ import type { WebRequest } from "@conclave/rpc";
 import { expect, test } from "vitest";
 import { LiveStream } from "./live-stream.ts";
 
-test("a hundred pages that were opened at once are told one by one, each in its own turn", () => {
+test("a hundred pages that open together are updated at different times", () => {
   const clock = new VirtualClock();
   const request = { begin() {}, write: () => true, end() {} } as unknown as WebRequest;
   const turns = new Map<number, number>();
@@ -15,7 +15,7 @@ test("a hundred pages that were opened at once are told one by one, each in its 
     return new LiveStream(request, clock, read, () => {});
   });
   for (const stream of streams) stream.begin();
-  expect(turns.get(0)).toBe(100); // a page is told at once
+  expect(turns.get(0)).toBe(100); // The first update is immediate.
   turns.clear();
   clock.advance(4_000);
   expect(Math.max(...turns.values())).toBe(1);

@@ -2,29 +2,29 @@ import type { Clock, Timer } from "@conclave/base";
 import type { WebRequest } from "@conclave/rpc";
 import { EVENT_HEADERS } from "../gateway/errors.ts";
 
-/** How often a page is told of changes, at most. A person reads no faster. Milliseconds. */
+/** The minimum interval between two updates of a page. Milliseconds. */
 const PULSE_MS = 400;
-/** Between the pulses of two pages. It has no divisor in common with {@link PULSE_MS}, so hundreds of them find a place. Milliseconds. */
+/** The offset between two streams. It is coprime with {@link PULSE_MS}, so hundreds of streams get distinct offsets. Milliseconds. */
 const APART_MS = 37;
-/** A page that hears nothing for longer than two of these connects anew. Milliseconds. */
+/** The heartbeat interval. A page reconnects after missing two. Milliseconds. */
 const BEAT_MS = 5_000;
 
-/** What there is to say at a moment. */
+/** The content of one update. */
 export interface Moment {
-  /** Fields of an update, and its view, in JSON without line ends. The same twice is told once. */
+  /** The update's fields and its view, as JSON without line breaks. Nothing is sent while both are unchanged. */
   readonly frame: string;
   readonly view: string;
-  /** What comes with them, and is no reason to tell them. */
+  /** Fields that are sent with an update, but whose changes do not cause one. */
   readonly head: () => string;
   readonly revision: number;
 }
 
-/** Why a stream ends; its page is told. */
+/** Ends a stream, and makes its page show the sign-in form. */
 export class SignInNeeded extends Error {}
 
 /**
- * One page that follows a view, as Server-Sent Events. A view is sent whole when it changed. So what a slow page does not take in is left
- * out rather than kept, and a page that was away is up to date with its first event.
+ * Streams a view to one page as Server-Sent Events. Every update holds the whole view, so updates for a slow page are skipped instead of
+ * buffered, and a page that reconnects is up to date after its first event.
  */
 export class LiveStream {
   static #begun = 0;
@@ -32,7 +32,7 @@ export class LiveStream {
   readonly #clock: Clock;
   readonly #read: () => Moment | null;
   readonly #onEnd: (fault: unknown) => void;
-  /** When it has its turn, in every {@link PULSE_MS}: pages that pulse together would be one long turn of the event loop. */
+  /** Its offset within each {@link PULSE_MS}. Updating all pages at once would block the event loop. */
   readonly #turnMs = (LiveStream.#begun++ * APART_MS) % PULSE_MS;
   #timer: Timer | null = null;
   #told: Moment | null = null;
@@ -41,8 +41,8 @@ export class LiveStream {
   #isOver = false;
 
   /**
-   * @param read null: nothing can have changed. It throws {@link SignInNeeded}
-   * @param onEnd told what `read` threw beside that, or null
+   * @param read returns null if nothing has changed, and may throw {@link SignInNeeded}
+   * @param onEnd receives any other error of `read`, or null
    */
   constructor(
     request: WebRequest,
@@ -56,7 +56,7 @@ export class LiveStream {
     this.#onEnd = onEnd;
   }
 
-  /** To be called once. It may end at once. */
+  /** Call once. The stream may end immediately. */
   begin(): void {
     this.#request.onCancel = () => this.#stop();
     this.#request.begin({ status: 200, headers: EVENT_HEADERS });
@@ -70,7 +70,7 @@ export class LiveStream {
     if (this.#isWritable) this.#tell();
     if (this.#isOver) return;
     const lateMs = (this.#clock.nowMs() + PULSE_MS - this.#turnMs) % PULSE_MS;
-    // A timer may be early by a part of a millisecond, and would have a second turn at once.
+    // A timer can fire a fraction of a millisecond early, and would then fire again immediately.
     this.#timer = this.#clock.setTimer(PULSE_MS - lateMs + 1, () => this.#pulse());
   }
 
@@ -102,7 +102,7 @@ export class LiveStream {
     this.#onEnd(fault);
   }
 
-  /** @param fault why, if that is nobody's wish */
+  /** @param fault the error that ends the stream, if any */
   end(fault: unknown = null): void {
     if (this.#isOver) return;
     this.#stop(fault);

@@ -5,12 +5,12 @@ import type { MessageCodec, MethodDescriptor } from "@conclave/wire";
 import type { CallFailed } from "../gateway/errors.ts";
 import type { Ask } from "./asking.ts";
 
-/** How long a person waits for an action at most. Milliseconds. */
+/** The timeout of an action. Milliseconds. */
 const ACTION_MS = 15_000;
 
 const NO_TRAILERS: Metadata = { get: () => undefined, entries: () => [].values() };
 
-/** Messages that the SDK has encoded, and will decode. */
+/** Passes messages through unchanged, because the SDK encodes and decodes them. */
 const BYTES: MessageCodec<Uint8Array> = {
   typeName: "bytes",
   create: (bytes = new Uint8Array(0)) => bytes,
@@ -29,8 +29,8 @@ const methodAt = (path: string): MethodDescriptor<Uint8Array, Uint8Array> => ({
 });
 
 /**
- * The SDK, in the hands of a person: what an action does is what a program's call does, and is asked for with the person's rights. It makes
- * single calls only.
+ * Runs `work` with an SDK client that has the permissions of the console's user, so that an action has the same effect as a program's
+ * call. The client supports only unary calls.
  * @throws CallFailed
  */
 export async function withClient<Result>(

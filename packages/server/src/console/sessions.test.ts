@@ -21,14 +21,14 @@ test("a session is found among other cookies, in one field or in several as HTTP
   expect(["", `x${cookie}`, cookie.slice(0, -1)].map(userOf)).toEqual([null, null, null]);
 });
 
-test("members at ports of one host keep sessions of their own", () => {
+test("members on the same host have separate sessions", () => {
   const other = sessionsOf(2n);
   const { cookie, userOf } = sessionsOf();
   expect(userOf(`${other.cookie}; ${cookie}`)).toBe(SHOP);
   expect(userOf(other.cookie)).toBeNull();
 });
 
-test("a session that came over TLS stays there, and ends after twelve hours without use", () => {
+test("a TLS session has a secure cookie, and ends after twelve idle hours", () => {
   const { clock, cookie, attributes, userOf } = sessionsOf();
   expect(attributes).toContain("Secure");
   clock.advance(11 * HOUR_MS);

@@ -4,19 +4,19 @@ import type { Metadata } from "@conclave/rpc";
 import type { UserDirectory } from "@conclave/state-machine";
 import { BoundedMap } from "../auth/bounded-map.ts";
 
-/** Of those who signed in; beyond it the oldest has to do so again. Count. */
+/** Beyond this limit, the oldest session ends. Count. */
 const SESSIONS_MAX = 10_000;
-/** Without a page that is open. Milliseconds. */
+/** A session ends after this long without an open page. Milliseconds. */
 const IDLE_MAX_MS = 12 * 3_600_000;
 
 interface Session {
   readonly user: ByteString;
-  /** See `UserDirectory.since`: whoever gets another password has to sign in with it. */
+  /** See `UserDirectory.since`. A password change ends the session. */
   readonly since: number;
   usedMs: number;
 }
 
-/** Who signed in at this member's page. A cookie names the session and holds nothing else. */
+/** The sign-in sessions of this member's console. A cookie holds only the session's ID. */
 export class Sessions {
   readonly #users: UserDirectory;
   readonly #clock: Clock;
@@ -25,8 +25,8 @@ export class Sessions {
   readonly #attributes: string;
 
   /**
-   * @param memberId part of the cookie's name: browsers give a cookie to every port of a host, and members may share one
-   * @param isSecure whether the page comes over TLS only
+   * @param memberId part of the cookie's name, because browsers send a cookie to every port of a host, and members may share a host
+   * @param isSecure whether the console is served only over TLS
    */
   constructor(users: UserDirectory, clock: Clock, memberId: bigint, isSecure: boolean) {
     this.#users = users;
@@ -64,7 +64,7 @@ export class Sessions {
     return session.user;
   }
 
-  /** HTTP/2 may bring each cookie in a field of its own (RFC 9113 8.2.3), which are joined with a comma. */
+  /** HTTP/2 may send each cookie in a separate field (RFC 9113 8.2.3), and the fields are joined with commas. */
   #idIn(headers: Metadata): string | null {
     const cookies = (headers.get("cookie") ?? "").split(/[;,] */);
     const own = cookies.find((cookie) => cookie.startsWith(`${this.#cookie}=`));

@@ -1,4 +1,4 @@
-/** A feed ends when no page has asked for this long: until then every write passes through it. Milliseconds. */
+/** A feed observes every write, so it is closed when no page has used it for this long. Milliseconds. */
 export const IDLE_MS = 5_000;
-/** How often that is looked at. Milliseconds. */
+/** How often feeds are checked for idleness. Milliseconds. */
 export const IDLE_CHECK_MS = 1_000;

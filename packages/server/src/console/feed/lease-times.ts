@@ -1,9 +1,9 @@
 import type { LeaseTime } from "@conclave/console";
 import type { Member } from "../../member/member.ts";
 
-/** A lease that is shown is asked about again after this time. Milliseconds. */
+/** How often the time of a displayed lease is refreshed. Milliseconds. */
 const FRESH_MS = 1_000;
-/** Leases whose time is known; beyond it all are asked about anew. Count. */
+/** Cached leases. Beyond it, the cache is cleared. Count. */
 const KNOWN_MAX = 10_000;
 
 interface Known {
@@ -11,7 +11,7 @@ interface Known {
   left: number | null;
 }
 
-/** How long leases have left. Only the leader knows, so it is asked about those that somebody looks at: once a second, for all pages. */
+/** Caches the remaining time of displayed leases for all pages. Only the leader knows it, and is queried once a second for each. */
 export class LeaseTimes {
   readonly #member: Pick<Member, "clock" | "leases" | "state">;
   readonly #known = new Map<bigint, Known>();

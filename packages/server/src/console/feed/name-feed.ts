@@ -3,25 +3,25 @@ import { OrderedMap, rangeContains } from "@conclave/state-machine";
 import type { Member } from "../../member/member.ts";
 import { type Keys, StoreReader } from "./store-reader.ts";
 
-/** Names that are kept in mind. Count. Of more, some are not listed, and the page says so. */
+/** Tracked names. Beyond it, the page reports that the list is incomplete. Count. */
 export const NAMES_MAX = 50_000;
-/** How long reading may keep the event loop at a time, and how long it leaves it alone. Milliseconds. */
+/** How long one slice of reading may block the event loop, and the pause between slices. Milliseconds. */
 export const SLICE_MS = 1;
 export const PAUSE_MS = 4;
-/** Between two versions. Milliseconds. */
+/** The minimum interval between two versions of a list. Milliseconds. */
 export const VERSION_MS = 400;
 
-/** Something that has names, each told by one key or by many. */
+/** Describes a list of named items, each stored in one or more keys. */
 export interface Listing<Row> {
-  /** What the keys begin with that make a name exist. */
+  /** The prefix of the keys that define the names. */
   readonly names: string;
-  /** All keys that tell something of a name. */
+  /** All keys that affect a row. */
   readonly keys: Keys;
-  /** Which part of such a key is the name, between slashes, from 0. */
+  /** The index of the name among the slash-separated parts of such a key. */
   readonly nameAt: number;
   /** Keys whose changes do not affect a row. */
   readonly ignored?: RegExp;
-  /** Null: it is gone. What is in trouble stands first. It reads a few keys, however many there are. */
+  /** Returns null if the item does not exist. Failing items are listed first. It must read only a few keys. */
   readonly read: (
     store: StoreReader,
     part: string,
@@ -29,7 +29,7 @@ export interface Listing<Row> {
 }
 
 interface Listed<Row> {
-  /** As in keys. */
+  /** The name as it is encoded in keys. */
   readonly part: string;
   /** In lower case. */
   readonly searched: string;
@@ -38,8 +38,8 @@ interface Listed<Row> {
 }
 
 /**
- * A list of names with a row for each. Names are found from one to the next, never by going through the keys below them; then changes tell
- * which rows to read again. So a page costs what changes, not what there is.
+ * A list with one row for each name. The initial scan skips from name to name without reading the keys below them. After that only
+ * changed rows are read again, so the cost depends on the rate of changes and not on the size of the store.
  */
 export class NameFeed<Row> {
   readonly store: StoreReader;
@@ -48,10 +48,10 @@ export class NameFeed<Row> {
   readonly #listing: Listing<Row>;
   /** In the order of the list. */
   readonly #rows = new OrderedMap<Listed<Row>>();
-  /** Where each name stands there. */
+  /** The key of each name in `#rows`. */
   readonly #places = new Map<string, string>();
   readonly #changed = new Set<string>();
-  /** Where to look for the next name; null: all are found. */
+  /** Where the scan continues; null once it is complete. */
   #next: string | null;
   #troubles = 0;
   #changes = 1;
@@ -63,7 +63,7 @@ export class NameFeed<Row> {
   readonly #end: () => void;
   readonly #onOver: () => void;
 
-  /** @param onOver all has to be read anew: the state was replaced, or more changes than reading keeps up with */
+  /** @param onOver called when the feed must be replaced: the state was reset, or reading has fallen too far behind */
   constructor(
     member: Pick<Member, "state" | "clock">,
     listing: Listing<Row>,
@@ -85,17 +85,17 @@ export class NameFeed<Row> {
     this.#readOn();
   }
 
-  /** There are more names than are kept in mind. */
+  /** Whether the limit on tracked names has been reached. */
   get isTruncated(): boolean {
     return this.#places.size >= NAMES_MAX;
   }
 
-  /** How many are in trouble. */
+  /** The number of failing items. */
   get troubles(): number {
     return this.#troubles;
   }
 
-  /** Trouble first, then by name. The same array until something changed; not a new one for each change of a crowd. */
+  /** Failing items first, then by name. A new array is built only after a change, and at most every {@link VERSION_MS}. */
   get all(): readonly Listed<Row>[] {
     const nowMs = this.#member.clock.nowMs();
     if (this.#allAt !== this.#changes && nowMs - this.#allMs >= VERSION_MS) {
@@ -112,7 +112,7 @@ export class NameFeed<Row> {
     this.#end();
   }
 
-  /** What is due to be read, in slices. */
+  /** Schedules the next slice of reading. */
   #readOn(): void {
     const { clock, state } = this.#member;
     this.#timer = clock.setTimer(PAUSE_MS, () => state.whenLoaded(() => this.#readSlice()));
@@ -136,12 +136,12 @@ export class NameFeed<Row> {
     }
     if (this.#next === null) return false;
     const { names } = this.#listing;
-    const to = `${names.slice(0, -1)}0`; // behind all that begins with `names`
+    const to = `${names.slice(0, -1)}0`; // The end of the prefix `names`.
     const [pair] = this.store.list({ from: this.#next, to }, { limit: 1, keysOnly: true }).items;
     if (pair === undefined || this.isTruncated) {
       this.#next = null;
       this.isComplete = true;
-      this.#allMs = Number.NEGATIVE_INFINITY; // nobody is told that a part of it is all
+      this.#allMs = Number.NEGATIVE_INFINITY; // A partial list must not be reported as complete.
       this.#changes += 1;
       return true;
     }
@@ -182,10 +182,10 @@ export class NameFeed<Row> {
   }
 }
 
-/** As people gave it. Requires: {@link isPart}. */
+/** Decodes a name. Requires: {@link isPart}. */
 export const nameOfPart = (part: string): string => decodeURIComponent(part);
 
-/** Whether a part of a key is a name as the SDK writes it. Others may have written there what they like. */
+/** Whether a part of a key is a name in the SDK's encoding. Other clients can write arbitrary keys there. */
 export function isPart(part: string): boolean {
   try {
     return part !== "" && encodeURIComponent(decodeURIComponent(part)) === part;

@@ -30,7 +30,7 @@ test("an entry leaves its queue when its lease ends, and when it is put without 
   expect(counts()).toEqual({ queues: 0, shared: 0 });
 });
 
-test("the feed reads everything anew when the state was replaced", () => {
+test("the feed scans again after the state is replaced", () => {
   const { member, clock, feed, counts } = usedFeed();
   const { member: ahead } = usedFeed();
   ahead.delete("lock/a");
@@ -43,7 +43,7 @@ test("the feed reads everything anew when the state was replaced", () => {
   expect(counts()).toEqual({ queues: 1, shared: 0 });
 });
 
-test("the feed follows no more changes when no page has asked for a while", () => {
+test("the feed stops observing changes when it is idle", () => {
   const { member, clock, counts } = usedFeed();
   clock.advance(IDLE_MS + IDLE_CHECK_MS);
   member.put("other/a", "", { lease: 10n });

@@ -6,13 +6,13 @@ import { queueOf, KeyValue as WireKeyValue } from "@conclave/wire";
 import type { Member } from "../../member/member.ts";
 import { IDLE_CHECK_MS, IDLE_MS } from "./idle.ts";
 
-/** Keys on leases that are kept in mind. Count. Of more, some are not shown, and the page says so. */
+/** Tracked leased keys. Beyond it, the page reports that the list is incomplete. Count. */
 const TRACKED_MAX = 200_000;
-/** Of a key with a larger value nothing is shown but that it is there: no lock, candidate or instance needs as much. Bytes. */
+/** A larger value is shown as empty. No lock, candidate or instance needs this much. Bytes. */
 const VALUE_BYTES_MAX = 16 * 1024;
-/** How long one slice of the first reading may keep the event loop. Milliseconds. */
+/** How long one slice of the initial scan may block the event loop. Milliseconds. */
 const SLICE_MS = 1;
-/** Between two versions. Milliseconds. */
+/** The minimum interval between two versions. Milliseconds. */
 const VERSION_MS = 400;
 
 /** The last part of an SDK candidate's key: its priority and lease, a nonce, and `c`. */
@@ -22,10 +22,10 @@ const PRIORITY_DIGITS = 4;
 
 const NO_NAMESPACE = new Namespace("");
 
-/** Everybody who stands in line for one name. */
+/** The holders and waiters of one name. */
 export class Queue {
   readonly name: string;
-  /** What all keys of the queue begin with. */
+  /** The common prefix of the queue's keys. */
   readonly prefix: ByteString;
   /** Whether the SDK uses it for jobs, queues, shards or transactions. */
   readonly isInternal: boolean;
@@ -40,13 +40,13 @@ export class Queue {
     this.isInternal = INTERNAL_PREFIX.test(prefix);
   }
 
-  /** Who holds and who waits, in the order of asking. */
+  /** The holders and waiters, in request order. */
   get standing(): readonly StandingEntry[] {
     this.#standing ??= standingIn(this.name, [...this.pairs.values()]);
     return this.#standing;
   }
 
-  /** What it may be found by: its name, and all that is said of those who stand in it. */
+  /** The text that a search covers: the name and the values of the entries. */
   get searched(): string {
     this.#searched ??= [this.name, ...[...this.pairs.values()].map(({ text }) => text)]
       .join("\n")
@@ -54,7 +54,7 @@ export class Queue {
     return this.#searched;
   }
 
-  /** Candidates say so in their keys, or, as those of other clients, say what others are to read. Locks of other clients are empty. */
+  /** The SDK marks the keys of its candidates. Candidates of other clients have a value, whereas their locks are empty. */
   get isElection(): boolean {
     if (this.#isElection === null) {
       const [[key, pair] = ["", null]] = this.pairs;
@@ -65,7 +65,7 @@ export class Queue {
     return this.#isElection;
   }
 
-  /** To be called after each change of `pairs`. */
+  /** Call after each change of `pairs`. */
   changed(): void {
     this.#standing = null;
     this.#searched = null;
@@ -74,15 +74,15 @@ export class Queue {
 }
 
 /**
- * All queues and registrations of the store, kept up to date once for however many pages. It begins with the first page: the keys on
- * leases are read in slices, and what changes meanwhile is observed. Nothing of it is asked of the leader.
+ * All queues and registrations in this member's store, shared by all pages. When the first page opens, the leased keys are scanned in
+ * slices while changes are observed. The feed never contacts the leader.
  */
 export class QueueFeed {
-  /** By the keys' common beginning, and in that order. */
+  /** Keyed and ordered by prefix. */
   readonly queues = new OrderedMap<Queue>();
-  /** Those with more than one entry. */
+  /** The queues with more than one entry. */
   readonly shared = new Set<Queue>();
-  /** Keys on leases that are instances of services. */
+  /** Leased keys that are service instances. */
   readonly registrations = new Map<ByteString, KeyValue>();
   isComplete = false;
   #changes = 0;
@@ -100,12 +100,12 @@ export class QueueFeed {
     this.#member = member;
   }
 
-  /** More keys are on leases than are kept in mind. */
+  /** Whether the limit on tracked keys has been reached. */
   get isTruncated(): boolean {
     return this.#tracked.size >= TRACKED_MAX;
   }
 
-  /** What `find` finds, found once until something changes: pages that show parts of one list share it. */
+  /** Caches the result of `find` until the version changes, so that pages that show parts of one list share it. */
   remembered<Found>(name: string, find: () => Found): Found {
     const { version } = this;
     if (this.#foundAt !== version) this.#found.clear();
@@ -114,12 +114,12 @@ export class QueueFeed {
     return this.#found.get(name) as Found;
   }
 
-  /** A pair that stands in a queue. */
+  /** The queue entry with this key. */
   entryOf(key: ByteString): KeyValue | undefined {
     return this.queues.get(prefixOf(key))?.pairs.get(key);
   }
 
-  /** Grows when something changed, but not for each change of a crowd: what pages show is made once for all of them. */
+  /** Increases after a change, but at most every {@link VERSION_MS}, so that a burst of changes rebuilds the views once. */
   get version(): number {
     const nowMs = this.#member.clock.nowMs();
     if (this.#changes !== this.#version && nowMs - this.#versionMs >= VERSION_MS) {
@@ -129,7 +129,7 @@ export class QueueFeed {
     return this.#version;
   }
 
-  /** Begins the feed, or has it go on. To be called by whoever reads it. */
+  /** Starts the feed, or keeps it from being closed as idle. Every reader must call it. */
   use(): void {
     this.#usedMs = this.#member.clock.nowMs();
     if (this.#end === null) this.#begin();
@@ -166,7 +166,7 @@ export class QueueFeed {
       this.isComplete = this.#readSlice(keys);
       if (this.isComplete) {
         this.#changes += 1;
-        this.#versionMs = Number.NEGATIVE_INFINITY; // nobody is told that a part of it is all
+        this.#versionMs = Number.NEGATIVE_INFINITY; // A partial list must not be reported as complete.
       } else this.#member.clock.setTimer(1, () => this.#member.state.whenLoaded(readOn));
     };
     this.#member.state.whenLoaded(readOn);
@@ -186,7 +186,7 @@ export class QueueFeed {
     for (const id of machine.leaseIds()) yield* machine.keysOnLease(id);
   }
 
-  /** @returns whether all are read */
+  /** @returns whether the scan is complete */
   #readSlice(keys: Generator<ByteString>): boolean {
     const untilMs = performance.now() + SLICE_MS;
     do {
@@ -202,7 +202,7 @@ export class QueueFeed {
     if (stored !== null) this.#onPair(key, stored);
   }
 
-  /** A deleted key has no lease either. */
+  /** A deleted key has no lease. */
   #onPair(key: ByteString, stored: Uint8Array): void {
     const pair = WireKeyValue.decode(stored);
     if (pair.lease === 0n) this.#delete(key);
@@ -212,7 +212,7 @@ export class QueueFeed {
   #put(key: ByteString, pair: WireKeyValue): void {
     const queue = this.#queueOf(key, pair);
     if (queue === null && !isRegistration(pair.value)) {
-      this.#delete(key); // it may have been one
+      this.#delete(key); // Its previous version may have been tracked.
       return;
     }
     const place = queue?.pairs ?? this.registrations;
@@ -220,7 +220,7 @@ export class QueueFeed {
     if (known === undefined && this.isTruncated) return;
     if (known !== undefined && known.modRevision > pair.modRevision) return;
     if (known === undefined) {
-      this.#delete(key); // it may stand in the other place, on another lease
+      this.#delete(key); // On another lease, it may have been tracked as the other kind.
       this.#tracked.add(key);
     }
     const isLarge = pair.value.length > VALUE_BYTES_MAX;
@@ -256,7 +256,7 @@ export class QueueFeed {
   }
 }
 
-/** As Go's `naming/endpoints` and the SDK begin them. */
+/** How a registration begins, both in Go's `naming/endpoints` and in the SDK. */
 const REGISTRATION = Buffer.from('{"Op":');
 
 function isRegistration(value: Uint8Array): boolean {
@@ -267,7 +267,7 @@ function prefixOf(key: ByteString): ByteString {
   return key.slice(0, key.lastIndexOf("/") + 1) as ByteString;
 }
 
-/** As ids stand in keys. Go prints a negative one with its sign: then the long way tells. */
+/** A lease ID as it appears in keys. Negative IDs have two spellings, and are left to `queueOf`. */
 function leaseText(lease: bigint): string {
   return lease < 0n ? "" : lease.toString(16);
 }

@@ -3,12 +3,12 @@ import type { Sample } from "@conclave/console";
 import type { RpcServer } from "@conclave/rpc";
 import type { Member } from "../../member/member.ts";
 
-/** Of the chart. Milliseconds. */
+/** The sampling interval. Milliseconds. */
 const STRETCH_MS = 10_000;
-/** An hour of them. */
+/** One hour of samples. */
 const SAMPLES_MAX = 360;
 
-/** What counts from the start of the member on. */
+/** Counters since the member started. */
 interface Counts {
   readonly atMs: number;
   readonly requests: number;
@@ -16,7 +16,7 @@ interface Counts {
   readonly logWrites: Float64Array;
 }
 
-/** What the last hour was like: a few numbers every ten seconds, whether anybody looks or not. */
+/** The activity of the last hour, sampled every ten seconds even when no page is open. */
 export class Samples {
   readonly #samples: Sample[] = [];
   readonly #server: Pick<RpcServer, "methods">;
@@ -47,7 +47,7 @@ export class Samples {
     const before = this.#before;
     const now = this.#count();
     const seconds = (now.atMs - before.atMs) / 1_000;
-    // A state that was replaced may be behind the one before it.
+    // The revision can decrease when the state is replaced.
     const rate = (count: number): number => Math.round((Math.max(0, count) / seconds) * 10) / 10;
     const { writeDurations } = this.#member.consensus.wal;
     this.#samples.push({
@@ -75,7 +75,7 @@ export class Samples {
   }
 }
 
-/** Milliseconds, as `histogram_quantile` of Prometheus estimates it; null: there was nothing to observe. */
+/** In milliseconds, estimated as by Prometheus's `histogram_quantile`. Null if there were no observations. */
 function p99Since({ upperBounds, counts }: Histogram, before: Float64Array): number | null {
   const since = counts.map((count, bucket) => count - before[bucket]!);
   let left = 0.99 * since.reduce((sum, count) => sum + count, 0);

@@ -3,17 +3,17 @@ import { KeyValue, Namespace } from "@conclave/client/internal";
 import { RangeRequest, type RangeRequestInit, RangeResponse } from "@conclave/wire";
 import type { Member } from "../../member/member.ts";
 
-/** Keys as the state machine names them; a null end is an open one. */
+/** A key range in the state machine's form. A null end is unbounded. */
 export interface ReadRange {
   readonly key: ByteString;
   readonly isSingle: boolean;
   readonly end: ByteString | null;
 }
 
-/** As the SDK names several keys. */
+/** A key range in the SDK's form. */
 export type Keys = Parameters<Namespace["rangeOf"]>[0];
 
-/** What this member's store holds below a namespace, as a client of that namespace sees it. */
+/** Reads this member's store as a client with the given namespace sees it. */
 export class StoreReader {
   readonly #member: Pick<Member, "state">;
   readonly #namespace: Namespace;
@@ -27,7 +27,7 @@ export class StoreReader {
     return this.list({ key }).items[0] ?? null;
   }
 
-  /** `count` is of all of them, whatever the limit. */
+  /** `count` ignores the limit. */
   list(
     keys: Keys,
     options: Omit<RangeRequestInit, "key" | "rangeEnd"> = {},
@@ -39,7 +39,7 @@ export class StoreReader {
     return { items: kvs.map((pair) => new KeyValue(this.#namespace, pair)), count: answer.count };
   }
 
-  /** As rights are asked about them. */
+  /** The range in the form that permission checks take. */
   rangeOf(keys: Keys): ReadRange {
     const { key, rangeEnd } = this.#namespace.rangeOf(keys);
     const end = byteStringOf(rangeEnd);
@@ -50,12 +50,12 @@ export class StoreReader {
     };
   }
 
-  /** A key of the store as the client names it. */
+  /** Removes the namespace from a stored key. */
   keyText(key: ByteString): string {
     return Buffer.from(this.#namespace.strip(Buffer.from(key, "latin1"))).toString();
   }
 
-  /** A key of the client as the store has it. */
+  /** Adds the namespace to a key. */
   keyOf(key: string): Uint8Array {
     return this.#namespace.keyOf(key);
   }

@@ -7,7 +7,7 @@ import type { QueueFeed } from "./queue-feed.ts";
 import type { Samples } from "./samples.ts";
 import type { ReadRange } from "./store-reader.ts";
 
-/** What views are made of. */
+/** The sources that views read from. */
 export interface ViewContext {
   readonly member: Member;
   readonly feed: QueueFeed;
@@ -15,13 +15,13 @@ export interface ViewContext {
   readonly leaseTimes: LeaseTimes;
   readonly samples: Samples;
   readonly version: string;
-  /** Infinity: none. */
+  /** Infinity if there is no quota. */
   readonly quotaBytes: number;
-  /** Whether the person who looks may read all these keys. */
+  /** Whether the user may read all keys of the range. */
   readonly mayRead: (range: ReadRange) => boolean;
   readonly mayReadAll: (keys: Parameters<Rights["mayReadAll"]>[0]) => boolean;
-  /** Who looks. Empty: nobody has to sign in. */
+  /** Empty if authentication is disabled. */
   readonly user: ByteString;
-  /** The same for all that may read the same: names what is found for them. */
+  /** Identifies the user's permissions in cache keys. */
   readonly rights: string;
 }

@@ -31,9 +31,9 @@ import { previewOf, shownValue } from "./shown-value.ts";
 const DEAD_MAX = 50;
 const RUNNING_MAX = 50;
 const WAITING_MAX = 20;
-/** Of a dead letter's value; its key has all of it. Bytes. */
+/** The displayed part of a dead letter's value. The Keys page shows the rest. Bytes. */
 const VALUE_BYTES_MAX = 4 * 1024;
-/** Pages of a line that are looked at for jobs: those in front may be finished already. Count. */
+/** Pages of a line that are searched for jobs. The first pages may hold only finished jobs. Count. */
 const PAGES_MAX = 4;
 
 export const JOB_QUEUES: Shown<JobQueueRow> = {
@@ -108,10 +108,10 @@ function deadJob(store: StoreReader, keys: QueueKeys, pair: KeyValue): DeadJob {
   };
 }
 
-/** What workers have, by worker. */
+/** The claimed jobs, ordered by worker. */
 function runningIn(store: StoreReader, keys: QueueKeys): readonly RunningJobRow[] {
   const running: RunningJobRow[] = [];
-  // Of a claim only some may be left.
+  // Some jobs of a claim may have finished.
   const claims = store.list({ prefix: keys.of("run/") }, { limit: RUNNING_MAX }).items;
   for (const claim of claims) {
     const worker = store.get(keys.of(`worker/${parentOf(claim.keyText)}`));
@@ -138,7 +138,7 @@ function runningRow({ id, attempt, worker, progress }: RunningJob): RunningJobRo
   return { id: String(id), attempt, worker: owner, progress: told };
 }
 
-/** The first jobs of the lines, as workers take them: the most urgent line first. Each line is read from its head on. */
+/** The next jobs, in the order in which workers claim them: by priority, and from the head of each line. */
 function waitingIn(store: StoreReader, keys: QueueKeys): readonly KeyValue[] {
   const waiting: KeyValue[] = [];
   for (const tail of store.list({ prefix: keys.of("tail/") }).items) {

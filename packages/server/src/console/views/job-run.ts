@@ -1,10 +1,10 @@
 import { type RunReport, reportOf } from "@conclave/client/internal";
 import type { JobRun } from "@conclave/console";
 
-/** Of a result or an error within a list. Characters. */
+/** The length of a result or an error in a list. Characters. */
 const SHORT_MAX = 200;
 
-/** @param textMax characters of its result and of its error that are shown */
+/** @param textMax the displayed length of its result and its error, in characters */
 export function jobRun(pair: Parameters<typeof reportOf>[0], textMax = SHORT_MAX): JobRun {
   const report: RunReport = reportOf(pair);
   const { state, isManual, attempt, host, pid, result, error } = report;
@@ -19,7 +19,7 @@ export function jobRun(pair: Parameters<typeof reportOf>[0], textMax = SHORT_MAX
   };
 }
 
-/** Null: it is none. */
+/** Null if the time is missing or invalid. */
 export function msOf(time: Date | string | null): number | null {
   const ms = time === null ? Number.NaN : new Date(time).getTime();
   return Number.isNaN(ms) ? null : ms;

@@ -25,7 +25,7 @@ const ROWS_MAX = 100;
 const STEPS_MAX = 300;
 const VERSIONS_MAX = 20;
 
-/** From this member's state: what a page shows is told again as soon as that changes. */
+/** Reads this member's state, which may lag. The page is updated when it catches up. */
 function range({ member }: ViewContext, request: RangeRequestInit) {
   const answer = member.state.machine.range(RangeRequest.create(request));
   if (answer.kind === "refused") return null;
@@ -116,7 +116,7 @@ function rowOf({ key, value, version, modRevision, lease }: KeyValue): KeyRow {
   };
 }
 
-/** Ranges that the person's roles let it read. */
+/** The ranges that the user may read. */
 function readableBy({ member, user }: ViewContext): string[] {
   const { users } = member.state.machine;
   const roles = users.user(user)?.roles ?? [];
@@ -145,7 +145,7 @@ export function readKey(context: ViewContext, query: URLSearchParams): KeyDetail
   return { exists: true, createRevision, lease: time, versions };
 }
 
-/** The newest first, back to the key's creation, or to where history is compacted. */
+/** Newest first, back to the key's creation or the last compaction. */
 function versionsOf(context: ViewContext, key: Uint8Array): readonly KeyValue[] {
   const pairs: KeyValue[] = [];
   let revision = 0;

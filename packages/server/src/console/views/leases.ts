@@ -6,7 +6,7 @@ import { EVERYTHING } from "./readable-queues.ts";
 import { rowsOf, searchedIn } from "./rows.ts";
 
 const EXAMPLES_MAX = 3;
-/** Keys of one lease that are looked at for a search. Count. */
+/** Keys of one lease that a search covers. Count. */
 const SEARCHED_MAX = 50;
 
 export function readLeases(context: ViewContext, query: URLSearchParams): LeaseList {
@@ -35,7 +35,7 @@ function endedLeases({ member, mayReadAll }: ViewContext, searched: string): End
     .reverse();
 }
 
-/** @returns the first keys on a lease, in no order */
+/** @returns the first keys of a lease, in no particular order */
 function firstKeys({ member }: ViewContext, id: bigint, max: number): ByteString[] {
   const keys: ByteString[] = [];
   for (const key of member.state.machine.keysOnLease(id)) {

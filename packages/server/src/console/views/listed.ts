@@ -4,12 +4,12 @@ import type { Keys } from "../feed/store-reader.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { rowsOf, searchedIn } from "./rows.ts";
 
-/** A list that pages look at, and what one has to be allowed to read for a name in it. */
+/** A listing, and the keys that a user must be able to read to see one of its names. */
 export interface Shown<Row> extends Listing<Row> {
   readonly keysOf: (part: string) => readonly Keys[];
 }
 
-/** Those that the parameter `q` leaves. */
+/** The rows that match the parameter `q`. */
 export function readListed<Row>(
   context: ViewContext,
   query: URLSearchParams,
@@ -30,7 +30,7 @@ export function readListed<Row>(
   return rowsOf({ feed }, found, query, ({ row }) => row);
 }
 
-/** One of a list, read as it is now; null: there is none of that name, or the person may not read it. */
+/** Reads one row from the store. The row is null if it does not exist, or the user may not read it. */
 export function readNamed<Row>(context: ViewContext, query: URLSearchParams, shown: Shown<Row>) {
   const { store } = context.lists.of(shown, query.get("in") ?? "");
   const part = partOfName(query.get("name") ?? "");
@@ -39,7 +39,7 @@ export function readNamed<Row>(context: ViewContext, query: URLSearchParams, sho
   return { store, row };
 }
 
-/** As names stand in keys. What is no text has no name. */
+/** Encodes a name as in keys. Returns an empty string for invalid Unicode. */
 function partOfName(name: string): string {
   try {
     return encodeURIComponent(name);
@@ -56,7 +56,7 @@ function mayReadAll(
   return keys.every((each) => mayRead(store.rangeOf(each)));
 }
 
-/** How many are in trouble, as far as the person may know. */
+/** The number of failing items, or 0 unless the user may read the whole list. */
 export function troublesIn<Row>(context: ViewContext, shown: Shown<Row>): number {
   const feed = context.lists.of(shown, "");
   return context.mayRead(feed.store.rangeOf(shown.keys)) ? feed.troubles : 0;

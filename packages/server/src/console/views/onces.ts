@@ -7,7 +7,7 @@ import { jobRun } from "./job-run.ts";
 import { nameOfKey } from "./key-name.ts";
 import { readListed, readNamed, type Shown } from "./listed.ts";
 
-/** Of a result on its own page. Characters. */
+/** The length of a result on the job's page. Characters. */
 const TEXT_MAX = 64 * 1024;
 
 export const ONCES: Shown<OnceRow> = {
@@ -31,7 +31,7 @@ export function readOnces(context: ViewContext, query: URLSearchParams): Rows<On
   return { ...list, rows: list.rows.map((row) => withRunner(store, row)) };
 }
 
-/** A process that dies leaves its record as it is. Its lock tells. */
+/** A process that dies leaves its record unchanged, so the lock shows whether the job is still running. */
 function withRunner(store: StoreReader, row: OnceRow): OnceRow {
   if (row.run.state !== "running") return row;
   const { count } = store.list({ prefix: `${onceKeys(row.name).lock}/` }, { countOnly: true });

@@ -5,7 +5,7 @@ import type { ViewContext } from "../feed/view-context.ts";
 
 export const EVERYTHING = { key: "\0" as ByteString, isSingle: false, end: null };
 
-/** The queues of which the person who looks may read every key, by name. */
+/** The queues whose keys the user may read, ordered by name. */
 export function readableQueues(context: ViewContext): readonly Queue[] {
   return context.feed.remembered(`readable ${context.rights}`, () => {
     const all = context.feed.queues.values();
@@ -13,7 +13,7 @@ export function readableQueues(context: ViewContext): readonly Queue[] {
   });
 }
 
-/** The queue of one name, if the person may read it. */
+/** The queue of a name, if the user may read it. */
 export function readableQueue(context: ViewContext, name: string): Queue | null {
   const queue = context.feed.queues.get(utf8ByteString(`${name}/`));
   return queue !== undefined && isReadable(context, queue) ? queue : null;

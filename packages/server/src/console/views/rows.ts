@@ -1,10 +1,10 @@
 import type { Rows } from "@conclave/console";
 import type { ViewContext } from "../feed/view-context.ts";
 
-/** Rows that a page is sent at a time: a few screens of them. Count. */
+/** Rows in one update, enough for a few screens. Count. */
 const ROWS_MAX = 150;
 
-/** The part of a list that a page asks for. */
+/** The requested part of a list. */
 export function rowsOf<Item, Row>(
   { feed }: { readonly feed: Pick<ViewContext["feed"], "isComplete" | "isTruncated"> },
   items: readonly Item[],

@@ -8,9 +8,9 @@ import { isOver, jobRun, msOf } from "./job-run.ts";
 import { readListed, readNamed, type Shown } from "./listed.ts";
 
 const RUNS_MAX = 20;
-/** Of a result on the page of its schedule. Characters. */
+/** The length of a result on the schedule's page. Characters. */
 const TEXT_MAX = 4_000;
-/** Runs among which the last one that has ended is looked for. Count. */
+/** Runs that are searched for the last finished one. Count. */
 const LATEST_MAX = 5;
 
 const NEWEST = { sortOrder: SortOrder.DESCEND } as const;

@@ -89,7 +89,7 @@ function instanceOf({ leaseTimes }: ViewContext, { service, endpoint, kv }: Regi
 
 const one = (key: ByteString) => ({ key, isSingle: true, end: null });
 
-/** Null: the value only looks like one. */
+/** Null if the value is not a valid registration. */
 function registeredIn(kv: KeyValue): Registered | null {
   try {
     const endpoint = decodeEndpoint(kv);

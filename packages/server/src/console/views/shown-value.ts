@@ -2,7 +2,7 @@ import { isUtf8 } from "node:buffer";
 import type { Value } from "@conclave/console";
 
 const PREVIEW_MAX = 160;
-/** Of a value that is shown whole. Bytes. */
+/** Larger values are truncated. Bytes. */
 const VALUE_BYTES_MAX = 128 * 1024;
 
 /** The beginning of a value, in one line of a list. */
