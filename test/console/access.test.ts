@@ -7,10 +7,10 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../support/free-ports.ts";
 import { Deployment } from "../support/server-process.ts";
 import { chromium, missingOf } from "../support/tools.ts";
-import { accessibilityProblems, browserOfSuite, openPage, takePictures } from "./browser.ts";
-import { at, standInLine, startMember } from "./shop.ts";
+import { accessibilityProblems, browserOfSuite, openPage, takeScreenshots } from "./browser.ts";
+import { addEntry, at, startMember } from "./shop.ts";
 
-/** A browser on a machine that does much else. */
+/** Allows for a busy machine. */
 const TIMEOUT_MS = 90_000;
 
 describe.skipIf(!chromium.present)(`access to the console${missingOf([chromium])}`, () => {
@@ -24,8 +24,8 @@ describe.skipIf(!chromium.present)(`access to the console${missingOf([chromium])
       await kv.put("bank/vault", "1");
       await kv.put("shop/till", "1");
       // Their leases must outlast this client, which cannot renew any once authentication is enabled.
-      await standInLine(client, "bank/audit", at("bank-1", 7, "audit", 60));
-      await standInLine(client, "shop/orders", at("shop-1", 8, "ship", 60));
+      await addEntry(client, "bank/audit", at("bank-1", 7, "audit", 60));
+      await addEntry(client, "shop/orders", at("shop-1", 8, "ship", 60));
       await users.addRole("root");
       await users.addRole("shop");
       await users.grantPermission("shop", "readwrite", { prefix: "shop/" });
@@ -44,7 +44,7 @@ describe.skipIf(!chromium.present)(`access to the console${missingOf([chromium])
       };
       await signIn("shop", "wrong");
       await page.getByRole("alert").waitFor();
-      await takePictures(page, "sign-in");
+      await takeScreenshots(page, "sign-in");
       expect(await accessibilityProblems(page)).toEqual([]);
       await signIn("shop", "shop-password");
       await page.getByRole("link", { name: "shop/orders" }).waitFor();
@@ -57,7 +57,7 @@ describe.skipIf(!chromium.present)(`access to the console${missingOf([chromium])
       await page.getByRole("link", { name: "Members" }).click();
       await page.getByText("read and write shop/…").waitFor();
       await page.getByText("0 of 20 leases").waitFor();
-      await takePictures(page, "members");
+      await takeScreenshots(page, "members");
       expect(await accessibilityProblems(page)).toEqual([]);
     },
     TIMEOUT_MS,
@@ -119,7 +119,7 @@ describe.skipIf(!chromium.present)(`access to the console${missingOf([chromium])
         const button = page.getByRole("button", { name: "Make leader" }).first();
         if (moved || (await button.count()) === 0) continue;
         const name = (await button.getAttribute("aria-label"))?.match(/Make (\S+) the/)?.[1];
-        await takePictures(page, "three-members");
+        await takeScreenshots(page, "three-members");
         await button.click();
         await page.getByRole("dialog").getByRole("button", { name: "Make leader" }).click();
         const row = page.getByRole("row", { name: new RegExp(`^${name} .*leader`) });

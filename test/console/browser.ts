@@ -20,7 +20,7 @@ const FLAGS = [
 const WIDE = { width: 1280, height: 800 };
 
 /** Where the tests save screenshots for review. */
-const PICTURES = join(import.meta.dirname, "../../.cache/pictures");
+const SCREENSHOTS = join(import.meta.dirname, "../../.cache/pictures");
 
 function executablePath(): string {
   const { path } = installed;
@@ -80,13 +80,13 @@ export async function accessibilityProblems(page: Page): Promise<readonly string
   );
 }
 
-export async function takePicture(page: Page, name: string): Promise<void> {
-  mkdirSync(PICTURES, { recursive: true });
-  await page.screenshot({ path: join(PICTURES, `${name}.png`) });
+export async function takeScreenshot(page: Page, name: string): Promise<void> {
+  mkdirSync(SCREENSHOTS, { recursive: true });
+  await page.screenshot({ path: join(SCREENSHOTS, `${name}.png`) });
 }
 
 /** Saves light, dark, wide and narrow screenshots, and checks that the page does not overflow. */
-export async function takePictures(page: Page, name: string): Promise<void> {
+export async function takeScreenshots(page: Page, name: string): Promise<void> {
   for (const colorScheme of ["light", "dark"] as const) {
     await page.emulateMedia({ colorScheme });
     for (const [size, width, height] of [
@@ -94,7 +94,7 @@ export async function takePictures(page: Page, name: string): Promise<void> {
       ["narrow", 390, 800],
     ] as const) {
       await page.setViewportSize({ width, height });
-      await takePicture(page, `${name}-${colorScheme}-${size}`);
+      await takeScreenshot(page, `${name}-${colorScheme}-${size}`);
       const beyond = "document.documentElement.scrollWidth - innerWidth";
       expect(await page.evaluate(beyond), `${name} is too wide for ${width} pixels`).toBe(0);
     }

@@ -1,9 +1,9 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import { chromium, missingOf } from "../support/tools.ts";
-import { accessibilityProblems, browserOfSuite, openPage, takePictures } from "./browser.ts";
+import { accessibilityProblems, browserOfSuite, openPage, takeScreenshots } from "./browser.ts";
 import { startMember } from "./shop.ts";
 
-/** A browser on a machine that does much else. */
+/** Allows for a busy machine. */
 const TIMEOUT_MS = 60_000;
 
 const MARKUP = `<img src=x onerror="document.title='owned'">`;
@@ -30,13 +30,13 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
       const page = await openPage(browser(), `${url}/ui/`);
       const failures = page.getByRole("region", { name: "Failures" });
       await failures.waitFor();
-      await takePictures(page, "failures");
+      await takeScreenshots(page, "failures");
       expect(await accessibilityProblems(page)).toEqual([]);
       await failures.getByRole("link", { name: "1 scheduled job failed" }).click();
       const first = page.getByRole("row").nth(1);
       await first.getByText("the ledger is locked").waitFor();
       await page.getByRole("link", { name: MARKUP }).waitFor();
-      await takePictures(page, "jobs");
+      await takeScreenshots(page, "jobs");
       expect(await accessibilityProblems(page)).toEqual([]);
       isFixed = true;
       await first.getByRole("link", { name: "accounts/close" }).press("Enter");
@@ -48,7 +48,7 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
         ["done", true],
         ["failed", true],
       ]);
-      await takePictures(page, "job");
+      await takeScreenshots(page, "job");
       expect(await accessibilityProblems(page)).toEqual([]);
     },
     TIMEOUT_MS,
@@ -69,7 +69,7 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
       const page = await openPage(browser(), `${url}/ui/jobs?kind=once`);
       await page.getByRole("row").nth(1).getByText(MARKUP).waitFor();
       await page.getByRole("row", { name: "import/2027-01 running" }).waitFor();
-      await takePictures(page, "once");
+      await takeScreenshots(page, "once");
       expect(await accessibilityProblems(page)).toEqual([]);
       const forget = async () => {
         await page.getByRole("button", { name: "Forget" }).click();
@@ -82,7 +82,7 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
       await page.getByRole("main").getByRole("link", { name: "Jobs", exact: true }).click();
       await page.getByRole("link", { name: "import/2026-12" }).click();
       await page.getByText('"run": 1').waitFor();
-      await takePictures(page, "once-run");
+      await takeScreenshots(page, "once-run");
       expect(await accessibilityProblems(page)).toEqual([]);
       await forget();
       await page.getByText("Job not found").waitFor();
@@ -125,7 +125,7 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
       await page.getByRole("dialog").getByRole("button", { name: "Pause" }).click();
       await row.getByText("paused").waitFor();
       await mails.add({ to: "eve" }, { id: "welcome/eve", priority: 1 });
-      await takePictures(page, "queues");
+      await takeScreenshots(page, "queues");
       expect(await accessibilityProblems(page)).toEqual([]);
       await row.getByRole("link", { name: "mails" }).press("Enter");
       await page.getByRole("link", { name: "welcome/eve" }).waitFor();
@@ -137,7 +137,7 @@ describe.skipIf(!chromium.present)(`jobs and queues${missingOf([chromium])}`, ()
         await item.locator("summary").press("Enter");
         await item.getByText(`"to"`).waitFor();
         if (letter === "ada") {
-          await takePictures(page, "queue");
+          await takeScreenshots(page, "queue");
           expect(await accessibilityProblems(page)).toEqual([]);
         }
         await item.getByRole("button", { name: label }).click();

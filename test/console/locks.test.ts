@@ -5,10 +5,10 @@ import { connect } from "@conclave/client";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { sourceProgram } from "../support/source-program.ts";
 import { chromium, missingOf } from "../support/tools.ts";
-import { accessibilityProblems, browserOfSuite, openPage, takePictures } from "./browser.ts";
-import { at, fillShop, standInLine, startMember } from "./shop.ts";
+import { accessibilityProblems, browserOfSuite, openPage, takeScreenshots } from "./browser.ts";
+import { addEntry, at, fillShop, startMember } from "./shop.ts";
 
-/** A browser on a machine that does much else. */
+/** Allows for a busy machine. */
 const TIMEOUT_MS = 60_000;
 
 describe.skipIf(!chromium.present)(`locks and elections${missingOf([chromium])}`, () => {
@@ -58,7 +58,7 @@ describe.skipIf(!chromium.present)(`locks and elections${missingOf([chromium])}`
       const line = page.getByRole("region", { name: "Waiters" });
       const second = line.getByRole("row", { name: "second" });
       await second.waitFor();
-      await standInLine(client, "seat", at("worker-9", 9, "third", 1));
+      await addEntry(client, "seat", at("worker-9", 9, "third", 1));
       await line.getByRole("row", { name: /^2 third/ }).waitFor();
       await second.getByRole("button", { name: "Remove" }).click();
       await page.getByRole("dialog").getByRole("button", { name: "Remove" }).click();
@@ -103,13 +103,13 @@ describe.skipIf(!chromium.present)(`locks and elections${missingOf([chromium])}`
         .catch(() => {});
       const page = await openPage(browser(), `${url}/ui/elections`);
       await page.getByRole("row", { name: "billing billing-1 pid 4242" }).waitFor();
-      await takePictures(page, "elections");
+      await takeScreenshots(page, "elections");
       await page.getByRole("link", { name: "billing" }).click();
       await page.getByRole("region", { name: "Leader" }).getByText("20", { exact: true }).waitFor();
       await page
         .getByRole("row", { name: new RegExp(`^1 standby .* pid ${process.pid} 5 `) })
         .waitFor();
-      await takePictures(page, "election");
+      await takeScreenshots(page, "election");
       expect(await accessibilityProblems(page)).toEqual([]);
     },
     TIMEOUT_MS,
@@ -122,7 +122,7 @@ describe.skipIf(!chromium.present)(`locks and elections${missingOf([chromium])}`
       await fillShop(client);
       const page = await openPage(browser(), `${url}/ui/locks`);
       await page.getByRole("link", { name: "payments/ledger" }).waitFor();
-      await takePictures(page, "locks");
+      await takeScreenshots(page, "locks");
       expect(await accessibilityProblems(page)).toEqual([]);
       await page.keyboard.press("/");
       await page.keyboard.type("WORKER-eu-4");
@@ -130,7 +130,7 @@ describe.skipIf(!chromium.present)(`locks and elections${missingOf([chromium])}`
       expect(await page.getByRole("row").count()).toBe(2);
       await page.getByRole("link", { name: "orders/settlement" }).press("Enter");
       await page.getByText("of 10 min").first().waitFor();
-      await takePictures(page, "lock");
+      await takeScreenshots(page, "lock");
       expect(await accessibilityProblems(page)).toEqual([]);
       await page.getByRole("button", { name: "Force release" }).press("Enter");
       expect(await accessibilityProblems(page)).toEqual([]);

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { chromium, missingOf } from "../support/tools.ts";
-import { accessibilityProblems, browserOfSuite, openPage, takePictures } from "./browser.ts";
+import { accessibilityProblems, browserOfSuite, openPage, takeScreenshots } from "./browser.ts";
 import { fillShop, startMember } from "./shop.ts";
 
-/** A browser on a machine that does much else. */
+/** Allows for a busy machine. */
 const TIMEOUT_MS = 60_000;
 
 describe.skipIf(!chromium.present)(`the overview${missingOf([chromium])}`, () => {
@@ -16,7 +16,7 @@ describe.skipIf(!chromium.present)(`the overview${missingOf([chromium])}`, () =>
       await fillShop(client);
       const page = await openPage(browser(), `${url}/ui/`);
       await page.getByRole("link", { name: "orders/settlement" }).waitFor();
-      await takePictures(page, "overview");
+      await takeScreenshots(page, "overview");
       expect(await accessibilityProblems(page)).toEqual([]);
     },
     TIMEOUT_MS,
@@ -65,7 +65,7 @@ describe.skipIf(!chromium.present)(`the overview${missingOf([chromium])}`, () =>
       const page = await openPage(browser(), `${url}/ui/`);
       const notice = page.getByRole("alert");
       await notice.getByText("m1 is out of space").waitFor();
-      await takePictures(page, "alarm");
+      await takeScreenshots(page, "alarm");
       expect(await accessibilityProblems(page)).toEqual([]);
       await notice.getByRole("button", { name: "Disarm" }).click();
       await page.getByRole("dialog").getByRole("button", { name: "Disarm" }).click();

@@ -3,10 +3,10 @@ import { encodeRevokeAfterExit, Lease } from "@conclave/wire";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { chromium, missingOf } from "../support/tools.ts";
-import { accessibilityProblems, browserOfSuite, openPage, takePictures } from "./browser.ts";
+import { accessibilityProblems, browserOfSuite, openPage, takeScreenshots } from "./browser.ts";
 import { fillShop, startMember } from "./shop.ts";
 
-/** A browser on a machine that does much else. */
+/** Allows for a busy machine. */
 const TIMEOUT_MS = 60_000;
 
 describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}`, () => {
@@ -22,7 +22,7 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
       const page = await openPage(browser(), `${url}/ui/leases`);
       const row = page.getByRole("row", { name: "seat/12" });
       await row.getByText("of 5 min").waitFor();
-      await takePictures(page, "leases");
+      await takeScreenshots(page, "leases");
       expect(await accessibilityProblems(page)).toEqual([]);
       await row.getByRole("button", { name: "Revoke" }).click();
       const dialog = page.getByRole("dialog");
@@ -73,7 +73,7 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
       const statuses = () => catalog.endpoints.map(({ status }) => status).sort();
       const page = await openPage(browser(), `${url}/ui/services`);
       await page.getByRole("row", { name: "catalog eu-a 2 0 0" }).waitFor();
-      await takePictures(page, "services");
+      await takeScreenshots(page, "services");
       expect(await accessibilityProblems(page)).toEqual([]);
       await page.getByRole("link", { name: "catalog" }).click();
       const row = page.getByRole("row", { name: addresses[0]! });
@@ -81,7 +81,7 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
       await page.getByRole("dialog").getByRole("button", { name: "Drain" }).click();
       await row.getByText("draining").waitFor();
       await expect.poll(statuses).toEqual(["draining", "up"]);
-      await takePictures(page, "service");
+      await takeScreenshots(page, "service");
       expect(await accessibilityProblems(page)).toEqual([]);
       await row.getByRole("link").click();
       await page
@@ -90,7 +90,7 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
         .waitFor();
       const health = page.getByRole("region", { name: "Health" });
       await health.getByText("draining").waitFor();
-      await takePictures(page, "instance");
+      await takeScreenshots(page, "instance");
       expect(await accessibilityProblems(page)).toEqual([]);
       await health.getByRole("button", { name: "Undrain" }).click();
       await page.getByRole("dialog").getByRole("button", { name: "Undrain" }).click();
@@ -116,7 +116,7 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
       await page.getByRole("link", { name: "config/" }).click();
       const mail = page.getByRole("link", { name: "mail", exact: true });
       await mail.waitFor();
-      await takePictures(page, "keys");
+      await takeScreenshots(page, "keys");
       expect(await accessibilityProblems(page)).toEqual([]);
       const search = page.getByRole("searchbox", { name: "Key prefix" });
       expect(await search.inputValue()).toBe("config/");
@@ -129,7 +129,7 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
       await page.getByText('-   "retries": 3').waitFor();
       await page.getByText('+   "retries": 5').waitFor();
       expect((await client.kv.get("config/checkout"))?.json()).toMatchObject({ retries: 5 });
-      await takePictures(page, "key");
+      await takeScreenshots(page, "key");
       expect(await accessibilityProblems(page)).toEqual([]);
       await page.getByText("Version 1").click();
       await page.getByRole("button", { name: "Restore" }).click();
@@ -195,7 +195,7 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
       await client.kv.delete("port/web");
       await page.getByRole("row", { name: "delete port/web" }).waitFor();
       expect(await page.getByRole("row").count()).toBe(3);
-      await takePictures(page, "events");
+      await takeScreenshots(page, "events");
       expect(await accessibilityProblems(page)).toEqual([]);
       await page.getByRole("button", { name: "Pause" }).click();
       await client.kv.put("port/mail", "25");

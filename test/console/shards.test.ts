@@ -1,7 +1,7 @@
 import { connect } from "@conclave/client";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { chromium, missingOf } from "../support/tools.ts";
-import { accessibilityProblems, browserOfSuite, openPage, takePictures } from "./browser.ts";
+import { accessibilityProblems, browserOfSuite, openPage, takeScreenshots } from "./browser.ts";
 import { startMember } from "./shop.ts";
 
 /** Allows for a busy machine. */
@@ -32,12 +32,12 @@ describe.skipIf(!chromium.present)(`shards${missingOf([chromium])}`, () => {
       const page = await openPage(browser(), `${url}/ui/`);
       await page.getByRole("link", { name: "1 shard group with failing shards" }).click();
       await page.getByRole("link", { name: "imports" }).waitFor();
-      await takePictures(page, "shard-groups");
+      await takeScreenshots(page, "shard-groups");
       expect(await accessibilityProblems(page)).toEqual([]);
       await page.getByRole("link", { name: "imports" }).click();
       await page.getByRole("link", { name: "All shards" }).click();
       await page.getByText("the source is unreachable (on importer)").waitFor();
-      await takePictures(page, "failing-shard");
+      await takeScreenshots(page, "failing-shard");
       expect(await accessibilityProblems(page)).toEqual([]);
 
       await page.goto(`${url}/ui/shards?in=shop/`);
@@ -51,11 +51,11 @@ describe.skipIf(!chromium.present)(`shards${missingOf([chromium])}`, () => {
       await worker("node-1", "active", "[23]").getByRole("button", { name: "Drain" }).click();
       await confirm("Drain");
       await worker("node-2", "active", "5").waitFor();
-      await takePictures(page, "shard-workers");
+      await takeScreenshots(page, "shard-workers");
       expect(await accessibilityProblems(page)).toEqual([]);
       await page.getByRole("link", { name: "node-2" }).click();
       await page.getByRole("row", { name: `${MARKUP} node-2` }).waitFor();
-      await takePictures(page, "shards");
+      await takeScreenshots(page, "shards");
       expect(await accessibilityProblems(page)).toEqual([]);
       await page.getByRole("link", { name: "Workers" }).click();
       await worker("node-1", "drained", "0").getByRole("button", { name: "Undrain" }).click();

@@ -50,7 +50,7 @@ const QUEUES: Readonly<Record<string, readonly Entry[]>> = {
 };
 
 /** Adds an entry to a queue, as the SDK of another process would, on a lease that is not renewed. */
-export async function standInLine(client: Client, name: string, entry: Entry): Promise<void> {
+export async function addEntry(client: Client, name: string, entry: Entry): Promise<void> {
   const { agoSeconds, ...owner } = entry;
   const { leaseId } = await client.leases.grant(LEASE);
   const since = new Date(Date.now() - agoSeconds * 1_000).toISOString();
@@ -61,6 +61,6 @@ export async function standInLine(client: Client, name: string, entry: Entry): P
 /** Fills the store with the locks of a busy application. */
 export async function fillShop(client: Client): Promise<void> {
   for (const [name, entries] of Object.entries(QUEUES)) {
-    for (const entry of entries) await standInLine(client, name, entry);
+    for (const entry of entries) await addEntry(client, name, entry);
   }
 }

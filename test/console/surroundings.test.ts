@@ -10,7 +10,7 @@ import { chromium, etcdctl, missingOf, nginx, openssl } from "../support/tools.t
 import { browserOfSuite, openPage } from "./browser.ts";
 import { startMember } from "./shop.ts";
 
-/** A browser on a machine that does much else. */
+/** Allows for a busy machine. */
 const TIMEOUT_MS = 90_000;
 
 /** Starts nginx with its default buffering. @returns its URL */
@@ -37,12 +37,12 @@ http { access_log off; ${places}
 }
 
 describe.skipIf(!chromium.present)(
-  `the console and what is around it${missingOf([chromium])}`,
+  `the console with proxies, TLS and other clients${missingOf([chromium])}`,
   () => {
     const browser = browserOfSuite();
 
     test.skipIf(!nginx.present)(
-      `events pass nginx as they happen, and a lock is freed through it${missingOf([nginx])}`,
+      `events pass through nginx without delay, and a lock is released through it${missingOf([nginx])}`,
       async () => {
         const { url, client } = await startMember();
         const proxied = await startNginx(url, "proxy_set_header Host $http_host;");
@@ -63,7 +63,7 @@ describe.skipIf(!chromium.present)(
     );
 
     test.skipIf(!nginx.present)(
-      `a page behind a proxy that replaces the Host header is told the remedy${missingOf([nginx])}`,
+      `a page behind a proxy that replaces the Host header shows the remedy${missingOf([nginx])}`,
       async () => {
         const { url, client } = await startMember();
         await using _lock = await client.locks.acquire("held");
@@ -129,7 +129,7 @@ describe.skipIf(!chromium.present)(
     );
 
     test.skipIf(!etcdctl.present)(
-      `totals and holders are those that etcdctl and the SDK tell, a second after a change${missingOf([etcdctl])}`,
+      `totals and holders match etcdctl and the SDK within a second of a change${missingOf([etcdctl])}`,
       async () => {
         const { url, client } = await startMember();
         const ask = async (...args: string[]): Promise<string[]> => {

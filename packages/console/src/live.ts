@@ -26,7 +26,7 @@ class Follower {
   readonly #url: string;
   readonly #onUpdate: (update: Update<never>) => void;
   #source: EventSource | null = null;
-  #heardMs = 0;
+  #receivedMs = 0;
   #hidden: ReturnType<typeof setTimeout> | undefined;
   #retry: ReturnType<typeof setTimeout> | undefined;
   readonly #watchdog: ReturnType<typeof setInterval>;
@@ -37,7 +37,7 @@ class Follower {
     document.addEventListener("visibilitychange", this.#onVisibility);
     // Timers pause while a laptop sleeps, and fire when it wakes.
     this.#watchdog = setInterval(() => {
-      if (this.#source !== null && Date.now() - this.#heardMs > SILENCE_MAX_MS) this.#lose();
+      if (this.#source !== null && Date.now() - this.#receivedMs > SILENCE_MAX_MS) this.#lose();
     }, 1_000);
     if (!document.hidden) this.#open();
   }
@@ -50,17 +50,17 @@ class Follower {
 
   #open(): void {
     this.#close();
-    this.#heardMs = Date.now();
+    this.#receivedMs = Date.now();
     const source = new EventSource(this.#url);
     this.#source = source;
-    const onHeard = () => {
-      this.#heardMs = Date.now();
+    const onReceived = () => {
+      this.#receivedMs = Date.now();
       connection.set({ state: "live" });
     };
     let samples: readonly Sample[] = [];
-    source.addEventListener("beat", onHeard);
+    source.addEventListener("beat", onReceived);
     source.addEventListener("view", ({ data }) => {
-      onHeard();
+      onReceived();
       const update: Update<never> = JSON.parse(data);
       setMemberTime(update.nowMs);
       latest.set(update);

@@ -14,7 +14,7 @@ import { StartupGate } from "./api/startup-gate.ts";
 import type { AuditLog } from "./auth/audit-log.ts";
 import type { ServerConfig } from "./config/options.ts";
 import { clusterVersionOf } from "./config/values.ts";
-import { ConsoleDoor } from "./console/door.ts";
+import { ConsoleRouter } from "./console/router.ts";
 import { Gateway } from "./gateway/gateway.ts";
 import { registerCallMetrics } from "./http/call-metrics.ts";
 import { healthSourceOf } from "./http/health.ts";
@@ -66,7 +66,7 @@ export class ClientListeners {
   /** Includes the gateway, unlike `#probes`. */
   readonly #http: HttpService;
   readonly #probes: HttpService;
-  readonly #console: ConsoleDoor;
+  readonly #console: ConsoleRouter;
 
   constructor(options: ClientListenersOptions) {
     const { config, clientUrls, member, catchUp, metrics, clock, atTurnEnd, logger } = options;
@@ -115,7 +115,7 @@ export class ClientListeners {
       // A member loads the SDK only if it is needed.
       loadDiscovery: async () => (await import("./discovery/prometheus.ts")).answerPrometheus,
     });
-    const page = new ConsoleDoor({
+    const page = new ConsoleRouter({
       server: this.#api,
       member,
       clock,

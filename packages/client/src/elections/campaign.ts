@@ -62,7 +62,7 @@ async function campaignOnce(
     acquisition.queuedAt = revision;
     onQueued?.();
     if (!entry.wasGranted) {
-      ({ entry, revision } = await standUntilElected(context, entering, entry, signal));
+      ({ entry, revision } = await waitUntilElected(context, entering, entry, signal));
     }
     session.assert();
     return new Term(context, entry, revision, value, closeOwn);
@@ -77,7 +77,7 @@ async function campaignOnce(
  * @returns its last entry, and the revision that proved the grant
  * @throws as {@link waitUntilGranted} does
  */
-async function standUntilElected(
+async function waitUntilElected(
   context: ClientContext,
   entering: Entering,
   first: QueueEntry,

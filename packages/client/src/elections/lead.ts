@@ -137,7 +137,7 @@ async function runTerm(
     stopWatching = onAbort(term.ending, guardOverrun);
     await body(term);
   } catch (error) {
-    if (isEchoOf(term.ending, error)) return;
+    if (isCausedBy(term.ending, error)) return;
     onFailed(error);
     throw error;
   } finally {
@@ -162,7 +162,7 @@ function afterError(error: unknown, { onError }: LeadOptions): AfterError {
 }
 
 /** Whether a body ended with an error only because its term did. */
-function isEchoOf(signal: AbortSignal, error: unknown): boolean {
+function isCausedBy(signal: AbortSignal, error: unknown): boolean {
   if (!signal.aborted) return false;
   if (error === signal.reason || error instanceof LockLostError || isKind(error, "stopped"))
     return true;

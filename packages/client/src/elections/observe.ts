@@ -62,7 +62,7 @@ export async function* observeLeader(
     if (!isKind(error, "outage", "lost")) reporter.report(error);
     return true;
   };
-  const readNews = async (): Promise<KeyValue | null> => {
+  const readChange = async (): Promise<KeyValue | null> => {
     for (;;) {
       // A failed watch is replaced from a fresh read, because its revision may be gone.
       const from = watchFrom;
@@ -70,7 +70,7 @@ export async function* observeLeader(
       if (from !== null) await leaderChange(context, name, shown ?? null, from, signal);
       const { leader, revision } = await readLeader(context, name, { signal });
       watchFrom = revision + 1;
-      const isNew = shown === undefined || isNews(shown, leader);
+      const isNew = shown === undefined || hasChanged(shown, leader);
       shown = leader;
       if (isNew) return leader;
     }
@@ -78,7 +78,11 @@ export async function* observeLeader(
   for (;;) {
     let leader: KeyValue | null;
     try {
-      leader = await retry(context.runtime, { signal, retryIf, delay: BACKGROUND_DELAY }, readNews);
+      leader = await retry(
+        context.runtime,
+        { signal, retryIf, delay: BACKGROUND_DELAY },
+        readChange,
+      );
     } catch (error) {
       if (context.closed.aborted) return;
       throw signal.aborted ? signal.reason : error;
@@ -88,7 +92,7 @@ export async function* observeLeader(
 }
 
 /** Whether the leader or its value changed. A term that is resumed on another lease is no change. */
-function isNews(shown: KeyValue | null, leader: KeyValue | null): boolean {
+function hasChanged(shown: KeyValue | null, leader: KeyValue | null): boolean {
   if (shown === null || leader === null) return shown !== leader;
   if (shown.modRevision === leader.modRevision) return false;
   const isResumed =

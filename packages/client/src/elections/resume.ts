@@ -77,8 +77,6 @@ interface Place {
   readonly createRevision: number;
 }
 
-const INVALID_TOKEN = "token must be the unmodified value of Term.token";
-
 /** @throws TypeError */
 function placeIn(name: string, token: string): Place {
   let decoded: unknown;

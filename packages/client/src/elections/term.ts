@@ -92,7 +92,7 @@ async function handOver(
     try {
       const { succeeded } = await context
         .txn()
-        .if(outgoing.guard, ...places.map(standsStill))
+        .if(outgoing.guard, ...places.map(isStillQueued))
         .then(
           ...(isLast ? [op.delete(outgoing.key)] : []),
           ...inBetween.map(({ key }) => op.delete(key)),
@@ -113,7 +113,7 @@ async function handOver(
 const markOf = ({ keyText, leaseId }: KeyValue, named: KeyValue) =>
   op.put(transferMark(keyText), named.key, { leaseId });
 
-const standsStill = ({ key, createRevision }: KeyValue): Comparison =>
+const isStillQueued = ({ key, createRevision }: KeyValue): Comparison =>
   compare({ key }).createRevision.eq(createRevision);
 
 async function candidatesOf(

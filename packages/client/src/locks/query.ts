@@ -4,7 +4,7 @@ import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import type { CallOptions } from "../limits.ts";
 import { Fence } from "../ownership/fence.ts";
-import { keepsOut } from "../ownership/order.ts";
+import { blocks } from "../ownership/order.ts";
 import { printed } from "../printed.ts";
 
 /** An entry and its status in its queue. */
@@ -58,7 +58,7 @@ export function standingIn(name: string, pairs: readonly KeyValue[]): StandingEn
       isWaiting: waits[at]!,
       waitingOn() {
         const ahead = () => (waits[at] ? keys.slice(0, at) : []);
-        waitingOn ??= ahead().filter((_, before) => keepsOut(claims[before]!, claim));
+        waitingOn ??= ahead().filter((_, before) => blocks(claims[before]!, claim));
         return waitingOn;
       },
     };

@@ -99,7 +99,7 @@ async function enterIf(
   const keys = names.map((name) => entryKey(name, leaseId, nonce));
   const companionKeys = companions.map(({ key }) => key);
   const entryOf = (createRevision: number, wasUncertain: boolean): QueueEntry => {
-    local?.stand(createRevision);
+    local?.markQueued(createRevision);
     const entry = { names, claim, keys, companionKeys, session, leaseId, nonce, local };
     return { ...entry, createRevision, wasUncertain, wasGranted: true, ahead: null };
   };

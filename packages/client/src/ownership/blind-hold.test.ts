@@ -56,7 +56,7 @@ test.each<{ what: string; use: (lock: Hold) => unknown }>([
   { what: "its fence", use: ({ fence }) => fence },
   { what: "the time left", use: (lock) => lock.remaining() },
   { what: "its guard", use: ({ guard }) => guard },
-])("a holder that looked at $what is not warned", async ({ use }) => {
+])("a holder that read $what gets no warning", async ({ use }) => {
   expect(await warningsOf(use)).toEqual([]);
 });
 

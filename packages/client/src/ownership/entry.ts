@@ -144,7 +144,7 @@ export async function enterQueue(
         assertHadSpace(error);
         throw error; // Retried with the same keys, which cannot be created twice.
       }
-      local?.stand(found.createRevision);
+      local?.markQueued(found.createRevision);
       return { createRevision: found.createRevision, wasGranted: false, ahead: null };
     }
   };
@@ -264,7 +264,7 @@ async function createEntry(
   );
   if (createRevision === null) return null;
   // Immediately, because the response for the next task may have arrived with this one.
-  local?.stand(createRevision);
+  local?.markQueued(createRevision);
   if (claim.kind !== "exclusive") {
     const read = isWide(claim) ? [joined(queues)] : queues;
     const wasGranted = await isGrantedJointly(names, claim, createRevision, read, (name) =>
@@ -288,8 +288,8 @@ async function createEntry(
 /** The entries ahead of a new one, if they show what it has to wait for. Keys that are not entries may hide them. */
 function viewOf(claim: Claim, revision: number, queue: RangeResult): View | undefined {
   const ahead = placesBefore(revision, queue);
-  const isTold = obstacles(claim, ahead).length > 0;
-  return isTold ? { revision, ahead, isWhole: !queue.more } : undefined;
+  const showsObstacle = obstacles(claim, ahead).length > 0;
+  return showsObstacle ? { revision, ahead, isWhole: !queue.more } : undefined;
 }
 
 /** Merges the oldest and the newest entries of a queue. */

@@ -41,7 +41,7 @@ type HoldState =
   | Lost;
 
 /** The settings of a hold besides its entry. */
-export interface HoldTerms {
+export interface HoldSettings {
   readonly code: LossCode;
   /** The revision of the read or write that proved the grant. */
   readonly revision: number;
@@ -77,7 +77,7 @@ export class Hold implements AsyncDisposable {
   protected readonly session: Session;
   readonly #fence: Fence;
   readonly #entry: QueueEntry;
-  readonly #terms: HoldTerms;
+  readonly #terms: HoldSettings;
   readonly #stopped = new OwnershipSignal(() => this.session.remaining());
   readonly #over = new OwnershipSignal(() => this.session.remaining());
   /** Tells the client's lifecycle that the hold is over. */
@@ -98,7 +98,7 @@ export class Hold implements AsyncDisposable {
   #isObserved = false;
 
   /** @internal */
-  constructor(context: ClientContext, entry: QueueEntry, terms: HoldTerms) {
+  constructor(context: ClientContext, entry: QueueEntry, terms: HoldSettings) {
     this.context = context;
     this.session = entry.session;
     this.names = entry.names;
@@ -340,8 +340,8 @@ export class Hold implements AsyncDisposable {
       if (this.#state.kind === "held") await this.#end(() => removed);
       return;
     }
-    const wasToldOfEnd = this.#state.kind === "released" && this.#state.removed === removed;
-    if (wasToldOfEnd) this.#state = { kind: "lost", reason: "deleted" };
+    const endedByThisCall = this.#state.kind === "released" && this.#state.removed === removed;
+    if (endedByThisCall) this.#state = { kind: "lost", reason: "deleted" };
     throw this.onGuardFailed();
   }
 
@@ -361,8 +361,8 @@ export class Hold implements AsyncDisposable {
 
   /** Aborts {@link signal} when `stop` aborts. The hold itself continues until it is released. @internal */
   endWith(stop: AbortSignal): void {
-    const tell = () => this.#stopped.abort(() => endedBy(stop, "not-applied"));
-    this.#stops.push(onAbort(stop, tell));
+    const abort = () => this.#stopped.abort(() => endedBy(stop, "not-applied"));
+    this.#stops.push(onAbort(stop, abort));
   }
 
   /** Deletes its keys, as an administrator might. Never rejects. @internal */

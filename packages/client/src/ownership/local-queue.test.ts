@@ -154,7 +154,7 @@ test("an entry is found by its queue, key and create revision until it is gone",
   const entry = asked(lines, "l/1-a");
   const found = { keyText: "l/1-a", createRevision: 7 };
   expect(lines.find("l", found)).toBeNull();
-  entry.stand(7);
+  entry.markQueued(7);
   expect(lines.find("l", found)).toBe(entry);
   expect(lines.find("l", { ...found, createRevision: 5 })).toBeNull();
   entry.giveUp();
@@ -165,16 +165,16 @@ test("an entry is found by its queue, key and create revision until it is gone",
 
 test("an entry of a nested name is not found in the parent's queue", () => {
   const lines = new LocalQueues();
-  asked(lines, "l/x/1-a", "l/x").stand(7);
+  asked(lines, "l/x/1-a", "l/x").markQueued(7);
   expect(lines.find("l", { keyText: "l/x/1-a", createRevision: 7 })).toBeNull();
 });
 
 test("an entry whose key is reused is no longer found, and ending it does not affect the new one", () => {
   const lines = new LocalQueues();
   const old = asked(lines, "l/1-a");
-  old.stand(7);
+  old.markQueued(7);
   const next = asked(lines, "l/1-a");
-  next.stand(9);
+  next.markQueued(9);
   old.end();
   expect(lines.find("l", { keyText: "l/1-a", createRevision: 7 })).toBeNull();
   expect(lines.find("l", { keyText: "l/1-a", createRevision: 9 })).toBe(next);
@@ -187,9 +187,9 @@ test("an entry follows the previous one while that has no response", () => {
   expect(take(lines, "m").ahead).toBeNull();
   const second = asked(lines, "l/1-b");
   expect(second.ahead).toBe(first);
-  first.stand(7);
+  first.markQueued(7);
   expect(take(lines).ahead).toBe(second);
-  second.stand(8);
+  second.markQueued(8);
   expect(second.ahead).toBeNull(); // Otherwise each turn would retain all earlier ones.
   const third = take(lines);
   third.send("l/1-c", 0);
@@ -209,7 +209,7 @@ test("an entry behind a cancelled one follows that one's predecessor", async () 
   for (let turn = 0; turn < 10; turn += 1) await Promise.resolve();
   expect(wasAnswered).toBe(false);
   expect(take(lines).ahead).toBe(second);
-  first.stand(7);
+  first.markQueued(7);
   await answered;
 });
 
@@ -233,12 +233,12 @@ test("an entry is in flight only during its first request, and records whether t
   expect(entry.isInFlight).toBe(false);
   entry.send("l/1-a", 0);
   expect(entry.isInFlight).toBe(true);
-  entry.stand(7);
+  entry.markQueued(7);
   expect([entry.isInFlight, entry.wasCreatedFirstTime]).toEqual([false, true]);
   const repeated = asked(lines, "l/1-b");
   repeated.repeat();
   expect(repeated.isInFlight).toBe(false);
-  repeated.stand(8);
+  repeated.markQueued(8);
   expect(repeated.wasCreatedFirstTime).toBe(false);
   const refused = asked(lines, "l/1-c");
   refused.end();
@@ -254,13 +254,13 @@ test("after a reordering, the next thousand entries do not rely on request order
 });
 
 test.each([
-  ["given up and then gone", "given-up"],
-  ["gone without that", "otherwise"],
+  ["handed over and then deleted", "given-up"],
+  ["deleted without a handover", "otherwise"],
 ] as const)(
   "a waiter learns that the entry is %s, whether it waits before or after",
   async (_what, fate) => {
     const entry = asked(new LocalQueues(), "l/1-a");
-    entry.stand(7);
+    entry.markQueued(7);
     const told = entry.untilOver(never);
     if (fate === "given-up") entry.giveUp();
     entry.end();

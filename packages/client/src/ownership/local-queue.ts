@@ -196,7 +196,7 @@ function placesOf(share: Share): number {
 }
 
 /** How a hold ended, as the next task sees it. */
-type Fate = "given-up" | "otherwise";
+type HoldEnd = "given-up" | "otherwise";
 
 /** The turn of one task, from before its entry is requested until the entry has left the server's queue. */
 export class LocalTurn {
@@ -214,7 +214,7 @@ export class LocalTurn {
   readonly #share: Share;
   #hasLeft = false;
   #wasRepeated = false;
-  #fate: Fate | null = null;
+  #fate: HoldEnd | null = null;
   /** Each checks the condition of one pending wait. */
   readonly #waiting: (() => void)[] = [];
 
@@ -247,7 +247,7 @@ export class LocalTurn {
   }
 
   /** Records that the entry is in the queue. */
-  stand(createRevision: number): void {
+  markQueued(createRevision: number): void {
     this.createRevision = createRevision;
     this.#answer();
   }
@@ -283,7 +283,7 @@ export class LocalTurn {
   }
 
   /** Resolves when the hold is handed over or ends in another way. @throws the signal's reason */
-  async untilOver(signal: AbortSignal): Promise<Fate> {
+  async untilOver(signal: AbortSignal): Promise<HoldEnd> {
     await this.#until(() => this.#fate !== null, signal);
     return this.#fate!;
   }

@@ -3,7 +3,7 @@ import { testSeed } from "@conclave/base/testing";
 import { type Claim, claimOf, EXCLUSIVE, whichWait } from "@conclave/wire";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { claimFields, disagreement, keepsOut, obstacles, type Place, waitersIn } from "./order.ts";
+import { blocks, claimFields, disagreement, obstacles, type Place, waitersIn } from "./order.ts";
 
 const shared: Claim = { kind: "shared" };
 const permits = (count: number, of = 3): Claim => ({ kind: "permits", permits: count, of });
@@ -112,7 +112,7 @@ describe("for any claims", () => {
         const waits = claims.map((claim, at) => obstacles(claim, queue.slice(0, at)));
         expect(whichWait(claims)).toEqual(waits.map(({ length }) => length > 0));
         for (const [at, obstaclesOfOne] of waits.entries()) {
-          expect(obstaclesOfOne.every(({ claim }) => keepsOut(claim, claims[at]!))).toBe(true);
+          expect(obstaclesOfOne.every(({ claim }) => blocks(claim, claims[at]!))).toBe(true);
         }
       }),
       { seed: testSeed() },

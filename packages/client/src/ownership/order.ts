@@ -97,7 +97,7 @@ function isExcluding(claim: Claim, before: Claim): boolean {
 }
 
 /** Whether the earlier claim blocks a waiting claim. */
-export function keepsOut(before: Claim, claim: Claim): boolean {
+export function blocks(before: Claim, claim: Claim): boolean {
   return claim.kind !== "shared" || isExcluding(claim, before);
 }
 

@@ -93,7 +93,7 @@ async function waitInQueue(
       if (hasRoom) return await findAllKeys(context, entry, code, signal);
     } else {
       const watched = [...inTheWay.map(({ key }) => bytesOf(key)), entry.keys[at]!];
-      await untilOneGoes(context, watched, revision + 1, signal);
+      await untilOneIsDeleted(context, watched, revision + 1, signal);
     }
   }
 }
@@ -160,7 +160,7 @@ function goneError(entry: QueueEntry, code: LossCode): LockLostError {
 }
 
 /** Resolves when one of the keys is deleted at or after a revision, or when that event may have been compacted away. */
-function untilOneGoes(
+function untilOneIsDeleted(
   context: ClientContext,
   keys: readonly (string | Uint8Array)[],
   startRevision: number,

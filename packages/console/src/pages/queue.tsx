@@ -42,7 +42,7 @@ export function QueuePage({ name, kind: expected }: QueuePageProps) {
           {view.held.map((entry) => (
             <Holder key={entry.key.base64} entry={entry} name={name} kind={kind} />
           ))}
-          <Line entries={view.waiting} total={view.waitingTotal} name={name} kind={kind} />
+          <Waiters entries={view.waiting} total={view.waitingTotal} name={name} kind={kind} />
         </>
       )}
     </Page>
@@ -139,14 +139,14 @@ function processOf({ host, pid, label, text }: Owner): string {
   return `${label ?? "A process"} on ${host}${pid === null ? "" : ` (pid ${pid})`}`;
 }
 
-interface LineProps {
+interface WaitersProps {
   readonly entries: readonly QueueEntry[];
   readonly total: number;
   readonly name: string;
   readonly kind: QueueKind;
 }
 
-function Line({ entries, total, name, kind }: LineProps) {
+function Waiters({ entries, total, name, kind }: WaitersProps) {
   const isLock = kind === "lock";
   return (
     <Section title={isLock ? "Waiters" : "Other candidates"} about={total > 0 && count(total)}>

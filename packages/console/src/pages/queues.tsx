@@ -8,7 +8,7 @@ import { addressOf, Link, usePlace } from "../route.tsx";
 import { Choice, InternalToggle, Search } from "../search.tsx";
 import { QueuePage } from "./queue.tsx";
 
-interface Words {
+interface Labels {
   readonly title: string;
   readonly holder: string;
   readonly search: string;
@@ -18,7 +18,7 @@ interface Words {
   readonly remedy: string;
 }
 
-const WORDS: Readonly<Record<QueueKind, Words>> = {
+const LABELS: Readonly<Record<QueueKind, Labels>> = {
   lock: {
     title: "Locks",
     holder: "Holder",
@@ -37,7 +37,7 @@ const WORDS: Readonly<Record<QueueKind, Words>> = {
   },
 };
 
-const TRIES: Readonly<Record<QueueKind, string>> = {
+const EXAMPLES: Readonly<Record<QueueKind, string>> = {
   lock: "conclave lock my-lock sleep 60",
   election: "etcdctl elect my-election me",
 };
@@ -58,7 +58,7 @@ function List({ kind }: { readonly kind: QueueKind }) {
   const waiting = query.get("waiting") ?? "";
   const internal = query.get("internal") ?? "";
   const update = useLive("queues", { kind, q, waiting, internal, from: String(from) });
-  const { title, holder, search, searched, empty, remedy } = WORDS[kind];
+  const { title, holder, search, searched, empty, remedy } = LABELS[kind];
   const list = update?.view;
   const isSearched = q !== "" || waiting !== "";
   return (
@@ -90,7 +90,7 @@ function List({ kind }: { readonly kind: QueueKind }) {
           </Empty>
         ) : (
           <Empty title={empty}>
-            {remedy} <code>{TRIES[kind]}</code>
+            {remedy} <code>{EXAMPLES[kind]}</code>
           </Empty>
         ))}
       {list !== undefined && list.total > 0 && (

@@ -9,8 +9,8 @@ import {
   Lease,
   Maintenance,
 } from "@conclave/wire";
-import { type Ask, CHANGED, GONE, wrong } from "./asking.ts";
-import { carryOutJob, isJobAction, type JobAction } from "./job-actions.ts";
+import { type Ask, CHANGED, GONE, invalid } from "./action-call.ts";
+import { isJobAction, type JobAction, performJobAction } from "./job-actions.ts";
 
 type Actions = {
   readonly [Kind in Exclude<Action["kind"], JobAction["kind"]>]: (
@@ -68,10 +68,10 @@ const ACTIONS: Actions = {
  * Performs an action. It is untrusted input, so every field is validated.
  * @throws CallFailed
  */
-export async function carryOut(action: Action, ask: Ask): Promise<void> {
-  if (isJobAction(action)) await carryOutJob(action, ask);
+export async function performAction(action: Action, ask: Ask): Promise<void> {
+  if (isJobAction(action)) await performJobAction(action, ask);
   else if (Object.hasOwn(ACTIONS, action?.kind)) await ACTIONS[action.kind](action as never, ask);
-  else throw wrong("unknown action");
+  else throw invalid("unknown action");
 }
 
 /** The condition that the key is still the one that was displayed. */
@@ -86,7 +86,7 @@ function isAt(
   revision: unknown,
 ): CompareInit {
   if (!Number.isSafeInteger(revision) || Number(revision) < 1) {
-    throw wrong("the revision must be a positive integer");
+    throw invalid("the revision must be a positive integer");
   }
   return { key, target, result: CompareResult.EQUAL, [field]: Number(revision) };
 }
@@ -101,26 +101,26 @@ function withStatus(value: Uint8Array, status: string): Uint8Array {
     const metadata = { ...update.Metadata, status, drained: status === "draining" || undefined };
     return Buffer.from(JSON.stringify({ ...update, Metadata: metadata }));
   } catch {
-    throw wrong("the key is not a service registration");
+    throw invalid("the key is not a service registration");
   }
 }
 
 /** @throws CallFailed */
 function bytesOfValue(value: Partial<Value> | undefined): Uint8Array {
-  if (typeof value?.data !== "string") throw wrong("the value must be text or base64");
+  if (typeof value?.data !== "string") throw invalid("the value must be text or base64");
   return Buffer.from(value.data, value.encoding === "base64" ? "base64" : "utf8");
 }
 
 /** @throws CallFailed */
 function keyOf(base64: unknown): Uint8Array {
-  if (typeof base64 !== "string" || base64 === "") throw wrong("the key must be base64");
+  if (typeof base64 !== "string" || base64 === "") throw invalid("the key must be base64");
   return Buffer.from(base64, "base64");
 }
 
 /** @throws CallFailed */
 function idOf(text: unknown): bigint {
   if (typeof text !== "string" || !/^[0-9a-f]{1,16}$/.test(text)) {
-    throw wrong("the ID must be hexadecimal");
+    throw invalid("the ID must be hexadecimal");
   }
   return BigInt(`0x${text}`);
 }

@@ -157,15 +157,15 @@ describe("the console of a cluster without users", () => {
   });
 
   test.each([
-    ["no JSON", "{"],
+    ["invalid JSON", "{"],
     ["no action", "{}"],
     ["null", "null"],
-    ["an action that objects have", '{"kind":"constructor"}'],
-    ["a key that is no text", '{"kind":"delete-key","key":7,"createRevision":1}'],
+    ["the name of an Object property", '{"kind":"constructor"}'],
+    ["a key that is not a string", '{"kind":"delete-key","key":7,"createRevision":1}'],
     ["no revision", '{"kind":"delete-key","key":"YQ=="}'],
     ["no value", '{"kind":"put-key","key":"YQ==","modRevision":1}'],
     ["no id", '{"kind":"revoke-lease","id":"xyz","keys":0}'],
-  ])("refuses %s, and says why", async (_, body) => {
+  ])("refuses %s with a reason", async (_, body) => {
     const answer = await fetch(`${url}/ui/api/act`, { method: "POST", body });
     expect(answer.status).toBe(400);
     expect(await answer.json()).toEqual({ error: expect.stringMatching(/^[A-Z].+\.$/) });

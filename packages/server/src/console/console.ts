@@ -11,14 +11,14 @@ import { SiteCheck } from "../gateway/site-check.ts";
 import { HostCheck } from "../http/http-service.ts";
 import type { Member } from "../member/member.ts";
 import type { Logger } from "../observe/logger.ts";
-import { carryOut } from "./actions.ts";
+import { performAction } from "./actions.ts";
 import { answerAsset, SECURITY_HEADERS } from "./assets.ts";
 import { LeaseTimes } from "./feed/lease-times.ts";
 import { NameFeeds } from "./feed/name-feeds.ts";
 import { QueueFeed } from "./feed/queue-feed.ts";
 import type { Samples } from "./feed/samples.ts";
 import type { ViewContext } from "./feed/view-context.ts";
-import { LiveStream, type Moment, SignInNeeded } from "./live-stream.ts";
+import { LiveStream, SignInNeeded, type ViewUpdate } from "./live-stream.ts";
 import { Sessions } from "./sessions.ts";
 import { dependsOnFeedOnly, readersOfViews } from "./views.ts";
 
@@ -57,7 +57,7 @@ const READ_ONLY =
   "This cluster has no users and listens on a network address, so the console is read-only. Add users and enable authentication to make changes here.";
 
 /** The user of a page. */
-interface Person extends Viewer {
+interface ConsoleUser extends Viewer {
   /** Empty if authentication is disabled. */
   readonly name: ByteString;
 }
@@ -126,14 +126,14 @@ export class Console {
     if (route === "GET live") this.#follow(request, new URLSearchParams(query));
     else if (route === "GET events") this.#followEvents(request, new URLSearchParams(query));
     else if (route === "POST session")
-      void this.#answerBy(request, () => this.#signIn(request, body));
+      void this.#answerWith(request, () => this.#signIn(request, body));
     else if (route === "DELETE session") this.#signOut(request);
-    else if (route === "POST act") void this.#answerBy(request, () => this.#act(request, body));
+    else if (route === "POST act") void this.#answerWith(request, () => this.#act(request, body));
     else answerError(request, 404, "Unknown path.");
   }
 
   /** @throws SignInNeeded */
-  #personOf({ headers, peer }: Pick<WebRequest, "headers" | "peer">): Person {
+  #userOf({ headers, peer }: Pick<WebRequest, "headers" | "peer">): ConsoleUser {
     const { users } = this.#o.member.state.machine;
     if (!users.isEnabled) {
       const readOnly = this.#isLocal ? null : READ_ONLY;
@@ -165,7 +165,7 @@ export class Console {
       answerError(request, 503, `Too many console pages are open; the limit is ${STREAMS_MAX}.`);
       return;
     }
-    let told = "";
+    let lastStamp = "";
     const newSamples = name === "overview" ? this.#o.samples.reader() : () => [];
     const { headers, peer } = request;
     const stream: LiveStream = new LiveStream(
@@ -175,14 +175,14 @@ export class Console {
         // There is no state to show while a snapshot is being loaded.
         if (!this.#o.member.state.machine.isLoaded) return null;
         this.#feed.use();
-        const person = this.#personOf({ headers, peer });
+        const viewer = this.#userOf({ headers, peer });
         const { consensus, state } = this.#o.member;
         const { revision } = state.machine.users;
-        const asked = [person.user, person.readOnly, revision, consensus.raft.leader];
+        const asked = [viewer.user, viewer.readOnly, revision, consensus.raft.leader];
         const stamp = `${this.#stampOf(name, query)}|${asked.join("|")}`;
-        if (stamp === told) return null;
-        told = stamp;
-        return this.#momentOf(name as ViewName, query, person, newSamples);
+        if (stamp === lastStamp) return null;
+        lastStamp = stamp;
+        return this.#updateOf(name as ViewName, query, viewer, newSamples);
       },
       (fault) => {
         this.#streams.delete(stream);
@@ -196,7 +196,7 @@ export class Console {
   /** Streams every change below a prefix, for the Events page. */
   #followEvents(request: WebRequest, query: URLSearchParams): void {
     try {
-      const open = this.#openFor(request, this.#personOf(request));
+      const open = this.#openFor(request, this.#userOf(request));
       answerEvents({ request, open, query, cors: [] }, this.#o.clock);
     } catch (error) {
       if (!(error instanceof SignInNeeded)) throw error;
@@ -210,19 +210,19 @@ export class Console {
     return `${this.#feed.version}|${Math.floor(this.#o.clock.nowMs() / READ_AGAIN_MS)}`;
   }
 
-  #momentOf(
+  #updateOf(
     name: ViewName,
     query: URLSearchParams,
-    person: Person,
+    viewer: ConsoleUser,
     newSamples: () => readonly Sample[],
-  ): Moment {
+  ): ViewUpdate {
     const { member } = this.#o;
     const { machine } = member.state;
     const { raft } = member.consensus;
-    const view = this.#textOf(name, query, person);
+    const view = this.#textOf(name, query, viewer);
     const members = machine.members();
     const nameOf = (id: bigint) => members.get(id)?.name || id.toString(16);
-    const { user, hasSession, readOnly } = person;
+    const { user, hasSession, readOnly } = viewer;
     const rest: Omit<Update<null>, "nowMs" | "revision" | "samples" | "view"> = {
       member: nameOf(member.id),
       leader: raft.leader === 0n ? null : nameOf(raft.leader),
@@ -235,7 +235,7 @@ export class Console {
   }
 
   /** The view as JSON, serialized once for all pages that show it to the same user. */
-  #textOf(name: ViewName, query: URLSearchParams, { name: user }: Person): string {
+  #textOf(name: ViewName, query: URLSearchParams, { name: user }: ConsoleUser): string {
     const { member, config, version, samples } = this.#o;
     const { users } = member.state.machine;
     const rights = `${user} ${users.revision}`;
@@ -262,14 +262,14 @@ export class Console {
     return text;
   }
 
-  async #answerBy(request: WebRequest, work: () => Promise<Headers>): Promise<void> {
+  async #answerWith(request: WebRequest, work: () => Promise<Headers>): Promise<void> {
     try {
       const headers = await work();
       request.answer({ status: 200, headers: [...JSON_HEADERS, ...headers], body: "{}" });
     } catch (error) {
       if (error instanceof SignInNeeded) answerError(request, 401, "Sign in first.");
       else if (error instanceof CallFailed)
-        answerError(request, httpStatusOf(error.code), spoken(error.message));
+        answerError(request, httpStatusOf(error.code), asSentence(error.message));
       else if (error instanceof SyntaxError) answerError(request, 400, "The body must be JSON.");
       else this.#answerFailed(request, error);
     }
@@ -296,12 +296,12 @@ export class Console {
   }
 
   async #act(request: WebRequest, body: Buffer | null): Promise<Headers> {
-    const person = this.#personOf(request);
-    if (person.readOnly !== null) {
-      throw new CallFailed(Status.PERMISSION_DENIED, person.readOnly);
+    const viewer = this.#userOf(request);
+    if (viewer.readOnly !== null) {
+      throw new CallFailed(Status.PERMISSION_DENIED, viewer.readOnly);
     }
-    await carryOut(JSON.parse(String(body)), (method, message) =>
-      ask(request, this.#openFor(request, person), method, message),
+    await performAction(JSON.parse(String(body)), (method, message) =>
+      ask(request, this.#openFor(request, viewer), method, message),
     );
     return [];
   }
@@ -325,7 +325,7 @@ function metadataOf(name: string, value: string): Metadata {
 const NOTHING: Metadata = new Map();
 
 /** Turns an etcd error message into a sentence. */
-function spoken(message: string): string {
+function asSentence(message: string): string {
   const text = message.replace(/^etcdserver: |^auth: /, "");
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`.replace(/\.\.$/, ".");
 }

@@ -12,8 +12,8 @@ import {
 } from "@conclave/client/internal";
 import type { Action } from "@conclave/console";
 import { CallFailed } from "../gateway/errors.ts";
-import { type Ask, CHANGED, GONE, wrong } from "./asking.ts";
-import { withClient } from "./person-client.ts";
+import { type Ask, CHANGED, GONE, invalid } from "./action-call.ts";
+import { withClient } from "./user-client.ts";
 
 /** The actions on jobs, queues and shards, which are performed through the SDK. */
 export type JobAction = Extract<Action, { readonly in: string }>;
@@ -59,11 +59,11 @@ const JOB_ACTIONS: JobActions = {
     if (!succeeded) throw CHANGED;
   },
   "drain-worker": async ({ name, worker, isDrained }, client) => {
-    if (typeof isDrained !== "boolean") throw wrong("isDrained must be true or false");
+    if (typeof isDrained !== "boolean") throw invalid("isDrained must be true or false");
     try {
       await setDrained(client, new ShardKeys(name), worker, isDrained);
     } catch (error) {
-      if (error instanceof TypeError || error instanceof RangeError) throw wrong(error.message);
+      if (error instanceof TypeError || error instanceof RangeError) throw invalid(error.message);
       throw error instanceof ConclaveError && error.code === "FAILED_PRECONDITION" ? GONE : error;
     }
   },
@@ -88,19 +88,19 @@ export function isJobAction(action: Action): action is JobAction {
 }
 
 /** Validates and performs the action. @throws CallFailed */
-export async function carryOutJob(action: JobAction, ask: Ask): Promise<void> {
+export async function performJobAction(action: JobAction, ask: Ask): Promise<void> {
   const { kind, name, in: namespace } = action;
   if (typeof name !== "string" || name === "" || /\p{Surrogate}/u.test(name)) {
-    throw wrong("the name must be a non-empty string");
+    throw invalid("the name must be a non-empty string");
   }
-  if (typeof namespace !== "string") throw wrong("the namespace must be a string");
+  if (typeof namespace !== "string") throw invalid("the namespace must be a string");
   await withClient(ask, namespace, (client) => JOB_ACTIONS[kind](action as never, client));
 }
 
 /** @throws CallFailed */
 function revision(value: unknown): number {
   if (Number.isSafeInteger(value) && Number(value) >= 1) return Number(value);
-  throw wrong("the revision must be a positive integer");
+  throw invalid("the revision must be a positive integer");
 }
 
 /** @throws CallFailed */
@@ -108,6 +108,6 @@ function lettersOf(keys: unknown): readonly { readonly key: string }[] {
   const isList = Array.isArray(keys) && keys.length >= 1 && keys.length <= LETTERS_MAX;
   // An action must not move any other key of the queue.
   const areLetters = isList && keys.every((key) => /^dead\/\d{15}\/[^/]+$/.test(String(key)));
-  if (!areLetters) throw wrong(`expected 1 to ${LETTERS_MAX} dead letters`);
+  if (!areLetters) throw invalid(`expected 1 to ${LETTERS_MAX} dead letters`);
   return keys.map((key) => ({ key: String(key) }));
 }

@@ -3,14 +3,14 @@ import type { WebRequest } from "@conclave/rpc";
 import { EVENT_HEADERS } from "../gateway/errors.ts";
 
 /** The minimum interval between two updates of a page. Milliseconds. */
-const PULSE_MS = 400;
-/** The offset between two streams. It is coprime with {@link PULSE_MS}, so hundreds of streams get distinct offsets. Milliseconds. */
-const APART_MS = 37;
+const UPDATE_INTERVAL_MS = 400;
+/** The offset between two streams. It is coprime with the interval, so hundreds of streams get distinct offsets. Milliseconds. */
+const STAGGER_MS = 37;
 /** The heartbeat interval. A page reconnects after missing two. Milliseconds. */
-const BEAT_MS = 5_000;
+const HEARTBEAT_MS = 5_000;
 
 /** The content of one update. */
-export interface Moment {
+export interface ViewUpdate {
   /** The update's fields and its view, as JSON without line breaks. Nothing is sent while both are unchanged. */
   readonly frame: string;
   readonly view: string;
@@ -27,16 +27,16 @@ export class SignInNeeded extends Error {}
  * buffered, and a page that reconnects is up to date after its first event.
  */
 export class LiveStream {
-  static #begun = 0;
+  static #count = 0;
   readonly #request: WebRequest;
   readonly #clock: Clock;
-  readonly #read: () => Moment | null;
+  readonly #read: () => ViewUpdate | null;
   readonly #onEnd: (fault: unknown) => void;
-  /** Its offset within each {@link PULSE_MS}. Updating all pages at once would block the event loop. */
-  readonly #turnMs = (LiveStream.#begun++ * APART_MS) % PULSE_MS;
+  /** Its offset within each {@link UPDATE_INTERVAL_MS}. Updating all pages at once would block the event loop. */
+  readonly #offsetMs = (LiveStream.#count++ * STAGGER_MS) % UPDATE_INTERVAL_MS;
   #timer: Timer | null = null;
-  #told: Moment | null = null;
-  #toldMs = 0;
+  #sent: ViewUpdate | null = null;
+  #sentMs = 0;
   #isWritable = true;
   #isOver = false;
 
@@ -47,7 +47,7 @@ export class LiveStream {
   constructor(
     request: WebRequest,
     clock: Clock,
-    read: () => Moment | null,
+    read: () => ViewUpdate | null,
     onEnd: (fault: unknown) => void,
   ) {
     this.#request = request;
@@ -63,27 +63,27 @@ export class LiveStream {
     this.#request.onDrain = () => {
       this.#isWritable = true;
     };
-    this.#pulse();
+    this.#tick();
   }
 
-  #pulse(): void {
-    if (this.#isWritable) this.#tell();
+  #tick(): void {
+    if (this.#isWritable) this.#sendUpdate();
     if (this.#isOver) return;
-    const lateMs = (this.#clock.nowMs() + PULSE_MS - this.#turnMs) % PULSE_MS;
+    const lateMs = (this.#clock.nowMs() + UPDATE_INTERVAL_MS - this.#offsetMs) % UPDATE_INTERVAL_MS;
     // A timer can fire a fraction of a millisecond early, and would then fire again immediately.
-    this.#timer = this.#clock.setTimer(PULSE_MS - lateMs + 1, () => this.#pulse());
+    this.#timer = this.#clock.setTimer(UPDATE_INTERVAL_MS - lateMs + 1, () => this.#tick());
   }
 
-  #tell(): void {
+  #sendUpdate(): void {
     try {
-      const moment = this.#read();
+      const update = this.#read();
       const nowMs = this.#clock.nowMs();
-      const told = this.#told;
-      this.#told = moment ?? told;
-      if (moment !== null && (moment.view !== told?.view || moment.frame !== told.frame)) {
-        const { revision, head, frame, view } = moment;
+      const sent = this.#sent;
+      this.#sent = update ?? sent;
+      if (update !== null && (update.view !== sent?.view || update.frame !== sent.frame)) {
+        const { revision, head, frame, view } = update;
         this.#write(`id: ${revision}\nevent: view\ndata: ${head()}${frame},"view":${view}}\n\n`);
-      } else if (nowMs - this.#toldMs >= BEAT_MS) this.#write("event: beat\ndata:\n\n");
+      } else if (nowMs - this.#sentMs >= HEARTBEAT_MS) this.#write("event: beat\ndata:\n\n");
     } catch (error) {
       if (error instanceof SignInNeeded) this.#write("event: sign-in\ndata:\n\n");
       this.end(error instanceof SignInNeeded ? null : error);
@@ -91,7 +91,7 @@ export class LiveStream {
   }
 
   #write(text: string): void {
-    this.#toldMs = this.#clock.nowMs();
+    this.#sentMs = this.#clock.nowMs();
     this.#isWritable = this.#request.write(Buffer.from(text));
   }
 

@@ -205,7 +205,7 @@ describe("the process of a candidate", { timeout: TIMEOUT_MS }, () => {
       expect(waiting).toMatchObject([{ owner: { ...own, text: "standby" } }]);
     }
     expect((await client.kv.get(term.key))?.value).toHaveLength(0);
-    expect(await client.kv.count("")).toBe(2);
+    expect(await client.kv.count({ prefix: "" })).toBe(2);
   });
 
   test("is learned again from a renewal after the member restarts", async () => {

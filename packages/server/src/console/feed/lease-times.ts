@@ -7,7 +7,7 @@ const FRESH_MS = 1_000;
 const KNOWN_MAX = 10_000;
 
 interface Known {
-  askedMs: number;
+  queriedMs: number;
   left: number | null;
 }
 
@@ -25,12 +25,12 @@ export class LeaseTimes {
     if (this.#known.size >= KNOWN_MAX) this.#known.clear();
     let known = this.#known.get(id);
     if (known === undefined) {
-      known = { askedMs: Number.NEGATIVE_INFINITY, left: null };
+      known = { queriedMs: Number.NEGATIVE_INFINITY, left: null };
       this.#known.set(id, known);
     }
     const asked = known;
-    if (clock.nowMs() - asked.askedMs >= FRESH_MS) {
-      asked.askedMs = clock.nowMs();
+    if (clock.nowMs() - asked.queriedMs >= FRESH_MS) {
+      asked.queriedMs = clock.nowMs();
       leases.remaining(id, (time) => {
         if (time !== null) asked.left = Math.max(0, time.remaining);
       });

@@ -25,7 +25,7 @@ export interface Listing<Row> {
   readonly read: (
     store: StoreReader,
     part: string,
-  ) => { readonly row: Row; readonly isTrouble: boolean } | null;
+  ) => { readonly row: Row; readonly isFailing: boolean } | null;
 }
 
 interface Listed<Row> {
@@ -33,7 +33,7 @@ interface Listed<Row> {
   readonly part: string;
   /** In lower case. */
   readonly searched: string;
-  readonly isTrouble: boolean;
+  readonly isFailing: boolean;
   readonly row: Row;
 }
 
@@ -53,7 +53,7 @@ export class NameFeed<Row> {
   readonly #changed = new Set<string>();
   /** Where the scan continues; null once it is complete. */
   #next: string | null;
-  #troubles = 0;
+  #failures = 0;
   #changes = 1;
   #all: readonly Listed<Row>[] = [];
   #allAt = 0;
@@ -82,7 +82,7 @@ export class NameFeed<Row> {
       onReset: onOver,
     });
     this.#onOver = onOver;
-    this.#readOn();
+    this.#schedule();
   }
 
   /** Whether the limit on tracked names has been reached. */
@@ -91,8 +91,8 @@ export class NameFeed<Row> {
   }
 
   /** The number of failing items. */
-  get troubles(): number {
-    return this.#troubles;
+  get failures(): number {
+    return this.#failures;
   }
 
   /** Failing items first, then by name. A new array is built only after a change, and at most every {@link VERSION_MS}. */
@@ -113,7 +113,7 @@ export class NameFeed<Row> {
   }
 
   /** Schedules the next slice of reading. */
-  #readOn(): void {
+  #schedule(): void {
     const { clock, state } = this.#member;
     this.#timer = clock.setTimer(PAUSE_MS, () => state.whenLoaded(() => this.#readSlice()));
   }
@@ -124,7 +124,7 @@ export class NameFeed<Row> {
     const untilMs = performance.now() + SLICE_MS;
     let isLeft = true;
     while (isLeft && performance.now() < untilMs) isLeft = this.#readOne();
-    if (isLeft) this.#readOn();
+    if (isLeft) this.#schedule();
   }
 
   /** @returns whether there was anything to read */
@@ -158,15 +158,15 @@ export class NameFeed<Row> {
     const found = this.#listing.read(this.store, part);
     if (known === undefined && found === null) return;
     if (known !== undefined) {
-      this.#troubles -= Number(this.#rows.get(known)?.isTrouble);
+      this.#failures -= Number(this.#rows.get(known)?.isFailing);
       this.#rows.delete(known);
       this.#places.delete(part);
     }
     if (found !== null) {
-      const place = `${found.isTrouble ? 0 : 1}${part}`;
+      const place = `${found.isFailing ? 0 : 1}${part}`;
       this.#rows.set(place, { ...found, part, searched: nameOfPart(part).toLowerCase() });
       this.#places.set(part, place);
-      this.#troubles += Number(found.isTrouble);
+      this.#failures += Number(found.isFailing);
     }
     this.#changes += 1;
   }
@@ -178,7 +178,7 @@ export class NameFeed<Row> {
     if (part === undefined || ignored?.test(text)) return;
     this.#changed.add(part);
     if (this.#changed.size > NAMES_MAX) this.#onOver();
-    else if (this.#timer === null) this.#readOn();
+    else if (this.#timer === null) this.#schedule();
   }
 }
 

@@ -37,8 +37,8 @@ export class NameFeeds {
     let feed = this.#feeds.get(key)?.feed;
     this.#feeds.delete(key);
     if (feed === undefined) {
-      const [eldest] = this.#feeds.keys();
-      if (this.#feeds.size >= FEEDS_MAX && eldest !== undefined) this.#close(eldest);
+      const [oldest] = this.#feeds.keys();
+      if (this.#feeds.size >= FEEDS_MAX && oldest !== undefined) this.#close(oldest);
       feed = open(() => this.#close(key));
     }
     this.#feeds.set(key, { feed, usedMs: this.#member.clock.nowMs() });

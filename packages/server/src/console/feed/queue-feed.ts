@@ -106,7 +106,7 @@ export class QueueFeed {
   }
 
   /** Caches the result of `find` until the version changes, so that pages that show parts of one list share it. */
-  remembered<Found>(name: string, find: () => Found): Found {
+  cached<Found>(name: string, find: () => Found): Found {
     const { version } = this;
     if (this.#foundAt !== version) this.#found.clear();
     this.#foundAt = version;
@@ -161,15 +161,15 @@ export class QueueFeed {
       unobserve();
     };
     const keys = this.#keysOnLeases();
-    const readOn = (): void => {
+    const continueScan = (): void => {
       if (isOver) return;
       this.isComplete = this.#readSlice(keys);
       if (this.isComplete) {
         this.#changes += 1;
         this.#versionMs = Number.NEGATIVE_INFINITY; // A partial list must not be reported as complete.
-      } else this.#member.clock.setTimer(1, () => this.#member.state.whenLoaded(readOn));
+      } else this.#member.clock.setTimer(1, () => this.#member.state.whenLoaded(continueScan));
     };
-    this.#member.state.whenLoaded(readOn);
+    this.#member.state.whenLoaded(continueScan);
     this.#idle();
   }
 

@@ -4,7 +4,7 @@ import type { RpcServer } from "@conclave/rpc";
 import type { Member } from "../../member/member.ts";
 
 /** The sampling interval. Milliseconds. */
-const STRETCH_MS = 10_000;
+const INTERVAL_MS = 10_000;
 /** One hour of samples. */
 const SAMPLES_MAX = 360;
 
@@ -31,7 +31,7 @@ export class Samples {
     this.#member = member;
     this.#before = this.#count();
     member.onTick((nowMs) => {
-      if (nowMs - this.#before.atMs >= STRETCH_MS) this.#add();
+      if (nowMs - this.#before.atMs >= INTERVAL_MS) this.#add();
     });
   }
 

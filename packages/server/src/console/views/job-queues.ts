@@ -25,7 +25,7 @@ import type { StoreReader } from "../feed/store-reader.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { msOf } from "./job-run.ts";
 import { nameOfKey } from "./key-name.ts";
-import { readListed, readNamed, type Shown } from "./listed.ts";
+import { type ProtectedListing, readListed, readNamed } from "./listed.ts";
 import { previewOf, shownValue } from "./shown-value.ts";
 
 const DEAD_MAX = 50;
@@ -36,7 +36,7 @@ const VALUE_BYTES_MAX = 4 * 1024;
 /** Pages of a line that are searched for jobs. The first pages may hold only finished jobs. Count. */
 const PAGES_MAX = 4;
 
-export const JOB_QUEUES: Shown<JobQueueRow> = {
+export const JOB_QUEUES: ProtectedListing<JobQueueRow> = {
   names: "conclave.queue/",
   keys: { prefix: "conclave.queue/" },
   nameAt: 1,
@@ -49,7 +49,7 @@ export const JOB_QUEUES: Shown<JobQueueRow> = {
     const counts = countsOf(store.list({ prefix: keys.of("count/") }).items, added);
     const workers = store.list({ prefix: keys.of("worker/") }, { countOnly: true }).count;
     const pausedAt = store.get(keys.of("paused"))?.createRevision ?? 0;
-    return { row: { name, counts, workers, pausedAt }, isTrouble: counts.dead > 0 };
+    return { row: { name, counts, workers, pausedAt }, isFailing: counts.dead > 0 };
   },
 };
 
@@ -134,8 +134,8 @@ function runningRow({ id, attempt, worker, progress }: RunningJob): RunningJobRo
     label: null,
     text: null,
   };
-  const told = progress === null ? null : JSON.stringify(progress).slice(0, 200);
-  return { id: String(id), attempt, worker: owner, progress: told };
+  const text = progress === null ? null : JSON.stringify(progress).slice(0, 200);
+  return { id: String(id), attempt, worker: owner, progress: text };
 }
 
 /** The next jobs, in the order in which workers claim them: by priority, and from the head of each line. */

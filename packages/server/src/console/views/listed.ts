@@ -5,7 +5,7 @@ import type { ViewContext } from "../feed/view-context.ts";
 import { rowsOf, searchedIn } from "./rows.ts";
 
 /** A listing, and the keys that a user must be able to read to see one of its names. */
-export interface Shown<Row> extends Listing<Row> {
+export interface ProtectedListing<Row> extends Listing<Row> {
   readonly keysOf: (part: string) => readonly Keys[];
 }
 
@@ -13,7 +13,7 @@ export interface Shown<Row> extends Listing<Row> {
 export function readListed<Row>(
   context: ViewContext,
   query: URLSearchParams,
-  shown: Shown<Row>,
+  shown: ProtectedListing<Row>,
 ): Rows<Row> {
   const feed = context.lists.of(shown, query.get("in") ?? "");
   const searched = searchedIn(query);
@@ -31,7 +31,11 @@ export function readListed<Row>(
 }
 
 /** Reads one row from the store. The row is null if it does not exist, or the user may not read it. */
-export function readNamed<Row>(context: ViewContext, query: URLSearchParams, shown: Shown<Row>) {
+export function readNamed<Row>(
+  context: ViewContext,
+  query: URLSearchParams,
+  shown: ProtectedListing<Row>,
+) {
   const { store } = context.lists.of(shown, query.get("in") ?? "");
   const part = partOfName(query.get("name") ?? "");
   const isReadable = isPart(part) && mayReadAll(context, store, shown.keysOf(part));
@@ -57,7 +61,7 @@ function mayReadAll(
 }
 
 /** The number of failing items, or 0 unless the user may read the whole list. */
-export function troublesIn<Row>(context: ViewContext, shown: Shown<Row>): number {
+export function failuresIn<Row>(context: ViewContext, shown: ProtectedListing<Row>): number {
   const feed = context.lists.of(shown, "");
-  return context.mayRead(feed.store.rangeOf(shown.keys)) ? feed.troubles : 0;
+  return context.mayRead(feed.store.rangeOf(shown.keys)) ? feed.failures : 0;
 }

@@ -43,7 +43,10 @@ function usageOf(account: Account | undefined): ResourceUsage[] {
 
 function rightsOfRole(users: UserDirectory, name: string): RoleRights {
   if (name === "root") return { name, rights: ["full access"] };
-  return { name, rights: users.role(utf8ByteString(name))?.keyPermission.map(spoken) ?? [] };
+  return {
+    name,
+    rights: users.role(utf8ByteString(name))?.keyPermission.map(permissionText) ?? [],
+  };
 }
 
 const VERBS = {
@@ -52,7 +55,7 @@ const VERBS = {
   [PermissionType.READWRITE]: "read and write",
 } as const;
 
-function spoken({ permType, key, rangeEnd }: Permission): string {
+function permissionText({ permType, key, rangeEnd }: Permission): string {
   return `${VERBS[permType as keyof typeof VERBS] ?? "access"} ${rangeText(key, rangeEnd)}`;
 }
 

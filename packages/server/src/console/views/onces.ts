@@ -5,12 +5,12 @@ import type { StoreReader } from "../feed/store-reader.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { jobRun } from "./job-run.ts";
 import { nameOfKey } from "./key-name.ts";
-import { readListed, readNamed, type Shown } from "./listed.ts";
+import { type ProtectedListing, readListed, readNamed } from "./listed.ts";
 
 /** The length of a result on the job's page. Characters. */
 const TEXT_MAX = 64 * 1024;
 
-export const ONCES: Shown<OnceRow> = {
+export const ONCES: ProtectedListing<OnceRow> = {
   names: "conclave.jobs/once/",
   keys: { prefix: "conclave.jobs/once/" },
   nameAt: 2,
@@ -20,8 +20,8 @@ export const ONCES: Shown<OnceRow> = {
     const pair = store.get(onceKeys(name).record);
     if (pair === null) return null;
     const run = jobRun(pair);
-    const isTrouble = run.state === "failed" || (run.state !== "done" && run.error !== null);
-    return { row: { name, run, modRevision: pair.modRevision }, isTrouble };
+    const isFailing = run.state === "failed" || (run.state !== "done" && run.error !== null);
+    return { row: { name, run, modRevision: pair.modRevision }, isFailing };
   },
 };
 

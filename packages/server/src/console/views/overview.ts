@@ -5,7 +5,7 @@ import type { Member } from "../../member/member.ts";
 import type { Queue } from "../feed/queue-feed.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { JOB_QUEUES } from "./job-queues.ts";
-import { troublesIn } from "./listed.ts";
+import { failuresIn } from "./listed.ts";
 import { ONCES } from "./onces.ts";
 import { ownerOfCandidate, ownerOfEntry, sinceMsOf } from "./owner.ts";
 import { isReadable, readableQueues } from "./readable-queues.ts";
@@ -37,10 +37,10 @@ export function readOverview(context: ViewContext): Overview {
     quotaBytes: Number.isFinite(quotaBytes) ? quotaBytes : null,
     newest: samples.newest,
     failures: {
-      schedules: troublesIn(context, SCHEDULES),
-      onces: troublesIn(context, ONCES),
-      queues: troublesIn(context, JOB_QUEUES),
-      shardGroups: troublesIn(context, SHARD_GROUPS),
+      schedules: failuresIn(context, SCHEDULES),
+      onces: failuresIn(context, ONCES),
+      queues: failuresIn(context, JOB_QUEUES),
+      shardGroups: failuresIn(context, SHARD_GROUPS),
       instances: unhealthyInstances(context),
     },
     locks: feed.isComplete ? totalsOf(context) : null,
@@ -83,7 +83,7 @@ interface Contended {
 
 /** Owners are not cached, because a candidate's process may become known later. */
 function totalsOf(context: ViewContext): LockTotals {
-  const totals = context.feed.remembered(`totals ${context.rights}`, () => countLocks(context));
+  const totals = context.feed.cached(`totals ${context.rights}`, () => countLocks(context));
   return { ...totals, longest: totals.longest.map((each) => longWaitOf(context, each)) };
 }
 

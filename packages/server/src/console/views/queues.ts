@@ -15,14 +15,14 @@ export function readQueues(context: ViewContext, query: URLSearchParams): QueueL
   const searched = searchedIn(query);
   const isContended = query.get("waiting") === "true";
   const isInternalShown = query.get("internal") === "true";
-  const ofKind = feed.remembered(JSON.stringify([rights, kind]), () =>
+  const ofKind = feed.cached(JSON.stringify([rights, kind]), () =>
     readableQueues(context).filter(({ isElection }) => isElection === (kind === "election")),
   );
-  const all = feed.remembered(JSON.stringify([rights, kind, isInternalShown]), () =>
+  const all = feed.cached(JSON.stringify([rights, kind, isInternalShown]), () =>
     ofKind.filter(({ isInternal }) => isInternalShown || !isInternal),
   );
   const filters = JSON.stringify([rights, kind, isInternalShown, searched, isContended]);
-  const found = feed.remembered(filters, () =>
+  const found = feed.cached(filters, () =>
     all.filter(
       (queue) =>
         (searched === "" || queue.searched.includes(searched)) &&

@@ -7,7 +7,7 @@ export const EVERYTHING = { key: "\0" as ByteString, isSingle: false, end: null 
 
 /** The queues whose keys the user may read, ordered by name. */
 export function readableQueues(context: ViewContext): readonly Queue[] {
-  return context.feed.remembered(`readable ${context.rights}`, () => {
+  return context.feed.cached(`readable ${context.rights}`, () => {
     const all = context.feed.queues.values();
     return context.mayRead(EVERYTHING) ? all : all.filter((queue) => isReadable(context, queue));
   });

@@ -5,7 +5,7 @@ import { nameOfPart } from "../feed/name-feed.ts";
 import type { StoreReader } from "../feed/store-reader.ts";
 import type { ViewContext } from "../feed/view-context.ts";
 import { isOver, jobRun, msOf } from "./job-run.ts";
-import { readListed, readNamed, type Shown } from "./listed.ts";
+import { type ProtectedListing, readListed, readNamed } from "./listed.ts";
 
 const RUNS_MAX = 20;
 /** The length of a result on the schedule's page. Characters. */
@@ -15,7 +15,7 @@ const LATEST_MAX = 5;
 
 const NEWEST = { sortOrder: SortOrder.DESCEND } as const;
 
-export const SCHEDULES: Shown<ScheduleRow> = {
+export const SCHEDULES: ProtectedListing<ScheduleRow> = {
   names: "conclave.jobs/schedule/",
   keys: { from: "conclave.jobs/run/", to: "conclave.jobs/schedule0" },
   nameAt: 2,
@@ -37,7 +37,7 @@ export const SCHEDULES: Shown<ScheduleRow> = {
     const { createRevision } = pair;
     return {
       row: { name, cron, timezone, nextMs: msOf(next), last, current, createRevision },
-      isTrouble: last?.state === "failed" || (current?.error ?? null) !== null,
+      isFailing: last?.state === "failed" || (current?.error ?? null) !== null,
     };
   },
 };

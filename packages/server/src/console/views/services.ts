@@ -59,7 +59,7 @@ function matcherOf(query: URLSearchParams): (registered: Registered) => boolean 
 
 /** The instances that the user may read, by service, in key order. */
 function servicesOf({ feed, rights, mayRead }: ViewContext): ReadonlyMap<string, Registered[]> {
-  return feed.remembered(`services ${rights}`, () => {
+  return feed.cached(`services ${rights}`, () => {
     const services = new Map<string, Registered[]>();
     for (const key of [...feed.registrations.keys()].sort()) {
       const registered = mayRead(one(key)) ? decoded(feed.registrations.get(key)!) : null;

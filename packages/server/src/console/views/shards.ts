@@ -11,7 +11,7 @@ import { nameOfPart } from "../feed/name-feed.ts";
 import { applyKey } from "../feed/shard-feed.ts";
 import { StoreReader } from "../feed/store-reader.ts";
 import type { ViewContext } from "../feed/view-context.ts";
-import { readListed, type Shown } from "./listed.ts";
+import { type ProtectedListing, readListed } from "./listed.ts";
 import { processIn } from "./owner.ts";
 import { rowsOf, searchedIn } from "./rows.ts";
 
@@ -19,7 +19,7 @@ import { rowsOf, searchedIn } from "./rows.ts";
 const ERROR_MAX = 500;
 
 /** Owner keys change too often to read the row again each time, so they are counted when it is shown. */
-export const SHARD_GROUPS: Shown<Omit<ShardGroupRow, "owned">> = {
+export const SHARD_GROUPS: ProtectedListing<Omit<ShardGroupRow, "owned">> = {
   names: SHARDS_PREFIX,
   keys: { prefix: SHARDS_PREFIX },
   nameAt: 1,
@@ -38,7 +38,7 @@ export const SHARD_GROUPS: Shown<Omit<ShardGroupRow, "owned">> = {
     const failing = new Set(reports.map(([id]) => id)).size;
     const total = group.count ?? group.ids().length;
     const row = { name: keys.name, total, failing, workers: names.length };
-    return { row, isTrouble: failing > 0 };
+    return { row, isFailing: failing > 0 };
   },
 };
 

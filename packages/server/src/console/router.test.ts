@@ -1,6 +1,6 @@
 import type { WebAnswer, WebRequest } from "@conclave/rpc";
 import { expect, test } from "vitest";
-import { ConsoleDoor } from "./door.ts";
+import { ConsoleRouter } from "./router.ts";
 
 test("the member keeps running if an upgrade has replaced the console's files", async () => {
   const errors: string[] = [];
@@ -11,11 +11,11 @@ test("the member keeps running if an upgrade has replaced the console's files", 
     member: { ...nothing, consensus: { wal } },
     hostNames: [],
     logger: { error: (message: string) => errors.push(message) },
-  } as unknown as ConstructorParameters<typeof ConsoleDoor>[0];
-  const door = new ConsoleDoor(options, () => Promise.reject(new Error("no such file")));
+  } as unknown as ConstructorParameters<typeof ConsoleRouter>[0];
+  const router = new ConsoleRouter(options, () => Promise.reject(new Error("no such file")));
   const answer = await new Promise<WebAnswer>((resolve) => {
     const asked = { method: "GET", path: "/ui/", host: "localhost", headers: new Map() };
-    expect(door.answer({ ...asked, answer: resolve } as unknown as WebRequest)).toBe(true);
+    expect(router.answer({ ...asked, answer: resolve } as unknown as WebRequest)).toBe(true);
   });
   expect(answer).toMatchObject({
     status: 503,

@@ -3,7 +3,7 @@ import { Client, clientTerms, systemRuntime } from "@conclave/client/internal";
 import type { CallStatus, Metadata } from "@conclave/rpc";
 import type { MessageCodec, MethodDescriptor } from "@conclave/wire";
 import type { CallFailed } from "../gateway/errors.ts";
-import type { Ask } from "./asking.ts";
+import type { Ask } from "./action-call.ts";
 
 /** The timeout of an action. Milliseconds. */
 const ACTION_MS = 15_000;

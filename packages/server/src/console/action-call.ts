@@ -18,6 +18,6 @@ export const CHANGED: CallFailed = new CallFailed(
   "nothing was changed: the item was modified after it was displayed",
 );
 
-export function wrong(problem: string): CallFailed {
+export function invalid(problem: string): CallFailed {
   return new CallFailed(Status.INVALID_ARGUMENT, problem);
 }

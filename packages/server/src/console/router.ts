@@ -16,7 +16,7 @@ const NOT_LOADED = "The console's files do not match the running release. Restar
 type Load = () => Promise<{ readonly Console: typeof Console }>;
 
 /** Routes requests from the client port to the console. The page and the parts of the SDK that it needs are loaded on first use. */
-export class ConsoleDoor implements HttpGateway {
+export class ConsoleRouter implements HttpGateway {
   readonly #o: Omit<ConsoleOptions, "samples">;
   readonly #load: Load;
   readonly #hosts: HostCheck;
@@ -46,15 +46,15 @@ export class ConsoleDoor implements HttpGateway {
     if (!this.#hosts.allows(request.host)) {
       const headers = [["content-type", "text/plain; charset=utf-8"]] as const;
       request.answer({ status: 421, headers, body: misdirectedText(request.host ?? "") });
-    } else if (method === "GET" || method === "HEAD") this.#hand(request, null);
+    } else if (method === "GET" || method === "HEAD") this.#forward(request, null);
     else {
       const onTooLarge = () => request.answer({ status: 413, headers: [], body: "" });
-      readWholeBody(request, BODY_BYTES_MAX, (body) => this.#hand(request, body), onTooLarge);
+      readWholeBody(request, BODY_BYTES_MAX, (body) => this.#forward(request, body), onTooLarge);
     }
     return true;
   }
 
-  #hand(request: WebRequest, body: Buffer | null): void {
+  #forward(request: WebRequest, body: Buffer | null): void {
     if (this.#console !== null) {
       this.#console.answer(request, body);
       return;
