@@ -154,9 +154,9 @@ export function ActionsHead() {
 }
 
 /** One of the facts of a card. */
-export function Fact({ name, children }: FactProps) {
+export function Fact({ name, isWide = false, children }: FactProps) {
   return (
-    <div>
+    <div class={isWide ? "whole-row" : ""}>
       <dt>{name}</dt>
       <dd>{children}</dd>
     </div>
@@ -165,6 +165,8 @@ export function Fact({ name, children }: FactProps) {
 
 interface FactProps {
   readonly name: string;
+  /** Takes a whole row. */
+  readonly isWide?: boolean;
   readonly children: ComponentChildren;
 }
 

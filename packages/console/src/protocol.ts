@@ -233,7 +233,7 @@ export interface LeaseRow {
   readonly keys: number;
   /** The first few keys. */
   readonly examples: readonly string[];
-  /** The owner of one of its locks, if it has any. */
+  /** The owner of one of its locks, or else the process that holds the lease, if it is known. */
   readonly owner: Owner | null;
 }
 

@@ -56,7 +56,7 @@ export function InstancePage({ base64 }: { readonly base64: string }) {
           <Fact name="Lease ID">
             <LeaseLink id={lease.id} />
           </Fact>
-          <Fact name="Key">
+          <Fact name="Key" isWide>
             <Link class="mono" to={addressOf("keys", { key: key.base64 })}>
               {key.text}
             </Link>

@@ -148,7 +148,7 @@ export function OncePage({ name }: Named) {
             <Fact name="Retention">
               {view.lease === null ? "until forgotten" : <LeaseLeft lease={view.lease} />}
             </Fact>
-            <Fact name="Key">
+            <Fact name="Key" isWide>
               <Link to={addressOf("keys", { key: view.key.base64 })}>{view.key.text}</Link>
             </Fact>
           </dl>

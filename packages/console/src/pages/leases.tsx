@@ -30,7 +30,7 @@ export function LeasesPage() {
           </Empty>
         ) : (
           <Empty title="No matches">
-            The search covers IDs, keys, hosts and labels.{" "}
+            The search covers IDs, keys, and the hosts and labels of locks.{" "}
             <Link to={addressOf("leases")}>Show all</Link>
           </Empty>
         ))}

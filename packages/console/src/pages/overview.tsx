@@ -87,14 +87,19 @@ function Alarm({ alarm: { member, memberId, alarm } }: { readonly alarm: AlarmSt
   );
 }
 
+/** A dash if there is no measurement: before the first sample, or without log writes. */
+function measured(value: number | null | undefined, unit: string) {
+  return value == null ? { value: "–" } : { value: rate(value), unit };
+}
+
 function Totals({ view }: { readonly view: Overview }) {
   const { newest, locks, keys, leases, storeBytes, quotaBytes } = view;
   const part = quotaBytes === null ? null : storeBytes / quotaBytes;
   return (
     <dl class="totals">
-      <Total name="Requests" value={rate(newest?.requests ?? 0)} unit="/s" />
-      <Total name="Writes" value={rate(newest?.writes ?? 0)} unit="/s" />
-      <Total name="Log sync, p99" value={rate(newest?.logWriteMs ?? 0)} unit=" ms" />
+      <Total name="Requests" {...measured(newest?.requests, "/s")} />
+      <Total name="Writes" {...measured(newest?.writes, "/s")} />
+      <Total name="Log sync, p99" {...measured(newest?.logWriteMs, " ms")} />
       <Total name="Locks held" value={locks === null ? "…" : count(locks.held)} />
       <Total name="Waiters" value={locks === null ? "…" : count(locks.waiting)} />
       <Total name="Keys" value={count(keys)} />

@@ -104,7 +104,7 @@ function Holder({ entry, name, kind }: HolderProps) {
           <LeaseLink id={lease.id} />
         </Fact>
         <Fact name="Fence">{createRevision}</Fact>
-        <Fact name="Key">
+        <Fact name="Key" isWide>
           <span class="mono">{key.text}</span>
         </Fact>
       </dl>

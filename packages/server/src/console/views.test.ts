@@ -208,6 +208,16 @@ describe("the process of a candidate", { timeout: TIMEOUT_MS }, () => {
     expect(await client.kv.count({ prefix: "" })).toBe(2);
   });
 
+  test("is shown for its lease, as for every lease that has keys", async () => {
+    const { client, read } = await startConsole();
+    await client.election("billing").campaign();
+    await client.kv.put("seat/12", "", { leaseId: (await client.leases.grant("10m")).leaseId });
+    await client.leases.grant("10m");
+    const { rows } = await read("leases", {}, ({ state }) => state === "complete");
+    const owners = rows.toSorted((a, b) => b.keys - a.keys).map(({ owner }) => owner);
+    expect(owners).toMatchObject([own, own, null]);
+  });
+
   test("is learned again from a renewal after the member restarts", async () => {
     const cluster = await clusterOf(1);
     const { client, read } = await openConsole(cluster.clientUrl(0));

@@ -1,7 +1,7 @@
 import type { ByteString } from "@conclave/base";
-import type { EndedLease, LeaseList, LeaseRow } from "@conclave/console";
+import type { EndedLease, LeaseList, LeaseRow, Owner } from "@conclave/console";
 import type { ViewContext } from "../feed/view-context.ts";
-import { ownerOfEntry } from "./owner.ts";
+import { ownerOfCandidate, processIn } from "./owner.ts";
 import { EVERYTHING } from "./readable-queues.ts";
 import { rowsOf, searchedIn } from "./rows.ts";
 
@@ -57,13 +57,20 @@ function isFound(context: ViewContext, id: bigint, searched: string): boolean {
 }
 
 function rowOf(context: ViewContext, id: bigint): LeaseRow {
-  const entry = firstEntry(context, id);
+  const keys = countOf(context.member.state.machine.keysOnLease(id));
   return {
     lease: context.leaseTimes.of(id),
-    keys: countOf(context.member.state.machine.keysOnLease(id)),
+    keys,
     examples: firstKeys(context, id, EXAMPLES_MAX).map(textOf),
-    owner: entry === undefined ? null : ownerOfEntry(entry),
+    owner: ownerOfLease(context, id, keys),
   };
+}
+
+function ownerOfLease(context: ViewContext, id: bigint, keyCount: number): Owner | null {
+  const entry = firstEntry(context, id);
+  if (entry !== undefined) return ownerOfCandidate(context, entry);
+  // Every user sees the leases without keys, so their processes are not shown.
+  return keyCount === 0 ? null : processIn(context.member.leases.processes.find(id));
 }
 
 /** Most leases with locks have one among their first keys. */
