@@ -179,7 +179,7 @@ test.each([
   },
   { why: "the follower starts an election", change: (raft: Raft) => raft.campaign() },
   {
-    why: "the leader says no",
+    why: "the leader refuses them",
     change: (raft: Raft, readId: number) =>
       raft.step({ type: "read-index-response", from: 2n, to: 1n, term: 1, readId, index: -1 }),
   },

@@ -110,7 +110,7 @@ describe("a unary call", () => {
       },
     ],
     [
-      "a status nobody knows",
+      "an unknown status",
       Status.UNKNOWN,
       (s) => s.say(s.peer.headers(1, END_HEADERS | END_STREAM, [...HEAD, ["grpc-status", "77"]])),
     ],

@@ -235,7 +235,7 @@ function theirClient(client: grpc.Client): Harness {
 
 const clock = systemClock();
 const noHttp1 = (): void => {
-  throw new Error("nobody speaks HTTP/1 here");
+  throw new Error("unexpected HTTP/1 connection");
 };
 
 describe("grpc-js calls our server", () => {

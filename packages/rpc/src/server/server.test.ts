@@ -382,7 +382,7 @@ describe("streams", () => {
     expect(client.peer.of(FrameType.WINDOW_UPDATE, 1)).toHaveLength(1);
   });
 
-  test.each(["reset", "disconnect", "close"])("on %s the handler is told once", (how) => {
+  test.each(["reset", "disconnect", "close"])("on %s the handler is called once", (how) => {
     const { client, stream, seen } = streaming();
     if (how === "reset") client.say(frame(FrameType.RST_STREAM, 0, 1, uint32(8)));
     if (how === "disconnect") client.peer.disconnect();

@@ -297,7 +297,7 @@ describe("checks before proposing", () => {
       refusal: "leaseProvided",
     },
     {
-      why: "a sort order nobody knows",
+      why: "an unknown sort order",
       request: success(get("a", { sortOrder: 7 })),
       refusal: "invalidSortOption",
     },

@@ -90,7 +90,7 @@ describe("decoding", () => {
   test.each([
     ["the proto's names", '{"key":"Zm9v","prev_kv":true}'],
     ["lowerCamel", '{"key":"Zm9v","prevKv":true}'],
-    ["fields that nobody knows", '{"key":"Zm9v","prev_kv":true,"x":[{}]}'],
+    ["unknown fields", '{"key":"Zm9v","prev_kv":true,"x":[{}]}'],
     ["null for a field", '{"key":"Zm9v","value":null,"prev_kv":true}'],
   ])("%s are accepted", (_, json) => {
     expect(PutRequest.decode(bytesOf("PutRequest", json))).toMatchObject({
