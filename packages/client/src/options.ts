@@ -1,7 +1,11 @@
 import { checkOptions, mustCount, type Rules } from "./arguments.ts";
 import { type Bytes, checkBytes } from "./kv/keys.ts";
 import { type Duration, durationMs, FOREVER } from "./limits.ts";
-import { type SessionOptions, type SessionTerms, sessionTerms } from "./session/session-options.ts";
+import {
+  type ResolvedSessionOptions,
+  resolveSessionOptions,
+  type SessionOptions,
+} from "./session/session-options.ts";
 import type { WorkerConnection } from "./session/shared-cells.ts";
 import type { OpenTransport, TlsOptions } from "./transport/h2.ts";
 import { type AuthOptions, checkAuthOptions } from "./transport/tokens.ts";
@@ -74,7 +78,7 @@ export const CONNECT_RULES: Rules<ConnectOptions> = {
 /** The validated options, with durations in milliseconds. */
 export interface ClientTerms {
   readonly namespace: Bytes;
-  readonly session: SessionTerms;
+  readonly session: ResolvedSessionOptions;
   /** The connection settings for a keep-alive worker, or null if a worker cannot be used. */
   readonly worker: WorkerConnection | null;
   readonly transport: TransportDefaults;
@@ -103,7 +107,7 @@ export function clientTerms(
   const retriesMax = retry.retries ?? RETRIES_DEFAULT;
   mustCount(retriesMax >= 0, "retry.retries", "at least 0", retriesMax);
   checkBytes(namespace, "namespace");
-  const session = sessionTerms(options.session ?? {});
+  const session = resolveSessionOptions(options.session ?? {});
   if (options.auth !== undefined) checkAuthOptions(options.auth);
   if (session.keepalive === "worker") checkWorkerConnection(worker);
   return {

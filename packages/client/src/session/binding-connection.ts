@@ -12,7 +12,7 @@ import { onAbort } from "../abort.ts";
 import type { BindingNetwork, Runtime } from "../runtime.ts";
 import type { WorkerConnection } from "./shared-cells.ts";
 
-/** The network of this process, or why the close of its sockets would not prove its exit. */
+/** Returns the network of this process, or the reason why a closed socket would not prove that the process has exited. */
 export function systemNetwork(
   connection: WorkerConnection | null,
 ): BindingNetwork | "custom-transport" | "worker-thread" | "platform" {
@@ -29,7 +29,7 @@ export function systemNetwork(
 /** What is released when the process exits: a lease, or only one of its keys. */
 export interface BindingTarget {
   readonly lease: bigint;
-  /** With the namespace. */
+  /** Includes the namespace. */
   readonly key?: Uint8Array;
 }
 
@@ -40,7 +40,7 @@ export interface BindingTarget {
 export class BindingConnection {
   readonly endpoint: string;
   readonly #channel: Channel;
-  /** Requests that wait for the route, which is known once the socket is connected. One for each binding. */
+  /** One request per binding, waiting for the route, which is known once the socket is connected. */
   readonly #waiting: ((route: Route | null) => void)[] = [];
   #route: Route | null | undefined;
 

@@ -63,14 +63,14 @@ export function failoverStatus(reason: Reason): FailoverStatus {
   return { mode: reason === "direct" ? "fast" : "lease", reason, message: MESSAGES[reason] };
 }
 
-/** When a refused binding is requested again: members are upgraded, and permissions change. Milliseconds. */
+/** Delay before a refused binding is requested again, because members are upgraded and permissions change. Milliseconds. */
 const REFUSED_RETRY_MS = 60_000;
 /** How long a caller waits for the first outcome. Milliseconds. */
 const SETTLE_MS_MAX = 250;
 
 export interface Binding {
   readonly reason: Reason;
-  /** Resolves when it is bound or has failed for now, and after a short time at the latest. */
+  /** Resolves when the binding is established or its first attempts have failed, and after a short timeout at the latest. */
   settled(): Promise<void>;
 }
 

@@ -1,13 +1,13 @@
 import { ConclaveError } from "../errors.ts";
 
-/** Whether a write was refused for want of space. It may have been the last that fitted. */
+/** Whether a write failed with NO_SPACE. It may still have been applied, as the last write that fit. */
 export const isFull = (error: unknown): error is ConclaveError =>
   error instanceof ConclaveError && error.code === "NO_SPACE";
 
 /**
- * For a write that was refused with `error`, and that the store was found not to hold since. A store without space has answered:
- * nothing is under way any more, and repeating the write would only be refused again.
- * @throws ConclaveError NO_SPACE, not applied, if that is what the write was refused with
+ * Call this after a write failed with `error` and a later read showed that it was not applied. NO_SPACE is a final response: the
+ * write is no longer in flight, and a retry would be rejected too.
+ * @throws ConclaveError NO_SPACE, not applied, if `error` is NO_SPACE
  */
 export function assertHadSpace(error: unknown): void {
   if (!isFull(error)) return;

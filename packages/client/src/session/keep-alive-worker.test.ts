@@ -6,17 +6,17 @@ import { SharedLease } from "./shared-cells.ts";
 
 const LEASE: LeaseToKeep = { leaseId: 7n, sentAtMs: 1_000, ttlMs: 9_000, marginMs: 3_000 };
 
-/** A lease in a worker that the test plays. The session's clock is 400 ms ahead of the shared one. */
+/** A lease whose worker is simulated by the test. The session's clock is 400 ms ahead of the shared clock. */
 function kept() {
   const told: string[] = [];
   const requests: WorkerRequest[] = [];
   const startedHere: LeaseToKeep[] = [];
-  const here: KeepAlive = { takeNews: () => null, renewNow: () => {}, stop: () => {} };
+  const here: KeepAlive = { takeUpdate: () => null, renewNow: () => {}, stop: () => {} };
   const state = { silentForMs: 0, isHealthy: true };
   const keepAlive = new WorkerKeepAlive(
     LEASE,
     {
-      onNews: () => told.push("news"),
+      onUpdate: () => told.push("news"),
       onLate: () => told.push("late"),
       onFailed: ({ message }) => told.push(message),
       onGone: () => told.push("gone"),
@@ -48,36 +48,36 @@ function kept() {
   };
 }
 
-test("the worker is given the lease in its own time", () => {
+test("the worker receives the lease with times of the shared clock", () => {
   const { first } = kept();
   expect(first).toMatchObject({ lease: { ...LEASE, sentAtMs: 600 }, stallLimitMs: 5_000 });
 });
 
-test("a renewal is taken once, in the session's time, without any message", () => {
+test("a renewal is read once from shared memory, and converted to the session's clock", () => {
   const { keepAlive, worker } = kept();
-  expect(keepAlive.takeNews()).toBeNull();
+  expect(keepAlive.takeUpdate()).toBeNull();
   worker.onRenewed({ sentAtMs: 3_600, ttlMs: 9_000, tookMs: 5 });
-  expect(keepAlive.takeNews()).toEqual({ sentAtMs: 4_000, ttlMs: 9_000, tookMs: 5 });
-  expect(keepAlive.takeNews()).toBeNull();
+  expect(keepAlive.takeUpdate()).toEqual({ sentAtMs: 4_000, ttlMs: 9_000, tookMs: 5 });
+  expect(keepAlive.takeUpdate()).toBeNull();
 });
 
-test("a main thread that was silent for too long finds the lease stalled before it gives a sign of life again", () => {
+test("a main thread that exceeded the stall limit detects the stall before its next heartbeat", () => {
   const { keepAlive, state, told } = kept();
   state.silentForMs = 5_000;
-  expect(keepAlive.takeNews()).toBeNull();
+  expect(keepAlive.takeUpdate()).toBeNull();
   state.silentForMs = 5_001;
-  expect(keepAlive.takeNews()).toBe("stalled");
+  expect(keepAlive.takeUpdate()).toBe("stalled");
   keepAlive.onBeat();
   expect(told).toEqual(["news"]);
 });
 
-test("what the worker found stalled is stalled, whatever the main thread's clock says", () => {
+test("a stall detected by the worker is final, regardless of the main thread's clock", () => {
   const { keepAlive, worker } = kept();
   worker.stall();
-  expect(keepAlive.takeNews()).toBe("stalled");
+  expect(keepAlive.takeUpdate()).toBe("stalled");
 });
 
-test("renewWhile reaches the worker with the next sign of life", () => {
+test("the result of renewWhile reaches the worker with the next heartbeat", () => {
   const { keepAlive, state, worker } = kept();
   expect(worker.isWithheld).toBe(false);
   state.isHealthy = false;
@@ -85,7 +85,7 @@ test("renewWhile reaches the worker with the next sign of life", () => {
   expect(worker.isWithheld).toBe(true);
 });
 
-test("a report of a late renewal that waited until the renewal was there is dropped", () => {
+test("a late-renewal report is ignored if the renewal was acknowledged in the meantime", () => {
   const { keepAlive, told, worker } = kept();
   keepAlive.onLate(0);
   worker.onRenewed({ sentAtMs: 3_600, ttlMs: 9_000, tookMs: 5 });
@@ -93,15 +93,15 @@ test("a report of a late renewal that waited until the renewal was there is drop
   expect(told).toEqual(["late"]);
 });
 
-test("when the thread ends this one goes on from the last renewal", () => {
+test("when the worker exits, the main thread continues from the last renewal", () => {
   const { keepAlive, startedHere, worker } = kept();
   worker.onRenewed({ sentAtMs: 3_600, ttlMs: 9_000, tookMs: 5 });
-  keepAlive.takeNews();
+  keepAlive.takeUpdate();
   keepAlive.onWorkerDown();
   expect(startedHere).toEqual([{ ...LEASE, sentAtMs: 4_000 }]);
 });
 
-test("a lease that was given up is not taken over when the thread ends", () => {
+test("a stopped lease is not taken over when the worker exits", () => {
   const { keepAlive, startedHere, told, requests } = kept();
   keepAlive.stop();
   keepAlive.onWorkerDown();

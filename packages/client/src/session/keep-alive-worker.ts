@@ -2,7 +2,7 @@ import { Worker } from "node:worker_threads";
 import type { Clock, Timer } from "@conclave/base";
 import { ConclaveError } from "../errors.ts";
 import type { ClusterMark } from "../transport/restore-detector.ts";
-import type { TokenKeeper } from "../transport/tokens.ts";
+import type { TokenRefresher } from "../transport/tokens.ts";
 import type {
   KeepAlive,
   KeepAliveListener,
@@ -10,7 +10,7 @@ import type {
   Renewal,
   StartKeepAlive,
 } from "./keep-alive.ts";
-import type { SessionTerms } from "./session-options.ts";
+import type { ResolvedSessionOptions } from "./session-options.ts";
 import {
   Heartbeat,
   SharedLease,
@@ -22,15 +22,15 @@ import {
 } from "./shared-cells.ts";
 import script from "./worker-main.ts?script";
 
-/** What one lease needs of the worker that keeps it. */
+/** The interface between one lease and the worker that renews it. */
 export interface WorkerLink {
   readonly stallLimitMs: number;
   readonly renewWhile: () => boolean;
-  /** Takes over when the thread ends. */
+  /** Renews on the main thread if the worker exits. */
   readonly startHere: StartKeepAlive;
   /** The session's clock minus the shared one, ms. */
   readonly aheadMs: number;
-  /** Since the main thread's last sign of life. */
+  /** Time since the main thread's last heartbeat. */
   silentForMs(): number;
   post(request: WorkerRequest): void;
   onStopped(): void;
@@ -43,7 +43,7 @@ export class WorkerKeepAlive implements KeepAlive {
   readonly #link: WorkerLink;
   readonly #shared = new SharedLease();
   #renewalsSeen = 0;
-  /** As of the last renewal that was seen. */
+  /** From the last renewal that the main thread has read. */
   #proven: Pick<Renewal, "sentAtMs" | "ttlMs">;
   #substitute: KeepAlive | null = null;
   #isStopped = false;
@@ -62,8 +62,8 @@ export class WorkerKeepAlive implements KeepAlive {
     post({ kind: "keep", lease, cells: this.#shared.buffer, stallLimitMs });
   }
 
-  takeNews(): Renewal | "stalled" | null {
-    if (this.#substitute !== null) return this.#substitute.takeNews();
+  takeUpdate(): Renewal | "stalled" | null {
+    if (this.#substitute !== null) return this.#substitute.takeUpdate();
     if (this.#isStalled()) return "stalled";
     const { renewals } = this.#shared;
     if (renewals === this.#renewalsSeen) return null;
@@ -86,13 +86,13 @@ export class WorkerKeepAlive implements KeepAlive {
     this.#link.onStopped();
   }
 
-  /** The main thread is about to give a sign of life. */
+  /** Called just before the main thread sends a heartbeat. */
   onBeat(): void {
     this.#shared.withhold(!this.#link.renewWhile());
-    if (this.#isStalled()) this.#listener.onNews();
+    if (this.#isStalled()) this.#listener.onUpdate();
   }
 
-  /** A report that a renewal is late may have waited until the renewal was there after all. */
+  /** Ignores the report if a renewal was acknowledged while the report was queued. */
   onLate(afterRenewals: number): void {
     if (this.#shared.renewals === afterRenewals) this.#listener.onLate();
   }
@@ -110,13 +110,13 @@ export class WorkerKeepAlive implements KeepAlive {
   }
 
   onWorkerDown(): void {
-    this.#listener.onNews();
+    this.#listener.onUpdate();
     if (this.#isStopped) return;
     const { sentAtMs, ttlMs } = this.#proven;
     this.#substitute = this.#link.startHere({ ...this.#lease, sentAtMs, ttlMs }, this.#listener);
   }
 
-  /** Both judge by the same limit, but the worker by its own time: what it found holds. */
+  /** Both threads apply the same limit, each on its own clock. A stall that the worker detected is final. */
   #isStalled(): boolean {
     return this.#shared.isStalled || this.#link.silentForMs() > this.#link.stallLimitMs;
   }
@@ -124,14 +124,14 @@ export class WorkerKeepAlive implements KeepAlive {
 
 /// <reference path="./script.d.ts" />
 
-/** How often the main thread gives a sign of life. */
+/** The main thread's heartbeat interval. */
 const BEAT_EVERY_MS = 100;
 
 /**
  * The main thread's end of the worker that renews the leases of one client.
  *
- * The worker renews only while the main thread gives signs of life, so that a process that hangs does not hold its locks
- * for ever (failure mode 18), and a main thread that computes does not lose them at once (failure mode 19).
+ * The worker renews only while the main thread sends heartbeats. A hung process therefore does not hold its locks
+ * forever (failure mode 18), and a busy main thread does not lose them immediately (failure mode 19).
  */
 export class KeepAliveWorker {
   readonly #worker: Worker;
@@ -141,13 +141,13 @@ export class KeepAliveWorker {
   #lastBeatMs = 0;
   #nextBeat: Timer | null = null;
   #isDown = false;
-  readonly #tokens: TokenKeeper | undefined;
+  readonly #tokens: TokenRefresher | undefined;
 
   private constructor(
     worker: Worker,
     clock: Clock,
     heartbeat: Heartbeat,
-    tokens: TokenKeeper | undefined,
+    tokens: TokenRefresher | undefined,
   ) {
     this.#worker = worker;
     this.#clock = clock;
@@ -157,7 +157,7 @@ export class KeepAliveWorker {
     worker.on("exit", () => this.#onExit());
   }
 
-  /** @throws what keeps the thread from starting */
+  /** @throws the error that prevented the thread from starting */
   static start(
     clock: Clock,
     { endpoints, tls, tokens }: WorkerConnection,
@@ -165,7 +165,7 @@ export class KeepAliveWorker {
     const heartbeat = new Heartbeat();
     const token = tokens?.token ?? "";
     const workerData: WorkerStart = { endpoints, tls, token, heartbeat: heartbeat.buffer };
-    // The process's own flags may preload what has no business in this thread, or cannot be loaded there.
+    // The process's flags may preload modules that this thread does not need, or cannot load.
     const options = { eval: true, name: "conclave-keep-alive", workerData, execArgv: [] };
     return new Promise((resolve, reject) => {
       const worker = new Worker(script, options);
@@ -174,23 +174,23 @@ export class KeepAliveWorker {
         worker.postMessage({ kind: "token", token: tokens.token } satisfies WorkerRequest),
       );
       worker.once("exit", () => stopFollowing?.());
-      // Without a listener the error of the thread would end the process. After the start, "exit" tells enough.
+      // Without a listener, an error in the thread would crash the process. After startup, the "exit" event is sufficient.
       worker.on("error", reject);
       worker.once("exit", () => reject(new Error("the worker thread exited")));
       worker.once("message", () => resolve(new KeepAliveWorker(worker, clock, heartbeat, tokens)));
     });
   }
 
-  /** Whether the worker thread exited, so that another has to be started for what comes. */
+  /** Whether the worker thread has exited, so that new leases need a new worker. */
   get isDown(): boolean {
     return this.#isDown;
   }
 
-  /** `startHere` takes over if the thread ends. `cluster` has granted the lease. */
+  /** `startHere` takes over if the thread exits. `cluster` identifies the cluster that granted the lease. */
   keep(
     lease: LeaseToKeep,
     listener: KeepAliveListener,
-    { stallLimitMs, renewWhile }: SessionTerms,
+    { stallLimitMs, renewWhile }: ResolvedSessionOptions,
     startHere: StartKeepAlive,
     cluster: ClusterMark,
   ): KeepAlive {
@@ -224,7 +224,7 @@ export class KeepAliveWorker {
     if (!this.#isDown) this.#worker.postMessage(request);
   }
 
-  /** Looks first: after a silence that was too long, a sign of life comes too late. */
+  /** Checks for a stall first, so that a late heartbeat cannot hide one. */
   #beat(): void {
     this.#nextBeat?.cancel();
     for (const kept of this.#kept.values()) kept.onBeat();
@@ -240,7 +240,7 @@ export class KeepAliveWorker {
 
   #onReport(report: WorkerReport): void {
     if (report.kind === "late") this.#kept.get(report.leaseId)?.onLate(report.afterRenewals);
-    // What it fails with is told to the next call.
+    // The next call reports the failure.
     if (report.kind === "refused") this.#tokens?.replace(report.token).catch(() => {});
     if (report.kind === "failed") {
       const error = new ConclaveError(report.code, "not-applied", report.message);

@@ -1,79 +1,78 @@
 import { Lease, type LeaseKeepAliveRequestInit, type LeaseKeepAliveResponse } from "@conclave/wire";
 import type { ConclaveError } from "../errors.ts";
 import type { MessageHandler, MessageStream } from "../transport/message-stream.ts";
-import type { StreamTerms, Transport } from "../transport/transport.ts";
+import type { StreamOptions, Transport } from "../transport/transport.ts";
 
-/** A lease as its session knows it when its first time was granted. */
+/** A newly granted lease. */
 export interface LeaseToKeep {
   readonly leaseId: bigint;
   /** When the grant was sent, monotonic ms. */
   readonly sentAtMs: number;
-  /** As granted. */
+  /** The granted TTL. */
   readonly ttlMs: number;
-  /** A renewal has to be acknowledged this long before the lease's end. */
+  /** A renewal must be acknowledged this long before the lease expires. */
   readonly marginMs: number;
 }
 
-/** An acknowledged renewal: the server restarted the lease's time after `sentAtMs`. */
+/** An acknowledged renewal: the server reset the lease's TTL after `sentAtMs`. */
 export interface Renewal {
   /** Monotonic ms. */
   readonly sentAtMs: number;
   readonly ttlMs: number;
-  /** From when it was due until it was acknowledged, whichever attempt that was. ms. */
+  /** Time from when the renewal was due until any attempt was acknowledged, ms. */
   readonly tookMs: number;
 }
 
-/** What a session is told. */
+/** The notifications that a session receives. */
 export interface KeepAliveListener {
-  /** There is something to {@link KeepAlive.takeNews}. */
-  onNews(): void;
-  /** A renewal is late, or withheld. May come several times until the next is acknowledged. */
+  /** {@link KeepAlive.takeUpdate} has a result. */
+  onUpdate(): void;
+  /** A renewal is late or withheld. May be called several times before the next acknowledgement. */
   onLate(): void;
-  /** A renewal failed, and will be tried again: the server refused it, or its stream broke. */
+  /** A renewal was rejected or its stream broke. It will be retried. */
   onFailed(error: ConclaveError): void;
-  /** The server says that the lease is gone. Last. */
+  /** The server reports that the lease no longer exists. No notification follows. */
   onGone(): void;
-  /** A worker found that the cluster was restored, and renews no more. Last. */
+  /** The worker detected a restore and stopped renewing. No notification follows. */
   onRestored?(): void;
 }
 
-/** The effort to keep one lease alive. It never gives up by itself: its owner stops it at the deadline. */
+/** Renews one lease. It never gives up: its owner stops it at the deadline. */
 export interface KeepAlive {
   /**
-   * The last renewal that was acknowledged since the last look, also by another thread while this one was busy;
-   * `"stalled"` if this thread was silent for longer than it may be, so that the lease is renewed no more.
+   * Returns the latest renewal acknowledged since the previous call, possibly by a worker while this thread was busy.
+   * Returns `"stalled"` if this thread exceeded the stall limit, in which case the lease is no longer renewed.
    */
-  takeNews(): Renewal | "stalled" | null;
-  /** Renews at once, unless a renewal is under way. */
+  takeUpdate(): Renewal | "stalled" | null;
+  /** Renews immediately, unless a renewal is in flight. */
   renewNow(): void;
   stop(): void;
 }
 
 export type StartKeepAlive = (lease: LeaseToKeep, listener: KeepAliveListener) => KeepAlive;
 
-/** What a lane reports. */
-export interface LaneListener {
+export interface KeepAliveStreamListener {
   /** The renewal sent at `sentAtMs` was answered; `ttlSeconds` 0 means that the lease is gone. */
-  onAnswer(lane: KeepAliveLane, sentAtMs: number, ttlSeconds: number): void;
-  /** The stream broke; a renewal under way on it is lost. */
-  onBroken(lane: KeepAliveLane, error: ConclaveError): void;
+  onResponse(stream: KeepAliveStream, sentAtMs: number, ttlSeconds: number): void;
+  /** The stream broke, and any renewal in flight on it is lost. */
+  onBroken(stream: KeepAliveStream, error: ConclaveError): void;
 }
 
 /**
- * One keep-alive stream of one lease. An answer carries no mark of the request it belongs to. There is one for each, in order, so
- * it is counted from when the oldest one without an answer was sent: that never claims too much.
+ * One keep-alive stream of one lease. Responses do not identify their requests, but each request gets one response, in order. A
+ * response is therefore matched with the oldest outstanding request, which never overestimates the lease's validity.
  */
-export class KeepAliveLane {
+export class KeepAliveStream {
   readonly #leaseId: bigint;
   readonly #stream: MessageStream<LeaseKeepAliveRequestInit>;
-  /** Of the requests that were not answered, the oldest first. Monotonic ms. */
+  /** Send times of the outstanding requests, oldest first. Monotonic ms. */
   readonly #sentAtMs: number[] = [];
 
   constructor(
     transport: Transport,
     leaseId: bigint,
-    listener: LaneListener,
-    terms: Pick<StreamTerms, "avoidEndpoint" | "isUrgent">,
+    listener: KeepAliveStreamListener,
+    options: Pick<StreamOptions, "avoidEndpoint" | "isUrgent">,
   ) {
     this.#leaseId = leaseId;
     let isFirst = true;
@@ -82,11 +81,11 @@ export class KeepAliveLane {
         if (isFirst) void transport.restores.verify(answer.header);
         isFirst = false;
         const sentAtMs = answer.ID === leaseId ? this.#sentAtMs.shift() : undefined;
-        if (sentAtMs !== undefined) listener.onAnswer(this, sentAtMs, answer.TTL);
+        if (sentAtMs !== undefined) listener.onResponse(this, sentAtMs, answer.TTL);
       },
       onEnd: (error) => listener.onBroken(this, error),
     };
-    this.#stream = transport.stream(Lease.LeaseKeepAlive, handler, { ...terms, failover: {} });
+    this.#stream = transport.stream(Lease.LeaseKeepAlive, handler, { ...options, failover: {} });
   }
 
   get endpoint(): string | null {

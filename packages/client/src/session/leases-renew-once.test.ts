@@ -5,7 +5,7 @@ import { connect } from "../client.ts";
 import { LoopbackServer, streamHandler } from "../testing/loopback-server.ts";
 
 // etcd 3.5.13 and later: a leader that cannot confirm its leadership (`LeaseRenew` in etcdserver/v3_server.go).
-test("a lease is renewed once a member leads that answers", async () => {
+test("a single renewal is retried until a leader responds", async () => {
   await using server = new LoopbackServer();
   let asked = 0;
   server.rpc.stream(Lease.LeaseKeepAlive.path, (stream) =>

@@ -221,7 +221,7 @@ export async function grantLease(
     const request = { ID: leaseId, TTL: Math.ceil(ttlMs / 1_000) };
     const known = transport.restores.mark;
     const { header, TTL } = await transport.call(Lease.LeaseGrant, request, "idempotent");
-    // A restore that preceded this lease must not be noticed only at its first renewal, which would end it.
+    // Detect an earlier restore now. If the first renewal detected it, this lease would be ended too.
     await transport.restores.verify(header, known);
     return TTL * 1_000;
   } catch (error) {

@@ -5,24 +5,24 @@ import type { Runtime } from "../runtime.ts";
 import type { Transport } from "../transport/transport.ts";
 import {
   type KeepAlive,
-  KeepAliveLane,
   type KeepAliveListener,
-  type LaneListener,
+  KeepAliveStream,
+  type KeepAliveStreamListener,
   type LeaseToKeep,
   type Renewal,
 } from "./keep-alive.ts";
 
-/** A lease is renewed when this part of its time has passed since the last proven renewal. */
+/** A lease is renewed when this fraction of its TTL has passed since the last acknowledged renewal. */
 const RENEW_AFTER_TTL_PART = 1 / 3;
-/** A renewal that is not answered within this part of the margin is late, and sent again over another stream. */
+/** A renewal without a response after this fraction of the margin is late, and is resent on another stream. */
 const LATE_AFTER_MARGIN_PART = 1 / 2;
 /**
- * Until then it is asked again after each such part of it, over the same stream. `etcd grpc-proxy` renews in its own time, every third
- * of the lease's, and then answers all that was asked: the last answer proves most.
+ * Until a renewal is late, it is resent on the same stream at intervals of this fraction of that time. `etcd grpc-proxy` renews on its
+ * own schedule, every third of the TTL, and then answers all pending requests; the most recent one extends the deadline furthest.
  */
-const ASK_AGAIN_AFTER_LATE_PART = 1 / 4;
-/** Streams that may carry an unanswered renewal at once. When full, the oldest gives way. */
-const LANES_MAX = 3;
+const RESEND_AFTER_LATE_PART = 1 / 4;
+/** The maximum number of streams with an outstanding renewal. At the limit, the oldest is closed. */
+const STREAMS_MAX = 3;
 /**
  * Delays between attempts to open a stream: from this many ms up to this fraction of the margin. After an outage one attempt
  * reconnects and the next renews, so the longest delay decides how close to the deadline an outage may end.
@@ -36,11 +36,10 @@ const REOPEN_MAX_MARGIN_PART = 1 / 12;
 const URGENT_TTL_PART = 0.15;
 
 /**
- * Keeps one lease alive: renews it every third of its time over one stream. A renewal that is late is sent again over a
- * second stream, which the channel places on another member if there is one (failure mode 3: a renewal that hangs), and
- * the first answer wins.
+ * Keeps one lease alive by renewing it every third of its TTL on one stream. A late renewal is resent on a second stream,
+ * which the channel opens on another member if there is one (failure mode 3: a renewal that hangs). The first response wins.
  */
-export class Renewer implements KeepAlive, LaneListener {
+export class Renewer implements KeepAlive, KeepAliveStreamListener {
   readonly #transport: Transport;
   readonly #runtime: Runtime;
   readonly #leaseId: bigint;
@@ -49,20 +48,20 @@ export class Renewer implements KeepAlive, LaneListener {
   readonly #mayRenew: () => boolean;
   readonly #listener: KeepAliveListener;
   readonly #backoff: Backoff;
-  readonly #lanes: KeepAliveLane[] = [];
+  readonly #streams: KeepAliveStream[] = [];
   #nextRound: Timer | null = null;
   #late: Timer | null = null;
-  #again: Timer | null = null;
+  #resend: Timer | null = null;
   #reopening: Timer | null = null;
-  /** Where a renewal was last late or lost. */
-  #troubledEndpoint: string | null = null;
+  /** The endpoint on which a renewal was last late or lost. */
+  #failedEndpoint: string | null = null;
   #roundBeganMs = 0;
   /** See {@link URGENT_TTL_PART}. Monotonic ms. */
   #urgentFromMs = 0;
-  #news: Renewal | null = null;
+  #update: Renewal | null = null;
   #stopped = false;
 
-  /** `mayRenew` is asked before each renewal; while it says no, the renewal counts as late and is tried again. */
+  /** `mayRenew` is called before each renewal. While it returns false, the renewal counts as late and is retried. */
   constructor(
     transport: Transport,
     runtime: Runtime,
@@ -80,17 +79,16 @@ export class Renewer implements KeepAlive, LaneListener {
     const reopenMaxMs = Math.max(REOPEN_MIN_MS, lease.marginMs * REOPEN_MAX_MARGIN_PART);
     this.#backoff = new Backoff(runtime.prng, REOPEN_MIN_MS, reopenMaxMs);
     this.#scheduleAfter(lease.sentAtMs, lease.ttlMs);
-    // An open stream outlives its token: a password that changes before the first renewal ends no lock.
-    if (transport.isSignedIn) this.#openLane();
+    // An open stream outlives its token, so a password change before the first renewal does not cost the session its locks.
+    if (transport.isSignedIn) this.#openStream();
   }
 
-  takeNews(): Renewal | null {
-    const news = this.#news;
-    this.#news = null;
-    return news;
+  takeUpdate(): Renewal | null {
+    const update = this.#update;
+    this.#update = null;
+    return update;
   }
 
-  /** Renews at once, unless a renewal is under way. */
   renewNow(): void {
     if (this.#nextRound === null) return;
     this.#nextRound.cancel();
@@ -100,11 +98,11 @@ export class Renewer implements KeepAlive, LaneListener {
   stop(): void {
     this.#stopped = true;
     this.#cancelTimers();
-    for (const lane of this.#lanes.splice(0)) lane.close();
+    for (const stream of this.#streams.splice(0)) stream.close();
   }
 
   /** @internal */
-  onAnswer(answering: KeepAliveLane, sentAtMs: number, ttlSeconds: number): void {
+  onResponse(answering: KeepAliveStream, sentAtMs: number, ttlSeconds: number): void {
     if (this.#stopped) return;
     if (ttlSeconds <= 0) {
       this.stop();
@@ -115,26 +113,26 @@ export class Renewer implements KeepAlive, LaneListener {
     this.#endRound(answering);
     this.#scheduleAfter(sentAtMs, ttlMs);
     const tookMs = this.#runtime.clock.nowMs() - this.#roundBeganMs;
-    this.#news = { sentAtMs, ttlMs, tookMs };
-    this.#listener.onNews();
+    this.#update = { sentAtMs, ttlMs, tookMs };
+    this.#listener.onUpdate();
   }
 
   /** @internal */
-  onBroken(broken: KeepAliveLane, error: ConclaveError): void {
-    const at = this.#lanes.indexOf(broken);
+  onBroken(broken: KeepAliveStream, error: ConclaveError): void {
+    const at = this.#streams.indexOf(broken);
     if (at === -1) return;
     if (!broken.isIdle) this.#listener.onFailed(error);
-    this.#lanes.splice(at, 1);
-    this.#troubledEndpoint = broken.endpoint;
+    this.#streams.splice(at, 1);
+    this.#failedEndpoint = broken.endpoint;
     const roundIsOpen = this.#late !== null;
-    if (this.#stopped || !roundIsOpen || this.#lanes.some((lane) => !lane.isIdle)) return;
+    if (this.#stopped || !roundIsOpen || this.#streams.some((stream) => !stream.isIdle)) return;
     this.#reopening ??= this.#runtime.clock.setTimer(this.#backoff.nextDelayMs(), () => {
       this.#reopening = null;
       this.#send();
     });
   }
 
-  /** Plans the next renewal for a lease that is proven alive at `provenAtMs`. */
+  /** Schedules the next renewal of a lease that is known to have been alive at `provenAtMs`. */
   #scheduleAfter(provenAtMs: number, ttlMs: number): void {
     const { clock } = this.#runtime;
     const dueMs = provenAtMs + ttlMs * RENEW_AFTER_TTL_PART;
@@ -146,67 +144,67 @@ export class Renewer implements KeepAlive, LaneListener {
     this.#nextRound = null;
     this.#roundBeganMs = this.#runtime.clock.nowMs();
     this.#send();
-    this.#askAgainUntilAnswered();
+    this.#resendUntilAnswered();
     this.#watchForLateness();
   }
 
-  #endRound(answering: KeepAliveLane): void {
+  #endRound(answering: KeepAliveStream): void {
     this.#cancelTimers();
     this.#backoff.reset();
-    this.#troubledEndpoint = null;
-    for (const lane of this.#lanes.splice(0)) {
-      if (lane === answering) this.#lanes.push(lane);
-      else lane.close();
+    this.#failedEndpoint = null;
+    for (const stream of this.#streams.splice(0)) {
+      if (stream === answering) this.#streams.push(stream);
+      else stream.close();
     }
   }
 
-  #askAgainUntilAnswered(): void {
-    this.#again?.cancel();
-    const afterMs = this.#lateAfterMs * ASK_AGAIN_AFTER_LATE_PART;
-    this.#again = this.#runtime.clock.setTimer(afterMs, () => {
-      this.#askAgainUntilAnswered();
+  #resendUntilAnswered(): void {
+    this.#resend?.cancel();
+    const afterMs = this.#lateAfterMs * RESEND_AFTER_LATE_PART;
+    this.#resend = this.#runtime.clock.setTimer(afterMs, () => {
+      this.#resendUntilAnswered();
       if (!this.#mayRenew()) return;
-      for (const lane of this.#lanes) lane.renew(this.#runtime.clock.nowMs());
+      for (const stream of this.#streams) stream.renew(this.#runtime.clock.nowMs());
     });
   }
 
   #watchForLateness(): void {
     this.#late = this.#runtime.clock.setTimer(this.#lateAfterMs, () => {
       this.#watchForLateness();
-      this.#troubledEndpoint = this.#lanes.at(-1)?.endpoint ?? null;
+      this.#failedEndpoint = this.#streams.at(-1)?.endpoint ?? null;
       this.#send();
-      this.#askAgainUntilAnswered();
+      this.#resendUntilAnswered();
       this.#listener.onLate();
     });
   }
 
   #send(): void {
     if (this.#stopped || !this.#mayRenew()) return;
-    let lane = this.#lanes.find((each) => each.isIdle);
-    if (lane === undefined) {
-      if (this.#lanes.length === LANES_MAX) this.#lanes.shift()?.close();
-      lane = this.#openLane();
+    let stream = this.#streams.find((each) => each.isIdle);
+    if (stream === undefined) {
+      if (this.#streams.length === STREAMS_MAX) this.#streams.shift()?.close();
+      stream = this.#openStream();
     }
-    lane.renew(this.#runtime.clock.nowMs());
+    stream.renew(this.#runtime.clock.nowMs());
   }
 
-  #openLane(): KeepAliveLane {
-    const lane = new KeepAliveLane(this.#transport, this.#leaseId, this, {
-      avoidEndpoint: this.#troubledEndpoint,
+  #openStream(): KeepAliveStream {
+    const stream = new KeepAliveStream(this.#transport, this.#leaseId, this, {
+      avoidEndpoint: this.#failedEndpoint,
       isUrgent: this.#runtime.clock.nowMs() >= this.#urgentFromMs,
     });
-    this.#lanes.push(lane);
-    return lane;
+    this.#streams.push(stream);
+    return stream;
   }
 
   #cancelTimers(): void {
     this.#nextRound?.cancel();
     this.#late?.cancel();
-    this.#again?.cancel();
+    this.#resend?.cancel();
     this.#reopening?.cancel();
     this.#nextRound = null;
     this.#late = null;
-    this.#again = null;
+    this.#resend = null;
     this.#reopening = null;
   }
 }

@@ -1,4 +1,4 @@
-/** A module bundled with all that it imports into the text of one script, by the `script` plugin of the build. */
+/** The source of a module bundled with all its imports, produced by the build's `script` plugin. */
 declare module "*?script" {
   const source: string;
   export default source;

@@ -65,22 +65,22 @@ const RULES: Rules<SessionOptions> = {
 };
 
 /** The validated session options, with durations in milliseconds. */
-export interface SessionTerms {
+export interface ResolvedSessionOptions {
   readonly ttlMs: number;
   readonly marginMs: number;
   readonly keepalive: "main" | "worker";
   /** Unused with `keepalive: "main"`. */
   readonly stallLimitMs: number;
   readonly renewWhile: () => boolean;
-  /** Undefined: for registrations only. */
+  /** If undefined, it applies to service registrations only. */
   readonly fastFailover?: boolean | undefined;
 }
 
 const TTL_DEFAULT_MS = 10_000;
 const MARGIN_DEFAULT_PART = 0.3;
-/** Margins beyond this part of the TTL leave no room between the renewal, at a third, and the deadline. */
+/** A larger margin would put the deadline before the renewal, which is sent after a third of the TTL. */
 const MARGIN_MAX_PART = 2 / 3;
-/** Timers are no more exact than that, ms. A smaller number was meant as seconds. */
+/** About the resolution of timers, ms. A smaller number was probably meant as seconds. */
 const MARGIN_NUMBER_MIN = 10;
 /** The main thread sends at most ten heartbeats per second, so a shorter limit would be unreliable. */
 const STALL_LIMIT_MIN_MS = 500;
@@ -89,7 +89,10 @@ const STALL_LIMIT_MIN_MS = 500;
  * Validates the options. Missing ones are taken from `defaults`, except those derived from an explicit `ttl`.
  * @throws RangeError, TypeError
  */
-export function sessionTerms(options: SessionOptions, defaults?: SessionTerms): SessionTerms {
+export function resolveSessionOptions(
+  options: SessionOptions,
+  defaults?: ResolvedSessionOptions,
+): ResolvedSessionOptions {
   checkOptions(options, RULES, defaults === undefined ? "session" : undefined);
   const ttlMs =
     options.ttl === undefined
@@ -115,7 +118,11 @@ export function sessionTerms(options: SessionOptions, defaults?: SessionTerms): 
   };
 }
 
-function marginOf(options: SessionOptions, ttlMs: number, inherited?: SessionTerms): number {
+function marginOf(
+  options: SessionOptions,
+  ttlMs: number,
+  inherited?: ResolvedSessionOptions,
+): number {
   const defaultMs = inherited?.marginMs ?? ttlMs * MARGIN_DEFAULT_PART;
   const marginMs = options.margin === undefined ? defaultMs : durationMs(options.margin, "margin");
   const isMistaken = typeof options.margin === "number" && marginMs < MARGIN_NUMBER_MIN;
@@ -133,7 +140,7 @@ function stallLimitOf(
   options: SessionOptions,
   ttlMs: number,
   keepalive: "main" | "worker",
-  inherited?: SessionTerms,
+  inherited?: ResolvedSessionOptions,
 ): number {
   if (options.stallLimit === undefined) return inherited?.stallLimitMs ?? ttlMs;
   if (keepalive === "main") throw new TypeError('stallLimit requires keepalive: "worker"');

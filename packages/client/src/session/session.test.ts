@@ -8,16 +8,20 @@ import { Transport } from "../transport/transport.ts";
 import { Bindings } from "./bindings.ts";
 import { Renewer } from "./renewer.ts";
 import { Session, type SessionParts } from "./session.ts";
-import { type SessionOptions, type SessionTerms, sessionTerms } from "./session-options.ts";
+import {
+  type ResolvedSessionOptions,
+  resolveSessionOptions,
+  type SessionOptions,
+} from "./session-options.ts";
 
-/** TTL 9 s, margin 3 s: renewed every 3 s, late after 1.5 s, lost 6 s after the last proof. */
+/** TTL 9 s, margin 3 s: renewed every 3 s, late after 1.5 s, lost 6 s after the last acknowledged renewal. */
 function newSession(options: SessionOptions = {}) {
   const clock = new StoppableClock();
   const caller = new ScriptedCaller();
   const runtime = { clock, prng: seededPrng(1) };
   const retry = { retriesMax: 0, delayMinMs: 1, delayMaxMs: 1 };
   const transport = new Transport(caller, runtime, { timeoutMs: 5_000, retry });
-  const terms = sessionTerms({ ttl: "9s", margin: "3s", ...options });
+  const terms = resolveSessionOptions({ ttl: "9s", margin: "3s", ...options });
   return { clock, caller, transport, session: new Session(partsOf(transport, runtime), terms) };
 }
 
@@ -32,7 +36,7 @@ function partsOf(transport: Transport, runtime: Runtime): SessionParts {
       (lease, listener) =>
         new Renewer(transport, runtime, lease, listener, renewWhile),
     revokeLater: () => {},
-    makeFork: (forked: SessionTerms) => new Session(parts, forked),
+    makeFork: (forked: ResolvedSessionOptions) => new Session(parts, forked),
   };
   return parts;
 }
@@ -52,14 +56,14 @@ async function openSession(
 
 const lossOf = (session: Session): unknown => (session.signal.reason as SessionLostError).reason;
 
-test("a session is idle and has no lease until something needs it", () => {
+test("a session is idle and has no lease until its first use", () => {
   const { caller, session } = newSession();
   expect(session.state).toBe("idle");
   expect(session.remaining()).toBe(0);
   expect(caller.unaryCalls).toEqual([]);
 });
 
-test("those who open a session at the same time share one grant", async () => {
+test("concurrent calls to open() share one grant", async () => {
   const { caller, session } = newSession();
   const both = Promise.all([session.open(), session.open()]);
   const grant = caller.takeUnary();
@@ -70,7 +74,7 @@ test("those who open a session at the same time share one grant", async () => {
 });
 
 // Failure mode 2.
-test("the time of a grant counts from when it was sent, not from when it was answered", async () => {
+test("the TTL of a grant counts from the request, not from the response", async () => {
   const { clock, caller, session } = newSession();
   const opened = session.open();
   clock.advance(2_000);
@@ -80,7 +84,7 @@ test("the time of a grant counts from when it was sent, not from when it was ans
   expect(session.remaining()).toBe(4_000);
 });
 
-test("the lease is renewed after a third of its time, and the proof counts from the renewal's send time", async () => {
+test("the lease is renewed after a third of its TTL, and validity counts from the renewal's send time", async () => {
   const { clock, caller, session, leaseId } = await openSession();
   clock.advance(3_000);
   expect(caller.lastStream.options.metadata).toEqual({ hasleader: "true" });
@@ -90,8 +94,8 @@ test("the lease is renewed after a third of its time, and the proof counts from 
   expect(session.remaining()).toBe(3_000 + 6_000 - 4_000);
 });
 
-// Failure mode 15: a cluster that elects a leader is slow, not gone.
-test("a late renewal puts the session in doubt, and its answer takes it out again", async () => {
+// Failure mode 15: a cluster that is electing a leader is slow, not down.
+test("a late renewal puts the session in doubt until it is acknowledged", async () => {
   const { clock, caller, session, leaseId } = await openSession();
   clock.advance(4_499);
   expect(session.state).toBe("held");
@@ -102,7 +106,7 @@ test("a late renewal puts the session in doubt, and its answer takes it out agai
   expect(session.state).toBe("held");
 });
 
-test("a session whose renewals were refused says so when it is lost, and so does its lock", async () => {
+test("a session lost after rejected renewals reports that cause, and so does its lock", async () => {
   const { clock, caller, session } = await openSession();
   clock.advance(3_000);
   caller.lastStream.end(Status.PERMISSION_DENIED, "etcdserver: permission denied");
@@ -122,7 +126,7 @@ test("a session whose renewals were refused says so when it is lost, and so does
   expect(message).not.toContain("session.ttl");
 });
 
-test("a refusal that a later renewal got over is no reason of a loss", async () => {
+test("a rejection followed by a successful renewal is not reported as the cause of a loss", async () => {
   const { clock, caller, session, leaseId } = await openSession();
   clock.advance(3_000);
   caller.lastStream.end(Status.PERMISSION_DENIED, "etcdserver: permission denied");
@@ -132,8 +136,8 @@ test("a refusal that a later renewal got over is no reason of a loss", async () 
   expect(session.signal.reason).toMatchObject({ message: "the session was lost: expired" });
 });
 
-// Failure mode 3: the renewal hangs, and nobody is told.
-test("a late renewal is sent again over a second stream, and the first answer wins", async () => {
+// Failure mode 3: the renewal hangs without an error.
+test("a late renewal is resent on a second stream, and the first response wins", async () => {
   const { clock, caller, session, leaseId } = await openSession();
   clock.advance(4_500);
   const [first, second] = caller.streams;
@@ -149,7 +153,7 @@ test.each([
   { ttl: 9, margin: 3 },
   { ttl: 5, margin: 2 },
 ])(
-  "a proxy that renews $ttl s in its own time, and then answers all, keeps the session",
+  "the session survives behind a proxy that renews a TTL of $ttl s on its own schedule and batches the responses",
   async (row) => {
     const { clock, caller, session } = newSession({ ttl: `${row.ttl}s`, margin: `${row.margin}s` });
     const opened = session.open();
@@ -157,7 +161,7 @@ test.each([
     const { ID } = grant.request(Lease.LeaseGrant);
     grant.reply(Lease.LeaseGrant, { ID, TTL: row.ttl });
     await opened;
-    const renewsEveryMs = (row.ttl * 1_000) / 3 + 490; // It looks twice a second.
+    const renewsEveryMs = (row.ttl * 1_000) / 3 + 490; // It polls twice a second.
     for (let passedMs = 0, renewedMs = 0; passedMs < 300_000; passedMs += 10) {
       clock.advance(10);
       expect(session.signal.aborted).toBe(false);
@@ -173,7 +177,7 @@ test.each([
   },
 );
 
-test("with no answer at all the session is lost at its deadline, before the server can let the lease expire", async () => {
+test("without responses the session is lost at its deadline, before the lease can expire on the server", async () => {
   const { clock, session } = await openSession();
   clock.advance(5_999);
   expect(session.signal.aborted).toBe(false);
@@ -183,7 +187,7 @@ test("with no answer at all the session is lost at its deadline, before the serv
   expect(lossOf(session)).toBe("expired");
 });
 
-test("lost is final: an answer that comes after the deadline changes nothing", async () => {
+test("a loss is final: a response after the deadline changes nothing", async () => {
   const { clock, caller, session, leaseId } = await openSession();
   clock.advance(6_000);
   caller.streams[0]!.push(Lease.LeaseKeepAlive, { ID: leaseId, TTL: 9 });
@@ -192,16 +196,16 @@ test("lost is final: an answer that comes after the deadline changes nothing", a
   await expect(session.open()).rejects.toMatchObject({ code: "SESSION_LOST" });
 });
 
-// Failure mode 1: code that goes on after a pause must not find a flag that nobody had the time to change.
-test("after a pause the session is lost by the clock, before any timer has run", async () => {
+// Failure mode 1: code that resumes after a pause must not read a stale flag.
+test("after a pause the session is lost according to the clock, before any timer has run", async () => {
   const { clock, session } = await openSession();
   clock.stopFor(20_000);
   expect(() => session.assert()).toThrow(SessionLostError);
   expect(lossOf(session)).toBe("stalled");
 });
 
-// Failure mode 1: a loop that computes never lets the timer run.
-test("a signal that is asked after a pause has aborted, also one that was kept from before", async () => {
+// Failure mode 1: a busy loop never lets the timer run.
+test("a signal is aborted when read after a pause, even if it was obtained before the pause", async () => {
   const parts = await openSession();
   const { signal } = parts.session;
   const fired: unknown[] = [];
@@ -213,7 +217,7 @@ test("a signal that is asked after a pause has aborted, also one that was kept f
   expect(() => signal.throwIfAborted()).toThrow(SessionLostError);
 });
 
-test("what a signal throws when asked is the loss, before anything else has looked", async () => {
+test("throwIfAborted() throws the loss, even if nothing else has detected it", async () => {
   const { clock, session } = await openSession();
   const { signal } = session;
   signal.throwIfAborted();
@@ -221,14 +225,14 @@ test("what a signal throws when asked is the loss, before anything else has look
   expect(() => signal.throwIfAborted()).toThrow(SessionLostError);
 });
 
-test("an answer with TTL 0 before the lease could expire means that it was revoked", async () => {
+test("a response with TTL 0 before the lease could have expired means that it was revoked", async () => {
   const { clock, caller, session, leaseId } = await openSession();
   clock.advance(3_000);
   caller.lastStream.push(Lease.LeaseKeepAlive, { ID: leaseId, TTL: 0 });
   expect(lossOf(session)).toBe("revoked");
 });
 
-test("a broken stream is opened again in the same round", async () => {
+test("a broken stream is reopened in the same round", async () => {
   const { clock, caller, session, leaseId } = await openSession();
   clock.advance(3_000);
   caller.lastStream.end(Status.UNAVAILABLE, "gone");
@@ -239,7 +243,7 @@ test("a broken stream is opened again in the same round", async () => {
   expect(session.remaining()).toBeGreaterThan(5_900);
 });
 
-test("the next renewal goes over the stream that answered the last", async () => {
+test("the next renewal uses the stream that answered the previous one", async () => {
   const { clock, caller, leaseId } = await openSession();
   clock.advance(3_000);
   caller.lastStream.push(Lease.LeaseKeepAlive, { ID: leaseId, TTL: 9 });
@@ -248,8 +252,8 @@ test("the next renewal goes over the stream that answered the last", async () =>
   expect(caller.lastStream.takeSent(Lease.LeaseKeepAlive)).toHaveLength(2);
 });
 
-// Failure mode 7: the id is ours, so "already exists" after silence means that the first grant arrived.
-test("a grant that exists already is the one we asked for, and its time counts from the first request", async () => {
+// Failure mode 7: the client chose the ID, so "already exists" after a lost response means that the first grant arrived.
+test("a retried grant that already exists is accepted, and its TTL counts from the first request", async () => {
   const { clock, caller, session } = newSession();
   const opened = session.open();
   clock.advance(1_000);
@@ -260,7 +264,7 @@ test("a grant that exists already is the one we asked for, and its time counts f
   expect(session.remaining()).toBe(5_000);
 });
 
-test("if no lease can be granted the session stays idle, and the next use asks again", async () => {
+test("if the grant fails the session stays idle, and the next use retries", async () => {
   const { caller, session } = newSession();
   const failed = session.open();
   caller.takeUnary().fail(Status.UNAVAILABLE, "down", false);
@@ -352,8 +356,8 @@ test("a session that is closed while its lease is being granted revokes it", asy
   await expect(opened).rejects.toBeInstanceOf(SessionLostError);
 });
 
-// Failure mode 18: work that hangs must not be renewed for ever.
-test("while renewWhile says no the lease is not renewed, in doubt, and lost at its deadline", async () => {
+// Failure mode 18: the lease of hung work must not be renewed forever.
+test("while renewWhile returns false the session is not renewed, enters doubt, and is lost at its deadline", async () => {
   const { clock, caller, session } = await openSession({ renewWhile: () => false });
   clock.advance(4_500);
   expect(session.state).toBe("doubt");
@@ -362,7 +366,7 @@ test("while renewWhile says no the lease is not renewed, in doubt, and lost at i
   expect(lossOf(session)).toBe("expired");
 });
 
-test("when renewWhile says yes again in time, the session is held again", async () => {
+test("when renewWhile returns true again in time, the session is held again", async () => {
   let isHealthy = false;
   const { clock, caller, session, leaseId } = await openSession({
     margin: "2s",
@@ -376,28 +380,30 @@ test("when renewWhile says yes again in time, the session is held again", async 
   expect(session.state).toBe("held");
 });
 
-test("a stall limit without a worker to keep it is refused", () => {
-  expect(() => sessionTerms({ stallLimit: "5s" })).toThrow(TypeError);
-  expect(() => sessionTerms({ keepalive: "worker", stallLimit: 100 })).toThrow(RangeError);
-  expect(sessionTerms({ keepalive: "worker", ttl: "7s" }).stallLimitMs).toBe(7_000);
+test("stallLimit is rejected without a keep-alive worker", () => {
+  expect(() => resolveSessionOptions({ stallLimit: "5s" })).toThrow(TypeError);
+  expect(() => resolveSessionOptions({ keepalive: "worker", stallLimit: 100 })).toThrow(RangeError);
+  expect(resolveSessionOptions({ keepalive: "worker", ttl: "7s" }).stallLimitMs).toBe(7_000);
 });
 
-test("what is no thread to renew on, and what cannot be asked, are refused at once", () => {
-  expect(() => sessionTerms({ keepalive: "other" as "main" })).toThrow(TypeError);
-  expect(() => sessionTerms({ renewWhile: true as unknown as () => boolean })).toThrow(TypeError);
+test("invalid keepalive and renewWhile options are rejected immediately", () => {
+  expect(() => resolveSessionOptions({ keepalive: "other" as "main" })).toThrow(TypeError);
+  expect(() => resolveSessionOptions({ renewWhile: true as unknown as () => boolean })).toThrow(
+    TypeError,
+  );
 });
 
-test("a fork keeps the terms that it does not change", () => {
+test("a fork inherits the options that it does not override", () => {
   const renewWhile = () => true;
-  const terms = sessionTerms({ ttl: "9s", margin: "1s", keepalive: "worker", renewWhile });
-  expect(sessionTerms({}, terms)).toEqual(terms);
+  const terms = resolveSessionOptions({ ttl: "9s", margin: "1s", keepalive: "worker", renewWhile });
+  expect(resolveSessionOptions({}, terms)).toEqual(terms);
   const longer = { ttlMs: 20_000, marginMs: 6_000, stallLimitMs: 20_000 };
-  expect(sessionTerms({ ttl: "20s" }, terms)).toEqual({ ...terms, ...longer });
+  expect(resolveSessionOptions({ ttl: "20s" }, terms)).toEqual({ ...terms, ...longer });
 });
 
 test.each([{ ttl: "9s", margin: "6s" } as const, { ttl: "9s", margin: 0 } as const, { ttl: 500 }])(
-  "terms that leave no room for a renewal are refused: %o",
+  "options that leave no time for a renewal are rejected: %o",
   (options) => {
-    expect(() => sessionTerms(options)).toThrow(RangeError);
+    expect(() => resolveSessionOptions(options)).toThrow(RangeError);
   },
 );

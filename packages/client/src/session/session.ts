@@ -11,7 +11,11 @@ import { type Binding, type Bindings, type FailoverStatus, failoverStatus } from
 import type { KeepAlive, StartKeepAlive } from "./keep-alive.ts";
 import { grantLease, revokeLease } from "./leases.ts";
 import { RenewalTimes, type SessionTiming } from "./renewal-times.ts";
-import { type SessionOptions, type SessionTerms, sessionTerms } from "./session-options.ts";
+import {
+  type ResolvedSessionOptions,
+  resolveSessionOptions,
+  type SessionOptions,
+} from "./session-options.ts";
 import { Validity } from "./validity.ts";
 
 /**
@@ -48,8 +52,8 @@ export interface SessionParts {
   readonly runtime: Runtime;
   readonly bindings: Pick<Bindings, "bind">;
   /** Resolves, once the renewal mechanism is ready, to a function that starts renewing a lease. */
-  prepareKeepAlive(terms: SessionTerms): Promise<StartKeepAlive>;
-  makeFork(terms: SessionTerms): Session;
+  prepareKeepAlive(options: ResolvedSessionOptions): Promise<StartKeepAlive>;
+  makeFork(options: ResolvedSessionOptions): Session;
   /** Revokes a lease after `delayMs`, or when the client is closed. */
   revokeLater(leaseId: bigint, delayMs: number): void;
 }
@@ -73,7 +77,7 @@ export interface SessionParts {
  */
 export class Session implements AsyncDisposable {
   readonly #parts: SessionParts;
-  readonly #terms: SessionTerms;
+  readonly #options: ResolvedSessionOptions;
   readonly #lost = new OwnershipSignal(() => this.#loseIfOverdue());
   readonly #renewalTimes: RenewalTimes;
   readonly #gate: OutageGate;
@@ -81,17 +85,17 @@ export class Session implements AsyncDisposable {
   #binding: Binding | null = null;
 
   /** @internal */
-  constructor(parts: SessionParts, terms: SessionTerms) {
+  constructor(parts: SessionParts, options: ResolvedSessionOptions) {
     this.#parts = parts;
-    this.#terms = terms;
-    this.#renewalTimes = new RenewalTimes(terms.marginMs);
+    this.#options = options;
+    this.#renewalTimes = new RenewalTimes(options.marginMs);
     this.#gate = new OutageGate(parts.transport, parts.runtime);
     keepListening(this.#lost.internalSignal);
   }
 
   /** The requested TTL in milliseconds. @internal */
   get ttlMs(): number {
-    return this.#terms.ttlMs;
+    return this.#options.ttlMs;
   }
 
   /** The current state, computed from the clock on each access. */
@@ -104,18 +108,18 @@ export class Session implements AsyncDisposable {
 
   /** Whether the session ends as soon as this process exits, and why. See {@link SessionOptions.fastFailover}. */
   get failover(): FailoverStatus {
-    if (!this.#terms.fastFailover) return failoverStatus("disabled");
+    if (!this.#options.fastFailover) return failoverStatus("disabled");
     return failoverStatus((this.state !== "lost" && this.#binding?.reason) || "no-lease");
   }
 
   /** Whether registrations are released when the process exits. @internal */
   get releasesRegistrations(): boolean {
-    return this.#terms.fastFailover !== false;
+    return this.#options.fastFailover !== false;
   }
 
-  /** Has a key on this session's lease deleted when the process exits, unless `signal` has aborted. Never rejects. @internal */
+  /** Deletes a key attached to this session's lease when the process exits, unless `signal` has aborted. Never rejects. @internal */
   async bindKey(key: Uint8Array, lease: bigint, signal: AbortSignal): Promise<void> {
-    if (this.#terms.fastFailover !== undefined) return;
+    if (this.#options.fastFailover !== undefined) return;
     await this.#parts.bindings.bind({ lease, key }, this.signal, signal).settled();
   }
 
@@ -206,7 +210,7 @@ export class Session implements AsyncDisposable {
    * session.
    */
   fork(options: SessionOptions = {}): Session {
-    return this.#parts.makeFork(sessionTerms(options, this.#terms));
+    return this.#parts.makeFork(resolveSessionOptions(options, this.#options));
   }
 
   /**
@@ -247,8 +251,8 @@ export class Session implements AsyncDisposable {
       granted = await this.#gate.pass(this.#lost.internalSignal, () => {
         sentAtMs = clock.nowMs();
         return Promise.all([
-          grantLease(transport, leaseId, this.#terms.ttlMs),
-          this.#parts.prepareKeepAlive(this.#terms),
+          grantLease(transport, leaseId, this.#options.ttlMs),
+          this.#parts.prepareKeepAlive(this.#options),
         ]);
       });
     } catch (error) {
@@ -260,7 +264,7 @@ export class Session implements AsyncDisposable {
       throw this.#phase.error;
     }
     this.#goLive(leaseId, sentAtMs, ...granted);
-    if (this.#terms.fastFailover) {
+    if (this.#options.fastFailover) {
       this.#binding = this.#parts.bindings.bind({ lease: leaseId }, this.signal);
       await this.#binding.settled();
     }
@@ -269,14 +273,14 @@ export class Session implements AsyncDisposable {
   }
 
   #goLive(leaseId: bigint, sentAtMs: number, ttlMs: number, start: StartKeepAlive): void {
-    const { marginMs } = this.#terms;
+    const { marginMs } = this.#options;
     const validity = new Validity(sentAtMs, ttlMs, marginMs);
     const timerDueMs = validity.deadlineMs;
     const timer = this.#timerFor(timerDueMs);
     const keepAlive = start(
       { leaseId, sentAtMs, ttlMs, marginMs },
       {
-        onNews: () => this.#loseIfOverdue(),
+        onUpdate: () => this.#loseIfOverdue(),
         onLate: () => this.#onLate(),
         onFailed: (error) => this.#onFailed(error),
         onGone: () => this.#onGone(),
@@ -284,7 +288,7 @@ export class Session implements AsyncDisposable {
       },
     );
     const guard = this.#parts.runtime.beforeContinuations;
-    const stopGuarding = guard?.(() => this.#lookForLoss()) ?? (() => {});
+    const stopGuarding = guard?.(() => this.#checkForLoss()) ?? (() => {});
     this.#phase = {
       kind: "live",
       leaseId,
@@ -324,7 +328,7 @@ export class Session implements AsyncDisposable {
   onRestored(): void {
     const phase = this.#phase;
     if (phase.kind !== "live") return;
-    this.#parts.revokeLater(phase.leaseId, this.#terms.marginMs);
+    this.#parts.revokeLater(phase.leaseId, this.#options.marginMs);
     const message = "the cluster was restored, recovered or replaced";
     this.#lose("revoked", new ConclaveError("REVISION_REGRESSED", "not-applied", message));
   }
@@ -356,29 +360,29 @@ export class Session implements AsyncDisposable {
   #loseIfOverdue(): void {
     const phase = this.#phase;
     if (phase.kind !== "live") return;
-    const news = phase.keepAlive.takeNews();
-    if (news === "stalled") {
+    const update = phase.keepAlive.takeUpdate();
+    if (update === "stalled") {
       this.#lose("stalled");
       return;
     }
-    if (news !== null) {
-      phase.validity.onRenewed(news.sentAtMs, news.ttlMs);
-      this.#renewalTimes.add(news.tookMs);
+    if (update !== null) {
+      phase.validity.onRenewed(update.sentAtMs, update.ttlMs);
+      this.#renewalTimes.add(update.tookMs);
       phase.doubted = false;
       phase.failure = null;
     }
     const nowMs = this.#parts.runtime.clock.nowMs();
     if (phase.validity.isProvenAt(nowMs)) return;
     const timerLatenessMs = nowMs - phase.timerDueMs;
-    this.#lose(timerLatenessMs > this.#terms.marginMs ? "stalled" : "expired");
+    this.#lose(timerLatenessMs > this.#options.marginMs ? "stalled" : "expired");
   }
 
   /** Returns the time of the next check: the deadline, or earlier to notice that a worker considers this thread stalled. */
-  #lookForLoss(): number {
+  #checkForLoss(): number {
     this.#loseIfOverdue();
     if (this.#phase.kind !== "live") return Number.POSITIVE_INFINITY;
-    const stallLookMs = this.#parts.runtime.clock.nowMs() + this.#terms.stallLimitMs / 5;
-    return Math.min(this.#phase.validity.deadlineMs, stallLookMs);
+    const stallCheckMs = this.#parts.runtime.clock.nowMs() + this.#options.stallLimitMs / 5;
+    return Math.min(this.#phase.validity.deadlineMs, stallCheckMs);
   }
 
   #lose(reason: LossReason, knownCause: ConclaveError | null = null): void {
@@ -389,7 +393,7 @@ export class Session implements AsyncDisposable {
       phase.keepAlive.stop();
       phase.stopGuarding();
     }
-    const { keepalive, stallLimitMs } = this.#terms;
+    const { keepalive, stallLimitMs } = this.#options;
     const isWorkerStall = reason === "stalled" && keepalive === "worker";
     const failure = phase.kind === "live" && reason === "expired" ? phase.failure : knownCause;
     const cause = isWorkerStall ? new MainThreadStall(stallLimitMs) : failure;

@@ -9,10 +9,10 @@ import { KeepAliveWorker } from "./keep-alive-worker.ts";
 import { revokeLease } from "./leases.ts";
 import { Renewer } from "./renewer.ts";
 import { Session, type SessionParts } from "./session.ts";
-import type { SessionTerms } from "./session-options.ts";
+import type { ResolvedSessionOptions } from "./session-options.ts";
 import type { WorkerConnection } from "./shared-cells.ts";
 
-/** How the leases of one client are renewed: by this thread, or by a worker that is started when first needed. */
+/** Renews the leases of one client, either on this thread or in a worker that is started on first use. */
 class KeepAlives {
   readonly #transport: Transport;
   readonly #runtime: Runtime;
@@ -20,22 +20,22 @@ class KeepAlives {
   #worker: Promise<KeepAliveWorker> | null = null;
   #isClosed = false;
 
-  /** `connection` is what a worker connects with, null if a worker cannot. */
+  /** `connection` holds the worker's connection options. It is null with a custom transport. */
   constructor(transport: Transport, runtime: Runtime, connection: WorkerConnection | null) {
     this.#transport = transport;
     this.#runtime = runtime;
     this.#connection = connection;
   }
 
-  /** @throws ConclaveError INTERNAL if a worker is wanted and cannot be started */
-  async prepare(terms: SessionTerms): Promise<StartKeepAlive> {
-    const { renewWhile } = terms;
+  /** @throws ConclaveError INTERNAL if the worker is required and cannot be started */
+  async prepare(options: ResolvedSessionOptions): Promise<StartKeepAlive> {
+    const { renewWhile } = options;
     const startHere: StartKeepAlive = (lease, listener) =>
       new Renewer(this.#transport, this.#runtime, lease, listener, renewWhile);
-    if (terms.keepalive === "main") return startHere;
+    if (options.keepalive === "main") return startHere;
     const worker = await this.#startedWorker();
     return (lease, listener) =>
-      worker.keep(lease, listener, terms, startHere, this.#transport.restores.mark);
+      worker.keep(lease, listener, options, startHere, this.#transport.restores.mark);
   }
 
   close(): void {
@@ -71,48 +71,48 @@ class KeepAlives {
 export class Sessions {
   readonly #parts: SessionParts;
   readonly #keepAlives: KeepAlives;
-  readonly #terms: SessionTerms;
+  readonly #options: ResolvedSessionOptions;
   readonly #all = new Set<Session>();
-  /** Of leases that a restore may have revived. At most one for each session. */
+  /** Pending revocations of leases that a restore may have revived. At most one per session. */
   readonly #revocations = new Set<Promise<void>>();
   readonly #closed = new AbortController();
   #shared: Session;
 
-  /** `connection` is what a keep-alive worker connects with, null if there can be none. */
+  /** `connection` holds the keep-alive worker's connection options. It is null with a custom transport. */
   constructor(
     transport: Transport,
     runtime: Runtime,
-    terms: SessionTerms,
+    options: ResolvedSessionOptions,
     connection: WorkerConnection | null,
   ) {
-    this.#terms = terms;
+    this.#options = options;
     this.#keepAlives = new KeepAlives(transport, runtime, connection);
     this.#parts = {
       transport,
       runtime,
       bindings: new Bindings(runtime, connection),
-      prepareKeepAlive: (forTerms) => this.#keepAlives.prepare(forTerms),
+      prepareKeepAlive: (options) => this.#keepAlives.prepare(options),
       makeFork: (forked) => this.#make(forked),
       revokeLater: (leaseId, delayMs) => this.#revokeLater(leaseId, delayMs),
     };
     transport.restores.onRestore = () => {
       for (const session of [...this.#all]) session.onRestored();
     };
-    this.#shared = this.#make(terms);
+    this.#shared = this.#make(options);
   }
 
-  /** The shared session as it is, maybe lost. */
+  /** The current shared session, which may be lost. */
   get shared(): Session {
     return this.#shared;
   }
 
-  /** The shared session to rest something new on: after a loss, a new one. */
+  /** Returns the shared session, replacing it first if it is lost. */
   usable(): Session {
-    if (this.#shared.state === "lost") this.#shared = this.#make(this.#terms);
+    if (this.#shared.state === "lost") this.#shared = this.#make(this.#options);
     return this.#shared;
   }
 
-  /** The session for a new hold; `closeOwn` is to be called when the hold is over. */
+  /** Selects the session for a new lock or leadership. Call `closeOwn` after the release. */
   choose(choice: "shared" | "own" | Session | undefined): {
     readonly session: Session;
     readonly closeOwn: () => Promise<void>;
@@ -123,7 +123,7 @@ export class Sessions {
     const keep = async () => {};
     if (choice instanceof Session) return { session: choice, closeOwn: keep };
     if (choice !== "own") return { session: this.usable(), closeOwn: keep };
-    const session = this.#make(this.#terms);
+    const session = this.#make(this.#options);
     return { session, closeOwn: () => session.close() };
   }
 
@@ -149,9 +149,9 @@ export class Sessions {
     this.#revocations.add(revocation);
   }
 
-  #make(terms: SessionTerms): Session {
+  #make(options: ResolvedSessionOptions): Session {
     this.assertOpen();
-    const session = new Session(this.#parts, terms);
+    const session = new Session(this.#parts, options);
     this.#all.add(session);
     onAbort(session.signal, () => this.#all.delete(session));
     return session;

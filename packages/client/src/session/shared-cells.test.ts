@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Heartbeat, SharedLease } from "./shared-cells.ts";
 
-test("what one end writes about a lease the other reads from the same memory", () => {
+test("both threads see the same lease state in shared memory", () => {
   const worker = new SharedLease();
   const main = new SharedLease(worker.buffer);
   expect(main.renewals).toBe(0);
@@ -22,7 +22,7 @@ test("times are rounded down, so that a lease never seems to live longer", () =>
   expect(shared.lastRenewal().sentAtMs).toBe(1);
 });
 
-test("the age of a heartbeat counts from the last sign of life", () => {
+test("the age of a heartbeat counts from the last beat", () => {
   const main = new Heartbeat();
   const worker = new Heartbeat(main.buffer);
   main.beat(10_000);

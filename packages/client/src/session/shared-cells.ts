@@ -2,12 +2,12 @@ import { type Clock, systemClock } from "@conclave/base";
 import type { ErrorCode } from "../errors.ts";
 import type { TlsOptions } from "../transport/h2.ts";
 import type { ClusterMark } from "../transport/restore-detector.ts";
-import type { TokenKeeper } from "../transport/tokens.ts";
+import type { TokenRefresher } from "../transport/tokens.ts";
 import type { LeaseToKeep, Renewal } from "./keep-alive.ts";
 
 const US_PER_MS = 1_000;
 
-/** The main thread's sign of life. It writes, the worker reads. */
+/** The main thread's heartbeat, which the worker reads. */
 export class Heartbeat {
   readonly buffer: SharedArrayBuffer;
   readonly #beatAtUs: BigInt64Array;
@@ -27,7 +27,7 @@ export class Heartbeat {
     return Number(Atomics.load(this.#beatAtUs, 0)) / US_PER_MS;
   }
 
-  /** How long ago the last sign of life was, at `nowMs` of the shared time. */
+  /** Time since the last heartbeat. `nowMs` is shared time. */
   ageMs(nowMs: number): number {
     return nowMs - this.lastMs;
   }
@@ -35,7 +35,7 @@ export class Heartbeat {
 
 const EXPIRES_AT_US = 0;
 const TTL_MS = 1;
-/** Cells of 32 bit, behind the two of 64. */
+/** Indexes of the 32-bit cells, which follow the two 64-bit cells. */
 const RENEWALS = 4;
 const IS_STALLED = 5;
 const IS_WITHHELD = 6;
@@ -43,8 +43,8 @@ const TOOK_MS = 7;
 const BYTES = 32;
 
 /**
- * What main thread and worker share about one lease, so that the main thread learns of renewals even before it has come to
- * read messages: code that goes on after a long computation finds its session alive.
+ * The state of one lease in shared memory. The main thread sees renewals without waiting for its event loop, so code that
+ * continues after a long computation finds its session alive.
  */
 export class SharedLease {
   readonly buffer: SharedArrayBuffer;
@@ -58,14 +58,14 @@ export class SharedLease {
   }
 
   /**
-   * How many renewals were acknowledged. Each is written before it is counted. A reader that meets the next one half
-   * written sees its end of the lease, which is what counts, with the TTL of the one before.
+   * The number of acknowledged renewals. Each is written before it is counted. A reader that races with the next write may see the
+   * new expiry time with the previous TTL, which is harmless because only the expiry time matters.
    */
   get renewals(): number {
     return Atomics.load(this.#cells, RENEWALS);
   }
 
-  /** By the worker; shared time. */
+  /** Called by the worker, with shared time. */
   onRenewed({ sentAtMs, ttlMs, tookMs }: Renewal): void {
     Atomics.store(this.#cells, TOOK_MS, Math.ceil(tookMs));
     Atomics.store(this.#times, TTL_MS, BigInt(ttlMs));
@@ -73,14 +73,14 @@ export class SharedLease {
     Atomics.add(this.#cells, RENEWALS, 1);
   }
 
-  /** The last renewal. Requires: there was one. */
+  /** Requires: `renewals > 0`. */
   lastRenewal(): Renewal {
     const ttlMs = Number(Atomics.load(this.#times, TTL_MS));
     const expiresAtMs = Number(Atomics.load(this.#times, EXPIRES_AT_US)) / US_PER_MS;
     return { sentAtMs: expiresAtMs - ttlMs, ttlMs, tookMs: Atomics.load(this.#cells, TOOK_MS) };
   }
 
-  /** The worker found the main thread silent for too long. Final. */
+  /** Whether the worker has seen the main thread exceed the stall limit. Never reset. */
   get isStalled(): boolean {
     return Atomics.load(this.#cells, IS_STALLED) === 1;
   }
@@ -89,7 +89,7 @@ export class SharedLease {
     Atomics.store(this.#cells, IS_STALLED, 1);
   }
 
-  /** The main thread wants no renewal for now. */
+  /** Whether the main thread has suspended renewals. */
   get isWithheld(): boolean {
     return Atomics.load(this.#cells, IS_WITHHELD) === 1;
   }
@@ -99,22 +99,22 @@ export class SharedLease {
   }
 }
 
-/** What a worker connects with. */
+/** The worker's connection options. */
 export interface WorkerConnection {
   readonly endpoints: readonly string[];
   readonly tls: TlsOptions | undefined;
-  /** Of the user that the client signed in as. Default: nobody. */
-  readonly tokens?: TokenKeeper;
+  /** Undefined if the client does not authenticate. */
+  readonly tokens?: TokenRefresher;
 }
 
-/** What a worker starts with. All of it is copied to its thread. */
+/** The `workerData`, which is copied to the worker thread. */
 export interface WorkerStart extends Omit<WorkerConnection, "tokens"> {
   readonly heartbeat: SharedArrayBuffer;
-  /** Empty: renewals go without. */
+  /** If empty, renewals are sent without a token. */
   readonly token: string;
 }
 
-/** To the worker. Times are of the shared clock. */
+/** A message to the worker. Times are shared time. */
 export type WorkerRequest =
   | {
       readonly kind: "keep";
@@ -129,7 +129,7 @@ export type WorkerRequest =
   | { readonly kind: "drop"; readonly leaseId: bigint }
   | { readonly kind: "close" };
 
-/** From the worker. What it renewed is in the {@link SharedLease} instead, for messages wait for the event loop. */
+/** A message from the worker. Renewals go through the {@link SharedLease} instead, because messages wait for the event loop. */
 export type WorkerReport =
   | { readonly kind: "ready" }
   | { readonly kind: "refused"; readonly token: string }

@@ -1,12 +1,11 @@
 import { assert } from "@conclave/base";
 
 /**
- * How long a lease can be proven to be alive.
+ * The period for which a lease is known to be alive.
  *
- * The server restarted the lease's time when our renewal reached it, which is after we sent it and before its answer
- * arrived. Only the send time is safe to count from: every other client counts from the arrival of the answer and so
- * believes too long (failure mode 2 of the peers). The margin makes the local end come before the server's, so that
- * the holder is told before anyone else can be granted.
+ * The server resets the TTL when it receives a renewal, which is between the request and the response. Only the send
+ * time is safe to count from: counting from the response overestimates the validity (failure mode 2). The margin puts
+ * the local deadline before the server's, so that the holder is notified before another client can acquire its locks.
  */
 export class Validity {
   readonly #marginMs: number;
@@ -21,7 +20,7 @@ export class Validity {
     this.#ttlMs = ttlMs;
   }
 
-  /** Send time of the last acknowledged renewal. Never goes back. */
+  /** Send time of the last acknowledged renewal. Never decreases. */
   get provenAtMs(): number {
     return this.#provenAtMs;
   }
@@ -30,12 +29,12 @@ export class Validity {
     return this.#ttlMs;
   }
 
-  /** From here on the lease must not be relied on. Monotonic ms. */
+  /** The lease must not be relied on after this time. Monotonic ms. */
   get deadlineMs(): number {
     return this.#provenAtMs + this.#ttlMs - this.#marginMs;
   }
 
-  /** Before this the server cannot let the lease expire. Monotonic ms. */
+  /** The lease cannot expire on the server before this time. Monotonic ms. */
   get earliestExpiryMs(): number {
     return this.#provenAtMs + this.#ttlMs;
   }
@@ -45,8 +44,8 @@ export class Validity {
   }
 
   /**
-   * A renewal sent at `sentAtMs` was acknowledged with `ttlMs`. Answers may overtake one another (a hedged renewal
-   * goes over another connection), so an older one than the last changes nothing.
+   * Records an acknowledged renewal. Responses may arrive out of order, because a hedged renewal uses another
+   * connection, so a renewal older than the last one is ignored.
    */
   onRenewed(sentAtMs: number, ttlMs: number): void {
     if (sentAtMs < this.#provenAtMs) return;

@@ -1,4 +1,4 @@
-/** The keep-alive worker: renews leases over a connection of its own while the main thread gives signs of life. */
+/** The keep-alive worker: renews leases on its own connection while the main thread sends heartbeats. */
 import { parentPort, workerData } from "node:worker_threads";
 import { assert } from "@conclave/base";
 import type { ConclaveError } from "../errors.ts";
@@ -17,9 +17,9 @@ const port = parentPort;
 const heartbeat = new Heartbeat(heartbeatBuffer);
 const clock = sharedClock(heartbeat);
 const runtime = { ...systemRuntime(), clock };
-// Streams have no time limit and repeat themselves. The only call is the probe for a restore.
+// Streams have no timeout, and the renewer reopens them. The only unary call is the restore probe.
 const noRetries = { timeoutMs: 5_000, retry: { retriesMax: 0, delayMinMs: 0, delayMaxMs: 0 } };
-/** The main thread signs in. It is told of a refusal, and hands over each new token. */
+/** The main thread authenticates. The worker reports rejected tokens to it, and receives each new token. */
 const tokens = {
   token,
   replace: async (refused: string) => {
@@ -42,8 +42,8 @@ function keep(lease: LeaseToKeep, shared: SharedLease, stallLimitMs: number): vo
     return !shared.isStalled && !shared.isWithheld;
   };
   const listener = {
-    onNews: () => {
-      const renewal = renewer.takeNews();
+    onUpdate: () => {
+      const renewal = renewer.takeUpdate();
       if (renewal !== null) shared.onRenewed(renewal);
     },
     onLate: () => report({ kind: "late", leaseId, afterRenewals: shared.renewals }),

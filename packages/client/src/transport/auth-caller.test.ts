@@ -4,16 +4,16 @@ import { Watch } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { ScriptedCaller } from "../testing/scripted-caller.ts";
 import { AuthCaller } from "./auth-caller.ts";
-import { TokenKeeper } from "./tokens.ts";
+import { TokenRefresher } from "./tokens.ts";
 
-/** A caller with the token `"first"`, and `"second"` to come. */
+/** A caller whose token is `"first"`, and `"second"` after the next refresh. */
 async function signedIn() {
   const tokens = ["first", "second"];
   const clock = new VirtualClock();
   const inner = new ScriptedCaller();
   const runtime = { clock, prng: seededPrng(1) };
   const fetch = async () => tokens.shift() ?? "";
-  const keeper = new TokenKeeper(fetch, runtime, undefined, () => caller.reopenStreams());
+  const keeper = new TokenRefresher(fetch, runtime, undefined, () => caller.reopenStreams());
   const caller = new AuthCaller(inner, keeper, clock);
   await keeper.replace("");
   const ends: CallStatus[] = [];
@@ -33,8 +33,8 @@ async function signedIn() {
   };
 }
 
-// Servers look at the token that a stream was opened with. A watch need not be refused first: failure mode 23.
-test("when there is a new token, streams with another end, and open again with this one", async () => {
+// Servers check the token that a stream was opened with. A watch should not have to be rejected first (failure mode 23).
+test("when the token changes, streams end and are reopened with the new token", async () => {
   using client = await signedIn();
   const { caller, handler, tokenOfLast } = client;
   caller.stream(Watch.Watch.path, {}, handler);
@@ -46,7 +46,7 @@ test("when there is a new token, streams with another end, and open again with t
   expect(tokenOfLast()).toBe("second");
 });
 
-test("a stream that goes on with its old token is told of the new one, and stays open", async () => {
+test("a stream that continues with its old token is notified of the new one, and stays open", async () => {
   using client = await signedIn();
   let told = 0;
   const onNewToken = () => {

@@ -13,15 +13,15 @@ import {
   isTokenRefusal,
   type PasswordAuth,
   statusOfFailedSignIn,
-  TokenKeeper,
+  TokenRefresher,
   type Tokens,
 } from "./tokens.ts";
 import { type ClosableCaller, Transport, type TransportDefaults } from "./transport.ts";
 
-/** Octets that may wait for a token before `send` asks to stop. */
+/** Bytes that may be queued while waiting for a token before `send` returns false. */
 const WAITING_HIGH_WATER_BYTES = 128 * 1024;
 
-/** A stream that may have to wait for a token, and that can be ended for the sake of another. */
+/** A stream that may have to wait for a token, and may be ended when the token changes. */
 export class AuthStream implements ClientStream {
   readonly #handler: TokenStreamHandler;
   #inner: ClientStream | null = null;
@@ -39,7 +39,7 @@ export class AuthStream implements ClientStream {
     return this.#isOver;
   }
 
-  /** Whether it had its token. */
+  /** Whether the stream has been opened with a token. */
   get isOpen(): boolean {
     return this.#inner !== null;
   }
@@ -55,14 +55,14 @@ export class AuthStream implements ClientStream {
     if (this.#halfClosed) inner.halfClose();
   }
 
-  /** Tells the handler once, last. */
+  /** Notifies the handler, at most once. */
   end(status: CallStatus): void {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#handler.onEnd(status);
   }
 
-  /** There is another token. What cannot go on with the old one ends here and there, with `status`. */
+  /** The token has changed. A stream that cannot continue with the old one is cancelled, and ends with `status`. */
   onNewToken(status: CallStatus): void {
     if (this.#handler.onNewToken !== undefined) {
       this.#handler.onNewToken();
@@ -91,13 +91,13 @@ export class AuthStream implements ClientStream {
     this.#inner?.halfClose();
   }
 
-  /** Before it was opened, its maker ends it. */
+  /** A stream that is not open yet is ended by the {@link AuthCaller}. */
   cancel(): void {
     if (this.#inner !== null) this.#inner.cancel();
     else this.onCancelledEarly();
   }
 
-  /** Set by its maker. */
+  /** Set by the {@link AuthCaller}. */
   onCancelledEarly: () => void = () => {};
 
   pause(): void {
@@ -112,33 +112,33 @@ export class AuthStream implements ClientStream {
 }
 
 /**
- * Sends a token with every call (failure mode 23). A unary call that is refused for its token is sent once more with
- * another one, which is safe, for the refusal came before anything was done.
+ * Sends a token with every call (failure mode 23). A unary call whose token is rejected is retried once with a new
+ * token. This is safe, because the server checks the token before it applies anything.
  *
- * A stream keeps the token it was opened with. So streams end when there is a new token, for their owners to open them again, unless
- * they go on with the old one; and one that is opened after another broke (a member that restarted has forgotten its tokens)
- * signs in first. Keep-alive streams never wait, for the session's time is running. etcd
- * 3.4 does not check them. When a server that does, such as etcd 3.6.12, refuses one, the token is replaced in the background.
+ * A stream keeps the token it was opened with. When the token changes, streams end so that their owners reopen them, unless they
+ * handle `onNewToken`. A stream that is opened after another one broke authenticates first, because a restarted member has forgotten
+ * its tokens. Keep-alive streams never wait for that, since the session's deadline is approaching. etcd 3.4 does not check their
+ * tokens. When a server that does, such as etcd 3.6.12, rejects one, the token is replaced in the background.
  */
 export class AuthCaller implements ClosableCaller {
   readonly #inner: ClosableCaller;
-  readonly #keeper: Tokens;
+  readonly #tokens: Tokens;
   readonly #clock: Clock;
   readonly #streams = new Set<AuthStream>();
   /** Whether a stream broke since the token was issued. */
-  #isDoubtful = false;
-  /** Streams refused in a row for their token. */
+  #isTokenSuspect = false;
+  /** Consecutive streams whose token was rejected. */
   #refusedStreams = 0;
 
-  constructor(inner: ClosableCaller, keeper: Tokens, clock: Clock) {
+  constructor(inner: ClosableCaller, tokens: Tokens, clock: Clock) {
     this.#inner = inner;
-    this.#keeper = keeper;
+    this.#tokens = tokens;
     this.#clock = clock;
   }
 
-  /** Requires: `request` stays as it is until the callback. */
+  /** Requires: `request` is not modified until the callback runs. */
   unary(path: string, request: Uint8Array, options: CallOptions, callback: UnaryCallback): void {
-    const { token } = this.#keeper;
+    const { token } = this.#tokens;
     if (options.isProbe === true) {
       this.#inner.unary(path, request, withToken(options, token), callback);
       return;
@@ -153,11 +153,11 @@ export class AuthCaller implements ClosableCaller {
       const passedMs = this.#clock.nowMs() - startedMs;
       const left =
         timeoutMs === undefined ? options : { ...options, timeoutMs: timeoutMs - passedMs };
-      void this.#again(path, request, left, token, status, callback);
+      void this.#retry(path, request, left, token, status, callback);
     });
   }
 
-  async #again(
+  async #retry(
     path: string,
     request: Uint8Array,
     options: CallOptions,
@@ -176,19 +176,19 @@ export class AuthCaller implements ClosableCaller {
     const passedMs = this.#clock.nowMs() - startedMs;
     const left =
       timeoutMs === undefined ? options : { ...options, timeoutMs: timeoutMs - passedMs };
-    this.#inner.unary(path, request, withToken(left, this.#keeper.token), callback);
+    this.#inner.unary(path, request, withToken(left, this.#tokens.token), callback);
   }
 
-  /** Waits for another token no longer than the call may take. */
+  /** Waits for a new token, within the call's timeout. */
   async #replace(token: string, { signal, timeoutMs }: CallOptions): Promise<void> {
     using limit = new OperationLimit(this.#clock, "re-authenticating", { signal, timeoutMs });
-    await orAborted(this.#keeper.replace(token), limit.signal);
+    await orAborted(this.#tokens.replace(token), limit.signal);
   }
 
   stream(path: string, options: CallOptions, handler: TokenStreamHandler): ClientStream {
     const stream = new AuthStream(handler);
     this.#streams.add(stream);
-    if (mayWait(path) && this.#isDoubtful && this.#keeper.token !== "") {
+    if (mayWait(path) && this.#isTokenSuspect && this.#tokens.token !== "") {
       void this.#openLater(stream, path, options, handler);
     } else {
       this.#open(stream, path, options, handler);
@@ -197,7 +197,7 @@ export class AuthCaller implements ClosableCaller {
   }
 
   #open(stream: AuthStream, path: string, options: CallOptions, handler: TokenStreamHandler): void {
-    const { token } = this.#keeper;
+    const { token } = this.#tokens;
     const inner = this.#inner.stream(path, withToken(options, token), {
       ...handler,
       onMessage: (message) => {
@@ -207,7 +207,7 @@ export class AuthCaller implements ClosableCaller {
       onEnd: (status) => {
         this.#streams.delete(stream);
         if (stream.isOver) return;
-        if (isTokenRefusal(status)) this.#keeper.replace(token).catch(() => {}); // The next call tells why.
+        if (isTokenRefusal(status)) this.#tokens.replace(token).catch(() => {}); // The next call reports why.
         stream.end(this.#onStreamEnd(path, status));
       },
     });
@@ -215,11 +215,11 @@ export class AuthCaller implements ClosableCaller {
   }
 
   #onStreamEnd(path: string, status: CallStatus): CallStatus {
-    if (status.code !== Status.OK && status.code !== Status.CANCELLED) this.#isDoubtful = true;
+    if (status.code !== Status.OK && status.code !== Status.CANCELLED) this.#isTokenSuspect = true;
     if (!isTokenRefusal(status) || !mayWait(path)) return status;
     this.#refusedStreams += 1;
-    // The next one signs in first. If even that is refused, its owner shall know.
-    return this.#refusedStreams > 1 ? status : { ...status, ...AGAIN };
+    // The next stream authenticates first. If that one is rejected too, its owner gets the error.
+    return this.#refusedStreams > 1 ? status : { ...status, ...REOPEN };
   }
 
   async #openLater(
@@ -233,7 +233,7 @@ export class AuthCaller implements ClosableCaller {
     const signals = [controller.signal, ...(options.signal ? [options.signal] : [])];
     try {
       const signal = AbortSignal.any(signals);
-      await this.#replace(this.#keeper.token, { ...options, signal });
+      await this.#replace(this.#tokens.token, { ...options, signal });
     } catch (error) {
       this.#streams.delete(stream);
       const isCancelled = signals.some(({ aborted }) => aborted);
@@ -244,16 +244,16 @@ export class AuthCaller implements ClosableCaller {
     this.#open(stream, path, options, handler);
   }
 
-  /** There is a new token: streams that need it end, so that they are opened with it. The others are told. */
+  /** Called when the token changes. Ends the streams that need the new token, and notifies the others. */
   reopenStreams(): void {
-    this.#isDoubtful = false;
+    this.#isTokenSuspect = false;
     for (const stream of [...this.#streams]) {
-      if (stream.isOpen) stream.onNewToken({ ...CANCELLED, ...AGAIN, endpoint: stream.endpoint });
+      if (stream.isOpen) stream.onNewToken({ ...CANCELLED, ...REOPEN, endpoint: stream.endpoint });
     }
   }
 
   close(): void {
-    this.#keeper.close();
+    this.#tokens.close();
     this.#inner.close();
   }
 }
@@ -264,7 +264,7 @@ function withToken(options: CallOptions, token: string): CallOptions {
   return token === "" ? options : { ...options, metadata: { ...options.metadata, token } };
 }
 
-const AGAIN = {
+const REOPEN = {
   code: Status.UNAVAILABLE,
   message: "the token changed; the stream must be reopened",
 } as const;
@@ -278,8 +278,8 @@ const CANCELLED: CallStatus = {
 };
 
 /**
- * Makes calls with a token. Signs in first, so that wrong credentials are told at once.
- * @throws ConclaveError UNAUTHENTICATED, or why the server cannot be asked; the caller is closed then
+ * Wraps `caller` so that its calls carry a token. Authenticates first, so that wrong credentials are reported immediately.
+ * @throws ConclaveError UNAUTHENTICATED, or a connection error; `caller` is closed in that case
  */
 export async function signIn(
   caller: ClosableCaller,
@@ -287,24 +287,24 @@ export async function signIn(
   runtime: Runtime,
   defaults: TransportDefaults,
   signal: AbortSignal | undefined,
-): Promise<{ readonly caller: ClosableCaller; readonly tokens: TokenKeeper }> {
+): Promise<{ readonly caller: ClosableCaller; readonly tokens: TokenRefresher }> {
   const transport = new Transport(caller, runtime, defaults);
   const fetch = () => ("token" in auth ? ask("token", auth.token) : authenticate(transport, auth));
   const { refresh } = auth;
   const refreshMs = refresh === undefined ? undefined : durationMs(refresh, "auth.refresh");
-  const keeper = new TokenKeeper(fetch, runtime, refreshMs, () => signedIn.reopenStreams());
-  const signedIn = new AuthCaller(caller, keeper, runtime.clock);
+  const tokens = new TokenRefresher(fetch, runtime, refreshMs, () => signedIn.reopenStreams());
+  const signedIn = new AuthCaller(caller, tokens, runtime.clock);
   try {
-    const first = keeper.replace("");
+    const first = tokens.replace("");
     await (signal === undefined ? first : orAborted(first, signal));
   } catch (error) {
     signedIn.close();
     throw error;
   }
-  return { caller: signedIn, tokens: keeper };
+  return { caller: signedIn, tokens };
 }
 
-/** A token by name and password; none, if the server asks for none. */
+/** Exchanges a username and password for a token. Returns "" if authentication is disabled. */
 async function authenticate(transport: Transport, auth: PasswordAuth): Promise<string> {
   const { username: name } = auth;
   const password =

@@ -12,7 +12,7 @@ test.each([
     },
     told: 'for "a";',
   },
-])("a refusal names $why", ({ request, told }) => {
+])("a permission error names $why", ({ request, told }) => {
   const error = new ConclaveError("PERMISSION_DENIED", "not-applied", "permission denied");
   const call = {
     method: "KV/Txn",

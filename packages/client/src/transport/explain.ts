@@ -3,23 +3,23 @@ import type { TlsClientOptions as TlsOptions } from "@conclave/rpc";
 import { ConclaveError } from "../errors.ts";
 import { NAMESPACE_REMEDY } from "./status-errors.ts";
 
-/** What is known of a call that failed, besides its error. */
+/** The context of a failed call, for its error message. */
 export interface FailedCall {
-  /** `KV/Range`. */
+  /** For example `KV/Range`. */
   readonly method: string;
   readonly timeoutMs: number;
-  /** Where the last attempt was sent, null if it was not. */
+  /** The endpoint of the last attempt, or null if it was not sent. */
   readonly endpoint: string | null;
-  /** All that there are. */
+  /** All configured endpoints. */
   readonly endpoints: readonly string[];
   readonly tls: TlsOptions | undefined;
   readonly hasNamespace: boolean;
-  /** Who signed in, null if that is not known. */
+  /** The authenticated user, or null if unknown. */
   readonly user: string | null;
   readonly request: unknown;
 }
 
-/** The error with what its reader can do about it. `before`: what earlier attempts failed with. */
+/** Adds the cause and a remedy to the error's message. `before` is the error of an earlier attempt. */
 export function explained(
   error: ConclaveError,
   before: ConclaveError | null,
@@ -53,7 +53,7 @@ function messageOf(
   }
 }
 
-/** The words for a deadline, ours and those of grpc-js, say neither where nor how long. */
+/** The deadline messages of the channel and of grpc-js name neither the endpoint nor the timeout. */
 function timeoutText(message: string, before: ConclaveError | null, call: FailedCall): string {
   const { method, endpoint, endpoints, timeoutMs } = call;
   const where = endpoint ?? endpoints.join(", ");
@@ -62,10 +62,10 @@ function timeoutText(message: string, before: ConclaveError | null, call: Failed
   return before === null ? text : `${text}; before that, ${connectionText(before.message, call)}`;
 }
 
-/** Keys that a message names. Count. */
+/** The maximum number of keys listed in a message. */
 const KEYS_SHOWN_MAX = 3;
 
-/** Who was denied what: ` to user "shop" for "bank/1"`. */
+/** Names the user and the keys: ` to user "shop" for "bank/1"`. */
 function deniedText({ user, request }: FailedCall): string {
   const keys = [...new Set(keysIn(request as KeyedRequest).map(nameOf))];
   const shown = keys.slice(0, KEYS_SHOWN_MAX).join(", ");
@@ -74,13 +74,13 @@ function deniedText({ user, request }: FailedCall): string {
   return `${who}${shown === "" ? "" : ` for ${shown}${more}`}`;
 }
 
-/** The range of all keys begins with the first key that there can be. */
+/** The range of all keys starts at "\0", the smallest key. */
 function nameOf(key: Uint8Array): string {
   const text = Buffer.from(key).toString();
   return text === "\0" ? "all keys" : JSON.stringify(text);
 }
 
-/** What requests of the KV service have of keys: one of their own, or operations with theirs. */
+/** A KV request: it has either a key or nested operations. */
 interface KeyedRequest {
   readonly key?: unknown;
   readonly success?: readonly object[];
@@ -101,13 +101,13 @@ function missingRight({ method, hasNamespace }: FailedCall): string {
     : NAMESPACE_REMEDY;
 }
 
-/** How an endpoint of an attempt to connect begins and ends, before why it failed. */
+/** Matches the endpoint that precedes the cause in a connection error. */
 const TLS_ENDPOINT = String.raw`(?<=https:\S+: |unixs:\S+: )`;
 const CLOSED = "(connection closed|(read|write) (ECONNRESET|EPIPE))";
 
-/** What OpenSSL and Node say of a connection that failed, and what it means. */
+/** Connection errors from OpenSSL and Node, and their explanations. */
 const CONNECTION_PROBLEMS: readonly (readonly [
-  said: RegExp,
+  pattern: RegExp,
   meaning: string | ((call: FailedCall) => string),
 ])[] = [
   [
@@ -143,9 +143,9 @@ const CONNECTION_PROBLEMS: readonly (readonly [
 
 function connectionText(message: string, call: FailedCall): string {
   const line = message.replaceAll(/\s*\n\s*/g, " ").trim();
-  return CONNECTION_PROBLEMS.reduce((text, [said, meaning]) => {
-    if (typeof meaning === "string") return text.replaceAll(said, meaning);
-    return text.replaceAll(said, () => meaning(call));
+  return CONNECTION_PROBLEMS.reduce((text, [pattern, meaning]) => {
+    if (typeof meaning === "string") return text.replaceAll(pattern, meaning);
+    return text.replaceAll(pattern, () => meaning(call));
   }, line);
 }
 

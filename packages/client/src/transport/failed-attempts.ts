@@ -5,12 +5,12 @@ import { explained, type FailedCall } from "./explain.ts";
 export class FailedAttempts {
   #last: ConclaveError;
   /** The last error that was not a timeout. */
-  #trouble: ConclaveError;
+  #cause: ConclaveError;
   #outcome: Outcome;
 
   constructor(first: ConclaveError) {
     this.#last = first;
-    this.#trouble = first;
+    this.#cause = first;
     this.#outcome = first.outcome;
   }
 
@@ -20,22 +20,22 @@ export class FailedAttempts {
 
   add(error: ConclaveError): ConclaveError {
     this.#last = error;
-    if (error.code !== "TIMEOUT") this.#trouble = error;
+    if (error.code !== "TIMEOUT") this.#cause = error;
     if (error.outcome === "unknown") this.#outcome = "unknown";
     return error;
   }
 
-  /** Of all attempts together: an earlier one may have taken effect even if the last did not. */
+  /** The outcome of all attempts together: an earlier one may have taken effect even if the last did not. */
   get outcome(): Outcome {
     return this.#outcome;
   }
 
   /** The last error, combined with the cause and outcome of the earlier attempts. */
   summary(call: FailedCall): ConclaveError {
-    const [last, trouble, outcome] = [this.#last, this.#trouble, this.#outcome];
+    const [last, cause, outcome] = [this.#last, this.#cause, this.#outcome];
     // A timeout alone explains little, so the error of an earlier attempt is added.
-    const isExplained = last.code !== "TIMEOUT" || trouble.code === "TIMEOUT";
-    const error = explained(last, isExplained ? null : trouble, call);
+    const isExplained = last.code !== "TIMEOUT" || cause.code === "TIMEOUT";
+    const error = explained(last, isExplained ? null : cause, call);
     if (error.outcome === outcome) return error;
     return new ConclaveError(error.code, outcome, error.message, { cause: error.cause ?? last });
   }

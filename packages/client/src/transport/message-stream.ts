@@ -7,14 +7,14 @@ import { errorOfStatus, protocolError } from "./status-errors.ts";
 
 /** The client's end of a typed stream. */
 export interface MessageStream<Request> {
-  /** Where it was opened, null until it was. */
+  /** Null until the stream is opened. */
   readonly endpoint: string | null;
   send(message: Request): void;
-  /** Tells the server that nothing more will be sent. Some answer no request before. */
+  /** Tells the server that nothing more will be sent. Some servers do not respond before that. */
   halfClose(): void;
-  /** Ends the stream without a word to its handler. */
+  /** Ends the stream without notifying its handler. */
   cancel(): void;
-  /** Asks the server to stop sending, for the reader is behind. What is under way still arrives. */
+  /** Applies backpressure to the server. Messages in flight still arrive. */
   pause(): void;
   resume(): void;
 }
@@ -22,17 +22,17 @@ export interface MessageStream<Request> {
 export interface MessageHandler<Response> {
   /** The message and its bytes belong to the handler. */
   onMessage(message: Response): void;
-  /** Exactly once, last, unless the stream was cancelled, or ended well and `onDone` was told. */
+  /** Called once, as the last callback, unless the stream was cancelled or `onDone` was called. */
   onEnd(error: ConclaveError): void;
-  /** The server ended the stream without an error. A stream that shall not end leaves it out. */
+  /** The server ended the stream without an error. If this is omitted, such an end is reported to `onEnd`. */
   onDone?(): void;
   /** As for {@link TokenStreamHandler}. */
   onNewToken?(): void;
 }
 
-/** Takes what comes on a stream that was opened with a token. */
+/** The handler of an authenticated stream. */
 export interface TokenStreamHandler extends ClientStreamHandler {
-  /** There is another token, and the stream goes on with the old one. Without this it ends, for its owner to open the next. */
+  /** The token has changed, and the stream continues with the old one. If this is omitted, the stream ends and its owner reopens it. */
   onNewToken?(): void;
 }
 

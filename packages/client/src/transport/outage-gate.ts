@@ -6,7 +6,7 @@ import { BACKGROUND_DELAY } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Transport } from "./transport.ts";
 
-/** A step that follows a failed one within this time is taken for a retry during the same outage. */
+/** A step that follows a failed one within this time is treated as a retry during the same outage. */
 const SAME_OUTAGE_MS = 2 * BACKGROUND_DELAY.maxMs;
 /** A step that fails sooner has not polled: its client is set to fail fast. */
 const POLLED_MIN_MS = 1_000;

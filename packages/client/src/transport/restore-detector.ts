@@ -1,6 +1,6 @@
 import type { ResponseHeader } from "@conclave/wire";
 
-/** Which cluster has answered, and how far it has come. A field is 0 if it is unknown: proxies may leave it out. */
+/** Identifies a cluster and its progress. A field is 0 if it is unknown: proxies may omit it. */
 export type ClusterMark = Pick<ResponseHeader, "clusterId" | "raftTerm" | "revision">;
 
 /** `conclave recover` keeps the cluster id, and skips more than this many Raft terms. No client sees so many elections. */
@@ -10,15 +10,15 @@ const RECOVERY_TERMS_MIN = 1_000_000;
  * Notices that the cluster was restored, recovered or replaced. Such a cluster may have lost acknowledged writes, so a lease
  * that it still knows can carry keys that their owner has released.
  *
- * There are three signs: another cluster id, a jump of the Raft term, and a revision or term that went back. The last is all
- * that shows of an etcd that was restored with the same flags, and only until it has caught up.
+ * There are three signs: a different cluster id, a jump of the Raft term, and a revision or term that decreased. An etcd that was
+ * restored with the same flags shows only the last, and only until it has caught up.
  */
 export class RestoreDetector {
   /** Called before the response that showed the restore reaches its caller. */
   onRestore: () => void = () => {};
   readonly #probe: () => Promise<ClusterMark | null>;
   #clusterId = 0n;
-  /** The highest that this cluster has reported together with a new revision. */
+  /** The highest term that this cluster has reported together with a new revision. */
   #raftTerm = 0;
   #revision = 0;
 
@@ -31,7 +31,7 @@ export class RestoreDetector {
     return { clusterId: this.#clusterId, raftTerm: this.#raftTerm, revision: this.#revision };
   }
 
-  /** Continues from what another thread knows. */
+  /** Adopts the mark of another thread. */
   set mark({ clusterId, raftTerm, revision }: ClusterMark) {
     this.#clusterId = clusterId;
     this.#raftTerm = raftTerm;
@@ -53,7 +53,7 @@ export class RestoreDetector {
   }
 
   /**
-   * For a lease's grant and the first message of a stream. A member that is behind may just lag, so the cluster is asked. Never rejects.
+   * Checks a lease grant or the first message of a stream. A member that is behind may only be lagging, so this probes the cluster. Never rejects.
    * @param known the mark from before the request was sent
    */
   async verify(header: ClusterMark | null, known: ClusterMark = this.mark): Promise<void> {

@@ -36,20 +36,20 @@ test.each([
   [EtcdErrors.deadlineExceeded, "TIMEOUT", "unknown"],
   [{ code: Status.UNKNOWN, message: "context deadline exceeded" }, "TIMEOUT", "unknown"],
   [{ code: Status.UNKNOWN, message: "context canceled" }, "UNAVAILABLE", "unknown"],
-] as const)("a write refused with %o is %s and %s", (refusal, code, outcome) => {
+] as const)("a write rejected with %o is %s and %s", (refusal, code, outcome) => {
   expect(errorOf(refusal)).toMatchObject({ code, outcome });
 });
 
-// wire.md 7: the quota is checked again at apply, which may apply the write and then report no space.
-test("a write that met the space quota may have been applied", () => {
+// The quota is checked again at apply time, which may apply the write and then report no space.
+test("a write that exceeded the space quota may have been applied", () => {
   expect(errorOf(EtcdErrors.noSpace)).toMatchObject({ code: "NO_SPACE", outcome: "unknown" });
 });
 
-// The same words refuse a request at the server, and its answer at the client or a proxy.
+// The same message rejects a request at the server, and a response at the client or a proxy.
 test.each([
   { what: "the request", size: 3_000_015, outcome: "not-applied" },
   { what: "the answer", size: 9_000_000, outcome: "unknown" },
-])("a write of which $what is too large is $outcome", ({ size, outcome }) => {
+])("a write is $outcome if $what is too large", ({ size, outcome }) => {
   const text = `grpc: received message larger than max (${size} vs. 2097152)`;
   const status = statusOf(Status.RESOURCE_EXHAUSTED, text);
   expect(errorOfStatus(status, "once", PATH, 3_000_015)).toMatchObject({
@@ -58,14 +58,14 @@ test.each([
   });
 });
 
-test("a read that a proxy has no room for is repeated", () => {
+test("a read rejected by an overloaded proxy is retried", () => {
   const status = statusOf(Status.RESOURCE_EXHAUSTED, "rate limited");
   const error = errorOfStatus(status, "read", PATH);
   expect(error.code).toBe("TOO_MANY_REQUESTS");
   expect(mayRetry(error, "read")).toBe(true);
 });
 
-test("a failed read never leaves doubt", () => {
+test("a failed read never has an unknown outcome", () => {
   for (const refusal of Object.values(EtcdErrors)) {
     expect(errorOf(refusal, "read").outcome).toBe("not-applied");
   }
@@ -80,7 +80,7 @@ test("a request that never left this machine was not applied", () => {
   });
 });
 
-test("a compacted read has the class that carries the compact revision, which a unary answer does not tell", () => {
+test("a compacted read throws CompactedError, without a compact revision because unary responses omit it", () => {
   const error = errorOf(EtcdErrors.compacted, "read");
   expect(error).toBeInstanceOf(CompactedError);
   expect(error).toMatchObject({ compactRevision: null });
@@ -92,18 +92,15 @@ test.each([
   { effect: "idempotent", reached: true, again: true },
   { effect: "once", reached: true, again: false },
   { effect: "once", reached: false, again: true },
-] as const)(
-  "an unavailable $effect that may have arrived ($reached) is repeated: $again",
-  (row) => {
-    const status = statusOf(Status.UNAVAILABLE, "gone", row.reached);
-    expect(mayRetry(errorOfStatus(status, row.effect, PATH), row.effect)).toBe(row.again);
-  },
-);
+] as const)("an unavailable $effect that may have arrived ($reached) is retried: $again", (row) => {
+  const status = statusOf(Status.UNAVAILABLE, "gone", row.reached);
+  expect(mayRetry(errorOfStatus(status, row.effect, PATH), row.effect)).toBe(row.again);
+});
 
-test("what a learner refuses is repeated, for the members that vote serve it", () => {
+test("a request rejected by a learner is retried, because voting members serve it", () => {
   expect(mayRetry(errorOf(EtcdErrors.notSupportedForLearner, "once"), "once")).toBe(true);
 });
 
-test("a refusal is not repeated, for it would be refused again", () => {
+test("a permanent rejection is not retried", () => {
   expect(mayRetry(errorOf(EtcdErrors.permissionDenied, "read"), "read")).toBe(false);
 });

@@ -5,10 +5,10 @@ import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { CompactedError, ConclaveError, type ErrorCode, type Outcome } from "../errors.ts";
 
 /**
- * What repeating a request would do.
- * - `read`: nothing changes, so its failure never leaves doubt
- * - `idempotent`: applying it twice is the same as once (it names its lease or carries its nonce)
- * - `once`: applying it twice may differ from once
+ * The effect of retrying a request.
+ * - `read`: it changes nothing, so its outcome is never unknown
+ * - `idempotent`: applying it twice is the same as applying it once (it carries a lease ID or a nonce)
+ * - `once`: applying it twice may have a different result
  */
 export type Effect = "read" | "idempotent" | "once";
 
@@ -22,8 +22,8 @@ const refused = (code: ErrorCode): Meaning => ({ code, outcome: "not-applied" })
 const inDoubt = (code: ErrorCode): Meaning => ({ code, outcome: "unknown" });
 
 /**
- * Errors that say more by their text than by their gRPC code. Most are decided before the server proposes the request, so
- * nothing was applied. The space quota is checked again while the request is applied, and a member that is over it may raise the
+ * Errors whose text is more specific than their gRPC code. Most occur before the server proposes the request, so nothing
+ * was applied. The space quota is checked again when the request is applied, and a member that exceeds it may raise the
  * alarm after it has applied the write.
  */
 const ERROR_BY_TEXT: ReadonlyMap<string, Meaning> = new Map([
@@ -38,16 +38,16 @@ const ERROR_BY_TEXT: ReadonlyMap<string, Meaning> = new Map([
   [EtcdErrors.noLeader.message, refused("NO_LEADER")],
   [EtcdErrors.corrupt.message, refused("CORRUPT")],
   [quarantined.message, refused("UNAVAILABLE")],
-  // The members that vote serve it: it is repeated at another endpoint.
+  // Voting members serve the request, so it is retried on another endpoint.
   [EtcdErrors.notSupportedForLearner.message, refused("UNAVAILABLE")],
   // Raft drops a proposal before it is in any log (go.etcd.io/raft, ErrProposalDropped).
   [EtcdErrors.proposalDropped.message, refused("UNAVAILABLE")],
   [EtcdErrors.notPrimaryLessor.message, refused("UNAVAILABLE")],
-  // A change of members that would endanger the quorum.
+  // A membership change that would endanger the quorum.
   [EtcdErrors.unhealthy.message, refused("FAILED_PRECONDITION")],
   [EtcdErrors.notEnoughStartedMembers.message, refused("FAILED_PRECONDITION")],
   [EtcdErrors.leaderTransferTimeout.message, inDoubt("TIMEOUT")],
-  // etcd 3.4 sends the errors of Go's contexts without their codes. Who cancels without our asking is on the way or going down.
+  // etcd 3.4 sends Go's context errors without their codes. A cancellation that we did not request comes from a proxy or a stopping server.
   ["context deadline exceeded", inDoubt("TIMEOUT")],
   ["context canceled", inDoubt("UNAVAILABLE")],
   [EtcdErrors.noPasswordUser.message, refused("UNAUTHENTICATED")],
@@ -56,13 +56,13 @@ const ERROR_BY_TEXT: ReadonlyMap<string, Meaning> = new Map([
   [EtcdErrors.authOldRevision.message, refused("UNAUTHENTICATED")],
 ]);
 
-/** The same for refusals by a limit of the user, whose text continues with details after a colon. */
+/** Per-user limits. Their text continues with details after a colon. */
 const ERROR_BY_LIMIT: ReadonlyMap<string | undefined, Meaning> = new Map([
   [LIMIT_EXCEEDED.storedBytes, refused("NO_SPACE")],
   [LIMIT_EXCEEDED.requestsPerSecond, refused("TOO_MANY_REQUESTS")],
 ]);
 
-/** For what the texts leave open. Codes not listed keep their doubt: see {@link outcomeOf}. */
+/** The fallback for other texts. {@link outcomeOf} determines the outcome. */
 const CODE_BY_STATUS: Readonly<Record<StatusCode, ErrorCode>> = {
   [Status.OK]: "PROTOCOL",
   [Status.CANCELLED]: "CANCELLED",
@@ -83,7 +83,7 @@ const CODE_BY_STATUS: Readonly<Record<StatusCode, ErrorCode>> = {
   [Status.UNAUTHENTICATED]: "UNAUTHENTICATED",
 };
 
-/** Statuses with which a server refuses a request instead of failing at it. */
+/** Statuses that mean that the server rejected the request without applying it. */
 const REFUSING_STATUS: ReadonlySet<StatusCode> = new Set([
   Status.INVALID_ARGUMENT,
   Status.NOT_FOUND,
@@ -95,22 +95,22 @@ const REFUSING_STATUS: ReadonlySet<StatusCode> = new Set([
   Status.UNAUTHENTICATED,
 ]);
 
-/** How a message over the limit is refused, in the words of grpc-go. */
+/** grpc-go's error for an oversized message. */
 const OVERSIZE = /received message larger than max \((\d+) vs/;
 
 /**
- * Whether the server refused the request for its size. What is too large may be the answer instead, to a request that was
- * applied: the size that is named tells.
+ * Whether the server rejected the request for its size. The same error can refer to the response of a request that was
+ * applied; the size in the message distinguishes the two.
  */
 function isOversizeRequest({ message }: CallStatus, requestBytes: number): boolean {
   return Number(OVERSIZE.exec(message)?.[1]) === requestBytes;
 }
 
-/** Servers and proxies refuse what is too large and what is too much by the same status. */
+/** Servers and proxies use RESOURCE_EXHAUSTED both for oversized messages and for rate limits. */
 function codeOf({ code, message, mayHaveReachedServer }: CallStatus): ErrorCode {
-  const isTooMuch =
+  const isRateLimited =
     code === Status.RESOURCE_EXHAUSTED && mayHaveReachedServer && !/larger than/.test(message);
-  return isTooMuch ? "TOO_MANY_REQUESTS" : CODE_BY_STATUS[code];
+  return isRateLimited ? "TOO_MANY_REQUESTS" : CODE_BY_STATUS[code];
 }
 
 function outcomeOf(status: CallStatus, requestBytes: number): Outcome {
@@ -118,15 +118,15 @@ function outcomeOf(status: CallStatus, requestBytes: number): Outcome {
   return isRefused ? "not-applied" : "unknown";
 }
 
-/** For who may not do something with some keys. */
+/** Appended to permission errors for keys. */
 export const NAMESPACE_REMEDY =
   'a user who is restricted to a prefix, such as "shop/", connects with { namespace: "shop/" }';
 
-/** For who did not sign in. */
+/** Appended to the error of a client without credentials. */
 export const SIGN_IN_REMEDY =
   "authentication is enabled: connect with { auth: { username, password } }";
 
-/** `KV/Range` of its path. */
+/** Returns the method name of a path, such as `KV/Range`. */
 export const methodOf = (path: string): string => path.slice(path.lastIndexOf(".") + 1);
 
 /** The error of a call that did not end with OK. `path` names the method in the message. */

@@ -15,6 +15,6 @@ test.each([
     jwt({ exp: NOW_MS / 1_000 - 60 }),
     240_000,
   ],
-])("%s is replaced after 80 %% of its life", (_, token, afterMs) => {
+])("%s is refreshed after 80 %% of its lifetime", (_, token, afterMs) => {
   expect(refreshAfterMs(token, NOW_MS)).toBe(afterMs);
 });

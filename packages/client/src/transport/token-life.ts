@@ -1,14 +1,14 @@
-/** Life of a token that does not tell: etcd's default for simple tokens, ms. */
+/** The assumed lifetime of an opaque token: etcd's default for simple tokens, ms. */
 const LIFE_DEFAULT_MS = 300_000;
-/** A token is replaced after this part of its life, so that no call meets its end. */
+/** A token is refreshed after this fraction of its lifetime, so that no call uses an expired one. */
 const REFRESH_AFTER_PART = 0.8;
-/** Tokens that live shorter are not chased, ms. */
+/** The minimum refresh interval, ms. */
 const REFRESH_AFTER_MIN_MS = 500;
 
 /**
- * How long to use a token that was just issued, ms: a part of its life, which a JWT tells (RFC 7519 4.1.4, `exp`). If it has ended
- * already then our clock is wrong, and says nothing: a token that ends earlier is refused, and replaced then.
- * @param nowMs of the wall clock, for `exp` is a date
+ * Returns how long to use a new token, ms: a fraction of its lifetime, which a JWT states in `exp` (RFC 7519 4.1.4). If `exp` is in the
+ * past, the local clock is wrong and the default applies. A token that expires earlier is replaced when it is rejected.
+ * @param nowMs wall-clock time, because `exp` is a date
  */
 export function refreshAfterMs(token: string, nowMs: number): number {
   const endMs = jwtEndMs(token);

@@ -25,7 +25,7 @@ export interface Tokens {
  * Holds the current token. It is refreshed in the background before it expires, so that calls do not wait, and on demand when a server rejects
  * it. Concurrent rejections share one refresh.
  */
-export class TokenKeeper implements Tokens {
+export class TokenRefresher implements Tokens {
   readonly #fetch: () => Promise<string>;
   readonly #runtime: Runtime;
   readonly #refreshMs: number | undefined;
@@ -85,7 +85,7 @@ export class TokenKeeper implements Tokens {
     this.#token = token;
     this.#backoff.reset();
     if (token !== "") this.#refreshIn(this.#refreshMs ?? refreshAfterMs(token, Date.now()));
-    if (isOther) for (const tell of this.#listeners) tell();
+    if (isOther) for (const notify of this.#listeners) notify();
   }
 
   #refreshIn(delayMs: number): void {

@@ -3,8 +3,6 @@ import { NOT_RESPONDING, SENT_GOAWAY } from "@conclave/rpc";
 import { KV, Lease } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { ScriptedCaller } from "../testing/scripted-caller.ts";
-// Before a call waits for it, which under load takes longer than the tests do.
-import "./transport.ts";
 import { Transport } from "./transport.ts";
 
 interface Failure {
@@ -15,7 +13,7 @@ const refusedToConnect: Failure = { code: Status.UNAVAILABLE, mayHaveReached: fa
 const broke: Failure = { code: Status.UNAVAILABLE, mayHaveReached: true };
 const ranOutOfTime: Failure = { code: Status.DEADLINE_EXCEEDED, mayHaveReached: true };
 
-/** A call that is repeated once, both times in vain. */
+/** A call that fails, is retried once, and fails again. */
 async function errorAfter(call: (transport: Transport) => Promise<unknown>, ...script: Failure[]) {
   const caller = new ScriptedCaller();
   const retry = { retriesMax: script.length - 1, delayMinMs: 0, delayMaxMs: 0 };
@@ -42,17 +40,17 @@ const revoke = (transport: Transport) =>
   transport.call(Lease.LeaseRevoke, { ID: 1n }, "idempotent");
 const read = (transport: Transport) => transport.call(KV.Range, {}, "read");
 
-test("a repeated call is in doubt if any of its attempts was, though the last one did nothing", async () => {
+test("a retried call has an unknown outcome if any attempt had one, even if the last was not applied", async () => {
   const error = await errorAfter(revoke, broke, refusedToConnect);
   expect(error).toMatchObject({ code: "UNAVAILABLE", outcome: "unknown" });
 });
 
-test("a repeated call of which no attempt arrived was not applied", async () => {
+test("a retried call is not applied if no attempt reached the server", async () => {
   const error = await errorAfter(revoke, refusedToConnect, refusedToConnect);
   expect(error).toMatchObject({ code: "UNAVAILABLE", outcome: "not-applied" });
 });
 
-test("a call whose time ran out while it was repeated tells what the time was lost on", async () => {
+test("a call that times out during retries reports the earlier error", async () => {
   const error = await errorAfter(read, refusedToConnect, ranOutOfTime);
   expect(error).toMatchObject({
     code: "TIMEOUT",
@@ -65,7 +63,7 @@ test("a call whose time ran out while it was repeated tells what the time was lo
 test.each([
   { why: "with a timeout of its own until then", timeoutMs: 600_000, attempts: 20 },
   { why: "otherwise a few times", timeoutMs: undefined, attempts: 3 },
-])("a call that no member takes is repeated $why", async ({ timeoutMs, attempts }) => {
+])("a call that no member accepts is retried $why", async ({ timeoutMs, attempts }) => {
   const caller = new ScriptedCaller();
   const clock = new VirtualClock();
   const retry = { retriesMax: 2, delayMinMs: 10, delayMaxMs: 1000, isUntilTimeout: true };
@@ -88,7 +86,7 @@ test.each([
   await expect(failing).resolves.toBe("UNAVAILABLE");
 });
 
-test("a timeout says which method, where and how long", async () => {
+test("a timeout error names the method, the endpoint and the duration", async () => {
   const caller = new ScriptedCaller();
   const retry = { retriesMax: 0, delayMinMs: 0, delayMaxMs: 0 };
   const runtime = { clock: new VirtualClock(), prng: seededPrng(1) };
@@ -110,7 +108,7 @@ function transportWithOneRetry() {
   return { caller, clock, transport: new Transport(caller, runtime, { timeoutMs: 5_000, retry }) };
 }
 
-test("a write that GOAWAY turned away is sent again at once, however often that happens", async () => {
+test("a write rejected by GOAWAY is resent immediately, without counting as a retry", async () => {
   const { caller, transport } = transportWithOneRetry();
   const writing = transport.call(KV.Put, {}, "once");
   for (let turn = 0; turn < 30; turn += 1) {

@@ -24,24 +24,24 @@ import {
 import { RestoreDetector } from "./restore-detector.ts";
 import { type Effect, errorOfStatus, methodOf, protocolError } from "./status-errors.ts";
 
-/** How often and how fast a call is repeated. Times in ms. */
+/** The number of retries and the delays between them. Times in ms. */
 export interface RetryPolicy {
-  /** Attempts after the first. 0 switches retries off. */
+  /** Attempts after the first. 0 disables retries. */
   readonly retriesMax: number;
   readonly delayMinMs: number;
   readonly delayMaxMs: number;
-  /** A call with a time limit of its own is repeated until then, however many attempts that takes. */
+  /** Whether a call with an explicit timeout is retried until that timeout, regardless of `retriesMax`. */
   readonly isUntilTimeout?: boolean;
 }
 
 /**
- * Whether to repeat a failed call. A request that is not safe to repeat goes again only if its first attempt certainly
- * did nothing: repeating it on doubt is the commonest correctness bug among clients (failure mode 7; Jepsen on jetcd).
+ * Whether to retry a failed call. A non-idempotent request is retried only if it is known not to have been applied. Retrying
+ * after an unknown outcome is a common correctness bug in clients (failure mode 7; Jepsen on jetcd).
  */
 export function mayRetry(error: unknown, effect: Effect): boolean {
   if (!isOutage(error)) return false;
   const { code, outcome } = error as ConclaveError;
-  // An attempt that must not be repeated gets all the time of its call, so none is left after a timeout.
+  // A non-idempotent attempt gets the call's whole timeout, so no time is left after a timeout.
   return effect !== "once" || (outcome === "not-applied" && code !== "TIMEOUT");
 }
 
@@ -54,7 +54,7 @@ export function mayRetry(error: unknown, effect: Effect): boolean {
  * import { grpcTransport } from "conclave/client/grpc-js";
  *
  * const open = grpcTransport();
- * const told: OpenTransport = (endpoints, tls) => {
+ * const logging: OpenTransport = (endpoints, tls) => {
  *   const caller = open(endpoints, tls);
  *   const close = caller.close.bind(caller);
  *   caller.close = () => {
@@ -63,15 +63,15 @@ export function mayRetry(error: unknown, effect: Effect): boolean {
  *   };
  *   return caller;
  * };
- * await using client = await connect("http://127.0.0.1:2379", { transport: told });
+ * await using client = await connect("http://127.0.0.1:2379", { transport: logging });
  * ```
  */
 export interface ClosableCaller extends Caller {
-  /** Ends what is under way, and the connections. */
+  /** Ends the calls in progress and closes the connections. */
   close(): void;
 }
 
-/** Limits of one call, beside the client's defaults. */
+/** Per-call options that override the client's defaults. */
 export interface CallLimits {
   /** For all attempts together, ms. */
   readonly timeoutMs?: number | undefined;
@@ -82,18 +82,18 @@ export interface CallLimits {
   readonly waitForReady?: boolean;
 }
 
-export interface StreamTerms {
-  /** Opened elsewhere, if there is another endpoint. */
+export interface StreamOptions {
+  /** The stream is opened on another endpoint, if there is one. */
   readonly avoidEndpoint?: string | null;
-  /** Whether a member without a leader is to refuse the stream, and to end it. Default true. */
+  /** Whether a member without a leader rejects or ends the stream. Default true. */
   readonly needsLeader?: boolean;
   /** Whether to reconnect without waiting for the connection backoff. Default false. */
   readonly isUrgent?: boolean;
-  /** Whether the stream ends when its member stops responding, for its owner to reopen it. Default: it stays open. */
+  /** Ends the stream when its member stops responding, so that its owner can reopen it. Default: it stays open. */
   readonly failover?: Pick<Failover, "isSubscribed">;
 }
 
-/** Where the last attempt of a call went; the next one goes elsewhere if it can. */
+/** The endpoint of a call's last attempt, which the next attempt avoids. */
 interface Sent {
   endpoint: string | null;
   /** Whether it has left a member that did not respond. It does so only once: the request itself may be what blocks members. */
@@ -110,26 +110,25 @@ interface Attempt {
 export interface TransportDefaults {
   readonly timeoutMs: number;
   readonly retry: RetryPolicy;
-  /** Where calls may go, as far as that is known. Default: unknown. */
+  /** The configured endpoints, if known. */
   readonly endpoints?: readonly string[];
   /** Whether calls carry a token. Default false. */
   readonly isSignedIn?: boolean;
-  /** Whether keys have a prefix put before them. Default false. */
+  /** Whether keys are prefixed with a namespace. Default false. */
   readonly hasNamespace?: boolean;
-  /** Who signs in, if that is known. */
+  /** The authenticated user, if known. */
   readonly user?: string | null;
   readonly tls?: TlsOptions | undefined;
 }
 
 /**
- * A member that has lost its leader ends such a stream instead of keeping silent on it (failure mode 12: a partitioned
- * member serves a dead watch).
+ * A member that has lost its leader ends a stream with this metadata instead of leaving it silent (failure mode 12: a
+ * partitioned member serves a dead watch).
  */
 const REQUIRE_LEADER = { hasleader: "true" } as const;
 
 /**
- * What is safe to repeat gets this part of the time that is left for each attempt, so that a member that hangs leaves time
- * to ask another.
+ * Each attempt of a retryable call gets this fraction of the remaining time, so that a hung member leaves time to try another.
  */
 const ATTEMPT_PART = 1 / 2;
 
@@ -160,12 +159,12 @@ export class Transport {
     this.#failover = failoverOptions(caller);
   }
 
-  /** How long a call may take unless it says otherwise, ms. */
+  /** The default timeout of a call, ms. */
   get timeoutMs(): number {
     return this.#defaults.timeoutMs;
   }
 
-  /** Where calls go, for messages. */
+  /** The endpoints, for error messages. */
   get where(): string {
     return this.#defaults.endpoints?.join(", ") ?? "the cluster";
   }
@@ -174,13 +173,13 @@ export class Transport {
     return this.#defaults.isSignedIn === true;
   }
 
-  /** After this every call fails with CLOSED. What is under way is left to end. */
+  /** Later calls fail with CLOSED. Calls in progress continue. */
   close(): void {
     this.#closed = true;
   }
 
   /**
-   * One unary call, repeated where that is safe.
+   * Makes a unary call, and retries it if that is safe.
    * @throws ConclaveError
    */
   async call<Request, Response, RequestInit, ResponseInit>(
@@ -226,7 +225,7 @@ export class Transport {
     };
   }
 
-  /** A refusal that came on a stream, with what its reader can do about it. */
+  /** Adds the cause and a remedy to an error that was received on a stream. */
   explained(error: ConclaveError, method: string, request: unknown): ConclaveError {
     const call = { method, timeoutMs: this.timeoutMs, endpoint: null, request };
     return explained(error, null, this.#failedCall(call));
@@ -276,7 +275,7 @@ export class Transport {
       if (!endpoint) options.failover = this.#failover[failoverOf(method.path, attempt, canMove)];
       this.#caller.unary(method.path, bytes, options, (status, response) => {
         // A proxy can recycle many connections before a call gets its turn, so this is not counted as a retry.
-        if (isTurnedAway(status) && retry.retriesMax > 0 && clock.nowMs() < deadlineMs) {
+        if (isRejectedByGoAway(status) && retry.retriesMax > 0 && clock.nowMs() < deadlineMs) {
           resolve(this.#attempt(method, bytes, attempt));
           return;
         }
@@ -307,7 +306,7 @@ export class Transport {
   stream<Request, Response, RequestInit, ResponseInit>(
     method: MethodDescriptor<Request, Response, RequestInit, ResponseInit>,
     handler: MessageHandler<Response>,
-    { avoidEndpoint = null, needsLeader = true, isUrgent = false, failover }: StreamTerms = {},
+    { avoidEndpoint = null, needsLeader = true, isUrgent = false, failover }: StreamOptions = {},
   ): MessageStream<RequestInit> {
     if (this.#closed) return refusedStream(handler, closedError());
     const options = {
@@ -339,7 +338,7 @@ function failoverOf(
 }
 
 /** Whether GOAWAY ended the call before the server accepted it (RFC 9113 8.7). */
-function isTurnedAway({ mayHaveReachedServer, message }: CallStatus): boolean {
+function isRejectedByGoAway({ mayHaveReachedServer, message }: CallStatus): boolean {
   return !mayHaveReachedServer && message.startsWith(SENT_GOAWAY);
 }
 

@@ -1,41 +1,40 @@
 import { assert } from "@conclave/base";
 
-/** What the cursor needs to know of an event. */
 interface Revised {
   /** Mod revision of the event. */
   readonly revision: number;
 }
 
 /**
- * Where a watch goes on after its stream broke: at the revision after the last event it took over, and nowhere else.
+ * The revision at which a watch resumes after its stream breaks: the one after the last accepted event.
  *
- * Two traps of other clients are closed here. The answer to a create request names the store's revision, which says
- * nothing about a watch that starts in the past: it anchors only a watch "from now". And while a late watch catches
- * up, the header of each batch names the store's revision too, beyond the events of that batch. Whoever moves the
- * cursor by either loses events when the stream breaks at that moment (failure mode 9; npm etcd3, jetcd).
+ * Two header revisions must not advance the cursor. The response to a create request carries the store's revision, which
+ * anchors a watch that starts now but is irrelevant to one that starts in the past. While a watch catches up, the header
+ * of each batch also carries the store's revision, which is ahead of the batch's events. A client that resumes from
+ * either loses events if the stream breaks at that moment (failure mode 9; npm etcd3, jetcd).
  */
 export class WatchCursor {
   #next: number | null;
 
-  /** `startRevision` null: from now, to be anchored by the first create answer. */
+  /** If `startRevision` is null, the watch starts now, and the first create response anchors the cursor. */
   constructor(startRevision: number | null) {
     this.#next = startRevision;
   }
 
-  /** The revision to ask for, null while a watch "from now" was not anchored. Never goes back. */
+  /** The revision to request, or null until the cursor is anchored. Never decreases. */
   get next(): number | null {
     return this.#next;
   }
 
-  /** The server answered a create request; `storeRevision` is that answer's header revision. */
+  /** `storeRevision` is the header revision of a create response. */
   onCreated(storeRevision: number): void {
     this.#next ??= storeRevision + 1;
   }
 
   /**
-   * Takes over one response's events and returns those that are new: a server that is asked for a revision it has not
-   * reached may replay older ones (etcd#20221). All events of a revision come in one response, so the cursor may
-   * move past the last one's.
+   * Accepts the events of one response and returns the new ones: a server that is asked for a revision it has not reached
+   * may replay older events (etcd#20221). All events of a revision arrive together, so the cursor can move past the
+   * revision of the last one.
    */
   accept<E extends Revised>(events: readonly E[]): readonly E[] {
     const next = this.#next;
@@ -54,9 +53,9 @@ export class WatchCursor {
   }
 
   /**
-   * The server sent this watch an empty progress message: everything up to `storeRevision` was delivered. To be called
-   * only for a message addressed to this one watch: the answer to a manual progress request can overtake events on
-   * old servers (etcd#15220). Without this, a quiet watch would resume at a revision long compacted.
+   * A progress notification: everything up to `storeRevision` was delivered. Without it, an idle watch would resume at a
+   * compacted revision. Requires: the notification is ordered with this watch's events. On old servers, the response to
+   * a manual progress request can overtake them (etcd#15220).
    */
   onProgress(storeRevision: number): void {
     if (this.#next !== null && storeRevision >= this.#next) this.#next = storeRevision + 1;

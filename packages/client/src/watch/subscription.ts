@@ -5,7 +5,7 @@ import { WatchCursor } from "./cursor.ts";
 
 /** What to watch. */
 export interface WatchSpec extends KeyRange {
-  /** First revision to deliver; null for what comes after the watch was created. */
+  /** First revision to deliver; null for the next one after the watch is created. */
   readonly startRevision: number | null;
   readonly filters?: readonly FilterType[];
   readonly prevKv?: boolean;
@@ -13,19 +13,19 @@ export interface WatchSpec extends KeyRange {
   readonly clusterId?: bigint;
 }
 
-/** Who takes the events. Called from the stream's callback, never after `close`. */
+/** Receives the events. Called from the stream's callback, never after `close`. */
 export interface WatchSink {
-  /** The server knows the watch, for the first time or again after the stream broke. */
+  /** The server created the watch, for the first time or on a new stream. */
   onCreated?(storeRevision: number): void;
-  /** The stream broke. The watch goes on from its cursor on the next one. */
+  /** The stream broke. The watch resumes from its cursor on the next one. */
   onInterrupted?(): void;
   /** New events, whole revisions, in order. */
   onEvents(events: readonly WireEvent[]): void;
-  /** The watch is over. Last. */
+  /** The watch has failed. No callback follows. */
   onFailed(error: ConclaveError): void;
 }
 
-/** What a subscription asks of the hub that carries it. */
+/** The hub, as seen by a subscription. */
 interface SubscriptionCarrier {
   /** Puts the subscription on the stream, from its cursor. */
   attach(subscription: Subscription): void;
@@ -33,20 +33,20 @@ interface SubscriptionCarrier {
   detach(subscription: Subscription): void;
 }
 
-/** What carries a subscription for a while. */
+/** A stream, as seen by a subscription. */
 interface SubscriptionStream {
   remove(subscription: Subscription): void;
 }
 
-/** One watcher, through all the streams it lives on. */
+/** One watch, across any number of streams. */
 export class Subscription {
   readonly spec: WatchSpec;
   readonly sink: WatchSink;
   readonly cursor: WatchCursor;
   readonly #carrier: SubscriptionCarrier;
-  /** Where it is, or will be created next; null while it is on no stream. */
+  /** The stream on which it exists or is about to be created; null if there is none. */
   stream: SubscriptionStream | null = null;
-  /** What its stream calls it; null before it was asked for there. */
+  /** Its ID on that stream; null until the create request is sent. */
   watchId: number | null = null;
   #clusterId: bigint | null;
   #wanted: "on" | "paused" | "closed" = "on";
@@ -60,8 +60,8 @@ export class Subscription {
   }
 
   /**
-   * Whether the cluster that answers is the one whose revisions the cursor counts; the first one to answer is. Proxies may leave
-   * it out, as 0.
+   * Whether the responding cluster is the one that the cursor's revisions belong to, which is the first one to respond. Proxies
+   * may omit the ID and send 0.
    */
   maybeJoinCluster(clusterId: bigint): boolean {
     if (clusterId === 0n) return true;
@@ -78,7 +78,7 @@ export class Subscription {
     return this.#wanted === "closed";
   }
 
-  /** Asks the server to stop sending. Nothing is lost: {@link resume} goes on from the cursor. */
+  /** Asks the server to stop sending. Nothing is lost: {@link resume} continues from the cursor. */
   pause(): void {
     if (this.#wanted !== "on") return;
     this.#wanted = "paused";

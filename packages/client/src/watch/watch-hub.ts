@@ -6,11 +6,11 @@ import { Backoff, isKind } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import { isTokenRefusal } from "../transport/tokens.ts";
 import type { Transport } from "../transport/transport.ts";
-import { ProgressProofs, readFirstKey } from "./progress-proofs.ts";
+import { ProgressPoller, readFirstKey } from "./progress-poller.ts";
 import { Subscription, type WatchSink, type WatchSpec } from "./subscription.ts";
 import { WatchStream, type WatchStreamOwner } from "./watch-stream.ts";
 
-/** How etcd writes a refusal into `cancel_reason`: the text form of a gRPC error. */
+/** The format of etcd's `cancel_reason`: the text form of a gRPC error. */
 const GRPC_TEXT = /^rpc error: code = (\w+) desc = (.*)$/s;
 
 const CODE_BY_NAME: ReadonlyMap<string, ErrorCode> = new Map([
@@ -27,7 +27,7 @@ const CODE_BY_TEXT: ReadonlyMap<string, ErrorCode> = new Map([
   ["mvcc: duplicate watch ID provided on the WatchStream", "PROTOCOL"],
 ]);
 
-/** The error of a watch that the server refused, or ended, while its stream goes on. */
+/** The error of a watch that the server rejected or cancelled without ending its stream. */
 function errorOfCancelReason(reason: string): ConclaveError {
   const parts = GRPC_TEXT.exec(reason);
   const code = parts === null ? CODE_BY_TEXT.get(reason) : CODE_BY_NAME.get(parts[1] ?? "");
@@ -35,19 +35,19 @@ function errorOfCancelReason(reason: string): ConclaveError {
   return new ConclaveError(code ?? "UNKNOWN", "not-applied", `watch: ${text}`);
 }
 
-/** Whether a watch was refused for the token that its stream was opened with. */
+/** Whether a watch was rejected because of its stream's token. */
 function isTokenRefused(reason: string): boolean {
   return isTokenRefusal({ message: GRPC_TEXT.exec(reason)?.[2] ?? reason });
 }
 
-/** Pauses between attempts to open a stream, ms. */
+/** Delays between attempts to open a stream, ms. */
 const REOPEN_MIN_MS = 20;
 const REOPEN_MAX_MS = 2_000;
 
-/** Refusals of tokens in a row before their watches are told. Count. */
+/** The number of consecutive token rejections that are retried before the watches fail. */
 const REFUSED_TOKENS_MAX = 2;
 
-/** Streams that may go on with the watches they have, beside the one for new watches. Over: the oldest ends, and its watches move. Count. */
+/** The maximum number of streams that only serve their existing watches. Beyond it, the oldest is closed and its watches move. */
 const OLDER_STREAMS_MAX = 32;
 
 /** Whether another stream, possibly on another member, may succeed. CANCELLED comes from the server or a proxy here. */
@@ -56,26 +56,26 @@ function isTransient(error: unknown): boolean {
 }
 
 /**
- * All watches of a client. They share a stream. When it breaks, every watch is created again on the next one from its own cursor, so
- * that a watcher sees each event once and in order over any number of streams and members.
+ * All watches of a client. They share a stream. When it breaks, each watch is recreated on the next stream from its own cursor, so
+ * that it delivers each event once and in order across any number of streams and members.
  *
- * Servers look at a stream's token when a watch is created, and only then. So after a new token the watches stay where they are, and
- * new ones get another stream: a watch that is created again may find its cursor compacted.
+ * Servers check a stream's token only when a watch is created. When the token changes, existing watches therefore stay on their stream
+ * and new ones get another. Recreating a watch would risk finding its cursor compacted.
  */
 export class WatchHub implements WatchStreamOwner {
   readonly #transport: Transport;
   readonly #runtime: Runtime;
   readonly #backoff: Backoff;
-  readonly #progress: ProgressProofs;
+  readonly #progress: ProgressPoller;
   readonly #subscriptions = new Set<Subscription>();
   /** Where new watches are created. */
   #stream: WatchStream | null = null;
   /** The oldest first. Invariant: at most {@link OLDER_STREAMS_MAX}. */
   readonly #olderStreams = new Set<WatchStream>();
   #reopening: Timer | null = null;
-  /** Where the last stream broke: the next one goes elsewhere if it can. */
-  #troubledEndpoint: string | null = null;
-  /** Whether a call gets another token, for watches that were refused with theirs. */
+  /** The endpoint of the last broken stream, which the next stream avoids. */
+  #failedEndpoint: string | null = null;
+  /** Whether a new token is being obtained for watches whose token was rejected. */
   #isSigningIn = false;
   #refusedTokens = 0;
 
@@ -83,7 +83,7 @@ export class WatchHub implements WatchStreamOwner {
     this.#transport = transport;
     this.#runtime = runtime;
     this.#backoff = new Backoff(runtime.prng, REOPEN_MIN_MS, REOPEN_MAX_MS);
-    this.#progress = new ProgressProofs(transport, runtime.clock);
+    this.#progress = new ProgressPoller(transport, runtime.clock);
   }
 
   open(spec: WatchSpec, sink: WatchSink): Subscription {
@@ -105,7 +105,7 @@ export class WatchHub implements WatchStreamOwner {
   /** @internal */
   attach(subscription: Subscription): void {
     if (subscription.stream !== null) return;
-    if (this.#reopening !== null) return; // All are attached then.
+    if (this.#reopening !== null) return; // The timer attaches all subscriptions.
     this.#stream ??= this.#openStream();
     this.#stream.add(subscription);
   }
@@ -120,7 +120,7 @@ export class WatchHub implements WatchStreamOwner {
   }
 
   #openStream(): WatchStream {
-    const stream = new WatchStream(this.#transport, this, this.#troubledEndpoint);
+    const stream = new WatchStream(this.#transport, this, this.#failedEndpoint);
     this.#progress.begin(stream);
     return stream;
   }
@@ -137,8 +137,8 @@ export class WatchHub implements WatchStreamOwner {
     if (this.#stream === stream) this.#stream = null;
   }
 
-  /** Lets a stream go on with the watches it has, while new ones are created on another. */
-  #keepBeside(stream: WatchStream): void {
+  /** Keeps a stream for its existing watches. New watches are created on another. */
+  #retire(stream: WatchStream): void {
     if (this.#stream === stream) this.#stream = null;
     if (stream.isEmpty) {
       this.#closeStream(stream);
@@ -156,13 +156,13 @@ export class WatchHub implements WatchStreamOwner {
 
   /** @internal */
   onNewToken(stream: WatchStream): void {
-    this.#keepBeside(stream);
+    this.#retire(stream);
   }
 
   /** @internal */
   onEnd(stream: WatchStream, error: ConclaveError, carried: readonly Subscription[]): void {
     const { endpoint } = stream;
-    this.#troubledEndpoint = endpoint;
+    this.#failedEndpoint = endpoint;
     this.#forgetStream(stream);
     for (const subscription of carried) subscription.sink.onInterrupted?.();
     const wasSent = endpoint !== null;
@@ -171,7 +171,7 @@ export class WatchHub implements WatchStreamOwner {
     else for (const subscription of carried) subscription.fail(error);
   }
 
-  /** An event was too large for this client. Its watch is found by halves, and only that one is told. */
+  /** An event was too large for this client. Finds its watch by bisection, and fails only that one. */
   #isolate(suspects: readonly Subscription[], error: ConclaveError): void {
     if (suspects.length <= 1) {
       for (const subscription of suspects) subscription.fail(error);
@@ -181,7 +181,7 @@ export class WatchHub implements WatchStreamOwner {
     for (const half of [suspects.slice(0, middle), suspects.slice(middle)]) {
       const stream = this.#openStream();
       for (const subscription of half) if (subscription.isOn) stream.add(subscription);
-      this.#keepBeside(stream);
+      this.#retire(stream);
     }
   }
 
@@ -231,8 +231,8 @@ export class WatchHub implements WatchStreamOwner {
   }
 
   /**
-   * etcd before 3.4.22 denies a watch also when its stream's token has ended. A call is refused in clearer words then, and comes back with
-   * another token, for which there is another stream.
+   * etcd before 3.4.22 also denies a watch when its stream's token has expired. A unary call gets a specific error in that case and
+   * obtains a new token, which replaces the stream.
    */
   async #onDenied(
     subscription: Subscription,
@@ -244,27 +244,27 @@ export class WatchHub implements WatchStreamOwner {
     else if (subscription.isOn) this.attach(subscription);
   }
 
-  /** Watches that are refused together are one refusal. */
+  /** Concurrent rejections count as one. */
   #maySignInAgain(): boolean {
     return this.#isSigningIn || this.#refusedTokens < REFUSED_TOKENS_MAX;
   }
 
   /**
-   * The stream's token ended before its successor was there. Any call is refused as the watch was, and comes back with another token;
-   * then the watch is created on a stream that has it.
+   * The stream's token expired before it was refreshed. A unary call is rejected in the same way and obtains a new token. The watch
+   * is then created on a stream with that token.
    */
   async #signInAgain(subscription: Subscription, stream: WatchStream): Promise<void> {
     if (this.#isSigningIn) return;
     this.#isSigningIn = true;
     this.#refusedTokens += 1;
-    // Whether the read itself succeeds does not matter: the next stream will tell.
+    // The result of the read is irrelevant: the next stream reports any remaining error.
     await readFirstKey(this.#transport, subscription).catch(() => {});
     this.#isSigningIn = false;
-    if (this.#stream === stream) this.#keepBeside(stream);
+    if (this.#stream === stream) this.#retire(stream);
     this.#attachAll();
   }
 
-  /** The server let go of one watch without a reason: ask again, but not in a tight loop. */
+  /** The server cancelled a watch without a reason. Recreates it after a backoff. */
   #attachLater(subscription: Subscription): void {
     this.#runtime.clock.setTimer(this.#backoff.nextDelayMs(), () => {
       if (subscription.isOn) this.attach(subscription);
@@ -288,8 +288,8 @@ export class WatchHub implements WatchStreamOwner {
   }
 
   /**
-   * The member that answered is behind what this watch has already seen. A lagging member catches up; but if even a
-   * linearizable read is behind, the store was wiped or restored, and the watch would wait for ever (failure mode 13).
+   * The responding member is behind this watch's cursor. A lagging member will catch up. But if a linearizable read is
+   * behind too, the store was wiped or restored, and the watch would wait forever (failure mode 13).
    */
   async #suspectRegression(subscription: Subscription): Promise<void> {
     const expected = subscription.cursor.next! - 1;
@@ -302,7 +302,7 @@ export class WatchHub implements WatchStreamOwner {
         subscription.fail(error as ConclaveError);
         return;
       }
-      // Nothing learned, and the watch would stay silent for ever if the suspicion is right: ask again.
+      // Retry, because the watch would stay silent forever if the store did regress.
       this.#runtime.clock.setTimer(this.#backoff.nextDelayMs(), () => {
         if (subscription.isOn) void this.#suspectRegression(subscription);
       });

@@ -3,11 +3,11 @@ import { KV, Maintenance, Watch as WatchService } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { settle } from "../testing/scripted-caller.ts";
 import { take, WatchRig } from "../testing/watch-rig.ts";
-import { answersInOrder } from "./progress-proofs.ts";
+import { answersInOrder } from "./progress-poller.ts";
 
 const PROGRESS_EVERY_MS = 60_000;
 
-test("a proxy that gives watches its own ids, from 0 on, is followed", async () => {
+test("watch IDs assigned by a proxy, starting at 0, are adopted", async () => {
   const rig = new WatchRig();
   const watches = [rig.watch(), rig.watch(), rig.watch()];
   for (const watchId of watches.keys()) {
@@ -23,7 +23,7 @@ test("a proxy that gives watches its own ids, from 0 on, is followed", async () 
   expect(cancel?.cancelRequest?.watchId).toBe(1);
 });
 
-test("a watch that ended before the proxy named it is cancelled by that name", async () => {
+test("a watch closed before the proxy assigned its ID is cancelled with that ID", async () => {
   const rig = new WatchRig();
   await rig.watch().return();
   rig.created();
@@ -32,8 +32,8 @@ test("a watch that ended before the proxy named it is cancelled by that name", a
   expect(cancel?.cancelRequest?.watchId).toBe(0);
 });
 
-// A cursor may only move past a revision once all of its events are here.
-test("a response that comes in parts is delivered whole", async () => {
+// A cursor may move past a revision only when all of its events have arrived.
+test("a fragmented response is reassembled", async () => {
   const rig = new WatchRig();
   const watch = rig.watch({ from: 5 });
   const { watchId, fragment } = rig.answerCreate(9);
@@ -44,7 +44,7 @@ test("a response that comes in parts is delivered whole", async () => {
   expect(await take(watch, 3)).toEqual([5, 6, 6]);
 });
 
-test("of many watches, only the one with an event that is too large for the client is told", async () => {
+test("an event that is too large for the client fails only its own watch", async () => {
   const rig = new WatchRig();
   const failed: unknown[] = [];
   const starts = [5, 6, 7, 8, 9];
@@ -73,7 +73,7 @@ test("of many watches, only the one with an event that is too large for the clie
   expect([...living].sort()).toEqual([5, 6, 8, 9]);
 });
 
-test("a proxy that has no room for the stream does not end its watches", async () => {
+test("watches survive when an overloaded proxy rejects the stream", async () => {
   const rig = new WatchRig();
   const watch = rig.watch({ from: 5 });
   rig.caller.lastStream.end(Status.RESOURCE_EXHAUSTED, "rate limited");
@@ -83,7 +83,7 @@ test("a proxy that has no room for the stream does not end its watches", async (
   expect(await take(watch, 1)).toEqual([5]);
 });
 
-test("a quiet watch that breaks goes on at the revision that the server last proved", async () => {
+test("an interrupted idle watch resumes at the revision that the server last confirmed", async () => {
   const rig = new WatchRig();
   rig.watch();
   rig.answerCreate(10);
@@ -97,7 +97,7 @@ test("a quiet watch that breaks goes on at the revision that the server last pro
   rig.push({ created: true, watchId, header: { revision: 500 } });
   rig.push({ watchId: -1, header: { revision: 500 } });
   rig.breakStream();
-  // The answer does not speak of watches that were made after the question.
+  // The response does not cover watches created after the request.
   expect(rig.created()[0]?.startRevision).toBe(501);
   rig.push({ created: true, watchId: 1, header: { revision: 500 } });
   expect(rig.created()[0]?.startRevision).toBe(5);
@@ -109,7 +109,7 @@ test.each([
   { what: "is older than the watch proves that nothing came", modRevision: 9, next: 501 },
   { what: "is newer proves nothing", modRevision: 11, next: 11 },
 ])(
-  "a server whose answers may overtake events is asked for the keys: one that $what",
+  "keys are read instead if progress responses may overtake events: a key that $what",
   async ({ modRevision, next }) => {
     const rig = new WatchRig();
     rig.watch();

@@ -9,40 +9,40 @@ import type { MessageStream } from "../transport/message-stream.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { Subscription } from "./subscription.ts";
 
-/** The id in answers that belong to no watch: a refused create, or the answer to a progress request. */
+/** The ID in responses that belong to no watch: a rejected create request, or a progress response. */
 const NO_WATCH_ID = -1;
 
-/** Who is told what comes on a stream, for the watch it is for. */
+/** Receives a stream's responses, each with the watch that it belongs to. */
 export interface WatchStreamOwner {
   onCreated(subscription: Subscription, response: WatchResponse): void;
-  /** The server refused the watch or let go of it. It is off the stream. */
+  /** The server rejected or cancelled the watch, and it has been removed from the stream. */
   onCanceled(subscription: Subscription, response: WatchResponse, stream: WatchStream): void;
-  /** Whole revisions, or the progress of a quiet watch. */
+  /** Complete revisions, or a progress notification. */
   onEvents(subscription: Subscription, response: WatchResponse, stream: WatchStream): void;
-  /** There is a new token: new watches belong on another stream. */
+  /** The token has changed, so new watches need another stream. */
   onNewToken(stream: WatchStream): void;
-  /** Last. `carried` were on it. */
+  /** The last callback. `carried` are the watches that were on the stream. */
   onEnd(stream: WatchStream, error: ConclaveError, carried: readonly Subscription[]): void;
 }
 
 /**
  * One stream with its watches.
  *
- * Watch ids are ours, counted up and never used again, so an answer that was under way when a watch was cancelled cannot be taken
- * for another's. Creates are answered in the order they were sent. Proxies, such as `etcd grpc-proxy`, do neither: they count from 0,
- * always below our ids, and answer as they please. So watches are created one after the other until the server is seen to keep our ids.
+ * The client assigns increasing watch IDs and never reuses one, so a response in flight for a cancelled watch cannot be attributed to
+ * another. Servers answer create requests in order. Proxies such as `etcd grpc-proxy` assign their own IDs from 0, always below ours,
+ * and answer in any order. Watches are therefore created one at a time until the server is seen to keep our IDs.
  */
 export class WatchStream {
   readonly #owner: WatchStreamOwner;
   readonly #stream: MessageStream<WatchRequestInit>;
   readonly #byId = new Map<number, Subscription>();
-  /** To be created. */
+  /** Watches whose create request has not been sent. */
   readonly #waiting = new Set<Subscription>();
-  /** Ids of the creates that were not answered, in order. */
+  /** IDs of the outstanding create requests, in order. */
   readonly #creating: number[] = [];
   /** For each watch in the middle of a fragmented response, the events of the revision that may still be incomplete. */
   readonly #parts = new Map<number, WireEvent[]>();
-  /** Ids of the watches that a progress request is about. */
+  /** IDs of the watches covered by the outstanding progress request. */
   #asked: readonly number[] = [];
   #lastId = 0;
   #keepsOurIds = false;
@@ -62,7 +62,7 @@ export class WatchStream {
     return this.#stream.endpoint;
   }
 
-  /** Those that were asked for. */
+  /** The watches whose create request has been sent. */
   get watches(): readonly Subscription[] {
     return [...this.#byId.values()];
   }
@@ -71,7 +71,7 @@ export class WatchStream {
     return this.#byId.size === 0 && this.#waiting.size === 0;
   }
 
-  /** Whether it can be asked how far its watches are. Proxies cannot, and old ones end at the question. */
+  /** Whether progress requests may be sent. Proxies do not support them, and old ones end the stream. */
   get takesProgressRequests(): boolean {
     return this.#keepsOurIds;
   }
@@ -90,7 +90,7 @@ export class WatchStream {
     if (watchId !== null) this.#stream.send({ cancelRequest: { watchId } });
   }
 
-  /** Ends it from our side. @returns the watches that were on it */
+  /** Cancels the stream. @returns the watches that were on it */
   close(): readonly Subscription[] {
     this.#stream.cancel();
     const carried = [...this.#byId.values(), ...this.#waiting];
@@ -99,8 +99,8 @@ export class WatchStream {
     return carried;
   }
 
-  /** Has the server say up to where the watches were told everything. It answers once none of them is behind. */
-  askProgress(): void {
+  /** Requests the revision up to which all events were delivered. The server responds once no watch is behind. */
+  requestProgress(): void {
     this.#asked = [...this.#byId.keys()];
     this.#stream.send({ progressRequest: {} });
   }
@@ -176,7 +176,7 @@ export class WatchStream {
     this.#createWaiting();
   }
 
-  /** A proxy gave the watch an id of its own. */
+  /** A proxy assigned its own ID to the watch. */
   #rename(ourId: number, watchId: number, subscription: Subscription | undefined): void {
     this.#byId.delete(ourId);
     if (subscription === undefined) {
@@ -224,7 +224,7 @@ export class WatchStream {
     return { ...response, events: parts.concat(response.events) };
   }
 
-  /** Ends it for what the server said. */
+  /** Ends the stream after a protocol violation by the server. */
   fault(message: string): void {
     this.#stream.cancel();
     this.#end(new ConclaveError("PROTOCOL", "not-applied", message));

@@ -5,7 +5,7 @@ import { bytesFrom } from "../kv/keys.ts";
 import { settle } from "../testing/scripted-caller.ts";
 import { WatchRig as Rig, take } from "../testing/watch-rig.ts";
 
-test("a watch from now that breaks after it was created goes on at the created revision + 1", async () => {
+test("a watch that starts now and is interrupted after its creation resumes at the creation revision + 1", async () => {
   const rig = new Rig();
   const watch = rig.watch();
   expect(rig.answerCreate(41).startRevision).toBe(0);
@@ -15,7 +15,7 @@ test("a watch from now that breaks after it was created goes on at the created r
 });
 
 // Failure mode 9.
-test("a watch from the past that breaks before its first event goes on at its start", async () => {
+test("a watch from the past that is interrupted before its first event resumes at its start revision", async () => {
   const rig = new Rig();
   rig.watch({ from: 5 });
   rig.answerCreate(9_000);
@@ -24,7 +24,7 @@ test("a watch from the past that breaks before its first event goes on at its st
 });
 
 // Failure mode 9: the header of a catch-up batch is the store's revision.
-test("a watch that breaks between catch-up batches goes on after the last event it got", async () => {
+test("a watch interrupted between catch-up batches resumes after its last event", async () => {
   const rig = new Rig();
   const watch = rig.watch({ from: 5 });
   const { watchId } = rig.answerCreate(9_000);
@@ -36,7 +36,7 @@ test("a watch that breaks between catch-up batches goes on after the last event 
   expect(await take(watch, 4)).toEqual([5, 6, 7, 8]);
 });
 
-test("the stream is opened again elsewhere than where it broke", () => {
+test("a broken stream is reopened on another endpoint", () => {
   const rig = new Rig();
   rig.watch();
   const { endpoint } = rig.caller.lastStream;
@@ -62,7 +62,7 @@ test("all watches of a client share one stream, and get their own events", async
   expect(rig.caller.streams).toHaveLength(1);
 });
 
-test("an event that was under way when its watch ended reaches nobody", async () => {
+test("an event in flight is dropped when its watch ends", async () => {
   const rig = new Rig();
   const first = rig.watch();
   const { watchId } = rig.answerCreate(1);
@@ -85,8 +85,8 @@ test("`next` of an event repeats a revision until its last event", async () => {
   expect([first?.next, second?.next]).toEqual([2, 3]);
 });
 
-// Failure mode 11: compaction must not end a watch quietly.
-test("a compacted start ends the watch with COMPACTED and the revision from which to go on", async () => {
+// Failure mode 11: compaction must not end a watch silently.
+test("a compacted start revision ends the watch with COMPACTED and the revision to resume from", async () => {
   const rig = new Rig();
   const watch = rig.watch({ from: 5 });
   const { watchId } = rig.answerCreate(100);
@@ -95,7 +95,7 @@ test("a compacted start ends the watch with COMPACTED and the revision from whic
   expect(await watch.next()).toEqual({ done: true, value: undefined });
 });
 
-test("a quiet watch follows its own progress messages, so that it does not resume at a compacted revision", () => {
+test("an idle watch follows its progress notifications, so that it does not resume at a compacted revision", () => {
   const rig = new Rig();
   rig.watch();
   const { watchId } = rig.answerCreate(10);
@@ -114,8 +114,8 @@ test("a progress message that is addressed to no watch moves no cursor", () => {
   expect(rig.created()[0]?.startRevision).toBe(11);
 });
 
-// Failure mode 13; npm etcd3 issue 31: a watch from the future waits for ever.
-test("a store that went back in time ends the watch with REVISION_REGRESSED", async () => {
+// Failure mode 13; npm etcd3 issue 31: a watch from a future revision waits forever.
+test("a store whose revision decreased ends the watch with REVISION_REGRESSED", async () => {
   const rig = new Rig();
   const watch = rig.watch({ from: 1_000 });
   rig.answerCreate(3);
@@ -123,17 +123,17 @@ test("a store that went back in time ends the watch with REVISION_REGRESSED", as
   await expect(watch.next()).rejects.toMatchObject({ code: "REVISION_REGRESSED" });
 });
 
-test("a watch that may wait in vain, and may not ask, is told so", async () => {
+test("a watch ahead of its member fails if it is not permitted to check the store's revision", async () => {
   const rig = new Rig();
   const watch = rig.watch({ from: 1_000 });
   rig.answerCreate(3);
   const read = rig.caller.takeUnary();
-  expect(read.request(KV.Range).key).toEqual(bytesFrom("a")); // What it watches, it may read.
+  expect(read.request(KV.Range).key).toEqual(bytesFrom("a")); // Permission to watch a key implies permission to read it.
   read.fail(Status.PERMISSION_DENIED, "etcdserver: permission denied");
   await expect(watch.next()).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
 });
 
-test("while nobody can say how far the store is, a watch that may wait in vain goes on asking", async () => {
+test("a watch ahead of its member keeps checking while the store's revision is unavailable", async () => {
   const rig = new Rig();
   const watch = rig.watch({ from: 100 });
   const next = watch.next();
@@ -150,7 +150,7 @@ test("while nobody can say how far the store is, a watch that may wait in vain g
   await failed;
 });
 
-test("a member that merely lags behind is waited for", async () => {
+test("a watch waits for a member that is only lagging", async () => {
   const rig = new Rig();
   const watch = rig.watch({ from: 1_000 });
   const { watchId } = rig.answerCreate(990);
@@ -160,7 +160,7 @@ test("a member that merely lags behind is waited for", async () => {
   expect(await take(watch, 1)).toEqual([1_000]);
 });
 
-test("a refused watch fails with the server's reason, and the others go on", async () => {
+test("a rejected watch fails with the server's reason, and the others continue", async () => {
   const rig = new Rig();
   const [refused, other] = [rig.watch(), rig.watch()];
   const cancelReason = "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
@@ -174,9 +174,9 @@ test("a refused watch fails with the server's reason, and the others go on", asy
 
 const TOKEN_REFUSED = "rpc error: code = Unauthenticated desc = etcdserver: invalid auth token";
 
-// Failure mode 23: the stream's token may end before a busy server gives the next.
+// Failure mode 23: the stream's token may expire before a busy server issues the next.
 test.each([TOKEN_REFUSED, "etcdserver: invalid auth token"])(
-  "watches refused with %j go on over a stream that is opened after a call got a token",
+  "watches rejected with %j resume on a new stream after a call has obtained a token",
   async (cancelReason) => {
     const rig = new Rig();
     const watches = [rig.watch({ from: 5 }), rig.watch({ from: 5 })];
@@ -191,7 +191,7 @@ test.each([TOKEN_REFUSED, "etcdserver: invalid auth token"])(
   },
 );
 
-test("a watch whose token is refused on stream after stream fails with UNAUTHENTICATED", async () => {
+test("a watch whose token is rejected on several streams in a row fails with UNAUTHENTICATED", async () => {
   const rig = new Rig();
   const watch = rig.watch();
   for (let streams = 1; streams <= 3; streams += 1) {
@@ -205,7 +205,7 @@ test("a watch whose token is refused on stream after stream fails with UNAUTHENT
   await expect(watch.next()).rejects.toMatchObject({ code: "UNAUTHENTICATED" });
 });
 
-test("a stream error that another stream would meet too ends the watches", async () => {
+test("a permanent stream error ends the watches", async () => {
   const rig = new Rig();
   const watch = rig.watch();
   rig.caller.lastStream.end(Status.UNAUTHENTICATED, "etcdserver: invalid auth token");
@@ -227,14 +227,14 @@ test.each([
   },
 );
 
-test("a slow reader's watch is taken off the stream when its buffer is full, and loses nothing", async () => {
+test("a slow reader's watch is removed from the stream when its buffer is full, and loses nothing", async () => {
   const rig = new Rig();
   const watch = rig.watch({ from: 1, bufferedEventsMax: 4 });
   const { watchId } = rig.answerCreate(1);
   rig.events(watchId, 4, 1, 2, 3, 4);
   const [cancel] = rig.caller.lastStream.takeSent(WatchService.Watch);
   expect(cancel?.cancelRequest?.watchId).toBe(watchId);
-  rig.events(watchId, 5, 5); // Was under way: dropped here, and sent again later.
+  rig.events(watchId, 5, 5); // In flight: dropped here, and resent later.
   expect(await take(watch, 2)).toEqual([1, 2]);
   const again = rig.answerCreate(9);
   expect(again.startRevision).toBe(5);
@@ -242,7 +242,7 @@ test("a slow reader's watch is taken off the stream when its buffer is full, and
   expect(await take(watch, 4)).toEqual([3, 4, 5, 6]);
 });
 
-test("aborting the signal ends the watch, drops what is buffered, and tells the server", async () => {
+test("aborting the signal ends the watch, drops buffered events, and notifies the server", async () => {
   const rig = new Rig();
   const controller = new AbortController();
   const watch = rig.watch({ signal: controller.signal });
@@ -257,7 +257,7 @@ test("aborting the signal ends the watch, drops what is buffered, and tells the 
   expect(cancel?.cancelRequest?.watchId).toBe(watchId);
 });
 
-test("with no watch left a broken stream is not opened again", async () => {
+test("a broken stream without watches is not reopened", async () => {
   const rig = new Rig();
   const watch = rig.watch();
   rig.answerCreate(1);
@@ -266,13 +266,13 @@ test("with no watch left a broken stream is not opened again", async () => {
   expect(rig.caller.streams).toHaveLength(1);
 });
 
-test("a watch from a revision that is none is refused at once", () => {
+test("an invalid start revision is rejected immediately", () => {
   const rig = new Rig();
   for (const from of [0, -1, 1.5, 2 ** 60]) expect(() => rig.watch({ from })).toThrow(RangeError);
 });
 
-// Failure mode 13: a cluster made anew may be past the cursor already, so that revisions do not give it away.
-test("a watch whose endpoint answers for another cluster ends with REVISION_REGRESSED", async () => {
+// Failure mode 13: a recreated cluster may already be past the cursor, so its revision does not reveal the change.
+test("a watch whose endpoint now belongs to another cluster ends with REVISION_REGRESSED", async () => {
   const rig = new Rig();
   const watch = rig.watch({ from: 5 });
   const answer = (clusterId: bigint) => {

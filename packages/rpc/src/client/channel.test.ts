@@ -9,7 +9,7 @@ import { Channel, type ChannelOptions } from "./channel.ts";
 import { parseTarget } from "./dial.ts";
 import { backoffMs, CONNECT_BACKOFF } from "./subchannel.ts";
 
-/** A channel and the servers a, b and c, which say who they are. */
+/** A channel and the servers a, b and c, which respond with their names. */
 class Cluster {
   readonly clock = new VirtualClock();
   readonly up = new Map<string, RpcServer>();
@@ -61,13 +61,13 @@ class Cluster {
 }
 
 describe("balancing", () => {
-  test("calls go round-robin over all that are connected", () => {
+  test("calls are balanced round-robin over the connected endpoints", () => {
     const cluster = new Cluster(["a", "b", "c"]);
     cluster.who();
     expect([...cluster.names(6)].sort().join("")).toBe("aabbcc");
   });
 
-  test("when one dies the others serve, and it is used again when it is back", () => {
+  test("when an endpoint fails the others serve, and it is used again once it recovers", () => {
     const cluster = new Cluster(["a", "b", "c"]);
     cluster.who();
     cluster.kill("b");
@@ -84,7 +84,7 @@ describe("balancing", () => {
     expect(cluster.names(9, { avoidEndpoint: "b:1" })).not.toContain("b");
     cluster.kill("a");
     cluster.kill("c");
-    expect(cluster.names(1, { avoidEndpoint: "b:1" })).toBe("b"); // rather than nobody
+    expect(cluster.names(1, { avoidEndpoint: "b:1" })).toBe("b"); // better than no endpoint
     expect(cluster.who({ endpoint: "a:1" }).status).toMatchObject({ code: Status.UNAVAILABLE });
     expect(cluster.who({ endpoint: "x:1" }).status?.message).toBe("no endpoint x:1");
   });
@@ -99,7 +99,7 @@ describe("balancing", () => {
     expect([...endpoints, stream.endpoint]).toEqual(["c:1", "c:1"]);
   });
 
-  test("setEndpoints keeps connections that stay, and lets calls on others end", () => {
+  test("setEndpoints keeps the connections to remaining endpoints, and drains the others", () => {
     const cluster = new Cluster(["a", "b", "c"], { endpoints: ["a:1"] });
     const seen: string[] = [];
     const stream = cluster.channel.stream(
@@ -123,7 +123,7 @@ describe("balancing", () => {
 });
 
 describe("connecting", () => {
-  test("without a server, a call fails at once and names the cause of each endpoint", () => {
+  test("without a server, a call fails immediately and lists the error of each endpoint", () => {
     const cluster = new Cluster([]);
     const { status } = cluster.who();
     expect(status).toMatchObject({
@@ -147,7 +147,7 @@ describe("connecting", () => {
     expect(waits.name).toBe("c");
   });
 
-  test("attempts back off, with jitter, up to the longest wait", () => {
+  test("attempts back off, with jitter, up to the maximum delay", () => {
     const cluster = new Cluster([], { endpoints: ["a:1"] });
     cluster.who();
     cluster.clock.advance(60_000);
@@ -163,7 +163,7 @@ describe("connecting", () => {
     expect(new Set(last).size).toBeGreaterThan(1);
   });
 
-  test("urgent calls skip the backoff, but dial at most once per shortest wait", () => {
+  test("urgent calls skip the backoff, but dial at most once per initial delay", () => {
     const cluster = new Cluster([], { endpoints: ["a:1"] });
     cluster.who();
     cluster.clock.advance(60_000);
@@ -178,7 +178,7 @@ describe("connecting", () => {
     expect(cluster.names(2, { isUrgent: true })).toBe("-a");
   });
 
-  test("the backoff grows by its factor and jitters to either side", () => {
+  test("the backoff grows by its factor, with jitter in both directions", () => {
     const none = { ...CONNECT_BACKOFF, jitter: 0 };
     const prng = seededPrng(1);
     expect([1, 2, 3, 50].map((n) => backoffMs(none, n, prng))).toEqual([
@@ -186,7 +186,7 @@ describe("connecting", () => {
     ]);
   });
 
-  test("an attempt that hangs is given up after connectTimeoutMs", () => {
+  test("a hanging attempt is abandoned after connectTimeoutMs", () => {
     let given = 0;
     const cluster = new Cluster([], {
       endpoints: ["a:1"],
@@ -203,7 +203,7 @@ describe("connecting", () => {
     expect(given).toBe(1);
   });
 
-  test("a connection that served is replaced at once; one that died young only after a wait", () => {
+  test("a long-lived connection is replaced immediately, and a short-lived one after a backoff", () => {
     const cluster = new Cluster(["a"], { endpoints: ["a:1"] });
     cluster.who();
     cluster.clock.advance(1_000);
@@ -217,7 +217,7 @@ describe("connecting", () => {
     expect(cluster.dials.length).toBe(dialled);
   });
 
-  test("a server that drains: calls in progress end there, new ones go elsewhere", async () => {
+  test("calls in progress finish on a draining server, and new ones go elsewhere", async () => {
     const cluster = new Cluster(["a", "b"], { endpoints: ["a:1", "b:1"] });
     const seen: string[] = [];
     const stream = cluster.channel.callerFor("a:1").stream(
@@ -239,7 +239,7 @@ describe("connecting", () => {
     await drained;
   });
 
-  test("endpoints tell their state", () => {
+  test("endpoints report their state", () => {
     const cluster = new Cluster(["a"], { endpoints: ["a:1", "b:1"] });
     expect(cluster.channel.endpoints.map(({ state }) => state)).toEqual(["idle", "idle"]);
     cluster.who();
@@ -254,7 +254,7 @@ test.each([
   { what: "filled and half-closed", message: "hello" },
   { what: "only half-closed", message: null },
 ])(
-  "a stream that was $what before there was a connection ends once, and in peace",
+  "a stream that was $what before there was a connection ends once, and cleanly",
   ({ message }) => {
     const { channel, clock } = new Cluster(["a"], { endpoints: ["a:1"] });
     const seen: string[] = [];
@@ -289,14 +289,14 @@ describe("endpoints", () => {
   });
 
   test.each(["", "host", "h:1/path", "h:99999", "ftp://h:1", "http://u@h:1"])(
-    "%j is none",
+    "%j is rejected",
     (text) => {
       expect(() => parseTarget(text)).toThrow(TypeError);
     },
   );
 });
 
-test("a password in an address is not repeated", () => {
+test("a password in an endpoint is omitted from the error", () => {
   expect(() => parseTarget("http://ada:secret@h:1")).toThrow(
     /^not an endpoint: "http:\/\/…@h:1"; expected http/,
   );

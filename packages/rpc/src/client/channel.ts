@@ -31,17 +31,17 @@ import {
 export interface ChannelOptions {
   /** `host:port`, `http(s)://host:port`, `unix:path`; at least one. */
   readonly endpoints: readonly string[];
-  /** TLS for endpoints without a scheme, and how to do it for those with `https`. */
+  /** TLS options for `https` endpoints. They also enable TLS for endpoints without a scheme. */
   readonly tls?: TlsClientOptions;
   /** Limits that differ from CLIENT_LIMITS. */
   readonly limits?: Partial<ConnectionLimits>;
-  /** Calls that may wait for a connection, or for a stream on one. Over: RESOURCE_EXHAUSTED. Count. Default 10,000. */
+  /** The maximum number of calls waiting for a connection or a stream slot. Further calls fail with RESOURCE_EXHAUSTED. Default 10,000. */
   readonly pendingCallsMax?: number;
   /** ms. Default 5,000. */
   readonly connectTimeoutMs?: number;
   readonly backoff?: Partial<BackoffOptions>;
   readonly clock?: Clock;
-  /** Draws the jitter of the backoff. Default: seeded at random. */
+  /** The source of backoff jitter. Default: randomly seeded. */
   readonly prng?: Prng;
   readonly atTurnEnd?: AtTurnEnd;
   /** How to connect. Default: TCP, TLS and unix sockets. */
@@ -51,12 +51,12 @@ export interface ChannelOptions {
 export interface EndpointState {
   readonly endpoint: string;
   readonly state: "idle" | "connecting" | "ready" | "waiting" | "closed";
-  /** Why the last attempt to connect failed, null since one did not. */
+  /** Why the last connection attempt failed; null after a successful one. */
   readonly failure: string | null;
 }
 
 /**
- * Makes calls on whichever endpoint is connected, in turn. It connects to all of them on its first call and keeps them
+ * Balances calls round-robin over the connected endpoints. It connects to all of them on its first call and keeps them
  * connected. A call is sent only once; `mayHaveReachedServer` tells its caller whether a retry is safe.
  */
 export class Channel implements Caller, CallOwner {
@@ -66,7 +66,7 @@ export class Channel implements Caller, CallOwner {
   readonly #balancer = new Balancer();
   readonly #monitor: HealthMonitor;
   readonly #pendingCallsMax: number;
-  /** Calls that wait for a connection or for room on one, in order. Invariant: at most `#pendingCallsMax`. */
+  /** Calls waiting for a connection or a stream slot, in order. Invariant: at most `#pendingCallsMax`. */
   readonly #pending = new Set<ClientCall>();
   #pinnedPending = 0;
   #closed = false;
@@ -102,7 +102,7 @@ export class Channel implements Caller, CallOwner {
     }));
   }
 
-  /** Replaces the list. Connections to endpoints that stay are kept; on others, calls in progress end in peace. */
+  /** Replaces the endpoints. Connections to remaining endpoints are kept, and the others are drained. */
   setEndpoints(endpoints: readonly string[]): void {
     if (endpoints.length === 0) throw new TypeError("a channel requires at least one endpoint");
     const targets = [...new Set(endpoints)].map(parseTarget);
@@ -120,7 +120,7 @@ export class Channel implements Caller, CallOwner {
     onRoom: () => this.#dispatch(),
     // All clients lose a server at the same moment. Those that have another one return to it gradually.
     postponementMs: () => (this.#balancer.isServing ? this.#monitor.busyIntervalMs : 0),
-    onTrouble: () => {
+    onDisconnected: () => {
       if (!this.#balancer.isServing) this.#balancer.hasten();
       this.#dispatch(); // a call may have waited for a better endpoint than the ones left
       this.#failWaiting();
@@ -133,7 +133,7 @@ export class Channel implements Caller, CallOwner {
     for (const subchannel of this.#balancer.subchannels) subchannel.connect();
   }
 
-  /** A caller whose calls go to one endpoint of this channel only. */
+  /** Returns a caller that is pinned to one endpoint of this channel. */
   callerFor(endpoint: string): Caller {
     return {
       unary: (path, request, options, callback) =>
@@ -162,7 +162,7 @@ export class Channel implements Caller, CallOwner {
     return call;
   }
 
-  /** @returns whether the call may go on: it is not too late for it. */
+  /** @returns whether the call may proceed: the channel is open, and the call is neither cancelled nor expired. */
   #admit(call: ClientCall): boolean {
     const { signal, timeoutMs } = call.options;
     if (this.#closed) return this.#refuse(call, Status.CANCELLED, "channel closed");
@@ -203,13 +203,13 @@ export class Channel implements Caller, CallOwner {
       );
     }
     this.#pending.add(call);
-    if (isChoosy(call)) this.#pinnedPending += 1;
-    this.#balancer.clearDoubts();
+    if (hasEndpointPreference(call)) this.#pinnedPending += 1;
+    this.#balancer.probeStaleConnections();
     return true;
   }
 
   forget(call: ClientCall): void {
-    if (this.#pending.delete(call) && isChoosy(call)) this.#pinnedPending -= 1;
+    if (this.#pending.delete(call) && hasEndpointPreference(call)) this.#pinnedPending -= 1;
   }
 
   onRequest(call: ClientCall): void {
@@ -220,19 +220,19 @@ export class Channel implements Caller, CallOwner {
     this.#context.atTurnEnd(callback);
   }
 
-  /** Sends calls that waited, as far as there is room. */
+  /** Sends as many pending calls as the connections can take. */
   #dispatch(): void {
     if (this.#pending.size === 0) return;
     let full = false;
     for (const call of this.#pending) {
-      const choosy = isChoosy(call);
-      if (full && !choosy) {
+      const hasPreference = hasEndpointPreference(call);
+      if (full && !hasPreference) {
         if (this.#pinnedPending === 0) return;
         continue;
       }
       const connection = this.#balancer.pick(call.options);
       if (connection === null) {
-        if (!choosy) full = true;
+        if (!hasPreference) full = true;
         continue;
       }
       this.forget(call);
@@ -242,7 +242,7 @@ export class Channel implements Caller, CallOwner {
     }
   }
 
-  /** Fails the calls that nothing is left for to wait for. */
+  /** Fails the pending calls whose endpoints have all failed. */
   #failWaiting(): void {
     if (this.#pending.size === 0) return;
     for (const call of [...this.#pending]) {
@@ -252,7 +252,7 @@ export class Channel implements Caller, CallOwner {
     }
   }
 
-  /** Ends all calls, those in progress with UNAVAILABLE and those that wait with CANCELLED, and all connections. */
+  /** Closes all connections. Calls in progress fail with UNAVAILABLE, and pending calls with CANCELLED. */
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
@@ -275,8 +275,8 @@ type Refusal =
   | typeof Status.UNAVAILABLE
   | typeof Status.RESOURCE_EXHAUSTED;
 
-/** Whether a call cares which endpoint serves it. */
-function isChoosy(call: ClientCall): boolean {
+/** Whether a call requires or avoids a particular endpoint. */
+function hasEndpointPreference(call: ClientCall): boolean {
   return call.options.endpoint !== undefined || call.options.avoidEndpoint !== undefined;
 }
 
@@ -324,9 +324,9 @@ class Balancer {
     for (const subchannel of this.subchannels) subchannel.hasten();
   }
 
-  /** A call waits: connections that take none before they have proved to live are asked to. */
-  clearDoubts(): void {
-    for (const { connection } of this.subchannels) connection?.clearDoubt();
+  /** Pings the idle connections that must prove to be alive before they accept a pending call. */
+  probeStaleConnections(): void {
+    for (const { connection } of this.subchannels) connection?.probeIfStale();
   }
 
   #find(endpoint: string): Subchannel | undefined {
@@ -334,8 +334,8 @@ class Balancer {
   }
 
   /**
-   * Why no call of this kind can be made and trying has not helped: each endpoint with its cause. Null while an
-   * endpoint is connected, or being tried for the first time.
+   * Lists each eligible endpoint with the cause of its connection failure. Null while one of them is connected or on its
+   * first attempt.
    */
   failureOf(options: CallOptions): string | null {
     const candidates =

@@ -14,10 +14,10 @@ import type { Metadata } from "../http2/header-field.ts";
 import { NO_METADATA, requireValidField } from "../http2/header-field.ts";
 import { Stream, type StreamLoss } from "../http2/stream.ts";
 
-/** What a call needs of the connection that carries it. */
+/** A connection, as seen by its calls. */
 export interface CallConnection {
   readonly endpoint: string;
-  /** Sends a message, or queues it; false: stop until `onSendable`. */
+  /** Sends or queues a message. Returns false if the caller should wait for `onSendable`. */
   sendOn(call: ClientCall, message: Uint8Array): boolean;
   isWritable(call: ClientCall): boolean;
   /** Writes END_STREAM. */
@@ -26,20 +26,20 @@ export interface CallConnection {
   giveBackWindow(call: ClientCall): void;
 }
 
-/** What a call needs of the channel that made it. */
+/** A channel, as seen by its calls. */
 export interface CallOwner {
   readonly deadlines: DeadlineWheel;
   readonly aborts: AbortRegistry;
-  /** Calls back soon, from outside of whatever is going on. */
+  /** Runs `callback` soon, outside the current call stack. */
   defer(callback: () => void): void;
-  /** Takes the call out of the queue of those that wait for a connection. */
+  /** Removes the call from the queue of pending calls. */
   forget(call: ClientCall): void;
   /** A stream has sent a message. */
   onRequest(call: ClientCall): void;
 }
 
 /**
- * A call at the client, from the moment it is made: first it may wait for a connection, then it is a stream.
+ * The client side of a call. It may first wait for a connection, and then becomes an HTTP/2 stream.
  * It ends exactly once, by {@link finish}.
  */
 export abstract class ClientCall extends Stream implements Expiring, Abortable {
@@ -51,7 +51,7 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable {
   expirySlot = -1;
 
   connection: CallConnection | null = null;
-  /** Where it was sent, kept when the connection is gone. */
+  /** The endpoint it was sent to. Remains set after the connection is lost. */
   endpoint: string | null = null;
   ended = false;
   /** Whether a response is outstanding. For a stream: it has received nothing since it last sent a message. */
@@ -70,7 +70,7 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable {
     for (const name in options.metadata) requireValidField(name, options.metadata[name]!);
   }
 
-  /** The connection gave it a stream; whatever is queued goes with it. */
+  /** The connection has assigned it a stream. */
   onSent(connection: CallConnection): void {
     this.connection = connection;
     this.endpoint = connection.endpoint;
@@ -85,14 +85,14 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable {
     this.abort(Status.CANCELLED, "cancelled by the caller");
   }
 
-  /** Ends the call from our side: the server is told to stop. */
+  /** Ends the call locally, and resets its stream. */
   abort(code: StatusCode, message: string): void {
     if (this.ended) return;
     this.connection?.abandon(this, ErrorCode.CANCEL);
     this.finish(code, message, NO_METADATA, this.#sent);
   }
 
-  /** Resets the stream at once, and tells the call's maker in a moment: it is in the middle of something. */
+  /** Resets the stream immediately, but defers the callback to avoid re-entering the caller. */
   protected cancelSoon(): void {
     if (this.ended || this.reader.stopped) return;
     this.reader.stopped = true;
@@ -103,7 +103,7 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable {
     );
   }
 
-  /** HEADERS came: the head of the response, or its end, or both. */
+  /** Handles a HEADERS frame: response headers, trailers, or both. */
   onHead(head: ResponseHead, endStream: boolean): void {
     if (this.ended) return;
     if (head.httpStatus >= 100 && head.httpStatus < 200 && !endStream) return; // informational
@@ -135,7 +135,7 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable {
     return !this.ended;
   }
 
-  /** The server ended the call; if we are still sending, it does not matter any more. */
+  /** The server ended the call. Unsent request data is discarded. */
   #end(code: StatusCode, message: string, trailers: Metadata): void {
     if (code === Status.OK && this.reader.insideMessage) {
       this.abort(Status.INTERNAL, "the response ended inside a message");
@@ -148,7 +148,7 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable {
     this.finish(code, message, trailers, true);
   }
 
-  /** An answer that we cannot decompress is INTERNAL here (grpc/doc/compression.md): UNIMPLEMENTED is a server's refusal. */
+  /** A response that cannot be decompressed is INTERNAL (grpc/doc/compression.md): only servers use UNIMPLEMENTED for that. */
   onBadMessage(code: StatusCode, text: string): void {
     this.abort(code === Status.UNIMPLEMENTED ? Status.INTERNAL : code, text);
   }
@@ -192,7 +192,7 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable {
     this.connection!.writeEnd(this);
   }
 
-  /** Ends the call towards its maker. */
+  /** Ends the call, and reports its status to the caller. */
   finish(code: StatusCode, message: string, trailers: Metadata, mayHaveReached: boolean): void {
     if (this.ended) return;
     this.ended = true;
@@ -210,7 +210,7 @@ export abstract class ClientCall extends Stream implements Expiring, Abortable {
     });
   }
 
-  /** Response headers came, and the call goes on. */
+  /** Response headers arrived, and the call continues. */
   protected abstract onResponse(metadata: Metadata): void;
   protected abstract onEnd(status: CallStatus): void;
 }
@@ -232,7 +232,7 @@ function codeOfReset(code: number): StatusCode {
 }
 
 export class UnaryClientCall extends ClientCall {
-  /** Our copy of it while the call waits for a connection; the maker's own if it is sent at once. */
+  /** A copy if the call has to wait for a connection; the caller's buffer if it is sent immediately. */
   request: Uint8Array;
   readonly #callback: UnaryCallback;
   #response: Buffer | null = null;

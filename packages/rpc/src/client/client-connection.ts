@@ -22,21 +22,21 @@ import { MESSAGE_PREFIX_BYTES } from "../http2/stream.ts";
 import type { CallConnection, ClientCall, UnaryClientCall } from "./client-call.ts";
 
 const USER_AGENT = "conclave-rpc/0.1";
-/** What a server says to a client whose keepalive asks too often (grpc proposal A8). */
+/** The GOAWAY debug data for a client that pings too often (gRPC proposal A8). */
 const TOO_MANY_PINGS = "too_many_pings";
-/** Paths whose header prefix is remembered. Count per connection. */
-const REMEMBERED_PATHS = 64;
+/** The number of paths whose encoded header prefix is cached, per connection. */
+const CACHED_PATHS_MAX = 64;
 
-/** Who is told what becomes of a client's connection. */
+/** Receives the state changes of a client connection. */
 export interface ClientConnectionOwner {
-  /** The peer's SETTINGS came: calls may be made. */
+  /** The peer's SETTINGS arrived, so calls may be made. */
   onReady(): void;
-  /** Another call might find a place now. */
+  /** The connection may accept another call now. */
   onRoom(): void;
-  /** The peer wants no more calls here; those in progress go on. */
+  /** The connection accepts no new calls. Those in progress continue. */
   onDraining(reason: string): void;
   onGone(reason: string): void;
-  /** The next connection is to ask less often. */
+  /** The next connection must ping less often. */
   onTooManyPings(): void;
 }
 
@@ -45,7 +45,7 @@ interface PathPrefix {
   readonly generation: number;
 }
 
-/** The client's end of a connection: calls out, answers in. */
+/** The client side of an HTTP/2 connection. */
 export class ClientConnection extends Connection implements CallConnection {
   readonly endpoint: string;
   /** Whether the peer accepted calls and then asked for a new connection, as proxies do after a number of requests. */
@@ -56,9 +56,9 @@ export class ClientConnection extends Connection implements CallConnection {
   readonly #heads: HeaderCache<ResponseHead>;
   #nextStreamId = 1;
   #draining = false;
-  /** Whether a call waits for a sign of life. */
+  /** Whether a call is waiting for the response to a PING. */
   #isAwaited = false;
-  /** Why the peer said it would go, to explain the loss of what it then drops. */
+  /** The reason in the peer's GOAWAY, reported to the calls that fail afterwards. */
   #goAwayReason: string | null = null;
 
   constructor(
@@ -96,29 +96,29 @@ export class ClientConnection extends Connection implements CallConnection {
       this.settingsReceived &&
       !this.#draining &&
       this.streams.size < this.peerStreamsMax &&
-      !this.#isDoubtful
+      !this.#isStale
     );
   }
 
   /**
-   * Whether nothing was said here for so long that the network may have dropped the connection without a word. A call that was
-   * sent into that void would leave doubt about what it did.
+   * Whether the connection has been idle for so long that the network may have dropped it silently. A call sent on such a
+   * connection would have an unknown outcome.
    */
-  get #isDoubtful(): boolean {
+  get #isStale(): boolean {
     const silentMs = this.clock.nowMs() - this.heardAtMs;
     return this.streams.size === 0 && silentMs >= this.limits.keepaliveTimeMs;
   }
 
-  /** A call waits. If that is for doubt about the connection, the server is asked whether it is there. */
-  clearDoubt(): void {
-    if (this.phase !== "open" || !this.#isDoubtful) return;
+  /** Pings the server if the connection is stale. Called when a call has to wait. */
+  probeIfStale(): void {
+    if (this.phase !== "open" || !this.#isStale) return;
     this.#isAwaited = true;
     this.probe();
   }
 
   // ---- requests -------------------------------------------------------------------------------------------------
 
-  /** Makes a stream of a call. Requires: `hasRoom`. */
+  /** Assigns a stream to a call. Requires: `hasRoom`. */
   open(call: ClientCall): void {
     call.id = this.#nextStreamId;
     this.#nextStreamId += 2;
@@ -160,7 +160,7 @@ export class ClientConnection extends Connection implements CallConnection {
   openStream(call: ClientCall): void {
     this.open(call);
     this.writeHeaders(call.id, false, this.#headBlock(call));
-    // What was queued before there was a connection goes out with its end, if the windows allow.
+    // Messages queued before the connection existed are sent now, as far as flow control allows.
     this.outflow.adopt(call);
     if (call.endQueued && call.queuedBytes === 0 && !call.localClosed) this.writeEnd(call);
   }
@@ -190,7 +190,7 @@ export class ClientConnection extends Connection implements CallConnection {
     encoder.field("content-type", "application/grpc");
     encoder.field("user-agent", USER_AGENT);
     if (encoder.generation !== before) return;
-    if (this.#prefixes.size >= REMEMBERED_PATHS) this.#prefixes.clear();
+    if (this.#prefixes.size >= CACHED_PATHS_MAX) this.#prefixes.clear();
     this.#prefixes.set(path, { block: Buffer.from(encoder.end()), generation: before });
   }
 
@@ -211,9 +211,9 @@ export class ClientConnection extends Connection implements CallConnection {
     this.askFlush();
   }
 
-  // ---- answers --------------------------------------------------------------------------------------------------
+  // ---- responses ------------------------------------------------------------------------------------------------
 
-  /** A client's streams are its own: the server opens none, having been told that we take no push. */
+  /** Only the client opens streams, because server push is disabled. */
   protected isIdle(id: number): boolean {
     return id % 2 === 0 || id >= this.#nextStreamId;
   }
@@ -241,7 +241,7 @@ export class ClientConnection extends Connection implements CallConnection {
     if (endStream && call.id === id) this.endRemote(call);
   }
 
-  /** An answer to a call that we gave up, mostly: the server could not know. */
+  /** Usually a response that was in flight when its call was cancelled. */
   protected override onStrayFrame(id: number, what: string): void {
     if (this.isIdle(id)) {
       throw new ConnectionFault(ErrorCode.PROTOCOL_ERROR, `${what} on an idle stream`);
@@ -279,7 +279,7 @@ export class ClientConnection extends Connection implements CallConnection {
     else this.#owner.onRoom();
   }
 
-  /** Lets calls in progress end and makes no new ones. */
+  /** Drains the connection: calls in progress finish, and no new ones start. */
   retire(): void {
     this.#stopOpening("endpoint removed");
     this.#closeIfDone();
@@ -298,7 +298,7 @@ export class ClientConnection extends Connection implements CallConnection {
     this.#owner.onRoom();
   }
 
-  /** Servers take PINGs without calls for an offence (grpc-go, etcd), so only calls are worth one. */
+  /** grpc-go and etcd penalize PINGs on connections without calls, so ping only if a call is open or waiting. */
   protected mayProbe(): boolean {
     return this.streams.size > 0 || this.#isAwaited;
   }
@@ -310,5 +310,5 @@ export class ClientConnection extends Connection implements CallConnection {
   protected override onLocalEnd(_stream: Stream): void {}
 }
 
-/** Blocks above this take the long way, which can split them. */
+/** Larger header blocks take the slow path, which can split them into frames. */
 const SMALL_BLOCK_BYTES = 8 * 1024;

@@ -3,14 +3,14 @@ import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "n
 import { type ByteLink, SocketLink } from "../http2/link.ts";
 import { announceClose } from "../http2/peer-exit.ts";
 
-/** Where an endpoint is, as `node:net` wants to know it. */
+/** A parsed endpoint. */
 export interface Target {
-  /** As the caller wrote it: its name in errors, pins and statuses. */
+  /** As the caller wrote it. Identifies the endpoint in errors, call options and statuses. */
   readonly endpoint: string;
   readonly address:
     | { readonly kind: "tcp"; readonly host: string; readonly port: number }
     | { readonly kind: "unix"; readonly path: string };
-  /** Whether the scheme asks for TLS (`https`, `unixs`); null if it leaves the question to the channel's options. */
+  /** Whether the scheme requires TLS (`https`, `unixs`); null if the channel's options decide. */
   readonly tls: boolean | null;
   /** Value of `:authority`. */
   readonly authority: string;
@@ -19,7 +19,7 @@ export interface Target {
 const SCHEME_PORTS: Readonly<Record<string, number>> = { "http:": 80, "https:": 443 };
 
 /**
- * Understands `host:port`, `[v6]:port`, `http://host:port`, `https://host:port`, `dns:///host:port`, `unix:path` and
+ * Parses `host:port`, `[v6]:port`, `http://host:port`, `https://host:port`, `dns:///host:port`, `unix:path` and
  * `unixs:path`. Throws TypeError for anything else.
  */
 export function parseTarget(endpoint: string): Target {
@@ -50,7 +50,7 @@ export function parseTarget(endpoint: string): Target {
   };
 }
 
-/** A name and a password before the host are left out: messages end in logs. */
+/** Omits any credentials in the URL, because messages end up in logs. */
 function notAnEndpoint(endpoint: string, cause?: unknown): TypeError {
   const shown = endpoint.replace(/\/\/[^/]*@/, "//…@");
   const form =
@@ -58,17 +58,17 @@ function notAnEndpoint(endpoint: string, cause?: unknown): TypeError {
   return new TypeError(`not an endpoint: ${JSON.stringify(shown)}; ${form}`, { cause });
 }
 
-/** What becomes of an attempt to connect: exactly one of the two is called, later, once. */
+/** The result of a connection attempt. Exactly one of the two is called, once and asynchronously. */
 export interface DialResult {
   onLink(link: ByteLink): void;
-  /** `isRefused`: the host is there, and says that nobody listens at the port. */
+  /** `isRefused`: the host is reachable, but nothing listens on the port. */
   onFailed(reason: string, isRefused?: boolean): void;
 }
 
-/** Connects to a target. @returns a function that gives up; neither result is reported after it. */
+/** Connects to a target. @returns a function that cancels the attempt; no result is reported after it is called. */
 export type Dial = (target: Target, result: DialResult) => () => void;
 
-/** What of node's TLS options a channel takes; see `tls.connect`. */
+/** The Node.js TLS options that a channel accepts; see `tls.connect`. */
 export type TlsClientOptions = Pick<
   ConnectionOptions,
   | "ca"
@@ -142,18 +142,18 @@ function openTls({ address }: Target, tls: TlsClientOptions): TLSSocket {
   return connectTls({ ...options, host: address.host, port: address.port, servername });
 }
 
-/** An address is no name to ask for (RFC 6066 3). */
+/** SNI does not permit IP addresses (RFC 6066 3). */
 function isIp(host: string): boolean {
   return host.includes(":") || /^\d+\.\d+\.\d+\.\d+$/.test(host);
 }
 
-/** Of several addresses, each one refused. */
+/** If several addresses were tried, all of them must have refused. */
 function isRefusal(error: NodeJS.ErrnoException): boolean {
   if (error instanceof AggregateError) return error.errors.every(isRefusal);
   return error.code === "ECONNREFUSED";
 }
 
-/** Several addresses may have been tried at once: then the error itself has no text, its parts have. */
+/** If several addresses were tried, the error is an AggregateError without a message of its own. */
 function textOf(error: Error): string {
   if (!(error instanceof AggregateError)) return error.message;
   return error.errors.map((part: Error) => part.message).join(", ");

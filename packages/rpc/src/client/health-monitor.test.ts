@@ -7,7 +7,7 @@ import { createRpcServer, type RpcServer } from "../server/server.ts";
 import { chat } from "../testing/raw-peer.ts";
 import { Channel } from "./channel.ts";
 
-/** A channel to servers that answer calls and probes after a delay of their own. */
+/** A channel to servers that answer calls and probes after a per-server delay. */
 class Rig {
   readonly clock = new VirtualClock();
   readonly channel: Channel;

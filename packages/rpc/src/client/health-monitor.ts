@@ -20,7 +20,7 @@ const RECOVERY_INTERVALS = 4;
 const SUSPECT_ROUNDS = 3;
 /** Rounds before the other calls end too. Their outcome is then unknown, so they wait longer. Count. */
 const ABANDON_ROUNDS = 6;
-/** A probe waits behind a large request. Each this many bytes of it allow one more round. */
+/** A probe can be queued behind a large request, so one more round is allowed per this many request bytes. */
 const BYTES_PER_ROUND = 16 * 1024;
 
 /**

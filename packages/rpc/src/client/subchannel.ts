@@ -8,13 +8,13 @@ import type { Dial, Target } from "./dial.ts";
 import { EndpointHealth } from "./endpoint-health.ts";
 
 export interface BackoffOptions {
-  /** Wait after the first failure. ms */
+  /** Delay after the first failure. ms */
   readonly initialMs: number;
-  /** Longest wait, before jitter. ms */
+  /** Maximum delay, before jitter. ms */
   readonly maxMs: number;
-  /** Growth from failure to failure. */
+  /** Multiplier applied after each failure. */
   readonly factor: number;
-  /** Part of a wait that is drawn at random, to either side: 0.2 is plus or minus 20 %. */
+  /** Random variation of the delay: 0.2 is plus or minus 20 %. */
   readonly jitter: number;
 }
 
@@ -25,7 +25,7 @@ export const CONNECT_BACKOFF: BackoffOptions = {
   jitter: 0.2,
 };
 
-/** The wait after the given number of failures in a row, 1 being the first (gRPC's connection backoff). ms */
+/** The delay after `failures` consecutive failures, counted from 1 (gRPC's connection backoff). ms */
 export function backoffMs(options: BackoffOptions, failures: number, prng: Prng): number {
   const waitMs = Math.min(options.initialMs * options.factor ** (failures - 1), options.maxMs);
   const drawn = (prng.nextUint32() / 2 ** 32) * 2 - 1;
@@ -37,15 +37,15 @@ export interface SubchannelContext extends ConnectionContext {
   readonly dial: Dial;
   readonly limits: ConnectionLimits;
   readonly backoff: BackoffOptions;
-  /** Time for a socket to be connected, TLS included. ms */
+  /** Timeout for connecting, including the TLS handshake. ms */
   readonly connectTimeoutMs: number;
 }
 
 interface SubchannelOwner {
-  /** A call that waits might find a place now. */
+  /** A pending call may be sendable now. */
   onRoom(): void;
   /** An attempt to connect failed, or a connection was lost. */
-  onTrouble(): void;
+  onDisconnected(): void;
   /** The average time by which an attempt to reconnect is postponed; 0 if the connection is needed now. ms */
   postponementMs(): number;
 }
@@ -60,7 +60,7 @@ export class Subchannel {
   readonly #owner: SubchannelOwner;
   #state: State = "idle";
   #connection: ClientConnection | null = null;
-  /** All that were made and are not gone: one that drains lives on beside its successor. */
+  /** All open connections. A draining connection coexists with its successor. */
   readonly #connections = new Set<ClientConnection>();
   #failure: string | null = null;
   #failuresInRow = 0;
@@ -83,7 +83,7 @@ export class Subchannel {
     return this.#state;
   }
 
-  /** Why the last attempt failed; null while there is none, or since a connection was ready. */
+  /** Why the last attempt failed; null before the first failure, and after a connection became ready. */
   get failure(): string | null {
     return this.#failure;
   }
@@ -98,7 +98,7 @@ export class Subchannel {
     return [...this.#connections].flatMap(({ calls }) => calls);
   }
 
-  /** Starts to connect, unless that was started before. */
+  /** Starts connecting, unless it has already started. */
   connect(): void {
     if (this.#state === "idle") this.#attempt();
   }
@@ -156,7 +156,7 @@ export class Subchannel {
     link.start(connection);
   }
 
-  /** Doubles the pause, as grpc proposal A8 has it. */
+  /** Doubles the keepalive interval, as gRPC proposal A8 specifies. */
   #pingLessOften(): void {
     this.#limits = { ...this.#limits, keepaliveTimeMs: this.#limits.keepaliveTimeMs * 2 };
   }
@@ -169,7 +169,7 @@ export class Subchannel {
     this.#owner.onRoom();
   }
 
-  /** The connection takes no more calls. One that served for a while is replaced at once, others after a wait. */
+  /** The connection accepts no more calls. It is replaced immediately if it served for a while, and after a backoff otherwise. */
   #onGone(connection: ClientConnection, reason: string): void {
     if (this.#connection !== connection || this.#state === "closed") return;
     this.#connection = null;
@@ -181,7 +181,7 @@ export class Subchannel {
     }
     this.#failuresInRow = 0;
     this.#attemptAfter(0);
-    this.#owner.onTrouble();
+    this.#owner.onDisconnected();
   }
 
   #onFailed(reason: string): void {
@@ -191,7 +191,7 @@ export class Subchannel {
     this.#failedAtMs = clock.nowMs();
     this.#failuresInRow += 1;
     this.#attemptAfter(backoffMs(backoff, this.#failuresInRow, prng));
-    this.#owner.onTrouble();
+    this.#owner.onDisconnected();
   }
 
   #attemptAfter(delayMs: number): void {
@@ -216,13 +216,13 @@ export class Subchannel {
     this.#stopDialling = null;
   }
 
-  /** Makes no more calls here; those in progress end in their own time. */
+  /** Stops accepting calls, and lets those in progress finish. */
   retire(): void {
     this.#stop();
     for (const connection of [...this.#connections]) connection.retire();
   }
 
-  /** Ends everything now. */
+  /** Closes all connections immediately. */
   close(reason: string): void {
     this.#stop();
     for (const connection of [...this.#connections]) connection.destroy(reason);

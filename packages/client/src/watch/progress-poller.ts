@@ -4,18 +4,18 @@ import type { Transport } from "../transport/transport.ts";
 import type { Subscription } from "./subscription.ts";
 import type { WatchStream } from "./watch-stream.ts";
 
-/** How often it is proved. Clusters that compact by time keep minutes of history. ms */
-const PROVE_EVERY_MS = 60_000;
+/** The polling interval, ms. Clusters with periodic compaction keep minutes of history. */
+const POLL_INTERVAL_MS = 60_000;
 
 /**
- * Proves how far quiet watches are. A watch that breaks goes on at the revision that was last proved, and that is compacted
- * after a while if nothing happens to its keys. Unasked, etcd tells every ten minutes.
+ * Advances the cursors of idle watches. An interrupted watch resumes at its cursor, which is eventually compacted if its keys do
+ * not change. etcd's own progress notifications come only every ten minutes.
  */
-export class ProgressProofs {
+export class ProgressPoller {
   readonly #transport: Transport;
   readonly #clock: Clock;
   readonly #timers = new Map<WatchStream, Timer>();
-  /** Streams whose servers answer progress requests in order, and others. */
+  /** Whether each stream's server answers progress requests in order. */
   readonly #isOrdered = new WeakMap<WatchStream, boolean>();
 
   constructor(transport: Transport, clock: Clock) {
@@ -24,7 +24,7 @@ export class ProgressProofs {
   }
 
   begin(stream: WatchStream): void {
-    const timer = this.#clock.setTimer(PROVE_EVERY_MS, () => void this.#prove(stream));
+    const timer = this.#clock.setTimer(POLL_INTERVAL_MS, () => void this.#poll(stream));
     this.#timers.set(stream, timer);
   }
 
@@ -33,25 +33,25 @@ export class ProgressProofs {
     this.#timers.delete(stream);
   }
 
-  async #prove(stream: WatchStream): Promise<void> {
+  async #poll(stream: WatchStream): Promise<void> {
     const { endpoint } = stream;
     if (endpoint !== null && !stream.isEmpty) {
-      // What cannot be learned now is asked again the next time.
-      await this.#proveAt(stream, endpoint).catch(() => {});
+      // A failure is retried at the next interval.
+      await this.#pollAt(stream, endpoint).catch(() => {});
     }
     if (this.#timers.has(stream)) this.begin(stream);
   }
 
-  async #proveAt(stream: WatchStream, endpoint: string): Promise<void> {
+  async #pollAt(stream: WatchStream, endpoint: string): Promise<void> {
     if (stream.takesProgressRequests && !this.#isOrdered.has(stream)) {
       const { version } = await this.#transport.call(Maintenance.Status, {}, "read", { endpoint });
       this.#isOrdered.set(stream, answersInOrder(version));
     }
-    if (this.#isOrdered.get(stream) === true) stream.askProgress();
+    if (this.#isOrdered.get(stream) === true) stream.requestProgress();
     else await this.#readKeys(stream, endpoint);
   }
 
-  /** A key that is older than its watch knows it has not changed since. Of a range, what was put and deleted again leaves no trace. */
+  /** A key whose mod revision is below the cursor has not changed. This does not work for ranges: a put and a delete leave no trace. */
   async #readKeys(stream: WatchStream, endpoint: string): Promise<void> {
     for (const subscription of stream.watches) {
       const { cursor, spec } = subscription;
@@ -64,7 +64,7 @@ export class ProgressProofs {
   }
 }
 
-/** A linearizable read that whoever may watch is permitted. */
+/** A linearizable read that needs no more permission than the watch. */
 export function readFirstKey(
   transport: Transport,
   { spec: { key } }: Subscription,
@@ -74,8 +74,8 @@ export function readFirstKey(
 }
 
 /**
- * Whether an answer comes after all events that it speaks of: etcd#15220, mended in 3.4.25 and 3.5.8. Before, a cursor that
- * follows it could skip events.
+ * Whether a progress response follows all the events that it covers: etcd#15220, fixed in 3.4.25 and 3.5.8. On earlier
+ * versions, advancing the cursor could skip events.
  */
 export function answersInOrder(version: string): boolean {
   const [major = 0, minor = 0, patch = 0] = version.split(/[.-]/).map(Number);
