@@ -11,7 +11,7 @@ import { describeEachServer } from "../support/each-server.ts";
 
 const GUIDE = new URL("../../docs/guides/with-your-framework.md", import.meta.url);
 
-/** The application of the guide, compiled as Nest's own command line compiles it. */
+/** The application from the guide, compiled as the Nest CLI compiles it. */
 async function compiledApp(address: string, namespace: string): Promise<string> {
   const [, source = ""] = /```typescript\n([\s\S]*?)```/.exec(await readFile(GUIDE, "utf8")) ?? [];
   const here = source
@@ -37,7 +37,7 @@ describeEachServer(
     });
     afterAll(() => rm(directory, { recursive: true, force: true }));
 
-    /** A process of it, as far as others can tell. */
+    /** A process of the application, as seen from outside. */
     const start = async (name: string): Promise<{ app: INestApplication; url: string }> => {
       const file = join(directory, `${name}.mjs`);
       const [endpoint = ""] = server.deployment.endpoints;
@@ -49,13 +49,13 @@ describeEachServer(
       return { app, url: await app.getUrl() };
     };
 
-    test("runs methods under locks, on the leader and by a timetable, and hands over when it is closed", async () => {
+    test("runs methods under locks, on the leader and on a schedule, and hands over when it is closed", async () => {
       const log = vi.spyOn(console, "log").mockReturnValue();
       onTestFinished(() => log.mockRestore());
       const printed = (text: string) => log.mock.calls.filter(([line]) => line === text).length;
       const [one, two] = [await start("one"), await start("two")];
 
-      // The lock does not take the route away, and has two requests wait for each other.
+      // The decorator keeps the route, and serializes the two requests.
       const shipped = await Promise.all(
         [one, two].map(async ({ url }) => (await fetch(`${url}/orders/42/ship`)).text()),
       );
@@ -64,7 +64,7 @@ describeEachServer(
       await expect.poll(() => printed("leads")).toBe(1);
       await expect.poll(() => printed("report"), { timeout: 10_000 }).toBeGreaterThan(0);
 
-      // The first has led, for it was there before: its end brings the other one to lead.
+      // The first process started earlier and leads. When it stops, the other takes over.
       const client = await clients.connect();
       await one.app.close();
       await expect.poll(() => printed("leads"), { timeout: 10_000 }).toBe(2);
@@ -72,7 +72,7 @@ describeEachServer(
       expect((await client.locks.query()).held).toEqual([]);
     }, 60_000);
 
-    test("has the client where it asks for it, and closes it in the end", async () => {
+    test("injects the client, and closes it on shutdown", async () => {
       const { app } = await start("three");
       const client = app.get(CONCLAVE);
       await client.kv.put("greeting", "hello");

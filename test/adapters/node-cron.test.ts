@@ -5,11 +5,11 @@ import { clientsOf } from "../client/client-support.ts";
 import { describeEachServer } from "../support/each-server.ts";
 
 describeEachServer(
-  "the coordinator of node-cron",
+  "the node-cron coordinator",
   (server) => {
     const clients = clientsOf(server);
 
-    test("has each moment run in one of three processes, and none of them twice", async () => {
+    test("runs each scheduled time exactly once in one of three processes", async () => {
       const moments: string[] = [];
       let skipped = 0;
       for (let process = 0; process < 3; process += 1) {
@@ -34,7 +34,7 @@ describeEachServer(
       expect(skipped).toBeGreaterThanOrEqual(2);
     });
 
-    test("keeps a moment taken after its run, for a process whose clock is late", async () => {
+    test("keeps the claim on a scheduled time after its run, for a process whose clock is behind", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()].map((client) => ({
         client,
         coordinator: nodeCronCoordinator(client, { keep: "10m" }),
@@ -44,17 +44,17 @@ describeEachServer(
       expect(await b!.coordinator.shouldRun(moment, 1)).toBe(false);
       const { leaseId = 0n } = (await a!.client.kv.get(`node-cron/${moment}`)) ?? {};
       expect((await a!.client.leases.timeToLive(leaseId))?.grantedTtl).toBe(600_000);
-      await a!.client.close(); // as a process that ends
+      await a!.client.close(); // as when a process exits
       expect(await b!.coordinator.shouldRun(moment, 1)).toBe(false);
     });
 
-    test("finds out whether it took a moment when the answer is lost", async () => {
+    test("determines whether it claimed a run when the response is lost", async () => {
       const { client, faults } = await clients.connectFaulty();
       faults.failNext("/etcdserverpb.KV/Txn", "drop-answer");
       expect(await nodeCronCoordinator(client).shouldRun("report:1", 1)).toBe(true);
     });
 
-    test("skips a run while the server is away", async () => {
+    test("skips a run while the server is unavailable", async () => {
       const { client, faults } = await clients.connectFaulty({ timeout: "200ms" });
       faults.faultOf = () => "drop-request";
       const task = cron.schedule("* * * * * *", () => expect.unreachable(), {

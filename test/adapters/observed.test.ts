@@ -13,7 +13,7 @@ import { clientsOf } from "../client/client-support.ts";
 import { recordedSdks } from "../golden/releases.ts";
 import { describeEachServer } from "../support/each-server.ts";
 
-/** What OpenTelemetry's SDK for Node registers. */
+/** The components that OpenTelemetry's Node SDK registers. */
 class Contexts implements ContextManager {
   readonly #storage = new AsyncLocalStorage<Context>();
 
@@ -58,11 +58,11 @@ function spans() {
 }
 
 describeEachServer(
-  "what observers are told",
+  "tracing and metrics adapters",
   (server) => {
     const clients = clientsOf(server);
 
-    test("a span is made of each wait and each hold, with its end", async () => {
+    test("each wait and each hold has a span that records how it ended", async () => {
       const { tracer, finished } = spans();
       onTestFinished(traceConclave({ tracer }));
       const client = await clients.connect();
@@ -94,7 +94,7 @@ describeEachServer(
       ]);
     });
 
-    test("a job of a queue runs in a span, which has the error if it fails", async () => {
+    test("a queue job runs in a span, which records the error if it fails", async () => {
       const { tracer, finished } = spans();
       const mails = (await clients.connect()).queue<string>("mails");
       await mails.add("ada");
@@ -199,7 +199,7 @@ describeEachServer(
       },
     );
 
-    test("a scrape leaves out a queue that cannot be read, and reads none after stop()", async () => {
+    test("a scrape omits a queue that cannot be read, and reads none after stop()", async () => {
       const { client, faults } = await clients.connectFaulty({ retry: { retries: 0 } });
       const register = new prometheus.Registry();
       const stop = meterConclave(prometheus, { register, queues: [client.queue("mails")] });
@@ -212,7 +212,7 @@ describeEachServer(
       expect(await register.metrics()).not.toContain('queue="mails"');
     });
 
-    test("Prometheus sees what is waited for, held and queued", async () => {
+    test("Prometheus sees waits, held locks and queued jobs", async () => {
       const client = await clients.connect();
       const mails = client.queue<string>("mails");
       await mails.add("ada");

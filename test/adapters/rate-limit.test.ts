@@ -18,7 +18,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { clientsOf } from "../client/client-support.ts";
 import { describeEachServer } from "../support/each-server.ts";
 
-/** A server of a framework that lets each caller through `limit` times in ten seconds. Returns its address. */
+/** Starts a framework's server that allows each caller `limit` requests in ten seconds. Returns its address. */
 type Serve = (client: Client, limit: number, options?: RateLimitStoreOptions) => Promise<string>;
 
 const serveExpress: Serve = async (client, limit, options) => {
@@ -26,7 +26,7 @@ const serveExpress: Serve = async (client, limit, options) => {
   const store = expressRateLimitStore(client, options);
   app.use(rateLimit({ windowMs: 10_000, limit, store, standardHeaders: "draft-6" }));
   app.get("/", (_, response) => void response.send("hello"));
-  app.set("env", "production"); // Else it answers with the stack.
+  app.set("env", "production"); // Otherwise it responds with the stack trace.
   const server = app.listen(0, "127.0.0.1");
   await new Promise((resolve) => server.once("listening", resolve));
   onTestFinished(() => void server.close());
@@ -112,7 +112,7 @@ const EXPRESS_SCENARIOS: readonly [string, Partial<Options>, (number | "reset")[
 ];
 
 describeEachServer(
-  "rate limiters of frameworks",
+  "framework rate limiters",
   (server) => {
     const clients = clientsOf(server);
     const FRAMEWORKS = [
@@ -122,7 +122,7 @@ describeEachServer(
     ];
 
     test.each(FRAMEWORKS)(
-      "$framework counts the requests to two processes together, and says when to ask again",
+      "$framework counts the requests to two processes together, and reports when to retry",
       async ({ serve, remaining }) => {
         const servers = [
           await serve(await clients.connect(), 4),
@@ -141,7 +141,7 @@ describeEachServer(
     );
 
     test.each(FRAMEWORKS)(
-      "$framework refuses requests while the server is away, or lets them through if it is told to",
+      "$framework rejects requests while the server is unavailable, or allows them if so configured",
       async ({ serve }) => {
         const { client, faults } = await clients.connectFaulty({ retry: { retries: 0 } });
         const options = { timeout: "200ms" } as const;
@@ -200,20 +200,20 @@ describeEachServer(
       },
     );
 
-    test("a key that is a number counts as its text", async () => {
+    test("a numeric key is treated as its string", async () => {
       const store = expressRateLimitStore(await clients.connect(), { name: "numbers" });
       store.init({ limit: 5, windowMs: 10_000 });
       await store.increment(42 as unknown as string);
       expect(await store.increment("42")).toMatchObject({ totalHits: 2 });
     });
 
-    test("a limit that depends on the request is refused with the remedy, for the store is not told of it", async () => {
+    test("a limit that depends on the request is rejected with a remedy, because the store does not receive it", async () => {
       const store = expressRateLimitStore(await clients.connect());
       store.init({ limit: () => 5, windowMs: 1_000 });
       await expect(store.increment("ada")).rejects.toThrow(/limit must be a number for this store/);
     });
 
-    test("@fastify/rate-limit peeks at a limit, and gives back", async () => {
+    test("@fastify/rate-limit can peek at a limit and return a permit", async () => {
       const app = fastify();
       await app.register(fastifyRateLimit, {
         global: false,
@@ -233,7 +233,7 @@ describeEachServer(
       expect(await (await fetch(url)).json()).toEqual([1, 1, 2]);
     });
 
-    test("@fastify/rate-limit is told which of its settings this store cannot serve", async () => {
+    test("@fastify/rate-limit gets an error for each setting that this store does not support", async () => {
       const store = fastifyRateLimitStore(await clients.connect());
       const app = fastify();
       const registered = app.register(fastifyRateLimit, { ban: 3, store });

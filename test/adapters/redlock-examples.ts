@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** What the examples use of the class, which redlock 5 and ours both have. */
+/** The part of the class that the examples use, common to redlock 5 and ours. */
 export interface AnyRedlock {
   on(event: "error", listener: (error: Error) => void): unknown;
   quit(): Promise<void>;
@@ -31,11 +31,11 @@ interface AnyLock {
   release(): Promise<{ attempts: readonly unknown[] }>;
 }
 
-/** How one thing that a program does with redlock ends: what it prints. */
+/** A use of redlock, which returns what it would print. */
 export type RedlockExample = (
   redlock: AnyRedlock,
   print: (...values: readonly unknown[]) => void,
-  /** Another instance, on a connection of its own. */
+  /** Another instance, on its own connection. */
   other: AnyRedlock,
 ) => Promise<void>;
 
@@ -44,7 +44,7 @@ const ONCE = { retryCount: 0 };
 const nameOf = (error: unknown) =>
   error instanceof Error ? `${error.name}: ${error.message}` : error;
 
-/** The usage that the README of redlock 5 shows, and what programs do when a resource is locked. */
+/** The usage shown in the README of redlock 5, and the handling of a locked resource. */
 export const REDLOCK_EXAMPLES: Readonly<Record<string, RedlockExample>> = {
   "a routine under an auto-extending lock": async (redlock, print) => {
     const result = await redlock.using(["sender", "recipient"], 1_000, async (signal) => {
@@ -76,7 +76,7 @@ export const REDLOCK_EXAMPLES: Readonly<Record<string, RedlockExample>> = {
     const settings = { retryCount: 3, retryDelay: 50, retryJitter: 10 };
     const failure = await redlock.acquire(["b"], 5_000, settings).catch((error) => error);
     print(nameOf(failure), failure.attempts.length);
-    print([...new Set(errors)], errors.length >= 4); // redlock also tells of a release, by which it cleans up
+    print([...new Set(errors)], errors.length >= 4); // redlock also reports the release with which it cleans up
     const [stats] = await Promise.all(failure.attempts as AnyLock["attempts"]);
     print(stats?.votesFor.size, [...(stats?.votesAgainst.values() ?? [])].map(nameOf));
     await lock.release();
@@ -121,7 +121,7 @@ export const REDLOCK_EXAMPLES: Readonly<Record<string, RedlockExample>> = {
     await lock.release();
   },
 
-  "wrong arguments": async (redlock, print) => {
+  "invalid arguments": async (redlock, print) => {
     print(nameOf(await redlock.acquire(["a"], 0.5).catch((error) => error)));
     print(nameOf(await redlock.using(["a"], 550, async () => 1).catch((error) => error)));
   },
@@ -135,7 +135,7 @@ export const REDLOCK_EXAMPLES: Readonly<Record<string, RedlockExample>> = {
   },
 };
 
-/** What the examples use of the class of redlock 4. */
+/** The part of the class of redlock 4 that the examples use. */
 export interface AnyRedlockV4 {
   lock(resource: string | string[], ttl: number, callback?: LockCallback): Promise<AnyLockV4>;
   lockWithOptions(resource: string, ttl: number, options: object): Promise<AnyLockV4>;
@@ -152,7 +152,7 @@ interface AnyLockV4 {
 
 type LockCallback = (error: Error | null, lock?: AnyLockV4) => void;
 
-/** The usage that the README of redlock 4 shows. */
+/** The usage shown in the README of redlock 4. */
 export const REDLOCK_4_EXAMPLES: Readonly<
   Record<
     string,

@@ -87,12 +87,12 @@ describe("redlock in a simulated cluster", () => {
 });
 
 describeEachServer(
-  "the class of redlock",
+  "the Redlock class",
   (server) => {
     const clients = clientsOf(server);
 
     describe.skipIf(!redisServer.present)(
-      `beside redlock on Redis${missingOf([redisServer])}`,
+      `compared with redlock on Redis${missingOf([redisServer])}`,
       () => {
         let redisProcess: Awaited<ReturnType<typeof startRedis>>;
         let redis: Redis;
@@ -135,7 +135,7 @@ describeEachServer(
       },
     );
 
-    test("a routine is told that its lock was lost, and using rejects although it returned", async () => {
+    test("a routine is notified that its lock was lost, and using rejects even though it returned", async () => {
       const [client, other] = [await clients.connect(), await clients.connect()];
       const redlock = new Redlock(client);
       const using = redlock.using(["a"], 5_000, async (signal) => {
@@ -177,7 +177,7 @@ describeEachServer(
       await expect(lock.release()).rejects.toThrow(ExecutionError);
     });
 
-    test("resources whose names look like parents of others are not in each other's way", async () => {
+    test("resources whose names look like parents of others do not block each other", async () => {
       const redlock = new Redlock([await clients.connect()], { retryCount: 0 });
       const locks = await Promise.all(
         ["a", "a/b", "", "ä"].map((name) => redlock.acquire([name], 5_000)),
@@ -187,7 +187,7 @@ describeEachServer(
       await Promise.all(locks.map((lock) => lock.release()));
     });
 
-    test("a resource may be named twice, and too many resources are refused with the limit", async () => {
+    test("a resource may be named twice, and the error for too many resources states the limit", async () => {
       const redlock = new Redlock([await clients.connect()], { retryCount: 0 });
       await (await redlock.acquire(["a", "b", "a"], 5_000)).release();
       const many = redlock.acquire(
@@ -198,7 +198,7 @@ describeEachServer(
       await expect(many).rejects.toThrow(/32/);
     });
 
-    test("an attempt fails with an ExecutionError while the server is away", async () => {
+    test("an attempt fails with an ExecutionError while the server is unavailable", async () => {
       const { client, faults } = await clients.connectFaulty({
         timeout: "200ms",
         retry: { retries: 0 },
@@ -211,7 +211,7 @@ describeEachServer(
       expect(errors).toMatchObject([{ name: "ConclaveError" }]);
     });
 
-    test("what is no client is refused", () => {
+    test("an argument that is not a client is rejected", () => {
       expect(() => new Redlock([] as never)).toThrow("returned by connect()");
       expect(() => new Redlock([{ evalsha() {} }] as never)).toThrow("returned by connect()");
     });

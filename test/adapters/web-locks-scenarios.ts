@@ -1,4 +1,4 @@
-/** What programs do with `navigator.locks`, after the Web Locks specification. Each scenario returns what it observed. */
+/** Uses of `navigator.locks`, based on the Web Locks specification. Each scenario returns what it observed. */
 import type { WebLockManager } from "@conclave/client/web-locks";
 
 /** The value of a promise, or the name of its error. */
@@ -76,7 +76,7 @@ export const WEB_LOCKS_SCENARIOS: Readonly<
     return order;
   },
 
-  "ifAvailable beside a shared lock": async (locks) => {
+  "ifAvailable with a shared lock held": async (locks) => {
     const held = await hold(locks, "a", "shared");
     const isFree = (name: string, mode: "shared" | "exclusive") =>
       locks.request(name, { mode, ifAvailable: true }, (lock) => lock !== null);

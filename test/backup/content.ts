@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Client, KeyValue } from "@conclave/client";
 
-/** Writes what a backup can go wrong with: history, deletions, several changes at one revision, leases, large and empty values. */
+/** Writes the cases that a backup can get wrong: history, deletions, several changes at one revision, leases, large and empty values. */
 export async function fill(client: Client): Promise<void> {
   const lease = await client.leases.grant("3000s");
   const other = await client.leases.grant("4000s");
@@ -21,13 +21,13 @@ export async function fill(client: Client): Promise<void> {
 
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
 
-/** One line: thousands of objects take a test long to compare. */
+/** A single string, because comparing thousands of objects is slow. */
 function lineOf({ key, value, createRevision, modRevision, version, leaseId }: KeyValue): string {
   const hash = createHash("sha256").update(value).digest("hex");
   return [hex(key), hash, createRevision, modRevision, version, leaseId].join(" ");
 }
 
-/** Everything that clients can read of keys, at each revision that can be read, and of leases. */
+/** Everything that clients can read: the keys at each available revision, and the leases. */
 export async function contentOf(client: Client, revisions?: { first: number; last: number }) {
   const { revision } = await client.kv.getAll({ prefix: "" });
   const { compactRevision } = await client.admin.hashKv();

@@ -26,7 +26,7 @@ describe.skipIf(missing !== "")(`snapshots between Conclave and etcd${missing}`,
     await rm(directory, { recursive: true, force: true });
   });
 
-  /** A member of its own cluster, which may have its data already. */
+  /** A single-member cluster, which may already have data. */
   async function memberOf(kind: ServerKind, name: string): Promise<MemberProcess> {
     const [clientPort = 0, peerPort = 0] = await freePorts(2);
     const initialCluster = `${name}=http://127.0.0.1:${peerPort}`;
@@ -37,7 +37,7 @@ describe.skipIf(missing !== "")(`snapshots between Conclave and etcd${missing}`,
     return member;
   }
 
-  /** What `snapshot restore` of either tool is told of the member to be. */
+  /** The flags that describe the new member to `snapshot restore` of either tool. */
   function restoreFlags({ settings }: MemberProcess): string[] {
     const { name, initialCluster, peerPort } = settings;
     const urls = ["--initial-advertise-peer-urls", `http://127.0.0.1:${peerPort}`];
@@ -96,7 +96,7 @@ describe.skipIf(missing !== "")(`snapshots between Conclave and etcd${missing}`,
   );
 
   test(
-    "data moves from etcd to Conclave and back, and etcd's own hash of it is the same",
+    "data moves from etcd to Conclave and back, and etcd's hash of it is unchanged",
     async () => {
       const [file, back] = [join(directory, "theirs.db"), join(directory, "back.db")];
       const theirs = await memberOf("etcd", "theirs");
@@ -123,7 +123,7 @@ describe.skipIf(missing !== "")(`snapshots between Conclave and etcd${missing}`,
   );
 
   test(
-    "revisions that a restore skipped stay skipped when the data moves on to etcd",
+    "revisions that a restore skipped stay skipped when the data moves to etcd",
     async () => {
       const [file, next] = [join(directory, "first.db"), join(directory, "next.db")];
       const first = await memberOf("conclave", "first");
@@ -147,7 +147,7 @@ describe.skipIf(missing !== "")(`snapshots between Conclave and etcd${missing}`,
   );
 
   test(
-    "members that are restored from one file are a cluster, and one from another file is not let in",
+    "members restored from one file form a cluster, and a member from another file is rejected",
     async () => {
       const [file, other] = [join(directory, "one.db"), join(directory, "another.db")];
       const source = await memberOf("conclave", "source");
@@ -201,7 +201,7 @@ describe.skipIf(missing !== "")(`snapshots between Conclave and etcd${missing}`,
   );
 
   test(
-    "increments come from any member, and what is restored out of them moves on to etcd",
+    "incremental backups come from any member, and the restored data can be moved to etcd",
     async () => {
       const files = ["full.db", "first.inc", "second.inc"].map((name) => join(directory, name));
       const ports = await freePorts(6);

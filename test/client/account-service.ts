@@ -9,8 +9,8 @@ import {
 } from "@conclave/client/fencing";
 
 /**
- * A resource that locks protect: an account with a balance. A write with a fence is let through by a gate, one without a
- * fence by nobody. `/think` answers only when the test says so: what takes long in the middle of a section.
+ * A resource protected by locks: an account with a balance. Writes with a fence pass through a gate, and writes without one are not
+ * checked. `/think` responds only when the test allows it, which simulates a slow step in a critical section.
  */
 export class AccountService implements AsyncDisposable {
   balance = 100;
@@ -29,7 +29,7 @@ export class AccountService implements AsyncDisposable {
     return this.#thinking.length;
   }
 
-  /** Answers all who think. */
+  /** Responds to all pending `/think` requests. */
   endThinking(): void {
     for (const response of this.#thinking.splice(0)) response.end("done");
   }
@@ -56,7 +56,7 @@ export class AccountService implements AsyncDisposable {
   }
 }
 
-/** Writes a balance. Resolves to the status of the answer. */
+/** Writes a balance. Resolves to the HTTP status. */
 export async function writeBalance(
   service: string,
   balance: number,

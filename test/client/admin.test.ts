@@ -9,11 +9,11 @@ import { etcdServer, missingOf } from "../support/tools.ts";
 import { clientsOf } from "./client-support.ts";
 
 describeEachServer(
-  "SDK upkeep",
+  "SDK administration",
   (server) => {
     const clients = clientsOf(server);
 
-    test("members and status agree about who there is and who leads", async () => {
+    test("members and status agree on the membership and the leader", async () => {
       const client = await clients.connect();
       const { revision } = await client.kv.put("a", "1");
       const [member, ...others] = await client.admin.members();
@@ -37,7 +37,7 @@ describeEachServer(
       expect((await client.admin.hashKv(revision)).hash).toBe(hash);
     });
 
-    test("a learner can be added and removed; a server that cannot do that says so and did nothing", async () => {
+    test("a learner can be added and removed; a server without support rejects that as not applied", async () => {
       const client = await clients.connect();
       let learner: ClusterMember;
       try {
@@ -54,7 +54,7 @@ describeEachServer(
       expect(await client.admin.members()).toHaveLength(1);
     });
 
-    test("a member that does not exist is named, with the way to find those that do", async () => {
+    test("the error for an unknown member names it, and explains how to list the members", async () => {
       const { admin } = await clients.connect();
       for (const call of [
         () => admin.removeMember(255n),
@@ -70,7 +70,7 @@ describeEachServer(
       }
     });
 
-    test("a user or role that does not exist is named, with what to do", async () => {
+    test("the error for an unknown user or role names it and the remedy", async () => {
       const { users } = await clients.connect();
       const message = (text: string) => ({ message: expect.stringContaining(text) });
       await expect(users.remove("ada")).rejects.toMatchObject(message('"ada"; list() returns'));
@@ -80,7 +80,7 @@ describeEachServer(
       await expect(users.enableAuth()).rejects.toMatchObject(message('users.add("root", …)'));
     });
 
-    test("a snapshot is a whole copy of the store", async () => {
+    test("a snapshot is a complete copy of the store", async () => {
       const client = await clients.connect();
       for (let n = 0; n < 40; n += 1) await client.kv.put(`s/${n}`, "x".repeat(20_000));
       const directory = await mkdtemp(join(tmpdir(), "snapshot-"));
@@ -102,7 +102,7 @@ describeEachServer(
       }
     });
 
-    test("the whole store has a hash, and can be defragmented; only the leader's place can be moved", async () => {
+    test("the store can be hashed and defragmented; only the leader can transfer leadership", async () => {
       const client = await clients.connect();
       await client.kv.put("a", "1");
       await client.admin.defragment({ timeout: "10s" });
@@ -113,7 +113,7 @@ describeEachServer(
     });
 
     test.runIf(server.kind === "etcd")(
-      "what a server does not serve is refused by name, and certainly did nothing",
+      "an unimplemented method is named in the error, and is not applied",
       async () => {
         const { admin } = await clients.connect();
         await expect(admin.downgrade("validate", "3.4.0")).rejects.toMatchObject({
@@ -127,7 +127,7 @@ describeEachServer(
     );
 
     test.runIf(server.kind === "conclave")(
-      "the cluster claims the version before its own, until that is cancelled",
+      "a downgrade lowers the cluster version until it is cancelled",
       async () => {
         const { admin } = await clients.connect();
         expect(await admin.downgrade("enable", "3.5.0")).toBe("3.6");
@@ -137,7 +137,7 @@ describeEachServer(
       },
     );
 
-    test("a member that does not exist cannot be removed, and that certainly did nothing", async () => {
+    test("removing an unknown member fails as not applied", async () => {
       const client = await clients.connect();
       const removing = client.admin.removeMember(1n);
       await expect(removing).rejects.toMatchObject({ outcome: "not-applied" });
@@ -148,7 +148,7 @@ describeEachServer(
 
 const missing = missingOf([etcdServer]);
 describe.skipIf(missing !== "")(`SDK users and roles, against etcd${missing}`, () => {
-  test("users do what their roles permit, from when the server asks until it asks no more", async () => {
+  test("users are limited to their roles' permissions while authentication is enabled", async () => {
     await using deployment = await Deployment.start({ kind: "etcd" });
     const { endpoints } = deployment;
     await using open = await connect(endpoints, { namespace: "shop/" });

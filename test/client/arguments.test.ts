@@ -13,14 +13,14 @@ import { expect, test } from "vitest";
 import { describeEachServer } from "../support/each-server.ts";
 import { clientsOf } from "./client-support.ts";
 
-/** What a program without types may pass. */
+/** A value that an untyped program may pass. */
 const wrong = <T>(value: unknown) => value as T;
 const seven = wrong<string>(7);
 const nothing = wrong<string>(undefined);
 const promised = wrong<string>(Promise.resolve("7"));
 const counted: KeyCodec<unknown> = { encode: String, decode: String };
 
-/** What goes wrong, and where the message of the error has to begin. */
+/** Invalid calls, and the expected start of each error message. */
 const MISTAKES: readonly [what: string, complaint: string, make: (client: Client) => unknown][] = [
   ["a number as value", "value must be a string or bytes", ({ kv }) => kv.put("k", seven)],
   [
@@ -60,7 +60,7 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
     (client) => client.kv.put(client.key("n/:id", counted)("a"), promised),
   ],
   [
-    "an object whose text a codec takes",
+    "an object for a text codec",
     'the value of "n/a" must be a value that its codec can encode; received an object',
     (client) => client.transact((tx) => tx.put(client.key("n/:id", counted)("a"), { a: 1 })),
   ],
@@ -75,7 +75,7 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
     (client) => client.election("e").campaign({ value: { zone: promised } }),
   ],
   [
-    "a promise in what an instance tells",
+    "a promise in an instance's metadata",
     "meta must be serializable as JSON: shard is a promise",
     ({ services }) => services.register("s", { addr: "a:1", meta: { shard: promised } }),
   ],
@@ -108,7 +108,7 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
     (client) => client.locks.request("l", (lock) => lock.kv.put("k", seven)),
   ],
   [
-    "a body where a lock is only taken",
+    "a body passed to acquire",
     "options must be an object (to run a function, use request())",
     (client) =>
       client.locks.try(
@@ -131,7 +131,7 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
   ],
 
   [
-    "a text as limit",
+    "a string as limit",
     'limit must be an integer; received "10"',
     ({ kv }) => kv.getAll("a/", { limit: wrong("10") }),
   ],
@@ -141,7 +141,7 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
     ({ kv }) => kv.getAll("a/", { sort: { by: wrong("vrsion") } }),
   ],
   [
-    "a text as order",
+    "a string as order",
     "sort must be { by, order }",
     ({ kv }) => kv.getAll("a/", { sort: wrong("mod") }),
   ],
@@ -205,33 +205,33 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
   ],
   ["no held lock", "within must be", ({ locks }) => locks.acquire("a", { within: wrong(true) })],
   [
-    "no name of an election",
+    "an election without a name",
     "name must be a non-empty string",
     (client) => client.election(nothing),
   ],
   [
-    "no body of a leader",
+    "a leader without a body",
     "body must be a function",
     (client) => client.election("e").lead(wrong(7)),
   ],
   [
-    "no name of a latch",
+    "a latch without a name",
     "name must be a non-empty string",
     (client) => client.latch(nothing).wait(),
   ],
   [
-    "no name of a barrier",
+    "a barrier without a name",
     "name must be a non-empty string",
     (client) => client.barrier(nothing).hold(),
   ],
   [
-    "a text as parties",
+    "a string as parties",
     "parties must be a positive integer",
     (client) => client.barrier("b", { parties: wrong("3") }).arriveAndWait(),
   ],
   ["no key of a counter", "key must be a string", (client) => client.counter(nothing).add()],
   [
-    "no body of a transaction",
+    "a transaction without a body",
     "body must be a function",
     (client) => client.transact(wrong<() => void>(undefined)),
   ],
@@ -271,7 +271,7 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
     async () => void closeOnSignals(wrong<Client>(undefined)),
   ],
   [
-    "a grace that is no duration",
+    "a grace that is not a duration",
     "grace must be a number of milliseconds",
     async (client) => void closeOnSignals(client, { grace: wrong("5 s") }),
   ],
@@ -317,14 +317,14 @@ const MISTAKES: readonly [what: string, complaint: string, make: (client: Client
     () => connect("127.0.0.1:1", { namespace: seven }),
   ],
   [
-    "a text as session",
+    "a string as session",
     "session must be { ttl,",
     () => connect("127.0.0.1:1", { session: wrong("10s") }),
   ],
 ];
 
 describeEachServer(
-  "wrong arguments",
+  "invalid arguments",
   (server) => {
     const clients = clientsOf(server);
 
@@ -340,7 +340,7 @@ describeEachServer(
       expect(await client.kv.count({ prefix: "" }), "nothing was stored").toBe(0);
     });
 
-    test("an option that does not exist is told of once, and has no effect", async () => {
+    test("an unknown option causes one warning, and has no effect", async () => {
       const warnings: string[] = [];
       const onWarning = ({ message }: Error) => warnings.push(message);
       process.on("warning", onWarning);
@@ -361,8 +361,8 @@ describeEachServer(
   { kinds: ["conclave"], sizes: [1] },
 );
 
-// Each error is expected on the line of the argument that is wrong.
-test("TypeScript finds fault with the argument that is wrong", () => {
+// Each error is expected on the line of the invalid argument.
+test("TypeScript reports the error at the invalid argument", () => {
   const written = ({ kv, key }: Client) => {
     const count = key("n/:id", { encode: (value: number) => String(value), decode: Number });
     const inTransaction = (tx: Transaction) => {

@@ -83,7 +83,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     expect(await client.leases.timeToLive(leaseId)).not.toBeNull();
   });
 
-  test("what the user may not do is refused, and not applied", async () => {
+  test("an operation without permission is denied, and not applied", async () => {
     const client = await server.connect({ auth, namespace: "elsewhere/" });
     await expect(client.kv.put("k", "v")).rejects.toMatchObject({
       code: "PERMISSION_DENIED",
@@ -106,7 +106,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     await expect(outside.users.list()).rejects.toMatchObject({ message: rootOnly });
   });
 
-  test("transactions stay within the namespace that a user may write, or name the right that they need", async () => {
+  test("transactions stay within the user's writable namespace, or name the permission that they need", async () => {
     const inside = await server.connect();
     expect(await inside.counter("visits").add(2)).toBe(2);
     expect(await inside.latch("warm", { count: 1 }).countDown()).toBe(0);
@@ -120,7 +120,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     });
   });
 
-  test("nobody in particular may do nothing, and is told why", async () => {
+  test("an anonymous client is rejected, and the error explains why", async () => {
     const client = await server.connect({});
     await expect(client.kv.put("k", "v")).rejects.toMatchObject({
       code: "UNAUTHENTICATED",
@@ -130,7 +130,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     });
   });
 
-  test("a wrong password fails the connecting, and is nowhere to be read", async () => {
+  test("a wrong password fails connect(), and does not appear in the error", async () => {
     const password = "wr0ng-secret";
     const error = await server.connect({ auth: { username: USER, password } }).then(
       () => undefined,
@@ -143,8 +143,8 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
   });
 
   // A member keeps its simple tokens in memory.
-  test("a member that forgot its tokens costs neither a session, nor a watch, nor a call", async () => {
-    // A start under load takes longer than a short lease lasts.
+  test("sessions, watches and calls survive a member that forgot its tokens", async () => {
+    // Under load, a restart takes longer than a short TTL.
     const client = await server.connect({ auth, session: { ttl: "60s" }, timeout: "30s" });
     const lock = await client.locks.acquire("kept");
     const { revision } = await client.kv.put("after-restart", "1");
@@ -159,7 +159,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     expect(await lock.release()).toBe("released");
   });
 
-  test("a changed password is asked for again, and a call that met the change goes on", async () => {
+  test("a changed password is requested again, and a call in progress continues", async () => {
     let password = PASSWORD;
     let asked = 0;
     const provide = async () => {
@@ -224,7 +224,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     const lock = await client.locks.acquire("kept-by-old-password");
     await server.running.changePassword("the next one");
     try {
-      // One each third of the lease's time.
+      // One every third of the TTL.
       await renewals(client, 4);
       lock.assert();
     } finally {
@@ -233,7 +233,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     expect(await lock.release()).toBe("released");
   });
 
-  test("calls that are refused together sign in once", async () => {
+  test("concurrently rejected calls authenticate once", async () => {
     let asked = 0;
     const password = () => {
       asked += 1;
@@ -245,7 +245,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     expect(asked).toBe(2);
   });
 
-  test("a provided token that is refused is asked for again, once for a call", async () => {
+  test("a rejected token from a provider is requested again, once per call", async () => {
     let asked = 0;
     const token = () => {
       asked += 1;
@@ -257,7 +257,7 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     expect(asked - before).toBe(1);
   });
 
-  test("credentials do no harm where nobody asks for them, and are used once somebody does", async () => {
+  test("credentials are harmless while authentication is disabled, and are used once it is enabled", async () => {
     await server.running.setAuth("disable");
     const client = await server.connect();
     await client.kv.put("k", "v");
@@ -271,7 +271,7 @@ describe.each(kinds)("auth with signed tokens of %s", (_, kind, missing) => {
   const server = using(kind, missing, { tokens: "jwt", jwtTtl: "3s" });
   beforeEach((context) => context.skip(missing !== ""));
 
-  test("a token is replaced before it ends, so that no call meets its end", async () => {
+  test("a token is refreshed before it expires, so that no call is rejected", async () => {
     let asked = 0;
     const password = () => {
       asked += 1;
@@ -289,14 +289,14 @@ describe.each(kinds)("auth with signed tokens of %s", (_, kind, missing) => {
       await new Promise((resolve) => setTimeout(resolve, 300));
     }
     expect((await watch.next()).value?.keyText).toBe("ticks/first");
-    // Every 2.4 s, not once a call.
+    // Every 2.4 s, not once per call.
     expect(asked).toBeGreaterThanOrEqual(2);
     expect(asked).toBeLessThanOrEqual(6);
   });
 });
 
 test.each([[{ username: "", password: "p" }], [{ username: "u" }], [{ token: "text" }]] as const)(
-  "auth is checked at once: %o",
+  "the auth option is validated immediately: %o",
   async (wrong) => {
     const options = { auth: wrong as unknown as { username: string; password: string } };
     await expect(connect("127.0.0.1:1", options)).rejects.toThrow(TypeError);
@@ -304,11 +304,11 @@ test.each([[{ username: "", password: "p" }], [{ username: "u" }], [{ token: "te
 );
 
 describeEachServer(
-  "auth that is switched off",
+  "disabled authentication",
   (server) => {
     const clients = clientsOf(server);
 
-    test("is no obstacle to a client with credentials", async () => {
+    test("does not affect a client with credentials", async () => {
       const client = await clients.connect({ auth });
       await client.locks.request("job", (lock) => lock.kv.put("state", "done"));
     });

@@ -6,11 +6,11 @@ import { describe, expect, test, vi } from "vitest";
 // The bounds are in virtual time. Simulating them can take long on a busy machine.
 vi.setConfig({ testTimeout: 120_000 });
 
-/** The promise of docs/guides/connect.md. ms */
+/** The bound stated in docs/guides/connect.md. ms */
 const STALL_MS_MAX = 1_500;
 /** Longer than the 10 s after which a silent connection is closed, and than a session's TTL. ms */
 const FAULT_MS = 11_000;
-/** For a client to connect to the members that it could not reach. ms */
+/** Time for a client to connect to the members that it could not reach. ms */
 const SETTLE_MS = 2_000;
 const MEMBERS = [0, 1, 2];
 

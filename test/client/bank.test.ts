@@ -17,7 +17,7 @@ const TEST_TIMEOUT_MS = 60_000;
 
 const accountsOf = (client: Client) => client.key("acct/:id", z.object({ cents: z.bigint() }));
 
-/** Moves money as the guide does. @returns whether there was enough */
+/** Transfers money as the guide does. @returns whether the balance was sufficient */
 async function transfer(client: Client, from: string, to: string, cents: bigint): Promise<boolean> {
   const acct = accountsOf(client);
   try {
@@ -52,7 +52,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    // Failure mode 7 under load: every transfer is entered in a book, which must explain the balances to the cent.
+    // Failure mode 7 under load: every transfer is recorded in a ledger, which must match the balances exactly.
     test(
       "eight clients whose messages get lost: every transfer happens exactly once",
       async () => {
@@ -77,7 +77,7 @@ describeEachServer(
               const from = ACCOUNTS[at]!;
               const to =
                 ACCOUNTS[(at + 1 + nextBelow(prng, ACCOUNTS.length - 1)) % ACCOUNTS.length]!;
-              // The same amount again and again: twins must not be taken for one another.
+              // The amounts are equal, so that identical transfers must be told apart.
               if (!(await transfer(client, from, to, 50n))) continue;
               book.set(`acct/${from}`, book.get(`acct/${from}`)! - 50n);
               book.set(`acct/${to}`, book.get(`acct/${to}`)! + 50n);
@@ -126,7 +126,7 @@ describeEachServer(
   "the bank transfer, a leader killed",
   (server) => {
     test(
-      "eight clients on four accounts: no money is made or lost while the leader is killed",
+      "eight clients on four accounts: no money is created or lost while the leader is killed",
       async () => {
         const namespace = server.prefix("bank");
         const { endpoints, members } = server.deployment;
@@ -151,7 +151,7 @@ describeEachServer(
               await transfer(client, from, to, BigInt(1 + nextBelow(prng, 400)));
               moved += 1;
             } catch (error) {
-              // While no member leads, a read may fail; what a commit did is known, or said to be unknown.
+              // Without a leader, a read may fail. A commit's outcome is either known or reported as unknown.
               if (!(error instanceof ConclaveError)) throw error;
             }
           };

@@ -12,7 +12,7 @@ import { playFaults } from "./play-faults.ts";
 const CLIENTS = 5;
 const PARTIES = 3;
 const DURATION_MS = isQuick ? 500 : 3_000;
-/** It goes on until so many generations tripped: how fast depends on which messages the seed loses. */
+/** The test runs until this many generations have tripped. How long that takes depends on the seed. */
 const TRIPS_MIN = 5;
 
 describeEachServer(
@@ -20,11 +20,11 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("a generation lets exactly its parties through, or nobody, and those inside leave together", async () => {
+    test("a generation releases exactly its parties or none, and the parties inside leave together", async () => {
       const prng = seededPrng(testSeed());
-      /** Of those let through, by generation, which was the last to arrive. */
+      /** The last party to arrive, by generation. */
       const through = new Map<number, boolean[]>();
-      /** Those of a generation who are still inside. */
+      /** The parties that are still inside, by generation. */
       const inside = new Map<number, number>();
       const codes = new Set<string>();
       let unknown = 0;
@@ -43,7 +43,7 @@ describeEachServer(
         if (nextChance(prng, 0.3)) await sleep(nextBelow(prng, 5));
         inside.set(generation, inside.get(generation)! - 1);
         await phase.leave({ timeout: "5s" });
-        // Whoever was let through but does not know it yet is not counted as inside.
+        // A party that was released but has not been notified yet does not count as inside.
         if (through.get(generation)!.length === PARTIES) expect(inside.get(generation)).toBe(0);
       };
       const run = async (client: Client) => {

@@ -9,7 +9,7 @@ import { clientsOf } from "./client-support.ts";
 const TXN = "/etcdserverpb.KV/Txn";
 
 describeEachServer(
-  "barriers in trouble",
+  "barriers under faults",
   (server) => {
     const clients = clientsOf(server);
     const fleet = (size: number) =>
@@ -17,10 +17,10 @@ describeEachServer(
     const pair = (client: Client) => client.barrier("b", { parties: 2 });
     const untilWaiting = (client: Client, count: number) =>
       eventually(async () => expect(await pair(client).waiting()).toBe(count));
-    /** What became of `wait` by now: "pending", or its value, or its error. */
+    /** The current state of `wait`: "pending", its value, or its error. */
     const stateOf = <T>(wait: Promise<T>, afterMs: number) =>
       Promise.race([wait.catch((error: unknown) => error), sleep(afterMs, "pending")]);
-    /** Lets one transaction pass, and loses those after it. */
+    /** Lets one transaction through, and drops the following ones. */
     const loseAfterFirst = (faults: FaultyCaller) => {
       let passed = 0;
       faults.faultOf = (path) => {
@@ -30,7 +30,7 @@ describeEachServer(
       };
     };
 
-    test("a leave that was given up has left all the same", async () => {
+    test("a cancelled leave still takes effect", async () => {
       const [a, b] = await fleet(2);
       const [first, second] = await Promise.all([pair(a!).enter(), pair(b!).enter()]);
       const leaving = first.leave({ signal: AbortSignal.abort("no") });
@@ -38,7 +38,7 @@ describeEachServer(
       await second.leave();
     });
 
-    test("a leave that failed for lack of a connection has left once that is back", async () => {
+    test("a leave that failed without a connection takes effect after reconnecting", async () => {
       const { client: a, faults } = await clients.connectFaulty({ retry: { retries: 0 } });
       const [b] = await fleet(1);
       const [first, second] = await Promise.all([pair(a).enter(), pair(b!).enter()]);
@@ -48,7 +48,7 @@ describeEachServer(
       await second.leave();
     });
 
-    test("the parties of a barrier whose name goes on after a slash do not count", async () => {
+    test("the parties of a barrier with a nested name are not counted", async () => {
       const [a, b] = await fleet(2);
       const longer = b!.barrier("b/eu", { parties: 2 });
       longer.arriveAndWait().catch(() => {});
@@ -56,7 +56,7 @@ describeEachServer(
       expect(await stateOf(pair(a!).arriveAndWait(), 300)).toBe("pending");
     });
 
-    test("a party whose key went while it was cut off is not let through beside the others", async () => {
+    test("a party whose key was deleted while it was disconnected is not released with the others", async () => {
       const { client: a, faults } = await clients.connectFaulty();
       const [b, c] = await fleet(2);
       const waiting = pair(a).arriveAndWait();
@@ -65,7 +65,7 @@ describeEachServer(
         outcome: "unknown",
       });
       await untilWaiting(b!, 1);
-      await sleep(100); // Its watch is on.
+      await sleep(100); // Its watch is established.
       faults.cutOffStreams();
       await b!.kv.deleteAll({ prefix: "b/" });
       const done = await Promise.all([pair(b!).arriveAndWait(), pair(c!).arriveAndWait()]);
@@ -74,7 +74,7 @@ describeEachServer(
       await told;
     });
 
-    test("a party beyond the last place that gave up counts for nobody", async () => {
+    test("a surplus party that gave up is not counted", async () => {
       const { client: b, faults: lost } = await clients.connectFaulty();
       const { client: c, faults } = await clients.connectFaulty();
       const [a, d] = await fleet(2);
@@ -91,7 +91,7 @@ describeEachServer(
       expect(await stateOf(pair(d!).arriveAndWait(), 300)).toBe("pending");
     });
 
-    test("a party that cannot learn whether the barrier tripped says that it does not know", async () => {
+    test("a party that cannot determine whether the barrier tripped reports an unknown outcome", async () => {
       const { client: a, faults } = await clients.connectFaulty();
       const [b] = await fleet(1);
       const waiting = pair(a).arriveAndWait({ timeout: 500 });
@@ -101,10 +101,10 @@ describeEachServer(
       faults.faultOf = () => "drop-request";
       await pair(b!).arriveAndWait();
       await told;
-      faults.faultOf = () => undefined; // else closing takes its longest
+      faults.faultOf = () => undefined; // Otherwise close() waits for its timeout.
     });
 
-    test("an arrival that is delivered late, when its party has gone on, is no party", async () => {
+    test("an arrival that is delivered after its party has moved on is not counted", async () => {
       const [b] = await fleet(1);
       let deliver = () => {};
       const { client: a } = await clients.connectThrough((channel) => {
@@ -197,7 +197,7 @@ describeEachServer(
       }
     });
 
-    test("a refused party leaves nothing that would refuse others", async () => {
+    test("a rejected party leaves nothing that would reject others", async () => {
       const { client: stranger, faults } = await clients.connectFaulty();
       const [a, b] = await fleet(2);
       const first = pair(a!).arriveAndWait();
@@ -209,7 +209,7 @@ describeEachServer(
       await Promise.all([first, pair(b!).arriveAndWait()]);
     });
 
-    test("some other write to a barrier's key lets nobody through", async () => {
+    test("an unrelated write to a barrier's key releases nobody", async () => {
       const [a, b] = await fleet(2);
       await a!.barrier("gate").hold();
       const waiting = b!.barrier("gate").wait();
@@ -220,7 +220,7 @@ describeEachServer(
       await waiting;
     });
 
-    test("a release that got lost half way can be followed by another hold", async () => {
+    test("an interrupted release can be followed by another hold", async () => {
       const { client, faults } = await clients.connectFaulty({ retry: { retries: 0 } });
       await client.barrier("gate").hold({ session: "shared" });
       loseAfterFirst(faults);
@@ -232,7 +232,7 @@ describeEachServer(
       await client.barrier("gate").release();
     });
 
-    test("a release that got lost half way has released: the next one finds nothing up", async () => {
+    test("an interrupted release takes effect: the next one finds the barrier not held", async () => {
       const { client, faults } = await clients.connectFaulty({ retry: { retries: 0 } });
       await client.barrier("gate").hold({ session: "shared" });
       loseAfterFirst(faults);
@@ -242,7 +242,7 @@ describeEachServer(
       expect(await client.kv.get("gate")).toBeNull();
     });
 
-    test("a barrier on a session whose lease is gone is a lost session", async () => {
+    test("a barrier on a session whose lease is gone reports a lost session", async () => {
       const [a, b] = await fleet(2);
       await b!.leases.revoke(await a!.session.open());
       const held = a!.barrier("gate").hold({ session: "shared" });
@@ -251,7 +251,7 @@ describeEachServer(
       await expect(pair(b!).arriveAndWait(own)).rejects.toThrow(TypeError);
     });
 
-    test("who waits for a latch goes on although it was removed as soon as it opened", async () => {
+    test("a latch's waiter continues even if the latch is removed as soon as it opens", async () => {
       const { client: waiter, faults } = await clients.connectFaulty();
       const [a] = await fleet(1);
       const waiting = waiter.latch("warm").wait();
@@ -263,7 +263,7 @@ describeEachServer(
       await waiting;
     });
 
-    test("who waits at a gate or for a latch is told when the client closes", async () => {
+    test("waiters at a barrier or a latch are notified when the client closes", async () => {
       const [a, b] = await fleet(2);
       await a!.barrier("gate").hold();
       const waits = [b!.barrier("gate").wait(), b!.latch("warm").wait()].map((wait) =>

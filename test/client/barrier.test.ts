@@ -10,7 +10,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    /** Clients with a session each: one for each party. */
+    /** One client per party, each with its own session. */
     const fleet = (size: number) =>
       Promise.all(Array.from({ length: size }, () => clients.connect({ session: { ttl: "5s" } })));
 
@@ -20,7 +20,7 @@ describeEachServer(
       return { all, barrier };
     };
 
-    test("all parties go on when the last one has arrived, and not before", async () => {
+    test("all parties continue when the last one has arrived, and not before", async () => {
       const { barrier } = await threeWaiting();
       let through = 0;
       const waits = [0, 1].map(async (at) => {
@@ -35,7 +35,7 @@ describeEachServer(
       expect(all.map(({ isLast }) => isLast)).toEqual([false, false, true]);
     });
 
-    test("a barrier is used again and again, and nobody runs ahead by more than a generation", async () => {
+    test("a barrier is reusable, and no party gets ahead by more than one generation", async () => {
       const { barrier } = await threeWaiting();
       const rounds = 10;
       const reached = [0, 0, 0];
@@ -51,7 +51,7 @@ describeEachServer(
       await eventually(async () => expect(await barrier(0).waiting()).toBe(0));
     });
 
-    test("parties beyond those of one generation wait for the next", async () => {
+    test("surplus parties wait for the next generation", async () => {
       const [client] = await fleet(1);
       const barrier = client!.barrier("pairs", { parties: 2 });
       const all = await Promise.all(Array.from({ length: 8 }, () => barrier.arriveAndWait()));
@@ -59,7 +59,7 @@ describeEachServer(
       expect(generations).toEqual([1, 1, 2, 2, 3, 3, 4, 4]);
     });
 
-    /** Lets two parties wait; `told` resolves when both have been told that their generation is broken. */
+    /** Starts two waiting parties. `told` resolves when both have learned that their generation is broken. */
     const letTwoWait = async (barrier: (at: number) => CyclicBarrier) => {
       const refused = [0, 1].map((at) =>
         expect(barrier(at).arriveAndWait()).rejects.toMatchObject({
@@ -72,7 +72,7 @@ describeEachServer(
       return { told };
     };
 
-    test("a party that gives up breaks the generation for all who wait, and the next one works", async () => {
+    test("a party that gives up breaks the generation for all waiters, and the next generation works", async () => {
       const all = await fleet(4);
       const barrier = (at: number) => all[at]!.barrier("job", { parties: 4 });
       const { told } = await letTwoWait(barrier);
@@ -109,7 +109,7 @@ describeEachServer(
       await refused;
     });
 
-    test("all are told when the key of one was deleted by hand", async () => {
+    test("all parties are notified when the key of one is deleted manually", async () => {
       const { all, barrier } = await threeWaiting();
       const { told } = await letTwoWait(barrier);
       const { items } = await all[2]!.kv.getAll("job/", { sort: { by: "create" } });
@@ -117,7 +117,7 @@ describeEachServer(
       await told;
     });
 
-    test("a call that was given up at once leaves nobody behind", async () => {
+    test("a call that is cancelled immediately leaves no party behind", async () => {
       const [client] = await fleet(1);
       const barrier = client!.barrier("job", { parties: 2 });
       const signal = AbortSignal.abort("no");
@@ -125,7 +125,7 @@ describeEachServer(
       await eventually(async () => expect(await barrier.waiting()).toBe(0));
     });
 
-    test("a party for another number is refused, and disturbs nobody", async () => {
+    test("a party with a different party count is rejected, and does not affect the others", async () => {
       const { all, barrier } = await threeWaiting();
       const waits = [0, 1].map((at) => barrier(at).arriveAndWait());
       await eventually(async () => expect(await barrier(0).waiting()).toBe(2));
@@ -137,7 +137,7 @@ describeEachServer(
       expect(done.map(({ generation }) => generation)).toEqual([1, 1, 1]);
     });
 
-    test("a party of one goes through, and a wrong number is a RangeError", async () => {
+    test("a barrier for one party opens immediately, and an invalid count is a RangeError", async () => {
       const [client] = await fleet(1);
       const alone = client!.barrier("alone", { parties: 1 });
       expect(await alone.arriveAndWait()).toEqual({ generation: 1, isLast: true });
@@ -148,7 +148,7 @@ describeEachServer(
       await expect(client!.barrier("").hold()).rejects.toThrow(TypeError);
     });
 
-    test("lost answers neither open a barrier too early nor break it", async () => {
+    test("lost responses neither open a barrier early nor break it", async () => {
       const rigs = await Promise.all([1, 2, 3].map(() => clients.connectFaulty()));
       for (let round = 1; round <= 5; round += 1) {
         for (const { faults } of rigs) faults.failNext("/etcdserverpb.KV/Txn", "drop-answer");
@@ -159,7 +159,7 @@ describeEachServer(
       }
     });
 
-    test("a barrier is removed once nobody is at it", async () => {
+    test("a barrier is removed once it has no parties", async () => {
       const [client] = await fleet(1);
       const barrier = client!.barrier("pair", { parties: 2 });
       const waits = [barrier.arriveAndWait(), barrier.arriveAndWait()];
@@ -172,7 +172,7 @@ describeEachServer(
       await Promise.all([waiting, barrier.arriveAndWait()]);
     });
 
-    test("those who entered together leave together", async () => {
+    test("parties that entered together leave together", async () => {
       const { barrier } = await threeWaiting();
       const phases = await Promise.all([0, 1, 2].map((at) => barrier(at).enter()));
       let left = 0;
@@ -187,7 +187,7 @@ describeEachServer(
       await phases[2]!.leave();
     });
 
-    test("one who enters again waits for the next generation, while others are still inside", async () => {
+    test("a party that re-enters while others are still inside waits for the next generation", async () => {
       const { barrier } = await threeWaiting();
       const first = await Promise.all([0, 1, 2].map((at) => barrier(at).enter()));
       const left = first[0]!.leave();
@@ -199,7 +199,7 @@ describeEachServer(
       await Promise.all(second.map((phase) => phase.leave()));
     });
 
-    test("one who dies inside keeps nobody from leaving", async () => {
+    test("a party that dies inside does not prevent the others from leaving", async () => {
       const { all, barrier } = await threeWaiting();
       const phases = await Promise.all([0, 1, 2].map((at) => barrier(at).enter()));
       const leaving = [0, 1].map((at) => phases[at]!.leave());
@@ -208,7 +208,7 @@ describeEachServer(
       expect(phases[2]!.signal.aborted).toBe(true);
     });
 
-    test("who waits at a barrier that is up goes on when it is released, by whoever", async () => {
+    test("waiters at a held barrier continue when any client releases it", async () => {
       const [holder, waiter, other] = await fleet(3);
       await waiter!.barrier("gate").wait();
       await holder!.barrier("gate").hold();
@@ -226,7 +226,7 @@ describeEachServer(
       expect(await holder!.barrier("gate").release()).toBe(false);
     });
 
-    test("a barrier outlives its holder, unless it rests on the holder's session: then those who wait are told", async () => {
+    test("a barrier outlives its holder unless it is tied to the holder's session, in which case waiters are notified", async () => {
       const [holder, waiter] = await fleet(2);
       await holder!.barrier("tied").hold({ session: "shared" });
       await holder!.barrier("firm").hold();
@@ -242,7 +242,7 @@ describeEachServer(
       await firm;
     });
 
-    test("a barrier on a session that is released lets everyone through", async () => {
+    test("releasing a barrier that is tied to a session lets all waiters through", async () => {
       const [holder, waiter] = await fleet(2);
       await holder!.barrier("tied").hold({ session: "shared" });
       const waits = [1, 2, 3].map(() => waiter!.barrier("tied").wait());
@@ -251,14 +251,14 @@ describeEachServer(
       await Promise.all(waits);
     });
 
-    test("a barrier that was put up with a lost answer is up, once", async () => {
+    test("a hold whose response is lost takes effect once", async () => {
       const { client, faults } = await clients.connectFaulty();
       faults.failNext("/etcdserverpb.KV/Txn", "drop-answer");
       await client.barrier("gate").hold();
       expect(await client.barrier("gate").isHeld()).toBe(true);
     });
 
-    test("a latch opens when it was counted down, and stays open", async () => {
+    test("a latch opens when it reaches zero, and stays open", async () => {
       const [one, two, waiter] = await fleet(3);
       const waiting = waiter!.latch("warm").wait();
       expect(await waiter!.latch("warm").left()).toBeNull();
@@ -275,7 +275,7 @@ describeEachServer(
       expect(await two!.latch("warm").countDown()).toBe(0);
     });
 
-    test("a name counts down a latch once, however often it is said", async () => {
+    test("a name counts down a latch once, however often it is repeated", async () => {
       const [client] = await fleet(1);
       const latch = client!.latch("warm", { count: 2 });
       expect(await latch.countDown({ by: "prices" })).toBe(1);
@@ -283,7 +283,7 @@ describeEachServer(
       expect(await latch.countDown({ by: "stock" })).toBe(0);
     });
 
-    test("a count-down of a latch costs the same after hundreds of names, and knows each of them", async () => {
+    test("a count-down costs the same after hundreds of names, and the latch remembers all of them", async () => {
       const client = await clients.connect();
       const latch = client.latch("warm", { count: 300 });
       const countDown = (at: number) => latch.countDown({ by: `party-${at}` });
@@ -303,7 +303,7 @@ describeEachServer(
     test("a latch is counted down together with clients of version 0.1", async () => {
       const client = await clients.connect();
       const { kv } = client;
-      /** As they do it: the value holds all names that they know. */
+      /** In their format, the value holds all the names that they know. */
       const countDownAsBefore = async (name: string) => {
         const state = JSON.parse(
           (await kv.get("warm"))?.text ?? '{"count":300,"left":300,"by":[]}',
@@ -326,7 +326,7 @@ describeEachServer(
       }
     });
 
-    test("many count a latch down at once, each exactly once, whatever answers are lost", async () => {
+    test("concurrent count-downs each count exactly once, despite lost responses", async () => {
       const rigs = await Promise.all([1, 2, 3].map(() => clients.connectFaulty()));
       for (const { faults } of rigs) faults.failNext("/etcdserverpb.KV/Txn", "drop-answer");
       const waiting = rigs[0]!.client.latch("warm").wait();
@@ -338,7 +338,7 @@ describeEachServer(
       await waiting;
     });
 
-    test("a count that was given up in time does not count, and one that is under way may", async () => {
+    test("a count-down cancelled before it is sent does not count, and one in flight may", async () => {
       const { client, faults } = await clients.connectFaulty();
       const latch = client.latch("warm", { count: 3 });
       faults.faultOf = () => "drop-request";
@@ -352,7 +352,7 @@ describeEachServer(
       expect(await latch.left()).toBeGreaterThan(0);
     });
 
-    test("a latch of another count, of none, or under a key of somebody else is refused", async () => {
+    test("a latch with a different count, without a count, or on a foreign key is rejected", async () => {
       const [client] = await fleet(1);
       const refused = { code: "FAILED_PRECONDITION", outcome: "not-applied" };
       await expect(client!.latch("warm").countDown()).rejects.toMatchObject(refused);
@@ -364,7 +364,7 @@ describeEachServer(
       await expect(client!.latch("warm", { count: 0 }).wait()).rejects.toThrow(RangeError);
     });
 
-    test("a latch that was removed is counted down anew", async () => {
+    test("a removed latch starts over", async () => {
       const [client] = await fleet(1);
       await client!.latch("warm", { count: 1 }).countDown();
       await client!.latch("warm").remove();

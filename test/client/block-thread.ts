@@ -1,4 +1,4 @@
-/** Keeps this thread from running anything for `ms`, as a long computation would, but leaves the processor to others. */
+/** Blocks this thread for `ms`, as a long computation would, but without using the CPU. */
 export function blockThread(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }

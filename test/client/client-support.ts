@@ -8,7 +8,7 @@ import { FaultyCaller } from "../../packages/client/src/testing/faulty-caller.ts
 import type { ClosableCaller } from "../../packages/client/src/transport/transport.ts";
 import type { ServerUnderTest } from "../support/each-server.ts";
 
-/** Clients of one suite, each in a namespace of the test, closed after it. */
+/** The clients of one suite. Each uses the namespace of the running test, and is closed after it. */
 export function clientsOf(server: ServerUnderTest) {
   const open: Client[] = [];
   let namespace = server.prefix("sdk");
@@ -26,14 +26,14 @@ export function clientsOf(server: ServerUnderTest) {
       return this.connectTo(server.deployment.endpoints, options);
     },
 
-    /** A client of some members only. */
+    /** A client that connects to only some members. */
     async connectTo(endpoints: readonly string[], options: ConnectOptions = {}): Promise<Client> {
       const client = await connect(endpoints, { namespace, ...options });
       open.push(client);
       return client;
     },
 
-    /** A client over a caller of the test's own, around a channel to every member. */
+    /** A client whose caller the test wraps around a channel to all members. */
     async connectThrough<Caller extends ClosableCaller>(
       wrap: (channel: ClosableCaller) => Caller,
       options: ConnectOptions = {},
@@ -45,14 +45,14 @@ export function clientsOf(server: ServerUnderTest) {
       return { client, caller };
     },
 
-    /** A client whose calls the test can lose. */
+    /** A client whose calls the test can drop. */
     async connectFaulty(options: ConnectOptions = {}) {
       const wrap = (channel: ClosableCaller) => new FaultyCaller(channel);
       const { client, caller } = await this.connectThrough(wrap, options);
       return { client, faults: caller };
     },
 
-    /** A client for which time passes only when the test moves its clock: it renews nothing, and nothing gets old. */
+    /** A client on a manual clock: nothing is renewed or times out until the test advances it. */
     async connectTimeless() {
       const clock = new VirtualClock();
       const wrap = (channel: ClosableCaller) => new FaultyCaller(channel);
@@ -63,14 +63,14 @@ export function clientsOf(server: ServerUnderTest) {
   };
 }
 
-/** Resolves when the client's session has been renewed so many times more. */
+/** Resolves after the given number of further renewals of the client's session. */
 export async function renewals({ session }: Client, count: number): Promise<void> {
   const timings = session.timings();
-  await timings.next(); // tells how it is now
+  await timings.next(); // Yields the current timing.
   for (let renewed = 0; renewed < count; renewed += 1) await timings.next();
 }
 
-/** Resolves when the signal aborts, or at once if it has. */
+/** Resolves when the signal aborts, or immediately if it already has. */
 export function aborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) resolve();

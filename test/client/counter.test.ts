@@ -9,7 +9,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("count from 0, by 1 or by what is asked for, down as well", async () => {
+    test("start at 0, and count up or down by 1 or by a given amount", async () => {
       const { counter } = await clients.connect().then((client) => ({
         counter: client.counter("views"),
       }));
@@ -20,7 +20,7 @@ describeEachServer(
       expect(await counter.get()).toBe(-1);
     });
 
-    test("blocks of several clients have no number in common, and leave none out", async () => {
+    test("blocks of several clients neither overlap nor leave gaps", async () => {
       const all = await Promise.all([clients.connect(), clients.connect(), clients.connect()]);
       const blocks = await Promise.all(
         all.flatMap((client) => Array.from({ length: 5 }, () => client.counter("ids").block(10))),
@@ -29,7 +29,7 @@ describeEachServer(
       expect(numbers).toEqual(Array.from({ length: 150 }, (_, at) => at + 1));
     });
 
-    test("every addition counts once, whatever answers are lost", async () => {
+    test("every addition counts once, despite lost responses", async () => {
       const prng = seededPrng(testSeed());
       const rigs = [await clients.connectFaulty(), await clients.connectFaulty()];
       for (const { faults } of rigs) {
@@ -48,7 +48,7 @@ describeEachServer(
       expect(await rigs[0]!.client.counter("sum").get()).toBe(40);
     }, 40_000);
 
-    test("what is not a safe integer is refused, and changes nothing", async () => {
+    test("a value that is not a safe integer is rejected, and changes nothing", async () => {
       const client = await clients.connect();
       await client.counter("n").add(Number.MAX_SAFE_INTEGER);
       await expect(client.counter("n").add(1)).rejects.toThrow(RangeError);
@@ -61,7 +61,7 @@ describeEachServer(
       await expect(client.counter("text").get()).rejects.toMatchObject(refused);
     });
 
-    test("an addition that is given up in its turn is not made", async () => {
+    test("an addition that is cancelled while queued is not applied", async () => {
       const client = await clients.connect();
       const gone = AbortSignal.abort("enough");
       await expect(client.counter("n").add(1, { signal: gone })).rejects.toMatchObject({

@@ -9,38 +9,38 @@ import {
 import { expect } from "vitest";
 import { eventually } from "../support/eventually.ts";
 
-/** One client behind a network that is cut, and somebody with a good connection who looks at what came of it. */
+/** One client behind a network that is cut, and an observer with a good connection that checks the result. */
 export interface Scene {
   readonly client: Client;
   readonly observer: Client;
-  /** Of keys and locks of this run only. */
+  /** The prefix of this run's keys and locks. */
   readonly name: string;
 }
 
-/** What an exchange ended with. */
+/** The result of an exchange. */
 export type Ending = { readonly value: unknown } | { readonly error: ConclaveError };
 
 export interface Operation {
   readonly title: string;
   readonly session: SessionOptions;
-  /** Over how many networks the client reaches the server; the cut is made in the one that it uses first. */
+  /** The number of networks between client and server. The one that the client uses first is cut. */
   readonly networks: 1 | 2;
-  /** Resets in each direction; enough for every byte, but where there are very many. Count. */
+  /** The number of resets in each direction: one per byte, except in very large exchanges. */
   readonly resetsMax: number;
-  /** Makes everything ready for the exchange. Called again if it fails. */
+  /** Prepares the exchange. Called again if it fails. */
   prepare(scene: Scene): Promise<{
     exchange(): Promise<unknown>;
-    /** Called once the network is whole again. */
+    /** Called once the network is restored. */
     check(ending: Ending): Promise<void>;
   }>;
 }
 
-/** Longer than any run, so that nothing is cleaned up by the end of a lease. */
+/** Longer than any run, so that lease expiry does not clean anything up. */
 const LONG = { ttl: "5m" } as const;
 const EVERY_BYTE = Number.POSITIVE_INFINITY;
 export const CALL_TIMEOUT_MS = 500;
 export const LOCK_TIMEOUT_MS = 2 * CALL_TIMEOUT_MS;
-/** What is to come true when the network is whole again may wait for a busy disk. */
+/** Conditions that are checked after the network is restored may be delayed by a busy disk. */
 const SETTLED_MS = 30_000;
 
 type AcquiredLock = Awaited<ReturnType<Client["locks"]["acquire"]>>;
@@ -51,7 +51,7 @@ const queueIsEmpty = ({ observer, name }: Scene) =>
     SETTLED_MS,
   );
 
-/** A lock that was acquired is there, and gone after its release; one that was not leaves nothing. */
+/** An acquired lock exists until it is released. A failed acquisition leaves nothing. */
 async function checkAcquisition(scene: Scene, ending: Ending): Promise<void> {
   if ("value" in ending) {
     const lock = ending.value as AcquiredLock;
@@ -112,7 +112,7 @@ const release: Operation = {
       exchange: () => lock.release(),
       async check(ending) {
         if ("error" in ending) throw ending.error; // a release never rejects
-        // Nobody else ended it, so it cannot have been lost before.
+        // Nothing else ended it, so it cannot have been lost earlier.
         expect(["released", "unknown"]).toContain(ending.value);
         if (ending.value === "released") expect(await observer.kv.get(lock.key)).toBeNull();
         await queueIsEmpty(scene);
@@ -137,7 +137,7 @@ const commit: Operation = {
           .then(op.put(one, "1"), op.put(two, "2"))
           .commit(),
       async check(ending) {
-        // What was not applied must not arrive late either.
+        // A write reported as not applied must not arrive late either.
         await sleep(20);
         if ("value" in ending) {
           expect(ending.value).toMatchObject({ succeeded: true });
@@ -153,7 +153,7 @@ const commit: Operation = {
   },
 };
 
-/** With a second network, no cut may cost the session: a renewal that is late goes over the other. */
+/** With a second network, the session must survive every cut: a late renewal uses the other network. */
 const renewal: Operation = {
   title: "a renewal",
   session: { ttl: "6s", margin: "1s" },
@@ -168,7 +168,7 @@ const renewal: Operation = {
       session.renewNow();
       await eventually(() => expect(provenUntilMs()).toBeGreaterThan(beforeMs + 10), 5_000, 5);
     };
-    // Else the renewal would prove no more than the grant did.
+    // Otherwise the renewal would not extend the deadline of the grant.
     await sleep(30);
     return {
       exchange: renewed,

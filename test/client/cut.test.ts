@@ -14,23 +14,23 @@ import {
 } from "./cut-operations.ts";
 
 /**
- * The network is cut at each byte of an exchange, in each direction, in three ways. Afterwards no error may have lied, nothing
- * may be left, and nothing may have taken longer than it was allowed to.
+ * The network is cut at each byte of an exchange, in each direction, in three ways. Afterwards every error must be truthful, nothing may
+ * be left behind, and no operation may have exceeded its timeout.
  */
 
-/** The machine of the tests is busy. */
+/** An allowance for a busy test machine. */
 const SLACK_MS = 3_000;
-/** For so long its disk may stand still, too, while nothing is cut. */
+/** The disk may stall for this long, even while nothing is cut. */
 const STALL_MS = 60_000;
 const SWEEP_TIMEOUT_MS = 900_000;
-/** Runs in each direction. Silence takes its whole time. Count. */
+/** The number of runs in each direction. A silent cut takes the full timeout. */
 const runsMax = ({ resetsMax }: Operation): Record<CutKind, number> => ({
   reset: resetsMax,
   "half-close": 24,
   "black-hole": 8,
 });
 
-/** `CONCLAVE_CUT_TRANSPORT=grpc-js` cuts what grpc-js says instead. */
+/** `CONCLAVE_CUT_TRANSPORT=grpc-js` tests the grpc-js transport instead. */
 const transport =
   process.env.CONCLAVE_CUT_TRANSPORT === "grpc-js" ? { transport: grpcTransport() } : {};
 
@@ -73,7 +73,7 @@ describeEachServer(
     }
 
     test.each(operations.map((operation) => [operation.title, operation] as const))(
-      "%s: no error lies, nothing is left, nothing hangs",
+      "%s: errors are truthful, nothing is left behind, and nothing hangs",
       async (_title, operation) => {
         const size = await run(operation, null);
         const before = handlesOpen();

@@ -10,7 +10,7 @@ import { eventually } from "../support/eventually.ts";
 import { isQuick } from "../support/quick-contract.ts";
 import { WaywardCaller } from "../support/wayward-caller.ts";
 
-/** What is given a time limit and a signal, and has to end by them whatever the calls below do. */
+/** Operations with a timeout and a signal, which they must honour regardless of the underlying calls. */
 interface Limits {
   readonly timeout: number;
   readonly signal: AbortSignal;
@@ -58,11 +58,11 @@ const calls: readonly (readonly [string, Call])[] = [
 
 const ROUNDS = isQuick ? 6 : 24;
 const TIMEOUT_MS = 200;
-/** The machine of the tests is busy. */
+/** An allowance for a busy test machine. */
 const SLACK_MS = 1_200;
 
 describeEachServer(
-  "time limits over calls that hang and get lost",
+  "timeouts with hung and lost calls",
   (server) => {
     let observer: Client;
     const namespace = "deadlines/";
@@ -75,7 +75,7 @@ describeEachServer(
     afterAll(() => observer.close());
 
     test.each(calls)(
-      "%s ends in its time, with an error of ours or without, and leaves nothing",
+      "%s ends in time, successfully or with an SDK error, and leaves nothing behind",
       async (_title, call) => {
         const before = handlesOpen();
         const seed = testSeed();
@@ -91,7 +91,7 @@ describeEachServer(
       },
     );
 
-    /** On a busy machine its first look at the server may take longer than the limit that is tested here. */
+    /** On a busy machine, the first request may take longer than the timeout under test. */
     async function connectWayward(prng: Prng) {
       const channel = createChannel({ endpoints: server.deployment.endpoints });
       const wayward = new WaywardCaller(channel, prng);

@@ -5,7 +5,7 @@ import { describeEachServer } from "../support/each-server.ts";
 import { clientsOf } from "./client-support.ts";
 
 describeEachServer(
-  "help for those who write a program",
+  "development checks",
   (server) => {
     const clients = clientsOf(server);
     const withEnvironment = async (set: Record<string, string>, act: () => Promise<void>) => {
@@ -13,7 +13,7 @@ describeEachServer(
       await act().finally(() => vi.unstubAllEnvs());
     };
 
-    test("CONCLAVE_CHAOS takes its share of the locks and leaderships away", async () => {
+    test("CONCLAVE_CHAOS revokes the given share of locks and leaderships", async () => {
       await withEnvironment({ CONCLAVE_CHAOS: "lose-locks:100%" }, async () => {
         const client = await clients.connect();
         const { locks } = client;
@@ -32,7 +32,7 @@ describeEachServer(
       });
     });
 
-    test("CONCLAVE_CHAOS does nothing in production, and is refused where it says something else", async () => {
+    test("CONCLAVE_CHAOS has no effect in production, and an invalid value is rejected", async () => {
       const production = { CONCLAVE_CHAOS: "lose-locks:100%", NODE_ENV: "production" };
       await withEnvironment(production, async () => {
         const { locks } = await clients.connect();

@@ -42,7 +42,7 @@ describeEachServer(
       const stopPreferred = lead(await clients.connect(), log, "preferred", 5);
       await eventually(() => expect(log).toEqual(["+first", "-first", "+preferred"]));
       await candidates(client, 47);
-      // Other etcd clients take the oldest key for the leader.
+      // Other etcd clients treat the oldest key as the leader.
       const { items } = await client.kv.getAll("e/", { sort: { by: "create" }, limit: 1 });
       expect(items[0]?.text).toBe("preferred");
       expect((await client.election("e").leader())?.priority).toBe(5);
@@ -90,7 +90,7 @@ describeEachServer(
 );
 
 describeEachServer(
-  "priorities beside etcdctl",
+  "priorities with etcdctl",
   (server) => {
     const clients = clientsOf(server);
 

@@ -8,7 +8,7 @@ import { aborted, clientsOf } from "./client-support.ts";
 const TXN = "/etcdserverpb.KV/Txn";
 
 describeEachServer(
-  "who leads after a term",
+  "leadership transfer and resumption",
   (server) => {
     const clients = clientsOf(server);
 
@@ -31,7 +31,7 @@ describeEachServer(
     const candidates = async (client: Client) =>
       (await client.election("e").candidates()).map(({ text }) => text);
 
-    test("a term is handed to the candidate that was named, and those before it stand behind the others", async () => {
+    test("leadership is transferred to the named candidate, and those ahead of it move to the back", async () => {
       const { observer, term, terms, named } = await leaderAnd("a", "b", "c", "d");
       await term.transfer(await named("c"));
       expect(term.signal.reason).toMatchObject({ code: "CLOSED" });
@@ -51,7 +51,7 @@ describeEachServer(
       }
     });
 
-    test("no observer sees another leader, or none, in between", async () => {
+    test("no observer sees a different leader, or no leader, during a transfer", async () => {
       const { observer, term, terms, named } = await leaderAnd("a", "b");
       const seen: (string | null)[] = [];
       const controller = new AbortController();
@@ -69,7 +69,7 @@ describeEachServer(
       await watching;
     });
 
-    test("a candidate that is not there is refused, and the term goes on", async () => {
+    test("a transfer to an unknown candidate is rejected, and the term continues", async () => {
       const { term, named } = await leaderAnd("a");
       const key = (await named("a")).key;
       for (const gone of [`${key.slice(0, -1)}x`, "e/none"]) {
@@ -98,14 +98,14 @@ describeEachServer(
       },
     );
 
-    test("a term ends when its transfer took effect, though the answer is lost and nobody can be asked", async () => {
+    test("a term ends when its transfer is applied, even if the response is lost and the server is unreachable", async () => {
       const { client, faults } = await clients.connectFaulty();
       const term = await client.election("e", { value: "leader" }).campaign();
       const other = await clients.connect();
       const next = other.election("e", { value: "a" }).campaign();
       await eventually(async () => expect(await candidates(other)).toHaveLength(2));
       const [, successor] = await other.election("e").candidates();
-      await sleep(80); // The watch on the own key is on by now.
+      await sleep(80); // The watch on its own key is established by now.
       let wasSent = false;
       faults.faultOf = (path) => {
         if (path !== TXN && !wasSent) return undefined;
@@ -127,7 +127,7 @@ describeEachServer(
       expect(await term.resign()).toBe("released");
     });
 
-    test("a term that is over cannot be handed over", async () => {
+    test("a term that has ended cannot be transferred", async () => {
       const { observer, term, named } = await leaderAnd("a");
       const successor = await named("a");
       await observer.kv.delete(term.key);
@@ -136,7 +136,7 @@ describeEachServer(
       await expect(term.transfer(successor)).rejects.toMatchObject({ code });
     });
 
-    test("supervised leaders are handed the lead and stand again", async () => {
+    test("supervised leaders receive the leadership and campaign again", async () => {
       const observer = await clients.connect();
       const shutdown = new AbortController();
       const terms: string[] = [];
@@ -163,11 +163,11 @@ describeEachServer(
       await Promise.all(leading);
     });
 
-    test("a term goes on in the process that takes the place of a dead one, with its fence and value", async () => {
+    test("a replacement process resumes the term of a dead one, with its fence and value", async () => {
       const { client: dead, faults } = await clients.connectFaulty();
       const term = await dead.election("e", { value: "old" }).campaign();
       await term.proclaim("proclaimed");
-      faults.faultOf = () => "drop-request"; // It is not heard of again.
+      faults.faultOf = () => "drop-request"; // It stays disconnected.
       faults.cutOffStreams();
       const heir = await clients.connect();
       const resumed = (await heir.election("e").resume(term.token))!;
@@ -178,10 +178,10 @@ describeEachServer(
       await resumed.proclaim("new");
       expect((await heir.election("e").leader())?.text).toBe("new");
       expect(await resumed.resign()).toBe("released");
-      faults.faultOf = () => undefined; // else closing takes its longest
+      faults.faultOf = () => undefined; // Otherwise close() waits for its timeout.
     });
 
-    test("a former holder that lives after all learns that its term was taken over", async () => {
+    test("a former holder that is still alive learns that its term was taken over", async () => {
       const former = await clients.connect();
       const term = await former.election("e").campaign();
       const heir = await clients.connect();
@@ -192,7 +192,7 @@ describeEachServer(
       await resumed!.verify();
     });
 
-    test("a term that is over is not resumed, whoever leads now", async () => {
+    test("a term that has ended is not resumed, regardless of the current leader", async () => {
       const client = await clients.connect();
       const election = client.election("e");
       const { token } = await election.campaign();
@@ -213,7 +213,7 @@ describeEachServer(
       await term.verify();
     });
 
-    test("a resumption whose answer is lost is found out", async () => {
+    test("a resumption whose response is lost is detected", async () => {
       const former = await clients.connect();
       const { token } = await former.election("e").campaign();
       const { client: heir, faults } = await clients.connectFaulty();
@@ -223,7 +223,7 @@ describeEachServer(
       await resumed!.verify();
     });
 
-    test("a resumption that is given up in doubt leaves no leader that nobody is", async () => {
+    test("a resumption abandoned with an unknown outcome leaves no orphaned leader", async () => {
       const former = await clients.connect();
       const { token } = await former.election("e").campaign();
       const { client: heir, faults } = await clients.connectFaulty();
@@ -244,7 +244,7 @@ describeEachServer(
       expect(await heir.election("e").resume(token)).toBeNull();
     });
 
-    test("a resumption that is cancelled while the key is moved leaves no leader that nobody is", async () => {
+    test("a resumption cancelled while the key is being moved leaves no orphaned leader", async () => {
       const former = await clients.connect();
       const { token } = await former.election("e").campaign();
       const { client: heir, faults } = await clients.connectFaulty();
@@ -260,7 +260,7 @@ describeEachServer(
       heir.session.assert();
     });
 
-    test("a resumption on a session that the server has dropped says that the session was lost", async () => {
+    test("a resumption on a session that the server has dropped reports a lost session", async () => {
       const former = await clients.connect();
       const term = await former.election("e").campaign();
       const heir = await clients.connect();
@@ -279,13 +279,13 @@ describeEachServer(
       const next = leaders.next();
       const heir = await clients.connect();
       const resumed = await heir.election("e").resume(token);
-      await sleep(50); // An observer that is told of the resumption is told by now.
+      await sleep(50); // Any notification of the resumption would have arrived by now.
       await resumed!.proclaim("next");
       expect((await next).value).toMatchObject({ text: "next" });
       await leaders.return();
     });
 
-    test("what is no token of the election is a TypeError", async () => {
+    test("a value that is not a token of this election is a TypeError", async () => {
       const client = await clients.connect();
       const { token } = await client.election("e/1").campaign();
       for (const [name, wrong] of [
@@ -298,7 +298,7 @@ describeEachServer(
       }
     });
 
-    /** A term whose holder lives, but is cut off from its watches, and the term that took its place. */
+    /** A term whose holder is alive but cut off from its watches, and the term that replaced it. */
     const formerAndHeir = async () => {
       const { client, faults } = await clients.connectFaulty();
       const term = await client.election("e").campaign();
@@ -308,7 +308,7 @@ describeEachServer(
       return { term, faults, heir, resumed };
     };
 
-    test("a former holder neither writes nor resigns for its heir, though it does not know yet", async () => {
+    test("a former holder that has not been notified yet can neither write nor resign for its successor", async () => {
       const { term, resumed } = await formerAndHeir();
       await expect(term.kv.put("x", "1")).rejects.toMatchObject({ code: "LEADERSHIP_LOST" });
       expect(await term.resign()).toBe("already-lost");
@@ -321,7 +321,7 @@ describeEachServer(
       await resumed.verify();
     });
 
-    test("a former holder does not take its heir's writes for a proclamation of its own", async () => {
+    test("a former holder does not mistake its successor's writes for its own proclamation", async () => {
       const { term, faults, heir, resumed } = await formerAndHeir();
       faults.failNext(TXN, "drop-request");
       const lost = { code: "LEADERSHIP_LOST" };
@@ -331,7 +331,7 @@ describeEachServer(
       await resumed.verify();
     });
 
-    test("a candidate that had to step back stands again although the new leader is gone", async () => {
+    test("a candidate that had to step back campaigns again even if the new leader is gone", async () => {
       const { observer, term, named } = await leaderAnd();
       const { client: slow, faults } = await clients.connectFaulty();
       const elected = slow.election("e", { value: "slow" }).campaign();
@@ -347,7 +347,7 @@ describeEachServer(
       await (await elected).verify();
     });
 
-    test("a transfer whose answer is lost for good says that it may have taken place", async () => {
+    test("a transfer whose response never arrives reports an unknown outcome", async () => {
       const { client, faults } = await clients.connectFaulty();
       const term = await client.election("e").campaign();
       const other = await clients.connect();
@@ -363,10 +363,10 @@ describeEachServer(
       const handing = term.transfer(to!, { timeout: 500 });
       await expect(handing).rejects.toMatchObject({ outcome: "unknown" });
       await (await next).verify();
-      faults.faultOf = () => undefined; // else closing takes its longest
+      faults.faultOf = () => undefined; // Otherwise close() waits for its timeout.
     });
 
-    test("neither a lock's waiter nor the leader of a longer name is thrown out by a transfer", async () => {
+    test("a transfer evicts neither a lock's waiter nor the leader of a longer name", async () => {
       const { observer, term, terms, named } = await leaderAnd();
       const waiter = await clients.connect();
       const stop = new AbortController();
@@ -386,10 +386,10 @@ describeEachServer(
       expect(terms.size).toBe(0);
     });
 
-    test("a candidate of another client, which cannot step back, is named, and nothing changes", async () => {
+    test("a candidate of another client, which cannot step back, is named in the error, and nothing changes", async () => {
       const client = await clients.connect();
       const term = await client.election("e", { value: "leader" }).campaign();
-      // As Go's concurrency package, etcdctl and the v3election service name their keys.
+      // The key format of Go's concurrency package, etcdctl and the v3election service.
       const { leaseId } = await client.leases.grant("60s");
       await client.kv.put(`e/${leaseId.toString(16)}`, "foreign", { leaseId });
       const next = (await clients.connect()).election("e", { value: "a" }).campaign();

@@ -10,7 +10,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("whoever needs an entry in a queue is told NO_SPACE, once", async () => {
+    test("every operation that needs a queue entry fails with NO_SPACE, once", async () => {
       const [client, holder] = [await clients.connect(), await clients.connect()];
       await client.session.open();
       const term = await holder.election("led").campaign();

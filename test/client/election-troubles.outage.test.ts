@@ -10,7 +10,7 @@ import { aborted, clientsOf } from "./client-support.ts";
 const CALL = "500ms";
 
 describeEachServer(
-  "SDK waits while the cluster is away",
+  "SDK waits during an outage",
   (server) => {
     const clients = clientsOf(server);
 
@@ -54,7 +54,7 @@ describeEachServer(
       expect(ends.filter(({ status }) => status === "rejected")).toEqual([]);
     }, 60_000);
 
-    test("a wait with a timeout outlives its session, and rests on the next one", async () => {
+    test("a wait with a timeout outlives its session, and continues on the next one", async () => {
       const [holder, waiter] = [
         await clients.connect({ session: { ttl: "40s" } }),
         await clients.connect({ session: { ttl: "2s" } }),
@@ -79,9 +79,9 @@ describeEachServer(
       expect(await Promise.all(waits)).toEqual(["done", "done", "released"]);
     }, 60_000);
 
-    // A server that starts gives each lease its whole time again: 20 s here, of which a session is sure for 7 s.
+    // A restarted server resets each lease to its full TTL: 20 s here, of which a session relies on 7 s.
     test.skipIf(isQuick)(
-      "after an outage somebody leads and locks at once, though the old entries would stand for long",
+      "after an outage, leaderships and locks are acquired immediately, long before the old entries would expire",
       async () => {
         const session = { ttl: "20s", margin: "13s" } as const;
         const workers = await Promise.all([1, 2, 3].map(() => clients.connect({ session })));

@@ -5,7 +5,7 @@ import { eventually } from "../support/eventually.ts";
 import { clientsOf } from "./client-support.ts";
 
 describeEachServer(
-  "somebody who is stuck in the SDK learns why",
+  "SDK diagnostics for stuck waits",
   (server) => {
     const clients = clientsOf(server);
     const messageOf = (wait: Promise<unknown>) =>
@@ -14,7 +14,7 @@ describeEachServer(
         (error: Error) => error.message,
       );
 
-    test("a timeout names who holds the lock, since when, and how many wait", async () => {
+    test("a timeout error names the lock's holder, how long it has held it, and the number of waiters", async () => {
       const [holder, waiter, late] = [
         await clients.connect(),
         await clients.connect(),
@@ -36,7 +36,7 @@ describeEachServer(
       await (await waiting).release();
     });
 
-    test("a timeout names a leader, and another client of etcd, by what is known of them", async () => {
+    test("a timeout error describes a leader, and another etcd client, as far as they are known", async () => {
       const client = await clients.connect();
       const term = await client.election("e").campaign({ value: "host-a" });
       const campaign = client.election("e").campaign({ timeout: "100ms" });
@@ -49,7 +49,7 @@ describeEachServer(
       expect(await messageOf(wait)).toMatch(/held by another client \(fence \d+\)$/);
     });
 
-    test("a second acquire of a lock that this client holds is told so when it times out", async () => {
+    test("a timeout error says so if this client already holds the lock", async () => {
       const [client, other] = [await clients.connect(), await clients.connect()];
       await using _held = await client.locks.acquire("twice");
       const again = await messageOf(client.locks.acquire("twice", { timeout: "100ms" }));
@@ -58,7 +58,7 @@ describeEachServer(
       expect(foreign).not.toContain("this client already");
     });
 
-    test("a timeout at a barrier or a latch tells who is there, and who is missing", async () => {
+    test("a timeout error at a barrier or a latch lists the present and the missing parties", async () => {
       const [client, other] = [await clients.connect(), await clients.connect()];
       const isBroken = expect(
         other.barrier("start", { parties: 4 }).arriveAndWait(),
@@ -80,7 +80,7 @@ describeEachServer(
       );
     });
 
-    test("a request inside the body of its own lock is told so", async () => {
+    test("a request inside the body of the same lock is reported as such", async () => {
       const client = await clients.connect();
       const outer = [
         client.locks.request("x", () => client.locks.request("x", () => {})),
@@ -92,7 +92,7 @@ describeEachServer(
       await client.locks.request(["v", "w", "x", "y"], () => {});
     });
 
-    test("of two tasks that lock two names crosswise, in one client or two, one is told", async () => {
+    test("when two tasks lock two names in opposite orders, in one client or two, one gets an error", async () => {
       const [one, two] = [await clients.connect(), await clients.connect()];
       const lockBoth = (client: typeof one, first: string, second: string) =>
         client.locks.request(first, { label: `${first} first` }, async () => {
@@ -109,7 +109,7 @@ describeEachServer(
       await Promise.all([lockCrosswise(one, ["a", "b"]), lockCrosswise(two, ["c", "d"])]);
     });
 
-    test("a request that the body of its lock began, and does not wait for, gets its turn", async () => {
+    test("a request that the lock's body started without awaiting it gets its turn", async () => {
       const client = await clients.connect();
       let later: Promise<string> | undefined;
       await client.locks.request("x", async () => {

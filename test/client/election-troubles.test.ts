@@ -18,11 +18,11 @@ beforeAll(async () => {
 afterAll(() => program[Symbol.asyncDispose]());
 
 describeEachServer(
-  "SDK leaders in trouble",
+  "SDK leaders under faults",
   (server) => {
     const clients = clientsOf(server);
 
-    test("a signal that aborts while the election is won gives the lead up, without running the body", async () => {
+    test("a signal that aborts just as the election is won resigns without running the body", async () => {
       const [client, other] = [await clients.connect(), await clients.connect()];
       const stop = new AbortController();
       const abort = (): void => stop.abort();
@@ -37,7 +37,7 @@ describeEachServer(
       expect(await other.election("e").leader()).toBeNull();
     });
 
-    test("a signal that aborts before the winning response arrives has the entry deleted", async () => {
+    test("a signal that aborts before the winning response arrives deletes the entry", async () => {
       const wrap = (channel: ConstructorParameters<typeof HeldCaller>[0]) =>
         new HeldCaller(channel);
       const { client, caller } = await clients.connectThrough(wrap);
@@ -56,7 +56,7 @@ describeEachServer(
       await eventually(async () => expect(await other.election("e").leader()).toBeNull());
     });
 
-    test("what the body fails with while the cluster is away ends the term at most", async () => {
+    test("an error of the body during an outage ends at most the term", async () => {
       const client = await clients.connect({ session: { ttl: "15s" } });
       const [member] = server.deployment.members;
       const stop = new AbortController();
@@ -84,7 +84,7 @@ describeEachServer(
       await leading;
     }, 60_000);
 
-    test("onError decides whether a body that failed ends lead", async () => {
+    test("onError decides whether a failed body ends lead()", async () => {
       const client = await clients.connect();
       const outage = new ConclaveError("UNAVAILABLE", "unknown", "no member answers");
       const fail = () => {
@@ -109,7 +109,7 @@ describeEachServer(
       expect(await client.election("e").leader()).toBeNull();
     });
 
-    test("lead ends without an error when its client is closed, and rejects on one that was closed before", async () => {
+    test("lead() ends without an error when its client closes, and rejects if it was already closed", async () => {
       for (const grace of [0, "5s"] as const) {
         const client = await clients.connect();
         let isLeading = false;
@@ -125,7 +125,7 @@ describeEachServer(
     });
 
     test.each(["leads", "waits"])(
-      "a process that %s and is told to end ends without an error",
+      "a process that %s exits without an error when it is signalled",
       async (state) => {
         const [endpoint = ""] = server.deployment.endpoints;
         const blocker = await clients.connect();

@@ -28,7 +28,7 @@ describeEachServer(
       expect(await a.election("e").leader()).toBeNull();
     });
 
-    test("a candidacy that its timeout ends is withdrawn", async () => {
+    test("a candidacy that times out is withdrawn", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       await using term = await a.election("e").campaign();
       const late = b.election("e").campaign({ timeout: 80 });
@@ -37,7 +37,7 @@ describeEachServer(
       term.assert();
     });
 
-    test("what is proclaimed is what observers see, and the term goes on", async () => {
+    test("observers see a proclaimed value, and the term continues", async () => {
       const client = await clients.connect();
       const term = await client.election("e", { value: { zone: "a" } }).campaign();
       expect((await client.election("e").leader())?.json()).toEqual({ zone: "a" });
@@ -45,7 +45,7 @@ describeEachServer(
       const leader = await client.election("e").leader();
       expect(leader?.json()).toEqual({ zone: "c" });
       expect(leader?.fence.revision).toBe(term.fence.revision);
-      await sleep(80); // The watch on the own key is on by now, and takes no proclamation for a theft.
+      await sleep(80); // The watch on its own key is established by now, and must not mistake a proclamation for a steal.
       await term.proclaim({ zone: "d" });
       await sleep(30);
       term.assert();
@@ -80,7 +80,7 @@ describeEachServer(
       expect(await term.resign()).toBe("already-lost");
     });
 
-    test("observers see every leader that stays long enough, and null while there is none", async () => {
+    test("observers see every leader that lasts long enough, and null while there is none", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       const seen: (string | null)[] = [];
       const stop = new AbortController();
@@ -103,7 +103,7 @@ describeEachServer(
     });
 
     // Failure mode 11: Go's Observe closes its channel on any error.
-    test("an observer outlives cuts of its stream and compaction", async () => {
+    test("an observer survives broken streams and compaction", async () => {
       const { client, faults } = await clients.connectFaulty();
       const writer = await clients.connect();
       const leaders = client.election("e").observe();
@@ -121,7 +121,7 @@ describeEachServer(
     });
 
     // Failure mode 6.
-    test("lead runs its body again in a new term after one was lost, and never two at once", async () => {
+    test("lead() runs its body again in a new term after a loss, and never twice concurrently", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       const stop = new AbortController();
       const fences: number[] = [];
@@ -134,7 +134,7 @@ describeEachServer(
           if (fences.length < 3) void b.kv.delete(term.key);
           else stop.abort();
           await term.until();
-          await sleep(20); // Winding down, while nobody of this client leads again.
+          await sleep(20); // This client must not lead again while the body winds down.
           bodies -= 1;
         },
         { signal: stop.signal },
@@ -145,8 +145,8 @@ describeEachServer(
       expect(await b.election("e").leader()).toBeNull();
     });
 
-    // Failure mode 5: the session died, and the process never came back to the election.
-    test("lead comes back after the session was lost", async () => {
+    // Failure mode 5: the session died, and the process never rejoined the election.
+    test("lead() campaigns again after the session was lost", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       const stop = new AbortController();
       let terms = 0;
@@ -156,14 +156,14 @@ describeEachServer(
           if (terms === 1) await b.leases.revoke(await a.session.open());
           else stop.abort();
           await term.until();
-          term.signal.throwIfAborted(); // A body that ends with the reason of its term has not failed.
+          term.signal.throwIfAborted(); // A body that throws its term's abort reason has not failed.
         },
         { signal: stop.signal },
       );
       expect(terms).toBe(2);
     });
 
-    test("stopping lead aborts the term's signal, and gives the lead up only when the body has ended", async () => {
+    test("stopping lead() aborts the term's signal, and resigns only when the body has ended", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       const stop = new AbortController();
       let leaderWhileEnding: Leader | null = null;
@@ -183,7 +183,7 @@ describeEachServer(
       expect(await b.election("e").leader()).toBeNull();
     });
 
-    test("an error of the body itself ends lead, after resigning", async () => {
+    test("an error of the body ends lead(), after resigning", async () => {
       const client = await clients.connect();
       const leading = client.election("e").lead(() => {
         throw new Error("the body's own");
@@ -192,7 +192,7 @@ describeEachServer(
       expect(await client.election("e").leader()).toBeNull();
     });
 
-    test("a body that overruns its grace is reported", async () => {
+    test("a body that overruns its grace period is reported", async () => {
       const client = await clients.connect();
       const stop = new AbortController();
       let overran = false;
@@ -210,7 +210,7 @@ describeEachServer(
   { sizes: [1] },
 );
 
-describe("SDK elections beside other clients", () => {
+describe("SDK elections with other clients", () => {
   describeEachServer(
     "in one queue with etcdctl",
     (server) => {

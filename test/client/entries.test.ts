@@ -40,12 +40,12 @@ ${use}`,
   },
 };
 
-/** The package as others get it: its dist, without the condition that leads to the sources. */
+/** The package as users get it: its dist, without the export condition that points to the sources. */
 describe.skipIf(!isBuilt)("the built package (after npm run build)", () => {
   let directory = "";
   let program: ts.Program;
   beforeAll(async () => {
-    // Beside this file, so that it resolves the packages that this file does.
+    // Next to this file, so that it resolves the same packages.
     directory = await mkdtemp(fileURLToPath(new URL("entries-", import.meta.url)));
     for (const { file, source } of Object.values(consumers)) {
       await writeFile(join(directory, file), source);
@@ -60,11 +60,11 @@ describe.skipIf(!isBuilt)("the built package (after npm run build)", () => {
       strict: true,
       outDir: directory,
     });
-    for (const file of files) program.emit(program.getSourceFile(file)); // all at once would check Node's types, too
+    for (const file of files) program.emit(program.getSourceFile(file)); // Checking all at once would include Node's types.
   }, 60_000);
   afterAll(() => rm(directory, { recursive: true }));
 
-  test("its declarations, and those who use them, have no mistakes", () => {
+  test("its declarations, and code that uses them, pass the type checker", () => {
     const files = program
       .getSourceFiles()
       .filter((file) => !program.isSourceFileDefaultLibrary(file))
@@ -89,7 +89,7 @@ describe.skipIf(!isBuilt)("the built package (after npm run build)", () => {
   });
 });
 
-test("the fencing entry stands alone", () => {
+test("the fencing entry is self-contained", () => {
   const source = fileURLToPath(
     new URL("../../packages/client/src/fencing/index.ts", import.meta.url),
   );

@@ -47,7 +47,7 @@ describe.skipIf(missing !== "")(`SDK through etcd grpc-proxy${missing}`, () => {
       }
     };
 
-    test("watches get their own events, from now on and from the past", () =>
+    test("watches receive their own events, starting now or in the past", () =>
       withClients(async (client, writer) => {
         const watches = [client.watch("a/"), client.watch("b/"), client.watch("a/")];
         for (const watch of watches) await watch.started();
@@ -58,7 +58,7 @@ describe.skipIf(missing !== "")(`SDK through etcd grpc-proxy${missing}`, () => {
         expect(seen.map((event) => event?.keyText)).toEqual(["a/1", "b/1", "a/1", "a/1"]);
       }));
 
-    test("a contended lock is held by one after the other", () =>
+    test("a contended lock is held by one client at a time", () =>
       withClients(async (one, two) => {
         let inside = 0;
         let holders = 0;

@@ -24,7 +24,7 @@ describeEachServer(
       for (const stop of stops.splice(0)) stop();
     });
 
-    /** A gRPC server that answers with its name, or calls `instead`. */
+    /** A gRPC server that responds with its name, or calls `instead`. */
     async function serve(name: string, instead?: (answer: Answer) => void): Promise<string> {
       const grpc = new GrpcServer();
       const who = {
@@ -86,7 +86,7 @@ describeEachServer(
       await eventually(async () => expect(await namesOf(who)).toBe("go"));
     });
 
-    test("without an instance a call fails as unavailable, and the first one that comes is found", async () => {
+    test("without an instance a call fails as unavailable, and the first instance to register is found", async () => {
       const client = await clients.connect();
       registerGrpcResolver(client, { scheme: "registry", balance: "pick_first" });
       const who = dial("registry:///catalog", { "grpc.initial_reconnect_backoff_ms": 100 });

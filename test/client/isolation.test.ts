@@ -93,7 +93,7 @@ describeEachServer(
     );
 
     test.each(["serializable-snapshot", "serializable"] as const)(
-      "%s: a key of a range that goes away, or changes, runs the body again",
+      "%s: deleting or changing a key of a range reruns the body",
       async (isolation) => {
         const [a, b] = await two();
         for (const key of ["r/1", "r/2"]) await a.kv.put(key, "0");
@@ -120,7 +120,7 @@ describeEachServer(
       },
     );
 
-    test("a key written without a look may have changed, but not under serializable-snapshot", async () => {
+    test("a key that is written without being read may have changed, except under serializable-snapshot", async () => {
       const [a, b] = await two();
       const attemptsOf = async (isolation: Isolation) => {
         const { attempts } = await a.transact(
@@ -138,7 +138,7 @@ describeEachServer(
       expect(attempts).toEqual([2, 1, 1, 1]);
     });
 
-    test("a second look: the same but under read-committed; reads of one revision: only under the serializable ones", async () => {
+    test("reads are repeatable except under read-committed, and share one revision only under the serializable levels", async () => {
       const [a, b] = await two();
       const seen: unknown[] = [];
       for (const isolation of ALL) {
@@ -171,7 +171,7 @@ describeEachServer(
      * order of their revisions, explain what every transaction read.
      */
     test.each(["serializable-snapshot", "serializable"] as const)(
-      "%s: random transactions of several clients read what the commits before them wrote",
+      "%s: random transactions of several clients read what the preceding commits wrote",
       async (isolation) => {
         const prng = seededPrng(testSeed());
         const rigs = await Promise.all([1, 2, 3, 4].map(() => clients.connect()));
@@ -196,7 +196,7 @@ interface Commit {
   readonly revision: number;
   readonly isReadOnly: boolean;
   readonly read: ReadonlyMap<string, string | null>;
-  /** All that the range held. */
+  /** The contents of the range. */
   readonly range: readonly string[] | null;
   readonly wrote: readonly string[];
   readonly deleted: readonly string[];
@@ -231,11 +231,11 @@ async function randomTransaction(
   return { number, revision, ...value };
 }
 
-/** The numbers of transactions whose reads the commits before them do not explain. */
+/** The numbers of the transactions whose reads do not match the preceding commits. */
 function unexplained(commits: readonly Commit[]): number[] {
   const state = new Map<string, string>();
   const wrong: number[] = [];
-  // One that only reads comes after the commit whose revision it saw.
+  // A read-only transaction is ordered after the commit whose revision it saw.
   const order = [...commits].sort(
     (a, b) => a.revision - b.revision || Number(a.isReadOnly) - Number(b.isReadOnly),
   );

@@ -7,7 +7,7 @@ import { describeEachServer } from "../support/each-server.ts";
 import { eventually } from "../support/eventually.ts";
 import { aborted, clientsOf, renewals } from "./client-support.ts";
 
-/** The machine of the tests may stand still for longer than threads may by default. */
+/** The test machine may stall for longer than the default stall limit. */
 const WORKER = { ttl: "2s", margin: "600ms", keepalive: "worker", stallLimit: "10s" } as const;
 
 /** The next thread that is started. */
@@ -16,7 +16,7 @@ function nextThread(): Promise<Worker> {
 }
 
 describeEachServer(
-  "SDK sessions kept by a worker",
+  "SDK sessions renewed by a worker",
   (server) => {
     const clients = clientsOf(server);
     const connectKept = (options: SessionOptions = {}) =>
@@ -43,7 +43,7 @@ describeEachServer(
       expect(await client.leases.timeToLive(forkedId)).not.toBeNull();
     });
 
-    test("when the thread ends, the main thread goes on renewing", async () => {
+    test("when the worker exits, the main thread continues renewing", async () => {
       const started = nextThread();
       const client = await connectKept({ ttl: "5s" });
       const leaseId = await client.session.open();
@@ -66,7 +66,7 @@ describeEachServer(
       expect(session.signal.reason).toMatchObject({ reason: "revoked" });
     });
 
-    test("while renewWhile says no the session is in doubt, and lost at its deadline", async () => {
+    test("while renewWhile returns false the session is in doubt, and it is lost at its deadline", async () => {
       let isHealthy = true;
       const client = await connectKept({ renewWhile: () => isHealthy });
       await client.session.open();
@@ -82,12 +82,12 @@ describeEachServer(
 );
 
 describe("a keep-alive worker", () => {
-  test("is refused at once over a transport that a thread cannot be given", async () => {
+  test("is rejected immediately with a transport that cannot be passed to a thread", async () => {
     const options = { transport: () => new ScriptedCaller(), session: WORKER };
     await expect(connect("127.0.0.1:1", options)).rejects.toThrow(/requires the default transport/);
   });
 
-  test("is refused at once with TLS options that a thread cannot be given", async () => {
+  test("is rejected immediately with TLS options that cannot be passed to a thread", async () => {
     const tls = { checkServerIdentity: () => undefined };
     await expect(connect("https://127.0.0.1:1", { tls, session: WORKER })).rejects.toThrow(
       /cannot be passed to a worker thread/,

@@ -12,7 +12,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("what is put is read back, as bytes and as text, with its revisions", async () => {
+    test("a stored value is read back as bytes and as text, with its revisions", async () => {
       const { kv } = await clients.connect();
       const first = await kv.put("a", "1");
       const second = await kv.put("a", Uint8Array.of(0xc3, 0xa9), { previous: true });
@@ -29,7 +29,7 @@ describeEachServer(
       expect(await kv.get("absent")).toBeNull();
     });
 
-    test("a text that ends with a slash means all keys below it, any other text that one key", async () => {
+    test("a string that ends with a slash selects a prefix, and any other string a single key", async () => {
       const { kv } = await clients.connect();
       for (const key of ["app", "app/a", "app/b", "application"]) await kv.put(key, key);
       const keys = async (target: Parameters<typeof kv.getAll>[0]) =>
@@ -42,7 +42,7 @@ describeEachServer(
       expect(await kv.count({ prefix: "" })).toBe(4);
     });
 
-    test("ranges take limit, order, keys only and a revision", async () => {
+    test("ranges support limit, order, keys only and a revision", async () => {
       const { kv } = await clients.connect();
       const { revision } = await kv.put("n/1", "one");
       await kv.put("n/2", "two");
@@ -54,7 +54,7 @@ describeEachServer(
       expect((await kv.getAll("n/", { revision })).items).toHaveLength(1);
     });
 
-    test("a namespace hides other keys, in ranges without an end too, and deletes only its own", async () => {
+    test("a namespace hides other keys, even in open-ended ranges, and deletes only its own", async () => {
       const inside = await clients.connect({ namespace: `${clients.namespace}in/` });
       const outside = await clients.connect();
       await outside.kv.put("zzz", "kept");
@@ -63,7 +63,7 @@ describeEachServer(
       expect((await outside.kv.get("zzz"))?.text).toBe("kept");
     });
 
-    test("the results of a transaction are typed and placed by its operations", async () => {
+    test("the results of a transaction are typed and ordered by its operations", async () => {
       const client = await clients.connect();
       await client.kv.put("b", "2");
       const done = await client
@@ -80,7 +80,7 @@ describeEachServer(
       expect(all.items.map(({ keyText }) => keyText)).toEqual(["a", "b"]);
     });
 
-    test("if a condition fails the other branch is applied, and only that", async () => {
+    test("if a condition fails, only the other branch is applied", async () => {
       const client = await clients.connect();
       const { revision } = await client.kv.put("a", "1");
       const done = await client
@@ -102,7 +102,7 @@ describeEachServer(
       expect(await isEmpty()).toBe(false);
     });
 
-    test("a transaction within a transaction has conditions and typed results of its own", async () => {
+    test("a nested transaction has its own conditions and typed results", async () => {
       const client = await clients.connect();
       await client.kv.put("taken", "bob");
       const seat = (name: string) =>
@@ -121,7 +121,7 @@ describeEachServer(
       expect((await client.kv.get("free"))?.modRevision).toBe(done.revision);
     });
 
-    test("a transaction within a transaction sees by its conditions what was before, by its reads what is", async () => {
+    test("the conditions of a nested transaction see the initial state, and its reads the current state", async () => {
       const client = await clients.connect();
       const inner = client.txn().if(compare("a").absent()).then(op.get("a")).else(op.get("b"));
       const outer = client.txn().then(op.put("a", "new"), inner.asOp());
@@ -132,7 +132,7 @@ describeEachServer(
       expect(looked.results[0]?.text).toBe("new");
     });
 
-    test("a transaction within a branch that is not taken does nothing", async () => {
+    test("a nested transaction in a branch that is not taken does nothing", async () => {
       const client = await clients.connect();
       const inner = client.txn().then(op.put("a", "1")).asOp();
       const done = await client.txn().if(compare("a").exists()).then(inner).commit();
@@ -140,7 +140,7 @@ describeEachServer(
       expect(await client.kv.get("a")).toBeNull();
     });
 
-    test("one key cannot be written twice in one transaction, not by one within it either", async () => {
+    test("a key cannot be written twice in one transaction, even by a nested one", async () => {
       const client = await clients.connect();
       const inner = client.txn().then(op.put("a", "2")).asOp();
       await expect(client.txn().then(op.put("a", "1"), inner).commit()).rejects.toMatchObject({
@@ -150,7 +150,7 @@ describeEachServer(
       expect(await client.kv.get("a")).toBeNull();
     });
 
-    test("what is nested decides whether a lost answer is asked for again: reads are, writes are not", async () => {
+    test("nested operations decide whether a lost response is retried: reads are, writes are not", async () => {
       const { client, faults } = await clients.connectFaulty();
       const reading = client.txn().then(op.get("a")).asOp();
       const writing = client.txn().then(op.put("a", "1")).asOp();
@@ -164,7 +164,7 @@ describeEachServer(
       expect((await client.kv.get("a"))?.version).toBe(1);
     });
 
-    test("awaiting the builder in place of commit() is refused", async () => {
+    test("awaiting the builder instead of commit() is rejected", async () => {
       const client = await clients.connect();
       const builder = client.txn() as unknown as PromiseLike<unknown>;
       await expect((async () => await builder)()).rejects.toThrow("commit()");
@@ -180,8 +180,8 @@ describeEachServer(
       expect(CompactedError.prototype).toBeInstanceOf(ConclaveError);
     });
 
-    // Failure mode 7: the commonest correctness bug among clients.
-    test("a put whose answer is lost is not sent again, and its error says that it may have been applied", async () => {
+    // Failure mode 7: a common correctness bug in clients.
+    test("a put whose response is lost is not retried, and its error says that it may have been applied", async () => {
       const { client, faults } = await clients.connectFaulty();
       faults.failNext(PUT, "drop-answer");
       await expect(client.kv.put("a", "1")).rejects.toMatchObject({
@@ -192,7 +192,7 @@ describeEachServer(
       expect((await client.kv.get("a"))?.version).toBe(1);
     });
 
-    test("a read whose answer is lost is sent again", async () => {
+    test("a read whose response is lost is retried", async () => {
       const { client, faults } = await clients.connectFaulty();
       await client.kv.put("a", "1");
       const before = faults.calls.get(RANGE) ?? 0;
@@ -201,7 +201,7 @@ describeEachServer(
       expect(faults.calls.get(RANGE)).toBe(before + 2);
     });
 
-    test("a call that its signal ends is CANCELLED, with the signal's reason as cause", async () => {
+    test("an aborted call fails with CANCELLED, with the signal's reason as its cause", async () => {
       const { kv } = await clients.connect();
       const signal = AbortSignal.abort(new Error("changed my mind"));
       await expect(kv.put("a", "1", { signal })).rejects.toMatchObject({
@@ -220,14 +220,14 @@ describeEachServer(
       expect(await kv.get("a")).toBeNull();
     });
 
-    test("a closed client refuses calls with CLOSED", async () => {
+    test("a closed client rejects calls with CLOSED", async () => {
       const client = await clients.connect();
       await client.close();
       await expect(client.kv.get("a")).rejects.toMatchObject({ code: "CLOSED" });
       expect(() => client.watch("a")).toThrow("closed");
     });
 
-    test("a bare lease can be granted, asked for, renewed and revoked with its keys", async () => {
+    test("a plain lease can be granted, queried, renewed, and revoked with its keys", async () => {
       const client = await clients.connect();
       const { leaseId, ttl } = await client.leases.grant("30s");
       expect(ttl).toBe(30_000);

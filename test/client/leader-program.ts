@@ -1,4 +1,4 @@
-/** A process that leads whenever it can, until it is told to end. Arguments: the server's address and the keys' namespace. */
+/** A process that leads whenever it can, until it is signalled. Arguments: the server's address and the namespace. */
 import { connect } from "@conclave/client";
 import { closeOnSignals } from "@conclave/client/shutdown";
 

@@ -1,8 +1,7 @@
 /**
- * A process that takes permits as fast as it gets them, and prints when it got one, by the monotonic time of the machine. Its wall clock is
- * wrong by as much as it is told.
+ * A process that takes permits as fast as it can, and prints the machine's monotonic time for each. Its wall clock is skewed.
  *
- * Arguments: the server's address, the keys' namespace, the rate, its length in ms, and by how many ms the clock is wrong.
+ * Arguments: the server's address, the namespace, the rate, its period in ms, and the clock skew in ms.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@conclave/client";

@@ -1,4 +1,4 @@
-/** The promises of docs/guides/limit-a-rate.md about progress. The model is the list of times at which calls were allowed. */
+/** The progress guarantees of docs/guides/limit-a-rate.md. The model is the list of times at which calls were allowed. */
 import { nextBelow, seededPrng } from "@conclave/base";
 import { testSeeds } from "@conclave/base/testing";
 import type { Client, LimiterOptions } from "@conclave/client";

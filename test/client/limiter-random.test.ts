@@ -7,14 +7,14 @@ import { mostWithin } from "./most-within.ts";
 
 const FAULTS = ["pause", "dropAcks", "partition", "delay", "kill", "none"] as const;
 
-/** Processes that ask all the time, are stopped, cut off, slowed down and replaced. Each has a clock of its own. */
+/** Processes that request permits continuously while they are paused, disconnected, slowed down and replaced. Each has its own clock. */
 test.each(testSeeds(1, 3))(
-  "a limit is never exceeded in any interval, and is used up, whatever happens to processes: seed %i",
+  "a limit is fully used and never exceeded in any interval, under process faults: seed %i",
   (seed) =>
     simulate({ members: 1, seed, limit: "1h" }, async (sim) => {
       const prng = seededPrng(seed);
       const rate = 1 + nextBelow(prng, 20);
-      // From ten seconds up, new processes learn from leases how old permits are.
+      // For periods of ten seconds or more, new processes derive the age of permits from leases.
       const perMs = (500 + nextBelow(prng, 4_000)) * (seed % 2 === 0 ? 20 : 1);
       const allowedAtMs: number[] = [];
       let isOver = false;
@@ -55,7 +55,7 @@ test.each(testSeeds(1, 3))(
   60_000,
 );
 
-test("a limit by the quarter of an hour lasts no longer for a customer when all processes are replaced", () =>
+test("a limit per 15 minutes does not block a customer for longer when all processes are replaced", () =>
   simulate({ members: 1, limit: "2h", seed: 1 }, async (sim) => {
     const limiterOf = (client: Client) =>
       client.limiter("logins", { rate: 5, per: "15m", exact: true });

@@ -20,7 +20,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("allows the rate to all clients together, tells what remains, and when to ask again", async () => {
+    test("shares the rate among all clients, and reports the remaining permits and when to retry", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       const options = { rate: 3, per: "1m" } as const;
       const first = await a.limiter("api", options).take("ada");
@@ -37,7 +37,7 @@ describeEachServer(
       expect(await a.limiter("web", options).take("ada")).toMatchObject({ remaining: 2 });
     });
 
-    test("counts an empty key, and one that ends with a slash, apart from the keys that begin with it", async () => {
+    test("counts an empty key, and a key that ends with a slash, separately from the keys that begin with it", async () => {
       const limiter = (await clients.connect()).limiter("paths", { rate: 3, per: "1m" });
       for (const remaining of [2, 1]) {
         for (const key of ["/shop/cart", "/shop/", undefined]) {
@@ -46,7 +46,7 @@ describeEachServer(
       }
     });
 
-    test("asks the server once for many calls, and not at all while nothing is free", async () => {
+    test("sends one request for many calls, and none while no permit is free", async () => {
       const { client, faults } = await clients.connectFaulty();
       const limiter = client.limiter("api", { rate: 1_000, per: "1m" });
       let allowed = 0;
@@ -57,17 +57,17 @@ describeEachServer(
       expect(faults.calls.get(TXN)).toBeLessThan(60);
     });
 
-    test("serves a crowd of callers that ask at the same time with one request", async () => {
+    test("serves many concurrent callers with one request", async () => {
       const { client, faults } = await clients.connectFaulty();
       const limiter = client.limiter("api", { rate: 100, per: "1m" });
-      await limiter.take("bob"); // has a lease granted
+      await limiter.take("bob"); // Grants a lease.
       const before = faults.calls.get(TXN) ?? 0;
       const answers = await Promise.all(Array.from({ length: 130 }, () => limiter.take("ada")));
       expect(answers.filter((answer) => answer.allowed).length).toBe(100);
       expect((faults.calls.get(TXN) ?? 0) - before).toBeLessThanOrEqual(3);
     });
 
-    test("refuses calls beyond those that may wait for one key", async () => {
+    test("rejects calls beyond the limit of waiters for one key", async () => {
       const client = await clients.connect();
       const limiter = client.limiter("api", { rate: 20_000, per: "1m" });
       const calls = Array.from({ length: 10_002 }, () => limiter.take("ada"));
@@ -77,7 +77,7 @@ describeEachServer(
       expect(refused).toMatchObject([full, full]);
     });
 
-    test("frees a permit when its time is over, and keeps its key on a lease that nobody renews", async () => {
+    test("frees a permit after its period, and keeps its key on a lease that is not renewed", async () => {
       const client = await clients.connect();
       const limiter = client.limiter("api", { rate: 1, per: 400 });
       expect((await limiter.take()).allowed).toBe(true);
@@ -92,7 +92,7 @@ describeEachServer(
       );
     });
 
-    test("of a process that has just started knows how old the permits of others are", async () => {
+    test("of a newly started process knows the age of other processes' permits", async () => {
       const options = { rate: 2, per: "10s", exact: true } as const;
       await (await clients.connect()).limiter("api", options).take("ada", { count: 2 });
       await new Promise((resolve) => setTimeout(resolve, 2_500)); // The server's clock cannot be moved.
@@ -103,7 +103,7 @@ describeEachServer(
       expect(retryAfter).toBeLessThan(9_000);
     });
 
-    test("gives back, shows and forgets what was taken", async () => {
+    test("returns, reports and resets taken permits", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       const [here, there] = [a, b].map((client) => client.limiter("api", { rate: 5, per: "1m" }));
       await here!.take("ada", { count: 3 });
@@ -117,7 +117,7 @@ describeEachServer(
       expect(await there!.take("ada")).toMatchObject({ allowed: true, remaining: 4 });
     });
 
-    test("counts a permit once when the answer that brought it was lost", async () => {
+    test("counts a permit once if its response was lost", async () => {
       const { client, faults } = await clients.connectFaulty();
       const limiter = client.limiter("api", { rate: 3, per: "1m" });
       await limiter.take("bob");
@@ -125,7 +125,7 @@ describeEachServer(
       expect(await limiter.take("ada")).toEqual({ allowed: true, remaining: 2, retryAfter: 0 });
     });
 
-    test("goes on when an administrator revokes the lease of a limit", async () => {
+    test("continues when an administrator revokes the lease of a limit", async () => {
       const client = await clients.connect();
       const limiter = client.limiter("api", { rate: 2, per: "1m" });
       await limiter.take("ada");
@@ -134,7 +134,7 @@ describeEachServer(
       expect((await limiter.take("bob")).allowed).toBe(true);
     });
 
-    test("does what it is told to while the server is away, and asks it again after a second", async () => {
+    test("applies its configured policy while the server is unavailable, and retries after a second", async () => {
       const { client, faults } = await clients.connectFaulty({ retry: { retries: 0 } });
       const options = { rate: 2, per: "1m", timeout: "200ms" } as const;
       faults.faultOf = () => "drop-request";
@@ -167,13 +167,13 @@ describeEachServer(
         options: { rate: 1, per: "1s", unavailable: "ignore" },
         error: /unavailable must be "throw" or "refuse" or "allow"/,
       },
-    ])("refuses $why, and says what is right", async ({ options, error }) => {
+    ])("rejects $why, and names the valid values", async ({ options, error }) => {
       const client = await clients.connect();
       const limiter = client.limiter("api", options as never);
       await expect(limiter.take()).rejects.toThrow(error);
     });
 
-    test("refuses to take more than there can ever be", async () => {
+    test("rejects a request for more permits than the limit", async () => {
       const client = await clients.connect();
       const limiter = client.limiter("api", { rate: 2, per: "1s" });
       await expect(limiter.take("a", { count: 3 })).rejects.toThrow("from 1 to 2 (the rate)");

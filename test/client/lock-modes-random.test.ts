@@ -12,7 +12,7 @@ import { playFaults } from "./play-faults.ts";
 const CLIENTS = 4;
 const TASKS_PER_CLIENT = 3;
 const DURATION_MS = isQuick ? 500 : 3_000;
-/** It goes on until each kind of claim was granted so often. */
+/** The test runs until each kind of claim has been granted this many times. */
 const GRANTS_MIN = 5;
 const TEST_TIMEOUT_MS = 60_000;
 const PERMITS = 4;
@@ -48,7 +48,7 @@ function exclude(one: Claim, other: Claim): boolean {
   return taken === undefined || more === undefined || taken + more > PERMITS;
 }
 
-/** What was granted, as the holders themselves see it. */
+/** The grants, as seen by the holders. */
 class Record {
   readonly grants: Grant[] = [];
   readonly #held = new Set<Grant>();
@@ -76,7 +76,7 @@ class Record {
     );
   }
 
-  /** Those that exclude each other were granted in the order of asking, which their fences tell. */
+  /** Conflicting claims were granted in request order, as their fences show. */
   checkOrder(): void {
     for (const [at, grant] of this.grants.entries()) {
       for (const later of this.grants.slice(at + 1)) {
@@ -96,12 +96,12 @@ function label({ names, options, fence }: Grant): string {
 }
 
 describeEachServer(
-  "SDK locks that are shared, counted and of several names, under random faults",
+  "SDK shared locks, permits and multi-name locks under random faults",
   (server) => {
     const clients = clientsOf(server);
 
     test(
-      "a writer is alone, permits are no more than there are, nobody is overtaken, nothing is left",
+      "writers are exclusive, permits stay within their limit, no waiter is overtaken, and nothing is left behind",
       async () => {
         const prng = seededPrng(testSeed());
         const record = new Record();
@@ -121,10 +121,10 @@ describeEachServer(
           const wait = nextChance(prng, 0.1) ? { timeout: 5 } : {};
           await client.locks.request(names, { ...options, ...wait }, hold);
         };
-        let hasFailed = false; // Then nobody goes on: clients are closed, and refuse at once.
+        let hasFailed = false; // Stop all tasks: closed clients reject immediately.
         const contend = async (client: Client) => {
           while (!hasFailed && (performance.now() < until || !record.hasEnough())) {
-            // A fault may end an attempt, but only with an error of ours, and never inside the body.
+            // A fault may end an attempt, but only with an SDK error, and never inside the body.
             await attempt(client, drawClaim(prng)).catch((error) => {
               if (error instanceof ConclaveError) return;
               hasFailed = true;

@@ -6,13 +6,13 @@ import { eventually } from "../support/eventually.ts";
 import { aborted, clientsOf } from "./client-support.ts";
 
 describeEachServer(
-  "SDK locks that are shared, counted, of several names, limited and taken",
+  "SDK lock modes",
   (server) => {
     const clients = clientsOf(server);
     const two = async () => [await clients.connect(), await clients.connect()] as const;
     const three = async () => [...(await two()), await clients.connect()] as const;
 
-    /** Begins to wait, and is back once the entry is in the queue. */
+    /** Starts waiting, and resolves once the entry is in the queue. */
     async function queued(
       client: Client,
       name: string,
@@ -35,7 +35,7 @@ describeEachServer(
     describe("shared", () => {
       const shared = { mode: "shared" } as const;
 
-      test("readers of several clients and of one hold it together, a writer alone", async () => {
+      test("readers share it, in one client or several, and a writer holds it alone", async () => {
         const [a, b] = await two();
         const readers = [
           await a.locks.acquire("doc", shared),
@@ -54,7 +54,7 @@ describeEachServer(
         expect(await a.kv.count("doc/")).toBe(0);
       });
 
-      test("a reader that asks after a waiting writer waits for it: writers are not starved", async () => {
+      test("a reader that arrives after a waiting writer waits for it, so writers are not starved", async () => {
         const [a, b, c] = await three();
         const first = await a.locks.acquire("doc", shared);
         const { lock: writing } = await queued(b, "doc", {});
@@ -67,7 +67,7 @@ describeEachServer(
         await (await reading).release();
       });
 
-      test("try takes it among readers, and writes nothing behind a writer", async () => {
+      test("try succeeds among readers, and writes nothing behind a writer", async () => {
         const [a, b] = await two();
         const first = await a.locks.acquire("doc", shared);
         const second = await b.locks.try("doc", shared);
@@ -84,10 +84,10 @@ describeEachServer(
       });
     });
 
-    describe("a name below which data is kept", () => {
+    describe("a name that has data keys below it", () => {
       const dataOf = async (client: Client) => (await client.kv.get("order/42/state"))?.text;
 
-      test("is locked by its entries: a key without a lease is nobody's place", async () => {
+      test("is locked only by its entries: a key without a lease is not a contender", async () => {
         const [a, b] = await two();
         for (const client of [a, b, a]) {
           await client.locks.request("order/42", { timeout: "5s" }, (lock) =>
@@ -110,7 +110,7 @@ describeEachServer(
         expect(await dataOf(a)).toBe("paid");
       });
 
-      test("keeps it when the lock is stolen", async () => {
+      test("keeps the data when the lock is stolen", async () => {
         const [a, b] = await two();
         await a.kv.put("order/42/state", "paid");
         const victim = await a.locks.acquire("order/42", { timeout: "5s" });
@@ -119,7 +119,7 @@ describeEachServer(
         expect(await dataOf(a)).toBe("paid");
       });
 
-      test("does not take it for a leader or a candidate", async () => {
+      test("does not mistake the data for a leader or a candidate", async () => {
         const [a] = await two();
         await a.kv.put("order/42/state", "paid");
         const election = a.election("order/42", { value: "a" });
@@ -137,7 +137,7 @@ describeEachServer(
     describe("permits", () => {
       const take = (permits: number, of = 3) => ({ permits, of });
 
-      test("are granted up to their number, and in the order of asking", async () => {
+      test("are granted up to their limit, in request order", async () => {
         const [a, b, c] = await three();
         const one = await a.locks.acquire("pool", take(1));
         const other = await b.locks.acquire("pool", take(1));
@@ -153,7 +153,7 @@ describeEachServer(
         await (await small).release();
       });
 
-      test("of one client are taken by as many of its tasks as there are, through one waiting entry", async () => {
+      test("are shared by the tasks of one client, through one waiting entry", async () => {
         const [a] = await two();
         let holders = 0;
         let most = 0;
@@ -174,8 +174,8 @@ describeEachServer(
         expect(entriesMost).toBeLessThanOrEqual(4);
       });
 
-      // Whoever stands far behind does not watch the queue, but one of those who wait before it.
-      test("of a large pool are never more than there are, and reach everybody who does not give up", async () => {
+      // A waiter far back in the queue watches one of the waiters ahead of it instead of the whole queue.
+      test("of a large pool never exceed the limit, and reach every waiter that does not give up", async () => {
         const of = 10;
         const observer = await clients.connect();
         const first = await observer.locks.acquire("pool", take(of, of));
@@ -207,7 +207,7 @@ describeEachServer(
         await eventually(async () => expect(await observer.kv.count("pool/")).toBe(0));
       });
 
-      test("out of another number than the others say are refused, and leave nothing", async () => {
+      test("with a different limit than the other holders' are rejected, and leave nothing behind", async () => {
         const [a, b] = await two();
         await using _held = await a.locks.acquire("pool", take(1, 3));
         const refusal = { code: "FAILED_PRECONDITION", outcome: "not-applied" };
@@ -217,16 +217,16 @@ describeEachServer(
         await eventually(async () => expect(await a.kv.count("pool/")).toBe(1));
       });
 
-      test("that are refused do not refuse those who agree with the oldest", async () => {
+      test("that are rejected do not affect requests that agree with the oldest entry", async () => {
         const [a, b] = await two();
         await using _held = await a.locks.acquire("pool", take(1, 3));
-        // As one that is refused stands in the queue until it is gone.
+        // Simulates a rejected request, whose entry stays in the queue until it is deleted.
         const leaseId = await b.session.open();
         await b.kv.put("pool/misfit", JSON.stringify({ permits: 1, of: 5 }), { leaseId });
         await using _other = await b.locks.acquire("pool", { ...take(1, 3), timeout: "5s" });
       });
 
-      test("and shares are there for every task that tries at the same moment", async () => {
+      test("and shared locks are granted to all tasks that try concurrently", async () => {
         const [a, b] = await two();
         const tries = (options: LockOptions) =>
           Promise.all(
@@ -241,7 +241,7 @@ describeEachServer(
         expect(some.filter((lock) => lock !== null)).toHaveLength(5);
       });
 
-      test("try takes what is left, and nothing if too few are", async () => {
+      test("try takes the remaining permits, or nothing if there are too few", async () => {
         const [a, b] = await two();
         await using _held = await a.locks.acquire("pool", take(2));
         expect(await b.locks.try("pool", take(2))).toBeNull();
@@ -268,7 +268,7 @@ describeEachServer(
         expect(await a.kv.count("acct/")).toBe(0);
       });
 
-      test("taken in opposite orders by many never wait in a circle", async () => {
+      test("acquired in opposite orders by many tasks never deadlock", async () => {
         const all = await three();
         let holders = 0;
         const transfers = all.flatMap((client, at) =>
@@ -295,7 +295,7 @@ describeEachServer(
         await expect(both.kv.put("k", "v")).rejects.toMatchObject({ outcome: "not-applied" });
       });
 
-      test("have a guard each, and none for all", async () => {
+      test("have one guard each, and no combined guard", async () => {
         const [a] = await two();
         await using both = await a.locks.acquire(["x", "y"]);
         expect(() => both.guard).toThrow(TypeError);
@@ -307,7 +307,7 @@ describeEachServer(
         expect(done.succeeded).toBe(true);
       });
 
-      test("given up while waiting for one leave nothing in any queue", async () => {
+      test("leave nothing in any queue if the wait for one is cancelled", async () => {
         const [a, b] = await two();
         await using _held = await a.locks.acquire("y");
         const waiting = b.locks.acquire(["x", "y"], { timeout: 100 });
@@ -318,8 +318,8 @@ describeEachServer(
     });
 
     describe("limits", () => {
-      // Failure mode 18: a holder that hangs, but whose session is renewed, would keep the lock for ever.
-      test("a lock is lost after its maxHold, and the next one gets it", async () => {
+      // Failure mode 18: a hung holder whose session is still renewed would keep the lock forever.
+      test("a lock is lost after its maxHold, and the next waiter gets it", async () => {
         const { client: a, clock } = await clients.connectTimeless();
         const b = await clients.connect();
         const lock = await a.locks.acquire("l", { maxHold: "1s" });
@@ -346,7 +346,7 @@ describeEachServer(
         await (await local).release();
       });
 
-      test("a shared lock is not contended by those that share it", async () => {
+      test("a shared lock is not contended by its other shared holders", async () => {
         const [a, b] = await two();
         const lock = await a.locks.acquire("l", { mode: "shared" });
         const other = await b.locks.acquire("l", { mode: "shared" });
@@ -360,7 +360,7 @@ describeEachServer(
     });
 
     describe("contended", () => {
-      test("says of permits that somebody waits, not that somebody takes what is left", async () => {
+      test("reports a waiter for permits, but not a request that takes the remaining ones", async () => {
         const [a, b] = await two();
         const lock = await a.locks.acquire("pool", { permits: 1, of: 2 });
         const { contended } = lock;
@@ -389,7 +389,7 @@ describeEachServer(
     });
 
     describe("steal", () => {
-      test("takes the lock at once: the holder is told, a waiter loses its place, the fence grows", async () => {
+      test("takes the lock immediately: the holder is notified, a waiter loses its place, and the fence increases", async () => {
         const [a, b, c] = await three();
         const victim = await a.locks.acquire("l");
         const { lock: waiting } = await queued(b, "l", {});
@@ -404,13 +404,13 @@ describeEachServer(
         expect(await a.kv.count("l/")).toBe(0);
       });
 
-      test("a thief that is lost between robbing a lock and freeing it leaves nothing in the queue", async () => {
+      test("a steal that is interrupted after evicting the holder leaves nothing in the queue", async () => {
         const holder = await clients.connect();
         const held = await holder.locks.acquire("l");
         const { client, faults } = await clients.connectFaulty();
         await client.session.open();
         let txns = 0;
-        // The third is the one that deletes what the second has put on the thief's lease.
+        // The third transaction deletes what the second attached to the stealer's lease.
         faults.faultOf = (path) => {
           if (path.endsWith("/Txn")) txns += 1;
           return txns >= 3 ? "drop-request" : undefined;
@@ -422,7 +422,7 @@ describeEachServer(
         expect(await held.release()).toBe("already-lost");
       });
 
-      test("a thief that gives up before it is done leaves nothing in the queue", async () => {
+      test("a steal that is cancelled midway leaves nothing in the queue", async () => {
         const holder = await clients.connect();
         const held = await holder.locks.acquire("l");
         const { client, faults } = await clients.connectFaulty();
@@ -460,7 +460,7 @@ describeEachServer(
         );
       });
 
-      test("holds after maxHold, too: its holder still has work under way", async () => {
+      test("also applies after maxHold, because the holder still has work in progress", async () => {
         const a = await clients.connect({ session: { ttl: "2s" } });
         const [b] = await two();
         const lock = await a.locks.acquire("l", { delay: "1s", maxHold: 100 });
@@ -485,7 +485,7 @@ describeEachServer(
     });
 
     describe("reentrant", () => {
-      test("a request inside its own kind runs under the same lock, and does not free it", async () => {
+      test("a nested request of the same mode runs under the same lock, and does not release it", async () => {
         const { locks, kv } = await clients.connect();
         const reentrant = { reentrant: true };
         const fences = await locks.request("l", reentrant, async (outer) => {
@@ -498,7 +498,7 @@ describeEachServer(
         expect(await kv.count("l/")).toBe(0);
       });
 
-      test("one that would have to wait for itself, shared to exclusive, is refused", async () => {
+      test("an upgrade from shared to exclusive, which would wait for itself, is rejected", async () => {
         const { locks } = await clients.connect();
         const upgrading = locks.request("l", { reentrant: true, mode: "shared" }, () =>
           locks.request("l", { reentrant: true }, () => {}),
@@ -506,7 +506,7 @@ describeEachServer(
         await expect(upgrading).rejects.toMatchObject({ code: "FAILED_PRECONDITION" });
       });
 
-      test("another client's lock of that name is another lock", async () => {
+      test("another client's lock of the same name is not re-entered", async () => {
         const a = await clients.connect({ namespace: `${clients.namespace}a/` });
         const b = await clients.connect({ namespace: `${clients.namespace}b/` });
         const reentrant = { reentrant: true };
@@ -516,7 +516,7 @@ describeEachServer(
         expect(entries).toBe(1);
       });
 
-      test("it is held until the last request inside has ended, awaited or not", async () => {
+      test("it is held until the last nested request has ended, awaited or not", async () => {
         const { locks } = await clients.connect();
         const reentrant = { reentrant: true };
         let inner: Promise<boolean> | undefined;
@@ -526,12 +526,12 @@ describeEachServer(
             await lock.verify();
             return true;
           });
-          return locks.request("l", reentrant, () => {}); // Ends before.
+          return locks.request("l", reentrant, () => {}); // Ends first.
         });
         expect(await inner).toBe(true);
       });
 
-      test("another task is not taken for the same one", async () => {
+      test("another task is not mistaken for the holder", async () => {
         const { locks } = await clients.connect();
         const order: string[] = [];
         const first = locks.request("l", { reentrant: true }, async () => {
@@ -557,9 +557,9 @@ describeEachServer(
       { why: "permits of several names", name: ["a", "b"], options: { permits: 1, of: 3 } },
       { why: "permits and a mode", name: "a", options: { permits: 1, of: 3, mode: "shared" } },
       { why: "stolen permits", name: "a", options: { permits: 1, of: 3, steal: true } },
-      { why: "a hold that ends at once", name: "a", options: { maxHold: 0 } },
+      { why: "a maxHold of zero", name: "a", options: { maxHold: 0 } },
       { why: "a delay without unit", name: "a", options: { delay: "soon" } },
-    ])("$why: refused at once", async ({ name, options }) => {
+    ])("$why: rejected immediately", async ({ name, options }) => {
       const { locks } = await clients.connect();
       const refused = await locks.acquire(name, options as LockOptions).catch((error) => error);
       expect(refused instanceof TypeError || refused instanceof RangeError).toBe(true);

@@ -23,7 +23,7 @@ describeEachServer(
     }
 
     describe("query", () => {
-      test("shows who holds and who waits, with position, owner and fence, at one revision", async () => {
+      test("lists holders and waiters with position, owner and fence, at one revision", async () => {
         const [a, b] = [await clients.connect(), await clients.connect()];
         const lock = await a.locks.acquire("order/42", { label: "pay" });
         const { lock: second } = await queued(b, "order/42", { label: "ship" });
@@ -51,7 +51,7 @@ describeEachServer(
         expect(await b.locks.query("order/")).toMatchObject({ held: [], pending: [] });
       });
 
-      test("shows foreign entries as exclusive, and passes over keys that are none", async () => {
+      test("lists foreign entries as exclusive, and skips keys that are not entries", async () => {
         const { kv, leases, locks, election } = await clients.connect().then((client) => ({
           kv: client.kv,
           leases: client.leases,
@@ -72,13 +72,13 @@ describeEachServer(
         await leases.revoke(leaseId);
       });
 
-      test("passes over the keys by which transactions know their commits", async () => {
+      test("skips the commit markers of transactions", async () => {
         const client = await clients.connect();
         await client.transact((tx) => tx.put("a", "1"));
         expect(await client.locks.query()).toMatchObject({ held: [], pending: [] });
       });
 
-      test("says when there was more than its limit", async () => {
+      test("reports that the limit was exceeded", async () => {
         const { locks } = await clients.connect();
         await using _locks = await locks.acquire(["a", "b", "c"]);
         expect(await locks.query("", { limit: 2 })).toMatchObject({ isTruncated: true });
@@ -88,7 +88,7 @@ describeEachServer(
 
     // Failure mode 17.
     describe("deadlocks", () => {
-      /** Holds `first`, waits for `second` within it, and frees everything. */
+      /** Holds `first`, waits for `second` inside it, and releases both. */
       async function nested(
         client: Client,
         first: string,
@@ -102,7 +102,7 @@ describeEachServer(
         return label;
       }
 
-      /** Resolves for everybody once `count` have come. */
+      /** Resolves for all callers once `count` have arrived. */
       function meeting(count: number): () => Promise<void> {
         let come = 0;
         let open = () => {};
@@ -121,7 +121,7 @@ describeEachServer(
         { who: "three clients", names: ["a", "b", "c"], distinct: true },
         { who: "two tasks of one client", names: ["a", "b"], distinct: false },
       ])(
-        "$who that wait for each other: the youngest gives up with the cycle, the others go on",
+        "$who that wait for each other: the youngest fails with the cycle, and the others continue",
         async ({ names, distinct }) => {
           const shared = await clients.connect();
           const ready = meeting(names.length);
@@ -150,7 +150,7 @@ describeEachServer(
         30_000,
       );
 
-      test("a circle through two hundred clients is found, and its first tasks are named", async () => {
+      test("a cycle through two hundred clients is detected, and its first tasks are named", async () => {
         const count = 200;
         const client = await clients.connect();
         const held = await client.locks.acquire("n0");
@@ -174,7 +174,7 @@ describeEachServer(
         await client.leases.revoke(leaseId);
       });
 
-      test("a task that waits for the second of two names, and one that wants the first, are told", async () => {
+      test("a deadlock between a task that waits for the second of two names and one that wants the first is detected", async () => {
         const [a, b] = [await clients.connect(), await clients.connect()];
         const second = await b.locks.acquire("y");
         const { lock: both } = await queued(a, "x", { label: "both" }, ["x", "y"]);
@@ -184,14 +184,14 @@ describeEachServer(
         await (await both).release();
       });
 
-      test("a task that holds a name below the one it asks for waits for itself", async () => {
+      test("a task that holds a name below the one it requests waits for itself", async () => {
         const { locks } = await clients.connect();
         await using held = await locks.acquire("order/42");
         const above = locks.acquire("order", { within: held });
         await expect(above).rejects.toMatchObject({ code: "DEADLOCK" });
       });
 
-      test("what a task waited with once is never taken for the wait of another", async () => {
+      test("the record of an earlier wait is never attributed to another task", async () => {
         const [a, b] = [await clients.connect(), await clients.connect()];
         const inTheWay = await a.locks.acquire("b");
         const outer = await b.locks.acquire("a");
@@ -207,13 +207,13 @@ describeEachServer(
         await outer.release();
       });
 
-      test("a long wait without a circle is no deadlock", async () => {
+      test("a long wait without a cycle is not a deadlock", async () => {
         const [a, b] = [await clients.connect(), await clients.connect()];
         const inTheWay = await a.locks.acquire("b");
         const outer = await b.locks.acquire("a");
         const waiting = b.locks.acquire("b", { within: outer });
         await eventually(async () => {
-          // It has looked, and found nothing: its held entry says what it waits with.
+          // Its check found nothing, and its held entry now records the wait.
           expect((await a.kv.get(outer.key))?.text).toContain("waitsWith");
         });
         await inTheWay.release();

@@ -11,7 +11,7 @@ import { playFaults } from "./play-faults.ts";
 
 const CLIENTS = 4;
 const DURATION_MS = isQuick ? 500 : 3_000;
-/** It goes on until so many holds came about: how fast depends on which messages the seed loses. */
+/** The test runs until this many locks were acquired. How long that takes depends on the seed. */
 const HOLDS_MIN = 20;
 const TEST_TIMEOUT_MS = 60_000;
 
@@ -20,9 +20,9 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    // K1, K2 and K4 of the invariants; failure modes 7 and 8.
+    // Invariants K1, K2 and K4; failure modes 7 and 8.
     test(
-      "holders never overlap, fences grow, nobody waits for ever, and no entry is left",
+      "holders never overlap, fences increase, no waiter waits forever, and no entry is left behind",
       async () => {
         const prng = seededPrng(testSeed());
         const fences: number[] = [];
@@ -35,14 +35,14 @@ describeEachServer(
           holder = null;
         };
         const until = performance.now() + DURATION_MS;
-        let hasFailed = false; // Then nobody goes on: clients are closed, and refuse at once.
+        let hasFailed = false; // Stop all tasks: closed clients reject immediately.
         const contend = async (client: Client) => {
           while (!hasFailed && (performance.now() < until || fences.length < HOLDS_MIN)) {
             const wait = nextChance(prng, 0.1) ? { timeout: 5 } : {};
             try {
               await client.locks.request("l", wait, hold);
             } catch (error) {
-              // A fault may end an attempt, but only with an error of ours, and never inside the body.
+              // A fault may end an attempt, but only with an SDK error, and never inside the body.
               if (error instanceof ConclaveError) continue;
               hasFailed = true;
               throw error;

@@ -23,7 +23,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("one holder at a time, in the order of asking, with growing fences", async () => {
+    test("one holder at a time, in request order, with increasing fences", async () => {
       const [a, b, c] = [await clients.connect(), await clients.connect(), await clients.connect()];
       const order: string[] = [];
       const fences: string[] = [];
@@ -59,7 +59,7 @@ describeEachServer(
       expect(await kv.count("l/")).toBe(0);
     });
 
-    test("an uncontended lock costs one round trip to take and one to free", async () => {
+    test("an uncontended lock costs one round trip to acquire and one to release", async () => {
       const { client, faults } = await clients.connectFaulty();
       await client.session.open();
       const before = [...faults.calls.values()].reduce((sum, count) => sum + count, 0);
@@ -85,7 +85,7 @@ describeEachServer(
       expect(entriesMax).toBeLessThanOrEqual(8);
     });
 
-    test("trying gets a free lock, gets null for a taken one, and then leaves nothing behind", async () => {
+    test("try acquires a free lock, and returns null for a held one without leaving anything behind", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       const lock = await a.locks.try("l");
       expect(lock).not.toBeNull();
@@ -105,7 +105,7 @@ describeEachServer(
         code: "CANCELLED",
         options: () => ({ signal: AbortSignal.timeout(80) }),
       },
-    ])("waiting that $how ends leaves nothing in the queue", async ({ code, options }) => {
+    ])("a wait that $how ends leaves nothing in the queue", async ({ code, options }) => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       await using held = await a.locks.acquire("l");
       await expect(b.locks.acquire("l", options())).rejects.toMatchObject({
@@ -116,8 +116,8 @@ describeEachServer(
       held.assert();
     });
 
-    // Failure mode 8: a create that succeeded while its answer got lost must not block everyone.
-    test("an acquisition whose answer is lost finds its entry again and holds the lock", async () => {
+    // Failure mode 8: a create that succeeded but whose response was lost must not block everyone.
+    test("an acquisition whose response is lost finds its entry and holds the lock", async () => {
       const { client, faults } = await clients.connectFaulty();
       await client.session.open();
       faults.failNext(TXN, "drop-answer");
@@ -128,7 +128,7 @@ describeEachServer(
       expect(await client.kv.count("l/")).toBe(0);
     });
 
-    test("an acquisition whose request is lost is made again", async () => {
+    test("an acquisition whose request is lost is retried", async () => {
       const { client, faults } = await clients.connectFaulty();
       await client.session.open();
       faults.failNext(TXN, "drop-request");
@@ -137,7 +137,7 @@ describeEachServer(
       });
     });
 
-    test("a try whose answer is lost is settled by looking for its key", async () => {
+    test("a try whose response is lost is resolved by reading its key", async () => {
       const { client, faults } = await clients.connectFaulty();
       await client.session.open();
       faults.failNext(TXN, "drop-answer");
@@ -146,7 +146,7 @@ describeEachServer(
     });
 
     // Failure mode 21.
-    test("a release whose answer is lost is repeated, and is still a release", async () => {
+    test("a release whose response is lost is retried, and still counts as a release", async () => {
       const { client, faults } = await clients.connectFaulty();
       const lock = await client.locks.acquire("l");
       faults.failNext(TXN, "drop-answer");
@@ -155,7 +155,7 @@ describeEachServer(
       expect(await client.kv.count("l/")).toBe(0);
     });
 
-    test("a release that cannot be made is made in the background, and masks nothing", async () => {
+    test("a failed release is retried in the background, and masks no error", async () => {
       const { client, faults } = await clients.connectFaulty();
       await client.session.open();
       const failing = client.locks.request("l", () => {
@@ -167,7 +167,7 @@ describeEachServer(
       await eventually(async () => expect(await client.kv.count("l/")).toBe(0));
     });
 
-    test("a signal that is asked for only when the lock is over says why it is", async () => {
+    test("a signal that is first read after the lock has ended carries the reason", async () => {
       const { locks, kv } = await clients.connect();
       const released = await locks.acquire("l");
       await released.release();
@@ -182,19 +182,19 @@ describeEachServer(
     });
 
     describe("tasks of one client", () => {
-      /** Tasks that ask one after the other; `entered` resolves when each has its place in the queue. */
+      /** Tasks that request the lock one after another. `entered` resolves when all of them are queued. */
       async function asking(client: Client, count: number, options: LockOptions = {}) {
         const before = await client.kv.count("l/");
         const waiting = Array.from({ length: count }, () => client.locks.acquire("l", options));
-        for (const each of waiting) each.catch(() => {}); // Whoever awaits it sees it.
+        for (const each of waiting) each.catch(() => {}); // The test that awaits it sees the error.
         const allStand = async () => expect(await client.kv.count("l/")).toBe(before + count);
         await eventually(allStand, 10_000, 1);
         return waiting;
       }
 
-      test("take over from each other as one gives up, before any answer, with growing fences", async () => {
+      test("hand the lock over on release, before any response, with increasing fences", async () => {
         const { client } = await clients.connectTimeless();
-        const warmUp = await asking(client, 2); // The code that waits is loaded by the first who waits.
+        const warmUp = await asking(client, 2); // The first waiter loads the waiting code.
         for (const each of warmUp) await (await each).release();
         const first = await client.locks.acquire("l");
         const [waiting] = await asking(client, 1);
@@ -203,7 +203,7 @@ describeEachServer(
         void waiting!.then((lock) => {
           second = lock;
         });
-        for (let turn = 0; turn < 50; turn += 1) await Promise.resolve(); // no answer comes meanwhile
+        for (let turn = 0; turn < 50; turn += 1) await Promise.resolve(); // No response arrives in the meantime.
         expect(second).not.toBeNull();
         expect(second!.fence > first.fence).toBe(true);
         await second!.verify();
@@ -212,7 +212,7 @@ describeEachServer(
         expect(await client.kv.count("l/")).toBe(0);
       });
 
-      test("hold one at a time, in the order of asking, also when requests and answers are lost", async () => {
+      test("hold the lock one at a time, in request order, even if requests and responses are lost", async () => {
         const { client, faults } = await clients.connectFaulty();
         await client.session.open();
         const prng = seededPrng(testSeed());
@@ -241,17 +241,17 @@ describeEachServer(
         expect(fences).toEqual([...fences].sort((a, b) => a - b));
       });
 
-      test("that ask all at once cost a round trip to take and one to give up each, where requests keep their order", async () => {
+      test("that request concurrently cost one round trip each to acquire and to release, if requests stay in order", async () => {
         const { client, faults } = await clients.connectTimeless();
         await client.session.open();
         const tasks = Array.from({ length: 8 }, () => client.locks.request("l", () => {}));
         await Promise.all(tasks);
         const requests = faults.calls.get(TXN)!;
         if (server.kind === "conclave") expect(requests).toBe(16);
-        else expect(requests).toBeLessThanOrEqual(32); // asked for again, or looked at once more
+        else expect(requests).toBeLessThanOrEqual(32); // A retry, or one more read.
       });
 
-      test("do not overtake one of another client that came between them", async () => {
+      test("do not overtake another client's waiter that arrived between them", async () => {
         const [a, b] = [await clients.connect(), await clients.connect()];
         const first = await a.locks.acquire("l");
         const [between] = await asking(b, 1);
@@ -264,7 +264,7 @@ describeEachServer(
         expect(lock.fence > other.fence).toBe(true);
       });
 
-      test("do not take over from one that gives up a lock whose name is below theirs", async () => {
+      test("do not take over from a task that releases a lock whose name is below theirs", async () => {
         const { client: a, clock } = await clients.connectTimeless();
         const b = await clients.connect();
         const held = await b.locks.acquire("l");
@@ -273,7 +273,7 @@ describeEachServer(
         await below.release();
         const isOurs = waiting!.then(() => "ours");
         expect(await Promise.race([isOurs, held.verify().then(() => "theirs")])).toBe("theirs");
-        clock.advance(60); // longer than an entry is relied on without asking
+        clock.advance(60); // Longer than an entry is trusted without a check.
         expect(await Promise.race([isOurs, held.verify().then(() => "theirs")])).toBe("theirs");
         await held.release();
         await (await waiting!).release();
@@ -281,13 +281,13 @@ describeEachServer(
 
       test.each<[string, (lock: Lock) => void]>([
         [
-          "a guarded write has no answer yet",
-          // It may well come too late, and be refused.
+          "a guarded write has no response yet",
+          // It may arrive too late and be rejected.
           (lock) => void lock.kv.put("state", "first").catch(() => {}),
         ],
         ["conditions on the hold were handed out", (lock) => void lock.guard],
       ])(
-        "wait for the answer to the release while %s, for a write of the former holder may still come",
+        "wait for the response to the release while %s, because a write of the former holder may still arrive",
         async (_what, use) => {
           const { client, faults } = await clients.connectFaulty();
           const warmUp = await asking(client, 2);
@@ -302,17 +302,17 @@ describeEachServer(
           use(first);
           const before = faults.calls.get(TXN)!;
           const releasing = first.release();
-          for (let turn = 0; turn < 50; turn += 1) await Promise.resolve(); // no answer comes meanwhile
+          for (let turn = 0; turn < 50; turn += 1) await Promise.resolve(); // No response arrives in the meantime.
           expect(isHeld).toBe(false);
           expect(await releasing).toBe("released");
           await (await second).kv.put("state", "second");
-          expect(faults.calls.get(TXN)! - before).toBeLessThanOrEqual(4); // at most one look besides the writes
+          expect(faults.calls.get(TXN)! - before).toBeLessThanOrEqual(4); // At most one read in addition to the writes.
           expect((await client.kv.get("state"))?.text).toBe("second");
           await (await second).release();
         },
       );
 
-      test("come after one whose session is not open yet, if they asked after it", async () => {
+      test("queue behind an earlier task whose session is not open yet", async () => {
         const client = await clients.connect();
         await client.session.open();
         const order: string[] = [];
@@ -322,7 +322,7 @@ describeEachServer(
         expect(order).toEqual(["own", "shared"]);
       });
 
-      test("go on behind one that gave up waiting", async () => {
+      test("continue behind a task that stopped waiting", async () => {
         const client = await clients.connect();
         const first = await client.locks.acquire("l");
         const giveUp = new AbortController();
@@ -335,7 +335,7 @@ describeEachServer(
         await lock.verify();
       });
 
-      test("do not take over from one that lost the lock: they wait until it is free", async () => {
+      test("do not take over from a task that lost the lock, but wait until it is free", async () => {
         const { client, clock } = await clients.connectTimeless();
         const first = await client.locks.acquire("l", { maxHold: "1s" });
         const [waiting] = await asking(client, 1);
@@ -347,20 +347,20 @@ describeEachServer(
       });
 
       // Failure mode 4.
-      test("whose own place was deleted while they waited for each other do not take over", async () => {
+      test("whose own entry was deleted while they waited for each other do not take over", async () => {
         const { client: a, clock } = await clients.connectTimeless();
         const b = await clients.connect();
         const first = await a.locks.acquire("l");
         const [waiting] = await asking(a, 1);
         const { items } = await b.kv.getAll("l/");
         for (const { key, keyText } of items) if (keyText !== first.key) await b.kv.delete(key);
-        clock.advance(60); // longer than an entry is relied on without asking
+        clock.advance(60); // Longer than an entry is trusted without a check.
         expect(await first.release()).toBe("released");
         await expect(waiting).rejects.toMatchObject({ code: "LOCK_LOST", reason: "deleted" });
         expect(await a.kv.count("l/")).toBe(0);
       });
 
-      test("take over although the release before them was lost, and nothing of it stays", async () => {
+      test("take over even if the preceding release was lost, and leave nothing of it behind", async () => {
         const { client, faults } = await clients.connectFaulty();
         const first = await client.locks.acquire("l");
         const [waiting] = await asking(client, 1);
@@ -371,7 +371,7 @@ describeEachServer(
         await eventually(async () => expect(await client.kv.count("l/")).toBe(1));
       });
 
-      test("take over from one that tried and found the lock free", async () => {
+      test("take over from a task that acquired the lock with try", async () => {
         const client = await clients.connect();
         const first = await client.locks.try("l");
         const [waiting] = await asking(client, 1);
@@ -380,7 +380,7 @@ describeEachServer(
         expect(lock.fence > first!.fence).toBe(true);
       });
 
-      test("keep asking all at once after one tried in vain while another asked", async () => {
+      test("still send requests concurrently after a try failed during another task's request", async () => {
         const { client, faults } = await clients.connectFaulty();
         const other = await clients.connect();
         const held = await other.locks.acquire("l");
@@ -391,12 +391,12 @@ describeEachServer(
         await (await waiting).release();
         const before = faults.calls.get(TXN)!;
         const tasks = Array.from({ length: 8 }, () => client.locks.request("l", () => {}));
-        for (let turn = 0; turn < 50; turn += 1) await Promise.resolve(); // no answer comes meanwhile
+        for (let turn = 0; turn < 50; turn += 1) await Promise.resolve(); // No response arrives in the meantime.
         expect(faults.calls.get(TXN)! - before).toBe(8);
         await Promise.all(tasks);
       });
 
-      test("that wait for more than the next in the queue wait for all before them, and those behind for them", async () => {
+      test("that wait for more than their predecessor wait for all tasks ahead, and later tasks wait for them", async () => {
         const client = await clients.connect();
         const first = await client.locks.acquire("l");
         const order: string[] = [];
@@ -413,7 +413,7 @@ describeEachServer(
       });
     });
 
-    test("locks taken one after the other are one key, for each that was deleted stays in the server's index", async () => {
+    test("consecutive locks reuse one key, because every deleted key stays in the server's index", async () => {
       const { locks } = await clients.connect();
       const keys = new Set<string>();
       const fences = new Set<string>();
@@ -433,13 +433,13 @@ describeEachServer(
       expect(new Set([...one.keys, ...other.keys]).size).toBe(4);
     });
 
-    // What is under way still acts on the old key.
+    // Requests in flight still act on the old key.
     test.each<[string, UnaryFault, "acquire" | "release"]>([
-      ["an acquisition whose answer was lost", "drop-answer", "acquire"],
+      ["an acquisition whose response was lost", "drop-answer", "acquire"],
       ["an acquisition that was lost", "drop-request", "acquire"],
-      ["a release whose answer was lost", "drop-answer", "release"],
+      ["a release whose response was lost", "drop-answer", "release"],
       ["a release that was lost", "drop-request", "release"],
-    ])("after %s the next one is another key", async (_what, fault, lost) => {
+    ])("after %s the next lock uses a new key", async (_what, fault, lost) => {
       const { client, faults } = await clients.connectFaulty();
       await client.session.open();
       if (lost === "acquire") faults.failNext(TXN, fault);
@@ -451,7 +451,7 @@ describeEachServer(
       expect(second.fence > first.fence).toBe(true);
     });
 
-    test("after a lock that was lost the next one is another key", async () => {
+    test("after a lost lock the next one uses a new key", async () => {
       const { client } = await clients.connectFaulty();
       const lost = await client.locks.acquire("l");
       await client.kv.delete(lost.key);
@@ -461,7 +461,7 @@ describeEachServer(
     });
 
     // Failure mode 25.
-    test("a holder whose key an administrator deletes learns it at once, and request rejects", async () => {
+    test("a holder whose key an administrator deletes is notified immediately, and request rejects", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       const outcome = a.locks.request("l", async (lock) => {
         await sleep(80);
@@ -475,7 +475,7 @@ describeEachServer(
       await expect(outcome).rejects.toMatchObject({ code: "LOCK_LOST", reason: "deleted" });
     });
 
-    test("a holder whose key is overwritten by another learns that it was stolen", async () => {
+    test("a holder whose key is overwritten learns that the lock was stolen", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       const lock = await a.locks.acquire("l");
       await b.kv.put(lock.key, "mine now");
@@ -484,13 +484,13 @@ describeEachServer(
       expect(await lock.release()).toBe("already-lost");
     });
 
-    test("a body that returned although its key was gone for a moment is told so", async () => {
+    test("request rejects if the key was briefly gone, even though the body returned", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       const outcome = a.locks.request("l", (lock) => b.kv.delete(lock.key));
       await expect(outcome).rejects.toMatchObject({ code: "LOCK_LOST", outcome: "unknown" });
     });
 
-    // Failure mode 4: a waiter whose own key went away must not take the lead when its predecessor goes.
+    // Failure mode 4: a waiter whose own key was deleted must not acquire the lock when its predecessor leaves.
     test("a waiter whose own key is deleted stops waiting with LOCK_LOST", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       await using held = await a.locks.acquire("l");
@@ -506,7 +506,7 @@ describeEachServer(
       await refused;
     });
 
-    test("an entry that is deleted from the middle of the queue lets the one behind it wait for the next", async () => {
+    test("when an entry in the middle of the queue is deleted, its successor waits for the next one ahead", async () => {
       const [a, b, c] = [await clients.connect(), await clients.connect(), await clients.connect()];
       const queued = async (count: number) =>
         eventually(async () => expect(await a.kv.count("l/")).toBe(count));
@@ -533,7 +533,7 @@ describeEachServer(
       await expect(waiting).rejects.toThrow("pass that lock as { within: lock }");
     });
 
-    test("lock.kv writes while held, and is refused at the server once the lock is gone", async () => {
+    test("lock.kv writes while the lock is held, and is rejected by the server afterwards", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       const lock = await a.locks.acquire("l");
       await lock.kv.put("state", "1");
@@ -547,7 +547,7 @@ describeEachServer(
       expect((await b.kv.get("state"))?.text).toBe("2");
     });
 
-    test("the guard of a lock is a condition for one's own transactions", async () => {
+    test("the guard of a lock can be used as a condition in any transaction", async () => {
       const client = await clients.connect();
       const lock = await client.locks.acquire("l");
       const write = client.txn().if(lock.guard, compare("x").absent()).then(op.put("x", "1"));
@@ -556,7 +556,7 @@ describeEachServer(
       expect((await client.txn().if(lock.guard).commit()).succeeded).toBe(false);
     });
 
-    test("verify asks the server, and tells a lock that was lost", async () => {
+    test("verify asks the server, and detects a lost lock", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       const lock = await a.locks.acquire("l");
       await lock.verify();
@@ -587,7 +587,7 @@ describeEachServer(
     });
 
     // Failure mode 20.
-    test("closing a client frees its locks at once, in one call, after their signals aborted", async () => {
+    test("closing a client releases its locks immediately, in one call, after their signals have aborted", async () => {
       const { client, faults } = await clients.connectFaulty();
       const other = await clients.connect();
       const lock = await client.locks.acquire("l");
@@ -598,7 +598,7 @@ describeEachServer(
       await (await next).release();
     });
 
-    test("a queue entry says who waits", async () => {
+    test("a queue entry identifies its waiter", async () => {
       const { locks, kv } = await clients.connect();
       await using lock = await locks.acquire("l", { label: "nightly run" });
       expect((await kv.get(lock.key))?.json()).toMatchObject({

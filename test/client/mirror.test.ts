@@ -15,7 +15,7 @@ const number = (pair: KeyValue) => Number(pair.text);
 
 const sorted = <T>(map: Iterable<[string, T]>) => [...map].sort(([a], [b]) => (a < b ? -1 : 1));
 
-/** What a reader of the batches knows, who has nothing but them. */
+/** The state that a reader reconstructs from the batches alone. */
 function replay<T>(map: Map<string, T>, batch: MirrorBatch<T>): void {
   for (const key of batch.deletes) map.delete(key);
   for (const [key, value] of batch.puts) map.set(key, value);
@@ -26,7 +26,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("a mirror has what is there, follows what changes, and leaves the namespace and other keys out", async () => {
+    test("a mirror loads existing keys, follows changes, strips the namespace, and omits other keys", async () => {
       const client = await clients.connect();
       await client.kv.put("f/a", "1");
       await client.kv.put("other", "x");
@@ -40,7 +40,7 @@ describeEachServer(
       expect([mirror.size, mirror.synced, mirror.revision]).toEqual([1, true, revision]);
     });
 
-    test("console.log shows what mirrors, live values and views of services hold", async () => {
+    test("console.log shows the contents of mirrors, live values and service views", async () => {
       const client = await clients.connect();
       await client.kv.put("f/a", "1");
       await using mirror = await client.mirror("f/", text);
@@ -59,7 +59,7 @@ describeEachServer(
       expect(mirror.get("f/a")).toMatchObject({ modRevision: revision, text: "1", keyText: "f/a" });
     });
 
-    test("a range of more pairs than a page holds is complete", async () => {
+    test("a range larger than one page is loaded completely", async () => {
       const client = await clients.connect();
       for (let from = 0; from < 2_100; from += 100) {
         const puts = [...Array(100).keys()].map((n) => op.put(`f/${from + n}`, String(from + n)));
@@ -72,7 +72,7 @@ describeEachServer(
       expect([...mirror.values()].sort((a, b) => a - b)).toEqual([...Array(2_100).keys()]);
     });
 
-    test("a transaction never shows in part, in the map or in the batches", async () => {
+    test("a transaction is never partially visible, in the map or in the batches", async () => {
       const client = await clients.connect();
       const transfer = (amount: number) =>
         client
@@ -96,7 +96,7 @@ describeEachServer(
       expect([...sums]).toEqual([100]);
     });
 
-    test("atLeast makes one's own writes seen: puts, deletes, and writes to keys that are not mirrored", async () => {
+    test("atLeast provides read-your-writes for puts, deletes, and keys that are not mirrored", async () => {
       const client = await clients.connect();
       await using mirror = await client.mirror("f/", text);
       for (let n = 0; n < 20; n += 1) {
@@ -112,7 +112,7 @@ describeEachServer(
       expect(mirror.revision).toBeGreaterThanOrEqual(revision);
     });
 
-    test("atLeast of a revision that never comes ends with TIMEOUT", async () => {
+    test("atLeast fails with TIMEOUT if the revision is never reached", async () => {
       const client = await clients.connect();
       await using mirror = await client.mirror("f/");
       const waiting = mirror.atLeast(mirror.revision + 1_000_000, { timeout: 150 });
@@ -120,7 +120,7 @@ describeEachServer(
     });
 
     // Failure mode 9.
-    test("a mirror ends up equal to the store while its stream is cut again and again", async () => {
+    test("a mirror converges with the store while its stream is cut repeatedly", async () => {
       const { client, faults } = await clients.connectFaulty();
       const writer = await clients.connect();
       await using mirror = await client.mirror("f/", text);
@@ -173,7 +173,7 @@ describeEachServer(
       expect([...batch.deletes]).toEqual(["f/deleted"]);
     });
 
-    test("closing the client ends its mirrors with CLOSED; what they hold can still be read", async () => {
+    test("closing the client ends its mirrors with CLOSED, and their contents stay readable", async () => {
       const client = await clients.connect();
       await client.kv.put("f/a", "1");
       const mirror = await client.mirror("f/", text);
@@ -193,7 +193,7 @@ describeEachServer(
         v.object({ size: v.pipe(v.number(), v.minValue(1)), name: v.optional(v.string(), "none") }),
       ],
     ])(
-      "a schema of %s gives values their type and defaults, and says what is wrong with a bad one",
+      "a schema of %s gives values their type and defaults, and explains an invalid value",
       async (_, schema) => {
         const client = await clients.connect();
         await client.kv.put("config/app", '{"size":3}');
@@ -216,7 +216,7 @@ describeEachServer(
       },
     );
 
-    test("a fallback file is used while there is no key, and has to be valid itself", async () => {
+    test("a fallback file is used while the key is absent, and must itself be valid", async () => {
       const client = await clients.connect();
       const directory = await mkdtemp(join(tmpdir(), "live-"));
       const schema = z.object({ size: z.number() });
@@ -239,7 +239,7 @@ describeEachServer(
       }
     });
 
-    test("a live value follows its key past bad writes", async () => {
+    test("a live value keeps following its key after invalid writes", async () => {
       const client = await clients.connect();
       await client.kv.put("config", '{"size":1}');
       const schema = (pair: KeyValue) => {
@@ -267,8 +267,8 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    // Failure mode 13: npm etcd3 waits for ever for a revision from the future (ms#31).
-    test("the mirror is resynced to what is there then, and revisions of the old store are refused", async () => {
+    // Failure mode 13: npm etcd3 waits forever for a future revision (ms#31).
+    test("the mirror is resynced to the new contents, and revisions of the old store are rejected", async () => {
       const client: { mirror(prefix: string): Promise<Mirror<KeyValue>> } = await clients.connect({
         retry: { retries: 0 },
       });

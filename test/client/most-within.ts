@@ -1,4 +1,4 @@
-/** The most of the times that lie in one interval of that length, its end not included. */
+/** The maximum number of the given times in any half-open interval of the given length. */
 export function mostWithin(timesMs: readonly number[], lengthMs: number): number {
   const sorted = [...timesMs].sort((a, b) => a - b);
   let most = 0;

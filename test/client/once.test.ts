@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { describeEachServer } from "../support/each-server.ts";
 import { clientsOf } from "./client-support.ts";
 
-test("a runner that is killed at whatever step is followed by another, which is told so", async () => {
+test("a runner that is killed at any step is followed by another, which knows that it is a retry", async () => {
   await simulate({ members: 1, seed: 1 }, async (sim) => {
     for (let step = 0; step < 20; step += 1) {
       const [one, two] = [sim.client(), sim.client()];
@@ -17,9 +17,9 @@ test("a runner that is killed at whatever step is followed by another, which is 
         });
       void call(one, "one").catch(() => {});
       await sim.sleep(2 * step);
-      await sim.pause(one); // for good
+      await sim.pause(one); // permanently
       const result = await call(two, "two");
-      // Either it had said that it was done, or the other had to do it, as a further attempt if it had begun.
+      // Either it had recorded completion, or the other runner did the work, as a further attempt if the first had started.
       expect(result).toBe(runs.length === 1 && runs[0] === "one 1" ? "one" : "two");
       if (result === "two" && runs.length === 2) expect(runs).toEqual(["one 1", "two 2"]);
       expect(await sim.client().once(`job-${step}`, () => "again")).toBe(result);
@@ -30,7 +30,7 @@ test("a runner that is killed at whatever step is followed by another, which is 
 describeEachServer("SDK once", (server) => {
   const clients = clientsOf(server);
 
-  test("runs one function of many, and gives its result to all", async () => {
+  test("runs one of many functions, and returns its result to all callers", async () => {
     const all = await Promise.all([clients.connect(), clients.connect(), clients.connect()]);
     let runs = 0;
     const results = await Promise.all(
@@ -60,7 +60,7 @@ describeEachServer("SDK once", (server) => {
     expect(runs).toBe(1);
   });
 
-  test("a failure reaches those who waited, and a later call tries anew", async () => {
+  test("a failure reaches the waiters, and a later call tries again", async () => {
     const [one, two] = [await clients.connect(), await clients.connect()];
     let begin = () => {};
     const begun = new Promise<void>((resolve) => {
@@ -76,7 +76,7 @@ describeEachServer("SDK once", (server) => {
     });
     await begun;
     const second = two.once("migrate", async () => "not run");
-    second.catch(() => {}); // It is looked at after the first.
+    second.catch(() => {}); // Checked after the first.
     await expect.poll(async () => (await two.locks.query("")).pending.length).toBe(1);
     fail();
     await expect(first).rejects.toThrow("no such column");
@@ -85,7 +85,7 @@ describeEachServer("SDK once", (server) => {
     expect(await two.once("migrate", (run) => run.attempt)).toBe(2);
   });
 
-  test("a failing function is repeated as often as it may", async () => {
+  test("a failing function is retried up to its limit", async () => {
     const client = await clients.connect();
     const attempts: number[] = [];
     const fences: number[] = [];
@@ -104,14 +104,14 @@ describeEachServer("SDK once", (server) => {
     expect(fences).toEqual([...new Set(fences)].sort((a, b) => a - b));
   });
 
-  test("writes that go with the result are done in the same step", async () => {
+  test("writes that accompany the result are committed with it", async () => {
     const client = await clients.connect();
     await client.once("seed", async (run) => run.commitWith(op.put("seeded", "yes")));
     const [record] = (await client.kv.getAll("conclave.jobs/once/")).items;
     expect(record?.modRevision).toBe((await client.kv.get("seeded"))?.modRevision);
   });
 
-  test("a result that cannot be kept is told to every caller, and the function is not run again", async () => {
+  test("a result that cannot be stored is reported to every caller, and the function is not run again", async () => {
     const client = await clients.connect();
     let runs = 0;
     const large = async () => {
@@ -123,7 +123,7 @@ describeEachServer("SDK once", (server) => {
     expect(runs).toBe(1);
   });
 
-  test("a result is forgotten when its time is over", async () => {
+  test("a result is forgotten when it expires", async () => {
     const client = await clients.connect();
     expect(await client.once("short", () => 1, { keep: "1s" })).toBe(1);
     const again = () => client.once("short", () => 2, { keep: "1s" });
@@ -131,7 +131,7 @@ describeEachServer("SDK once", (server) => {
     await expect.poll(again, { timeout: 15_000, interval: 500 }).toBe(2);
   });
 
-  test("a caller who gives up tells the function to end, and another goes on with it", async () => {
+  test("a caller that cancels aborts its function, and another caller takes over", async () => {
     const [one, two] = [await clients.connect(), await clients.connect()];
     const stop = new AbortController();
     let begin = () => {};
@@ -154,7 +154,7 @@ describeEachServer("SDK once", (server) => {
     expect(await patient).toBe(2);
   });
 
-  test("a function that outlasts the timeout is given up, and a wait ends with it", async () => {
+  test("a function that exceeds the timeout is abandoned, and the timeout also ends a wait", async () => {
     const [one, two] = [await clients.connect(), await clients.connect()];
     const hung = one.once(
       "hung",
@@ -172,7 +172,7 @@ describeEachServer("SDK once", (server) => {
     await expect(hung).rejects.toMatchObject({ code: "TIMEOUT" });
   });
 
-  test("wrong arguments are refused by name", async () => {
+  test("invalid arguments are rejected by name", async () => {
     const client = await clients.connect();
     await expect(client.once("", () => 1)).rejects.toThrow(/name must be a non-empty string/);
     await expect(client.once("\ud800", () => 1)).rejects.toThrow(/name has a lone surrogate/);

@@ -14,14 +14,14 @@ const run = promisify(execFile);
 const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const clientDirectory = pathOf("../../packages/client");
 
-/** The run times that the package is for, and how each is told to run a file. */
+/** The supported runtimes, and how each of them runs a file. */
 const RUNTIMES: readonly { readonly tool: Tool; readonly args: readonly string[] }[] = [
   { tool: { name: "node", path: process.execPath, present: true }, args: [] },
   { tool: bun, args: [] },
   { tool: deno, args: ["run", "--allow-all", "--node-modules-dir=manual"] },
 ];
 
-/** A project outside of the workspace, in which the package is installed as anybody would find it. */
+/** A project outside the workspace, in which the package is installed as it is for users. */
 async function newProject(): Promise<string> {
   const project = await mkdtemp(join(tmpdir(), "packed-client-"));
   const args = ["pack", "--json", "--ignore-scripts", "--pack-destination", project];
@@ -41,7 +41,7 @@ async function newProject(): Promise<string> {
 }
 
 describeEachServer(
-  "the SDK as it is packed",
+  "the packed SDK",
   (server) => {
     let project = "";
     beforeAll(async () => {

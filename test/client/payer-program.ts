@@ -1,6 +1,6 @@
 /**
- * A process that pays orders until all are paid, beside others that do the same. Prints each order that it pays. Arguments: the
- * server's address, the keys' namespace, the payment service's address, the number of orders, and the session's TTL.
+ * A process that pays orders until all are paid, concurrently with others. Prints each order that it pays. Arguments: the server's
+ * address, the namespace, the payment service's address, the number of orders, and the session's TTL.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, ConclaveError, connect } from "@conclave/client";
@@ -8,7 +8,7 @@ import { closeOnSignals } from "@conclave/client/shutdown";
 
 const [address = "", namespace = "", service = "", orders = "", ttlMs = ""] = process.argv.slice(2);
 
-/** As a process manager would start it again: there is no client without a server, and that restarts at times. */
+/** Retries as a process manager would: connecting fails while the server restarts. */
 async function connected(): Promise<Client> {
   for (;;) {
     try {
@@ -22,7 +22,7 @@ async function connected(): Promise<Client> {
 const client = await connected();
 const shutdown = closeOnSignals(client, { grace: "10s" });
 
-/** Pays an order, unless that is done. */
+/** Pays an order, unless it is already paid. */
 async function pay(order: string): Promise<void> {
   await client.locks.request(`order/${order}`, async (lock) => {
     if ((await client.kv.get(`state/order/${order}`, { signal: lock.lost })) !== null) return;
@@ -37,7 +37,7 @@ async function pay(order: string): Promise<void> {
 }
 
 const count = Number(orders);
-// Each process begins at another order, so that they seldom wait for each other.
+// Each process starts at a different order, so that they rarely wait for each other.
 let unpaid = Array.from({ length: count }, (_, at) => `${(at + process.pid * 7) % count}`);
 while (unpaid.length > 0 && !shutdown.signal.aborted) {
   const left: string[] = [];
@@ -46,7 +46,7 @@ while (unpaid.length > 0 && !shutdown.signal.aborted) {
     try {
       await pay(order);
     } catch (error) {
-      // A lock that was lost, a server that restarts: what came of it is found out at the next attempt.
+      // The lock was lost or the server restarted. The next attempt determines the outcome.
       if (!(error instanceof ConclaveError)) throw error;
       left.push(order);
       await sleep(50);

@@ -3,10 +3,10 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** How long a charge takes, ms. It is made even if nobody waits for the answer any more. */
+/** The duration of a charge, ms. It completes even if the caller has stopped waiting. */
 const CHARGE_MS = 300;
 
-/** A service that takes money: one charge for each idempotency key, and one for each request without a key. */
+/** A payment service. It charges once per idempotency key, and once per request without a key. */
 export class PaymentService implements AsyncDisposable {
   readonly #server: Server = createServer((request, response) => {
     void this.#charge(request, response);
@@ -16,10 +16,10 @@ export class PaymentService implements AsyncDisposable {
   /** Charges by order. */
   readonly charges = new Map<string, number>();
   readonly #byKey = new Map<string, Promise<void>>();
-  /** Charges that were begun, and are not made yet. */
+  /** Charges in progress. */
   underWay = 0;
 
-  /** @returns where it listens */
+  /** @returns its address */
   async start(): Promise<string> {
     this.#server.listen(0, "127.0.0.1");
     await once(this.#server, "listening");

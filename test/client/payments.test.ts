@@ -11,7 +11,7 @@ import { PaymentService } from "./payment-service.ts";
 
 const ORDERS = isQuick ? 8 : 45;
 const WORKERS = isQuick ? 2 : 3;
-/** Workers that are ended while they pay. */
+/** The number of workers that are stopped during a payment. */
 const ENDED = isQuick ? 1 : 3;
 
 /** How many payments a worker has begun. */
@@ -41,7 +41,7 @@ describeEachServer(
       return new RunningCommand(process.execPath, args);
     };
 
-    /** Ends one worker after the other while they pay, starts another in its place each time, and waits until all is paid. */
+    /** Stops and replaces one worker after another during payments, and waits until all orders are paid. */
     async function payWhile(
       signal: NodeJS.Signals,
       meanwhile: () => Promise<void> = async () => {},
@@ -52,7 +52,7 @@ describeEachServer(
       const ended: RunningCommand[] = [];
       try {
         for (let round = 0; round < ENDED; round += 1) {
-          // The next one that pays: a worker that starts slowly may find all orders paid.
+          // Take the next worker that pays: one that starts slowly may find all orders paid.
           const before = workers.map(({ stdout }) => paysOf(stdout));
           const paying = () => workers.findIndex(({ stdout }, at) => paysOf(stdout) > before[at]!);
           await eventually(() => expect(paying()).not.toBe(-1), 30_000, 1);
@@ -74,14 +74,14 @@ describeEachServer(
 
     const onceEach = new Map(Array.from({ length: ORDERS }, (_, at) => [`/order/${at}`, 1]));
 
-    test("a deploy cuts off no payment: each order is asked for once, and charged once", async () => {
+    test("a deploy interrupts no payment: each order is requested once, and charged once", async () => {
       await payWhile("SIGTERM");
       expect(payments.requests).toEqual(onceEach);
       expect(payments.charges).toEqual(onceEach);
     }, 120_000);
 
     test.skipIf(isQuick)(
-      "workers that are killed, and a server that restarts, charge each order once",
+      "each order is charged once although workers are killed and the server restarts",
       async () => {
         const [member] = server.deployment.members;
         await payWhile("SIGKILL", async () => {

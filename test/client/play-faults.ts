@@ -1,7 +1,7 @@
 import { nextChance, type Prng } from "@conclave/base";
 import type { FaultyCaller } from "../../packages/client/src/testing/faulty-caller.ts";
 
-/** Loses transactions and reads on the way there or back, and cuts streams, as `prng` says, until told to stop. */
+/** Randomly drops requests and responses of transactions and reads, and cuts streams, until it is stopped. */
 export function playFaults(prng: Prng, faults: FaultyCaller): () => void {
   faults.faultOf = (path) => {
     if (!path.endsWith("/Txn") && !path.endsWith("/Range")) return undefined;

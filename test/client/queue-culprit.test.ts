@@ -9,7 +9,7 @@ interface Task {
 const NEIGHBOURS = Array.from({ length: 12 }, (_, at) => ({ name: `${at}` }));
 const CULPRIT = { name: "culprit" };
 
-/** Runs the culprit among its neighbours, on two workers, until nothing is left to do. */
+/** Runs the culprit among other jobs, on two workers, until the queue is empty. */
 async function runAll(
   sim: Simulation,
   attempts: number,
@@ -45,17 +45,17 @@ test.each([
     how: "kills",
     end: async (sim: Simulation, client: Client, start: () => void) => {
       start();
-      await sim.pause(client); // for good
+      await sim.pause(client); // permanently
       await new Promise(() => {});
     },
   },
   { how: "blocks", end: (sim: Simulation, client: Client) => sim.pause(client, "10s") },
 ])(
-  "a job that $how its worker each time runs out of attempts, and no job beside it does",
+  "a job that $how its worker each time runs out of attempts, and no concurrent job does",
   async ({ end }) => {
     await simulate({ members: 1, seed: 1, limit: "30m" }, async (sim) => {
       const { runs, done, dead } = await runAll(sim, 3, (...args) => end(sim, ...args));
-      // Twice among others, which shows nothing; then alone.
+      // Twice among other jobs, which is inconclusive, and then in isolation.
       expect(dead).toEqual([["culprit", 5]]);
       expect(runs.filter((run) => run.startsWith("culprit"))).toEqual(
         [1, 2, 3, 4, 5].map((attempt) => `culprit ${attempt}`),
@@ -66,7 +66,7 @@ test.each([
   60_000,
 );
 
-test("a job that kills its process harms no job of the other queues there", async () => {
+test("a job that kills its process harms no job of the other queues in that process", async () => {
   await simulate({ members: 1, seed: 1, limit: "1h" }, async (sim) => {
     // Both are due again at the same time.
     const options = { attempts: 3, backoff: () => 100 };
@@ -93,7 +93,7 @@ test("a job that kills its process harms no job of the other queues there", asyn
   });
 }, 60_000);
 
-test("a job that may be tried once is not started again when its worker dies", async () => {
+test("a job without retries is not started again when its worker dies", async () => {
   await simulate({ members: 1, seed: 1, limit: "30m" }, async (sim) => {
     const { runs } = await runAll(sim, 1, async (client, start) => {
       start();
@@ -105,7 +105,7 @@ test("a job that may be tried once is not started again when its worker dies", a
   });
 }, 60_000);
 
-test("a job that hangs keeps those that run alone waiting for minutes, not for ever", async () => {
+test("a hung job delays isolated jobs for minutes, not forever", async () => {
   await simulate({ members: 1, seed: 1, limit: "1h" }, async (sim) => {
     const seen: string[] = [];
     const tasks = sim.client().queue<Task>("tasks");

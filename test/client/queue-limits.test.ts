@@ -5,7 +5,7 @@ interface Task {
   readonly name: string;
 }
 
-test("a client that adds more than it can write is refused, and nothing of the rest is lost", async () => {
+test("a client that adds jobs faster than it can write them is rejected, and no accepted job is lost", async () => {
   await simulate({ members: 1, seed: 1 }, async (sim) => {
     const tasks = sim.client().queue<Task>("tasks");
     await tasks.counts();

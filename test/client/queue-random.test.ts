@@ -104,7 +104,7 @@ class Trial {
       const worker = this.#workers[at]!;
       switch (nextBelow(this.#prng, 6)) {
         case 0:
-          await this.#sim.pause(worker); // for good
+          await this.#sim.pause(worker); // permanently
           this.#workers.splice(at, 1);
           this.startWorker();
           break;

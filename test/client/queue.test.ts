@@ -20,7 +20,7 @@ describeEachServer(
 
     const mailsOf = (client: Client) => client.queue<Mail>("mails");
 
-    test("run every job, and count what is left", async () => {
+    test("run every job, and count the remaining ones", async () => {
       const client = await clients.connect();
       const mails = mailsOf(client);
       expect(await mails.add({ to: "ada" })).toBe(true);
@@ -35,7 +35,7 @@ describeEachServer(
       expect(seen).toEqual(["ada", "bob", "eve"]);
     });
 
-    test("go by priority, and within one by the order in which jobs were added", async () => {
+    test("run jobs by priority, and in insertion order within a priority", async () => {
       const [a, b] = [mailsOf(await clients.connect()), mailsOf(await clients.connect())];
       const added: string[] = [];
       for (let count = 0; count < 10; count += 1) {
@@ -49,7 +49,7 @@ describeEachServer(
       expect(seen).toEqual([...added].sort((x, y) => Number(x[0]) - Number(y[0])));
     });
 
-    test("add a job with the same id once, also while it is remembered", async () => {
+    test("add a job with the same id only once, including while its id is retained", async () => {
       const client = await clients.connect();
       const mails = mailsOf(client);
       const all = await Promise.all([1, 2, 3].map(() => mails.add({ to: "ada" }, { id: "a/1" })));
@@ -70,7 +70,7 @@ describeEachServer(
       expect(await forgetful.add({ to: "ada" }, { id: "1" })).toBe(true);
     });
 
-    test("leave one counter for a client, however often it asks for the queue", async () => {
+    test("keep one counter per client, however often it opens the queue", async () => {
       const client = await clients.connect();
       await Promise.all(Array.from({ length: 50 }, () => mailsOf(client).add({ to: "ada" })));
       for (let count = 0; count < 5; count += 1) await mailsOf(client).add({ to: "bob" });
@@ -78,7 +78,7 @@ describeEachServer(
       expect((await mailsOf(client).counts()).waiting).toBe(55);
     });
 
-    test("keep to the server's limits with hundreds of jobs at once, of all priorities and sizes", async () => {
+    test("stay within the server's limits with hundreds of concurrent jobs of all priorities and sizes", async () => {
       const mails = mailsOf(await clients.connect());
       const all = Array.from({ length: 250 }, (_, at) => ({
         to: "x".repeat((at % 7) * 1_000) + at,
@@ -93,7 +93,7 @@ describeEachServer(
         seen.set(job.value.to, (seen.get(job.value.to) ?? 0) + 1);
         const isLarge = job.value.to.length > 10_000;
         if (job.attempt === 1 && (isLarge || job.value.to.endsWith("9"))) {
-          throw new Error("\0".repeat(5_000)); // as long in JSON as a text can be
+          throw new Error("\0".repeat(5_000)); // The worst case for JSON escaping.
         }
       };
       await using _ = mails.work(work, { concurrency: 300, backoff: 0 });
@@ -102,7 +102,7 @@ describeEachServer(
       expect(seen.get(all[9]!.to)).toBe(4);
     }, 70_000);
 
-    test("hold a delayed job back for so long", async () => {
+    test("hold a job back for its delay", async () => {
       const mails = mailsOf(await clients.connect());
       const startMs = Date.now();
       await mails.add({ to: "ada" }, { delay: 700 });
@@ -115,7 +115,7 @@ describeEachServer(
       expect(seenAfterMs).toBeGreaterThanOrEqual(700);
     });
 
-    test("try a job that fails again, then keep it as a dead letter, which can be retried and deleted", async () => {
+    test("retry a failing job, then keep it as a dead letter, which can be retried and deleted", async () => {
       const client = await clients.connect();
       const mails = mailsOf(client);
       await mails.addAll([{ to: "bad" }, { to: "good" }, { to: "lost" }], ({ to }) => ({ id: to }));
@@ -156,7 +156,7 @@ describeEachServer(
       expect(await mails.add({ to: "lost" }, { id: "lost" })).toBe(true);
     });
 
-    test("try a job again whose handler takes too long, and let the first attempt write nothing more", async () => {
+    test("retry a job whose handler times out, and reject further writes of the first attempt", async () => {
       const client = await clients.connect();
       const mails = mailsOf(client);
       await mails.addAll([{ to: "hangs" }, { to: "fine" }]);
@@ -169,7 +169,7 @@ describeEachServer(
           if (job.attempt > 1) throw job.abort(job.lastError ?? "");
           expect(job.lost.aborted).toBe(false);
           first.resolve(job);
-          await new Promise(() => {}); // heeds no signal
+          await new Promise(() => {}); // Ignores its signal.
         },
         { timeout: 500, backoff: 0 },
       );
@@ -186,7 +186,7 @@ describeEachServer(
       expect((await own.commit()).succeeded).toBe(false);
     });
 
-    test("retry and delete dead letters by their ids, and refuse what names none", async () => {
+    test("retry and delete dead letters by id, and reject invalid ids", async () => {
       const mails = mailsOf(await clients.connect());
       const names = ["ada", "bob", "eve"];
       await mails.addAll(
@@ -209,7 +209,7 @@ describeEachServer(
       }
     });
 
-    test("let handlers listen to the signals of each job, however many there are", async () => {
+    test("let handlers listen to the signals of any number of jobs", async () => {
       const mails = mailsOf(await clients.connect());
       const signals = new Set<AbortSignal>();
       await mails.addAll(Array.from({ length: 20 }, () => ({ to: "ada" })));
@@ -217,7 +217,7 @@ describeEachServer(
       await eventually(() => expect(signals.size).toBe(40));
     });
 
-    test("remove a job wherever it waits, and let its id be added again", async () => {
+    test("remove a waiting job in any state, and allow its id to be added again", async () => {
       const client = await clients.connect();
       const mails = mailsOf(client);
       await mails.addAll([{ to: "ada" }, { to: "bob" }], ({ to }) => ({ id: to }));
@@ -234,18 +234,18 @@ describeEachServer(
       const seen: string[] = [];
       await using _ = mails.work(async (job) => {
         seen.push(job.value.to);
-        expect(await mails.remove(job.id)).toBe(false); // it runs
+        expect(await mails.remove(job.id)).toBe(false); // It is running.
         if (job.id === "bob") throw job.abort("no such address");
       });
       await eventually(async () => expect(await mails.counts()).toEqual({ ...NONE, dead: 1 }));
       expect(seen).toEqual(["bob", "ada again"]);
-      expect(await mails.remove("ada")).toBe(false); // it is remembered
+      expect(await mails.remove("ada")).toBe(false); // Its id is retained.
       expect(await mails.remove("bob")).toBe(true);
       expect(await mails.counts()).toEqual(NONE);
       await expect(mails.remove("")).rejects.toThrow("id");
     });
 
-    test("have a job exactly if the data of its transaction is there", async () => {
+    test("add a job if and only if its transaction commits", async () => {
       const client = await clients.connect();
       const mails = mailsOf(client);
       const free = compare("user/ada").absent();
@@ -268,7 +268,7 @@ describeEachServer(
       expect(seen).toEqual(["ada", "bob"]);
     });
 
-    test("finish a job together with its writes, though its handler fails afterwards", async () => {
+    test("finish a job together with its writes, even if its handler fails afterwards", async () => {
       const client = await clients.connect();
       const mails = mailsOf(client);
       let runs = 0;
@@ -293,7 +293,7 @@ describeEachServer(
       expect((await client.kv.getAll("sent/")).count).toBe(2);
     });
 
-    test("give the job of a worker that is gone to another one, and let the first write nothing more", async () => {
+    test("reassign the job of a lost worker, and reject further writes of that worker", async () => {
       const first = await clients.connect({ session: { ttl: "2s" } });
       const second = await clients.connect();
       const mails = mailsOf(first);
@@ -322,7 +322,7 @@ describeEachServer(
       await eventually(async () => expect(await mailsOf(second).counts()).toEqual(NONE));
     });
 
-    test("run each job once when answers are lost, and miscount none", async () => {
+    test("run and count each job once when responses are lost", async () => {
       const prng = seededPrng(testSeed());
       const rigs = [await clients.connectFaulty(), await clients.connectFaulty()];
       for (const { faults } of rigs) {
@@ -348,8 +348,8 @@ describeEachServer(
       expect(seen.sort()).toEqual(expected.sort());
     }, 40_000);
 
-    test("wake one idle worker for a new job, and the next in line to watch, but nobody behind it", async () => {
-      // Without time, so that nobody looks by himself.
+    test("wake one idle worker for a new job, and the next in line to watch, but no others", async () => {
+      // The clock is stopped, so that no worker polls.
       const rigs = await Promise.all([1, 2, 3, 4, 5].map(() => clients.connectTimeless()));
       const adder = await clients.connect();
       const runs: number[] = [];
@@ -429,7 +429,7 @@ describeEachServer(
       await eventually(() => expect(seen).toEqual(["ada"]));
     });
 
-    test("end in order: running jobs end, others stay, and a client with a grace tells them", async () => {
+    test("shut down in order: running jobs finish, others stay queued, and a grace period signals the handlers", async () => {
       const client = await clients.connect();
       const other = mailsOf(await clients.connect());
       await other.addAll([{ to: "ada" }, { to: "bob" }]);
@@ -451,7 +451,7 @@ describeEachServer(
       await eventually(() => expect(seen.sort()).toEqual(["ada 2", "bob 1"]));
     });
 
-    test("keep what nobody can read as dead letters, and go on with the others", async () => {
+    test("keep unreadable jobs as dead letters, and continue with the others", async () => {
       const client = await clients.connect();
       const mails = mailsOf(client);
       const strange = "conclave.queue/mails/in/strange";
@@ -467,7 +467,7 @@ describeEachServer(
       expect(texts.sort()).toEqual(["no job", "{}\n?"]);
     });
 
-    test("name what is wrong with what they are given", async () => {
+    test("explain invalid arguments", async () => {
       const client = await clients.connect();
       const mails = mailsOf(client);
       await expect(mails.add({ to: "ada" }, { priority: 0 })).rejects.toThrow("priority");

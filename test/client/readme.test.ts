@@ -8,7 +8,7 @@ import { describeEachServer } from "../support/each-server.ts";
 
 const readme = readFileSync(new URL("../../packages/client/README.md", import.meta.url), "utf8");
 
-/** The first TypeScript block, for Node as it is. */
+/** The first TypeScript block, which Node runs unmodified. */
 function example(endpoint: string): string {
   const source = /```ts\n([\s\S]*?)```/.exec(readme)?.[1] ?? "";
   const addressed = onSources(source).replace("http://127.0.0.1:2379", `http://${endpoint}`);
@@ -22,8 +22,8 @@ function example(endpoint: string): string {
 describeEachServer(
   "the README of the SDK",
   (server) => {
-    test("its example runs as it stands", async () => {
-      // Beside this file, so that it resolves the packages that this file does.
+    test("its example runs unmodified", async () => {
+      // Next to this file, so that it resolves the same packages.
       const directory = await mkdtemp(fileURLToPath(new URL("readme-", import.meta.url)));
       try {
         const file = `${directory}/example.mjs`;

@@ -92,7 +92,7 @@ describe.each(testSeeds(1, 3))("in the simulator, with seed %i", (seed) => {
       await until(sim, deadlineMs, async () => (await sim.client().kv.get("seat")) === null);
     }));
 
-  test("a member that lags is not taken for a restored cluster", () =>
+  test("a lagging member is not mistaken for a restored cluster", () =>
     simulate({ seed }, async (sim) => {
       const client = sim.client({ session: { ttl: "30s" } });
       await client.locks.acquire("order");
@@ -114,7 +114,7 @@ async function succeeds(file: string, ...args: readonly string[]): Promise<void>
 const conclave = (...args: readonly string[]) =>
   succeeds(process.execPath, conclaveServer.path, ...args);
 
-/** Saves a backup. @returns what restores it with the flags of the first start, which gives etcd its old cluster id */
+/** Saves a backup. @returns a function that restores it with the original flags, which gives etcd its old cluster id */
 async function save({ kind, deployment }: ServerUnderTest): Promise<() => Promise<void>> {
   const { endpoint, name, settings } = deployment.members[0]!;
   const [file, directory] = [join(settings.dataDir, "backup.db"), join(settings.dataDir, name)];

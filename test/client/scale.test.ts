@@ -4,19 +4,19 @@ import { describeEachServer } from "../support/each-server.ts";
 import { eventually } from "../support/eventually.ts";
 import { clientsOf } from "./client-support.ts";
 
-/** Ten times the size may cost so many times as much; what grows with the square costs a hundred times as much. */
+/** The allowed growth in cost for ten times the size. Quadratic growth would be a factor of 100. */
 const GROWTH_MAX = 20;
 
 const each = <Result>(count: number, make: (at: number) => Promise<Result>) =>
   Promise.all(Array.from({ length: count }, (_, at) => make(at)));
 
-// What is counted is work, not time: a busy machine changes nothing about it.
+// These tests count work, not time, so a busy machine does not affect them.
 describeEachServer(
   "SDK at ten times the size",
   (server) => {
     const clients = clientsOf(server);
 
-    /** Puts so many entries into the queue of a name, as other clients do. */
+    /** Adds entries to the queue of a name, as other clients would. */
     async function fillQueue({ kv, leases }: Client, name: string, count: number, value = "") {
       const { leaseId } = await leases.grant("10m");
       const keyOf = (at: number) => `${name}/${leaseId.toString(16)}-${at}`;
@@ -42,7 +42,7 @@ describeEachServer(
         expect(await textsRead(500)).toBeLessThan(GROWTH_MAX * (await textsRead(50)));
       });
 
-      test("a client that waits for permits hears of those next to it, however many are before them", async () => {
+      test("a waiter for permits receives only its neighbours' events, however long the queue is", async () => {
         const observer = await clients.connect();
         const bytesOfWait = async (count: number): Promise<number> => {
           const name = `gpu${count}`;
@@ -65,7 +65,7 @@ describeEachServer(
         expect(await bytesOfWait(200)).toBeLessThan(3 * (await bytesOfWait(20)));
       });
 
-      test("of more permits than can be watched one by one, too, a waiter hears of those next to it", async () => {
+      test("a waiter receives only its neighbours' events even if there are too many permits to watch individually", async () => {
         const observer = await clients.connect();
         const claim = { permits: 1, of: 20 };
         const bytesOfWait = async (count: number): Promise<number> => {
@@ -84,7 +84,7 @@ describeEachServer(
           });
           for (let at = 0; at < count; at += 1) {
             await observer.kv.delete(keyOf(at));
-            if (at + claim.of < count) await write(at + claim.of); // as clients do that are granted
+            if (at + claim.of < count) await write(at + claim.of); // As clients do when they acquire a permit.
           }
           await using _lock = await waiting;
           await observer.leases.revoke(leaseId);
@@ -95,7 +95,7 @@ describeEachServer(
         expect(await bytesOfWait(160)).toBeLessThan(2 * short);
       });
 
-      test("a reader that waited for a writer does not read again who waited with it", async () => {
+      test("a reader that waited for a writer does not re-read the readers that waited with it", async () => {
         const observer = await clients.connect();
         const bytesOfTurn = async (count: number): Promise<number> => {
           const name = `page${count}`;
@@ -105,7 +105,7 @@ describeEachServer(
           await client.session.open();
           const { answers } = faults;
           const waiting = client.locks.acquire(name, { mode: "shared" });
-          await eventually(() => expect(faults.answers).toBe(answers + 2)); // It has asked, and looked.
+          await eventually(() => expect(faults.answers).toBe(answers + 2)); // It has enqueued its request and read the queue.
           const before = faults.bytesReceived;
           await writer.release();
           await using _lock = await waiting;
@@ -119,7 +119,7 @@ describeEachServer(
         { who: "for one lock", nameAt: () => "ledger" },
         { who: "for each other's", nameAt: (at: number) => `account${at + 1}` },
       ])(
-        "the search for a circle costs each task that waits $who as much as any other",
+        "deadlock detection has a constant cost for each task that waits $who",
         async ({ nameAt }) => {
           const bytesOfSearch = async (count: number): Promise<number> => {
             const { client, faults, clock } = await clients.connectTimeless();
@@ -128,7 +128,7 @@ describeEachServer(
             const waits = within.map((lock, at) =>
               client.locks.acquire(nameAt(at), { within: lock }),
             );
-            // It ends when one of them is told of a circle.
+            // It ends when one of them detects a cycle.
             waits.push(client.locks.acquire("account0", { within: last }));
             const observer = await clients.connect();
             await eventually(async () => {
@@ -155,7 +155,7 @@ describeEachServer(
       );
     });
 
-    test("a party of a barrier costs the same however many others arrive, and leave, with it", async () => {
+    test("the cost per party of a barrier does not depend on the number of parties", async () => {
       const bytesOfRound = async (parties: number): Promise<number> => {
         const { client, faults } = await clients.connectFaulty();
         const enter = () => client.barrier(`start${parties}`, { parties }).enter();
@@ -167,7 +167,7 @@ describeEachServer(
       expect(await bytesOfRound(100)).toBeLessThan(GROWTH_MAX * (await bytesOfRound(10)));
     });
 
-    test("thousands that count a latch down at once, each under a name, take one write", async () => {
+    test("thousands of concurrent named count-downs of a latch take one write", async () => {
       const { client, faults } = await clients.connectFaulty();
       const count = 2_000;
       const latch = client.latch("warm", { count });
@@ -179,7 +179,7 @@ describeEachServer(
       expect(await countDown(count)).toBe(0);
     });
 
-    test("a mirror of small values takes ten times the keys in few requests more", async () => {
+    test("a mirror of small values loads ten times the keys with only a few more requests", async () => {
       const writer = await clients.connect();
       const fill = (from: number, to: number) =>
         each((to - from) / 100, (page) => {

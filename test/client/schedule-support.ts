@@ -2,20 +2,20 @@ import { nextBelow, type Prng } from "@conclave/base";
 import type { Client, Schedule, ScheduledRun, ScheduleOptions } from "@conclave/client";
 import type { Simulation } from "@conclave/testing";
 
-/** One attempt at a job, as the test's own book has it. */
+/** One attempt at a job, as recorded by the test. */
 export interface Attempt {
   readonly moment: string;
   readonly attempt: number;
   readonly fence: number;
   readonly client: Client;
   readonly beganMs: number;
-  /** Null while its process stands still. */
+  /** Null while its process is paused. */
   endedMs: number | null;
   end?: "returned" | "threw" | "stopped";
   readonly signal: AbortSignal;
 }
 
-/** Processes of a simulation that schedule one job, and what they did. */
+/** Simulated processes that schedule one job, and their runs. */
 export class JobBook {
   readonly attempts: Attempt[] = [];
   readonly #sim: Simulation;
@@ -25,9 +25,9 @@ export class JobBook {
   workMs = 5;
   /** Whether a run throws if its signal aborted while it worked. */
   obeysSignal = false;
-  /** Attempts that started while another one was running and had not been told to stop. */
+  /** Attempts that started while another one was running and had not been aborted. */
   readonly overlaps: Attempt[] = [];
-  /** Has a run throw. */
+  /** Makes a run throw. */
   failure: (run: ScheduledRun) => unknown = () => null;
 
   constructor(sim: Simulation, cron: string, options: ScheduleOptions = {}) {
@@ -36,7 +36,7 @@ export class JobBook {
     this.#options = options;
   }
 
-  /** Starts a process that takes part. */
+  /** Starts a participating process. */
   start(time?: Date): { readonly client: Client; readonly schedule: Schedule } {
     const client = this.#sim.client();
     if (time !== undefined) this.#sim.setTime(client, time);
@@ -49,7 +49,7 @@ export class JobBook {
     return { client, schedule };
   }
 
-  /** Moments in the order in which they ran, without those that were begun again. */
+  /** Scheduled times in the order in which they ran, without restarted runs. */
   get moments(): readonly string[] {
     return this.attempts.filter(({ attempt }) => attempt === 1).map(({ moment }) => moment);
   }

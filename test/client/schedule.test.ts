@@ -10,12 +10,12 @@ import { injectFault, JobBook, repair } from "./schedule-support.ts";
 
 const EVERY_TEN_SECONDS = "*/10 * * * * *";
 const time = (text: string) => new Date(`2026-01-01T${text}Z`);
-/** Moments by their seconds after the beginning of the simulation, which is midnight. */
+/** Scheduled times, in seconds since the start of the simulation, which is midnight. */
 const at = (...seconds: readonly number[]) =>
   seconds.map((each) => new Date(Date.UTC(2026, 0, 1, 0, 0, each)).toISOString().slice(0, 19));
 
 describe("a schedule", () => {
-  test("runs each moment once, in one of its processes", async () => {
+  test("runs each scheduled time once, in one of its processes", async () => {
     await simulate({ members: 1, seed: 1 }, async (sim) => {
       const book = new JobBook(sim, EVERY_TEN_SECONDS);
       const [{ schedule }] = [book.start(), book.start(), book.start()];
@@ -29,7 +29,7 @@ describe("a schedule", () => {
     });
   });
 
-  test("goes on in another process when its runner is killed, at whatever step", async () => {
+  test("continues in another process when its runner is killed at any step", async () => {
     await simulate({ members: 1, seed: 2 }, async (sim) => {
       const book = new JobBook(sim, "*/20 * * * * *", { missed: "all" });
       book.workMs = 10;
@@ -39,7 +39,7 @@ describe("a schedule", () => {
         await sim.sleep(20_000 * step + 2 * step - 4 - sim.nowMs);
         const running = book.attempts.findLast(({ endedMs }) => endedMs === null)?.client;
         const victim = processes.find(({ client }) => client === running) ?? processes[0]!;
-        await sim.pause(victim.client); // for good
+        await sim.pause(victim.client); // permanently
         processes.splice(processes.indexOf(victim), 1, book.start());
       }
       await sim.sleep("1m");
@@ -49,7 +49,7 @@ describe("a schedule", () => {
       const isAlive = new Set(processes.map(({ client }) => client));
       for (const [place, { moment, attempt, fence }] of book.attempts.entries()) {
         const before = book.attempts.slice(0, place).filter((other) => other.moment === moment);
-        // Who comes second is told so, and comes only after a runner that was killed.
+        // A second attempt is marked as such, and only follows a runner that was killed.
         expect(attempt, moment).toBeGreaterThan(before.at(-1)?.attempt ?? 0);
         expect(fence).toBeGreaterThan(before.at(-1)?.fence ?? 0);
         expect(before.some(({ client }) => isAlive.has(client))).toBe(false);
@@ -62,25 +62,28 @@ describe("a schedule", () => {
     { missed: "none", ran: [1, 6] },
     { missed: "latest", ran: [1, 5, 6] },
     { missed: "all", ran: [1, 2, 3, 4, 5, 6] },
-  ] as const)("runs of the moments that nobody was there for: $missed", async ({ missed, ran }) => {
-    await simulate({ members: 1, seed: 3 }, async (sim) => {
-      const book = new JobBook(sim, "0 * * * *", { missed });
-      const { client } = book.start(time("00:59:58"));
-      await sim.sleep("3s");
-      await client.close();
-      for (let process = 0; process < 2; process += 1) book.start(time("05:59:50"));
-      await sim.sleep("5s");
-      expect(book.moments).toHaveLength(ran.length - 1); // What was missed runs at once, not with the next moment.
-      await sim.sleep("6s");
-      expect(book.moments.map((moment) => Number(moment.slice(11, 13)))).toEqual(ran);
-    });
-  });
+  ] as const)(
+    "handles times that were missed while no process was running: $missed",
+    async ({ missed, ran }) => {
+      await simulate({ members: 1, seed: 3 }, async (sim) => {
+        const book = new JobBook(sim, "0 * * * *", { missed });
+        const { client } = book.start(time("00:59:58"));
+        await sim.sleep("3s");
+        await client.close();
+        for (let process = 0; process < 2; process += 1) book.start(time("05:59:50"));
+        await sim.sleep("5s");
+        expect(book.moments).toHaveLength(ran.length - 1); // Missed runs start immediately, not at the next scheduled time.
+        await sim.sleep("6s");
+        expect(book.moments.map((moment) => Number(moment.slice(11, 13)))).toEqual(ran);
+      });
+    },
+  );
 
   test.each([
     { missed: "latest", ran: at(10, 20, 80, 90) },
     { missed: "all", ran: at(10, 20, 30, 40, 50, 60, 70, 80, 90) },
   ] as const)(
-    "outlives an outage of the cluster, and runs what it missed: $missed",
+    "survives an outage of the cluster, and runs what it missed: $missed",
     async ({ missed, ran }) => {
       await simulate({ members: 1, seed: 4 }, async (sim) => {
         const book = new JobBook(sim, EVERY_TEN_SECONDS, { missed });
@@ -97,7 +100,7 @@ describe("a schedule", () => {
     },
   );
 
-  test("records a run that ends while the cluster is away, and does not repeat it", async () => {
+  test("records a run that ends during an outage, and does not repeat it", async () => {
     await simulate({ members: 1, seed: 5 }, async (sim) => {
       const book = new JobBook(sim, "0 * * * *");
       book.workMs = 20_000;
@@ -117,7 +120,7 @@ describe("a schedule", () => {
     { missed: "none", ran: [6], states: ["done", "skipped"] },
     { missed: "latest", ran: [2, 6], states: ["done", "done"] },
   ] as const)(
-    "finds a moment that was recorded by a process which ended before it began: $missed",
+    "finds a run that was recorded by a process that died before starting it: $missed",
     async ({ missed, ran, states }) => {
       await simulate({ members: 1, seed: 17 }, async (sim) => {
         const { kv } = sim.client();
@@ -132,7 +135,7 @@ describe("a schedule", () => {
     },
   );
 
-  test("owes no moments of before it was made, or of before its pattern was changed", async () => {
+  test("does not catch up on times before its creation or before its pattern changed", async () => {
     await simulate({ members: 1, seed: 6 }, async (sim) => {
       const first = new JobBook(sim, "0 * * * *");
       const { client } = first.start(time("10:59:58"));
@@ -154,7 +157,7 @@ describe("seeds", () => {
   const seeds = testSeeds(1, isQuick ? 1 : 40);
 
   test.each(seeds)(
-    "%i: no moment is lost, and none is begun again after it was done",
+    "%i: no run is lost, and no completed run is restarted",
     async (seed) => {
       printReplayOnFailure(seed);
       const prng = seededPrng(seed);
@@ -280,39 +283,36 @@ describe("seeds", () => {
   );
 });
 
-describe("a moment that comes while a run is under way", () => {
+describe("a scheduled time that arrives during a run", () => {
   test.each([
     { missed: "none", overlap: false, ran: at(10, 40, 70) },
     { missed: "latest", overlap: false, ran: at(10, 30, 50, 70) },
     { missed: "all", overlap: false, ran: at(10, 20, 30, 40) },
     { missed: "latest", overlap: true, ran: at(10, 20, 30, 40, 50, 60, 70) },
-  ] as const)(
-    "runs with missed: $missed and overlap: $overlap as these say",
-    async ({ ran, ...options }) => {
-      await simulate({ members: 1, seed: 7 }, async (sim) => {
-        const book = new JobBook(sim, EVERY_TEN_SECONDS, options);
-        book.workMs = 21_000;
-        const { schedule } = book.start();
-        book.start();
-        await sim.sleep("79s");
-        expect(book.moments).toEqual(ran);
-        const runs = await schedule.runs({ limit: 8 });
-        const why = new Set(
-          runs.filter(({ state }) => state === "skipped").map(({ error }) => error),
-        );
-        const reasons = {
-          none: ["another run was under way"],
-          latest: ["a later moment had come"],
-          all: [],
-        };
-        expect([...why]).toEqual(options.overlap ? [] : reasons[options.missed]);
-      });
-    },
-  );
+  ] as const)("follows missed: $missed and overlap: $overlap", async ({ ran, ...options }) => {
+    await simulate({ members: 1, seed: 7 }, async (sim) => {
+      const book = new JobBook(sim, EVERY_TEN_SECONDS, options);
+      book.workMs = 21_000;
+      const { schedule } = book.start();
+      book.start();
+      await sim.sleep("79s");
+      expect(book.moments).toEqual(ran);
+      const runs = await schedule.runs({ limit: 8 });
+      const why = new Set(
+        runs.filter(({ state }) => state === "skipped").map(({ error }) => error),
+      );
+      const reasons = {
+        none: ["another run was under way"],
+        latest: ["a later moment had come"],
+        all: [],
+      };
+      expect([...why]).toEqual(options.overlap ? [] : reasons[options.missed]);
+    });
+  });
 });
 
 describe("clocks", () => {
-  test("that differ have a moment run once, when the first of them gets there", async () => {
+  test("that differ run each scheduled time once, when the fastest reaches it", async () => {
     await simulate({ members: 1, seed: 8 }, async (sim) => {
       const book = new JobBook(sim, EVERY_TEN_SECONDS);
       book.start(time("00:00:03"));
@@ -326,7 +326,7 @@ describe("clocks", () => {
     });
   });
 
-  test("that are set back have no moment run twice", async () => {
+  test("that are set back run no scheduled time twice", async () => {
     await simulate({ members: 1, seed: 9 }, async (sim) => {
       const book = new JobBook(sim, EVERY_TEN_SECONDS);
       const processes = [book.start(), book.start()];
@@ -338,12 +338,12 @@ describe("clocks", () => {
     });
   });
 
-  test("that jump forwards and back lose no moment", async () => {
+  test("that jump forwards and back lose no run", async () => {
     await simulate({ members: 1, seed: 10 }, async (sim) => {
       const book = new JobBook(sim, "0 * * * *");
       const { client } = book.start(time("00:59:58"));
       await sim.sleep("5s");
-      sim.setTime(client, new Date("2026-01-02T00:30:00Z")); // A day ahead: there, midnight was missed.
+      sim.setTime(client, new Date("2026-01-02T00:30:00Z")); // A day ahead, where midnight was missed.
       await sim.sleep("15s");
       sim.setTime(client, time("01:59:50"));
       await sim.sleep("25s");
@@ -361,13 +361,13 @@ describe("clocks", () => {
     { zone: "America/New_York", ran: ["2027-03-14T07:00:00", "2027-03-15T06:30:00"] },
     { zone: "America/New_York", ran: ["2026-11-01T07:30:00", "2026-11-02T07:30:00"] },
   ])(
-    "of $zone run half past two once a night, when summer time begins or ends",
+    "of $zone run 02:30 once per night when daylight saving time begins or ends",
     async ({ zone, ran }) => {
       await simulate({ members: 1, seed: 11 }, async (sim) => {
         const book = new JobBook(sim, "30 2 * * *", { timezone: zone });
         const begin = new Date(Date.parse(`${ran[0]}Z`) - 4 * 3_600_000);
         const clients = [book.start(begin).client, book.start(begin).client];
-        // Every half hour around the time, in both nights.
+        // Every half hour around the transition, in both nights.
         for (const moment of ran) {
           for (let half = -3; half <= 3; half += 1) {
             const now = new Date(Date.parse(`${moment}Z`) + half * 1_800_000 - 100);
@@ -511,7 +511,7 @@ describe("a run", () => {
     });
   });
 
-  test("is repeated after failures, as often as it may, and then recorded as failed", async () => {
+  test("is retried up to its limit, and then recorded as failed", async () => {
     await simulate({ members: 1, seed: 12 }, async (sim) => {
       const told: unknown[] = [];
       const onError = (error: unknown) => told.push(error);
@@ -527,7 +527,7 @@ describe("a run", () => {
     });
   });
 
-  test("that outlasts its timeout fails, though the job never ends, and the next moment runs", async () => {
+  test("that exceeds its timeout fails even if the job never ends, and the next run starts", async () => {
     await simulate({ members: 1, seed: 13 }, async (sim) => {
       const errors: unknown[] = [];
       const signals: AbortSignal[] = [];
@@ -546,7 +546,7 @@ describe("a run", () => {
     });
   });
 
-  test("that crashed is left alone if it must not be begun twice", async () => {
+  test("that crashed is not restarted if it must not start twice", async () => {
     await simulate({ members: 1, seed: 14 }, async (sim) => {
       const book = new JobBook(sim, "0 * * * *", { crashed: "leave", onError: () => {} });
       book.workMs = 10_000;
@@ -562,7 +562,7 @@ describe("a run", () => {
     });
   });
 
-  test("that somebody asks for runs once, now, beside the timetable", async () => {
+  test("that is requested manually runs once, immediately, in addition to the schedule", async () => {
     await simulate({ members: 1, seed: 15 }, async (sim) => {
       const book = new JobBook(sim, "0 0 1 1 *");
       const { schedule } = book.start();
@@ -574,14 +574,14 @@ describe("a run", () => {
   });
 });
 
-test("a hundred runs that are not over are the most; later moments wait, and none is lost", async () => {
+test("at most a hundred runs are unfinished; later runs wait, and none is lost", async () => {
   await simulate({ members: 1, seed: 18 }, async (sim) => {
     const options = { missed: "all", overlap: true } as const;
     const book = new JobBook(sim, "* * * * * *", options);
     book.workMs = 20_000;
     const { client } = book.start();
     await sim.sleep("100ms");
-    sim.setTime(client, time("00:03:00")); // 180 moments at once
+    sim.setTime(client, time("00:03:00")); // 180 runs are due at once
     await sim.sleep("19s");
     expect((await client.kv.getAll("conclave.jobs/open/")).count).toBe(100);
     expect(book.attempts).toHaveLength(10); // at once, in one process
@@ -593,7 +593,7 @@ test("a hundred runs that are not over are the most; later moments wait, and non
   });
 }, 60_000);
 
-test("wrong arguments of a schedule are refused by name", async () => {
+test("invalid arguments of a schedule are rejected by name", async () => {
   await simulate({ members: 1, seed: 19 }, async (sim) => {
     const client = sim.client();
     const refusalOf = (cron: string, options: ScheduleOptions = {}) =>
@@ -620,7 +620,7 @@ test("wrong arguments of a schedule are refused by name", async () => {
   });
 });
 
-test("records beyond the history are deleted, and their moments do not come again", async () => {
+test("records beyond the history limit are deleted, and their runs are not repeated", async () => {
   await simulate({ members: 1, seed: 16 }, async (sim) => {
     const book = new JobBook(sim, "* * * * * *", { history: 10 });
     const { client } = book.start();
@@ -638,7 +638,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("run each moment once, and what somebody asks for through its keys", async () => {
+    test("run each scheduled time once, and manual runs that are requested through their keys", async () => {
       const all = await Promise.all([clients.connect(), clients.connect(), clients.connect()]);
       const ran: string[] = [];
       const schedules = all.map((client) =>
@@ -648,7 +648,7 @@ describeEachServer(
       );
       await expect.poll(() => ran.length, { timeout: 15_000 }).toBeGreaterThan(2);
       const [client] = all;
-      const moment = new Date(Date.now() + 500).toISOString().replace(/\d{3}Z$/, "123Z"); // None of the timetable.
+      const moment = new Date(Date.now() + 500).toISOString().replace(/\d{3}Z$/, "123Z"); // No scheduled run.
       await client.kv.put(`conclave.jobs/run/job/${moment}`, '{"state":"due","isManual":true}');
       await client.kv.put(`conclave.jobs/open/job/${moment}`, "");
       await expect.poll(() => ran, { timeout: 15_000 }).toContain(moment);
@@ -682,7 +682,7 @@ describeEachServer(
   { sizes: [1] },
 );
 
-test("the history stays bounded although each run outlasts many moments", async () => {
+test("the history stays bounded although each run outlasts many scheduled times", async () => {
   await simulate({ members: 1, seed: 23 }, async (sim) => {
     const book = new JobBook(sim, "* * * * * *", { history: 10 });
     book.workMs = 45_000;

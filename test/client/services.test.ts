@@ -9,7 +9,7 @@ import { clientsOf } from "./client-support.ts";
 const ADDR = "10.0.0.1:80";
 const addresses = (service: Service) => service.endpoints.map(({ addr }) => addr);
 
-/** What an operator does: the keys of the service go, behind the SDK's back. */
+/** Deletes the keys of the service without the SDK's knowledge, as an operator might. */
 const wipe = (client: Client) => client.kv.deleteAll("catalog/");
 
 describeEachServer(
@@ -21,7 +21,7 @@ describeEachServer(
       for (const each of httpServers.splice(0)) each.close();
     });
 
-    /** An HTTP server that answers with its name, or with `status`. */
+    /** An HTTP server that responds with its name, or with `status`. */
     async function serve(name: string, status = 200): Promise<string> {
       const http = createServer((_, response) => response.writeHead(status).end(name));
       httpServers.push(http);
@@ -29,7 +29,7 @@ describeEachServer(
       return `127.0.0.1:${(http.address() as AddressInfo).port}`;
     }
 
-    test("an instance is seen by others as it registered, until it is disposed of", async () => {
+    test("other clients see an instance as it was registered, until it is disposed of", async () => {
       const [client, other] = await Promise.all([clients.connect(), clients.connect()]);
       await using catalog = await other.services.use("catalog");
       expect(catalog.endpoints).toEqual([]);
@@ -46,7 +46,7 @@ describeEachServer(
       expect([me.state, await other.kv.count("catalog/")]).toEqual(["ended", 0]);
     });
 
-    test("closing the client takes its instances out at once, without draining", async () => {
+    test("closing the client removes its instances immediately, without draining", async () => {
       const [client, other] = await Promise.all([clients.connect(), clients.connect()]);
       const me = await client.services.register("catalog", { addr: ADDR }, { drain: "1h" });
       await client.close();
@@ -54,7 +54,7 @@ describeEachServer(
       expect(me.state).toBe("ended");
     });
 
-    test("others see an instance drain before it goes, and pick another", async () => {
+    test("other clients see an instance drain before it is removed, and pick another", async () => {
       const [client, other] = await Promise.all([clients.connect(), clients.connect()]);
       await using catalog = await other.services.use("catalog");
       const leaving = await client.services.register("catalog", { addr: ADDR }, { drain: 400 });
@@ -72,7 +72,7 @@ describeEachServer(
       await eventually(() => expect(addresses(catalog)).toEqual(["b:1"]));
     });
 
-    test("a registration whose key was deleted is made again", async () => {
+    test("a registration whose key was deleted is recreated", async () => {
       const client = await clients.connect();
       await using me = await client.services.register("catalog", { addr: ADDR }, { drain: 0 });
       const states = me.changes();
@@ -95,7 +95,7 @@ describeEachServer(
       await eventually(() => expect(me.state).toBe("registered"));
     });
 
-    test("a registration with a ttl has a session of its own, which goes with it", async () => {
+    test("a registration with a ttl has its own session, which ends with it", async () => {
       const client = await clients.connect();
       const options = { ttl: "5s", drain: 0 } as const;
       const me = await client.services.register("catalog", { addr: ADDR }, options);
@@ -106,7 +106,7 @@ describeEachServer(
       expect(await client.leases.timeToLive(leaseId)).toBeNull();
     });
 
-    test("another's registration is not overwritten: register waits for it, and says who is in the way", async () => {
+    test("another process's registration is not overwritten: register waits for it, and names its owner", async () => {
       const [client, other] = await Promise.all([clients.connect(), clients.connect()]);
       const first = await other.services.register("catalog", { addr: ADDR }, { drain: 0 });
       const value = (await client.kv.get(first.key))!.text;
@@ -119,7 +119,7 @@ describeEachServer(
       expect((await client.kv.get(second.key))!.text).toContain('"weight":7');
     });
 
-    test("with replace a predecessor that crashed is taken over at once", async () => {
+    test("with replace, a crashed predecessor is taken over immediately", async () => {
       const client = await clients.connect();
       await client.kv.put(`catalog/${ADDR}`, '{"Op":0,"Addr":"10.0.0.1:80","Metadata":null}');
       const options = { replace: true, drain: 0, timeout: "2s" } as const;
@@ -127,7 +127,7 @@ describeEachServer(
       expect(me.state).toBe("registered");
     });
 
-    test("a key that another overwrote is left alone until it is free", async () => {
+    test("a key that another process overwrote is left alone until it is free", async () => {
       const client = await clients.connect();
       await using me = await client.services.register("catalog", { addr: ADDR }, { drain: 0 });
       await client.kv.put(me.key, '{"Op":0,"Addr":"other"}');
@@ -137,7 +137,7 @@ describeEachServer(
       await eventually(() => expect(me.state).toBe("registered"));
     });
 
-    test("an update is seen when it resolves, and does not disturb the registration", async () => {
+    test("an update is visible when it resolves, and does not disturb the registration", async () => {
       const client = await clients.connect();
       await using catalog = await client.services.use("catalog");
       await using me = await client.services.register("catalog", { addr: ADDR }, { drain: 0 });
@@ -175,7 +175,7 @@ describeEachServer(
       await eventually(() => expect(shown()).toEqual([["b:1", "unhealthy"]]));
     });
 
-    test("a health check that does not answer in time counts as unhealthy", async () => {
+    test("a health check that times out counts as unhealthy", async () => {
       const client = await clients.connect();
       const health = () => new Promise<boolean>(() => {});
       const options = { health, healthTimeout: 30, healthInterval: 20, drain: 0 };
@@ -184,7 +184,7 @@ describeEachServer(
       expect(me.error).toMatchObject({ code: "TIMEOUT" });
     });
 
-    test("an aborted signal gives the first registration up and leaves nothing behind", async () => {
+    test("an aborted signal cancels the initial registration and leaves nothing behind", async () => {
       const client = await clients.connect();
       await client.kv.put(`catalog/${ADDR}`, '{"Op":0,"Addr":"other"}');
       const controller = new AbortController();
@@ -199,7 +199,7 @@ describeEachServer(
       expect((await client.kv.get("mark"))?.modRevision).toBe(revision);
     });
 
-    test("a registration whose answers are lost is settled by reading, and stands once", async () => {
+    test("a registration whose responses are lost is resolved by reading, and exists once", async () => {
       const { client, faults } = await clients.connectFaulty();
       faults.failNext("/etcdserverpb.KV/Txn", "drop-answer");
       const me = await client.services.register("catalog", { addr: ADDR }, { drain: 0 });
@@ -209,7 +209,7 @@ describeEachServer(
       await eventually(async () => expect(await client.kv.count("catalog/")).toBe(0));
     });
 
-    test("entries of Go's naming package are endpoints, and junk is left out and named", async () => {
+    test("entries of Go's naming package are endpoints, and invalid entries are skipped and reported", async () => {
       const client = await clients.connect();
       await client.kv.put("catalog/go", '{"Op":0,"Addr":"go:1","Metadata":null}');
       await client.kv.put(
@@ -252,7 +252,7 @@ describeEachServer(
       await expect(waiting).rejects.toMatchObject({ code: "NO_ENDPOINT" });
     });
 
-    test("fetch goes round a dead endpoint, and round one that answers 503", async () => {
+    test("fetch avoids a dead endpoint, and one that responds with 503", async () => {
       const client = await clients.connect();
       const ill = await serve("ill", 503);
       const well = await serve("well");
@@ -269,7 +269,7 @@ describeEachServer(
         body: "x",
         timeout: FOREVER,
       });
-      expect(await posted.text()).toBe("well"); // The others are left alone for now.
+      expect(await posted.text()).toBe("well"); // The others are avoided for now.
       await expect(catalog.fetch("http://elsewhere/")).rejects.toThrow(TypeError);
     });
 
@@ -287,7 +287,7 @@ describeEachServer(
       },
     );
 
-    test("a request that changes something is not sent twice: the error says that it may have been served", async () => {
+    test("a non-idempotent request is not sent twice, and the error says that it may have been served", async () => {
       const client = await clients.connect();
       const requests: string[] = [];
       const breaking = createServer((request) => {
@@ -309,7 +309,7 @@ describeEachServer(
       expect(requests.length).toBeGreaterThanOrEqual(3);
     });
 
-    test("a fetch takes a time limit and a signal", async () => {
+    test("fetch accepts a timeout and a signal", async () => {
       const client = await clients.connect();
       const silent = createServer(() => {});
       httpServers.push(silent);
@@ -344,7 +344,7 @@ describeEachServer(
       expect([signals[0]?.aborted, catalog.pick().addr]).toEqual([true, "b:1"]);
     });
 
-    test("wrong arguments are refused at once", async () => {
+    test("invalid arguments are rejected immediately", async () => {
       const { services } = await clients.connect();
       await expect(services.register("catalog/", { addr: ADDR })).rejects.toThrow(TypeError);
       await expect(services.register("catalog", { addr: "" })).rejects.toThrow(TypeError);
@@ -359,11 +359,11 @@ describeEachServer(
 );
 
 describeEachServer(
-  "SDK services over the death of a member",
+  "SDK services when a member dies",
   (server) => {
     const clients = clientsOf(server);
 
-    test("a view of a cluster that cannot be reached goes on with the last it knew", async () => {
+    test("a view keeps its last known endpoints while the cluster is unreachable", async () => {
       const client = await clients.connect({ retry: { retries: 0 } });
       await client.kv.put("catalog/go", '{"Op":0,"Addr":"go:1"}');
       await using catalog = await client.services.use("catalog");

@@ -14,7 +14,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("a session keeps its lease for longer than its TTL, also while its stream is cut again and again", async () => {
+    test("a session keeps its lease for longer than its TTL, even while its stream is cut repeatedly", async () => {
       const quiet = await clients.connect(BRISK);
       const { client: disturbed, faults } = await clients.connectFaulty(BRISK);
       const leases = [await quiet.session.open(), await disturbed.session.open()];
@@ -35,7 +35,7 @@ describeEachServer(
       expect(session.signal.reason).toMatchObject({ code: "SESSION_LOST", reason: "revoked" });
     });
 
-    test("an uncontended hold knows how long it is proven, and a fork has a lease of its own", async () => {
+    test("an uncontended lock reports its remaining validity, and a fork has its own lease", async () => {
       const client = await clients.connect(BRISK);
       await using lock = await client.locks.acquire("l");
       expect(lock.remaining()).toBeGreaterThan(0);
@@ -55,7 +55,7 @@ describeEachServer(
       expect(a.session.signal.reason).toMatchObject({ reason: "shutdown" });
     });
 
-    test("connecting where nobody listens fails with UNAVAILABLE, within its timeout", async () => {
+    test("connecting to a closed port fails with UNAVAILABLE, within the timeout", async () => {
       const [port] = await freePorts(1);
       const started = performance.now();
       const options = { timeout: "400ms" } as const;
@@ -66,7 +66,7 @@ describeEachServer(
       expect(performance.now() - started).toBeLessThan(2_000);
     });
 
-    test("connecting with a signal that has aborted is refused", async () => {
+    test("connecting with an aborted signal rejects", async () => {
       const signal = AbortSignal.abort(new Error("never mind"));
       await expect(clients.connect({ signal })).rejects.toMatchObject({ outcome: "not-applied" });
     });
@@ -83,12 +83,12 @@ describeEachServer(
 );
 
 describeEachServer(
-  "SDK sessions over failures",
+  "SDK sessions under failures",
   (server) => {
     const clients = clientsOf(server);
 
     // Failure modes 1, 2 and 3: the server is silent, so validity can no longer be proven.
-    test("while the server is silent a lock goes through doubt and is lost before its TTL is over", async () => {
+    test("while the server is silent a lock enters doubt, and is lost before its TTL has passed", async () => {
       const client = await clients.connect(BRISK);
       const lock = await client.locks.acquire("l");
       const { session } = client;
@@ -112,11 +112,11 @@ describeEachServer(
 );
 
 describeEachServer(
-  "SDK sessions over the death of a member",
+  "SDK sessions when a member dies",
   (server) => {
     const clients = clientsOf(server);
 
-    test("while a member hangs, reads that meet it go to another in time", async () => {
+    test("reads sent to a hung member move to another one in time", async () => {
       const client = await clients.connect({ timeout: "3s" });
       await client.kv.put("a", "1");
       const [member] = server.deployment.members;

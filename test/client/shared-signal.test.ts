@@ -5,12 +5,12 @@ import { describeEachServer } from "../support/each-server.ts";
 import { eventually } from "../support/eventually.ts";
 import { clientsOf } from "./client-support.ts";
 
-/** Node takes more than ten listeners on one signal for a leak, and says so on the user's console. */
+/** Node warns about a leak if a signal has more than ten listeners. */
 const MANY = 12;
 
 type Act = (client: Client, number: number, signal: AbortSignal) => Promise<unknown>;
 
-/** What a program does many times with the one signal that ends it. */
+/** Operations that a program runs many times with its one shutdown signal. */
 const acts: readonly (readonly [string, Act])[] = [
   ["reads", ({ kv }, number, signal) => kv.get(`k${number}`, { signal })],
   ["locks", ({ locks }, number, signal) => locks.acquire(`l${number}`, { signal })],
@@ -42,7 +42,7 @@ describeEachServer(
     afterEach(() => {
       process.off("warning", onWarning);
     });
-    /** Warnings come in a turn of their own. */
+    /** Warnings are emitted asynchronously. */
     const noWarnings = async () => {
       await new Promise((resolve) => setImmediate(resolve));
       expect(warnings).toEqual([]);
@@ -50,7 +50,7 @@ describeEachServer(
     const many = <Result>(act: (number: number) => Promise<Result>) =>
       Promise.all(Array.from({ length: MANY }, (_, number) => act(number)));
 
-    test.each(acts)("%s are no leak of listeners, and leave none", async (_title, act) => {
+    test.each(acts)("%s cause no leak warning, and leave no listeners", async (_title, act) => {
       const client = await clients.connect();
       const { signal } = new AbortController();
       await many((number) => act(client, number, signal));
@@ -59,7 +59,7 @@ describeEachServer(
       expect(getEventListeners(signal, "abort")).toEqual([]);
     });
 
-    test("leaders that are supervised until it aborts are no leak, and leave none", async () => {
+    test("supervised leaders cause no leak warning, and leave no listeners", async () => {
       const client = await clients.connect();
       const stop = new AbortController();
       let terms = 0;
@@ -79,7 +79,7 @@ describeEachServer(
       expect(getEventListeners(stop.signal, "abort")).toEqual([]);
     });
 
-    test("calls that are repeated are no leak, without any signal of the caller", async () => {
+    test("retried calls without a signal cause no leak warning", async () => {
       const { client, faults } = await clients.connectFaulty();
       let left = 2 * MANY;
       faults.faultOf = () => (left-- > 0 ? "drop-answer" : undefined);

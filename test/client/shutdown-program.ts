@@ -1,6 +1,6 @@
 /**
- * A process that holds a lock until it is told to end. Prints what happens. Arguments: the server's address, the keys'
- * namespace, how many ms its work takes to end, and its grace.
+ * A process that holds a lock until it is signalled, and prints what happens. Arguments: the server's address, the namespace, the time in
+ * ms that its work takes to stop, and its grace period.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, type Duration } from "@conclave/client";
@@ -23,5 +23,5 @@ await section.then(
   () => console.log("done"),
   (error) => console.log(`failed: ${error.code}`),
 );
-// What keeps a service running.
+// Keeps the process alive, as a service would.
 setInterval(() => {}, 1_000);

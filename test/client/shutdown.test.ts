@@ -22,7 +22,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    /** Starts a holder whose session lasts 30 s, and tells it to end. Returns what it printed, and how it ended. */
+    /** Starts a holder with a TTL of 30 s, and signals it. Returns its output and how it exited. */
     async function endHolder(endsAfterMs: number, grace: string) {
       const [endpoint = ""] = server.deployment.endpoints;
       const args = [program.file, endpoint, clients.namespace, `${endsAfterMs}`, grace];
@@ -35,7 +35,7 @@ describeEachServer(
     }
 
     // Failure mode 20.
-    test("a holder that is told to end gets the time to be tidy, takes nothing new, and leaves the lock free", async () => {
+    test("a signalled holder gets time to clean up, acquires nothing new, and releases the lock", async () => {
       const { lines, signal } = await endHolder(200, "5s");
       expect(lines).toEqual(["held", "told: CLOSED", "nothing new: CLOSED", "tidy", "done"]);
       expect(signal).toBe("SIGTERM");
@@ -45,7 +45,7 @@ describeEachServer(
       expect((await next.kv.get("state"))?.text).toBe("tidy");
     });
 
-    test("a holder that does not end within the grace loses the lock, which is free at once", async () => {
+    test("a holder that exceeds the grace period loses the lock, which is released immediately", async () => {
       const { lines, signal } = await endHolder(10_000, "300ms");
       expect(lines.slice(0, 3)).toEqual(["held", "told: CLOSED", "nothing new: CLOSED"]);
       expect(lines).not.toContain("tidy");
@@ -55,7 +55,7 @@ describeEachServer(
       expect(lock).not.toBeNull();
     });
 
-    test("what waits for a lock or a lead is refused with CLOSED when its client closes", async () => {
+    test("waiters for a lock or a leadership are rejected with CLOSED when their client closes", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       await using _lock = await b.locks.acquire("theirs");
       await using _term = await b.election("led").campaign();
@@ -70,7 +70,7 @@ describeEachServer(
       await Promise.all(waits);
     });
 
-    test("while a client closes with a grace, what waits is refused and what is held still writes", async () => {
+    test("during a grace period, waiters are rejected and holders can still write", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       const theirs = await b.locks.acquire("theirs");
       const waiting = expect(a.locks.acquire("theirs")).rejects.toMatchObject({ code: "CLOSED" });
@@ -89,7 +89,7 @@ describeEachServer(
       expect(await b.kv.count("theirs/")).toBe(0);
     });
 
-    test("a watch over signals that was disposed of listens no more, and its clients stay open", async () => {
+    test("a disposed signal handler stops listening, and its clients stay open", async () => {
       const client = await clients.connect();
       const before = process.listenerCount("SIGUSR2");
       const shutdown = closeOnSignals(client, { signals: ["SIGUSR2"] });
@@ -99,11 +99,11 @@ describeEachServer(
       await client.kv.put("a", "1");
     });
 
-    test("where somebody else listens for the signal, the process is theirs to end", async () => {
+    test("if the signal has another listener, that listener is responsible for exiting", async () => {
       const client = await clients.connect();
       const lock = await client.locks.acquire("job");
       const heard = new Promise((resolve) => process.once("SIGUSR2", resolve));
-      process.on("SIGUSR2", () => {}); // stays, as a service's own handler would
+      process.on("SIGUSR2", () => {}); // Stays registered, as a service's own handler would.
       const shutdown = closeOnSignals([client], { signals: ["SIGUSR2"], grace: 0 });
       process.kill(process.pid, "SIGUSR2");
       await Promise.all([heard, shutdown.closed]);

@@ -1,9 +1,9 @@
 /**
- * A process that adds 10 to an account under a lock, and is stopped in the middle of it by the test. Prints a line of JSON for
- * what happens, so that their order is what the process itself saw.
+ * A process that adds 10 to an account under a lock, and that the test pauses midway. It prints one line of JSON per event, in the order
+ * in which it observed them.
  *
- * Arguments: the account's address, "conclave" or "redlock", the lock server's address, and for Conclave the keys'
- * namespace and the thread that renews.
+ * Arguments: the account's address, "conclave" or "redlock", the lock server's address, and for Conclave the namespace and the thread that
+ * renews.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ConclaveError, connect, op } from "@conclave/client";
@@ -37,7 +37,7 @@ async function holdConclave(): Promise<void> {
     hasFired = true;
     print("aborted", { reason: lock.signal.reason.reason });
   });
-  // Asked of the listener, not of the signal, which would look at the clock for us.
+  // Uses the listener, because reading the signal would check the clock.
   const goesOn = (after: string) => print("goes on", { after, hasFired });
 
   const timers = async () => {
@@ -70,7 +70,7 @@ async function holdConclave(): Promise<void> {
   await client.close();
 }
 
-/** Asks its signal before it writes, but no question is asked at the very moment of the write. */
+/** Checks its signal before it writes, but a check cannot be atomic with the write. */
 async function holdRedlock(): Promise<void> {
   const redis = new Redis(Number(address));
   const redlock = new Redlock([redis], { retryCount: 0 });

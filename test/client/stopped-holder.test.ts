@@ -37,10 +37,7 @@ beforeEach(async () => {
 });
 afterEach(() => account[Symbol.asyncDispose]());
 
-/**
- * Starts a holder, stops it while it thinks, lets `meanwhile` happen, and lets it go on. Returns what it printed, and when
- * it went on.
- */
+/** Starts a holder, pauses it during `/think`, runs `meanwhile`, and resumes it. Returns its output, and the time at which it resumed. */
 async function stopHolder(args: readonly string[], meanwhile: () => Promise<void>) {
   await using holder = new RunningCommand(process.execPath, [program.file, address, ...args]);
   await holder.waitForOutput(/"held"/);
@@ -71,7 +68,7 @@ describeEachServer(
     const clients = clientsOf(server);
 
     test.each(["main", "worker"])(
-      "is told before any of its code goes on, its writes are refused, and the next fence is greater (renewed by: %s)",
+      "is notified before any of its code resumes, its writes are rejected, and the next fence is greater (renewed by: %s)",
       async (keepalive) => {
         const [endpoint = ""] = server.deployment.endpoints;
         const args = ["conclave", endpoint, clients.namespace, keepalive];
@@ -106,7 +103,7 @@ describeEachServer(
 
 const missing = missingOf([redisServer]);
 describe.skipIf(!redisServer.present)(`for comparison, a lock without a fence${missing}`, () => {
-  test("a holder of a Redis lock that is stopped for longer than its TTL undoes what the next one wrote", async () => {
+  test("a holder of a Redis lock that is paused for longer than its TTL overwrites its successor's write", async () => {
     await using server = await startRedis();
     const redis = new Redis(server.port);
     const redlock = new Redlock([redis], { retryCount: 100, retryDelay: 100 });

@@ -27,11 +27,8 @@ test.each<[how: string, tls: TlsOptions]>([
   ["indented, as YAML has them", { cert, key: key.replaceAll(/^/gm, "  ") }],
   ["with the authority before the certificate", { cert: ca + cert, key }],
   ["with a passphrase", { cert, key: encrypted, passphrase }],
-  [
-    "with a useless authority by those who trust everybody",
-    { ca: "/x", rejectUnauthorized: false },
-  ],
-])("certificates and keys are taken %s", (_, tls) => {
+  ["with an invalid CA if the server is not verified", { ca: "/x", rejectUnauthorized: false }],
+])("certificates and keys are accepted %s", (_, tls) => {
   expect(() => checkedTls(tls)).not.toThrow();
 });
 

@@ -70,7 +70,7 @@ function suite(kind: ServerKind): void {
     const connectWith = (options: TlsOptions) =>
       connect(endpoint, { ...transport, tls: options, timeout: "2s", retry: { retries: 0 } });
 
-    test("works with the authority, a certificate of ours, and the server's name", async () => {
+    test("works with the CA, a client certificate, and the server's name", async () => {
       await using client = await connectWith(tls);
       const { revision } = await client.kv.put("k", "v");
       await using watch = client.watch("k", { from: revision });
@@ -86,7 +86,7 @@ function suite(kind: ServerKind): void {
         true,
         "the server closed the connection immediately; if it",
       ],
-    ] as const)("%s is told as such", async (_title, scheme, isTls, problem) => {
+    ] as const)("%s is named in the error", async (_title, scheme, isTls, problem) => {
       const address = `${scheme}://${(isTls ? endpoint : member.endpoint).replace(/^.*:\/\//, "")}`;
       await expect(
         connect(address, { ...transport, tls, timeout: "2s", retry: { retries: 0 } }),
@@ -96,7 +96,7 @@ function suite(kind: ServerKind): void {
       });
     });
 
-    test("a server that another authority signed is not trusted, and the error says so", async () => {
+    test("a server signed by another CA is not trusted, and the error says so", async () => {
       const ca = await readFile(stranger.ca.certFile);
       await expect(connectWith({ ...tls, ca })).rejects.toMatchObject({
         code: "UNAVAILABLE",
@@ -105,7 +105,7 @@ function suite(kind: ServerKind): void {
       });
     });
 
-    test("a server with another name than the endpoint's is not trusted, and the error names both", async () => {
+    test("a server whose name differs from the endpoint's is not trusted, and the error names both", async () => {
       const { servername: _, ...nameless } = tls;
       await expect(connectWith(nameless)).rejects.toMatchObject({
         code: "UNAVAILABLE",
@@ -118,12 +118,12 @@ function suite(kind: ServerKind): void {
     test.each([
       ["without a certificate of ours", async () => ({}), "require a client certificate"],
       [
-        "with a certificate of a strange authority",
+        "with a certificate from an unknown CA",
         async () => pemOf(await stranger.issue("mallory")),
         "not trust the issuer of tls.cert",
       ],
       [
-        "with a certificate that has ended",
+        "with an expired certificate",
         async () => {
           const { cert, key } = await pemOf(authority.ca);
           const terms = { commonName: "late", hosts: [], days: -1 };
@@ -131,7 +131,7 @@ function suite(kind: ServerKind): void {
         },
         "tls.cert expired on ",
       ],
-    ] as const)("%s the server turns us away", async (_title, own, problem) => {
+    ] as const)("%s the server rejects the client", async (_title, own, problem) => {
       const { ca, servername } = tls;
       await expect(connectWith({ ca, servername, ...(await own()) })).rejects.toMatchObject({
         code: "UNAVAILABLE",
@@ -148,7 +148,7 @@ function suite(kind: ServerKind): void {
     await lock.verify();
   });
 
-  test("plain HTTP works on the same port, for those with a certificate", async () => {
+  test("plain HTTP works on the same port for clients with a certificate", async () => {
     const { ca, cert, key, servername } = tls;
     const body = await new Promise<string>((resolve, reject) => {
       const ask = get(
@@ -164,25 +164,22 @@ function suite(kind: ServerKind): void {
   });
 
   const noEtcdctl = missingOf([etcdctl]);
-  test.skipIf(noEtcdctl !== "")(
-    `etcdctl gets through with the same files${noEtcdctl}`,
-    async () => {
-      const { certFile, keyFile } = await authority.issue("operator");
-      const files = ["--cacert", authority.ca.certFile, "--cert", certFile, "--key", keyFile];
-      const byName = endpoint.replace("127.0.0.1", "localhost");
-      const args = [
-        "--endpoints",
-        byName,
-        ...files,
-        "--insecure-skip-tls-verify",
-        "endpoint",
-        "health",
-      ];
-      const env = { PATH: process.env.PATH, ETCDCTL_API: "3" };
-      const { code, stderr } = await runCommand(etcdctl.path, args, { env });
-      expect(`${code} ${stderr}`).toMatch(/^0 /);
-    },
-  );
+  test.skipIf(noEtcdctl !== "")(`etcdctl connects with the same files${noEtcdctl}`, async () => {
+    const { certFile, keyFile } = await authority.issue("operator");
+    const files = ["--cacert", authority.ca.certFile, "--cert", certFile, "--key", keyFile];
+    const byName = endpoint.replace("127.0.0.1", "localhost");
+    const args = [
+      "--endpoints",
+      byName,
+      ...files,
+      "--insecure-skip-tls-verify",
+      "endpoint",
+      "health",
+    ];
+    const env = { PATH: process.env.PATH, ETCDCTL_API: "3" };
+    const { code, stderr } = await runCommand(etcdctl.path, args, { env });
+    expect(`${code} ${stderr}`).toMatch(/^0 /);
+  });
 }
 
 describeEachServer(
@@ -204,7 +201,7 @@ describeEachServer(
       expect((await client.kv.get("k"))?.text).toBe("v");
     });
 
-    test.each(transports)("%s says which socket is not there", async (_name, transport) => {
+    test.each(transports)("%s names a missing socket", async (_name, transport) => {
       const nowhere = `unix://${join(directory, "nobody.sock")}`;
       await expect(connect(nowhere, { ...transport, timeout: "300ms" })).rejects.toMatchObject({
         code: expect.stringMatching(/UNAVAILABLE|TIMEOUT/),

@@ -7,7 +7,7 @@ import { clientsOf } from "./client-support.ts";
 
 const TXN = "/etcdserverpb.KV/Txn";
 
-/** Calls of the server made while `act` runs. */
+/** The calls sent to the server while `act` runs. */
 async function callsDuring(
   faults: { readonly calls: ReadonlyMap<string, number> },
   act: () => Promise<unknown>,
@@ -19,12 +19,12 @@ async function callsDuring(
 }
 
 describeEachServer(
-  "SDK transactions that run again",
+  "SDK optimistic transactions",
   (server) => {
     const clients = clientsOf(server);
     const accounts = (client: Client) => client.key("acct/:id", z.object({ cents: z.bigint() }));
 
-    test("the sketch: two accounts of different age, typed, a required lock, a callback, an abort", async () => {
+    test("a full example: two typed accounts of different age, a required lock, a callback and an abort", async () => {
       const client = await clients.connect();
       const acct = accounts(client);
       await client.kv.put(acct("a"), { cents: 100n });
@@ -59,7 +59,7 @@ describeEachServer(
       await expect(move(1n)).rejects.toMatchObject({ code: "CLOSED" });
     });
 
-    test("a required lock that is lost at the server refuses the commit", async () => {
+    test("the commit is rejected if a required lock is lost on the server", async () => {
       const [client, admin] = [await clients.connect(), await clients.connect()];
       await using lock = await client.locks.acquire("books");
       const writing = client.transact(async (tx) => {
@@ -71,7 +71,7 @@ describeEachServer(
       expect(await client.kv.get("k")).toBeNull();
     });
 
-    test("reads are of one revision, whatever is written meanwhile, and see the body's own writes", async () => {
+    test("reads see one revision despite concurrent writes, and see the body's own writes", async () => {
       const [client, other] = [await clients.connect(), await clients.connect()];
       await client.kv.put("r/a", "1");
       await client.kv.put("r/b", "1");
@@ -98,7 +98,7 @@ describeEachServer(
       ]);
     });
 
-    test("first reads side by side are of one revision too", async () => {
+    test("concurrent first reads also see one revision", async () => {
       const [client, other] = [await clients.connect(), await clients.connect()];
       await other.transact((tx) => {
         tx.put("x", "0");
@@ -123,7 +123,7 @@ describeEachServer(
       await writer;
     });
 
-    test("an uncontended update costs a read and a commit; one that only reads costs its reads", async () => {
+    test("an uncontended update costs a read and a commit, and a read-only transaction only its reads", async () => {
       const { client, faults } = await clients.connectFaulty();
       const increment = () =>
         client.transact(async (tx) => {
@@ -134,7 +134,7 @@ describeEachServer(
       expect(await callsDuring(faults, () => client.transact((tx) => tx.get("n", "m")))).toBe(1);
     });
 
-    test("a conflict brings the fresh values along: the repetition needs no read", async () => {
+    test("a conflict returns the current values, so the retry needs no read", async () => {
       const { client, faults } = await clients.connectFaulty();
       const other = await clients.connect();
       await client.session.open();
@@ -172,7 +172,7 @@ describeEachServer(
       },
     );
 
-    test("a cancelled commit says that its outcome is unknown, a cancelled body that nothing was written", async () => {
+    test("a cancelled commit has an unknown outcome, and a cancelled body is not applied", async () => {
       const { client, faults } = await clients.connectFaulty();
       await client.session.open();
       const cancelled = new AbortController();
@@ -200,7 +200,7 @@ describeEachServer(
       expect(await client.kv.get("m")).toBeNull();
     });
 
-    test("the body's own error passes through, nothing is written, and the transaction is closed after it", async () => {
+    test("the body's own error is rethrown, nothing is written, and the transaction is closed", async () => {
       const client = await clients.connect();
       let kept: { get(key: string): Promise<unknown>; put(key: string, value: string): void };
       const failing = client.transact((tx) => {
@@ -214,7 +214,7 @@ describeEachServer(
       await expect(kept!.get("k")).rejects.toMatchObject({ code: "CLOSED" });
     });
 
-    test("a revision that was compacted away starts the transaction over", async () => {
+    test("a compacted revision restarts the transaction", async () => {
       const [client, other] = [await clients.connect(), await clients.connect()];
       await client.kv.put("a", "1");
       await client.kv.put("b", "1");
@@ -230,7 +230,7 @@ describeEachServer(
       expect({ value, attempts }).toEqual({ value: ["1", "3"], attempts: 2 });
     });
 
-    test("a transaction too large for the server is refused before anything is sent", async () => {
+    test("a transaction too large for the server is rejected before anything is sent", async () => {
       const { client, faults } = await clients.connectFaulty();
       await client.session.open();
       const writing = (count: number) =>
@@ -244,7 +244,7 @@ describeEachServer(
       expect(calls).toBe(0);
     });
 
-    test("attempts can be limited: then it rejects with CONFLICT", async () => {
+    test("a transaction that runs out of attempts rejects with CONFLICT", async () => {
       const [client, other] = [await clients.connect(), await clients.connect()];
       const losing = client.transact(
         async (tx) => {
@@ -261,7 +261,7 @@ describeEachServer(
       expect((await client.kv.get("n"))?.version).toBe(3);
     });
 
-    test("after enough conflicts it stands in a lock's queue, and leaves it", async () => {
+    test("after repeated conflicts a transaction queues for a lock, and releases it afterwards", async () => {
       const [client, other] = [await clients.connect(), await clients.connect()];
       let queued = 0;
       await client.transact(
@@ -279,12 +279,12 @@ describeEachServer(
       );
     });
 
-    test("keys of a client that closed leave no markers behind", async () => {
+    test("a closed client leaves no markers behind", async () => {
       const [client, other] = [await clients.connect(), await clients.connect()];
       await Promise.all(
         Array.from({ length: 20 }, (_, n) => client.transact((tx) => tx.put(`k/${n}`, ""))),
       );
-      // More commits at a time than markers are kept: the others are deleted.
+      // More concurrent commits than markers are kept, so the surplus is deleted.
       await eventually(async () =>
         expect(await other.kv.count("conclave.transact/commit/")).toBe(16),
       );

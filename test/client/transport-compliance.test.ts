@@ -13,7 +13,7 @@ import { describeEachServer, type ServerUnderTest } from "../support/each-server
 import { eventually } from "../support/eventually.ts";
 import { freePorts } from "../support/free-ports.ts";
 
-/** What every transport does, whoever wrote its HTTP/2. */
+/** The behaviour required of every transport, regardless of its HTTP/2 implementation. */
 const transports = { "our transport": openChannel, "grpc-js": grpcTransport() };
 
 const text = (value: string) => new TextEncoder().encode(value);
@@ -37,7 +37,7 @@ function toolsOf(open: (typeof transports)[keyof typeof transports]) {
       closing.push(() => proxy[Symbol.asyncDispose]());
       return proxy;
     },
-    /** A server that answers each unary call by `answer`. @returns its endpoint */
+    /** A server that handles each unary call with `answer`. @returns its endpoint */
     async server(answer: (call: UnaryCall, message: Uint8Array) => void): Promise<string> {
       const rpc = createRpcServer();
       rpc.unary(KV.Put.path, answer);
@@ -57,7 +57,7 @@ describe.each(Object.entries(transports))("%s", (_name, open) => {
   const tools = toolsOf(open);
   const put = { key: text("k"), value: text("v") };
 
-  test("a request that nobody listened for was never sent, and the status says what happened", async () => {
+  test("a request to a closed port was never sent, and the status names the cause", async () => {
     const [port] = await freePorts(1);
     const endpoint = `127.0.0.1:${port}`;
     const { status } = await unary(tools.caller(endpoint), KV.Put, put, { timeoutMs: 3_000 });
@@ -68,12 +68,12 @@ describe.each(Object.entries(transports))("%s", (_name, open) => {
     });
   });
 
-  test("a call whose time is over before it begins was never sent", async () => {
+  test("a call whose deadline has already passed is never sent", async () => {
     const { status } = await unary(tools.caller("127.0.0.1:1"), KV.Put, put, { timeoutMs: 0 });
     expect(status).toMatchObject({ code: Status.DEADLINE_EXCEEDED, mayHaveReachedServer: false });
   });
 
-  test("metadata arrives with the call, and that of the answer with its status", async () => {
+  test("metadata arrives with the call, and response metadata with its status", async () => {
     let token: string | undefined;
     const endpoint = await tools.server((call) => {
       token = call.metadata.get("token");
@@ -88,7 +88,7 @@ describe.each(Object.entries(transports))("%s", (_name, open) => {
     expect(status.trailers.get("said")).toBe("no");
   });
 
-  test("a call past its deadline ends, may have been applied, and the server is told to stop", async () => {
+  test("a call past its deadline ends, may have been applied, and is cancelled on the server", async () => {
     let call: UnaryCall | undefined;
     const endpoint = await tools.server((slow) => {
       call = slow;
@@ -104,7 +104,7 @@ describe.each(Object.entries(transports))("%s", (_name, open) => {
     call?.fail(Status.CANCELLED, "nobody waits");
   });
 
-  test("a signal ends a call in the middle; before it was made, nothing is sent", async () => {
+  test("a signal cancels a call in progress, and an aborted signal prevents it from being sent", async () => {
     let calls = 0;
     const endpoint = await tools.server((slow) => {
       calls += 1;
@@ -123,7 +123,7 @@ describe.each(Object.entries(transports))("%s", (_name, open) => {
     expect(calls).toBe(1);
   });
 
-  test("a thousand calls on one signal are one listener on it", async () => {
+  test("a thousand calls on one signal add one listener", async () => {
     const endpoint = await tools.server((call) => call.fail(Status.ABORTED, "no"));
     const caller = tools.caller(endpoint);
     const { signal } = new AbortController();
@@ -153,13 +153,13 @@ function onServer(server: ServerUnderTest, tools: ReturnType<typeof toolsOf>): v
   const put = (value = "v") => ({ key: text(server.prefix("t")), value: text(value) });
   const endpoint = () => server.deployment.endpoints[0]!;
 
-  test("a call is answered, and its status tells where", async () => {
+  test("a call gets a response, and its status names the endpoint", async () => {
     const { status, response } = await unary(tools.caller(endpoint()), KV.Put, put());
     expect(status).toMatchObject({ code: Status.OK, endpoint: endpoint() });
     expect(response?.header?.revision).toBeGreaterThan(0);
   });
 
-  test("a refusal keeps its text", async () => {
+  test("an error keeps its message", async () => {
     const { status } = await unary(tools.caller(endpoint()), KV.Put, { key: new Uint8Array() });
     expect(status).toMatchObject({
       code: Status.INVALID_ARGUMENT,
@@ -181,7 +181,7 @@ function onServer(server: ServerUnderTest, tools: ReturnType<typeof toolsOf>): v
     expect(bytes).toBe(6 * MEBIBYTE);
   });
 
-  test("a connection that breaks after the request was sent leaves doubt", async () => {
+  test("a call whose connection breaks after the request was sent has an unknown outcome", async () => {
     const proxy = await tools.proxy(endpoint());
     const caller = tools.caller(proxy.endpoint);
     await unary(caller, KV.Put, put());
@@ -189,12 +189,12 @@ function onServer(server: ServerUnderTest, tools: ReturnType<typeof toolsOf>): v
     const request = put();
     const { status } = await unary(caller, KV.Put, request, { timeoutMs: 5_000 });
     expect(status).toMatchObject({ code: Status.UNAVAILABLE, mayHaveReachedServer: true });
-    // It was applied: the doubt was real.
+    // It was in fact applied.
     const { response } = await unary(tools.caller(endpoint()), KV.Range, { key: request.key });
     expect(response?.count).toBe(1);
   });
 
-  test("calls go on where a member answers, and again where one comes back", async () => {
+  test("calls use the members that respond, including one that has come back", async () => {
     const proxy = await tools.proxy(endpoint());
     const [dead] = await freePorts(1);
     const caller = tools.caller(`127.0.0.1:${dead}`, proxy.endpoint);
@@ -209,7 +209,7 @@ function onServer(server: ServerUnderTest, tools: ReturnType<typeof toolsOf>): v
     });
   });
 
-  test("a call avoids an endpoint while another is connected, and keeps to one it is bound to", async () => {
+  test("a call avoids an endpoint while another is connected, and stays on one that it is pinned to", async () => {
     const [one, two] = [await tools.proxy(endpoint()), await tools.proxy(endpoint())];
     const caller = tools.caller(one.endpoint, two.endpoint);
     const wentTo = async (options: { endpoint?: string; avoidEndpoint?: string }) =>
@@ -239,7 +239,7 @@ function onServer(server: ServerUnderTest, tools: ReturnType<typeof toolsOf>): v
     await unary(tools.caller(endpoint()), KV.Put, request);
     await eventually(() => expect(watch.messages[1]?.events).toHaveLength(1));
     watch.stream.cancel();
-    expect(watch.ends).toEqual([]); // not from inside
+    expect(watch.ends).toEqual([]); // not synchronously
     expect(await watch.ended).toMatchObject({ code: Status.CANCELLED });
     watch.stream.cancel();
     expect(watch.send({ progressRequest: {} })).toBe(false);
@@ -256,7 +256,7 @@ function onServer(server: ServerUnderTest, tools: ReturnType<typeof toolsOf>): v
     expect(await watch.ended).toMatchObject({ code: Status.UNAVAILABLE, endpoint: proxy.endpoint });
   });
 
-  test("a stream that nobody takes from asks its sender to stop, and to go on when there is room", async () => {
+  test("a stream that is not being read applies backpressure to its sender until there is room", async () => {
     const proxy = await tools.proxy(endpoint());
     const caller = tools.caller(proxy.endpoint);
     const watch = new StreamProbe(caller, Watch.Watch);
@@ -274,7 +274,7 @@ function onServer(server: ServerUnderTest, tools: ReturnType<typeof toolsOf>): v
     expect(watch.stream.writable).toBe(true);
   });
 
-  test("a paused stream holds its messages back, and gives them out in order when it goes on", async () => {
+  test("a paused stream holds its messages back, and delivers them in order when resumed", async () => {
     const caller = tools.caller(endpoint());
     const watch = new StreamProbe(caller, Watch.Watch);
     const request = put();
@@ -293,7 +293,7 @@ function onServer(server: ServerUnderTest, tools: ReturnType<typeof toolsOf>): v
     expect(revisions).toEqual([...revisions].sort((one, other) => one - other));
   });
 
-  test("close ends what is under way, and nothing of it is left", async () => {
+  test("close ends calls in progress, and leaves nothing behind", async () => {
     const proxy = await tools.proxy(endpoint());
     const caller = tools.caller(proxy.endpoint);
     await unary(caller, KV.Put, put());
@@ -322,7 +322,7 @@ describeEachServer(
       const tools = toolsOf(open);
       const put = { key: text("cluster"), value: text("v") };
 
-      test("calls go to the members that are left when one dies; a stream that needs a leader ends without one", async () => {
+      test("calls go to the remaining members when one dies; a stream that requires a leader ends without one", async () => {
         const { members, endpoints } = server.deployment;
         const [kept, ...others] = members;
         const caller = tools.caller(...endpoints);
@@ -337,7 +337,7 @@ describeEachServer(
           metadata: REQUIRE_LEADER,
           endpoint: kept!.endpoint,
         });
-        watch.send({ createRequest: { key: text("untouched") } }); // A member behind would tell of the puts.
+        watch.send({ createRequest: { key: text("untouched") } }); // A lagging member would report the puts.
         await eventually(() => expect(watch.messages).toHaveLength(1));
         await others[1]!.kill();
         const ended = await watch.ended;

@@ -10,7 +10,7 @@ interface Account {
   note?: string | undefined;
 }
 
-/** The same schema by two libraries. */
+/** The same schema in two libraries. */
 const zodAccount = z.object({ cents: z.bigint().min(0n), note: z.string().optional() });
 const valibotAccount = v.object({
   cents: v.pipe(v.bigint(), v.minValue(0n)),
@@ -32,7 +32,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("are typed by the schema they were made with", async () => {
+    test("are typed by their schema", async () => {
       const client = await clients.connect();
       const byZod = await client.kv.get(client.key("acct/:id", zodAccount)("a"));
       expectTypeOf(byZod?.value.cents).toEqualTypeOf<bigint | undefined>();
@@ -69,7 +69,7 @@ describeEachServer(
     );
 
     test.each(schemas)(
-      "$library: what the schema does not take is not written",
+      "$library: a value that the schema rejects is not written",
       async ({ schema }) => {
         const client = await clients.connect();
         const account = client.key("acct/:id", schema)("a");
@@ -89,7 +89,7 @@ describeEachServer(
     );
 
     test.each(schemas)(
-      "$library: what others stored and the schema does not take is an error that names the key",
+      "$library: a stored value that the schema rejects is an error that names the key",
       async ({ schema }) => {
         const client = await clients.connect();
         const account = client.key("acct/:id", schema)("a");
@@ -109,14 +109,14 @@ describeEachServer(
             text,
           ).rejects.toMatchObject(refusal(why));
         }
-        // As plain text it can still be read, and mended.
+        // It can still be read and fixed as plain text.
         expect((await client.kv.get(account.key))?.text).toContain("seven");
         await client.kv.put(account, { cents: 7n });
         expect((await client.kv.get(account))?.value).toEqual({ cents: 7n });
       },
     );
 
-    test("a schema that validates asynchronously is refused by a TypeError, before anything is sent", async () => {
+    test("an asynchronous schema is rejected with a TypeError, before anything is sent", async () => {
       const client = await clients.connect();
       const slow = client.key(
         "slow/:id",
@@ -126,7 +126,7 @@ describeEachServer(
       expect(await client.kv.count("slow/")).toBe(0);
     });
 
-    test("all keys of a template are read as a range, without those of other forms below the same prefix", async () => {
+    test("the keys of a template are read as a range, without other keys under the same prefix", async () => {
       const client = await clients.connect();
       const acct = client.key("acct/:id", zodAccount);
       const sum = () =>

@@ -101,7 +101,7 @@ test("a loop over the leaders ends without an error when its client is closed", 
     expect(seen).toEqual([null]);
   }));
 
-test("the registrations of a service are no contenders for a lock or an election of the same name", () =>
+test("the registrations of a service are not contenders for a lock or an election of the same name", () =>
   inSimulation(async (sim) => {
     const [a, b] = [sim.client(), sim.client()];
     const register = (addr: string) => a.services.register("billing", { addr }, { drain: 0 });

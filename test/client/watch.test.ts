@@ -39,7 +39,7 @@ describeEachServer(
       expect((await take(watch, 3)).map(({ text }) => text)).toEqual(["a", "b", "c"]);
     });
 
-    test("`only` leaves the other kind of event out", async () => {
+    test("`only` filters out the other type of event", async () => {
       const client = await clients.connect();
       await using deletes = client.watch("a", { only: "delete" });
       await deletes.started();
@@ -72,7 +72,7 @@ describeEachServer(
     });
 
     // Failure mode 9.
-    test("every event comes once and in order while the stream is cut again and again", async () => {
+    test("every event arrives once and in order while the stream is cut repeatedly", async () => {
       const { client, faults } = await clients.connectFaulty();
       const writer = await clients.connect();
       await using watch = client.watch("n/");
@@ -98,7 +98,7 @@ describeEachServer(
     });
 
     // Failure mode 11.
-    test("a watch from a compacted revision ends with COMPACTED and says where to go on", async () => {
+    test("a watch from a compacted revision ends with COMPACTED and the revision to resume from", async () => {
       const client = await clients.connect();
       const { revision } = await client.kv.put("a", "1");
       const { revision: kept } = await client.kv.put("a", "2");
@@ -135,11 +135,11 @@ describeEachServer(
 );
 
 describeEachServer(
-  "SDK watches over failures",
+  "SDK watches under failures",
   (server) => {
     const clients = clientsOf(server);
 
-    test("a watch goes on without gap or duplicate when its server is killed and restarted", async () => {
+    test("a watch continues without gaps or duplicates when its server is killed and restarted", async () => {
       const client = await clients.connect();
       await using watch = client.watch("n/");
       await watch.started();

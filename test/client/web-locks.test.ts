@@ -4,7 +4,7 @@ import { describeEachServer } from "../support/each-server.ts";
 import { eventually } from "../support/eventually.ts";
 import { clientsOf } from "./client-support.ts";
 
-/** What the web platform tests of the Web Locks API check, told by their facts; two managers stand for two agents. */
+/** The behaviour that the web platform tests of the Web Locks API check. Two lock managers stand for two agents. */
 describeEachServer(
   "the Web Locks API",
   (server) => {
@@ -40,7 +40,7 @@ describeEachServer(
       const readers = [two, three].map((each) =>
         each.request("a", { mode: "shared" }, async () => {
           order.push("shared in");
-          await eventually(() => expect(order.length).toBeGreaterThan(2)); // until the other one is in
+          await eventually(() => expect(order.length).toBeGreaterThan(2)); // until the other one holds the lock too
           order.push("shared out");
         }),
       );
@@ -60,7 +60,7 @@ describeEachServer(
       expect(seen).toBe("a");
     });
 
-    test("a stolen lock rejects its request with AbortError at once; those that wait go on waiting", async () => {
+    test("a stolen lock rejects its request with AbortError immediately, and waiters keep waiting", async () => {
       const [one, two, three] = [await manager(), await manager(), await manager()];
       const held = one.request("a", never);
       await eventually(async () => expect((await two.query()).held).toEqual([named("a")]));
@@ -83,7 +83,7 @@ describeEachServer(
       await Promise.all([rejected, closing]);
     });
 
-    test("an aborted signal gives up a request with its reason, and does nothing to a granted one", async () => {
+    test("an aborted signal rejects a pending request with its reason, and does not affect a granted one", async () => {
       const [one, two] = [await manager(), await manager()];
       const giveUp = new AbortController();
       await one.request("a", async () => {
@@ -101,7 +101,7 @@ describeEachServer(
       expect(await granted).toBe("finished");
     });
 
-    test("query shows what is held and what waits, with mode and agent", async () => {
+    test("query lists held and pending locks, with mode and agent", async () => {
       const [one, two] = [await manager(), await manager()];
       await one.request("a", { mode: "shared" }, async () => {
         const giveUp = new AbortController();
@@ -116,7 +116,7 @@ describeEachServer(
     });
 
     test.each(["", "a/b", "a", "über", "\u{1f512}", "a\0b", " "])(
-      "any text but one with a leading '-' is a name, and no name is another's: %j",
+      "any string without a leading '-' is a name, and names never collide: %j",
       async (name) => {
         const locks = await manager();
         await locks.request(name, async (lock) => {
@@ -127,7 +127,7 @@ describeEachServer(
       },
     );
 
-    describe("a request that is refused", () => {
+    describe("an invalid request", () => {
       const signal = new AbortController().signal;
       test.each([
         { why: "a name with a leading '-'", name: "-a", options: {}, error: "NotSupportedError" },
@@ -138,7 +138,7 @@ describeEachServer(
           error: "NotSupportedError",
         },
         {
-          why: "a shared theft",
+          why: "steal with the shared mode",
           name: "a",
           options: { steal: true, mode: "shared" as const },
           error: "NotSupportedError",
@@ -166,7 +166,7 @@ describeEachServer(
         await expect(locks.request(name, options, () => {})).rejects.toMatchObject({ name: error });
       });
 
-      test("what is no callback: TypeError", async () => {
+      test("a callback that is not a function: TypeError", async () => {
         const locks = await manager();
         const broken = locks.request as unknown as (
           name: string,

@@ -42,7 +42,7 @@ export class Started implements AsyncDisposable {
     this.child = spawn(file, args, {
       detached: true,
       stdio: ["pipe", stdout ?? "pipe", "pipe"],
-      // The tests themselves may run under nohup, which `_` tells.
+      // The tests themselves may run under nohup, which `_` reveals.
       env: { ...process.env, _: file, SHELL: "/bin/sh", ...env },
     });
     if (stdout !== undefined) closeSync(stdout);

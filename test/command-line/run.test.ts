@@ -3,11 +3,11 @@ import { describeEachServer } from "../support/each-server.ts";
 import { type CommandOptions, RunningCommand, runCommand } from "../support/run-command.ts";
 import { conclaveServer } from "../support/tools.ts";
 
-/** For a process to start on a busy machine, ms. */
+/** Time for a process to start on a busy machine, ms. */
 const START_MS = 30_000;
 const TEST_MS = 90_000;
 
-/** Prints when it runs and what ends it, and takes its time over that. */
+/** Prints when it runs and which signal ends it, and exits slowly. */
 const UNTIL_TOLD = 'trap "echo told; exit 3" TERM; echo runs; while :; do sleep 0.05; done';
 const STUBBORN = 'trap "echo told" TERM; echo runs; while :; do sleep 0.05; done';
 
@@ -26,7 +26,7 @@ describeEachServer(
     const name = () => `${server.prefix("cli")}job`;
 
     test(
-      "lock gives the command its input, fence and arguments, and ends with its code",
+      "lock passes its input, fence and arguments to the command, and exits with its code",
       async () => {
         const job = name();
         const script = 'read line; echo "$line $1 $ETCD_LOCK_KEY $CONCLAVE_FENCE"; exit 7';
@@ -42,7 +42,7 @@ describeEachServer(
     );
 
     test(
-      "who does not get the lock in time ends with 75, and runs nothing",
+      "a command that does not get the lock in time is not run, and the exit code is 75",
       async () => {
         const job = name();
         await using holder = start("lock", job, "--", "sh", "-c", UNTIL_TOLD);
@@ -59,7 +59,7 @@ describeEachServer(
         await using waiting = start("lock", job, "--", "echo", "ran");
         const why = async () => (await conclave("why", job)).stdout;
         await expect.poll(why, { timeout: 20_000 }).toContain("1 waiting");
-        waiting.kill("SIGTERM"); // Success would say that it has run.
+        waiting.kill("SIGTERM"); // Success would imply that it ran.
         expect(await waiting.result(START_MS)).toMatchObject({ code: 143, stdout: "" });
         holder.kill("SIGTERM");
         expect(await holder.result(START_MS)).toMatchObject({ code: 3, stdout: "runs\ntold\n" });
@@ -68,7 +68,7 @@ describeEachServer(
     );
 
     test(
-      "a command whose lock is lost is told to end, then killed, and the code is 76",
+      "a command whose lock is lost is signalled, then killed, and the exit code is 76",
       async () => {
         const job = name();
         await using holder = start("lock", job, "--grace", "0.5", "--", "sh", "-c", STUBBORN);
@@ -84,7 +84,7 @@ describeEachServer(
     );
 
     test(
-      "a signal reaches what a script has started, and the lock is held until that has ended",
+      "a signal reaches a script's children, and the lock is held until they have exited",
       async () => {
         const job = name();
         const child =
@@ -117,7 +117,7 @@ describeEachServer(
     );
 
     test(
-      "run-once runs a command until it has succeeded, and says when that was",
+      "run-once runs a command until it has succeeded, and reports when that was",
       async () => {
         const job = name();
         const attempt = 'echo "attempt $CONCLAVE_ATTEMPT"; exit $1';
@@ -138,7 +138,7 @@ describeEachServer(
     );
 
     test(
-      "run-once that is killed or stopped leaves the command to who waits",
+      "a run-once that is killed or stopped leaves the command to a waiter",
       async () => {
         const job = name();
         await using first = start("run-once", "--ttl", "2", job, "--", "sh", "-c", UNTIL_TOLD);

@@ -1,4 +1,4 @@
-# What shell scripts do with the JSON gateway: curl.sh HOST:PORT PREFIX. Ends with 0 if all of it holds.
+# Typical shell use of the JSON gateway: curl.sh HOST:PORT PREFIX. Exits with 0 if all checks pass.
 set -euo pipefail
 url=http://$1/v3
 
@@ -10,7 +10,7 @@ expect() { [[ $1 == "$2" ]] || { echo "got $1 instead of $2" >&2; exit 1; }; }
 key=$(base64_of "$2lock")
 lease=$(post lease/grant '{"TTL":60}' | field ID)
 
-# A lock as scripts make it: the key is created only if nobody has it.
+# A lock as scripts implement it: the key is created only if it does not exist.
 take() {
   post kv/txn "{\"compare\":[{\"key\":\"$key\",\"target\":\"CREATE\",\"create_revision\":0}],
     \"success\":[{\"request_put\":{\"key\":\"$key\",\"value\":\"$(base64_of "$1")\",\"lease\":$lease}}],
@@ -20,7 +20,7 @@ expect "$(take one | grep -c '"succeeded":true')" 1
 expect "$(take two | field value | base64 -d)" one
 expect "$(post lease/keepalive "{\"ID\":$lease}" | field TTL)" 60
 
-# A watch from the past, read line by line: the first says that there is one.
+# A watch from the past, read line by line: the first line confirms its creation.
 revision=$(post kv/range "{\"key\":\"$key\"}" | field mod_revision)
 watch="{\"create_request\":{\"key\":\"$key\",\"start_revision\":$revision}}"
 exec 3< <(exec curl -sN "$url/watch" -d "$watch")
@@ -32,6 +32,6 @@ expect "$(field value <<<"$line" | base64 -d)" one
 post kv/lease/revoke "{\"ID\":$lease}" >/dev/null
 expect "$(post kv/range "{\"key\":\"$key\"}" | grep -c kvs || true)" 0
 
-# Errors show in the exit code, and say why.
+# Errors set the exit code, and name their cause.
 if answer=$(post lease/revoke "{\"ID\":$lease}" 2>/dev/null); then exit 1; fi
 expect "$(field error <<<"$answer")" "etcdserver: requested lease not found"

@@ -6,7 +6,7 @@ import { RawClient } from "../support/raw-client.ts";
 import { Deployment, type MemberProcess, type ServerKind } from "../support/server-process.ts";
 import { conclaveServer, etcdServer, missingOf } from "../support/tools.ts";
 
-/** The members by role, by their own account. @throws Error while they do not agree on a leader. */
+/** The members by their reported role. @throws Error while they do not agree on a leader. */
 async function rolesOf(cluster: Deployment) {
   const views = await Promise.all(
     cluster.members.map(async (member) => {
@@ -32,7 +32,7 @@ async function killAndRestart(
   await Promise.all(members.map((member) => member.waitHealthy()));
 }
 
-/** Every promise that was made to the workload's clients, checked on every member. */
+/** Checks every guarantee given to the workload's clients, on every member. */
 async function expectNothingLost(cluster: Deployment, workload: ClusterWorkload): Promise<void> {
   expect(workload.violations).toEqual([]);
   const seen = new Map(workload.events.map(({ kv }) => [kv.key, kv]));
@@ -45,7 +45,7 @@ async function expectNothingLost(cluster: Deployment, workload: ClusterWorkload)
     for (const { key, value, revision } of workload.acknowledged) {
       expect(stored.get(key)).toMatchObject({ value, mod_revision: revision, version: 1 });
     }
-    expect(seen).toEqual(stored); // the watch saw exactly what is there
+    expect(seen).toEqual(stored); // the watch saw exactly what is stored
     const { count } = await client.call("KV.Range", { key: "session" });
     expect(count).toBe(1);
     const left = await client.call("Lease.LeaseTimeToLive", { ID: workload.sessionLease });
@@ -56,7 +56,7 @@ async function expectNothingLost(cluster: Deployment, workload: ClusterWorkload)
   expect(hashes.size).toBe(1);
 }
 
-// etcd has proved itself often enough: one round shows that the test is fair.
+// For etcd, one round is enough to show that the test is fair.
 const leaderKills: Record<ServerKind, number> = { conclave: 5, etcd: 1 };
 const tools = { conclave: conclaveServer, etcd: etcdServer };
 
@@ -73,16 +73,16 @@ describe.each(["conclave", "etcd"] as const)("durability of %s", (kind) => {
 
     for (let round = 0; round < leaderKills[kind]; round++) {
       const { leader } = await eventually(() => rolesOf(cluster));
-      await killAndRestart([leader], () => workload.progress(50)); // the other two go on alone
+      await killAndRestart([leader], () => workload.progress(50)); // the other two continue
       await workload.progress(20);
     }
 
     const { leader, followers } = await eventually(() => rolesOf(cluster));
     await killAndRestart([leader, ...followers.slice(1)], async () => {
-      await sleep(200); // what was under way has ended by now
+      await sleep(200); // calls in flight have ended by now
       const before = workload.acknowledged.length;
       await sleep(1_000);
-      expect(workload.acknowledged.length).toBe(before); // one of three decides nothing
+      expect(workload.acknowledged.length).toBe(before); // one of three is not a quorum
     });
     await workload.progress(50);
 
@@ -91,11 +91,11 @@ describe.each(["conclave", "etcd"] as const)("durability of %s", (kind) => {
 
     await workload.settle();
     await expectNothingLost(cluster, workload);
-    expect(workload.watchResumes).toBeGreaterThan(0); // the watch did break, and went on
+    expect(workload.watchResumes).toBeGreaterThan(0); // the watch did break, and resumed
     expect(workload.unknownOutcomes).toBeGreaterThan(0); // calls did fail in flight
   });
 
-  test(`one member keeps what it acknowledged over kill -9${missing}`, options, async () => {
+  test(`a single member keeps acknowledged writes across kill -9${missing}`, options, async () => {
     await using single = await Deployment.start({ kind });
     onTestFailed(() => console.error(single.logTail()));
     await using workload = new ClusterWorkload(single.endpoints);
@@ -109,7 +109,7 @@ describe.each(["conclave", "etcd"] as const)("durability of %s", (kind) => {
     await expectNothingLost(single, workload);
   });
 
-  test(`a leader that was paused does not answer from the past${missing}`, options, async () => {
+  test(`a leader that was paused serves no stale reads${missing}`, options, async () => {
     await using cluster = await Deployment.start({ kind, members: 3 });
     onTestFailed(() => console.error(cluster.logTail()));
     const { leader, followers } = await eventually(() => rolesOf(cluster));
@@ -122,13 +122,13 @@ describe.each(["conclave", "etcd"] as const)("durability of %s", (kind) => {
       20_000,
     );
     await leader.signal("SIGCONT");
-    // At once, while the paused member still believes that it leads.
+    // Immediately, while the paused member still considers itself the leader.
     const answer = await eventually(() => paused.call("KV.Range", { key: "k" }));
     expect(answer.kvs).toMatchObject([{ value: "new" }]);
   });
 
   test(
-    `SIGTERM of the leader ends it with code 0 and the others go on${missing}`,
+    `after SIGTERM the leader exits with code 0, and the others continue${missing}`,
     options,
     async () => {
       await using cluster = await Deployment.start({ kind, members: 3 });
@@ -138,7 +138,7 @@ describe.each(["conclave", "etcd"] as const)("durability of %s", (kind) => {
       await workload.progress(20);
       const { leader } = await eventually(() => rolesOf(cluster));
       const code = await leader.terminate();
-      expect(code).toBe(kind === "conclave" ? 0 : null); // etcd ends by the signal itself
+      expect(code).toBe(kind === "conclave" ? 0 : null); // etcd is terminated by the signal itself
       await workload.progress(50);
       await leader.restart();
       await workload.settle();

@@ -137,12 +137,12 @@ describeEachServer(
         const before = await hashAt(revision);
         await ctl.ok("put", key, "2");
         expect(await ctl.revision()).toBe(revision + 1);
-        // Through whichever member: a lagging one would refuse the revision as future.
+        // On any member: a lagging one would reject it as a future revision.
         await expect.poll(() => hashAt(revision + 1)).not.toBe(before);
         expect(await hashAt(revision)).toBe(before);
       });
 
-      test("refuses a revision that is yet to come, or compacted", async () => {
+      test("rejects a future or compacted revision", async () => {
         const key = `${server.prefix("hash")}k`;
         for (const value of ["1", "2", "3"]) await ctl.ok("put", key, value);
         const revision = await ctl.revision();
@@ -203,7 +203,7 @@ describeEachServer(
       }
     });
 
-    test("a command whose endpoint does not answer fails with the deadline's text", async () => {
+    test("a command whose endpoint does not respond fails with a deadline error", async () => {
       const result = await ctl.run([
         "--endpoints=127.0.0.1:1",
         "--command-timeout=300ms",

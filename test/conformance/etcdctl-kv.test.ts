@@ -27,7 +27,7 @@ describeEachServer(
     const ctl = new Etcdctl(server);
 
     describe("put", () => {
-      test("stores a value and says OK", async () => {
+      test("stores a value and prints OK", async () => {
         const key = `${server.prefix("put")}k`;
         expect(await ctl.ok("put", key, "v")).toBe("OK\n");
         expect(await ctl.ok("get", key)).toBe(`${key}\nv\n`);
@@ -127,7 +127,7 @@ describeEachServer(
         expect(await ctl.lines("get", "", "--prefix", "--keys-only")).toContain(`${at}k`);
       });
 
-      test("--limit cuts the answer but not the count", async () => {
+      test("--limit truncates the response but not the count", async () => {
         const at = server.prefix("limit");
         for (const key of ["a", "b", "c"]) await ctl.ok("put", at + key, key);
         const answer = await ctl.json<JsonRange>("get", at, "--prefix", "--limit=2");
@@ -137,7 +137,7 @@ describeEachServer(
         expect(whole.more).toBeUndefined();
       });
 
-      test("--keys-only leaves the values out", async () => {
+      test("--keys-only omits the values", async () => {
         const at = server.prefix("keys");
         for (const key of ["a", "b"]) await ctl.ok("put", at + key, "secret");
         expect(await ctl.ok("get", at, "--prefix", "--keys-only")).toBe(`${at}a\n\n${at}b\n\n`);
@@ -153,7 +153,7 @@ describeEachServer(
         expect(await ctl.ok("get", key, `--rev=${then + 1}`)).toBe(`${key}\nsecond\n`);
         expect(await ctl.ok("get", key, `--rev=${then + 2}`)).toBe("");
         const answer = await ctl.json<JsonRange>("get", key, `--rev=${then}`);
-        expect(answer.header.revision).toBe(then + 2); // the store's revision, not the one asked for
+        expect(answer.header.revision).toBe(then + 2); // the store's revision, not the requested one
       });
 
       test("a negative --rev reads the present", async () => {
@@ -162,7 +162,7 @@ describeEachServer(
         expect(await ctl.ok("get", key, "--rev=-5")).toBe(`${key}\nnow\n`);
       });
 
-      test("a --rev that is yet to come is refused", async () => {
+      test("a future --rev is refused", async () => {
         expect(await ctl.run(["get", "k", "--rev=1000000"])).toEqual({
           code: 1,
           stdout: "",
@@ -171,7 +171,7 @@ describeEachServer(
         });
       });
 
-      test("--consistency=s reads what this member has", async () => {
+      test("--consistency=s reads the member's local state", async () => {
         const key = `${server.prefix("serializable")}k`;
         await ctl.ok("put", key, "v");
         for (const member of server.deployment.members) {
@@ -244,7 +244,7 @@ describeEachServer(
     });
 
     describe("del", () => {
-      test("counts what it deleted, and changes nothing when there is nothing", async () => {
+      test("counts the deleted keys, and changes nothing if there are none", async () => {
         const at = server.prefix("del");
         await ctl.ok("put", `${at}a`, "1");
         expect(await ctl.ok("del", `${at}a`)).toBe("1\n");
@@ -265,7 +265,7 @@ describeEachServer(
         expect(await ctl.ok("get", at, "--prefix")).toBe("");
       });
 
-      test("--prev-kv shows every pair that went", async () => {
+      test("--prev-kv shows every deleted pair", async () => {
         const at = server.prefix("del");
         for (const key of ["a", "b"]) await ctl.ok("put", at + key, key.toUpperCase());
         expect(await ctl.ok("del", at, "--prefix", "--prev-kv")).toBe(`2\n${at}a\nA\n${at}b\nB\n`);
@@ -290,7 +290,7 @@ describeEachServer(
       };
 
       test.each([{ flags: [] }, { flags: ["--physical"] }])(
-        "forgets what is older than the revision, and keeps that one readable ($flags)",
+        "discards history before the revision, and keeps that revision readable ($flags)",
         async ({ flags }) => {
           const key = `${server.prefix("compact")}k`;
           for (const value of ["1", "2", "3"]) await ctl.ok("put", key, value);
@@ -302,7 +302,7 @@ describeEachServer(
         },
       );
 
-      test("refuses a revision that is compacted already", async () => {
+      test("refuses a revision that is already compacted", async () => {
         await ctl.ok("put", `${server.prefix("compact")}k`, "v");
         const at = await ctl.revision();
         await ctl.ok("compaction", `${at}`);
@@ -310,7 +310,7 @@ describeEachServer(
         expect(await ctl.run(["compaction", "1"])).toEqual(compacted);
       });
 
-      test("refuses a revision that is yet to come", async () => {
+      test("refuses a future revision", async () => {
         expect(await ctl.run(["compaction", "1000000"])).toEqual({
           code: 1,
           stdout: "",

@@ -15,7 +15,7 @@ describeEachServer(
       return id;
     }
 
-    test("grant gives a lease that timetolive and list know", async () => {
+    test("grant creates a lease that timetolive and list show", async () => {
       const id = await grant(100);
       expect(await ctl.ok("lease", "timetolive", id)).toMatch(
         new RegExp(`^lease ${id} granted with TTL\\(100s\\), remaining\\((99|100)s\\)\n$`),
@@ -23,7 +23,7 @@ describeEachServer(
       await expect.poll(() => ctl.lines("lease", "list"), { timeout: 5_000 }).toContain(id);
     });
 
-    test.each([["0"], ["1"], ["-5"]])("grant raises a TTL of %s to the least", async (ttl) => {
+    test.each([["0"], ["1"], ["-5"]])("grant raises a TTL of %s to the minimum", async (ttl) => {
       expect(await ctl.ok("lease", "grant", "--", ttl)).toMatch(/granted with TTL\(2s\)/);
     });
 
@@ -71,7 +71,7 @@ describeEachServer(
       expect(await ctl.ok("lease", "timetolive", id)).toBe(`lease ${id} already expired\n`);
     });
 
-    test("revoke of a lease without keys makes no revision", async () => {
+    test("revoke of a lease without keys creates no revision", async () => {
       const id = await grant(100);
       const before = await ctl.revision();
       await ctl.ok("lease", "revoke", id);
@@ -86,14 +86,14 @@ describeEachServer(
       });
     });
 
-    test("timetolive of an unknown lease is an answer, not an error", async () => {
+    test("timetolive of an unknown lease is a normal response, not an error", async () => {
       expect(await ctl.run(["lease", "timetolive", "1234"])).toMatchObject({
         code: 0,
         stdout: "lease 0000000000001234 already expired\n",
       });
     });
 
-    test("keep-alive --once renews; of an unknown lease it fails", async () => {
+    test("keep-alive --once renews a lease, and fails for an unknown one", async () => {
       const id = await grant(100);
       expect(await ctl.ok("lease", "keep-alive", "--once", id)).toBe(
         `lease ${id} keepalived with TTL(100)\n`,
@@ -104,7 +104,7 @@ describeEachServer(
       });
     });
 
-    test("keep-alive keeps a short lease beyond its TTL; unrenewed, it takes its keys along", async () => {
+    test("keep-alive extends a short lease beyond its TTL; without it, the lease expires with its keys", async () => {
       const at = server.prefix("lease");
       const [renewed, left] = [await grant(2), await grant(2)];
       await using keepAlive = ctl.start("lease", "keep-alive", renewed);

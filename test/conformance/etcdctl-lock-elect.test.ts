@@ -10,7 +10,7 @@ describeEachServer(
     /** `<name>/<lease in hex>`, as the lock and election recipes build their keys. */
     const ownKey = (name: string) => new RegExp(`^${name}/[0-9a-f]+$`);
 
-    test("lock runs a command with ETCD_LOCK_KEY and ETCD_LOCK_REV set, then lets go", async () => {
+    test("lock runs a command with ETCD_LOCK_KEY and ETCD_LOCK_REV set, then releases", async () => {
       const name = `${server.prefix("lock")}l`;
       const before = await ctl.revision();
       const output = await ctl.ok(
@@ -29,7 +29,7 @@ describeEachServer(
       expect(await ctl.ok("get", name, "--prefix")).toBe("");
     });
 
-    test("of two contenders the second gets the lock when the first lets go", async () => {
+    test("the second of two contenders gets the lock when the first releases it", async () => {
       const name = `${server.prefix("lock")}l`;
       await using first = ctl.start("lock", name);
       const firstKey = (await first.waitForOutput(/\n/)).split("\n")[0] ?? "";

@@ -78,7 +78,7 @@ describeEachServer(
       expect(stdout.split("\n")[0]).toBe(holds ? "SUCCESS" : "FAILURE");
     });
 
-    test("all changes share one revision; a branch without changes makes none", async () => {
+    test("all changes share one revision; a branch without changes creates none", async () => {
       const at = server.prefix("txn");
       const before = await ctl.revision();
       await txn(txnInput([], [`put ${at}a 1`, `put ${at}b 2`]));
@@ -115,7 +115,7 @@ describeEachServer(
       expect(await ctl.revision()).toBe(before);
     });
 
-    test("takes 128 operations and refuses 129", async () => {
+    test("accepts 128 operations and refuses 129", async () => {
       const at = server.prefix("many");
       const puts = Array.from({ length: 129 }, (_, index) => `put ${at}${index} v`);
       const refused = await txn(txnInput([], puts));

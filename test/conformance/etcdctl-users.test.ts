@@ -50,10 +50,10 @@ describe.each(serverKinds)("etcdctl's auth, user and role, against %s", (kind) =
   afterAll(() => server?.[Symbol.asyncDispose]());
 
   test.skipIf(missing !== "")(
-    `a service gets its keys, and loses them${missing}`,
+    `a service is granted access to its keys, and loses it${missing}`,
     async () => {
       for (const [args, printed] of SESSION) {
-        // Each command goes to another member: users and tokens are the cluster's.
+        // Each command goes to a different member, because users and tokens are cluster-wide.
         const all = ["--endpoints", server.nextMember().endpoint, ...args];
         const env = { PATH: process.env.PATH, ETCDCTL_API: "3" };
         const { stdout, stderr } = await runCommand(etcdctl.path, all, { env });

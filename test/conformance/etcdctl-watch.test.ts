@@ -35,7 +35,7 @@ describeEachServer(
       return { at, first };
     }
 
-    test("--rev replays history, then follows what happens", async () => {
+    test("--rev replays history, then follows new events", async () => {
       const { at, first } = await history();
       await using watch = ctl.start("watch", at, "--prefix", `--rev=${first}`);
       const past = `PUT\n${at}a\n1\nPUT\n${at}a\n2\nPUT\n${at}b\n3\nDELETE\n${at}a\n\n`;
@@ -119,7 +119,7 @@ describeEachServer(
       await watch.waitForOutput(/DELETE(\n.*){4}\n$/);
       const revision = await ctl.revision();
       watch.write("progress\n");
-      // On its own member's clock: a member that lags answers with the revision it has.
+      // The revision is that of its own member: a lagging member responds with the revision it has.
       const output = await watch.waitForOutput(/progress notify: \d+\n/);
       const notified = Number(/progress notify: (\d+)/.exec(output)?.[1]);
       expect(notified).toBeGreaterThanOrEqual(first + 3);

@@ -13,7 +13,7 @@ describeEachServer("gRPC Lease", (server) => {
     clients.call("Lease.LeaseTimeToLive", { ID, keys });
 
   describe("grant", () => {
-    test("picks a positive id of its own, and makes no revision", async () => {
+    test("picks a positive id, and creates no revision", async () => {
       const before = await clients.revision();
       const [one, two] = [await grant(60), await grant(60)];
       expect(one.ID).toBeGreaterThan(0n);
@@ -24,7 +24,7 @@ describeEachServer("gRPC Lease", (server) => {
     });
 
     test.each([1n, 0x7fff_ffff_ffff_ffffn, -1n, -0x8000_0000_0000_0000n])(
-      "takes the id %s when asked, refuses it while it lives, and takes it again after",
+      "accepts the requested id %s, refuses it while it is in use, and accepts it again afterwards",
       async (ID) => {
         expect(await grant(60, ID)).toMatchObject({ ID, TTL: 60 });
         expect(await refusalOf(grant(60, ID))).toEqual({
@@ -39,11 +39,11 @@ describeEachServer("gRPC Lease", (server) => {
     );
 
     // ceil(1.5 x election timeout): 2 s at the default of 1000 ms.
-    test.each([0, 1, -5])("raises a TTL of %s to the least, 2 s", async (TTL) => {
+    test.each([0, 1, -5])("raises a TTL of %s to the minimum of 2 s", async (TTL) => {
       expect(await grant(TTL)).toMatchObject({ TTL: 2 });
     });
 
-    test("takes 9,000,000,000 s and no more", async () => {
+    test("accepts at most 9,000,000,000 s", async () => {
       const longest = await grant(9_000_000_000);
       expect(longest).toMatchObject({ TTL: 9_000_000_000 });
       await revoke(longest.ID);
@@ -65,20 +65,20 @@ describeEachServer("gRPC Lease", (server) => {
       expect(await clients.call("KV.Range", range)).toMatchObject({ count: 0 });
     });
 
-    test("without attached keys makes no revision", async () => {
+    test("without attached keys creates no revision", async () => {
       const { ID } = await grant(60);
       const before = await clients.revision();
       expect((await revoke(ID)).header.revision).toBe(before);
     });
 
-    test("of a lease nobody has is refused", async () => {
+    test("of an unknown lease is refused", async () => {
       expect(await refusalOf(revoke(0x7abcn))).toEqual(notFound);
       expect(await refusalOf(revoke(0n))).toEqual(notFound);
     });
   });
 
   describe("time to live", () => {
-    test("is the whole seconds left, with the keys if asked", async () => {
+    test("is the remaining whole seconds, with the keys if requested", async () => {
       const at = server.prefix("lease");
       const { ID: lease } = await grant(60);
       for (const key of ["a", "b"]) await clients.call("KV.Put", { key: at + key, lease });
@@ -98,13 +98,13 @@ describeEachServer("gRPC Lease", (server) => {
       expect((await timeToLive(lease, true)).keys).toEqual([`${at}c`]);
     });
 
-    test("of a lease nobody has is -1, without an error", async () => {
+    test("of an unknown lease is -1, without an error", async () => {
       const answer = await timeToLive(0x7abcn, true);
       expect(answer).toMatchObject({ ID: 0x7abcn, TTL: -1, grantedTTL: 0, keys: [] });
     });
   });
 
-  test("the list holds every live lease, on every member", async () => {
+  test("the list contains every live lease, on every member", async () => {
     const { ID } = await grant(60);
     const listed = () =>
       Promise.all(
@@ -119,7 +119,7 @@ describeEachServer("gRPC Lease", (server) => {
   });
 
   describe("keep-alive", () => {
-    test("answers in order on one stream, and 0 for a lease nobody has", async () => {
+    test("responds in order on one stream, with 0 for an unknown lease", async () => {
       const { ID } = await grant(60);
       using stream = clients.next().stream("Lease.LeaseKeepAlive");
       for (const id of [ID, 0x7abcn, 0n, ID]) stream.send({ ID: id });
@@ -142,7 +142,7 @@ describeEachServer("gRPC Lease", (server) => {
       expect(await stream.ended).toMatchObject({ code: "OK" });
     });
 
-    test("of a lease granted through another member works at once", async () => {
+    test("of a lease granted through another member works immediately", async () => {
       for (const granting of clients.all()) {
         const { ID } = await granting.call("Lease.LeaseGrant", { TTL: 60 });
         for (const client of clients.all()) {
@@ -153,7 +153,7 @@ describeEachServer("gRPC Lease", (server) => {
       }
     });
 
-    test("fills the time to live up again", async () => {
+    test("resets the time to live", async () => {
       const { ID } = await grant(4);
       using stream = clients.next().stream("Lease.LeaseKeepAlive");
       await expect.poll(async () => (await timeToLive(ID)).TTL, { timeout: 8_000 }).toBeLessThan(3);
@@ -163,7 +163,7 @@ describeEachServer("gRPC Lease", (server) => {
     });
   });
 
-  test("an expired lease takes its keys along as one delete, and not before its time", async () => {
+  test("an expired lease deletes its keys in one revision, and not before its TTL", async () => {
     const at = server.prefix("expiry");
     const { ID: lease, TTL } = await grant(2);
     const granted = performance.now();
@@ -173,7 +173,7 @@ describeEachServer("gRPC Lease", (server) => {
     await expect
       .poll(() => clients.call("KV.Range", range), { timeout: 10_000 })
       .toMatchObject({ count: 0, header: { revision: before + 1 } });
-    // From when the grant was answered: the lease may be older by the time the answer took.
+    // Measured from the grant's response: the lease may be older by the time that the response took.
     expect(performance.now() - granted).toBeGreaterThan(TTL * 1000 - 500);
     expect(await timeToLive(lease)).toMatchObject({ TTL: -1 });
     expect(await refusalOf(clients.call("KV.Put", { key: at, lease }))).toEqual(notFound);

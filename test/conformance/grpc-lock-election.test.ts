@@ -3,7 +3,7 @@ import { describeEachServer } from "../support/each-server.ts";
 import { MemberClients, prefixEnd } from "../support/member-clients.ts";
 import { refusalOf } from "../support/raw-client.ts";
 
-/** etcd's own recipes run inside the server, so their refusals arrive without a code of their own. */
+/** etcd's recipes run inside the server, so their errors arrive without a specific code. */
 const unknown = (text: string) => ({ code: "UNKNOWN", text });
 
 describeEachServer("gRPC Lock and Election", (server) => {
@@ -15,7 +15,7 @@ describeEachServer("gRPC Lock and Election", (server) => {
     (await clients.call("KV.Range", { key: `${name}/`, range_end: prefixEnd(`${name}/`) })).count;
 
   describe("Lock", () => {
-    test("answers with the key that stands for the hold, named by the lease", async () => {
+    test("returns the lock's key, which is named after the lease", async () => {
       const name = `${server.prefix("lock")}l`;
       const lease = await aLease();
       const before = await clients.revision();
@@ -28,7 +28,7 @@ describeEachServer("gRPC Lock and Election", (server) => {
       expect(await present(key)).toBe(false);
     });
 
-    test("makes the next wait until the holder unlocks, in the order they came", async () => {
+    test("makes contenders wait until the holder unlocks, in arrival order", async () => {
       const name = `${server.prefix("lock")}l`;
       const order: number[] = [];
       const first = await clients.call("Lock.Lock", { name, lease: await aLease() });
@@ -50,14 +50,14 @@ describeEachServer("gRPC Lock and Election", (server) => {
       expect(await queueLength(name)).toBe(0);
     });
 
-    test("with the same lease again is held at once", async () => {
+    test("with the same lease again succeeds immediately", async () => {
       const name = `${server.prefix("lock")}l`;
       const lease = await aLease();
       const first = await clients.call("Lock.Lock", { name, lease });
       expect((await clients.call("Lock.Lock", { name, lease })).key).toBe(first.key);
     });
 
-    test("passes on when the holder's lease is revoked", async () => {
+    test("passes to the next waiter when the holder's lease is revoked", async () => {
       const name = `${server.prefix("lock")}l`;
       const [mine, theirs] = [await aLease(), await aLease()];
       await clients.call("Lock.Lock", { name, lease: mine });
@@ -67,7 +67,7 @@ describeEachServer("gRPC Lock and Election", (server) => {
       expect((await next).key).toBe(keyOf(name, theirs));
     });
 
-    test("given up while waiting leaves the queue", async () => {
+    test("that is cancelled while waiting leaves the queue", async () => {
       const name = `${server.prefix("lock")}l`;
       const holder = await clients.call("Lock.Lock", { name, lease: await aLease() });
       const abort = new AbortController();
@@ -89,12 +89,12 @@ describeEachServer("gRPC Lock and Election", (server) => {
       expect(left.grantedTTL).toBe(60);
     });
 
-    test("with a lease nobody has is refused without a code", async () => {
+    test("with an unknown lease is refused without a code", async () => {
       const refused = clients.call("Lock.Lock", { name: "lock", lease: 0x7abcn });
       expect(await refusalOf(refused)).toEqual(unknown("etcdserver: requested lease not found"));
     });
 
-    test("Unlock of a key that is not there is fine", async () => {
+    test("Unlock of an absent key succeeds", async () => {
       const before = await clients.revision();
       const { header } = await clients.call("Lock.Unlock", { key: "no-such-lock/1" });
       expect(header.revision).toBe(before);
@@ -107,7 +107,7 @@ describeEachServer("gRPC Lock and Election", (server) => {
       return clients.call("Election.Campaign", { name, lease, value });
     };
 
-    test("Campaign answers with the proof of leadership; Leader shows the leader", async () => {
+    test("Campaign returns the leader key; Leader shows the leader", async () => {
       const name = `${server.prefix("elect")}e`;
       const { leader } = await campaign(name, "alice");
       expect(leader.name).toBe(name);
@@ -132,7 +132,7 @@ describeEachServer("gRPC Lock and Election", (server) => {
       expect((await clients.call("Election.Leader", { name })).kv.value).toBe("bob");
     });
 
-    test("Campaign with the lease that leads proclaims its new value", async () => {
+    test("Campaign with the leader's lease proclaims its new value", async () => {
       const name = `${server.prefix("elect")}e`;
       const { leader } = await campaign(name, "one");
       const { lease } = leader;
@@ -149,7 +149,7 @@ describeEachServer("gRPC Lock and Election", (server) => {
       expect(kv).toMatchObject({ value: "two", create_revision: leader.rev, version: 2 });
     });
 
-    test("Proclaim is refused to one who does not lead; Resign is not", async () => {
+    test("Proclaim by a non-leader is refused; Resign is not", async () => {
       const name = `${server.prefix("elect")}e`;
       const { leader } = await campaign(name, "alice");
       await clients.call("Election.Resign", { leader });
@@ -158,7 +158,7 @@ describeEachServer("gRPC Lock and Election", (server) => {
       await clients.call("Election.Resign", { leader });
     });
 
-    test("a leader key that was superseded resigns nobody", async () => {
+    test("Resign with a superseded leader key has no effect", async () => {
       const name = `${server.prefix("elect")}e`;
       const { leader } = await campaign(name, "alice");
       await clients.call("Election.Resign", { leader: { ...leader, rev: leader.rev - 1 } });
@@ -171,12 +171,12 @@ describeEachServer("gRPC Lock and Election", (server) => {
       expect(await refusalOf(clients.call("Election.Resign", {}))).toEqual(missing);
     });
 
-    test("Campaign with a lease nobody has is refused without a code", async () => {
+    test("Campaign with an unknown lease is refused without a code", async () => {
       const refused = clients.call("Election.Campaign", { name: "e", lease: 0x7abcn });
       expect(await refusalOf(refused)).toEqual(unknown("etcdserver: requested lease not found"));
     });
 
-    test("Leader of an election without one is refused without a code", async () => {
+    test("Leader of an election without a leader is refused without a code", async () => {
       const name = `${server.prefix("elect")}e`;
       const refused = clients.call("Election.Leader", { name });
       expect(await refusalOf(refused)).toEqual(unknown("election: no leader"));

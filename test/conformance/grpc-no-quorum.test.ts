@@ -4,17 +4,17 @@ import { eventually } from "../support/eventually.ts";
 import { RawClient, type RpcError, refusalOf } from "../support/raw-client.ts";
 
 const noLeader = { code: "UNAVAILABLE", text: "etcdserver: no leader" };
-/** 5 s + 2 election timeouts, and time to answer. */
+/** 5 s + 2 election timeouts, and time to respond. */
 const REQUEST_TIMEOUT_MS = 15_000;
 /**
- * How etcd 3.4 may end a request as well: with its own context's error, which lost its code before 3.5, or its Raft's, for
- * what was being proposed when the leader went.
+ * Other errors with which etcd 3.4 may end a request: its own context's error, which had no code before 3.5, or Raft's error for a
+ * proposal that was in flight when the leader was lost.
  */
 const etcdsOtherRefusals = ["UNKNOWN: context deadline exceeded", "UNKNOWN: raft proposal dropped"];
 const hasleader = { metadata: { hasleader: "true" } };
 
 describeEachServer(
-  "gRPC on the one member left of three",
+  "gRPC on a member without a quorum",
   (server) => {
     let client: RawClient;
     let streamsEnd: Promise<RpcError>;
@@ -47,12 +47,12 @@ describeEachServer(
       expect(kvs).toMatchObject([{ value: "v" }]);
     });
 
-    test("Status is served, and says that there is no leader", async () => {
+    test("Status is served, and reports that there is no leader", async () => {
       const { errors } = await client.call("Maintenance.Status", {});
       expect(errors).toEqual(["etcdserver: no leader"]);
     });
 
-    test("requests that require a leader are refused at once", async () => {
+    test("requests that require a leader are refused immediately", async () => {
       expect(await refusalOf(client.call("KV.Put", { key }, hasleader))).toEqual(noLeader);
       const twice = { metadata: { hasleader: ["true", "true"] } };
       expect(await refusalOf(client.call("KV.Put", { key }, twice))).toEqual(noLeader);

@@ -13,7 +13,7 @@ describeEachServer("gRPC Put and DeleteRange", (server) => {
   const aLease = async () => (await clients.call("Lease.LeaseGrant", { TTL: 100 })).ID;
 
   describe("revisions", () => {
-    test("a put adds one and its header carries it", async () => {
+    test("a put increments the revision, and its header carries it", async () => {
       const key = `${server.prefix("put")}k`;
       const before = await clients.revision();
       expect((await put({ key, value: "1" })).header.revision).toBe(before + 1);
@@ -28,7 +28,7 @@ describeEachServer("gRPC Put and DeleteRange", (server) => {
       });
     });
 
-    test("a delete of many keys adds one; of none, nothing", async () => {
+    test("a delete of many keys increments it once; a delete of no keys does not", async () => {
       const at = server.prefix("del");
       await put({ key: `${at}a` });
       const before = (await put({ key: `${at}b` })).header.revision;
@@ -41,7 +41,7 @@ describeEachServer("gRPC Put and DeleteRange", (server) => {
       expect(await clients.revision()).toBe(before + 1);
     });
 
-    test("a key that was deleted begins anew", async () => {
+    test("a deleted key starts a new generation", async () => {
       const key = `${server.prefix("put")}k`;
       await put({ key, value: "1" });
       await remove(key);
@@ -54,7 +54,7 @@ describeEachServer("gRPC Put and DeleteRange", (server) => {
     });
   });
 
-  test("headers name one cluster, the answering member, and a term", async () => {
+  test("headers name one cluster, the responding member, and a term", async () => {
     const headers = await Promise.all(
       clients.all().map(async (client) => (await client.call("KV.Range", { key: "k" })).header),
     );
@@ -67,14 +67,14 @@ describeEachServer("gRPC Put and DeleteRange", (server) => {
     }
   });
 
-  test("keys and values are any bytes", async () => {
+  test("keys and values are arbitrary bytes", async () => {
     const key = `${server.prefix("bytes")}\x00\xff\x80k`;
     const value = String.fromCharCode(...Array(256).keys());
     await put({ key, value });
     expect(await get(key)).toMatchObject({ key, value });
   });
 
-  test("an empty value is a value", async () => {
+  test("an empty value is valid", async () => {
     const key = `${server.prefix("put")}k`;
     await put({ key });
     expect(await get(key)).toMatchObject({ value: "", version: 1 });
@@ -89,7 +89,7 @@ describeEachServer("gRPC Put and DeleteRange", (server) => {
       expect((await put({ key, value: "3" })).prev_kv).toBeNull();
     });
 
-    test("of a delete is every pair that went, in key order", async () => {
+    test("of a delete is every deleted pair, in key order", async () => {
       const at = server.prefix("prev");
       for (const key of ["b", "a", "c"]) await put({ key: at + key, value: key });
       const { deleted, prev_kvs } = await remove(at, prefixEnd(at), true);
@@ -99,7 +99,7 @@ describeEachServer("gRPC Put and DeleteRange", (server) => {
   });
 
   describe("leases on keys", () => {
-    test("a put without a lease detaches the one before", async () => {
+    test("a put without a lease detaches the previous lease", async () => {
       const key = `${server.prefix("lease")}k`;
       const lease = await aLease();
       await put({ key, lease });
@@ -140,7 +140,7 @@ describeEachServer("gRPC Put and DeleteRange", (server) => {
       text: "key is not provided",
     },
     {
-      why: "a lease nobody has",
+      why: "an unknown lease",
       request: { key: "k", lease: 0x7abcn },
       code: "NOT_FOUND",
       text: "requested lease not found",
@@ -187,7 +187,7 @@ describeEachServer("gRPC Put and DeleteRange", (server) => {
 
   describe("delete ranges", () => {
     test("one key, half-open, inverted, from a key on", async () => {
-      const at = server.prefix("zz"); // the last prefix there is
+      const at = server.prefix("zz"); // the last possible prefix
       for (const key of ["a", "b", "c", "d", "e"]) await put({ key: at + key });
       expect(await remove(`${at}b`, `${at}a`)).toMatchObject({ deleted: 0 });
       expect(await remove(`${at}b`, `${at}b`)).toMatchObject({ deleted: 0 });

@@ -76,7 +76,7 @@ describeEachServer("gRPC Range", (server) => {
   });
 
   describe("limit, more and count", () => {
-    test("count is of all keys in the range, more says that the limit cut", async () => {
+    test("count covers all keys in the range, and more indicates truncation by the limit", async () => {
       const { at, end } = await stored("a", "b", "c");
       const within = { key: at, range_end: end };
       expect(await range({ ...within, limit: 2 })).toMatchObject({ more: true, count: 3 });
@@ -98,7 +98,7 @@ describeEachServer("gRPC Range", (server) => {
       expect(answer).toMatchObject({ kvs: [], more: false, count: 3 });
     });
 
-    test("keys_only empties the values and keeps all else", async () => {
+    test("keys_only empties the values and keeps the other fields", async () => {
       const { ID: lease } = await clients.call("Lease.LeaseGrant", { TTL: 100 });
       const key = `${server.prefix("range")}k`;
       const { header } = await clients.call("KV.Put", { key, value: "v", lease });
@@ -137,14 +137,14 @@ describeEachServer("gRPC Range", (server) => {
       },
     );
 
-    test("by VERSION puts the most written last", async () => {
+    test("by VERSION puts the most frequently written key last", async () => {
       const { at, ...within } = await sortable();
       expect((await keysOf(at, { ...within, sort_target: "VERSION" })).at(-1)).toBe("b");
       const descending = { ...within, sort_target: "VERSION", sort_order: "DESCEND" } as const;
       expect((await keysOf(at, descending)).at(0)).toBe("b");
     });
 
-    // Not sent to a server that does not refuse it: etcd 3.4.23 panics on an unknown target.
+    // Sent only to servers that refuse it: etcd 3.4.23 panics on an unknown target.
     const { refusesUnknownSort } = versionOf[server.kind];
     test.runIf(refusesUnknownSort).each([{ sort_order: 7 }, { sort_target: 9 }])(
       "refuses the unknown option %o",
@@ -159,7 +159,7 @@ describeEachServer("gRPC Range", (server) => {
   });
 
   describe("revision filters", () => {
-    test("leave pairs out but not out of the count", async () => {
+    test("omit pairs but do not change the count", async () => {
       const { at, end, first } = await stored("a", "b", "c", "d");
       await put(`${at}a`, "again"); // a: created at first, modified at first + 4
       const within = { key: at, range_end: end };
@@ -181,7 +181,7 @@ describeEachServer("gRPC Range", (server) => {
   });
 
   describe("revision", () => {
-    test("reads the past whole; the header tells the present", async () => {
+    test("reads a complete past state; the header carries the current revision", async () => {
       const { at, end, first } = await stored("a", "b");
       await put(`${at}a`, "changed");
       await clients.call("KV.DeleteRange", { key: `${at}b` });
@@ -220,7 +220,7 @@ describeEachServer("gRPC Range", (server) => {
       expect(await keysOf(at, { key: `${at}a`, revision: first + 1 })).toEqual(["a"]);
     });
 
-    test("a key deleted before the compact revision is gone from it", async () => {
+    test("a key deleted before the compact revision is absent at that revision", async () => {
       const { at, first } = await stored("a");
       await clients.call("KV.DeleteRange", { key: `${at}a` });
       await put(`${at}b`, "b");

@@ -3,10 +3,10 @@ import { describeEachServer } from "../support/each-server.ts";
 import { RawClient, refusalOf } from "../support/raw-client.ts";
 
 describeEachServer(
-  "gRPC with a header that comes twice",
+  "gRPC with a repeated header",
   (server) => {
-    // python-etcd3 sends its token as metadata and as credentials of the call.
-    test("the first token says who calls", async () => {
+    // python-etcd3 sends its token both as metadata and as call credentials.
+    test("the first token identifies the caller", async () => {
       using client = new RawClient(server.deployment.nextMember().endpoint);
       const root = { name: "root", password: "secret" };
       await client.call("Auth.UserAdd", root);

@@ -37,7 +37,7 @@ describeEachServer("gRPC Cluster, Maintenance and the service as a whole", (serv
     expect(own.map((answer) => answer.member_id).toSorted()).toEqual(ids.toSorted());
   });
 
-  test("Status tells each member's own view of one leader and one term", async () => {
+  test("Status reports the same leader and term on each member", async () => {
     const all = await Promise.all(
       clients.all().map((client) => client.call("Maintenance.Status", {})),
     );
@@ -57,7 +57,7 @@ describeEachServer("gRPC Cluster, Maintenance and the service as a whole", (serv
     }
   });
 
-  test("a write moves the applied index on", async () => {
+  test("a write advances the applied index", async () => {
     const client = clients.next();
     const before = await client.call("Maintenance.Status", {});
     await client.call("KV.Put", { key: server.prefix("status") });
@@ -70,7 +70,7 @@ describeEachServer("gRPC Cluster, Maintenance and the service as a whole", (serv
     expect(await clients.call("Maintenance.Alarm", {})).toMatchObject({ alarms: [] });
   });
 
-  test("Defragment answers without a header", async () => {
+  test("Defragment responds without a header", async () => {
     expect(await clients.call("Maintenance.Defragment", {})).toEqual({ header: null });
   });
 
@@ -93,7 +93,7 @@ describeEachServer("gRPC Cluster, Maintenance and the service as a whole", (serv
       expect(await hashes(header.revision + 1)).not.toEqual(first);
     });
 
-    test("of a revision yet to come is refused", async () => {
+    test("of a future revision is refused", async () => {
       const refused = clients.call("Maintenance.HashKV", { revision: 1_000_000 });
       expect(await refusalOf(refused)).toEqual({
         code: "OUT_OF_RANGE",
@@ -102,7 +102,7 @@ describeEachServer("gRPC Cluster, Maintenance and the service as a whole", (serv
     });
   });
 
-  test("Hash answers with the store's revision", async () => {
+  test("Hash responds with the store's revision", async () => {
     const client = clients.next();
     const { header } = await client.call("KV.Put", { key: server.prefix("hash") });
     expect((await client.call("Maintenance.Hash", {})).header.revision).toBe(header.revision);
@@ -121,7 +121,7 @@ describeEachServer("gRPC Cluster, Maintenance and the service as a whole", (serv
     });
   });
 
-  test("the gRPC health service says SERVING for the whole server", async () => {
+  test("the gRPC health service reports SERVING for the whole server", async () => {
     expect(await clients.call("Health.Check", {})).toEqual({ status: "SERVING" });
     const unknown = clients.call("Health.Check", { service: "no.such.Service" });
     expect(await refusalOf(unknown)).toMatchObject({ code: "NOT_FOUND" });
@@ -135,14 +135,14 @@ describeEachServer("gRPC Cluster, Maintenance and the service as a whole", (serv
     },
   );
 
-  test("a request that does not parse is an internal error, and the connection lives on", async () => {
+  test("a request that cannot be parsed is an internal error, and the connection stays open", async () => {
     const client = clients.next();
     const refused = client.callPath("/etcdserverpb.KV/Range", Buffer.from([0x0a, 0x7f, 0x61]));
     expect(await refusalOf(refused)).toMatchObject({ code: "INTERNAL" });
     await client.call("KV.Range", { key: "k" });
   });
 
-  test("unknown fields of a request are passed over", async () => {
+  test("unknown fields of a request are ignored", async () => {
     const key = server.prefix("unknown");
     await clients.call("KV.Put", { key, value: "v" });
     const unknownField = Buffer.from([0xfa, 0x3f, 0x01, 0x78]); // field 1023, one byte
@@ -156,7 +156,7 @@ describeEachServer("gRPC Cluster, Maintenance and the service as a whole", (serv
   });
 
   describe("the size of a request", () => {
-    test("over 1.5 MiB is refused; a little less is taken", async () => {
+    test("over 1.5 MiB is refused; slightly less is accepted", async () => {
       const key = `${server.prefix("big")}k`;
       const put = (bytes: number) => clients.call("KV.Put", { key, value: "x".repeat(bytes) });
       expect(await refusalOf(put(1_572_864))).toEqual({
@@ -166,7 +166,7 @@ describeEachServer("gRPC Cluster, Maintenance and the service as a whole", (serv
       await put(1_572_864 - 1_024);
     });
 
-    test("over 2 MiB is refused by the transport, in its words", async () => {
+    test("over 2 MiB is refused with the transport's error", async () => {
       const key = `${server.prefix("big")}k`;
       const value = "x".repeat(3_000_000);
       expect(await refusalOf(clients.call("KV.Put", { key, value }))).toEqual({
@@ -201,7 +201,7 @@ describeEachServer("gRPC Cluster, Maintenance and the service as a whole", (serv
         }).on("error", reject);
       });
 
-    test("/health says true", async () => {
+    test("/health reports true", async () => {
       const answer = await fetchJson("/health");
       expect(answer).toMatchObject({ status: 200, body: { health: "true" } });
     });

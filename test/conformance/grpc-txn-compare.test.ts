@@ -54,7 +54,7 @@ describeEachServer("gRPC Txn: compares", (server) => {
       }
     });
 
-    test("an absent key is all zero, but for its value, of which nothing is true", async () => {
+    test("an absent key has zero in every field, and every compare of its value fails", async () => {
       const key = `${server.prefix("cmp")}absent`;
       expect(await holds({ key, target: "VERSION", version: 0 })).toBe(true);
       expect(await holds({ key, target: "CREATE", create_revision: 0 })).toBe(true);
@@ -67,7 +67,7 @@ describeEachServer("gRPC Txn: compares", (server) => {
       }
     });
 
-    test("an operand left out is zero or empty", async () => {
+    test("an omitted operand is zero or empty", async () => {
       const key = `${server.prefix("cmp")}k`;
       expect(await holds({ key, target: "CREATE" })).toBe(true);
       await put(key, "");
@@ -88,7 +88,7 @@ describeEachServer("gRPC Txn: compares", (server) => {
       expect(await holds({ ...within, target: "VALUE", result: "LESS", value: "b" })).toBe(false);
     });
 
-    test("of an empty range are those of one absent key", async () => {
+    test("of an empty range behave as for one absent key", async () => {
       const at = server.prefix("cmp");
       const within = { key: at, range_end: prefixEnd(at) };
       expect(await holds({ ...within, target: "CREATE", create_revision: 0 })).toBe(true);
@@ -96,7 +96,7 @@ describeEachServer("gRPC Txn: compares", (server) => {
       expect(await holds({ ...within, target: "VALUE", value: "" })).toBe(false);
     });
 
-    test("must all hold; none at all holds", async () => {
+    test("must all hold; an empty list holds", async () => {
       const key = `${server.prefix("cmp")}k`;
       const yes = { key, target: "VERSION", version: 0 } as const;
       const no = { key, target: "VERSION", version: 1 } as const;

@@ -13,7 +13,7 @@ describeEachServer("gRPC Txn", (server) => {
   const get = async (key: string) => (await clients.call("KV.Range", { key })).kvs[0];
 
   describe("execution", () => {
-    test("answers in order; a range sees the writes before it, not those after", async () => {
+    test("responds in order; a range sees the writes before it, not those after", async () => {
       const at = server.prefix("txn");
       const end = prefixEnd(at);
       await put(`${at}a`, "old");
@@ -33,7 +33,7 @@ describeEachServer("gRPC Txn", (server) => {
       expect(await get(`${at}b`)).toMatchObject({ mod_revision: header.revision });
     });
 
-    test("makes one revision for all its writes, and none if nothing changed", async () => {
+    test("creates one revision for all its writes, and none if nothing changed", async () => {
       const at = server.prefix("txn");
       const before = await clients.revision();
       const wrote = await txn({ success: [putOp(`${at}a`), putOp(`${at}b`)] });
@@ -48,11 +48,11 @@ describeEachServer("gRPC Txn", (server) => {
       expect(await clients.revision()).toBe(before + 1);
     });
 
-    test("of nothing succeeds", async () => {
+    test("without operations succeeds", async () => {
       expect(await txn({})).toMatchObject({ succeeded: true, responses: [] });
     });
 
-    test("inner answers carry the revision and no ids", async () => {
+    test("inner responses carry the revision and no ids", async () => {
       const key = `${server.prefix("txn")}k`;
       const { header, responses } = await txn({
         success: [putOp(key), rangeOp(key), deleteOp(`${key}absent`)],
@@ -63,7 +63,7 @@ describeEachServer("gRPC Txn", (server) => {
       expect(responses[2]?.response_delete_range?.header).toEqual(inner);
     });
 
-    test("every compare, nested ones too, is judged on the state before", async () => {
+    test("every compare, including nested ones, is evaluated on the initial state", async () => {
       const key = `${server.prefix("txn")}k`;
       const isNew = { key, target: "VERSION", version: 0 } as const;
       const { responses } = await txn({
@@ -79,7 +79,7 @@ describeEachServer("gRPC Txn", (server) => {
       expect(await get(`${key}3`)).toBeUndefined();
     });
 
-    test("a nested answer has an empty header, and its own branch", async () => {
+    test("a nested response has an empty header, and its own branch", async () => {
       const key = `${server.prefix("txn")}k`;
       const { header, responses } = await txn({
         success: [
@@ -100,7 +100,7 @@ describeEachServer("gRPC Txn", (server) => {
       ]);
     });
 
-    test("delete and delete of one key is fine; the second finds nothing", async () => {
+    test("two deletes of one key are allowed; the second finds nothing", async () => {
       const key = `${server.prefix("txn")}k`;
       await put(key);
       const { responses } = await txn({ success: [deleteOp(key), deleteOp(key)] });
@@ -108,7 +108,7 @@ describeEachServer("gRPC Txn", (server) => {
       expect(deleted).toEqual([1, 0]);
     });
 
-    test("prev_kv inside answers with the pair before", async () => {
+    test("prev_kv in a transaction returns the previous pair", async () => {
       const key = `${server.prefix("txn")}k`;
       await put(key, "old");
       const { responses } = await txn({
@@ -121,7 +121,7 @@ describeEachServer("gRPC Txn", (server) => {
       ]);
     });
 
-    test("a range of an older revision inside reads the past", async () => {
+    test("a range of an older revision in a transaction reads the past", async () => {
       const key = `${server.prefix("txn")}k`;
       const { revision } = (await put(key, "old")).header;
       const { responses } = await txn({
@@ -173,11 +173,11 @@ describeEachServer("gRPC Txn", (server) => {
         why: "a put at the open end of a deleted range",
         request: { success: [deleteOp("dup/a", k), putOp(k)] },
       },
-    ])("$why is fine", async ({ request }) => {
+    ])("$why is allowed", async ({ request }) => {
       expect((await txn(request)).succeeded).toBe(true);
     });
 
-    test("a delete with end \\0 is not seen to overlap", async () => {
+    test("a delete with end \\0 is not detected as overlapping", async () => {
       const at = server.prefix("zz");
       const { responses } = await txn({ success: [deleteOp(`${at}a`, "\x00"), putOp(`${at}b`)] });
       expect(responses).toHaveLength(2);
@@ -203,7 +203,7 @@ describeEachServer("gRPC Txn", (server) => {
       expect(await refusalOf(txn({ compare: [...compare, { key: at }] }))).toEqual(tooMany);
     });
 
-    test("leaves a nested transaction what is left over", async () => {
+    test("limits a nested transaction to the remainder", async () => {
       const at = server.prefix("many");
       const outer = (count: number, nested: number) =>
         txn({ success: [...many(count - 1, at), txnOp({ success: many(nested, `${at}n`) })] });
@@ -240,7 +240,7 @@ describeEachServer("gRPC Txn", (server) => {
         text: "key is not provided",
       },
       {
-        why: "a lease nobody has",
+        why: "an unknown lease",
         op: { request_put: { key: "k", lease: 0x7abcn } },
         code: "NOT_FOUND",
         text: "requested lease not found",
@@ -272,8 +272,8 @@ describeEachServer("gRPC Txn", (server) => {
         text: "mvcc: required revision has been compacted",
       },
     ];
-    // Not sent where it would do harm: members of etcd before 3.7 that did not take the request
-    // themselves leave its ranges out, find nothing wrong, and apply the puts.
+    // Not sent where it would do harm: in etcd before 3.7, the members that did not receive the request skip its ranges, find no error,
+    // and apply the puts.
     const harmless = server.size === 1 || !versionOf[server.kind].divergesOnRefusedRange;
     test.each(harmless ? [...cases, ...badRanges] : cases)("$why", async ({ op, code, text }) => {
       const key = `${server.prefix("refused")}k`;
@@ -295,7 +295,7 @@ describeEachServer("gRPC Txn", (server) => {
       });
     });
 
-    test("what is wrong in the branch not taken is refused by its form, not by the state", async () => {
+    test("the branch that is not taken is validated for its form, but not against the state", async () => {
       const key = `${server.prefix("refused")}k`;
       const byForm = { success: [putOp(key)], failure: [putOp("")] };
       expect(await refusalOf(txn(byForm))).toMatchObject({

@@ -11,7 +11,7 @@ describeEachServer("gRPC Watch: events", (server) => {
   const put = async (client: RawClient, key: string, value: string) =>
     (await client.call("KV.Put", { key, value })).header.revision;
 
-  /** A member, a stream to it, and a range of its own. Writes through `client` are applied there. */
+  /** A member, a stream to it, and a fresh range. Writes through `client` are applied on that member. */
   function watched() {
     const client = clients.next();
     const at = server.prefix("watch");
@@ -53,7 +53,7 @@ describeEachServer("gRPC Watch: events", (server) => {
       ]);
     });
 
-    test("of a busy range reach each of 200 watchers once and in order, the last one too", async () => {
+    test("of a busy range reach each of 200 watchers once and in order, including the last", async () => {
       const { client, at, range, stream } = watched();
       using _ = stream;
       const seen = new Map<unknown, number[]>();
@@ -103,7 +103,7 @@ describeEachServer("gRPC Watch: events", (server) => {
       );
     });
 
-    test("go to every watcher whose range holds the key, by its id", async () => {
+    test("go to every watcher whose range contains the key, with its id", async () => {
       const { client, at, range, stream } = watched();
       using _ = stream;
       await stream.create({ key: `${at}a` });
@@ -131,7 +131,7 @@ describeEachServer("gRPC Watch: events", (server) => {
   });
 
   describe("start_revision", () => {
-    test("in the past replays every event since, then goes on", async () => {
+    test("in the past replays every event since, then continues", async () => {
       const { client, at, range, stream } = watched();
       using _ = stream;
       const first = await put(client, `${at}a`, "1");
@@ -276,7 +276,7 @@ describeEachServer("gRPC Watch: events", (server) => {
       await stream.expectNothingBefore();
     });
 
-    test("prev_kv brings what an event replaced, and nothing for a new key", async () => {
+    test("prev_kv returns the pair that an event replaced, and nothing for a new key", async () => {
       const { client, at, range, stream } = watched();
       using _ = stream;
       const key = `${at}k`;
@@ -295,7 +295,7 @@ describeEachServer("gRPC Watch: events", (server) => {
       ]);
     });
 
-    test("prev_kv that was compacted is left out", async () => {
+    test("prev_kv that was compacted is omitted", async () => {
       const { client, at, range, stream } = watched();
       using _ = stream;
       await put(client, `${at}k`, "1");

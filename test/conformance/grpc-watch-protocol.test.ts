@@ -11,7 +11,7 @@ describeEachServer("gRPC Watch: creation, cancellation and progress", (server) =
   const put = async (client: RawClient, key: string, value: string) =>
     (await client.call("KV.Put", { key, value })).header.revision;
 
-  /** A member, a stream to it, and a range of its own. Writes through `client` are applied there. */
+  /** A member, a stream to it, and a fresh range. Writes through `client` are applied on that member. */
   function watched() {
     const client = clients.next();
     const at = server.prefix("watch");
@@ -24,7 +24,7 @@ describeEachServer("gRPC Watch: creation, cancellation and progress", (server) =
   }
 
   describe("creation", () => {
-    test("is answered first, with the revision after which events come", async () => {
+    test("is answered first, with the revision after which events start", async () => {
       const { client, at, range, stream } = watched();
       using _ = stream;
       const revision = await put(client, `${at}before`, "0");
@@ -45,7 +45,7 @@ describeEachServer("gRPC Watch: creation, cancellation and progress", (server) =
       expect((await stream.events(1)).map(eventLine)).toEqual([`PUT ${at}after=1@${revision + 1}`]);
     });
 
-    test("many at once are answered in the order asked", async () => {
+    test("concurrent requests are answered in order", async () => {
       using stream = new WatchStream(clients.next());
       for (let index = 0; index < 20; index++) {
         const bad = index % 5 === 4;
@@ -59,7 +59,7 @@ describeEachServer("gRPC Watch: creation, cancellation and progress", (server) =
       expect(ids).toEqual(expected);
     });
 
-    test("ids count up from 0, past the ones in use, and are not used again", async () => {
+    test("ids count up from 0, skip those in use, and are not reused", async () => {
       using stream = new WatchStream(clients.next());
       const create = async (watch_id = 0) => (await stream.create({ key: "k", watch_id })).watch_id;
       expect(await create()).toBe(0);
@@ -68,10 +68,10 @@ describeEachServer("gRPC Watch: creation, cancellation and progress", (server) =
       expect(await create()).toBe(3);
       expect(await stream.cancel(1)).toMatchObject({ watch_id: 1, canceled: true });
       expect(await create()).toBe(4);
-      expect(await create(1)).toBe(1); // unless asked for by name
+      expect(await create(1)).toBe(1); // unless requested explicitly
     });
 
-    test("with an id in use is refused; the watcher that has it goes on", async () => {
+    test("with an id in use is refused; the existing watcher continues", async () => {
       const { client, at, range, stream } = watched();
       using _ = stream;
       await stream.create({ ...range, watch_id: 7 });
@@ -135,14 +135,14 @@ describeEachServer("gRPC Watch: creation, cancellation and progress", (server) =
       await stream.expectNothingBefore();
     });
 
-    test("of an unknown id is met with silence", async () => {
+    test("of an unknown id gets no response", async () => {
       using stream = new WatchStream(clients.next());
       stream.messages.send({ cancel_request: { watch_id: 99 } });
       await stream.expectNothingBefore();
     });
   });
 
-  test("a request that asks for nothing is passed over", async () => {
+  test("an empty request is ignored", async () => {
     using stream = new WatchStream(clients.next());
     stream.messages.send({});
     await stream.expectNothingBefore();
@@ -174,7 +174,7 @@ describeEachServer("gRPC Watch: creation, cancellation and progress", (server) =
       });
     });
 
-    test("tells of revisions that the watchers did not see", async () => {
+    test("reports revisions that the watchers did not see", async () => {
       const { client, at, range, stream } = watched();
       using _ = stream;
       await stream.create(range);

@@ -15,7 +15,7 @@ interface Answer {
   readonly body: string;
 }
 
-/** Asks over HTTP/1.1. */
+/** Sends a request over HTTP/1.1. */
 function ask1(url: string, path: string, method: string, ca?: Buffer): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const options = { method, agent: false, ...(ca && { ca }) };
@@ -29,7 +29,7 @@ function ask1(url: string, path: string, method: string, ca?: Buffer): Promise<A
   });
 }
 
-/** Asks over HTTP/2: chosen by ALPN over TLS, known before without. */
+/** Sends a request over HTTP/2: negotiated by ALPN with TLS, and with prior knowledge otherwise. */
 async function ask2(url: string, path: string, method: string, ca?: Buffer): Promise<Answer> {
   const session = connect(url, ca && { ca });
   try {
@@ -52,7 +52,7 @@ describeEachServer("health and metrics", (server) => {
   const ask = (path: string, method: string) =>
     ask1(`http://${server.deployment.members[0]!.endpoint}`, path, method);
 
-  test("health and version are told to GET alone, metrics whatever the method", async () => {
+  test("health and version accept only GET, and metrics any method", async () => {
     for (const path of ["/health", "/health?serializable=true", "/version"]) {
       expect(await ask(path, "GET")).toMatchObject({ status: 200 });
       for (const method of ["HEAD", "POST", "PUT"]) {
@@ -68,7 +68,7 @@ describeEachServer("health and metrics", (server) => {
     }
   });
 
-  test("paths that do not exist are 404 whatever the method", async () => {
+  test("unknown paths are 404 for any method", async () => {
     for (const method of ["GET", "POST"]) {
       const answer = await ask("/health/", method);
       expect(answer).toMatchObject({ status: 404, body: "404 page not found\n" });
@@ -76,7 +76,7 @@ describeEachServer("health and metrics", (server) => {
   });
 });
 
-describe.skipIf(!openssl.present)(`the ways to ask for health${missingOf([openssl])}`, () => {
+describe.skipIf(!openssl.present)(`health endpoints${missingOf([openssl])}`, () => {
   let authority: CertificateAuthority;
   let ca: Buffer;
   const urls: string[] = [];
@@ -103,7 +103,7 @@ describe.skipIf(!openssl.present)(`the ways to ask for health${missingOf([openss
     await authority[Symbol.asyncDispose]();
   });
 
-  test("HTTP/1 and HTTP/2 give the same answers, with and without TLS, at client URLs and those for metrics", async () => {
+  test("HTTP/1 and HTTP/2 give the same responses, with and without TLS, on client and metrics URLs", async () => {
     const names = ["data_corruption", "serializable_read", "linearizable_read", "non_learner"];
     const lines = names.map((name) => `[+]${name} ok\n`).join("");
     const expected: Readonly<Record<string, string>> = {
@@ -112,7 +112,7 @@ describe.skipIf(!openssl.present)(`the ways to ask for health${missingOf([openss
       "/readyz?verbose": `${lines}ok\n`,
       "/readyz?verbose&exclude=linearizable_read": `${lines.replace("[+]linearizable_read ok\n", "")}ok\n`,
       ...Object.fromEntries(names.map((name) => [`/readyz/${name}`, "ok\n"])),
-      // A check that is asked for by its path is made, as in etcd.
+      // A check that is requested by its path is run, as in etcd.
       "/readyz/non_learner?verbose&exclude=non_learner": "[+]non_learner ok\nok\n",
       "/livez/serializable_read?verbose": "[+]serializable_read ok\nok\n",
     };

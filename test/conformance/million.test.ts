@@ -3,7 +3,7 @@ import { RawClient } from "../support/raw-client.ts";
 import { Deployment } from "../support/server-process.ts";
 import { conclaveServer, missingOf } from "../support/tools.ts";
 
-/** CONCLAVE_MILLION makes it fewer, for a machine in a hurry. */
+/** CONCLAVE_MILLION sets a smaller number, for a quicker run. */
 const KEYS = Number(process.env.CONCLAVE_MILLION ?? 1_000_000);
 const PUTS_PER_TXN = 128; // the most that etcd's limit allows
 const CONNECTIONS = 4;
@@ -43,7 +43,7 @@ async function expectEveryKey(client: RawClient, revision: number): Promise<void
   const { count, header } = await client.call("KV.Range", { ...everyKey, count_only: true });
   expect({ count, revision: header.revision }).toEqual({ count: KEYS, revision });
   for (let sample = 0; sample < SAMPLES; sample++) {
-    const index = Math.floor((sample * (KEYS - 1)) / (SAMPLES - 1)); // first and last among them
+    const index = Math.floor((sample * (KEYS - 1)) / (SAMPLES - 1)); // including the first and the last
     const { kvs } = await client.call("KV.Range", { key: keyAt(index) });
     expect(kvs).toMatchObject([{ value: valueAt(index), version: 1 }]);
   }
@@ -60,7 +60,7 @@ async function expectEveryKey(client: RawClient, revision: number): Promise<void
 const missing = missingOf([conclaveServer]);
 
 test.skipIf(missing !== "")(
-  `${KEYS} keys go in and come back after kill -9, and memory is reported${missing}`,
+  `${KEYS} keys are stored and recovered after kill -9, and memory is reported${missing}`,
   { timeout: 300_000 },
   async () => {
     await using server = await Deployment.start({ kind: "conclave" });

@@ -70,7 +70,7 @@ describeEachServer("npm etcd3", (server) => {
   });
 
   describe("watch", () => {
-    test("sees puts and deletes with what they replaced", async () => {
+    test("sees puts and deletes with the previous values", async () => {
       const at = server.prefix("npm");
       const watcher = await client.watch().prefix(at).withPreviousKV().create();
       const seen = seenBy(watcher);
@@ -96,7 +96,7 @@ describeEachServer("npm etcd3", (server) => {
       await watcher.cancel();
     });
 
-    test("many share one stream and are told apart", async () => {
+    test("many share one stream and receive their own events", async () => {
       const at = server.prefix("npm");
       const watchers = await Promise.all(
         ["a", "b", "c"].map((key) =>
@@ -118,7 +118,7 @@ describeEachServer("npm etcd3", (server) => {
   });
 
   describe("lease", () => {
-    test("is kept alive, and takes its keys along when revoked", async () => {
+    test("is kept alive, and its keys are deleted when it is revoked", async () => {
       const key = `${server.prefix("npm")}k`;
       const lease = client.lease(3);
       const renewed = once(lease, "keepaliveSucceeded");
@@ -133,7 +133,7 @@ describeEachServer("npm etcd3", (server) => {
       expect(await client.get(key)).toBeNull();
     });
 
-    test("says that it is lost once it was revoked elsewhere", async () => {
+    test("reports its loss after it is revoked elsewhere", async () => {
       const lease = client.lease(2);
       const ID = await lease.grant();
       const lost = once(lease, "lost");
@@ -142,13 +142,13 @@ describeEachServer("npm etcd3", (server) => {
       expect(error).toBeInstanceOf(EtcdLeaseInvalidError);
     });
 
-    test("grant of a TTL that is too large is refused by name", async () => {
+    test("a grant with too large a TTL is refused with the specific error", async () => {
       const lease = client.lease(9_000_000_001, { autoKeepAlive: false });
       await expect(lease.grant()).rejects.toThrow(/too large lease TTL/);
     });
   });
 
-  test("lock: the second contender gets it when the first lets go", async () => {
+  test("lock: the second contender gets it when the first releases it", async () => {
     const name = `${server.prefix("npm")}lock`;
     const first = await client.lock(name).ttl(5).acquire();
     await expect(client.lock(name).acquire()).rejects.toBeInstanceOf(EtcdLockFailedError);
@@ -181,33 +181,37 @@ describeEachServer("npm etcd3", (server) => {
     /^Test timed out/,
     "etcd3 reads its predecessor and then watches it from the current revision, so it can miss the deletion and wait forever",
   );
-  test("election: leadership passes on, and an observer is told", clientsRace, async () => {
-    const election = client.election(`${server.prefix("npm")}election`, 5);
-    const observer = await election.observe();
-    const leaders: (string | undefined)[] = [];
-    observer.on("change", (leader) => leaders.push(leader));
-    const alice = election.campaign("alice");
-    await alice.wait();
-    expect(await election.leader()).toBe("alice");
-    await alice.proclaim("alice again");
-    await expect.poll(() => leaders.at(-1)).toBe("alice again");
-    const bob = election.campaign("bob");
-    // The client watches for alice's key to go from whenever the watch is made: if she resigned
-    // before, it would wait for ever. Its watches are made in order, so ours comes after.
-    await once(bob, "_isWaiting");
-    await (await client.watch().key("barrier").create()).cancel();
-    expect(await election.leader()).toBe("alice again");
-    await alice.resign();
-    await bob.wait();
-    await expect.poll(() => leaders.at(-1)).toBe("bob");
-    expect(await election.leader()).toBe("bob");
-    await bob.resign();
-    await observer.cancel();
-  });
+  test(
+    "election: leadership is handed over, and an observer is notified",
+    clientsRace,
+    async () => {
+      const election = client.election(`${server.prefix("npm")}election`, 5);
+      const observer = await election.observe();
+      const leaders: (string | undefined)[] = [];
+      observer.on("change", (leader) => leaders.push(leader));
+      const alice = election.campaign("alice");
+      await alice.wait();
+      expect(await election.leader()).toBe("alice");
+      await alice.proclaim("alice again");
+      await expect.poll(() => leaders.at(-1)).toBe("alice again");
+      const bob = election.campaign("bob");
+      // The client watches for the deletion of alice's key from the time that the watch is created, so it would wait forever if she resigned
+      // earlier. Its watches are created in order, so ours comes after that one.
+      await once(bob, "_isWaiting");
+      await (await client.watch().key("barrier").create()).cancel();
+      expect(await election.leader()).toBe("alice again");
+      await alice.resign();
+      await bob.wait();
+      await expect.poll(() => leaders.at(-1)).toBe("bob");
+      expect(await election.leader()).toBe("bob");
+      await bob.resign();
+      await observer.cancel();
+    },
+  );
 });
 
 describeEachServer(
-  "npm etcd3 over a restart",
+  "npm etcd3 across a restart",
   (server) => {
     test("a watch resumes without gap or duplicate", async () => {
       const at = server.prefix("npm");

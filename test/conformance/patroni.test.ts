@@ -4,17 +4,17 @@ import { Deployment, type ServerKind } from "../support/server-process.ts";
 import { conclaveServer, etcdServer, missingOf, patroni, postgresql } from "../support/tools.ts";
 
 const START_TIMEOUT_MS = 120_000;
-/** Longer than a loop of Patroni's, and a promotion. */
+/** Longer than a Patroni loop plus a promotion. */
 const LEEWAY_MS = 10_000;
 
 interface FailOver {
-  /** From the last row before to the first one after. */
+  /** From the last row before the failover to the first row after it. */
   readonly awayMs: number;
   readonly committed: readonly number[];
   readonly found: readonly number[];
 }
 
-/** Kills the leader of two nodes while rows are written, and writes on until there is another. */
+/** Kills the leader of two nodes while rows are written, and keeps writing until there is a new leader. */
 async function failOver(kind: ServerKind): Promise<FailOver> {
   await using servers = await Deployment.start({ kind, members: 3 });
   await using cluster = await PatroniCluster.start(servers.endpoints);

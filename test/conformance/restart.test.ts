@@ -29,7 +29,7 @@ describeEachServer(
         await Promise.all(server.deployment.members.map((member) => member.waitHealthy()));
 
         for (const client of clients.all()) {
-          // A channel that watched its member die may still be waiting to dial again.
+          // A channel whose member died may still be in its reconnect backoff.
           await expect.poll(() => client.call("KV.Range", range), { timeout: 5_000 }).toBeDefined();
           const after = await client.call("KV.Range", range);
           expect(after.kvs).toEqual(before.kvs);

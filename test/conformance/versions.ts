@@ -1,8 +1,8 @@
 import type { ServerKind } from "../support/server-process.ts";
 
 /**
- * Where etcd's versions answer differently, each server is held to the version it is. Conclave
- * emulates 3.6.14. The etcd beside it is whatever is installed; these figures are for Debian's.
+ * Where etcd versions differ, each server is checked against its own version. Conclave emulates 3.6.14. The reference etcd is whichever is
+ * installed; these values are for Debian's.
  */
 export interface VersionFacts {
   /** `Status.version`. */
@@ -12,16 +12,16 @@ export interface VersionFacts {
   /** A sort order or target outside the enum: unchecked in 3.4, refused since 3.6. */
   readonly refusesUnknownSort: boolean;
   /**
-   * A transaction refused for the revision of one of its ranges is refused only by the member that
-   * took it; the others apply its puts. True of etcd before 3.7; a defect that nobody shall emulate.
+   * A transaction that fails on the revision of one of its ranges fails only on the member that received it; the others apply its puts.
+   * This is a defect of etcd before 3.7, and must not be emulated.
    */
   readonly divergesOnRefusedRange: boolean;
   /**
-   * A watch from a revision below 0: one answer, created and cancelled (3.6.6 and later), instead of
-   * a watcher that is created and then cancelled as compacted.
+   * A watch from a revision below 0 gets one response, both created and cancelled (3.6.6 and later), instead of being created and then
+   * cancelled as compacted.
    */
   readonly refusesNegativeWatchAtOnce: boolean;
-  /** A progress request on a stream without watchers: answered in 3.4, passed over since 3.5.8. */
+  /** A progress request on a stream without watchers: answered in 3.4, ignored since 3.5.8. */
   readonly answersProgressWithoutWatchers: boolean;
 }
 

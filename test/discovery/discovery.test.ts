@@ -11,7 +11,7 @@ const worker = fileURLToPath(new URL("../../examples/worker-cluster/worker.mjs",
 const missing = conclaveServer.present ? sandbox().missing : "conclave: not built";
 const because = missing === null ? "" : ` (${missing})`;
 
-describe.skipIf(missing !== null)(`processes with nothing but names${because}`, () => {
+describe.skipIf(missing !== null)(`processes that know only DNS names${because}`, () => {
   test.each([
     {
       title:
@@ -20,7 +20,7 @@ describe.skipIf(missing !== null)(`processes with nothing but names${because}`, 
       program: worker,
     },
     {
-      title: "members form a cluster from etcd's SRV records once the records are there",
+      title: "members form a cluster from etcd's SRV records once the records exist",
       job: "records",
       program: conclaveServer.path,
     },

@@ -4,17 +4,17 @@ import { once } from "node:events";
 const TYPE = { A: 1, SRV: 33 } as const;
 const NAME_ERROR = 3;
 
-/** Where a service is, as an SRV record has it. */
+/** The target of an SRV record. */
 interface Target {
   readonly host: string;
   readonly port: number;
 }
 
-/** A name server over UDP for a few names, which may change at any time: nothing that it says may be kept. */
+/** A UDP name server for a few names. They may change at any time, so its responses must not be cached. */
 export class DnsServer implements Disposable {
   readonly addresses = new Map<string, string>();
   readonly services = new Map<string, readonly Target[]>();
-  /** Names that were asked for before there was anything to say of them. */
+  /** Names that were queried before they had records. */
   readonly askedInVain = new Set<string>();
   readonly #socket: Socket = createSocket("udp4");
 
@@ -28,7 +28,7 @@ export class DnsServer implements Disposable {
     return server;
   }
 
-  /** RFC 1035, 4.1: the question again, and what is known of it. */
+  /** RFC 1035, 4.1: the question, followed by its answers. */
   #answer(query: Buffer): Buffer {
     const { name, end } = nameAt(query, 12);
     const type = query.readUInt16BE(end);
@@ -44,7 +44,7 @@ export class DnsServer implements Disposable {
     if (!isKnown) this.askedInVain.add(name);
     const head = Buffer.alloc(12);
     head.writeUInt16BE(query.readUInt16BE(0), 0);
-    head.writeUInt16BE(0x8580 | (isKnown ? 0 : NAME_ERROR), 2); // an answer with authority, recursion available
+    head.writeUInt16BE(0x8580 | (isKnown ? 0 : NAME_ERROR), 2); // an authoritative answer, recursion available
     head.writeUInt16BE(1, 4);
     head.writeUInt16BE(records.length, 6);
     const answers = records.map((data) => {
@@ -52,7 +52,7 @@ export class DnsServer implements Disposable {
       fields.writeUInt16BE(0xc00c, 0); // the name in the question
       fields.writeUInt16BE(type, 2);
       fields.writeUInt16BE(1, 4);
-      fields.writeUInt16BE(data.length, 10); // before it: a time to live of 0
+      fields.writeUInt16BE(data.length, 10); // preceded by a TTL of 0
       return Buffer.concat([fields, data]);
     });
     return Buffer.concat([head, query.subarray(12, end + 4), ...answers]);

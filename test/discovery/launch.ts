@@ -5,10 +5,10 @@ import { runCommand } from "../support/run-command.ts";
 import { sourceProgram } from "../support/source-program.ts";
 import type { Told } from "./program.ts";
 
-/** For one job on a machine that others use. Milliseconds. */
+/** The timeout of one job on a busy machine. Milliseconds. */
 export const JOB_TIMEOUT_MS = 170_000;
 
-/** Does a job of `program.ts` in a sandbox of its own. Fails with what the job complains of. */
+/** Runs a job of `program.ts` in its own sandbox. Fails with the job's error. */
 export async function launch(told: Told): Promise<void> {
   await using program = await sourceProgram(fileURLToPath(new URL("program.ts", import.meta.url)));
   const [file = "", ...args] = [...sandbox().command, process.execPath, program.file];

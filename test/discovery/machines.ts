@@ -11,16 +11,16 @@ import { DnsServer } from "./dns-server.ts";
 
 const LINE_TIMEOUT_MS = 60_000;
 
-/** What pods have: short names are looked up in the domain of their namespace first. */
+/** As in a pod, short names are first looked up in the domain of their namespace. */
 export const DOMAIN = "default.svc.cluster.local";
 
-/** Machines with names, each in a network namespace of its own. Requires: a sandbox, as {@link Namespaces}. */
+/** Named machines, each in its own network namespace. Requires: a sandbox, as for {@link Namespaces}. */
 export class Machines {
   readonly dns: DnsServer;
   readonly #network: Namespaces;
-  /** For the processes on these machines, in place of the one of this machine. */
+  /** Replaces the host's file for the processes on these machines. */
   readonly resolverFile: string;
-  /** Every line that a process printed, after the time in seconds and its place. */
+  /** Every line that a process printed, prefixed with the time in seconds and its machine. */
   readonly lines: string[] = [];
   #lastHost = 100;
 
@@ -41,7 +41,7 @@ export class Machines {
     return new Machines(dns, network, directory);
   }
 
-  /** A new address, which nobody is told of. */
+  /** A new address, which is not published in DNS. */
   async move(place: Place, wanted?: string): Promise<string> {
     this.#lastHost += 1;
     const address = wanted ?? `10.99.0.${this.#lastHost}`;
@@ -50,20 +50,20 @@ export class Machines {
     return address;
   }
 
-  /** Runs a program there to its end. @returns what it printed */
+  /** Runs a program on a machine until it exits. @returns its output */
   tool(place: Place, command: readonly string[], input = ""): Promise<string> {
     const [file = "", ...args] = [...this.#network.commandAt(place), ...command];
     return runTool(file, args, input);
   }
 
-  /** Runs Node there. The resolver's file is another one for this process alone. */
+  /** Runs Node on a machine, with a resolver file that only this process sees. */
   start(place: Place, args: readonly string[], env: Readonly<Record<string, string>> = {}) {
     const script = `mount --bind ${this.resolverFile} /etc/resolv.conf && exec "$@"`;
     const own = ["unshare", "--mount", "sh", "-c", script, "sh"];
     return this.run(place, [...own, process.execPath, ...args], { ...process.env, ...env });
   }
 
-  /** Starts a program there, and gathers what it prints. */
+  /** Starts a program on a machine, and collects its output. */
   run(place: Place, command: readonly string[], env: NodeJS.ProcessEnv): ChildProcess {
     const [file = "", ...args] = [...this.#network.commandAt(place), ...command];
     const child = spawn(file, args, { stdio: "pipe", env: { PATH: process.env.PATH, ...env } });
@@ -75,7 +75,7 @@ export class Machines {
     return child;
   }
 
-  /** The first line from number `start` on that has this form. @throws Error with all lines if none comes in time */
+  /** The first matching line from number `start` on. @throws Error with all lines on timeout */
   async line(form: RegExp, start = 0): Promise<RegExpExecArray> {
     const deadlineMs = performance.now() + LINE_TIMEOUT_MS;
     for (let at = start; ; ) {

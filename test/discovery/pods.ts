@@ -23,7 +23,7 @@ interface Container {
   readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
 }
 
-/** What a manifest says of its pods, as far as a machine without Kubernetes can do it. */
+/** The parts of a pod specification that can be run without Kubernetes. */
 export interface PodSet {
   readonly serviceName: string;
   readonly replicas: number;
@@ -31,7 +31,7 @@ export interface PodSet {
   readonly container: Container;
   readonly user: number;
   readonly graceMs: number;
-  /** Of a static pod: the address of its node, which stands in its command line. */
+  /** For a static pod: the address of its node, which appears in its command line. */
   readonly nodeAddress: string | undefined;
 }
 
@@ -54,7 +54,7 @@ export async function podSetOf(file: string): Promise<PodSet> {
   };
 }
 
-/** What an image has, made by the commands of its Dockerfile. */
+/** The contents of an image, built by the commands of its Dockerfile. */
 export interface Image {
   readonly root: string;
   readonly entryPoint: readonly string[];
@@ -74,7 +74,7 @@ while [ "$1" != -- ]; do mkdir -p "$root$2"; mount --bind "$1" "$root$2"; shift 
 mount -o remount,bind,ro "$root"
 exec chroot --userspec="$user:$user" --groups= "$root" sh -c 'cd "$0" && exec "$@"' "$directory" "$@"`;
 
-/** A command that runs in a container of the image. `mounts`: of each volume its place here, then its place there. */
+/** A command that runs in a container of the image. `mounts`: for each volume, its host path and then its container path. */
 export function inContainer(
   { root, workingDirectory }: Image,
   resolverFile: string,
@@ -102,7 +102,7 @@ export class Pod {
     this.name = name;
   }
 
-  /** @param volumes where its volumes lie, each in a directory of its name */
+  /** @param volumes the directory that contains one subdirectory per volume */
   async start(image: Image, volumes: string): Promise<void> {
     const { container, user, serviceName, nodeAddress } = this.#set;
     this.#address = await this.#machines.move(this.#place, nodeAddress);
@@ -154,7 +154,7 @@ export class Pod {
   }
 }
 
-/** $(NAME) is replaced where the variable is set, and $$ is a dollar. */
+/** $(NAME) is replaced if the variable is set, and $$ is a dollar sign. */
 function expanded(text: string, env: Readonly<Record<string, string>>): string {
   return text.replaceAll(/\$\$|\$\(([\w.-]+)\)/g, (all, name) =>
     all === "$$" ? "$" : (env[name] ?? all),

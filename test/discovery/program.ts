@@ -1,4 +1,4 @@
-/** Processes that find each other by DNS alone, in a sandbox of their own. Argument: which job, and where, as JSON. */
+/** Processes that find each other through DNS alone, in their own sandbox. Argument: the job and its location, as JSON. */
 import { once } from "node:events";
 import { chownSync, mkdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
@@ -19,7 +19,7 @@ const NOBODY = 65_534;
 const LIFE_MS = 60_000;
 const PLACES = ["m1", "m2", "m3"] as const;
 
-/** Pods of a StatefulSet: a stable name, and an address that is another one at each start. */
+/** Pods of a StatefulSet: a stable name, and a new address on each start. */
 async function workers({ directory, program }: Told): Promise<void> {
   const machines = await Machines.create(PLACES, directory);
   const { addresses, askedInVain } = machines.dns;
@@ -35,7 +35,7 @@ async function workers({ directory, program }: Told): Promise<void> {
   const leads = /worker-(\d) leads/;
   const leaderSince = async (start: number) => Number((await machines.line(leads, start))[1]);
 
-  // Names resolve some time after their pods run.
+  // Names resolve only some time after their pods start.
   const pods = [await run(0, "0"), await run(1, "1"), await run(2, "2")];
   while (!names.every((name) => askedInVain.has(hostOf(name)))) await sleep(50);
   for (const { publish } of pods) publish();
@@ -50,13 +50,13 @@ async function workers({ directory, program }: Told): Promise<void> {
     pods[lost].publish();
     await machines.line(new RegExp(`worker-${lost} has joined`), start);
   }
-  // The two that are left are a majority only because the one that came back without its data votes.
+  // The remaining two are a majority only if the member that came back without its data votes.
   const start = machines.lines.length;
   await end(pods[leader]!.worker, "SIGTERM");
   await leaderSince(start);
 }
 
-/** `conclave serve --discovery-srv`, with records of which the last is late. */
+/** `conclave serve --discovery-srv`, where the last record appears late. */
 async function records({ directory, program }: Told): Promise<void> {
   const machines = await Machines.create(PLACES, directory);
   const host = (at: number) => `infra${at}.example.test`;
@@ -108,7 +108,7 @@ async function pods({ directory, program, image }: Told): Promise<void> {
     await all[0]!.stop();
     return;
   }
-  // Each is stopped once, so one of them leads. The others stay ready, and it comes back without its volume.
+  // Each pod is stopped once, which includes the leader. The others stay ready, and it comes back without its volume.
   for (const pod of all) {
     await pod.stop();
     await settled(Promise.all(all.filter((other) => other !== pod).map((other) => other.ready())));
@@ -117,7 +117,7 @@ async function pods({ directory, program, image }: Told): Promise<void> {
   }
 }
 
-/** The command of a systemd unit, with its variables and its state directory, until it has told that it is ready. */
+/** Runs the command of a systemd unit, with its variables and its state directory, until it reports readiness. */
 async function unit({ directory, program, image }: Told): Promise<void> {
   const machines = await Machines.create(PLACES.slice(0, 1), directory);
   const text = await readFile(program, "utf8");

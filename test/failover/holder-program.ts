@@ -11,7 +11,7 @@ import { type Client, connect } from "@conclave/client";
 
 const [endpoints = "", options = "", place] = process.argv.slice(2);
 
-/** The socket of fast failover, which has a `destroy` of its own. */
+/** The socket of fast failover, which overrides `destroy`. */
 function boundSocket(): Socket | undefined {
   const handles = (process as unknown as { _getActiveHandles(): object[] })._getActiveHandles();
   return handles.find(

@@ -80,7 +80,7 @@ async function tlsMember(authority: CertificateAuthority, ...flags: string[]) {
 
 interface Setup {
   readonly options?: ConnectOptions;
-  /** Of the client that checks the lock. Default: the three members. */
+  /** The endpoints of the client that checks the lock. Default: the three members. */
   readonly direct?: readonly string[];
   readonly reason?: string;
   readonly place?: string;
@@ -106,7 +106,7 @@ async function startHolder(endpoints: readonly string[], setup: Setup = {}) {
       child.write(`${action}\n`);
       await child.waitForOutput(new RegExp(`did ${action}`), WAIT_MS);
     },
-    /** Waits until the fault has broken the binding, and it is made again. */
+    /** Waits until the fault has broken the binding, and it is re-established. */
     async rebindsAfter(fault: () => Promise<unknown>) {
       const before = reasons().length;
       await fault();

@@ -25,7 +25,7 @@ async function handoverMs(sim: Simulation, holder: Client, name = "job"): Promis
   return sim.nowMs - startMs;
 }
 
-/** Puts a TCP proxy before the members, for the next client. A transparent one shows each end the other's address. */
+/** Puts a TCP proxy in front of the members, for the next client. A transparent one shows each end the other's address. */
 function addProxy(sim: Simulation, isTransparent = false) {
   const { network } = sim;
   const dialer = network.dialer.bind(network);

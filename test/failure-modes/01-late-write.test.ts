@@ -12,7 +12,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("whoever was stopped beyond the deadline finds its signal aborted in the next line", async () => {
+    test("a holder that was paused beyond its deadline finds its signal aborted on the next line", async () => {
       const client = await clients.connect({ session: { ttl: "2s" } });
       const lock = await client.locks.acquire("job");
       blockThread(2_500);
@@ -23,7 +23,7 @@ describeEachServer(
       expect(await client.kv.get("state")).toBeNull();
     });
 
-    test("a write that left in time and arrives after the successor's is refused where it arrives", async () => {
+    test("a write that was sent in time but arrives after the successor's is rejected on arrival", async () => {
       const { client, caller } = await clients.connectThrough((channel) => new HeldCaller(channel));
       const other = await clients.connect();
       const lock = await client.locks.acquire("job");

@@ -10,11 +10,11 @@ const MARGIN_MS = 1_000;
 const LATE_MS = 1_500;
 
 describeEachServer(
-  "failure mode 2, the client that believes in its lease for longer than the server",
+  "failure mode 2, the client that overestimates its lease",
   (server) => {
     const clients = clientsOf(server);
 
-    test("an answer that comes late proves the lease from when it was asked for, less the margin", async () => {
+    test("a late response extends the lease from the time of the request, minus the margin", async () => {
       const { client, caller } = await clients.connectThrough(
         (channel) => new HeldCaller(channel),
         {
@@ -32,7 +32,7 @@ describeEachServer(
       expect(client.session.remaining()).toBeGreaterThan(TTL_MS - MARGIN_MS - sinceMs - 100);
     });
 
-    test("the signal aborts while the server still keeps the key", async () => {
+    test("the signal aborts while the key still exists on the server", async () => {
       const { client, faults } = await clients.connectFaulty({
         session: { ttl: "2s", margin: "800ms" },
       });

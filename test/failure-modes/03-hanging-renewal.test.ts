@@ -36,11 +36,11 @@ describeEachServer(
       const options = { session, timeout: "1s", transport: withoutProbes } as const;
       const client = await clients.connectTo(endpoints, options);
       const lock = await client.locks.acquire("job");
-      await sleep(200); // its own key is watched by now, and nothing but renewals moves
+      await sleep(200); // its own key is watched by now, and only renewals are sent
       return lock;
     };
 
-    test("a renewal whose answer never comes is sent over another connection, and the lock stays", async () => {
+    test("a renewal without a response is resent on another connection, and the lock is kept", async () => {
       const lock = await acquired();
       for (const network of networks) {
         network.arm({ direction: "down", afterBytes: 0, kind: "black-hole" }, () => {
@@ -52,7 +52,7 @@ describeEachServer(
       expect(lock.signal.aborted).toBe(false);
     });
 
-    test("when no renewal gets through, the holder is told before the server gives the lock away", async () => {
+    test("when no renewal gets through, the holder is notified before the server releases the lock", async () => {
       const observer = await clients.connect();
       const lock = await acquired();
       for (const network of networks) network.silence();

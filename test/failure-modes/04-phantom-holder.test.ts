@@ -9,7 +9,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("a waiter whose own key went away does not take the lock when its predecessor leaves", async () => {
+    test("a waiter whose own key was deleted does not acquire the lock when its predecessor leaves", async () => {
       const [holder, waiter] = await Promise.all([clients.connect(), clients.connect()]);
       await holder.locks.acquire("job");
       const waiting = waiter.locks.acquire("job");
@@ -18,7 +18,7 @@ describeEachServer(
         outcome: "not-applied",
       });
       await eventually(async () => expect(await holder.kv.count("job/")).toBe(2));
-      // At one revision, so that the waiter hears of both at once.
+      // In one revision, so that the waiter sees both together.
       await holder.txn().then(op.deleteAll("job/")).commit();
       await refused;
     });

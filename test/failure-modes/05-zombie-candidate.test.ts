@@ -9,7 +9,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("a candidate whose session died stands again, and leads when its turn comes", async () => {
+    test("a candidate whose session died campaigns again, and leads when its turn comes", async () => {
       const [leader, candidate] = [await clients.connect(), await clients.connect()];
       const term = await leader.election("boss").campaign({ value: "first" });
       const stop = new AbortController();

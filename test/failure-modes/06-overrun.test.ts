@@ -10,7 +10,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("a body that ignores the end of its term is reported, and no second one starts beside it", async () => {
+    test("a body that ignores the end of its term is reported, and no second body runs concurrently", async () => {
       const client = await clients.connect();
       const administrator = await clients.connect();
       const stop = new AbortController();
@@ -24,7 +24,7 @@ describeEachServer(
           running += 1;
           expect(running).toBe(1);
           if (terms === 1)
-            await ending.promise; // Deaf to its signal.
+            await ending.promise; // Ignores its signal.
           else stop.abort();
           running -= 1;
         },

@@ -6,7 +6,7 @@ import { describeEachServer } from "../support/each-server.ts";
 const PUT = "/etcdserverpb.KV/Put";
 const TXN = "/etcdserverpb.KV/Txn";
 
-/** The connection was lost when the server had done what was asked of it. */
+/** The connection was lost after the server had applied the request. */
 const IN_DOUBT = { code: "UNAVAILABLE", outcome: "unknown" };
 
 describeEachServer(
@@ -14,7 +14,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("a write whose answer was lost is not sent again, and its error says that it may have been applied", async () => {
+    test("a write whose response was lost is not retried, and its error says that it may have been applied", async () => {
       const { client, faults } = await clients.connectFaulty();
       faults.failNext(PUT, "drop-answer");
       await expect(client.kv.put("put", "1")).rejects.toMatchObject(IN_DOUBT);
@@ -25,7 +25,7 @@ describeEachServer(
       expect(versions.map((pair) => pair?.version)).toEqual([1, 1]);
     });
 
-    test("a transaction that runs again on conflict does not run again on doubt: it finds out", async () => {
+    test("a transaction reruns on a conflict, but resolves an unknown outcome instead of rerunning", async () => {
       const { client, faults } = await clients.connectFaulty();
       await client.kv.put("balance", "100");
       await client.session.open();
@@ -34,13 +34,13 @@ describeEachServer(
         runs += 1;
         const balance = Number(await tx.get("balance"));
         tx.put("balance", String(balance - 30));
-        if (runs === 1) faults.failNext(TXN, "drop-answer"); // Of the commit: the read has been answered.
+        if (runs === 1) faults.failNext(TXN, "drop-answer"); // The commit's response: the read has been answered.
       });
       expect(runs).toBe(1);
       expect(await client.kv.get("balance")).toMatchObject({ text: "70", version: 2 });
     });
 
-    test("an acquisition whose answer was lost looks for its own entry, and holds with that one", async () => {
+    test("an acquisition whose response was lost finds its own entry, and holds the lock with it", async () => {
       const { client, faults } = await clients.connectFaulty();
       await client.session.open();
       faults.failNext(TXN, "drop-answer");

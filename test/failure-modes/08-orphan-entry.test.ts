@@ -7,14 +7,14 @@ import { eventually } from "../support/eventually.ts";
 const TXN = "/etcdserverpb.KV/Txn";
 const RANGE = "/etcdserverpb.KV/Range";
 
-/** Each takes something below `job/` and gives it back. */
+/** Each acquires something below `job/` and releases it. */
 const USES: Readonly<Record<string, (client: Client) => Promise<unknown>>> = {
   "a lock": (client) => client.locks.request("job", () => {}),
   "a lock if it is free": async (client) => (await client.locks.try("job"))?.release(),
   "a term": async (client) => (await client.election("job").campaign()).resign(),
   "a registration": async (client) =>
     (await client.services.register("job", { addr: "10.0.0.1:80" }, { drain: 0 })).close(),
-  "an instance that falls ill": async (client) => {
+  "an instance that becomes unhealthy": async (client) => {
     let isHealthy = true;
     const options = { health: () => isHealthy, healthInterval: 20 };
     const registration = await client.services.register("job", { addr: "10.0.0.1:80" }, options);
@@ -28,8 +28,8 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("an entry whose creation was answered by silence, and then given up, keeps nobody waiting", async () => {
-      // A session that is renewed for others would keep the orphan for ever; here its lease alone would keep it for a minute.
+    test("an entry whose creation got no response and was then cancelled blocks nobody", async () => {
+      // A session that is renewed for other locks would keep the orphan forever. Here its lease alone would keep it for a minute.
       const { client, faults } = await clients.connectFaulty({ session: { ttl: "60s" } });
       await client.session.open();
       let lost = 0;
@@ -47,7 +47,7 @@ describeEachServer(
     });
 
     test.each(Object.keys(USES))(
-      "a request for %s that arrives after all is over leaves no key",
+      "a request for %s that arrives after the release leaves no key",
       async (what) => {
         const { client, faults } = await clients.connectFaulty({ session: { ttl: "60s" } });
         await client.session.open();
@@ -55,11 +55,11 @@ describeEachServer(
         await USES[what]!(client);
         const other = await clients.connect();
         const read = () => other.kv.getAll({ prefix: "job/" });
-        // What is cleaned away in the background is over before the request arrives.
+        // Background cleanup finishes before the request arrives.
         await eventually(() => expect(faults.underWay).toBe(0));
         const before = await read();
         expect(await faults.sendHeld()).toBe(1);
-        // Two revisions: the key came, and went.
+        // Two revisions: the key was created, and deleted.
         await eventually(
           async () =>
             expect(await read()).toMatchObject({ items: [], revision: before.revision + 2 }),

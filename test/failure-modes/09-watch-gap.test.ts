@@ -23,7 +23,7 @@ describeEachServer(
       }
       let cuts = 0;
       const channel = createChannel({ endpoints: server.deployment.endpoints });
-      // The answer to the create names the store's revision, far beyond what was delivered: nothing.
+      // The create response carries the store's revision, although nothing has been delivered yet.
       const caller = new TappedCaller(channel, ({ number, deliver, cut }) => {
         deliver();
         if (number !== 1 || cuts === CUTS) return;

@@ -4,11 +4,11 @@ import { describeEachServer } from "../support/each-server.ts";
 import { eventually } from "../support/eventually.ts";
 
 describeEachServer(
-  "failure mode 11, a compaction ends a watch quietly",
+  "failure mode 11, a compaction ends a watch silently",
   (server) => {
     const clients = clientsOf(server);
 
-    test("a mirror that was cut off while its next revision was compacted reads anew, and tells the deletes it missed", async () => {
+    test("a mirror that was disconnected while its next revision was compacted reloads, and reports the deletes it missed", async () => {
       const { client, faults } = await clients.connectFaulty({ retry: { retries: 0 } });
       const writer = await clients.connect();
       await writer.kv.put("flags/kept", "1");
@@ -30,7 +30,7 @@ describeEachServer(
       expect(batch).toMatchObject({ resync: true, deletes: new Set(["flags/deleted"]) });
     });
 
-    test("a watch that cannot go on says so, and from where it could", async () => {
+    test("a watch that cannot resume fails with the earliest revision that is still available", async () => {
       const client = await clients.connect();
       const first = await client.kv.put("a", "1");
       const last = await client.kv.put("a", "2");

@@ -8,7 +8,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("a mirror of a member that lost its leader does not take the silence for peace, and catches up after it", async () => {
+    test("a mirror whose member lost its leader does not mistake the silence for no changes, and catches up afterwards", async () => {
       const [alone, ...others] = server.deployment.members;
       const client = await clients.connectTo([alone!.endpoint]);
       const writer = await clients.connectTo(others.map(({ endpoint }) => endpoint));

@@ -5,7 +5,7 @@ import { clientsOf } from "../client/client-support.ts";
 import { describeEachServer, type ServerUnderTest } from "../support/each-server.ts";
 import { eventually } from "../support/eventually.ts";
 
-/** Loses the member's data, as an operator does who starts it on an empty disk, and starts it again. */
+/** Restarts the member on an empty disk, as an operator might. */
 async function wipe(server: ServerUnderTest): Promise<void> {
   const [member] = server.deployment.members;
   await member!.kill();
@@ -18,11 +18,11 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("a watch does not wait for revisions of the past to come again: it fails by name", async () => {
+    test("a watch fails with a specific error instead of waiting for its revision to be reached again", async () => {
       const client = await clients.connect();
       for (let count = 0; count < 20; count += 1) await client.kv.put("k", `${count}`);
       await using changes = client.watch("k");
-      await changes.started(); // etcd may take what is asked on two streams in either order
+      await changes.started(); // etcd may process requests on two streams in either order
       await client.kv.put("k", "last");
       const events = changes[Symbol.asyncIterator]();
       await events.next();
@@ -32,7 +32,7 @@ describeEachServer(
       await failed;
     });
 
-    test("a hold is lost, for anybody may have been granted its name, and a mirror shows the new store", async () => {
+    test("a lock is lost, because another client may have acquired it, and a mirror shows the new store", async () => {
       const client = await clients.connect({ session: { ttl: "60s" } });
       for (let count = 0; count < 20; count += 1) await client.kv.put("flags/old", `${count}`);
       await using flags = await client.mirror("flags/");

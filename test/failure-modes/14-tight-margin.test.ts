@@ -8,7 +8,7 @@ import { TappedCaller } from "./tapped-caller.ts";
 const TIMES = { ttl: "3s", margin: "900ms" } as const;
 
 describeEachServer(
-  "failure mode 14, a TTL too short for its surroundings",
+  "failure mode 14, a TTL too short for its environment",
   (server) => {
     const clients = clientsOf(server);
 
@@ -22,7 +22,7 @@ describeEachServer(
       return connectOver(() => caller, { namespace, session: TIMES });
     }
 
-    test("slow renewals show in the session's timing, and a margin of less than three of them is called tight", async () => {
+    test("slow renewals show in the session's timing, and a margin of less than three of them is reported as tight", async () => {
       await using client = await connectSlow(350);
       await client.session.open();
       const timings = client.session.timings();
@@ -39,7 +39,7 @@ describeEachServer(
       expect((await timings.next()).done).toBe(true);
     });
 
-    test("a margin that holds three slow renewals is not called tight", async () => {
+    test("a margin that covers three slow renewals is not reported as tight", async () => {
       await using client = await connectSlow(20);
       await client.session.open();
       const timings = client.session.timings();

@@ -4,11 +4,11 @@ import { describeEachServer } from "../support/each-server.ts";
 import { eventually } from "../support/eventually.ts";
 
 describeEachServer(
-  "failure mode 15, the short trouble that is taken for a loss",
+  "failure mode 15, the brief disruption that is mistaken for a loss",
   (server) => {
     const clients = clientsOf(server);
 
-    test("a hold whose renewals hang for a moment is in doubt, not lost, and is held again after it", async () => {
+    test("a lock whose renewals hang briefly is in doubt, not lost, and is held again afterwards", async () => {
       const client = await clients.connect({ session: { ttl: "6s" } });
       const lock = await client.locks.acquire("job");
       const [member] = server.deployment.members;

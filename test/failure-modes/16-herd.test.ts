@@ -8,7 +8,7 @@ import { eventually } from "../support/eventually.ts";
 const WAITING = 12;
 
 describeEachServer(
-  "failure mode 16, the herd",
+  "failure mode 16, the thundering herd",
   (server) => {
     const clients = clientsOf(server);
 
@@ -29,15 +29,15 @@ describeEachServer(
         const before = callsOf();
         await held.release();
         held = await waiting;
-        await holder.kv.get("anything"); // What the release set off has been sent by now.
-        // Those that lead or have led send requests of their own.
+        await holder.kv.get("anything"); // Any request caused by the release has been sent by now.
+        // Current and former holders send requests of their own.
         const behind = (calls: readonly number[]) => calls.slice(next + 1);
         expect(behind(callsOf())).toEqual(behind(before));
       }
       await held.release();
     });
 
-    test("five hundred tasks of one process are a few entries and one lease", async () => {
+    test("five hundred tasks of one process use a few entries and one lease", async () => {
       const client = await clients.connect();
       const leasesBefore = (await client.leases.list()).length;
       let entriesMost = 0;

@@ -3,11 +3,11 @@ import { clientsOf } from "../client/client-support.ts";
 import { describeEachServer } from "../support/each-server.ts";
 
 describeEachServer(
-  "failure mode 17, locks that wait for each other in a circle",
+  "failure mode 17, the deadlock",
   (server) => {
     const clients = clientsOf(server);
 
-    test("two tasks that nest two locks in opposite orders: one is told of the cycle, the other goes on", async () => {
+    test("when two tasks nest two locks in opposite orders, one fails with the cycle and the other continues", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       const [first, second] = [await a.locks.acquire("x"), await b.locks.acquire("y")];
       const within = async (
@@ -28,7 +28,7 @@ describeEachServer(
       expect(outcomes.sort()).toEqual(["DEADLOCK", "went on"]);
     });
 
-    test("a lock of both names at once, in whatever order, waits in no circle", async () => {
+    test("locking both names at once never deadlocks, in any order", async () => {
       const [a, b] = [await clients.connect(), await clients.connect()];
       const turns = Array.from({ length: 12 }, (_, turn) => {
         const names = turn % 2 === 0 ? ["x", "y"] : ["y", "x"];

@@ -9,7 +9,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("a thread that hangs for longer than its stall limit is renewed no more, and learns of it first", async () => {
+    test("a thread that hangs for longer than its stall limit is no longer renewed, and is notified first", async () => {
       const session = { ttl: "2s", keepalive: "worker", stallLimit: "500ms" } as const;
       const [holder, other] = [await clients.connect({ session }), await clients.connect()];
       const lock = await holder.locks.acquire("job");
@@ -21,11 +21,11 @@ describeEachServer(
       await goesOn;
       expect(order).toEqual(["aborted", "goes on"]);
       expect(lock.signal.reason).toMatchObject({ code: "LOCK_LOST", reason: "stalled" });
-      // Over, even if the server has not come to sweep it away.
+      // Expired, even if the server has not deleted it yet.
       expect((await other.leases.timeToLive(leaseId))?.remaining ?? 0).toBe(0);
     });
 
-    test("work that hangs while its thread runs on has its maxHold and no more, then the next one gets the lock", async () => {
+    test("work that hangs without blocking its thread loses the lock after maxHold, and the next waiter gets it", async () => {
       const [holder, other] = [await clients.connect(), await clients.connect()];
       const hung = holder.locks.request(
         "job",

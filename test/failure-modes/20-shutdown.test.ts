@@ -9,7 +9,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("closing a client frees everything it holds at once, in one call, after its signals aborted", async () => {
+    test("closing a client releases everything it holds immediately, in one call, after its signals have aborted", async () => {
       const { client, faults } = await clients.connectFaulty({ session: { ttl: "60s" } });
       const other = await clients.connect();
       const locks = [await client.locks.acquire("a"), await client.locks.acquire("b")];

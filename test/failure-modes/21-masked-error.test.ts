@@ -5,11 +5,11 @@ import { describeEachServer } from "../support/each-server.ts";
 const TXN = "/etcdserverpb.KV/Txn";
 
 describeEachServer(
-  "failure mode 21, the release that hides an error or frees what is another's",
+  "failure mode 21, the release that hides an error or frees another holder's lock",
   (server) => {
     const clients = clientsOf(server);
 
-    test("the body's own error comes out, although the release failed too", async () => {
+    test("the body's own error is thrown, even if the release failed too", async () => {
       const { client, faults } = await clients.connectFaulty({ retry: { retries: 0 } });
       const failing = client.locks.request("job", () => {
         faults.faultOf = (path) => (path === TXN ? "drop-request" : undefined);
@@ -19,7 +19,7 @@ describeEachServer(
       faults.faultOf = () => undefined;
     });
 
-    test("a holder that lost the lock does not free its successor's, and is told so", async () => {
+    test("a holder that lost the lock does not release its successor's, and gets an error", async () => {
       const [first, second] = await Promise.all([clients.connect(), clients.connect()]);
       const lost = await first.locks.acquire("job");
       await second.kv.delete(lost.key);

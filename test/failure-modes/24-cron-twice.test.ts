@@ -19,7 +19,7 @@ describeEachServer(
         const { client } = await clients.connectThrough((channel) => channel, {}, runtime);
         client.schedule("report", "* * * * * *", job, { missed: "all" });
       }
-      // The slowest clock reaches each moment three seconds after the fastest.
+      // The slowest clock reaches each scheduled time three seconds after the fastest.
       await expect.poll(() => new Set(ran).size, { timeout: 15_000 }).toBeGreaterThan(5);
       expect(ran).toEqual([...new Set(ran)]);
     });

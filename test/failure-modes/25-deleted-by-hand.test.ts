@@ -8,7 +8,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("a holder whose key an administrator deletes is told at once", async () => {
+    test("a holder whose key an administrator deletes is notified immediately", async () => {
       const [holder, administrator] = await Promise.all([clients.connect(), clients.connect()]);
       const lock = await holder.locks.acquire("job");
       await administrator.kv.delete(lock.key);
@@ -16,7 +16,7 @@ describeEachServer(
       expect(lock.signal.reason).toMatchObject({ code: "LOCK_LOST", reason: "deleted" });
     });
 
-    test("a holder whose lease an administrator revokes is told at once", async () => {
+    test("a holder whose lease an administrator revokes is notified immediately", async () => {
       const [holder, administrator] = await Promise.all([clients.connect(), clients.connect()]);
       const lock = await holder.locks.acquire("job");
       await administrator.leases.revoke(await holder.session.open());

@@ -4,11 +4,11 @@ import { describeEachServer } from "../support/each-server.ts";
 import { eventually } from "../support/eventually.ts";
 
 describeEachServer(
-  "failure mode 26, the state of a lost term that is used on",
+  "failure mode 26, state that is used after its term was lost",
   (server) => {
     const clients = clientsOf(server);
 
-    test("what a term made ends with it, while its body still runs, and takes nothing new", async () => {
+    test("a term's resources end with the term, even while its body still runs, and new ones are rejected", async () => {
       const [client, administrator] = [await clients.connect(), await clients.connect()];
       const term = await client.election("boss").campaign();
       const scope = await term.scope();

@@ -7,7 +7,7 @@ import { ScriptedCaller } from "../../packages/client/src/testing/scripted-calle
 import { clientsOf } from "../client/client-support.ts";
 import { describeEachServer } from "../support/each-server.ts";
 
-/** The first whole number that a JavaScript number cannot tell from its neighbour: 2^53 + 1. */
+/** The first integer that a JavaScript number cannot represent: 2^53 + 1. */
 const UNSAFE = 2n ** 53n + 1n;
 const UNSAFE_VARINT = "8180808080808010";
 
@@ -40,7 +40,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("leases whose ids differ in the last bit are two", async () => {
+    test("leases whose ids differ only in the last bit are distinct", async () => {
       const client = await clients.connect();
       const [even, odd] = [UNSAFE - 1n, UNSAFE];
       await client.leases.grant("60s", { leaseId: even });
@@ -53,7 +53,7 @@ describeEachServer(
       await client.leases.revoke(odd);
     });
 
-    test("a bigint in a typed value comes back as it was written", async () => {
+    test("a bigint in a typed value is read back unchanged", async () => {
       const client = await clients.connect();
       const account = client.key("account/:id", z.object({ cents: z.bigint() }));
       await client.kv.put(account("a"), { cents: UNSAFE });

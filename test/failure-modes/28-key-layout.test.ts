@@ -10,7 +10,7 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("etcdctl lock and ours keep each other out, in the order of asking", async () => {
+    test("etcdctl lock and the SDK's lock exclude each other, in request order", async () => {
       const client = await clients.connect({ namespace: "" });
       const name = `${clients.namespace}interop`;
       const entries = async () => client.kv.count({ prefix: name });

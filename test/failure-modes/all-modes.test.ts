@@ -12,20 +12,23 @@ const namesBefore = (suffix: string) =>
 const modes = namesBefore(".test.ts").filter((name) => /^\d\d-/.test(name));
 const answered = namesBefore(".without.json");
 
-test("each of the failure modes has one test", () => {
+test("each failure mode has one test", () => {
   const numbers = modes.map((mode) => Number(mode.slice(0, 2)));
   expect(numbers).toEqual(Array.from({ length: MODES }, (_, at) => at + 1));
 });
 
-test("each test of a failure mode says what its answer is, so that it can be run without", () => {
+test("each failure mode lists its defences, so that its test can be run without them", () => {
   expect(answered).toEqual(modes);
   for (const mode of answered) expect(removalsOf(root, mode), mode).not.toHaveLength(0);
 });
 
-test.each(answered)("the answers to %s are where they are said to be, once each", (mode) => {
-  for (const { file, answer, without } of removalsOf(root, mode)) {
-    const parts = readFileSync(join(root, file), "utf8").split(answer);
-    expect(parts.length - 1, `${file}: ${answer}`).toBe(1);
-    expect(without).not.toBe(answer);
-  }
-});
+test.each(answered)(
+  "the defences against %s each occur exactly once in their source file",
+  (mode) => {
+    for (const { file, answer, without } of removalsOf(root, mode)) {
+      const parts = readFileSync(join(root, file), "utf8").split(answer);
+      expect(parts.length - 1, `${file}: ${answer}`).toBe(1);
+      expect(without).not.toBe(answer);
+    }
+  },
+);

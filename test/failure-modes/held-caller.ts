@@ -3,7 +3,7 @@ import type { ClosableCaller } from "../../packages/client/src/transport/transpo
 type Unary = Parameters<ClosableCaller["unary"]>;
 type Stream = Parameters<ClosableCaller["stream"]>;
 
-/** A real caller whose unary calls a test can keep from leaving, or their answers from arriving, for a while. */
+/** A real caller whose unary requests or responses a test can hold back. */
 export class HeldCaller implements ClosableCaller {
   readonly #inner: ClosableCaller;
   #held: (() => void)[] | null = null;
@@ -14,19 +14,19 @@ export class HeldCaller implements ClosableCaller {
     this.#inner = inner;
   }
 
-  /** How many are held now. */
+  /** The number of messages that are currently held. */
   get heldCount(): number {
     return this.#held?.length ?? 0;
   }
 
-  /** From now on holds what belongs to calls of `path`. */
+  /** Starts holding the messages of calls to `path`. */
   hold(what: "requests" | "answers", path: string): void {
     this.#held = [];
     this.#holds = what;
     this.#path = path;
   }
 
-  /** Lets everything go that was held, and holds no more. */
+  /** Releases all held messages, and stops holding. */
   letGo(): void {
     const held = this.#held ?? [];
     this.#held = null;
@@ -40,7 +40,7 @@ export class HeldCaller implements ClosableCaller {
       return;
     }
     if (this.#holds === "requests") {
-      const bytes = request.slice(); // Its buffer is used again before it leaves.
+      const bytes = request.slice(); // The caller reuses its buffer before the request is sent.
       this.#held.push(() => this.#inner.unary(path, bytes, options, callback));
       return;
     }

@@ -5,18 +5,18 @@ import type { ClosableCaller } from "../../packages/client/src/transport/transpo
 type Unary = Parameters<ClosableCaller["unary"]>;
 type Stream = Parameters<ClosableCaller["stream"]>;
 
-/** What may be done to a message that arrived on a stream. */
+/** A message that arrived on a stream, and the possible actions on it. */
 export interface ArrivedMessage {
   /** The stream's method. */
   readonly path: string;
-  /** Which message of its stream, from 1 on. */
+  /** The position of the message in its stream, starting at 1. */
   readonly number: number;
   deliver(): void;
   /** Ends the stream as a lost connection does. */
   cut(): void;
 }
 
-/** A real caller on which a test decides about each message of a stream when it arrives. */
+/** A real caller that lets a test intercept each message of a stream. */
 export class TappedCaller implements ClosableCaller {
   readonly #inner: ClosableCaller;
   readonly #onMessage: (message: ArrivedMessage) => void;
@@ -41,7 +41,7 @@ export class TappedCaller implements ClosableCaller {
       ...handler,
       onMessage: (message) => {
         if (isOver) return;
-        const bytes = message.slice(); // Whoever delivers it later must not find the next one in its place.
+        const bytes = message.slice(); // A copy, because the buffer is reused before a delayed delivery.
         number += 1;
         this.#onMessage({
           path,

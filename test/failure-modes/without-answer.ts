@@ -2,23 +2,23 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { SourceEdit } from "../support/source-edit.ts";
 
-/** Takes one answer to a failure mode out of the code: in `file`, `answer` becomes `without`. */
+/** Removes one defence against a failure mode from the code: in `file`, `answer` is replaced by `without`. */
 export interface Removal {
-  /** From the root of the repository. */
+  /** Relative to the root of the repository. */
   readonly file: string;
-  /** Text that is found exactly once in the file. */
+  /** Text that occurs exactly once in the file. */
   readonly answer: string;
   readonly without: string;
 }
 
-/** The removals beside the test of a mode, such as `04-phantom-holder.without.json` beside `04-phantom-holder.test.ts`. */
+/** The removals for a failure mode, such as `04-phantom-holder.without.json` for `04-phantom-holder.test.ts`. */
 export function removalsOf(root: string, mode: string): readonly Removal[] {
   return JSON.parse(
     readFileSync(join(root, "test/failure-modes", `${mode}.without.json`), "utf8"),
   ) as readonly Removal[];
 }
 
-/** The removal as a change of the sources. */
+/** The removal as a source edit. */
 export function editOf({ file, answer, without }: Removal): SourceEdit {
   return { file, find: answer, replace: without };
 }

@@ -1,6 +1,6 @@
 /**
- * Shows that the test of each failure mode notices when the answer is taken out of the code: runs it once for each removal in
- * `*.without.json`, and expects it to fail.
+ * Shows that the test of each failure mode detects the removal of its defence: runs the test once for each removal in `*.without.json`,
+ * and expects it to fail.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -17,7 +17,7 @@ interface Results {
   }[];
 }
 
-/** Every removal, as `CONCLAVE_WITHOUT` takes it: "04-phantom-holder:0". */
+/** Every removal, in the format of `CONCLAVE_WITHOUT`: "04-phantom-holder:0". */
 function allRemovals(): string[] {
   const files = readdirSync(FOLDER).filter((file) => file.endsWith(SUFFIX));
   return files.sort().flatMap((file) => {
@@ -41,7 +41,7 @@ async function runWithout(removal: string): Promise<Outcome> {
     await once(tests, "exit");
     const { testResults }: Results = JSON.parse(readFileSync(outputFile, "utf8"));
     const statuses = testResults.flatMap((file) => file.assertionResults).map((one) => one.status);
-    // Without a test that ran, something else than a test has failed, such as a removal that no longer fits the code.
+    // If no test ran, something else failed, such as a removal that no longer matches the code.
     if (statuses.includes("failed")) return "noticed";
     return statuses.includes("passed") ? "not noticed" : "could not be run";
   } finally {

@@ -5,10 +5,10 @@ import { builtTestingKit } from "../support/tools.ts";
 
 const TIMEOUT_MS = 60_000;
 
-/** Runs a file of tests as a user does, in whose project the package is installed. */
+/** Runs a test file as a user would, in a project that has the package installed. */
 function runTests(file: string, environment: Readonly<Record<string, string>> = {}) {
   const command = ["--test", "--test-reporter=tap", join(import.meta.dirname, file)];
-  // Without what vitest leaves there for its own processes.
+  // Omits the variables that vitest sets for its own processes.
   const env = { PATH: process.env.PATH, ...environment };
   return runCommand(process.execPath, command, { env, timeoutMs: TIMEOUT_MS });
 }
@@ -20,7 +20,7 @@ describe.skipIf(!builtTestingKit.present)(`@conclave/testing under node:test${re
     { how: "import", file: "users-test.mjs", tests: 2 },
     { how: "require", file: "users-test.cjs", tests: 2 },
   ])(
-    "tests that use it by $how pass, and their process ends by itself",
+    "tests that use it by $how pass, and their process exits by itself",
     async ({ file, tests }) => {
       const { stdout, code } = await runTests(file);
       expect(stdout).toContain(`# pass ${tests}\n# fail 0\n`);
@@ -30,7 +30,7 @@ describe.skipIf(!builtTestingKit.present)(`@conclave/testing under node:test${re
   );
 
   test(
-    "it works in a realm of its own, which is where jest runs tests",
+    "it works in a separate realm, as jest uses for tests",
     async () => {
       const realm = join(import.meta.dirname, "other-realm.cjs");
       const users = join(import.meta.dirname, "users-test.cjs");
@@ -47,7 +47,7 @@ describe.skipIf(!builtTestingKit.present)(`@conclave/testing under node:test${re
   );
 
   test(
-    "a test of code that ignores its fence fails, and says who did what, and how to see it again",
+    "a test of code that ignores its fence fails, and reports what happened and how to reproduce it",
     async () => {
       const { stdout, code } = await runTests("users-test.mjs", { CARELESS: "1" });
       expect(code).toBe(1);

@@ -8,7 +8,7 @@ const page = readFileSync(root("docs/reference/threats.md"), "utf8");
 const [proven = ""] = page.split("## Known limitations");
 const rows = proven.split("\n").filter((line) => /^\| (?!threat|---)/.test(line));
 
-/** `` `file`: "title"; "another" `` of each row, taken apart. */
+/** The parsed `` `file`: "title"; "another" `` of each row. */
 const proofs = rows.flatMap((row) => {
   const threat = row.split("|")[1]!.trim();
   const cell = row.split("|").at(-2)!;
@@ -19,12 +19,12 @@ const proofs = rows.flatMap((row) => {
   }));
 });
 
-test("every threat that is met names the test that shows it", () => {
+test("every mitigated threat names its test", () => {
   expect(rows.length).toBeGreaterThan(20);
   for (const row of rows) expect(row, "a row without a test").toMatch(/`[^`]+\.test\.ts`/);
 });
 
-test.each(proofs)("$threat: $file is there, with the tests that are named", ({ file, titles }) => {
+test.each(proofs)("$threat: $file exists and contains the named tests", ({ file, titles }) => {
   expect(existsSync(root(file))).toBe(true);
   const source = readFileSync(root(file), "utf8");
   for (const title of titles) expect(source).toContain(`"${title}`);

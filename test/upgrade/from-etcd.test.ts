@@ -13,7 +13,7 @@ import { conclaveServer, etcdctl, etcdServer, missingOf } from "../support/tools
 
 const missing = missingOf([conclaveServer, etcdServer, etcdctl]);
 
-/** What start scripts have besides names and addresses. */
+/** The flags that start scripts have in addition to names and addresses. */
 const FLAGS = [
   ...["--snapshot-count=5000", "--max-wals=5", "--max-snapshots=5", "--enable-pprof"],
   ...["--auto-compaction-retention=1", "--quota-backend-bytes=8589934592", "--log-outputs=stderr"],
@@ -25,7 +25,7 @@ const FLAGS = [
 ];
 
 describe.skipIf(missing !== "")(`docs/operate/from-etcd.md${missing}`, () => {
-  test("Conclave takes the place of a running etcd: its program, its flags, its directory and its data", async () => {
+  test("Conclave replaces a running etcd, with the same program name, flags, directory and data", async () => {
     const directory = await mkdtemp(join(await dataPlace(), "from-etcd-"));
     onTestFinished(() => rm(directory, { recursive: true, force: true }));
     const [clientPort = 0, peerPort = 0] = await freePorts(2);
@@ -70,14 +70,14 @@ describe.skipIf(missing !== "")(`docs/operate/from-etcd.md${missing}`, () => {
   }, 120_000);
 });
 
-/** Prints one datagram that comes to the socket of this path, as systemd's does. */
+/** Prints one datagram received on the socket at this path, as systemd receives it. */
 const RECEIVER = `use Socket; $| = 1; socket(S, AF_UNIX, SOCK_DGRAM, 0); bind(S, sockaddr_un($ARGV[0])) or die $!;
   print "bound\\n"; recv(S, my $told, 100, 0); print $told`;
 const perl = "/usr/bin/perl";
 
-// NotifyAccess=main, as in Debian's etcd.service: systemd-notify, which would be another process, is not to be found here.
+// NotifyAccess=main, as in Debian's etcd.service. systemd-notify, which would be a separate process, is not on the PATH here.
 test.skipIf(!conclaveServer.present || !existsSync(perl))(
-  "the main process itself tells systemd that the member serves",
+  "the main process itself notifies systemd that the member is ready",
   async () => {
     const directory = await mkdtemp(join(await dataPlace(), "notify-"));
     onTestFinished(() => rm(directory, { recursive: true, force: true }));

@@ -31,7 +31,7 @@ async function succeed(cwd: string, command: string, ...args: readonly string[])
   expect(code, output).toBe(0);
 }
 
-/** The command line of a release, built as its users built it. */
+/** The CLI of a release, built as its users built it. */
 export async function builtRelease(commit: string): Promise<string> {
   const directory = await temporaryDirectory();
   await succeed(directory, "git", "clone", "--quiet", "--no-checkout", root, ".");

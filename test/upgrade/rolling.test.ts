@@ -6,11 +6,11 @@ import { freePorts } from "../support/free-ports.ts";
 import { MemberProcess, type MemberSettings } from "../support/member-process.ts";
 import { builtRelease, RELEASES, temporaryDirectory } from "./releases.ts";
 
-/** Releases whose members lack commands that today's have. */
+/** Releases that lack some of the current log commands. */
 const WITHOUT_COMMANDS: readonly string[] = ["4fce948"];
 const TIMEOUT_MS = 300_000;
 
-/** Writes one key after the other. A write whose fate is unknown is not counted. */
+/** Writes one key after another. A write with an unknown outcome is not counted. */
 class Writer implements AsyncDisposable {
   readonly #client: Client;
   readonly written: string[] = [];
@@ -37,13 +37,13 @@ class Writer implements AsyncDisposable {
     return this.#ended;
   }
 
-  /** Before its client: writes that are refused at once would leave this thread no time for anything else. */
+  /** Call this before closing the client: writes that fail immediately would starve the event loop. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
   }
 }
 
-/** Has a member lower the version of the cluster: a command that the first release does not know. */
+/** Makes a member downgrade the cluster version, a command that the first release does not know. */
 async function downgrade({ endpoint }: MemberProcess): Promise<string> {
   await using client = await connect(endpoint);
   return await client.admin.downgrade("enable", "3.5.0");
@@ -60,7 +60,7 @@ async function clusterVersionAt({ endpoint }: MemberProcess): Promise<unknown> {
   return ((await answer.json()) as { readonly etcdcluster?: unknown }).etcdcluster;
 }
 
-/** Starts a member that has no place in its cluster, and expects that it ends by itself and says why. */
+/** Starts a member that does not belong to its cluster, and expects it to exit with an explanation. */
 async function expectRefusal(settings: MemberSettings): Promise<void> {
   const member = new MemberProcess(settings);
   onTestFinished(() => member.kill());
@@ -69,7 +69,7 @@ async function expectRefusal(settings: MemberSettings): Promise<void> {
   expect(member.logTail(50)).toMatch(/runs an earlier release|unknown (version|record)/);
 }
 
-/** Members of the release can neither come back to their data nor join, once the log has commands that they lack. */
+/** Members of the release can neither restart nor join once the log contains commands that they lack. */
 async function expectNoWayBack(
   command: readonly string[],
   member: MemberProcess,
@@ -98,7 +98,7 @@ async function expectNoWayBack(
 
 for (const { commit, title } of RELEASES) {
   test.skipIf(title !== commit)(
-    `members of ${title} are replaced by today's one after the other while clients write: nothing is lost, a lock stays, all agree, and new commands wait for the last of them`,
+    `a rolling upgrade from ${title} under writes loses nothing and keeps a lock, all members agree, and new commands wait for the last member`,
     async () => {
       const isLacking = WITHOUT_COMMANDS.includes(commit);
       const command = [process.execPath, await builtRelease(commit), "serve"];
@@ -111,7 +111,7 @@ for (const { commit, title } of RELEASES) {
       const members = names.map((name, at) => {
         const place = { clientPort: ports[at] ?? 0, peerPort: ports[3 + at] ?? 0 };
         const files = { dataDir: directory, logFile: join(directory, `${name}.log`) };
-        // Members that were away come back by snapshot, too.
+        // Members that were down also catch up by snapshot.
         const flags = ["--snapshot-count=200"];
         return new MemberProcess({
           kind: "conclave",
@@ -152,7 +152,7 @@ for (const { commit, title } of RELEASES) {
           await eventually(() => expect(limiting()).rejects.toThrow("runs an earlier release"));
         }
         await member.terminate();
-        await goOn(); // more than the log keeps for it
+        await goOn(); // more than the log retains for it
         const { command: _, ...today } = member.settings;
         const replaced = new MemberProcess(today);
         members[at] = replaced;

@@ -12,7 +12,7 @@ import { builtRelease, RELEASES, temporaryDirectory } from "./releases.ts";
 
 const REQUESTS = 6_000;
 const TIMEOUT_MS = 300_000;
-/** Fields that no request has: a number, bytes, and a group. */
+/** Unknown fields: a number, bytes, and a group. */
 const UNKNOWN_FIELDS = ["7801", "7a0178", "7b08017c"].map((hex) => Buffer.from(hex, "hex"));
 
 interface Request {
@@ -27,7 +27,7 @@ function requestOf<Init>(
   return { path: method.path, body: method.request.encode(init) };
 }
 
-/** Sound requests, requests with unknown fields, and damaged ones. The last asks for the hash of all that is stored. */
+/** Valid requests, requests with unknown fields, and corrupted ones. The last requests the hash of the store. */
 function randomRequests(seed: number): Request[] {
   const script = new Script(seededPrng(seed), { revision: 1 });
   const { prng, model } = script;
@@ -58,7 +58,7 @@ function randomRequests(seed: number): Request[] {
   return [...requests, requestOf(Maintenance.HashKV, {})];
 }
 
-/** What a new member answers. Its ids follow from its ports. @param command null: today's */
+/** The responses of a new member. Its ids are derived from its ports. @param command null for the current build */
 async function answersOf(
   command: readonly string[] | null,
   [clientPort = 0, peerPort = 0]: readonly number[],
@@ -90,7 +90,7 @@ async function answersOf(
 
 for (const { commit, title } of RELEASES) {
   test.skipIf(title !== commit)(
-    `a member of ${title} and today's answer the same bytes to random requests, and store the same`,
+    `a member of ${title} and a current one return the same bytes for random requests, and store the same data`,
     async () => {
       const seed = testSeed(1);
       printReplayOnFailure(seed);
