@@ -25,7 +25,7 @@ test.each<[how: string, tls: TlsOptions]>([
   ["as PowerShell writes them", { ca: Buffer.from(`\uFEFF${ca}`, "utf16le") }],
   ["in one line, as environment variables have them", { cert, key: key.replaceAll("\n", "\\n") }],
   ["indented, as YAML has them", { cert, key: key.replaceAll(/^/gm, "  ") }],
-  ["with the authority before the certificate", { cert: ca + cert, key }],
+  ["with the CA before the certificate", { cert: ca + cert, key }],
   ["with a passphrase", { cert, key: encrypted, passphrase }],
   ["with an invalid CA if the server is not verified", { ca: "/x", rejectUnauthorized: false }],
 ])("certificates and keys are accepted %s", (_, tls) => {

@@ -2,7 +2,7 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** Files that take long for their size. They start first, so that no run ends with one busy worker. */
 const LONG_FILES =
-  /\/(seeds-\w+-half|random|bank|session|payments|examples|stopped-holder|grpc-no-quorum|election-troubles\.outage|rolling|million|patroni|kubernetes|bench)\.test\.ts$/;
+  /\/(seeds-\w+-half|random|bank|session|payments|examples|stopped-holder|grpc-no-quorum|election-faults\.outage|rolling|million|patroni|kubernetes|bench)\.test\.ts$/;
 
 /** The long files, then the others from the largest to the smallest. */
 export class LongFirstSequencer extends BaseSequencer {
