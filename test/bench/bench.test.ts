@@ -3,21 +3,21 @@ import { describe, expect, test } from "vitest";
 import { goWithEtcd } from "../support/go-program.ts";
 import { runCommand } from "../support/run-command.ts";
 import { conclaveServer, etcdServer, redisServer } from "../support/tools.ts";
-import { chosenBy } from "./order.ts";
 import { plan } from "./sdk/plan.ts";
 import { sections } from "./sections.ts";
+import { selectRows } from "./selection.ts";
 
 const program = fileURLToPath(new URL("../../scripts/run.mjs", import.meta.url));
 const TIMEOUT_MS = 600_000;
-/** A median before its range, or a point of a line. */
+/** A median followed by its range, or a point of a growth series. */
 const FIGURE = /\| \*\*[\d.,]+\*\* \(|, Conclave \| [\d.,]+ \||Not measured: \w+ is not installed/;
 const missing = [conclaveServer, goWithEtcd].filter((tool) => !tool.present);
 const reason = missing.map(({ name }) => ` (${name}: not installed)`).join("");
 
-/** Whether a benchmark runs and its answers are right, never how fast it is. The loads look at the answers. */
+/** Checks that each benchmark runs, not how fast it is. The workloads validate the responses. */
 describe.skipIf(missing.length > 0)(`npm run bench${reason}`, () => {
   test(
-    "every row runs for every contestant that is installed, and comes to figures",
+    "every row produces figures for every installed system",
     async () => {
       const { code, stdout, stderr } = await runCommand(
         process.execPath,
@@ -51,15 +51,15 @@ function isInstalled(server: string): boolean {
   return server === "conclave" || tool.present;
 }
 
-describe("what is measured", () => {
+describe("selecting benchmarks", () => {
   const rowsOf = (...words: string[]) =>
-    chosenBy(words, sections).map(({ section, rows, isWhole }) => ({
+    selectRows(words, sections).map(({ section, rows, isWhole }) => ({
       section: section.name,
       rows,
       isWhole,
     }));
 
-  test("a word is a section, a row of the first section that has it, or a row of a section that it names", () => {
+  test("an argument selects a section, the first row with that name, or a section/row pair", () => {
     expect(rowsOf("put")).toEqual([{ section: "requests", rows: ["put"], isWhole: false }]);
     expect(rowsOf("sdk/get", "put", "get")).toEqual([
       { section: "requests", rows: ["put", "get"], isWhole: false },
@@ -68,11 +68,11 @@ describe("what is measured", () => {
     expect(rowsOf("sdk")).toMatchObject([{ section: "sdk", isWhole: true }]);
   });
 
-  test("no word is everything", () => {
+  test("selects everything without arguments", () => {
     expect(rowsOf().map(({ section }) => section)).toEqual(sections.map(({ name }) => name));
   });
 
-  test("a word that names nothing is refused, with what there is", () => {
-    expect(() => rowsOf("putt")).toThrow(/no section or row putt; .*requests\/put/);
+  test("rejects an unknown name, and lists the valid names", () => {
+    expect(() => rowsOf("putt")).toThrow(/unknown section or row "putt"; .*requests\/put/);
   });
 });

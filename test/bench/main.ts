@@ -1,30 +1,46 @@
-/**
- * `npm run bench [-- SECTION ROW SECTION/ROW …]`: measures, prints all figures, and writes the table of each whole section into
- * docs/benchmarks.md. --quick: as little as shows that everything works; never written.
- */
+/** `npm run bench`: runs the benchmarks, prints all figures, and writes the table of each complete section to docs/benchmarks.md. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { writeSection } from "../support/page-section.ts";
-import { chosenBy } from "./order.ts";
 import type { Section, SectionReport } from "./section.ts";
 import { sections } from "./sections.ts";
+import { selectRows } from "./selection.ts";
 
 const DOCS = fileURLToPath(new URL("../../docs/", import.meta.url));
+const USAGE = `Usage: npm run bench -- [SECTION | ROW | SECTION/ROW]... [options]
+
+Runs all benchmarks by default. Each complete section updates docs/benchmarks.md.
+
+Options:
+  --rounds N     runs for each system (default: 5)
+  --seconds S    duration of each run (default: 2)
+  --warm-up S    duration of the warm-up before each run (default: 4)
+  --remark TEXT  a note about the machine, added to the page
+  --quick        a smoke test with a minimal workload; does not update the page
+
+Sections and rows:
+${sections.map(({ name, rows }) => `  ${name}: ${rows.map((row) => row.name).join(" ")}`).join("\n")}`;
+
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
+    help: { type: "boolean", short: "h", default: false },
     quick: { type: "boolean", default: false },
     rounds: { type: "string", default: "5" },
     seconds: { type: "string", default: "2" },
     "warm-up": { type: "string", default: "4" },
-    /** What to say of the machine, such as "shared with other work". */
     remark: { type: "string", default: "" },
   },
 });
 
-// Ends in order, so that no server is left behind.
+if (values.help) {
+  console.log(USAGE);
+  process.exit(0);
+}
+
+// Exit normally, so that the exit handlers stop the servers.
 for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => process.exit(1));
 
 const effort = values.quick
@@ -36,7 +52,7 @@ const effort = values.quick
       isQuick: false,
     };
 const progress = (line: string) => console.error(line);
-for (const { section, rows, isWhole } of chosenBy(positionals, sections)) {
+for (const { section, rows, isWhole } of selectRows(positionals, sections)) {
   const report = await section.run({ rows, effort, remark: values.remark, progress });
   console.log(report.details);
   if (isWhole && !values.quick) write(section, report);

@@ -1,35 +1,35 @@
-/** How much is measured. */
+/** The number and duration of runs. */
 export interface Effort {
   readonly rounds: number;
-  /** Of one run of one contestant. */
+  /** Duration of one run of one contestant. */
   readonly durationMs: number;
-  /** Of the same work, before each run: a runtime compiles what is hot, and what runs for months is not measured by that. */
+  /** Duration of the same workload before each run, so that JIT compilation is not measured. */
   readonly warmUpMs: number;
-  /** Whether it is only tried that everything works, with as little as shows it. */
+  /** Whether this is a smoke test with a minimal workload. */
   readonly isQuick: boolean;
 }
 
-/** What somebody asked for. */
+/** The options for running a section. */
 export interface Order {
-  /** Names of the rows; in the section's order. */
+  /** Row names, in the section's order. */
   readonly rows: readonly string[];
   readonly effort: Effort;
-  /** What to say of the machine, such as "shared with other work". Empty: nothing. */
+  /** A note about the machine, such as "shared with other work". May be empty. */
   readonly remark: string;
   readonly progress: (line: string) => void;
 }
 
-/** What a section came to, in Markdown. */
+/** The results of a section, in Markdown. */
 export interface SectionReport {
-  /** Its part of docs/benchmarks.md: one table. */
+  /** The section's part of docs/benchmarks.md. */
   readonly page: string;
-  /** All figures, for who ran it. */
+  /** All figures, for the terminal. */
   readonly details: string;
-  /** Drawings that the page shows, by file name in docs/benchmarks/. */
+  /** SVG charts, by file name in docs/benchmarks/. */
   readonly drawings: ReadonlyMap<string, string>;
 }
 
-/** Rows that are measured with the same contestants, in one part of docs/benchmarks.md. */
+/** A group of rows with the same contestants. It corresponds to one part of docs/benchmarks.md. */
 export interface Section {
   readonly name: string;
   readonly title: string;

@@ -15,7 +15,7 @@ import { millionSection } from "./servers/million.ts";
 import { requestsSection } from "./servers/requests.ts";
 import { takeoverSection } from "./takeover/section.ts";
 
-/** Everything that `npm run bench` knows, in the order of docs/benchmarks.md. */
+/** All sections of `npm run bench`. */
 export const sections: readonly Section[] = [
   locksSection,
   requestsSection,

@@ -10,7 +10,7 @@ export function median(values: readonly number[]): number {
   return sorted.length % 2 === 1 ? high : (low + high) / 2;
 }
 
-/** Three digits of what is small, all that stand before the point of what is not. */
+/** Formats a value as an integer from 100, with three significant digits from 1, and with two below that. */
 export function figureText(value: number): string {
   if (Math.abs(value) >= 100) return Math.round(value).toLocaleString("en");
   return value === 0 ? "0" : value.toPrecision(Math.abs(value) < 1 ? 2 : 3);

@@ -1,11 +1,11 @@
 import { Worker } from "node:worker_threads";
 
-/** Longer than any input may take by far: what is not back by then never comes back. */
+/** Far longer than any input should take. */
 const HANG_MS = 60_000;
 const INPUT_BYTES_MAX = 8_192;
 
-/** Kills the process from a thread of its own: the event loop that hangs can neither say so nor be interrupted. */
-const WATCHING = `
+/** Runs in a worker thread, because a blocked event loop can neither report the hang nor be interrupted. */
+const WATCHDOG = `
   const { parentPort, workerData } = require("node:worker_threads");
   const { writeSync } = require("node:fs");
   const words = new Int32Array(workerData.state);
@@ -13,34 +13,34 @@ const WATCHING = `
   let entered = -1, sinceMs = 0;
   parentPort.unref();
   setInterval(() => {
-    const [now, inputBytes, doorBytes] = words;
+    const [now, inputBytes, nameBytes] = words;
     if (now !== entered) { entered = now; sinceMs = performance.now(); }
     if (now % 2 === 0 || performance.now() - sinceMs < workerData.hangMs) return;
-    const door = Buffer.from(input.subarray(inputBytes, inputBytes + doorBytes)).toString();
+    const target = Buffer.from(input.subarray(inputBytes, inputBytes + nameBytes)).toString();
     const hex = Buffer.from(input.subarray(0, inputBytes)).toString("hex");
-    writeSync(2, "\\n" + door + " hangs on " + hex + "\\n");
+    writeSync(2, "\\n" + target + " hangs on " + hex + "\\n");
     process.kill(process.pid, "SIGKILL");
   }, 1000);
 `;
 
-/** Sees to it that an input on which a door hangs is told, and ends the run. */
+/** Prints the input and kills the process when a target hangs. */
 export class HangGuard implements AsyncDisposable {
   readonly #input = new Uint8Array(new SharedArrayBuffer(INPUT_BYTES_MAX));
-  /** Odd while an input is inside; then the lengths of the input and of the door's name. */
+  /** A counter that is odd while an input is running, then the lengths of the input and of the target's name. */
   readonly #state = new Int32Array(new SharedArrayBuffer(12));
   readonly #worker: Worker;
 
   constructor(hangMs = HANG_MS) {
     const workerData = { input: this.#input.buffer, state: this.#state.buffer, hangMs };
-    this.#worker = new Worker(WATCHING, { eval: true, workerData });
+    this.#worker = new Worker(WATCHDOG, { eval: true, workerData });
     this.#worker.unref();
   }
 
-  enter(door: string, input: Uint8Array): void {
+  enter(target: string, input: Uint8Array): void {
     const kept = input.subarray(0, INPUT_BYTES_MAX / 2);
     this.#input.set(kept);
     this.#state[1] = kept.length;
-    this.#state[2] = Buffer.from(this.#input.buffer).write(door, kept.length);
+    this.#state[2] = Buffer.from(this.#input.buffer).write(target, kept.length);
     this.#state[0]! += 1;
   }
 

@@ -1,6 +1,6 @@
-/** Hangs on an input, under a guard that is not patient. */
+/** Hangs on an input, under a guard with a short timeout. */
 import { HangGuard } from "./hang-guard.ts";
 
 const guard = new HangGuard(500);
-guard.enter("a door", Uint8Array.of(0xca, 0xfe));
+guard.enter("example", Uint8Array.of(0xca, 0xfe));
 for (;;);

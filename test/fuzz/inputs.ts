@@ -2,18 +2,18 @@ import { nextBelow, nextChance, type Prng } from "@conclave/base";
 
 const INPUT_BYTES_MAX_DEFAULT = 4_096;
 
-/** Numbers at the borders of their fields, as they are written at the fewest bytes. */
+/** Boundary values of integer fields. */
 const INTERESTING = ["00", "01", "7f", "80", "ff", "ffff", "7fffffff", "80000000", "ffffffff"];
 const INTERESTING_BYTES = INTERESTING.map((digits) => Buffer.from(digits, "hex"));
 
-/** What inputs are made from. */
+/** The material for generating inputs. */
 export interface Source {
   readonly corpus: readonly Uint8Array[];
   readonly inputBytesMax?: number;
   readonly generate?: (prng: Prng) => Uint8Array;
 }
 
-/** An input of the corpus changed in a few places, two of them spliced, or one that was drawn from nothing. */
+/** Returns a corpus input with a few mutations, a splice of two inputs, or a generated input. */
 export function mutated(prng: Prng, source: Source): Uint8Array {
   const { corpus, generate, inputBytesMax = INPUT_BYTES_MAX_DEFAULT } = source;
   if (generate !== undefined && nextChance(prng, 0.4)) return generate(prng);
@@ -58,7 +58,7 @@ export function randomBytes(prng: Prng, lengthMax: number): Buffer<ArrayBuffer> 
   return bytes;
 }
 
-/** Fields of any number and type, nested: protobuf that gets past the walk over its structure, mostly. */
+/** Generates nested protobuf fields with random numbers and types. Most results are structurally valid. */
 export function randomProtobuf(prng: Prng, depth = 0): Buffer<ArrayBuffer> {
   const fields: Uint8Array[] = [];
   for (let count = nextBelow(prng, 5); count > 0; count--) {

@@ -7,7 +7,7 @@ import { mutated, randomProtobuf } from "./inputs.ts";
 
 const AROUND = Buffer.from("0a0a0a", "hex");
 
-/** All fields of what is read, or null if it is refused. */
+/** The re-encoded message, or null if decoding fails. */
 function outcomeOf(read: () => TxnRequest): string | null {
   try {
     return Buffer.from(TxnRequest.encode(read())).toString("hex");
@@ -17,8 +17,8 @@ function outcomeOf(read: () => TxnRequest): string | null {
   }
 }
 
-// A transaction holds every other message that has a view.
-test("a view reads and refuses what the codec does, also in the middle of other bytes", () => {
+// A transaction contains every other message that has a view.
+test("a view accepts and rejects the same inputs as the codec, also within a larger buffer", () => {
   const seed = testSeed(1);
   printReplayOnFailure(seed);
   const script = new Script(seededPrng(seed), { revision: 300 });

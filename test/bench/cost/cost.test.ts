@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { roomOf } from "./rooms.ts";
+import { componentOf } from "./components.ts";
 import { cpuShares } from "./shares.ts";
 import { Sources } from "./sources.ts";
 import { callsIn, scaledTo } from "./system-calls.ts";
@@ -12,14 +12,14 @@ const frame = (functionName: string, url: string) => ({
   columnNumber: 0,
 });
 
-test("what is built in belongs to the room that called it, and V8's own names have rooms", () => {
-  expect(roomOf("writev", ["", "node:internal/stream_base_commons"])).toBe("Node's sockets");
-  expect(roomOf("slice", ["", "", "packages/raft/src/log.ts"])).toBe("consensus (`raft`)");
-  expect(roomOf("(garbage collector)", ["packages/raft/src/log.ts"])).toBe("collector");
-  expect(roomOf("slice", [""])).toBe("the rest of Node");
+test("attributes built-in functions to the calling component, and classifies V8's pseudo-functions", () => {
+  expect(componentOf("writev", ["", "node:internal/stream_base_commons"])).toBe("Node's sockets");
+  expect(componentOf("slice", ["", "", "packages/raft/src/log.ts"])).toBe("consensus (`raft`)");
+  expect(componentOf("(garbage collector)", ["packages/raft/src/log.ts"])).toBe("collector");
+  expect(componentOf("slice", [""])).toBe("the rest of Node");
 });
 
-test("shares are of the samples that were not idle, without the profiler's own; those in system calls share the kernel's time", () => {
+test("shares exclude idle and profiler samples, and samples in system calls divide the kernel time", () => {
   const profile = {
     nodes: [
       { id: 1, callFrame: frame("(root)", ""), children: [2, 3, 4] },
@@ -33,8 +33,8 @@ test("shares are of the samples that were not idle, without the profiler's own; 
     samples: [2, 3, 5, 4, 5, 2, 5],
     timeDeltas: [500, 100, 150, 200, 150, 90_000, 80_000],
   };
-  const { rooms, functions } = cpuShares(profile, 0.25, new Sources());
-  expect([...rooms]).toEqual([["Node's sockets", 1]]);
+  const { components, functions } = cpuShares(profile, 0.25, new Sources());
+  expect([...components]).toEqual([["Node's sockets", 1]]);
   expect(functions).toEqual([
     { place: { name: "onread", source: "node:net", line: 5 }, share: 0.75 },
     { place: { name: "writev", source: "", line: 5 }, share: 0.25 },
@@ -50,7 +50,7 @@ const SUMMARY = `% time     seconds  usecs/call     calls    errors syscall
 100.00    0.010000           5      2000        20 total
 `;
 
-test("the table of strace is read with and without errors, and brought to the kernel's own count", () => {
+test("parses the strace summary with and without errors, and scales it to the kernel's count", () => {
   const calls = callsIn(SUMMARY);
   expect([...calls]).toEqual([
     ["read", 1_000],

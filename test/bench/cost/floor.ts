@@ -4,9 +4,9 @@ import { type AddressInfo, createConnection, createServer, type Socket } from "n
 import { join } from "node:path";
 import { median } from "../statistics.ts";
 
-/** What the machine itself asks for, whoever asks; medians, µs. */
+/** The unavoidable cost of the system calls on this machine. Medians, in µs. */
 export interface Floor {
-  /** One write of a batch to the log, until it is durable. Null: the path writes no log. */
+  /** One durable write of a batch to the log. Null if the path does not write to the log. */
   readonly logWrite: number | null;
   readonly socketRead: number;
   readonly socketWrite: number;
@@ -22,7 +22,7 @@ export interface BatchBytes {
 const TIMES = 200;
 const LOG_FILE_BYTES = 2 ** 22;
 
-/** @param directory on the disk that the log is on */
+/** @param directory must be on the same disk as the log */
 export async function measureFloor(directory: string, batch: BatchBytes): Promise<Floor> {
   return {
     logWrite: batch.log === null ? null : logWriteMicros(directory, batch.log),
@@ -31,7 +31,7 @@ export async function measureFloor(directory: string, batch: BatchBytes): Promis
   };
 }
 
-/** As `storage/node-disk.ts` does it: into a file whose place is taken already, with O_DSYNC. */
+/** Writes as the server's log does: to a preallocated file, with O_DSYNC. */
 function logWriteMicros(directory: string, size: number): number {
   const path = join(directory, "floor");
   fs.writeFileSync(path, new Uint8Array(LOG_FILE_BYTES), { flush: true } as fs.WriteFileOptions);
@@ -48,7 +48,7 @@ function logWriteMicros(directory: string, size: number): number {
   }
 }
 
-/** A batch through a connection of the loopback, by nothing but the system calls. */
+/** Sends a batch over a loopback connection with bare system calls. */
 async function socketMicros(size: number): Promise<{ read: number; write: number }> {
   const listener = createServer({ pauseOnConnect: true });
   listener.listen(0, "127.0.0.1");
@@ -75,9 +75,9 @@ function move(from: number, to: number, size: number): { read: number; write: nu
     let [written, read, writing, reading] = [0, 0, 0, 0];
     while (read < size) {
       const begun = performance.now();
-      if (written < size) written += unlessItWaits(() => fs.writeSync(from, bytes, written));
+      if (written < size) written += nonBlocking(() => fs.writeSync(from, bytes, written));
       const between = performance.now();
-      read += unlessItWaits(() => fs.readSync(to, bytes, 0, size - read, null));
+      read += nonBlocking(() => fs.readSync(to, bytes, 0, size - read, null));
       writing += between - begun;
       reading += performance.now() - between;
     }
@@ -87,8 +87,8 @@ function move(from: number, to: number, size: number): { read: number; write: nu
   return { read: median(reads), write: median(writes) };
 }
 
-/** 0 when the socket takes or has nothing right now. */
-function unlessItWaits(call: () => number): number {
+/** Returns 0 if the call would block. */
+function nonBlocking(call: () => number): number {
   try {
     return call();
   } catch (error) {
@@ -97,7 +97,7 @@ function unlessItWaits(call: () => number): number {
   }
 }
 
-/** Node keeps it to itself. */
+/** Node has no public API for a socket's file descriptor. */
 function descriptorOf(socket: Socket): number {
   const { _handle: handle } = socket as unknown as { readonly _handle: { readonly fd: number } };
   return handle.fd;

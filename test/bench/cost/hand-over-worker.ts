@@ -1,6 +1,6 @@
-/** The other thread of `hand-over.ts`: gives every batch back as it came. */
+/** The worker thread of `hand-over.ts`. Echoes every batch. */
 import { parentPort, workerData } from "node:worker_threads";
-import { type HandOver, takeBatch, tellBatch } from "./ring.ts";
+import { type HandOver, receiveBatch, sendBatch } from "./ring.ts";
 
 const { way, shared } = workerData as {
   readonly way: HandOver;
@@ -10,14 +10,14 @@ const port = parentPort!;
 if (way === "port") {
   port.on("message", (batch: ArrayBuffer) => port.postMessage(batch, [batch]));
 } else {
-  // Keeps the thread: a wait for shared memory alone does not.
+  // Keeps the thread alive, which `Atomics.waitAsync` does not.
   setInterval(() => {}, 60_000);
-  await giveBack();
+  await echo();
 }
 
-async function giveBack(): Promise<never> {
+async function echo(): Promise<never> {
   for (let turn = 0; ; turn++) {
-    const batch = await takeBatch(shared, "request", turn);
-    tellBatch(shared, "answer", batch);
+    const batch = await receiveBatch(shared, "request", turn);
+    sendBatch(shared, "answer", batch);
   }
 }

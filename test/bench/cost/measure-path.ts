@@ -6,7 +6,7 @@ import type { LoadSettings } from "../servers/load-process.ts";
 import { FLAGS } from "../servers/runner.ts";
 import { type Floor, measureFloor } from "./floor.ts";
 import { type HotPath, relayedLoad, smallLoad } from "./paths.ts";
-import type { Instrument, Seen } from "./probe.ts";
+import type { Instrument, Observed } from "./probe.ts";
 import type { ProbedServer } from "./probed-server.ts";
 import { type CpuTime, countersSince, processCounters } from "./process-counters.ts";
 import { allocationShares, cpuShares, type Shares } from "./shares.ts";
@@ -20,10 +20,10 @@ import {
 import { watchLoad } from "./window.ts";
 import { type WireBytes, wireBytes } from "./wire-bytes.ts";
 
-/** What one thing of a path costs. */
+/** The cost of one operation of a path. */
 export interface PathCost {
   readonly path: HotPath;
-  /** Of the window in which nothing but counters watched; so are all figures without a word of their own. */
+  /** From the window without a profiler, like all other fields unless noted. */
   readonly perSecond: number;
   readonly main: CpuTime;
   readonly others: CpuTime;
@@ -32,7 +32,7 @@ export interface PathCost {
   readonly busyShare: number;
   readonly turns: number;
   readonly perTurn: number;
-  /** Null: nothing was logged. */
+  /** Null if nothing was written to the log. */
   readonly log: {
     readonly writes: number;
     readonly perWrite: number;
@@ -40,13 +40,13 @@ export interface PathCost {
   } | null;
   readonly cpu: Shares;
   readonly allocations: Shares & { readonly bytesEach: number };
-  /** Null: strace is not installed, or may not attach. */
+  /** Null if strace is not installed or cannot attach. */
   readonly calls: { readonly each: SystemCalls; readonly turnsEach: number } | null;
   readonly wire: { readonly conclave: WireBytes; readonly etcd: WireBytes | null };
   readonly floor: Floor;
 }
 
-/** Windows of a path, ms. What slows the server is given less time, for it gives its answers sooner than its figures. */
+/** Duration of each measurement, in ms. Instruments that slow the server down get shorter windows. */
 const WINDOW_MS = { counters: 3_000, cpu: 3_000, allocations: 2_000, calls: 2_000, wire: 1_000 };
 const AGAIN_WARM_SECONDS = 0.5;
 
@@ -83,7 +83,7 @@ export async function measurePath(
   };
 }
 
-/** The windows of one path on one server, each a load of its own. */
+/** Measures one path on one server. Each window runs its own load. */
 class PathMeasurement {
   readonly #path: HotPath;
   readonly #server: ProbedServer;
@@ -172,7 +172,7 @@ class PathMeasurement {
     return this.#server.deployment.endpoints[0]!;
   }
 
-  #watch<Seen>(windowMs: number, watch: Parameters<typeof watchLoad<Seen>>[3]) {
+  #watch<Observed>(windowMs: number, watch: Parameters<typeof watchLoad<Observed>>[3]) {
     const settings = { ...this.#load(windowMs), filled: true }; // by the warm-up
     return watchLoad(this.#path.workload, this.#endpoint, settings, watch);
   }
@@ -191,12 +191,12 @@ function noneIfRefused(error: unknown): null {
   throw error;
 }
 
-/** Where too little was measured for the kernel's clock: a half, for want of better. */
+/** Assumes one half if the window was too short for the kernel to count any CPU time. */
 function kernelShareOf({ user, kernel }: CpuTime): number {
   return user + kernel === 0 ? 0.5 : kernel / (user + kernel);
 }
 
-function logOf({ logWrites: writes, logBytes }: Seen, operations: number): PathCost["log"] {
+function logOf({ logWrites: writes, logBytes }: Observed, operations: number): PathCost["log"] {
   if (writes === 0) return null;
   return { writes, perWrite: operations / writes, bytes: logBytes / writes };
 }

@@ -1,19 +1,19 @@
 import { table } from "../servers/report.ts";
 import { figureText } from "../statistics.ts";
+import { COMPONENTS, type Component } from "./components.ts";
 import type { HandOverCost } from "./hand-over.ts";
 import type { PathCost } from "./measure-path.ts";
-import { ROOMS, type Room } from "./rooms.ts";
 
-/** What could be done on another thread: it needs a connection's bytes, and nothing of the member. */
-const TRANSPORT: readonly Room[] = [
-  ROOMS[0],
+/** Components that could run on another thread, because they need only a connection's bytes and no member state. */
+const TRANSPORT: readonly Component[] = [
+  COMPONENTS[0],
   "Node's sockets",
   "libuv and the kernel, outside JavaScript",
 ];
 const MICROS = 1_000_000;
 const CORES = 2;
 
-/** What a thread for the transport would change, by what was measured. See docs/inside/decisions.md. */
+/** Estimates the gain from a transport thread. See docs/inside/decisions.md. */
 export function moreCoresText(costs: readonly PathCost[], handed: readonly HandOverCost[]): string {
   const ringOf = ({ perTurn }: PathCost): number => {
     const rings = handed.filter(({ way }) => way === "ring");
@@ -27,36 +27,36 @@ export function moreCoresText(costs: readonly PathCost[], handed: readonly HandO
   const perSecond = (micros: number, cores = 1) => (micros === 0 ? 0 : (cores * MICROS) / micros);
   const lines = [
     line("main thread, µs", mainOf),
-    line("of that, what could leave it, µs", transportOf),
-    line("its end of the ring, µs", ringOf),
+    line("of which movable to a transport thread, µs", transportOf),
+    line("ring overhead per thread, µs", ringOf),
     line(
-      "main thread without it, with its end of the ring, µs",
+      "main thread with a transport thread, including ring overhead, µs",
       (cost) => keptOf(cost) + ringOf(cost),
     ),
-    line("a second, by one event loop as it is", (cost) => perSecond(mainOf(cost))),
-    line("a second, by one event loop without the transport", (cost) =>
+    line("per second, one event loop, current design", (cost) => perSecond(mainOf(cost))),
+    line("per second, one event loop, with a transport thread", (cost) =>
       perSecond(keptOf(cost) + ringOf(cost)),
     ),
-    line(`a second, by ${CORES} cores, with the load on them, as it is`, (cost) =>
+    line(`per second, ${CORES} cores shared with the load, current design`, (cost) =>
       perSecond(serverOf(cost) + cost.loadCpu, CORES),
     ),
-    line(`a second, by ${CORES} cores, with the load on them, with both ends of the ring`, (cost) =>
+    line(`per second, ${CORES} cores shared with the load, with a transport thread`, (cost) =>
       perSecond(serverOf(cost) + cost.loadCpu + 2 * ringOf(cost), CORES),
     ),
-    line(`a second, by ${CORES} cores of the server's own, as it is`, (cost) =>
+    line(`per second, ${CORES} dedicated cores, current design`, (cost) =>
       Math.min(perSecond(mainOf(cost)), perSecond(serverOf(cost), CORES)),
     ),
-    line(`a second, by ${CORES} cores of the server's own, with both ends of the ring`, (cost) =>
+    line(`per second, ${CORES} dedicated cores, with a transport thread`, (cost) =>
       Math.min(
         perSecond(keptOf(cost) + ringOf(cost)),
         perSecond(serverOf(cost) + 2 * ringOf(cost), CORES),
       ),
     ),
   ];
-  const heading = ["at most", ...costs.map(({ path }) => path.unit)];
+  const heading = ["upper bound", ...costs.map(({ path }) => path.unit)];
   return [
-    "A thread for the transport would take what could leave the main thread, and both would pay for the ring between them:",
-    "what the largest batch above takes that is not larger than a turn. What that comes to, if nothing else were in the way:\n",
+    "A transport thread would take over part of the main thread's work, and both threads would pay for the ring buffer between them.",
+    "The estimate uses the largest batch above that fits in one event loop turn, and assumes no other bottleneck:\n",
     table([heading, ["---", ...costs.map(() => "--:")], ...lines]),
   ].join("\n");
 }
@@ -70,7 +70,10 @@ function serverOf(cost: PathCost): number {
 }
 
 function transportOf(cost: PathCost): number {
-  const share = TRANSPORT.reduce((sum, room) => sum + (cost.cpu.rooms.get(room) ?? 0), 0);
+  const share = TRANSPORT.reduce(
+    (sum, component) => sum + (cost.cpu.components.get(component) ?? 0),
+    0,
+  );
   return share * mainOf(cost);
 }
 

@@ -1,21 +1,21 @@
 import type { LoadSettings } from "../servers/load-process.ts";
 
-/** A request that servers get by the million, and the load that asks for it. */
+/** A frequent kind of request, and the workload that generates it. */
 export interface HotPath {
   readonly name: string;
   readonly title: string;
-  /** The Go program's word for it. */
+  /** The workload's name in the Go program. */
   readonly workload: string;
-  /** What is counted, with its article. */
+  /** The unit of work, with its article: "a put". */
   readonly unit: string;
-  /** Whether each has to be in the log before it is answered. */
+  /** Whether each request is written to the log before the response. */
   readonly isLogged: boolean;
-  /** @param seconds how long it is to last; a load of so many puts takes as many as that takes about */
+  /** @param seconds the duration; a workload with a fixed number of puts gets a count that takes about this long */
   load(seconds: number): LoadSettings;
 }
 
-const CROWD = { connections: 16, callers: 256 } as const;
-/** Of the fan-out, on a machine of two cores. */
+const MANY_CALLERS = { connections: 16, callers: 256 } as const;
+/** The put rate of the fan-out workload on two cores. */
 const PUTS_PER_SECOND = 1_000;
 
 export const hotPaths: readonly HotPath[] = [
@@ -25,7 +25,7 @@ export const hotPaths: readonly HotPath[] = [
     workload: "put",
     unit: "a put",
     isLogged: true,
-    load: (seconds) => ({ ...CROWD, seconds }),
+    load: (seconds) => ({ ...MANY_CALLERS, seconds }),
   },
   {
     name: "get",
@@ -33,7 +33,7 @@ export const hotPaths: readonly HotPath[] = [
     workload: "get",
     unit: "a get",
     isLogged: false,
-    load: (seconds) => ({ ...CROWD, seconds }),
+    load: (seconds) => ({ ...MANY_CALLERS, seconds }),
   },
   {
     name: "txn",
@@ -41,19 +41,19 @@ export const hotPaths: readonly HotPath[] = [
     workload: "txn",
     unit: "a transaction",
     isLogged: true,
-    load: (seconds) => ({ ...CROWD, seconds }),
+    load: (seconds) => ({ ...MANY_CALLERS, seconds }),
   },
   {
     name: "keep-alive",
-    title: "What the renewal of a lease costs",
+    title: "What a lease renewal costs",
     workload: "keep-alive",
     unit: "a renewal",
     isLogged: false,
-    load: (seconds) => ({ ...CROWD, seconds }),
+    load: (seconds) => ({ ...MANY_CALLERS, seconds }),
   },
   {
     name: "fan-out",
-    title: "What an event costs at one of 1,000 watchers",
+    title: "What an event costs, per watcher, with 1,000 watchers",
     workload: "fan-out",
     unit: "an event",
     isLogged: false,
@@ -66,7 +66,7 @@ export const hotPaths: readonly HotPath[] = [
   },
 ];
 
-/** As little of a load as shows that it works. */
+/** Reduces a load to a smoke test. */
 export function smallLoad(load: LoadSettings): LoadSettings {
   const { watchers, count } = load;
   return {
@@ -79,7 +79,7 @@ export function smallLoad(load: LoadSettings): LoadSettings {
   };
 }
 
-/** Over few connections: what is counted goes through a relay of ours. */
+/** Limits a load to a few connections, because its traffic passes through a counting proxy. */
 export function relayedLoad(load: LoadSettings): LoadSettings {
   return { ...load, connections: 4, callers: Math.min(load.callers ?? 64, 64) };
 }

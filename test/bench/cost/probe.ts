@@ -1,7 +1,4 @@
-/**
- * Loaded into a server before its own code. It does nothing until it is asked, through a Unix socket, to watch one window
- * of time: it counts, and profiles where it is told to.
- */
+/** Preloaded into a server. On request through a Unix socket, it collects counters and optionally a profile for one time window. */
 import fs from "node:fs";
 import { type HeapProfiler, type Profiler, Session } from "node:inspector";
 import { syncBuiltinESMExports } from "node:module";
@@ -9,16 +6,16 @@ import { createServer } from "node:net";
 import { performance } from "node:perf_hooks";
 import { createInterface } from "node:readline";
 
-/** What watches a window; each slows the server in its own way, so each has a window of its own. */
+/** Each instrument slows the server down differently, so each gets its own window. */
 export type Instrument = "counters" | "cpu" | "allocations";
 
-/** What a window came to. */
-export interface Seen {
+/** The measurements of one window. */
+export interface Observed {
   /** Turns of the event loop. */
   readonly turns: number;
-  /** Share of the time in which the event loop was not waiting. */
+  /** Event loop utilization, from 0 to 1. */
   readonly busyShare: number;
-  /** Durable writes of the log: those through descriptors with O_DSYNC. */
+  /** Durable log writes, which use descriptors opened with O_DSYNC. */
   readonly logWrites: number;
   readonly logBytes: number;
   readonly cpu?: Profiler.Profile;
@@ -26,7 +23,7 @@ export interface Seen {
 }
 
 const SOCKET = process.env.CONCLAVE_PROBE_SOCKET;
-if (SOCKET === undefined) throw new Error("CONCLAVE_PROBE_SOCKET names no socket");
+if (SOCKET === undefined) throw new Error("CONCLAVE_PROBE_SOCKET is not set");
 const SAMPLE_EVERY_MICROS = 500;
 const SAMPLE_EVERY_BYTES = 16_384;
 
@@ -70,7 +67,7 @@ async function begin(asked: Instrument): Promise<Record<string, never>> {
   return {};
 }
 
-async function end(): Promise<Seen> {
+async function end(): Promise<Observed> {
   const after = counters();
   const loop = performance.eventLoopUtilization(after.loop, before.loop);
   const seen = {
@@ -99,7 +96,7 @@ function counters() {
   };
 }
 
-/** Node 20.18 and 22.8 have it; the types do not yet. */
+/** `uvMetricsInfo` exists since Node 20.18 and 22.8, but is missing from the type declarations. */
 function loopCount(): number {
   const timing = performance.nodeTiming as { readonly uvMetricsInfo?: { loopCount: number } };
   return timing.uvMetricsInfo?.loopCount ?? 0;
@@ -116,7 +113,7 @@ function post<Result>(method: string, parameters: object = {}): Promise<Result> 
 
 type Opened = (error: Error | null, file: number) => void;
 
-/** The log's descriptors; `storage/node-disk.ts` opens one for durable writes and another for all else. */
+/** Tracks the log's O_DSYNC descriptors. The server opens one descriptor for durable writes and another for everything else. */
 function noteDurableFiles(): void {
   const original = fs.open as (...args: unknown[]) => void;
   Object.assign(fs, {

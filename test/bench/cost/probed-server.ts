@@ -8,12 +8,12 @@ import { eventually } from "../../support/eventually.ts";
 import { Deployment } from "../../support/server-process.ts";
 import { conclaveServer } from "../../support/tools.ts";
 import { FLAGS } from "../servers/runner.ts";
-import type { Instrument, Seen } from "./probe.ts";
+import type { Instrument, Observed } from "./probe.ts";
 
-/** Beside this file, once both are bundled. */
+/** Relative to the bundled file. */
 const PROBE = fileURLToPath(new URL("./probe.mjs", import.meta.url));
 
-/** A member of Conclave that can be watched from inside. */
+/** A Conclave member with the probe loaded. */
 export class ProbedServer implements AsyncDisposable {
   readonly deployment: Deployment;
   readonly #socket: Socket;
@@ -25,10 +25,10 @@ export class ProbedServer implements AsyncDisposable {
     this.#answers = createInterface({ input: socket })[Symbol.asyncIterator]();
   }
 
-  /** @param directory where its socket is to be */
+  /** @param directory where the probe's socket is created */
   static async start(directory: string): Promise<ProbedServer> {
     const path = join(directory, "probe");
-    rmSync(path, { force: true }); // what an earlier server has left
+    rmSync(path, { force: true }); // left by a previous server
     const deployment = await Deployment.start({
       kind: "conclave",
       flags: FLAGS,
@@ -56,15 +56,15 @@ export class ProbedServer implements AsyncDisposable {
     await this.#ask(instrument);
   }
 
-  /** What was seen since {@link begin}. */
-  async end(): Promise<Seen> {
-    return (await this.#ask("end")) as Seen;
+  /** Returns the measurements since {@link begin}. */
+  async end(): Promise<Observed> {
+    return (await this.#ask("end")) as Observed;
   }
 
   async #ask(line: string): Promise<unknown> {
     this.#socket.write(`${line}\n`);
     const { value, done } = await this.#answers.next();
-    if (done === true) throw new Error(`the server has gone\n${this.deployment.logTail()}`);
+    if (done === true) throw new Error(`the server exited\n${this.deployment.logTail()}`);
     return JSON.parse(value);
   }
 

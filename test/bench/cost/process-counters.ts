@@ -1,18 +1,18 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { microsOf } from "../process-cost.ts";
 
-/** CPU of some threads, µs. */
+/** CPU time of a set of threads, in µs. */
 export interface CpuTime {
   readonly user: number;
   readonly kernel: number;
 }
 
-/** What the kernel has counted of a process so far. */
+/** The kernel's cumulative counters for a process. */
 export interface ProcessCounters {
   readonly main: CpuTime;
-  /** All threads but the first: those of the disk, of LevelDB, of the collector and of the compiler. */
+  /** All other threads: disk I/O, LevelDB, garbage collection and compilation. */
   readonly others: CpuTime;
-  /** Calls of the families of read(2) and write(2), on files, sockets and whatever else. */
+  /** System calls of the read(2) and write(2) families, on any kind of descriptor. */
   readonly readsAndWrites: number;
 }
 
@@ -21,7 +21,7 @@ export function processCounters(pid: number): ProcessCounters {
     try {
       return [{ thread, ...microsOf(`/proc/${pid}/task/${thread}/stat`) }];
     } catch {
-      return []; // it has ended meanwhile
+      return []; // the thread has exited
     }
   });
   const io = readFileSync(`/proc/${pid}/io`, "utf8");
@@ -49,7 +49,7 @@ function sumOf(times: readonly CpuTime[]): CpuTime {
   );
 }
 
-/** Never below nothing: a thread that has ended is not counted any more. */
+/** Clamped to zero, because threads that have exited are no longer counted. */
 function difference(after: CpuTime, before: CpuTime): CpuTime {
   return {
     user: Math.max(0, after.user - before.user),

@@ -1,38 +1,38 @@
 import { table } from "../servers/report.ts";
 import { figureText } from "../statistics.ts";
+import { COMPONENTS } from "./components.ts";
 import type { PathCost } from "./measure-path.ts";
-import { ROOMS } from "./rooms.ts";
 import type { FunctionShare } from "./shares.ts";
 import type { SystemCalls } from "./system-calls.ts";
 
 const TOP_FUNCTIONS = 10;
 const TOP_ALLOCATIONS = 5;
 const TOP_CALLS = 8;
-const NOT_TRACED = "strace is not installed, or may not attach";
+const NOT_TRACED = "strace is not installed or cannot attach";
 
-/** The split over the rooms, a column a path. */
-export function roomsTable(costs: readonly PathCost[]): string {
+/** CPU time by component, with one column per path. */
+export function componentsTable(costs: readonly PathCost[]): string {
   const heading = ["µs of the main thread, for", ...costs.map(({ path }) => path.unit)];
-  const rooms = ROOMS.map((room) => [
-    room,
-    ...costs.map(({ cpu, main }) => figureText((cpu.rooms.get(room) ?? 0) * sum(main))),
+  const components = COMPONENTS.map((component) => [
+    component,
+    ...costs.map(({ cpu, main }) => figureText((cpu.components.get(component) ?? 0) * sum(main))),
   ]);
   const all = ["total", ...costs.map(({ main }) => `**${figureText(sum(main))}**`)];
   const kernel = ["of which in the kernel", ...costs.map(({ main }) => figureText(main.kernel))];
   const others = ["other threads", ...costs.map(({ others }) => figureText(sum(others)))];
   const rule = ["---", ...costs.map(() => "--:")];
-  return table([heading, rule, ...rooms, all, kernel, others]);
+  return table([heading, rule, ...components, all, kernel, others]);
 }
 
-/** What one path costs, whole. */
+/** The full report for one path. */
 export function pathText(cost: PathCost): string {
   const { path, cpu, allocations, main } = cost;
   const top = cpu.functions.filter(({ place }) => !place.name.startsWith("("));
   const parts = [
     table([["", path.unit], ["---", "--:"], ...figuresOf(cost)]),
-    "Functions by their own time, without those that they call:\n",
+    "Functions by self time:\n",
     functionsTable(top.slice(0, TOP_FUNCTIONS), "µs", sum(main)),
-    "By what they allocate:\n",
+    "Functions by allocated bytes:\n",
     functionsTable(allocations.functions.slice(0, TOP_ALLOCATIONS), "bytes", allocations.bytesEach),
     callsText(cost),
     floorText(cost),
@@ -54,20 +54,20 @@ function figuresOf(cost: PathCost): string[][] {
     return `**${figureText(ours)}** (${beside})`;
   };
   return [
-    ["done in a second", figureText(cost.perSecond)],
+    ["operations per second", figureText(cost.perSecond)],
     ["CPU of the main thread, µs", cpu(main)],
     ["CPU of the other threads, µs", cpu(others)],
     ["CPU of the load, µs", figureText(cost.loadCpu)],
-    ["share of the time in which the event loop did not wait", percent(cost.busyShare)],
-    ["in one turn of the event loop", figureText(cost.perTurn)],
+    ["event loop utilization", percent(cost.busyShare)],
+    ["operations per event loop turn", figureText(cost.perTurn)],
     ...(log === null || !cost.path.isLogged
       ? []
       : [
-          ["in one write of the log", figureText(log.perWrite)],
-          ["bytes of a write of the log", figureText(log.bytes)],
+          ["operations per log write", figureText(log.perWrite)],
+          ["bytes per log write", figureText(log.bytes)],
         ]),
     ["bytes allocated in V8's heap", figureText(cost.allocations.bytesEach)],
-    ["reads and writes of the kernel", figureText(cost.readsAndWrites)],
+    ["read and write system calls", figureText(cost.readsAndWrites)],
     [
       "all system calls, under strace",
       calls === null ? NOT_TRACED : figureText(totalOf(calls.each)),
@@ -84,39 +84,39 @@ function functionsTable(functions: readonly FunctionShare[], unit: string, whole
     percent(share),
     figureText(share * whole),
   ]);
-  return table([["function", "where", "share", unit], ["---", "---", "--:", "--:"], ...lines]);
+  return table([["function", "location", "share", unit], ["---", "---", "--:", "--:"], ...lines]);
 }
 
 function callsText({ calls, path }: PathCost): string {
   if (calls === null) return `System calls were not counted: ${NOT_TRACED}.\n`;
   const { each, turnsEach } = calls;
   const largest = [...each].sort(([, a], [, b]) => b - a).slice(0, TOP_CALLS);
-  const heading = ["system call", path.unit, "a turn of the event loop"];
+  const heading = ["system call", path.unit, "per event loop turn"];
   const perTurn = (count: number) => (turnsEach === 0 ? "–" : figureText(count / turnsEach));
   const lines = largest.map(([name, count]) => [`\`${name}\``, figureText(count), perTurn(count)]);
   const all = ["all", figureText(totalOf(each)), perTurn(totalOf(each))];
-  return `Under strace, which makes the server slower and its turns larger:\n\n${table([heading, ["---", "--:", "--:"], ...lines, all])}`;
+  return `Under strace, which slows the server down and enlarges its batches:\n\n${table([heading, ["---", "--:", "--:"], ...lines, all])}`;
 }
 
-/** What remains if nothing was computed: one write of the log, one read and one write of a socket for a batch. */
+/** The lower bound without any computation: one log write, one socket read and one socket write per batch. */
 function floorText({ floor, path, perTurn, log, main }: PathCost): string {
   const sockets = (floor.socketRead + floor.socketWrite) / perTurn;
   const disk = floor.logWrite === null ? null : floor.logWrite / log!.perWrite;
   const batch = [
-    `one read of ${figureText(floor.socketRead)} µs and one write of ${figureText(floor.socketWrite)} µs for the ${figureText(perTurn)} of a turn`,
+    `one read of ${figureText(floor.socketRead)} µs and one write of ${figureText(floor.socketWrite)} µs for the ${figureText(perTurn)} operations of a turn`,
     ...(floor.logWrite === null
       ? []
       : [
-          `one durable write of ${figureText(floor.logWrite)} µs for the ${figureText(log!.perWrite)} in a write of the log`,
+          `one durable write of ${figureText(floor.logWrite)} µs for the ${figureText(log!.perWrite)} operations of a log write`,
         ]),
   ].join(", and ");
   const each = [
-    `${figureText(sockets)} µs of the processor`,
-    ...(disk === null ? [] : [`${figureText(disk)} µs of the disk`]),
+    `${figureText(sockets)} µs of CPU time`,
+    ...(disk === null ? [] : [`${figureText(disk)} µs of disk time`]),
   ].join(" and ");
   return [
-    `The floor, on this machine: ${batch}. That is ${each} for ${path.unit}. The main thread takes`,
-    `${figureText(sum(main))} µs: ${figureText(sum(main) - sockets)} beside it, ${figureText(main.user)} of the whole in its own code.\n`,
+    `The lower bound on this machine: ${batch}. That is ${each} for ${path.unit}. The main thread takes`,
+    `${figureText(sum(main))} µs, which is ${figureText(sum(main) - sockets)} µs above the bound; ${figureText(main.user)} µs of the total is user time.\n`,
   ].join("\n");
 }
 

@@ -1,12 +1,12 @@
 /// <reference lib="es2024.sharedmemory" />
 /**
- * How a batch of bytes goes to another thread: a buffer that changes its owner through a MessagePort, or a copy in shared
- * memory and `Atomics.notify`, without an object that a collector would have to see.
+ * How a batch is passed to another thread: as a buffer transferred through a MessagePort, or as a copy in shared memory followed by
+ * `Atomics.notify`, which creates no garbage.
  */
 export type HandOver = "port" | "ring";
 
 const SLOT_BYTES = 2 ** 20;
-/** Of the words in front: how many batches there were, and the length of the last, of each direction. */
+/** The header holds the batch count and the last batch's length for each direction. */
 const HEAD_BYTES = 64;
 const SLOTS = {
   request: { count: 0, length: 1, at: HEAD_BYTES },
@@ -16,8 +16,8 @@ type Slot = keyof typeof SLOTS;
 
 export const SHARED_BYTES = HEAD_BYTES + 2 * SLOT_BYTES;
 
-/** Requires: the batch before it was taken. */
-export function tellBatch(shared: SharedArrayBuffer, slot: Slot, batch: Uint8Array): void {
+/** Requires: the previous batch has been received. */
+export function sendBatch(shared: SharedArrayBuffer, slot: Slot, batch: Uint8Array): void {
   const { count, length, at } = SLOTS[slot];
   const words = new Int32Array(shared, 0, HEAD_BYTES / 4);
   new Uint8Array(shared, at, batch.length).set(batch);
@@ -26,10 +26,8 @@ export function tellBatch(shared: SharedArrayBuffer, slot: Slot, batch: Uint8Arr
   Atomics.notify(words, count);
 }
 
-/**
- * The batch after the first `seen`, as it lies in shared memory; the thread is free while it waits.
- */
-export async function takeBatch(
+/** Waits without blocking the thread for the batch after the first `seen`, and returns a view of the shared memory. */
+export async function receiveBatch(
   shared: SharedArrayBuffer,
   slot: Slot,
   seen: number,

@@ -10,7 +10,7 @@ import { measurePath, type PathCost } from "./measure-path.ts";
 import { moreCoresText } from "./more-cores.ts";
 import { hotPaths } from "./paths.ts";
 import { ProbedServer } from "./probed-server.ts";
-import { pathText, roomsTable } from "./report.ts";
+import { componentsTable, pathText } from "./report.ts";
 
 const title = "What a request costs";
 const heading = [
@@ -29,7 +29,7 @@ export const costSection: Section = {
   run: (order) =>
     unlessItCannotRun(heading, "cost", order, async () => {
       const costs = await measured(order);
-      const parts = costs.length === 0 ? [] : [roomsTable(costs), ...costs.map(pathText)];
+      const parts = costs.length === 0 ? [] : [componentsTable(costs), ...costs.map(pathText)];
       if (order.rows.includes(handOver.name)) {
         const handed = await measureHandOver(order.effort);
         parts.push(handOverText(handed));
@@ -37,7 +37,7 @@ export const costSection: Section = {
       }
       const begin = [...heading, `${conditions(order)}\n`];
       return {
-        page: [...begin, roomsTable(costs)].join("\n"),
+        page: [...begin, componentsTable(costs)].join("\n"),
         details: [...begin, ...parts].join("\n"),
         drawings: new Map(),
       };

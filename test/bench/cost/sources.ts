@@ -3,7 +3,7 @@ import { SourceMap } from "node:module";
 import { dirname, isAbsolute, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** A function as V8 knows it. Its places count from 0. */
+/** A function's location as reported by V8. Lines and columns start at 0. */
 export interface CallFrame {
   readonly functionName: string;
   readonly url: string;
@@ -11,18 +11,18 @@ export interface CallFrame {
   readonly columnNumber: number;
 }
 
-/** A function as the one who wrote it knows it. */
+/** A function's location in the source code. */
 export interface Place {
   readonly name: string;
-  /** Path in the repository, `node:` and a module, or empty: built in. */
+  /** A path in the repository, a `node:` module, or empty for a built-in. */
   readonly source: string;
-  /** Counts from 1. */
+  /** Starts at 1. */
   readonly line: number;
 }
 
-const ROOT = fileURLToPath(new URL("../../", import.meta.url)); // of test/dist, where this is bundled to
+const ROOT = fileURLToPath(new URL("../../", import.meta.url)); // relative to the bundle in test/dist
 
-/** Leads from the places of a build back to the sources, by the maps beside it. */
+/** Maps locations in a build to the sources, using its source maps. */
 export class Sources {
   readonly #maps = new Map<string, SourceMap | null>();
 

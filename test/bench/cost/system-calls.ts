@@ -4,38 +4,38 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** Calls by name. */
+/** Call counts by name. */
 export type SystemCalls = ReadonlyMap<string, number>;
 
 const ATTACH_TIMEOUT_MS = 10_000;
 
-/** The kernel does not let this process look at that one. */
+/** strace could not attach to the process. */
 export class TraceRefusedError extends Error {
   override readonly name = "TraceRefusedError";
 }
 
-/** Counts the system calls of all threads of a process, by strace; the process is several times slower meanwhile. */
+/** Counts the system calls of all threads of a process with strace, which slows the process down several times. */
 export class SystemCallCounter {
   readonly #directory = mkdtempSync(join(tmpdir(), "strace-"));
   readonly #child: ChildProcess;
-  #said = "";
+  #stderr = "";
 
   private constructor(pid: number) {
     const args = ["-f", "-c", "-o", join(this.#directory, "summary"), "-p", `${pid}`];
     this.#child = spawn("strace", args, { stdio: ["ignore", "ignore", "pipe"] });
     this.#child.stderr?.setEncoding("utf8").on("data", (text: string) => {
-      this.#said += text;
+      this.#stderr += text;
     });
   }
 
-  /** @throws TraceRefusedError with what strace says */
+  /** @throws TraceRefusedError with the output of strace */
   static async attach(pid: number): Promise<SystemCallCounter> {
     const counter = new SystemCallCounter(pid);
     const deadline = performance.now() + ATTACH_TIMEOUT_MS;
-    while (!/attached/.test(counter.#said)) {
+    while (!/attached/.test(counter.#stderr)) {
       if (counter.#child.exitCode !== null || performance.now() > deadline) {
         counter.#child.kill("SIGKILL");
-        throw new TraceRefusedError(counter.#said);
+        throw new TraceRefusedError(counter.#stderr);
       }
       await Promise.race([
         once(counter.#child.stderr!, "data", { signal: AbortSignal.timeout(ATTACH_TIMEOUT_MS) }),
@@ -55,7 +55,7 @@ export class SystemCallCounter {
   }
 }
 
-/** Reads the table of `strace -c`: share, seconds, µs a call, calls, errors if any, name. */
+/** Parses the output of `strace -c`. Columns: percentage, seconds, µs per call, calls, errors (optional), name. */
 export function callsIn(summary: string): SystemCalls {
   const line = /^\s*[\d.]+\s+[\d.]+\s+\d+\s+(\d+)\s+(?:\d+\s+)?(\w+)$/gm;
   const calls = [...summary.matchAll(line)].map(
@@ -66,10 +66,7 @@ export function callsIn(summary: string): SystemCalls {
 
 const READS_AND_WRITES = /^(read|readv|pread64|preadv2?|write|writev|pwrite64|pwritev2?)$/;
 
-/**
- * Attaching takes a while, in which the server works on: the counts are brought to the whole window by what the kernel
- * itself has counted of reads and writes.
- */
+/** strace misses the calls made while it attaches, so the counts are scaled to the kernel's own count of reads and writes. */
 export function scaledTo(readsAndWrites: number, calls: SystemCalls): SystemCalls {
   let counted = 0;
   for (const [name, count] of calls) if (READS_AND_WRITES.test(name)) counted += count;

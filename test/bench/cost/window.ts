@@ -1,18 +1,18 @@
 import { LoadProcess, type LoadReport, type LoadSettings } from "../servers/load-process.ts";
 
-/** Watches a window of a load: from when it is warm until it is over. */
-export interface Watch<Seen> {
+/** Observes a load from the end of its warm-up until it finishes. */
+export interface Watch<Observed> {
   begin(): unknown;
-  end(): Seen | Promise<Seen>;
+  end(): Observed | Promise<Observed>;
 }
 
-/** Puts a load on a server, and watches the part of it that is counted. */
-export async function watchLoad<Seen>(
+/** Runs a load against a server, and observes its measured phase. */
+export async function watchLoad<Observed>(
   workload: string,
   endpoint: string,
   settings: LoadSettings,
-  watch: Watch<Seen>,
-): Promise<{ readonly report: LoadReport; readonly seen: Seen }> {
+  watch: Watch<Observed>,
+): Promise<{ readonly report: LoadReport; readonly seen: Observed }> {
   await using load = new LoadProcess(workload, [endpoint], settings);
   await load.next("measuring");
   await watch.begin();

@@ -2,13 +2,13 @@ import { CuttingProxy } from "../../support/cutting-proxy.ts";
 import type { LoadSettings } from "../servers/load-process.ts";
 import { watchLoad } from "./window.ts";
 
-/** Payload of TCP, for each thing that is counted. */
+/** TCP payload bytes per operation. */
 export interface WireBytes {
   readonly toServer: number;
   readonly fromServer: number;
 }
 
-/** Counts what passes between a load and a server, in a relay that both think is the other. */
+/** Counts the bytes between a load and a server with a transparent proxy. */
 export async function wireBytes(
   workload: string,
   endpoint: string,

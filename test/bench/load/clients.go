@@ -7,7 +7,7 @@ import (
 	"go.etcd.io/etcd/clientv3"
 )
 
-// openClients opens the connections, each to one member only, so that all members get their share.
+// openClients connects each client to a single member, so that the load is spread evenly.
 func openClients(s settings) []*clientv3.Client {
 	clients := make([]*clientv3.Client, s.connections)
 	for at := range clients {

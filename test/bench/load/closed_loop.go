@@ -15,7 +15,7 @@ import (
 // operation is one unit of work of a caller.
 type operation func(ctx context.Context, caller int, random *rand.Rand) error
 
-// closedLoop lets every caller work without a pause, and counts what is finished while it is measured.
+// closedLoop runs every caller without pauses, and counts the operations that complete during the measurement.
 func closedLoop(s settings, operate operation) {
 	var isMeasured, isOver atomic.Bool
 	var finished atomic.Int64
@@ -38,7 +38,7 @@ func closedLoop(s settings, operate operation) {
 		}(caller)
 	}
 	time.Sleep(seconds(s.warm))
-	sayEvent("measuring")
+	printEvent("measuring")
 	cpu, from := cpuMicros(), time.Now()
 	isMeasured.Store(true)
 	if s.seconds > 0 {
@@ -46,7 +46,7 @@ func closedLoop(s settings, operate operation) {
 	} else {
 		awaitInput()
 	}
-	for finished.Load() == 0 { // too short for this workload on this machine: until there is something to tell
+	for finished.Load() == 0 { // extend the window until at least one operation has completed
 		time.Sleep(time.Millisecond)
 	}
 	isMeasured.Store(false)
@@ -58,13 +58,13 @@ func closedLoop(s settings, operate operation) {
 	})
 }
 
-// finishedReport says at once that the window is over, so that the server's costs are read at its end.
+// finishedReport prints "over" first, so that the server's counters are read at the end of the window.
 func finishedReport(operations int64, took time.Duration, cpu int64, times func() *histogram) {
-	sayEvent("over")
-	say(report{"measured", operations, took.Seconds(), times().quantiles(), cpu})
+	printEvent("over")
+	printJSON(report{"measured", operations, took.Seconds(), times().quantiles(), cpu})
 }
 
-// awaitInput returns at the next line of the input, or when it ends.
+// awaitInput waits for the next line or the end of standard input.
 func awaitInput() {
 	_, err := bufio.NewReader(os.Stdin).ReadString('\n')
 	if err != io.EOF {
@@ -84,7 +84,7 @@ func seconds(count float64) time.Duration {
 	return time.Duration(count * float64(time.Second))
 }
 
-// cpuMicros is what this process has spent so far, all threads.
+// cpuMicros returns the CPU time of all threads of this process.
 func cpuMicros() int64 {
 	var usage syscall.Rusage
 	check(syscall.Getrusage(syscall.RUSAGE_SELF, &usage))

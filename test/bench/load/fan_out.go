@@ -11,8 +11,8 @@ import (
 	"go.etcd.io/etcd/clientv3"
 )
 
-// fanOut tells many watchers of one prefix of many puts, again and again: for a while to warm up, then to measure. A value
-// begins with the time at which its put was asked for; an operation is one event at one watcher.
+// fanOut delivers rounds of puts to many watchers of one prefix, first to warm up and then to measure. Each value starts with the time at
+// which its put was sent. An operation is one event at one watcher.
 func fanOut(s settings) {
 	clients := openClients(s)
 	watchers := make([]watcher, s.watchers)
@@ -22,13 +22,13 @@ func fanOut(s settings) {
 		check(created.Err())
 		watchers[at] = watcher{events: events, revision: created.Header.Revision}
 	}
-	tellRounds(s, clients, watchers, seconds(s.warm))
+	runRounds(s, clients, watchers, seconds(s.warm))
 	for at := range watchers {
 		watchers[at].times = histogram{}
 	}
-	sayEvent("measuring")
+	printEvent("measuring")
 	cpu, from := cpuMicros(), time.Now()
-	rounds := tellRounds(s, clients, watchers, seconds(s.seconds))
+	rounds := runRounds(s, clients, watchers, seconds(s.seconds))
 	operations := int64(rounds) * int64(s.watchers) * int64(s.count)
 	finishedReport(operations, time.Since(from), cpuMicros()-cpu, func() *histogram {
 		var all histogram
@@ -39,25 +39,25 @@ func fanOut(s settings) {
 	})
 }
 
-// watcher is one of many that are told the same.
+// watcher is one of many watchers that receive the same events.
 type watcher struct {
 	events   clientv3.WatchChan
 	revision int64 // of the last event
 	times    histogram
 }
 
-// tellRounds tells everybody of everything until it has taken `least`, once at least. It returns how often.
-func tellRounds(s settings, clients []*clientv3.Client, watchers []watcher, least time.Duration) int {
+// runRounds runs at least one round, continues until `least` has elapsed, and returns the number of rounds.
+func runRounds(s settings, clients []*clientv3.Client, watchers []watcher, least time.Duration) int {
 	for rounds, from := 1, time.Now(); ; rounds++ {
-		tellAll(s, clients, watchers, s.count)
+		runRound(s, clients, watchers, s.count)
 		if time.Since(from) >= least {
 			return rounds
 		}
 	}
 }
 
-// tellAll puts, and returns when every watcher has seen every put.
-func tellAll(s settings, clients []*clientv3.Client, watchers []watcher, puts int) {
+// runRound sends the puts, and returns when every watcher has received all of them.
+func runRound(s settings, clients []*clientv3.Client, watchers []watcher, puts int) {
 	var told sync.WaitGroup
 	for at := range watchers {
 		told.Add(1)
@@ -70,7 +70,7 @@ func tellAll(s settings, clients []*clientv3.Client, watchers []watcher, puts in
 	told.Wait()
 }
 
-// take receives `count` events, each once and in the order of its revision.
+// take receives `count` events, and checks that each arrives once and in revision order.
 func (w *watcher) take(count int) {
 	for seen := 0; seen < count; {
 		response, open := <-w.events

@@ -9,24 +9,24 @@ import (
 	"go.etcd.io/etcd/clientv3"
 )
 
-// fill writes each key once, as fast as it goes: from the key `count` up to the key `keys`.
+// fill writes the keys in [count, keys) once each, as fast as possible.
 func fill(s settings) {
 	clients := openClients(s)
 	times := make([]histogram, s.callers)
-	sayEvent("measuring")
+	printEvent("measuring")
 	cpu, from := cpuMicros(), time.Now()
 	writeKeys(s, clients, s.count, s.keys, times)
 	finishedReport(int64(s.keys-s.count), time.Since(from), cpuMicros()-cpu, func() *histogram { return sum(times) })
 }
 
-// fillQuickly is fill by transactions of a hundred keys. Their number is a multiple of that.
+// fillQuickly is like fill, but uses transactions of 100 keys. The number of keys must be a multiple of 100.
 func fillQuickly(s settings) {
 	const together = 100
 	clients, text := openClients(s), value(s)
-	sayEvent("measuring")
+	printEvent("measuring")
 	cpu, from := cpuMicros(), time.Now()
 	times := make([]histogram, s.callers)
-	shareOut(s, s.count/together, s.keys/together, func(caller int, at int) {
+	distribute(s, s.count/together, s.keys/together, func(caller int, at int) {
 		puts := make([]clientv3.Op, together)
 		for each := range puts {
 			puts[each] = clientv3.OpPut(keyName(at*together+each), text)
@@ -39,10 +39,10 @@ func fillQuickly(s settings) {
 	finishedReport(int64(s.keys-s.count), time.Since(from), cpuMicros()-cpu, func() *histogram { return sum(times) })
 }
 
-// writeKeys writes the keys of [from, to), shared out among the callers.
+// writeKeys divides the keys in [from, to) among the callers and writes them.
 func writeKeys(s settings, clients []*clientv3.Client, from int, to int, times []histogram) {
 	text := value(s)
-	shareOut(s, from, to, func(caller int, at int) {
+	distribute(s, from, to, func(caller int, at int) {
 		began := time.Now()
 		_, err := clients[caller%len(clients)].Put(context.Background(), keyName(at), text)
 		check(err)
@@ -52,8 +52,8 @@ func writeKeys(s settings, clients []*clientv3.Client, from int, to int, times [
 	})
 }
 
-// shareOut does the tasks of [from, to), each by the caller that is free next.
-func shareOut(s settings, from int, to int, do func(caller int, at int)) {
+// distribute runs each task in [from, to) on the next free caller.
+func distribute(s settings, from int, to int, do func(caller int, at int)) {
 	next := int64(from) - 1
 	var callers sync.WaitGroup
 	for caller := 0; caller < s.callers; caller++ {

@@ -9,10 +9,9 @@ import (
 	"go.etcd.io/etcd/clientv3"
 )
 
-// firstRead waits for a server that is starting: dials until something listens, then asks until a linearizable read of the
-// key before `keys` is answered.
+// firstRead waits for a starting server. It dials until the port is open, then retries a linearizable read of the last key until it succeeds.
 func firstRead(s settings) {
-	sayEvent("waiting")
+	printEvent("waiting")
 	endpoint := s.endpoints[0]
 	for !listens(endpoint) {
 		time.Sleep(5 * time.Millisecond)
@@ -26,9 +25,9 @@ func firstRead(s settings) {
 			continue
 		}
 		if len(read.Kvs) != 1 || len(read.Kvs[0].Value) != s.valueBytes {
-			fail(fmt.Sprintf("the first read answered wrong: %v", read))
+			fail(fmt.Sprintf("unexpected response to the first read: %v", read))
 		}
-		sayEvent("read")
+		printEvent("read")
 		return
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Neighbouring bounds of the histogram are 1 % apart, from 1 µs on.
+// Bucket bounds start at 1 µs and are 1 % apart.
 const growth = 1.01
 
 var (
@@ -15,7 +15,7 @@ var (
 	}
 )
 
-// histogram counts times in buckets that grow with them. One goroutine's own.
+// histogram counts durations in exponential buckets. It is not safe for concurrent use.
 type histogram struct {
 	counts [2048]int64 // up to 1 µs × 1.01^2047: twelve minutes
 	total  int64
@@ -41,8 +41,7 @@ func (h *histogram) add(other *histogram) {
 	h.total += other.total
 }
 
-// quantiles are pairs of a share and the time in ms that this share of the calls was not slower than, as far as so few
-// calls can say.
+// quantiles returns pairs of a quantile and its latency in ms. It omits quantiles for which there are too few samples.
 func (h *histogram) quantiles() [][2]float64 {
 	pairs := [][2]float64{}
 	seen, bucket := int64(0), -1

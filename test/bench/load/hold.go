@@ -10,24 +10,24 @@ import (
 	pb "go.etcd.io/etcd/etcdserver/etcdserverpb"
 )
 
-// hold opens connections, watchers of keys that nobody writes, and leases, and keeps them until its input ends.
+// hold opens idle connections, watchers and leases, and keeps them until standard input is closed.
 func hold(s settings) {
 	clients := openClients(s)
 	for at, client := range clients {
 		watchOthers(client, at, share(s.watchers, at, len(clients)))
 	}
 	grantMany(s, clients)
-	sayEvent("held")
+	printEvent("held")
 	_, err := io.Copy(io.Discard, os.Stdin)
 	check(err)
 }
 
-// share is how much of `total` the part `at` of `parts` has to do.
+// share returns the size of part `at` when `total` is divided into `parts`.
 func share(total int, at int, parts int) int {
 	return (total + parts - 1 - at) / parts
 }
 
-// watchOthers creates watchers on one stream, all at once, and waits until each is there.
+// watchOthers creates watchers on one stream, and waits until all are confirmed.
 func watchOthers(client *clientv3.Client, connection int, count int) {
 	if count == 0 {
 		return
@@ -53,7 +53,7 @@ func watchOthers(client *clientv3.Client, connection int, count int) {
 }
 
 func grantMany(s settings, clients []*clientv3.Client) {
-	shareOut(s, 0, s.leases, func(caller int, _ int) {
+	distribute(s, 0, s.leases, func(caller int, _ int) {
 		_, err := clients[caller%len(clients)].Grant(context.Background(), 100000)
 		check(err)
 	})

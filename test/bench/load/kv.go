@@ -38,7 +38,7 @@ func txn(s settings) {
 			return err
 		}
 		if read := done.Responses[1].GetResponseRange(); !done.Succeeded || len(read.Kvs) != 1 {
-			return fmt.Errorf("a transaction answered wrong: %v", done)
+			return fmt.Errorf("unexpected transaction response: %v", done)
 		}
 		return nil
 	})
@@ -62,12 +62,12 @@ func getWith(s settings, options ...clientv3.OpOption) {
 		if err != nil {
 			return err
 		}
-		// A member that is behind may not have a key yet, which only a serializable read may see.
+		// A serializable read from a lagging member may not find the key yet.
 		if len(read.Kvs) == 0 && len(options) > 0 {
 			return nil
 		}
 		if len(read.Kvs) != 1 || len(read.Kvs[0].Value) != s.valueBytes {
-			return fmt.Errorf("a get answered wrong: %v", read)
+			return fmt.Errorf("unexpected get response: %v", read)
 		}
 		return nil
 	})

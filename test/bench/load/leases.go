@@ -11,7 +11,7 @@ import (
 
 const leaseSeconds = 600
 
-// keepAlive renews one lease a caller, each on a stream of its own.
+// keepAlive renews one lease per caller, each on its own stream.
 func keepAlive(s settings) {
 	clients := openClients(s)
 	leases := grantLeases(s, clients)
@@ -33,7 +33,7 @@ func keepAlive(s settings) {
 	})
 }
 
-// keepAliveOnce renews by the client's call for a single renewal, which opens a stream each time.
+// keepAliveOnce renews with KeepAliveOnce, which opens a new stream each time.
 func keepAliveOnce(s settings) {
 	clients := openClients(s)
 	leases := grantLeases(s, clients)
@@ -46,7 +46,7 @@ func keepAliveOnce(s settings) {
 	})
 }
 
-// session connects, registers a key on a lease of its own, and ends both.
+// session connects, puts a key with a new lease, revokes the lease and disconnects.
 func session(s settings) {
 	closedLoop(s, func(ctx context.Context, caller int, _ *rand.Rand) error {
 		client, err := clientv3.New(clientv3.Config{Endpoints: s.endpoints})

@@ -1,5 +1,5 @@
-// The load of the benchmarks, by etcd's own Go client. Prints lines of JSON: "measuring" when it is warm, "measured" with
-// what it came to. Whatever fails ends it: a benchmark with refused calls measures nothing.
+// The load generator of the benchmarks, built on etcd's Go client. It prints JSON lines: "measuring" after the warm-up, and "measured" with
+// the results. It exits on the first error, because failed calls would invalidate the measurement.
 //
 //	load WORKLOAD -endpoints HOST:PORT,… [-callers N] [-seconds S] …
 package main
@@ -12,7 +12,7 @@ import (
 	"strings"
 )
 
-// settings is what the command line says of a run.
+// settings holds the command-line options.
 type settings struct {
 	endpoints   []string
 	connections int
@@ -52,32 +52,32 @@ var workloads = map[string]func(settings){
 
 func main() {
 	if len(os.Args) < 2 {
-		fail("which workload?")
+		fail("usage: load WORKLOAD [flags]")
 	}
 	run, known := workloads[os.Args[1]]
 	if !known {
-		fail("no workload " + os.Args[1])
+		fail("unknown workload " + os.Args[1])
 	}
 	var s settings
 	flags := flag.NewFlagSet(os.Args[1], flag.ExitOnError)
 	endpoints := flags.String("endpoints", "127.0.0.1:2379", "members, comma-separated")
-	flags.IntVar(&s.connections, "connections", 16, "connections, dealt to the members in turn")
-	flags.IntVar(&s.callers, "callers", 256, "callers, each with one call under way")
-	flags.Float64Var(&s.seconds, "seconds", 2, "how long it is measured; 0: until a line of the input")
-	flags.Float64Var(&s.warm, "warm", 1, "seconds that it works before it is measured")
+	flags.IntVar(&s.connections, "connections", 16, "connections, assigned to the members round-robin")
+	flags.IntVar(&s.callers, "callers", 256, "callers, each with one call in flight")
+	flags.Float64Var(&s.seconds, "seconds", 2, "duration of the measurement; 0 runs until a line is read from standard input")
+	flags.Float64Var(&s.warm, "warm", 1, "duration of the warm-up, in seconds")
 	flags.IntVar(&s.keys, "keys", 10000, "keys that are written and read")
-	flags.IntVar(&s.valueBytes, "value", 256, "bytes of a value")
+	flags.IntVar(&s.valueBytes, "value", 256, "value size in bytes")
 	flags.IntVar(&s.watchers, "watchers", 0, "watchers")
 	flags.IntVar(&s.leases, "leases", 0, "leases")
-	flags.Float64Var(&s.rate, "rate", 10000, "calls a second that are due, of steady-put")
-	flags.IntVar(&s.count, "count", 1000, "puts, of fan-out; key to begin with, of fill and leave-queue")
-	flags.BoolVar(&s.isFilled, "filled", false, "whether the keys are there already")
+	flags.Float64Var(&s.rate, "rate", 10000, "scheduled calls per second, for steady-put")
+	flags.IntVar(&s.count, "count", 1000, "number of puts for fan-out; first key for fill and leave-queue")
+	flags.BoolVar(&s.isFilled, "filled", false, "whether the keys already exist")
 	check(flags.Parse(os.Args[2:]))
 	s.endpoints = strings.Split(*endpoints, ",")
 	run(s)
 }
 
-// report is what a run came to.
+// report holds the results of a run.
 type report struct {
 	Event      string       `json:"event"`
 	Operations int64        `json:"operations"`
@@ -86,14 +86,14 @@ type report struct {
 	CPUMicros  int64        `json:"cpuMicros"`
 }
 
-func say(event interface{}) {
+func printJSON(event interface{}) {
 	line, err := json.Marshal(event)
 	check(err)
 	fmt.Println(string(line))
 }
 
-func sayEvent(name string) {
-	say(map[string]string{"event": name})
+func printEvent(name string) {
+	printJSON(map[string]string{"event": name})
 }
 
 func check(err error) {

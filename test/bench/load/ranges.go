@@ -8,13 +8,13 @@ import (
 	"go.etcd.io/etcd/clientv3"
 )
 
-// pageKeys is how many keys a page has.
+// pageKeys is the number of keys in a page.
 const pageKeys = 10
 
-// queueName is where those who left wrote their keys.
+// queueName is the prefix of the queue's keys.
 const queueName = "queue/"
 
-// page reads pages of all keys, which are there already, from any key on. The answer also says how many are behind them.
+// page reads pages of existing keys from a random start key, and checks the total count in the response.
 func page(s settings) {
 	clients := openClients(s)
 	closedLoop(s, func(ctx context.Context, caller int, random *rand.Rand) error {
@@ -24,17 +24,17 @@ func page(s settings) {
 			return err
 		}
 		if read.Count != int64(s.keys-first) {
-			return fmt.Errorf("a page from key %d on answered wrong: %d keys", first, read.Count)
+			return fmt.Errorf("unexpected count for the page from key %d: %d keys", first, read.Count)
 		}
 		return nil
 	})
 }
 
-// leaveQueue creates and deletes keys of a queue, from the number `count` up to `keys`, as those do who had its lock.
+// leaveQueue creates and deletes the queue keys in [count, keys), as successive lock holders do.
 func leaveQueue(s settings) {
 	clients := openClients(s)
-	sayEvent("measuring")
-	shareOut(s, s.count, s.keys, func(caller int, at int) {
+	printEvent("measuring")
+	distribute(s, s.count, s.keys, func(caller int, at int) {
 		client, key := clients[caller%len(clients)], fmt.Sprintf("%s%016x", queueName, at)
 		_, err := client.Put(context.Background(), key, "")
 		check(err)
@@ -44,7 +44,7 @@ func leaveQueue(s settings) {
 	finishedReport(0, 0, 0, func() *histogram { return new(histogram) })
 }
 
-// oldest asks who is the first of a queue, as everybody does who waits for its lock.
+// oldest reads the first key of a queue, as lock waiters do.
 func oldest(s settings) {
 	clients := openClients(s)
 	holder := queueName + "holder"
@@ -56,7 +56,7 @@ func oldest(s settings) {
 			return err
 		}
 		if len(read.Kvs) != 1 || string(read.Kvs[0].Key) != holder {
-			return fmt.Errorf("the oldest of a queue answered wrong: %v", read)
+			return fmt.Errorf("unexpected oldest key of the queue: %v", read)
 		}
 		return nil
 	})

@@ -8,15 +8,15 @@ import (
 	"time"
 )
 
-// steadyPut puts at a rate that does not yield to the server. A call is late from the time it was due, not from the time
-// that a caller was free for it: a stall counts for everything that had to wait behind it.
+// steadyPut puts at a fixed rate. Latency is measured from a call's scheduled time, not from when a caller became free, so a stall counts for
+// every call queued behind it.
 func steadyPut(s settings) {
 	clients, text := openClients(s), value(s)
 	times := make([]histogram, s.callers)
 	due := int64(s.rate * s.seconds)
 	every := time.Duration(float64(time.Second) / s.rate)
 	next := int64(-1)
-	sayEvent("measuring")
+	printEvent("measuring")
 	cpu, from := cpuMicros(), time.Now()
 	var callers sync.WaitGroup
 	for caller := 0; caller < s.callers; caller++ {

@@ -17,23 +17,23 @@ const (
 	pause        = 20 * time.Millisecond
 )
 
-// acknowledged is a write that was answered.
+// acknowledged is a successful write.
 type acknowledged struct {
 	asked    time.Time
 	answered time.Time
 }
 
-// disturbance is what the writers saw since their input said "begin".
+// disturbance is what the writers observed after the input line "begin".
 type disturbance struct {
 	Event string `json:"event"`
-	// From "begin" to the first answer to a write that was asked for after "end".
+	// Time from "begin" until the first response to a write that was sent after "end".
 	NextWriteMs float64 `json:"nextWriteMs"`
-	// The longest time without an answer.
+	// The longest time without a response.
 	LongestGapMs float64  `json:"longestGapMs"`
 	Failures     []string `json:"failures"`
 }
 
-// journal is what the writers saw, in the order of the answers.
+// journal records the writes in the order of their responses.
 type journal struct {
 	mutex    sync.Mutex
 	began    time.Time
@@ -41,9 +41,9 @@ type journal struct {
 	failures []string
 }
 
-// writers begin a put every 20 ms, each knowing all members, whether the last one was answered or not. A line "begin" of
-// the input says that a member is about to be ended, "end" that it is gone: what that was like is printed once a write that
-// was asked for since then is answered, and every other one answered or refused.
+// writers connects each caller to all members, and starts a put every 20 ms without waiting for the previous one. The input line "begin"
+// announces that a member is about to stop, and "end" that it has exited. The result is printed once a write sent after "end" has succeeded
+// and all other writes have finished.
 func writers(s settings) {
 	var seen journal
 	var isOver atomic.Bool
@@ -56,12 +56,12 @@ func writers(s settings) {
 			write(client, caller, value(s), &seen, &isOver)
 		}(caller)
 	}
-	sayEvent("writing")
+	printEvent("writing")
 	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
 		switch input.Text() {
 		case "begin":
 			seen.begin()
-			sayEvent("begun")
+			printEvent("begun")
 		case "end":
 			gone := time.Now()
 			for seen.nextWrite(gone) == nil {
@@ -69,7 +69,7 @@ func writers(s settings) {
 			}
 			isOver.Store(true)
 			callers.Wait()
-			say(seen.disturbance(gone))
+			printJSON(seen.disturbance(gone))
 		}
 	}
 }
@@ -103,7 +103,7 @@ func (j *journal) begin() {
 	defer j.mutex.Unlock()
 	last := j.writes
 	if len(last) > 1 {
-		last = last[len(last)-1:] // a gap may have begun before
+		last = last[len(last)-1:] // a gap may have started earlier
 	}
 	j.began, j.writes, j.failures = time.Now(), append([]acknowledged{}, last...), nil
 }
@@ -120,7 +120,7 @@ func (j *journal) failed(err error) {
 	j.failures = append(j.failures, fmt.Sprint(err))
 }
 
-// nextWrite is the first answer to a write that was asked for after the member was gone.
+// nextWrite returns the first successful write that was sent after the member exited.
 func (j *journal) nextWrite(gone time.Time) *acknowledged {
 	j.mutex.Lock()
 	defer j.mutex.Unlock()

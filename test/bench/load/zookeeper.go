@@ -34,7 +34,7 @@ func openZookeeper(s settings) *zk.Conn {
 	select {
 	case <-ready:
 	case <-time.After(time.Minute):
-		fail("ZooKeeper gave no session within a minute")
+		fail("no ZooKeeper session was established within a minute")
 	}
 	return connection
 }
@@ -49,7 +49,7 @@ func openZookeepers(s settings) []*zk.Conn {
 
 func zookeeperPut(s settings) {
 	connections, text := openZookeepers(s), []byte(value(s))
-	shareOut(settings{callers: 64}, 0, s.keys, func(_ int, at int) {
+	distribute(settings{callers: 64}, 0, s.keys, func(_ int, at int) {
 		if _, err := connections[0].Create("/"+keyName(at), text, 0, anyone); err != zk.ErrNodeExists {
 			check(err)
 		}

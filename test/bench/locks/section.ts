@@ -6,7 +6,7 @@ import { freePorts } from "../../support/free-ports.ts";
 import { startPostgres } from "../../support/postgres-process.ts";
 import { RunningCommand } from "../../support/run-command.ts";
 import { conclaveServer, postgresql, redisServer } from "../../support/tools.ts";
-import { said } from "../sdk/plan.ts";
+import { versionOf } from "../sdk/plan.ts";
 import { reportOf } from "../sdk/report.ts";
 import type { BenchServer, Plan } from "../sdk/row.ts";
 import { runPlan } from "../sdk/runner.ts";
@@ -66,8 +66,8 @@ const plan: Plan = {
   },
   versions: () => ({
     Node: process.versions.node,
-    Redis: said(redisServer.path, /v=(\S+)/),
-    PostgreSQL: said(postgresql.path, /\) (\S+)/),
+    Redis: versionOf(redisServer.path, /v=(\S+)/),
+    PostgreSQL: versionOf(postgresql.path, /\) (\S+)/),
   }),
 };
 

@@ -1,4 +1,4 @@
-/** The least that answers the load of the benchmarks durably: see floor.ts. Arguments: port, directory, number of files. */
+/** A minimal durable server for the benchmark workloads; see floor.ts. Arguments: port, directory, number of files. */
 import { constants, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ import {
 } from "@conclave/wire";
 
 const FILE_BYTES = 32 * 1024 * 1024;
-/** As long as Conclave gathers events for a thousand watchers. */
+/** Matches how long Conclave batches events for 1,000 watchers. */
 const GATHER_MS = 20;
 const PAGE = new Uint8Array(4096);
 
@@ -54,7 +54,7 @@ const found = { header, kvs: [{ key: new Uint8Array(16), value: new Uint8Array(2
 const responses = [{ responsePut: { header } }, { responseRange: found }];
 const rangeAnswer = RangeResponse.encode(found);
 
-/** Each watcher is told of every put. */
+/** Every watcher receives every put. */
 const watchers = new Set<{ readonly stream: ServerStream; readonly head: Uint8Array }>();
 const gathered: Uint8Array[] = [];
 let revision = header.revision;

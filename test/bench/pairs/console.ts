@@ -9,12 +9,12 @@ import { start } from "../servers/runner.ts";
 import { loadRun } from "./load-run.ts";
 import { type PairRow, pairSection } from "./section.ts";
 
-const CROWD = { connections: 16, callers: 256 } as const;
+const MANY_CALLERS = { connections: 16, callers: 256 } as const;
 const PAGES = 100;
 const LOCKS_AT_ONCE = 100;
 const CHANGE_MS = 100;
 
-/** What the pages show, in turn. Lists of locks are scrolled to different places. */
+/** The views, assigned to the pages round-robin. Lock lists are scrolled to different offsets. */
 const VIEWS: readonly ((page: number) => string)[] = [
   () => "view=overview",
   (page) => `view=queues&kind=lock&from=${page * 50}`,
@@ -23,7 +23,7 @@ const VIEWS: readonly ((page: number) => string)[] = [
   () => "view=keys",
 ];
 
-/** Follows a view as a page does, and drops what comes. */
+/** Subscribes to a view as a page does, and discards the updates. */
 async function openPage(endpoint: string, page: number): Promise<Socket> {
   const [host, port] = endpoint.split(":");
   const socket = createConnection(Number(port), host);
@@ -34,7 +34,7 @@ async function openPage(endpoint: string, page: number): Promise<Socket> {
   return socket.resume();
 }
 
-/** Holds so many locks, and lets one after the other change hands. */
+/** Holds `count` locks, and releases and reacquires one at a time. */
 async function holdLocks(client: Client, count: number): Promise<AsyncDisposable> {
   const acquire = (at: number) => client.locks.acquire(`orders/${at}`);
   const locks: AsyncDisposable[] = [];
@@ -70,7 +70,7 @@ function row(name: string, title: string, load: LoadSettings): PairRow {
       await fillQuickly(member, keys);
       keep(await holdLocks(keep(await connect(endpoint)), locks));
       const puts = await loadRun(member, "put", { ...load, keys }, effort);
-      // The member stops to follow changes a while after the last page. Both contestants get that rest.
+      // The member keeps tracking changes for a while after the last page closes. Both variants wait for that.
       const restMs = effort.isQuick ? 0 : Math.max(0, IDLE_MS + IDLE_CHECK_MS - effort.warmUpMs);
       const beside = async (count: number) => {
         const pages = await Promise.all(
@@ -96,7 +96,7 @@ export const consoleSection = pairSection({
   ],
   contestants: ["100 pages", "none"],
   rows: [
-    row("pages", "Puts of 256 callers", CROWD),
+    row("pages", "Puts of 256 callers", MANY_CALLERS),
     row("pages-16", "Puts of 16 callers", { connections: 4, callers: 16 }),
   ],
 });

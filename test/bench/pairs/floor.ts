@@ -5,11 +5,16 @@ import { loadRun } from "./load-run.ts";
 import { startOther } from "./other-server.ts";
 import { type PairRow, pairSection } from "./section.ts";
 
-/** Beside this file, once both are bundled. */
+/** Relative to the bundled file. */
 const SERVER = fileURLToPath(new URL("./bare-server.mjs", import.meta.url));
-const CROWD = { connections: 16, callers: 256 } as const;
+const MANY_CALLERS = { connections: 16, callers: 256 } as const;
 
-function row(name: string, title: string, members: 1 | 3, load: LoadSettings = CROWD): PairRow {
+function row(
+  name: string,
+  title: string,
+  members: 1 | 3,
+  load: LoadSettings = MANY_CALLERS,
+): PairRow {
   const workload = name.replace(/-(lone|3)$/, "");
   return {
     name,

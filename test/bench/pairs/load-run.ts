@@ -5,7 +5,7 @@ import { small } from "../servers/load-row.ts";
 import { loadTimes, measureLoad, quantileMs } from "../servers/measure-load.ts";
 import type { Run } from "./section.ts";
 
-/** A workload of the Go program as a contestant. It has run for `warmUps` times the warm-up, so that what is hot is compiled. */
+/** Prepares a workload of the Go program. It first runs for `warmUps` times the warm-up, so that JIT compilation has finished. */
 export async function loadRun(
   servers: Servers,
   workload: string,

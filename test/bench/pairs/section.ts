@@ -5,10 +5,10 @@ import { table } from "../servers/report.ts";
 import { unlessItCannotRun } from "../servers/section.ts";
 import { figureText, median } from "../statistics.ts";
 
-/** What one run came to, by the titles of its figures. */
+/** The results of one run, by figure title. */
 export type Figures = Readonly<Record<string, number>>;
 export type Run = () => Promise<Figures>;
-/** Disposes of what it is given when the row is over. */
+/** Registers a resource to be disposed of when the row ends. */
 export type Keep = <Opened extends AsyncDisposable>(opened: Opened) => Opened;
 
 export interface PairRow {
@@ -21,17 +21,17 @@ export interface PairRow {
 interface PairSectionOptions {
   readonly name: string;
   readonly title: string;
-  /** What a reader must know to read the figures: lines of Markdown. */
+  /** Lines of Markdown that explain the figures. */
   readonly notes: readonly string[];
   readonly contestants: readonly [string, string];
   readonly needs?: Tool;
-  /** All with the same figures. */
+  /** All rows must report the same figures. */
   readonly rows: readonly PairRow[];
 }
 
 type Round = readonly [Figures, Figures];
 
-/** A section that measures two contestants in turn, neither of which is etcd. */
+/** A section that alternates between two contestants, neither of which is etcd. */
 export function pairSection(options: PairSectionOptions): Section {
   const { name, title, notes, contestants, needs, rows } = options;
   const heading = [`## ${title}\n`, `${notes.join("\n")}\n`];
@@ -86,14 +86,14 @@ async function roundsOf(row: PairRow, { effort, progress }: Order): Promise<Roun
   }
 }
 
-/** A figure in each round: of the first contestant, of the second, and their ratio. */
+/** Returns a figure's values per round: for the first contestant, for the second, and their ratio. */
 function seriesOf(rounds: readonly Round[], figure: string): number[][] {
   const firsts = rounds.map(([first]) => first[figure]!);
   const seconds = rounds.map(([, second]) => second[figure]!);
   return [firsts, seconds, firsts.map((value, round) => value / seconds[round]!)];
 }
 
-/** A run may be too short for the kernel's clock of CPU time: then there is no ratio. */
+/** There is no ratio if a run was too short for the kernel to count any CPU time. */
 const textOf = (value: number): string => (Number.isFinite(value) ? figureText(value) : "–");
 
 function cellOf(rounds: readonly Round[], figure: string): string {

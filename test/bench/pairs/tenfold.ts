@@ -6,8 +6,8 @@ import { start } from "../servers/runner.ts";
 import { loadRun } from "./load-run.ts";
 import { type Keep, type PairRow, pairSection, type Run } from "./section.ts";
 
-const CROWD = { connections: 16, callers: 256 } as const;
-/** A full collection has to fall into the time in which pauses are looked for. */
+const MANY_CALLERS = { connections: 16, callers: 256 } as const;
+/** The measurement must be long enough to include a full garbage collection. */
 const STEADY_TIMES_LONGER = 5;
 
 function row(
@@ -15,7 +15,7 @@ function row(
   title: string,
   workload: string,
   members: 1 | 3,
-  load: LoadSettings = CROWD,
+  load: LoadSettings = MANY_CALLERS,
 ): PairRow {
   const runAt = async (times: number, effort: Effort, keep: Keep): Promise<Run> => {
     const count = times * (effort.isQuick ? 20 : 1_000);
@@ -55,12 +55,17 @@ async function largeStore(millions: number, effort: Effort, keep: Keep): Promise
   const keys = millions * (effort.isQuick ? 200 : 1_000_000);
   const member = keep(await start({ members: 1 }, "conclave"));
   await fillQuickly(member, keys);
-  const puts = await loadRun(member, "put", { ...CROWD, keys }, effort);
+  const puts = await loadRun(member, "put", { ...MANY_CALLERS, keys }, effort);
   const seconds = (effort.durationMs / 1000) * STEADY_TIMES_LONGER;
   const rate = effort.isQuick ? 500 : 10_000;
   return async () => {
     const crowd = await puts();
-    const steady = await measureLoad(member, "steady-put", { ...CROWD, keys, rate, seconds });
+    const steady = await measureLoad(member, "steady-put", {
+      ...MANY_CALLERS,
+      keys,
+      rate,
+      seconds,
+    });
     return {
       "puts/s": crowd["per second"]!,
       "steady puts, p99, ms": quantileMs(steady, 0.99),

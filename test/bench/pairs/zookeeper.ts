@@ -7,10 +7,10 @@ import { loadRun } from "./load-run.ts";
 import { startOther } from "./other-server.ts";
 import { type PairRow, pairSection } from "./section.ts";
 
-/** Java compiles what is hot later than Node does: its first run is so many times longer. */
+/** The JVM needs a longer warm-up than Node, by this factor. */
 const JAVA_WARM_UPS = 4;
 
-/** Its defaults sync the log before an answer (`forceSync`). */
+/** By default, ZooKeeper syncs its log before it responds (`forceSync`). */
 function commandFor(port: number, directory: string): string[] {
   const file = join(directory, "zoo.cfg");
   const place = [`dataDir=${directory}`, `clientPort=${port}`, "clientPortAddress=127.0.0.1"];

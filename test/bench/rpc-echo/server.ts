@@ -1,4 +1,4 @@
-/** Echoes unary calls, and says on exit signal how much CPU that took. Bundled and started by `bench.mjs`. */
+/** Echoes unary calls, and reports its CPU time on request. Bundled and started by `bench.mjs`. */
 import { type AddressInfo, createServer } from "node:net";
 import { createRpcServer } from "@conclave/rpc";
 

@@ -4,7 +4,7 @@ import { Redis } from "ioredis";
 import Redlock from "redlock";
 import type { Load } from "./row.ts";
 
-/** What all rows write. */
+/** The value that all rows write. */
 export const VALUE = "v".repeat(256);
 
 /** A name that no other process of the benchmark uses. */
@@ -12,7 +12,7 @@ export function uniqueName(word: string): string {
   return `bench/${word}/${process.pid}`;
 }
 
-/** Makes a client's work out of its connection: what `prepare` returns is repeated. */
+/** Takes a connected client and returns the operation to repeat. */
 type Prepare<Library> = (client: Library) => Operate | Promise<Operate>;
 type Operate = (task: number) => Promise<unknown>;
 
@@ -42,7 +42,7 @@ export function etcd3(prepare: Prepare<Etcd3>) {
   };
 }
 
-/** redlock asks again every 10 ms where the row is contended; its own default is 200 ms. */
+/** redlock retries every 10 ms under contention. Its default is 200 ms. */
 export function redlock(prepare: Prepare<Redlock>) {
   return async (address: string): Promise<Load> => {
     const [host = "", port] = address.split(":");

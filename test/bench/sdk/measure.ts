@@ -7,10 +7,10 @@ import { ascending } from "../statistics.ts";
 import type { BenchServer, Measurement, Row } from "./row.ts";
 import type { Work } from "./worker.ts";
 
-/** Beside this file, once both are bundled. */
+/** Relative to the bundled file. */
 const workerFile = fileURLToPath(new URL("./worker.mjs", import.meta.url));
 
-/** Runs one row with one library in processes of its own, and adds what the server spent meanwhile. */
+/** Runs one row with one library in separate processes, and measures the server's CPU time. */
 export async function measure(
   row: Row,
   library: string,

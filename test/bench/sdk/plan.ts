@@ -41,14 +41,14 @@ export const plan: Plan = {
   },
   versions: () => ({
     Node: process.versions.node,
-    etcd: said(etcdServer.path, /etcd Version: (\S+)/),
+    etcd: versionOf(etcdServer.path, /etcd Version: (\S+)/),
     "npm etcd3": manifest.dependencies.etcd3,
-    Redis: said(redisServer.path, /v=(\S+)/),
+    Redis: versionOf(redisServer.path, /v=(\S+)/),
     redlock: manifest.dependencies.redlock,
   }),
 };
 
-export function said(program: string, version: RegExp): string {
+export function versionOf(program: string, version: RegExp): string {
   const { stdout } = spawnSync(program, ["--version"], { encoding: "utf8" });
   return version.exec(stdout ?? "")?.[1] ?? "(not installed)";
 }

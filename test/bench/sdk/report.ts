@@ -5,7 +5,7 @@ import { figureText, median } from "../statistics.ts";
 import type { Measurement, Plan } from "./row.ts";
 import type { Result } from "./runner.ts";
 
-/** The SDK's part of the page, and all figures. */
+/** Returns the section for the page, and the detailed report. */
 export function reportOf(
   plan: Plan,
   results: readonly Result[],
@@ -27,7 +27,7 @@ export function reportOf(
   };
 }
 
-/** One line a workload: what each contestant does in a second, and the CPU that its client takes for each. */
+/** One line per workload, with each contestant's throughput and client CPU time per operation. */
 export function pageTable({ rows, contestants }: Plan, results: readonly Result[]): string {
   const lines = rows.map((row) => [
     row.title,

@@ -1,18 +1,18 @@
 /** What a row runs in the process that is measured. */
 export interface Load extends AsyncDisposable {
-  /** One unit of work of one task, repeated while the time lasts. @returns how many operations it was */
+  /** Runs one unit of work of one task. Called repeatedly. @returns the number of operations performed */
   operate(task: number): Promise<number>;
 }
 
-/** One workload, in the words of each library that can do it. */
+/** One workload, implemented with each library that supports it. */
 export interface Row {
   readonly name: string;
   readonly title: string;
-  /** How many tasks of the one process work at once. */
+  /** Concurrent tasks per process. */
   readonly tasks: number;
   /** How many processes run the row at once. Default 1. */
   readonly processes?: number;
-  /** Opens a connection to `address` for this load; by the library's name. */
+  /** By library name, a function that connects to `address` and prepares the load. */
   readonly libraries: Readonly<Record<string, (address: string) => Promise<Load>>>;
 }
 
@@ -30,19 +30,19 @@ export interface BenchServer extends AsyncDisposable {
   readonly pids: readonly number[];
 }
 
-/** The rows of the SDK, with the contestants that they are measured with. */
+/** The rows of a section, and the contestants that run them. */
 export interface Plan {
   readonly title: string;
-  /** What a reader must know to read the figures; Markdown. */
+  /** Markdown that explains the figures. */
   readonly notes: readonly string[];
   readonly rows: readonly Row[];
   readonly contestants: readonly Contestant[];
-  /** Starts one server of each name that the contestants use. Null: not installed here. */
+  /** Starts each server that the contestants use. Resolves to null if it is not installed. */
   readonly servers: Readonly<Record<string, () => Promise<BenchServer | null>>>;
   readonly versions: () => Readonly<Record<string, string>>;
 }
 
-/** What one run of one contestant came to. CPU in µs of all threads of a process, for each operation. */
+/** The results of one run of one contestant. CPU time is in µs per operation, over all threads of a process. */
 export interface Measurement {
   readonly operationsPerSecond: number;
   /** Median time of a unit of work, ms. */

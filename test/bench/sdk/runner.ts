@@ -2,14 +2,14 @@ import type { Effort } from "../section.ts";
 import { measure } from "./measure.ts";
 import type { BenchServer, Contestant, Measurement, Plan, Row } from "./row.ts";
 
-/** What the rounds came to for one contestant of one row, in the order they were run. */
+/** The rounds of one contestant in one row, in run order. */
 export interface Result {
   readonly row: Row;
   readonly contestant: Contestant;
   readonly rounds: readonly Measurement[];
 }
 
-/** Measures a plan on servers of its own. Those that are not installed are left out. */
+/** Starts the plan's servers and runs its rows. Servers that are not installed are skipped. */
 export async function runPlan(
   plan: Plan,
   effort: Effort,
@@ -19,7 +19,7 @@ export async function runPlan(
   try {
     for (const [name, start] of Object.entries(plan.servers)) {
       const server = await start();
-      if (server === null) progress(`${name}: not installed, left out`);
+      if (server === null) progress(`${name}: not installed, skipped`);
       else running.set(name, server);
     }
     return await runRows(plan, running, effort, progress);
@@ -28,10 +28,7 @@ export async function runPlan(
   }
 }
 
-/**
- * Row by row, and within a row all contestants in turn, round after round (A B A B …), so that whatever else the machine
- * does falls on all of them.
- */
+/** Within each row the contestants alternate (A B A B …), so that background load affects all of them equally. */
 async function runRows(
   plan: Plan,
   running: ReadonlyMap<string, BenchServer>,

@@ -19,7 +19,7 @@ export function member(kind: ServerKind, tool: Tool, members: 1 | 3 = 1) {
   };
 }
 
-/** A Redis with an append-only file that is synced every second, or before each answer. */
+/** A Redis server whose append-only file is synced every second, or before each response. */
 export function redis(appendfsync: "everysec" | "always") {
   return async (): Promise<BenchServer | null> => {
     if (!redisServer.present) return null;

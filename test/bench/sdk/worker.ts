@@ -10,13 +10,13 @@ export interface Work {
   readonly operations: number;
   readonly seconds: number;
   readonly cpuMicros: number;
-  /** Of each unit of work. */
+  /** The duration of each unit of work. */
   readonly timesMs: readonly number[];
 }
 
 const [rowName, library = "", address = ""] = process.argv.slice(2);
 const row = [...plan.rows, ...lockRows].find(({ name }) => name === rowName);
-if (row === undefined) throw new Error(`no row ${rowName}`);
+if (row === undefined) throw new Error(`unknown row ${rowName}`);
 const open = row.libraries[library];
 if (open === undefined) throw new Error(`${row.name} has no load for ${library}`);
 
@@ -27,7 +27,7 @@ async function work(forMs: number): Promise<Work> {
   const run = async (task: number) => {
     for (let now = startedMs; now < startedMs + forMs; ) {
       const done = await load.operate(task);
-      operations += done; // In one statement, the sum would be read before the wait.
+      operations += done; // A single statement would read `operations` before the await.
       const after = performance.now();
       timesMs.push(after - now);
       now = after;

@@ -1,12 +1,12 @@
 import { cpuMicrosOf } from "../process-cost.ts";
 
-/** Processes that a load is put on. */
+/** The server processes under load. */
 export interface Servers {
   readonly endpoints: readonly string[];
   readonly members: readonly { readonly pid: number; residentBytes(): number }[];
 }
 
-/** CPU that all members have spent so far; µs. */
+/** The total CPU time of all members, in µs. */
 export function serverCpuMicros({ members }: Servers): number {
   return members.map(({ pid }) => cpuMicrosOf(pid)).reduce((sum, micros) => sum + micros, 0);
 }

@@ -6,13 +6,13 @@ import type { Quantiles } from "./load-process.ts";
 import { medianRatio, valuesOf } from "./report.ts";
 import type { RowResult } from "./runner.ts";
 
-/** What a line is called. */
+/** Legend labels. */
 export const SERVER_TITLES: Readonly<Record<ServerKind, string>> = {
   conclave: "Conclave",
   etcd: "etcd",
 };
 
-/** The first figure of each row, of which more is better, as a ratio. Null: fewer than two. */
+/** Charts the ratio of each row's first figure, if higher is better. Returns null for fewer than two ratios. */
 export function ratiosDrawing(title: string, results: readonly RowResult[]): string | null {
   const ratios = results.flatMap(({ row, samples }): Ratio[] => {
     const [figure] = row.figures;
@@ -25,7 +25,7 @@ export function ratiosDrawing(title: string, results: readonly RowResult[]): str
   return ratios.length < 2 ? null : ratioChart(title, ratios);
 }
 
-/** How long which share of the calls took, at most. Null: the row does not tell. */
+/** Charts the latency distribution. Returns null if the row has no quantiles. */
 export function latencyDrawing({ row, samples }: RowResult): string | null {
   const lines = [...samples].flatMap(([kind, ofKind]) => {
     const known = ofKind.flatMap(({ quantiles }) => (quantiles === undefined ? [] : [quantiles]));
@@ -46,15 +46,15 @@ export function latencyDrawing({ row, samples }: RowResult): string | null {
   }));
   return lineChart({
     title: row.title.replaceAll("`", ""),
-    xTitle: "share of the calls",
-    yTitle: "took at most, ms",
+    xTitle: "percentile",
+    yTitle: "latency, ms",
     xMarks: marks.filter(({ place }, index) => index < 2 || place < furthest + 1),
     isLogarithmic: true,
     lines,
   });
 }
 
-/** 0.9 is 1, 0.99 is 2: each further nine is as long. */
+/** Maps 0.9 to 1, 0.99 to 2, and so on. */
 function nines(share: number): number {
   return -Math.log10(1 - share);
 }
@@ -63,7 +63,7 @@ function percentText(share: number): string {
   return `${Number((share * 100).toFixed(3))}`;
 }
 
-/** The median of the rounds, of each share that all of them know. */
+/** The median over the rounds of each quantile that all rounds report. */
 export function medianQuantiles(rounds: readonly Quantiles[]): Quantiles {
   const [first = []] = rounds;
   return first.flatMap(([share]) => {

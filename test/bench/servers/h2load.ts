@@ -6,42 +6,42 @@ import type { Deployment } from "../../support/server-process.ts";
 import { h2load } from "../../support/tools.ts";
 import { residentMiB, serverCpuMicros } from "./cost.ts";
 
-/** What h2load says of a run, and what it cost the server. */
+/** The results of an h2load run, and the server's resource use. */
 export interface H2loadReport {
   readonly answered: number;
   readonly perSecond: number;
-  /** Of the answers' messages. */
+  /** Total size of the response bodies. */
   readonly bodyBytes: number;
   readonly meanMs: number;
   readonly serverCpuMicros: number;
   readonly residentMiB: number;
 }
 
-/** Sends one request again and again, to all members alike. */
+/** One request that is sent repeatedly, spread evenly over the members. */
 export interface H2loadSettings {
-  /** `/package.Service/Method`, or that of the JSON gateway. */
+  /** `/package.Service/Method`, or a path of the JSON gateway. */
   readonly path: string;
-  /** The message; its prefix of gRPC is put before it. Text is JSON, and goes over HTTP/1. */
+  /** Bytes are sent with a gRPC prefix. A string is sent as JSON over HTTP/1. */
   readonly message: Uint8Array | string;
-  /** To all members together. Requires: a multiple of their number. */
+  /** Total over all members. Requires: a multiple of the member count. */
   readonly connections: number;
-  /** Requests under way on each connection. */
+  /** Concurrent requests per connection. */
   readonly streams: number;
-  /** How long, or how many. */
+  /** A duration or a request count. */
   readonly amount: Amount;
 }
 
-/** `requests` are those to each member. */
+/** `requests` is per member. */
 type Amount = { readonly durationMs: number } | { readonly requests: number };
 
-/** What one h2load says. */
+/** The results of one h2load process. */
 type ParsedReport = ReturnType<typeof reportIn>;
 
 const TIMEOUT_MS = 300_000;
 const GRPC_ARGUMENTS = ["-H", "content-type: application/grpc", "-H", "te: trailers"];
 const JSON_ARGUMENTS = ["--h1", "-H", "content-type: application/json"];
 
-/** @throws Error when a request was not answered with 200 */
+/** @throws Error if a request failed or its status was not 200 */
 export async function runH2load(
   deployment: Deployment,
   settings: H2loadSettings,
@@ -78,7 +78,7 @@ async function runAt(
     `http://${endpoint}${path}`,
   ];
   const { code, stdout, stderr } = await runCommand(h2load.path, args, { timeoutMs: TIMEOUT_MS });
-  if (code !== 0) throw new Error(`h2load ended with ${code}: ${stderr}`);
+  if (code !== 0) throw new Error(`h2load exited with code ${code}: ${stderr}`);
   return reportIn(stdout);
 }
 
@@ -94,13 +94,13 @@ function sumOf(reports: readonly ParsedReport[]): ParsedReport {
   };
 }
 
-/** Exported for its test: the words of h2load are not ours. */
+/** Parses the output of h2load. Exported for tests. */
 export function reportIn(output: string) {
   const number = (pattern: RegExp) => Number(pattern.exec(output)?.[1] ?? Number.NaN);
   const [answered, refused] = [number(/ (\d+) succeeded/), number(/ (\d+) failed/)];
-  const unwelcome = number(/2xx, (\d+) 3xx/) + number(/3xx, (\d+) 4xx/) + number(/4xx, (\d+) 5xx/);
-  if (answered === 0 || refused !== 0 || unwelcome !== 0) {
-    throw new Error(`h2load was not answered as it should be:\n${output}`);
+  const unexpected = number(/2xx, (\d+) 3xx/) + number(/3xx, (\d+) 4xx/) + number(/4xx, (\d+) 5xx/);
+  if (answered === 0 || refused !== 0 || unexpected !== 0) {
+    throw new Error(`h2load reported failed or unexpected responses:\n${output}`);
   }
   return {
     answered,
@@ -110,7 +110,7 @@ export function reportIn(output: string) {
   };
 }
 
-/** min, max and mean stand in a row, each with a unit of its own. */
+/** The line lists min, max and mean, each with its own unit. */
 function meanMsIn(output: string): number {
   const mean = /time for request:\s+\S+\s+\S+\s+([\d.]+)(us|ms|s)\s/.exec(output);
   const unitMs = { us: 0.001, ms: 1, s: 1000 };

@@ -4,13 +4,13 @@ import type { Readable, Writable } from "node:stream";
 import { buildGoProgram } from "../../support/go-program.ts";
 import { zookeeper } from "../../support/tools.ts";
 
-/** What the Go program is asked for, in the words of its flags. */
+/** The flags of the Go program. */
 export interface LoadSettings {
   readonly connections?: number;
   readonly callers?: number;
-  /** 0: until it is told a line. */
+  /** 0 runs until a line is written to its standard input. */
   readonly seconds?: number;
-  /** Seconds of work before it is measured. */
+  /** Warm-up time in seconds. */
   readonly warm?: number;
   readonly keys?: number;
   readonly watchers?: number;
@@ -20,31 +20,31 @@ export interface LoadSettings {
   readonly filled?: boolean;
 }
 
-/** Pairs of a share of the calls, and the time in ms that none of that share took longer than; ascending. */
+/** Pairs of a quantile and its latency in ms, in ascending order. */
 export type Quantiles = readonly (readonly [share: number, ms: number])[];
 
-/** What a load came to. */
+/** The results of a load. */
 export interface LoadReport {
   readonly operations: number;
   readonly seconds: number;
   readonly quantiles: Quantiles;
-  /** CPU that the load itself took, all threads; µs. */
+  /** CPU time of the load generator, over all threads, in µs. */
   readonly cpuMicros: number;
 }
 
-/** Loads that must not outlive this process, whatever ends it. */
+/** Load generators to kill when this process exits. */
 const alive = new Set<LoadProcess>();
 process.on("exit", () => {
   for (const load of alive) load.kill();
 });
 
-/** One run of the Go program in `load/`, which says in lines of JSON how far it is. */
+/** One run of the Go program in `load/`, which reports its progress as JSON lines. */
 export class LoadProcess implements AsyncDisposable {
   readonly #workload: string;
   readonly #child: ChildProcessByStdio<Writable, Readable, Readable>;
   readonly #lines: AsyncIterator<string>;
   readonly #ended: Promise<void>;
-  #complaint = "";
+  #stderr = "";
 
   constructor(workload: string, endpoints: readonly string[], settings: LoadSettings) {
     this.#workload = workload;
@@ -52,9 +52,9 @@ export class LoadProcess implements AsyncDisposable {
     const args = [workload, "-endpoints", endpoints.join(","), ...flags];
     const tags = zookeeper.present ? "zookeeper" : "";
     this.#child = spawn(buildGoProgram("bench/load", "bench-load", tags), args, { stdio: "pipe" });
-    this.#child.stdin.on("error", () => {}); // it may have ended before it has read all
+    this.#child.stdin.on("error", () => {}); // it may exit before reading all input
     this.#child.stderr.setEncoding("utf8").on("data", (text: string) => {
-      this.#complaint += text;
+      this.#stderr += text;
     });
     this.#lines = createInterface({ input: this.#child.stdout })[Symbol.asyncIterator]();
     this.#ended = new Promise((resolve) => this.#child.once("close", () => resolve()));
@@ -63,17 +63,18 @@ export class LoadProcess implements AsyncDisposable {
   }
 
   /**
-   * Waits for the next thing it says, which must be this event.
-   * @throws Error with what it complained about when it ends instead
+   * Waits for the next event, which must be `event`.
+   * @throws Error with the program's standard error if it exits instead
    */
   async next<Event = unknown>(event: string): Promise<Event> {
     const { value, done } = await this.#lines.next();
     if (done === true) {
       await this.#ended;
-      throw new Error(`${this.#workload} ended before it was ${event}: ${this.#complaint}`);
+      throw new Error(`${this.#workload} exited before the event "${event}": ${this.#stderr}`);
     }
     const said = JSON.parse(value) as { readonly event: string };
-    if (said.event !== event) throw new Error(`${this.#workload} said ${value}, not ${event}`);
+    if (said.event !== event)
+      throw new Error(`${this.#workload} printed ${value}; expected the event "${event}"`);
     return said as Event;
   }
 

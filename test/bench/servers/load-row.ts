@@ -5,24 +5,24 @@ import type { Figure, Sample, ServerRow } from "./row.ts";
 export interface LoadRowOptions {
   readonly name: string;
   readonly title: string;
-  /** The Go program's word for it. Default: the row's name. */
+  /** The workload's name in the Go program. Default: the row's name. */
   readonly workload?: string;
   readonly members?: 1 | 3;
   readonly load: LoadSettings;
-  /** What differs in the warm-up before the first round. */
+  /** Overrides for the warm-up before the first round. */
   readonly warmUpLoad?: LoadSettings;
   /** See {@link ServerRow.roundsFactor}. */
   readonly roundsFactor?: number;
-  /** What is counted. Default: calls. */
+  /** The unit of work. Default: calls. */
   readonly unit?: string;
-  /** What Conclave ÷ etcd has to be. No row may have a longer tail than etcd's: `p99` is 1 by default. */
+  /** Goals for Conclave ÷ etcd. `p99` defaults to 1, so that no row has a worse tail latency than etcd. */
   readonly goals?: { readonly rate?: number; readonly p99?: number; readonly cpu?: number };
 }
 
-/** How large a load is when it is only tried whether it works. */
+/** Limits for `--quick`. */
 const QUICK_MAX = { connections: 4, callers: 16, keys: 200, watchers: 20, count: 20 } as const;
 
-/** A row that is one load for a time. */
+/** A row that runs one workload for a fixed time. */
 export function loadRow(options: LoadRowOptions): ServerRow {
   const { name, title, workload = name, members = 1, load, roundsFactor = 1 } = options;
   return {
@@ -31,7 +31,7 @@ export function loadRow(options: LoadRowOptions): ServerRow {
     members,
     roundsFactor,
     figures: figuresOf(options),
-    // The members of a cluster share the cores: each needs its time until what is hot is compiled.
+    // The members share the cores, so the warm-up grows with their number.
     async prepare(deployment, effort) {
       const { seconds, warm } = loadTimes(effort);
       const settings = { ...load, ...options.warmUpLoad, seconds, warm: warm * members };

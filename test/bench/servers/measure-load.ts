@@ -2,15 +2,15 @@ import type { Effort } from "../section.ts";
 import { residentMiB, type Servers, serverCpuMicros } from "./cost.ts";
 import { LoadProcess, type LoadReport, type LoadSettings } from "./load-process.ts";
 
-/** A load's own report, and what it cost the servers meanwhile. */
+/** The results of a load, and the servers' resource use. */
 export interface MeasuredLoad extends LoadReport {
   readonly serverCpuMicros: number;
   readonly residentMiB: number;
 }
 
 /**
- * Puts a load on all members, and reads their costs when it is warm and when it is over.
- * @param meanwhile is done while it is measured; of a load of 0 seconds, its end is the load's, too
+ * Runs a load against all members, and reads their counters at the start and the end of the measurement.
+ * @param meanwhile runs during the measurement; with `seconds: 0`, the load ends when it does
  */
 export async function measureLoad(
   deployment: Servers,
@@ -33,19 +33,19 @@ export async function measureLoad(
   return { ...(await load.next<LoadReport>("measured")), ...cost };
 }
 
-/** Gives an empty store so many keys, a multiple of a hundred, where it does not matter how they got there. */
+/** Fills an empty store as fast as possible. `keys` must be a multiple of 100. */
 export async function fillQuickly(servers: Servers, keys: number): Promise<void> {
   await measureLoad(servers, "fill-quickly", { connections: 4, callers: 8, keys, count: 0 });
 }
 
-/** The longest time in ms of this share of the calls; of the largest share below it that so few calls can say. */
+/** The latency in ms at a quantile, or at the nearest lower one if there are too few samples. */
 export function quantileMs({ quantiles }: LoadReport, share: number): number {
   const known = quantiles.filter(([each]) => each <= share).at(-1);
   if (known === undefined) throw new Error(`no quantile up to ${share}`);
   return known[1];
 }
 
-/** How long a load works, and is measured. */
+/** The durations of the measurement and the warm-up, in seconds. */
 export function loadTimes({ durationMs, warmUpMs }: Effort): { seconds: number; warm: number } {
   return { seconds: durationMs / 1000, warm: warmUpMs / 1000 };
 }

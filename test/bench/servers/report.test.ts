@@ -13,7 +13,7 @@ const row = {
   ],
 } as const satisfies Omit<ServerRow, "measure">;
 
-test("the page has one line a workload, with the medians of both servers", () => {
+test("the page has one line per workload, with the medians of both servers", () => {
   const round = (rate: number, p99: number) => ({ figures: { rate, p99, serverCpu: 20 } });
   const samples = new Map([
     ["conclave", [round(300, 9), round(100, 3), round(200, 5)]],

@@ -7,11 +7,11 @@ import { ascending, figureText, median } from "../statistics.ts";
 import type { Figure } from "./row.ts";
 import type { RowResult } from "./runner.ts";
 
-/** A table of Markdown. */
+/** Formats a Markdown table. */
 export const table = (lines: readonly (readonly string[])[]) =>
   `${lines.map((cells) => `| ${cells.join(" | ")} |`).join("\n")}\n`;
 
-/** All figures of a row, of both servers, with our goals. For the terminal; the page has no goals. */
+/** All figures of a row for both servers, with our goals. For the terminal; the page omits goals. */
 export function rowTable({ row, samples }: RowResult): string {
   const heading = ["", "Conclave", "etcd", "Conclave ÷ etcd", "goal"];
   const lines = row.figures.map((figure) => [
@@ -36,9 +36,9 @@ export interface Compared {
 /** A row as the page shows it. */
 export interface ComparedRow {
   readonly title: string;
-  /** Of its latencies; empty: there is no drawing. */
+  /** The file name of the latency chart, or empty if there is none. */
   readonly drawing: string;
-  /** By the names of the row's figures. */
+  /** By figure name. */
   readonly figures: Readonly<Record<string, Compared>>;
 }
 
@@ -52,7 +52,7 @@ export function compared({ row, samples }: RowResult, drawing: string): Compared
   return { title: row.title, drawing, figures: Object.fromEntries(figures) };
 }
 
-/** One line a workload: what the servers do in a second, and at which cost. */
+/** One line per workload, with the throughput and resource use of both servers. */
 export function workloadsTable(rows: readonly ComparedRow[]): string {
   const costs = ["p99, ms", "CPU of the servers, µs each", "CPU of the load, µs", "RSS, MiB"];
   const heading = ["workload", "Conclave, per second", "etcd", "ratio", ...costs];
@@ -76,7 +76,7 @@ export function workloadsTable(rows: readonly ComparedRow[]): string {
   return table([heading, ["---", ...Array(3).fill("--:"), ...costs.map(() => "--:")], ...lines]);
 }
 
-/** One line a figure, for a section with one row. */
+/** One line per figure, for a section with one row. */
 export function figuresTable(titles: readonly Figure[], { figures }: ComparedRow): string {
   const heading = ["", "Conclave", "etcd", "ratio"];
   const lines = titles.map(({ name, title }) => {
@@ -86,7 +86,7 @@ export function figuresTable(titles: readonly Figure[], { figures }: ComparedRow
   return table([heading, ["---", "--:", "--:", "--:"], ...lines]);
 }
 
-/** When, on what and how long it was measured. */
+/** Describes the date, machine, versions and duration of the measurement. */
 export function conditions({ effort, remark }: Order): string {
   const go = spawnSync("go", ["version"], { encoding: "utf8" }).stdout?.split(" ")[2];
   return [
@@ -108,12 +108,12 @@ export function valuesOf(
 ): number[] {
   return (samples.get(kind) ?? []).map(({ figures }) => {
     const value = figures[name];
-    if (value === undefined || !Number.isFinite(value)) throw new Error(`no figure ${name}`);
+    if (value === undefined || !Number.isFinite(value)) throw new Error(`missing figure ${name}`);
     return value;
   });
 }
 
-/** Of each round with its neighbour, so that what the machine did at the time is in both. Null: there is only one server. */
+/** The median of the per-round ratios, which cancels out changes in machine speed. Null if only one server ran. */
 export function medianRatio(samples: RowResult["samples"], figure: Figure): number | null {
   const [ours, theirs] = (["conclave", "etcd"] as const).map((kind) =>
     valuesOf(samples, kind, figure),
@@ -145,7 +145,7 @@ function goalText({ isBetter, ratioGoal, valueGoal }: Figure): string {
   return valueGoal === undefined ? "" : `≤ ${figureText(valueGoal)}`;
 }
 
-/** Null: there is only one server. */
+/** Returns null if only one server ran. */
 function isReached(samples: RowResult["samples"], figure: Figure): boolean | null {
   const { isBetter, ratioGoal, valueGoal } = figure;
   if (valueGoal !== undefined) {

@@ -3,40 +3,40 @@ import type { Tool } from "../../support/tools.ts";
 import type { Effort } from "../section.ts";
 import type { Quantiles } from "./load-process.ts";
 
-/** Something that is measured of both servers. */
+/** A quantity that is measured on both servers. */
 export interface Figure {
   readonly name: string;
-  /** With its unit. */
+  /** Includes the unit. */
   readonly title: string;
   readonly isBetter: "more" | "less";
-  /** What Conclave ÷ etcd has to be: at least, where more is better, at most, where less is. */
+  /** The goal for Conclave ÷ etcd: a minimum if more is better, otherwise a maximum. */
   readonly ratioGoal?: number;
-  /** What Conclave's figure may be at most, in every round. */
+  /** The maximum for Conclave's value in every round. */
   readonly valueGoal?: number;
 }
 
-/** What one run on one server came to. */
+/** The results of one run on one server. */
 export interface Sample {
-  /** By the names of the row's figures. */
+  /** By figure name. */
   readonly figures: Readonly<Record<string, number>>;
-  /** How long its calls took, where that is worth a drawing. */
+  /** The latency distribution, if the row has a chart. */
   readonly quantiles?: Quantiles;
 }
 
-/** One workload that a foreign client puts on either server. */
+/** A workload that an independent client runs against both servers. */
 export interface ServerRow {
   readonly name: string;
   readonly title: string;
   readonly members: 1 | 3;
-  /** The first is what the row is about. */
+  /** The first is the headline figure. */
   readonly figures: readonly Figure[];
-  /** What makes its load, beside the Go program. A row without it is left out, visibly. */
+  /** A tool required in addition to the Go program. If it is missing, the row is reported as skipped. */
   readonly needs?: Tool;
-  /** Whether each round wants servers that nobody has used. Otherwise the rounds of a row share theirs. */
+  /** Whether each round needs new servers. By default, the rounds of a row share them. */
   readonly isFresh?: boolean;
-  /** So many times the rounds of other rows, if its rounds differ much. Default 1. */
+  /** Multiplies the number of rounds, for noisy rows. Default 1. */
   readonly roundsFactor?: number;
-  /** What a server needs before its first round. */
+  /** Runs on each server before the first round. */
   prepare?(deployment: Deployment, effort: Effort): Promise<void>;
   measure(deployment: Deployment, effort: Effort): Promise<Sample>;
 }

@@ -5,14 +5,14 @@ import type { Effort } from "../section.ts";
 import { figureText } from "../statistics.ts";
 import type { Sample, ServerRow } from "./row.ts";
 
-/** What the rounds of a row came to, in the order they were run. */
+/** The rounds of a row, in run order. */
 export interface RowResult {
   readonly row: ServerRow;
-  /** Those that are installed, Conclave first. */
+  /** For each installed server, Conclave first. */
   readonly samples: ReadonlyMap<ServerKind, readonly Sample[]>;
 }
 
-/** Room for what a row writes; both servers' own default is 2 GiB. */
+/** Raises the quota from the default of 2 GiB on both servers, to fit what the rows write. */
 export const FLAGS = ["--quota-backend-bytes", `${8 * 2 ** 30}`];
 
 export function installedServers(): ServerKind[] {
@@ -21,8 +21,8 @@ export function installedServers(): ServerKind[] {
 }
 
 /**
- * Measures a row: both servers in turn, round after round (A B A B …), so that whatever else the machine does falls on
- * both. One server rests while the other is measured.
+ * Measures a row on both servers alternately (A B A B …), so that background load affects both equally. One server is idle while the other is
+ * measured.
  */
 export async function runRow(
   row: ServerRow,
@@ -38,7 +38,7 @@ export async function runRow(
       for (const [kind, ofKind] of samples) {
         const sample = await measure(row, kind, shared.get(kind), effort);
         ofKind.push(sample);
-        progress(`${row.name} ${round}/${rounds} ${kind}: ${inWords(row, sample)}`);
+        progress(`${row.name} ${round}/${rounds} ${kind}: ${summaryOf(row, sample)}`);
       }
     }
   } finally {
@@ -65,7 +65,7 @@ export function start(
   return Deployment.start({ kind, members, flags: FLAGS, dataPlace: tmpdir() });
 }
 
-/** A deployment of each kind that is installed, or none. */
+/** Starts a deployment of each installed server. If one fails, stops the others. */
 export async function startAll(
   shape: Pick<ServerRow, "members">,
 ): Promise<Map<ServerKind, Deployment>> {
@@ -81,7 +81,7 @@ export async function startAll(
   throw failed.reason;
 }
 
-export function inWords({ figures }: Pick<ServerRow, "figures">, sample: Sample): string {
+export function summaryOf({ figures }: Pick<ServerRow, "figures">, sample: Sample): string {
   const known = figures.map(({ name, title }) => `${figureText(sample.figures[name]!)} ${title}`);
   return known.slice(0, 4).join("; ");
 }

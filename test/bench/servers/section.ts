@@ -13,12 +13,12 @@ const MEMORY_FILE_SYSTEM = 0x01021994;
 export interface ServerSectionOptions {
   readonly name: string;
   readonly title: string;
-  /** What a reader must know to read the figures; Markdown. */
+  /** Markdown that explains the figures. */
   readonly notes: readonly string[];
   readonly rows: readonly ServerRow[];
 }
 
-/** A section whose rows put a foreign client's load on both servers. */
+/** A section whose rows run an independent client against both servers. */
 export function serverSection({ name, title, notes, rows }: ServerSectionOptions): Section {
   return {
     name,
@@ -78,12 +78,12 @@ function drawingsOf(name: string, title: string, results: readonly RowResult[]) 
   return drawings;
 }
 
-/** The line of Markdown that shows a drawing, if there is one. */
+/** The Markdown that embeds a chart, if it exists. */
 export function pictureOf(drawings: ReadonlyMap<string, string>, file: string): string {
   return drawings.has(file) ? `\n![${file}](benchmarks/${file})\n` : "";
 }
 
-/** Measures, unless there is nothing to make the load with: then it says so, in the page too. */
+/** Runs the measurement. If the load generator cannot be built, reports that instead, also on the page. */
 export async function unlessItCannotRun(
   heading: readonly string[],
   name: string,
@@ -100,7 +100,7 @@ export async function unlessItCannotRun(
   return { page: text, details: text, drawings: new Map() };
 }
 
-/** @throws Error where syncing would cost nothing: no figure would be worth its name */
+/** @throws Error on a memory file system, where syncs are free and the figures would be meaningless */
 function requireDisk(): void {
   if (statfsSync(tmpdir()).type === MEMORY_FILE_SYSTEM) {
     throw new Error(`${tmpdir()} is in memory; set TMPDIR to a directory on a disk`);

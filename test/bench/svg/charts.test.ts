@@ -4,28 +4,28 @@ import { lineChart } from "./line-chart.ts";
 import { ratioChart } from "./ratio-chart.ts";
 import { linearScale, logScale } from "./scale.ts";
 
-describe("drawings", () => {
-  test("what is written into them cannot be taken for markup", () => {
+describe("charts", () => {
+  test("text and attributes are escaped", () => {
     expect(textAt(1, 2, `a < b & "c"`)).toBe(
       `<text x="1" y="2">a &lt; b &amp; &quot;c&quot;</text>`,
     );
     expect(element("g", { id: `"><script>` })).toBe(`<g id="&quot;&gt;&lt;script&gt;"></g>`);
   });
 
-  test("a linear axis begins at nothing and ends at a round number above all values", () => {
+  test("a linear axis starts at zero and ends at a round number above all values", () => {
     const scale = linearScale([3, 47], 0, 100);
     expect(scale.ticks).toEqual([0, 10, 20, 30, 40, 50]);
     expect([scale.at(0), scale.at(25), scale.at(50)]).toEqual([0, 50, 100]);
   });
 
-  test("equal factors are equal lengths of a logarithmic axis", () => {
+  test("equal ratios have equal lengths on a logarithmic axis", () => {
     const scale = logScale([0.5, 80], 300, 0);
     expect(scale.ticks).toEqual([0.1, 1, 10, 100]);
     expect(scale.ticks.map(scale.at)).toEqual([300, 200, 100, 0]);
     expect(() => logScale([0, 1], 0, 1)).toThrow(RangeError);
   });
 
-  test("a line goes through its points, and is named", () => {
+  test("a line passes through its points and has a legend entry", () => {
     const svg = lineChart({
       title: "Puts",
       xTitle: "keys",
@@ -42,7 +42,7 @@ describe("drawings", () => {
     expect(svg).not.toMatch(/NaN|undefined|Infinity/);
   });
 
-  test("a ratio below 1 lies to the left of it, one above to the right", () => {
+  test("a bar extends to the left of 1 for a ratio below 1, and to the right otherwise", () => {
     const svg = ratioChart("Speed", [
       { title: "slower", ratio: 0.5, text: "0.5 ×" },
       { title: "faster", ratio: 2, text: "2 ×" },

@@ -1,6 +1,6 @@
 export type Attributes = Readonly<Record<string, string | number>>;
 
-/** An element of SVG. Its children are elements already; a text goes through {@link textAt}. */
+/** An SVG element. Children must be markup; use {@link textAt} for text. */
 export function element(name: string, attributes: Attributes, ...children: string[]): string {
   const words = Object.entries(attributes).map(([key, value]) => ` ${key}="${valueText(value)}"`);
   return `<${name}${words.join("")}>${children.join("")}</${name}>`;
@@ -10,7 +10,7 @@ export function textAt(x: number, y: number, content: string, attributes: Attrib
   return element("text", { x, y, ...attributes }, escaped(content));
 }
 
-/** A whole drawing, readable on any ground; its title is what is read out. */
+/** An SVG document with an opaque background, and a title for screen readers. */
 export function drawing(
   width: number,
   height: number,

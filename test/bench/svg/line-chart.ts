@@ -10,7 +10,7 @@ export interface LineChart {
   readonly title: string;
   readonly xTitle: string;
   readonly yTitle: string;
-  /** Marks below, in the order of the axis; they stand as far apart as their places say. */
+  /** Labels of the x axis, in order. `place` is the position on the axis. */
   readonly xMarks: readonly { readonly place: number; readonly text: string }[];
   readonly isLogarithmic: boolean;
   readonly lines: readonly Line[];
@@ -20,7 +20,7 @@ const [WIDTH, HEIGHT] = [640, 360];
 const PLOT = { left: 72, right: 592, top: 56, bottom: 304 } as const;
 export const COLOURS: readonly string[] = ["#0969da", "#bc4c00", "#1a7f37", "#8250df"];
 
-/** Lines over one axis, such as Conclave's and etcd's. */
+/** A chart of several lines that share their axes. */
 export function lineChart(chart: LineChart): string {
   const places = chart.xMarks.map(({ place }) => place);
   const [first, last] = [Math.min(...places), Math.max(...places)];

@@ -5,14 +5,14 @@ import { COLOURS } from "./line-chart.ts";
 export interface Ratio {
   readonly title: string;
   readonly ratio: number;
-  /** What stands behind the bar. */
+  /** The label after the bar. */
   readonly text: string;
 }
 
 const [WIDTH, ROW_HEIGHT, HEADING] = [1080, 26, 60];
 const PLOT = { left: 500, right: 800 } as const;
 
-/** A bar for each ratio, to the right of 1 where it is above; equal factors are equal lengths. */
+/** One bar per ratio on a logarithmic axis. Ratios above 1 extend to the right. */
 export function ratioChart(title: string, ratios: readonly Ratio[]): string {
   const known = ratios.map(({ ratio }) => Math.log2(ratio));
   const [low, high] = [Math.min(0, ...known), Math.max(1, ...known)];

@@ -1,10 +1,10 @@
-/** Where a value stands on an axis, and which values are worth a mark there. */
+/** Maps values to positions on an axis, and lists the tick values. */
 export interface Scale {
   at(value: number): number;
   readonly ticks: readonly number[];
 }
 
-/** From 0 up to the values' largest. */
+/** From 0 to the largest value. */
 export function linearScale(values: readonly number[], from: number, to: number): Scale {
   const largest = Math.max(...values, 0) || 1;
   const step = roundStep(largest / 5);
@@ -13,9 +13,9 @@ export function linearScale(values: readonly number[], from: number, to: number)
   return { at: (value) => from + (value / end) * (to - from), ticks };
 }
 
-/** Whole powers of ten around the values, which are above 0. */
+/** Spans whole powers of ten around the values, which must be positive. */
 export function logScale(values: readonly number[], from: number, to: number): Scale {
-  if (values.some((value) => value <= 0)) throw new RangeError("a logarithm wants values above 0");
+  if (values.some((value) => value <= 0)) throw new RangeError("logScale values must be positive");
   const low = Math.floor(Math.log10(Math.min(...values)));
   const high = Math.max(low + 1, Math.ceil(Math.log10(Math.max(...values))));
   const ticks = Array.from({ length: high - low + 1 }, (_, index) => 10 ** (low + index));
@@ -23,7 +23,7 @@ export function logScale(values: readonly number[], from: number, to: number): S
   return { at: (value) => from + share(value) * (to - from), ticks };
 }
 
-/** 1, 2 or 5 times a power of ten, and not below `step`. */
+/** The smallest value of 1, 2 or 5 times a power of ten that is at least `step`. */
 function roundStep(step: number): number {
   const power = 10 ** Math.floor(Math.log10(step));
   return ([1, 2, 5, 10].find((digit) => digit * power >= step) ?? 10) * power;

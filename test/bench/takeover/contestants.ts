@@ -18,7 +18,7 @@ import {
 } from "../../support/tools.ts";
 import { redis } from "../sdk/servers.ts";
 
-/** Beside this file, once both are bundled. */
+/** Relative to the bundled file. */
 const holderFile = fileURLToPath(new URL("./takeover-holder.mjs", import.meta.url));
 const WAIT_MS = 60_000;
 

@@ -8,7 +8,7 @@ interface Task {
 
 export const job: Row = {
   name: "job",
-  title: "Queue, a job added, taken, run and finished, 256 tasks",
+  title: "Queue, add, claim, run and complete a job, 256 tasks",
   tasks: 256,
   libraries: {
     conclave: conclave((client) => {

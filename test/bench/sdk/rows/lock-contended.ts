@@ -4,7 +4,7 @@ import { conclave, etcd3, redlock, uniqueName } from "../libraries.ts";
 import type { Row } from "../row.ts";
 
 const TTL_MS = 10_000;
-/** npm etcd3 has no queue: whoever finds the lock taken has to ask again. */
+/** npm etcd3 has no queue, so waiters must poll. */
 const RETRY_MS = 10;
 const name = uniqueName("lock-contended");
 

@@ -2,23 +2,23 @@ import type { Deployment } from "../../../support/server-process.ts";
 import type { Effort } from "../../section.ts";
 import type { Figure, Sample } from "../row.ts";
 
-/** What a server holds more and more of, and what that does to its work. */
+/** A series of measurements with a growing number of some object on the server. */
 export interface GrowthLine {
   readonly name: string;
   readonly title: string;
   /** What grows: `keys`, `idle watchers`. */
   readonly counted: string;
-  /** How many, ascending. */
+  /** The object counts to measure at, in ascending order. */
   readonly points: readonly number[];
-  /** The points when it is only tried that everything works. */
+  /** The counts for `--quick`. */
   readonly quickPoints: readonly number[];
-  /** The first is drawn. */
+  /** The first figure is charted. */
   readonly figures: readonly Figure[];
-  /** What one of them may add to the server's memory; bytes. */
+  /** The goal for memory per object, in bytes. */
   readonly bytesEachGoal?: number;
-  /** Whether the server's memory grows with them at rest. */
+  /** Whether the objects occupy memory on an idle server. */
   readonly isHeld: boolean;
-  /** Brings a server from one point to the next. What it leaves open is closed when the line has been measured. */
+  /** Grows a server from one count to the next. The result is disposed of when the series ends. */
   grow(deployment: Deployment, from: number, to: number): Promise<AsyncDisposable | null>;
   measure(deployment: Deployment, point: number, effort: Effort): Promise<Sample>;
 }

@@ -5,23 +5,23 @@ import { loadTimes, type MeasuredLoad, measureLoad, quantileMs } from "../measur
 import type { Figure, Sample } from "../row.ts";
 import type { GrowthLine } from "./line.ts";
 
-/** Few: a server that visits a million keys for each answer shall come to some. */
+/** Few callers, so that a server that scans a million keys per request still completes some requests. */
 const FEW = { connections: 4, callers: 8 } as const;
 
-const CROWD = { connections: 16, callers: 256 } as const;
+const MANY_CALLERS = { connections: 16, callers: 256 } as const;
 
 const PUT_FIGURES: readonly Figure[] = [
   { name: "put", title: "puts/s", isBetter: "more" },
   { name: "putP99", title: "put p99, ms", isBetter: "less" },
-  { name: "putCpu", title: "CPU of the server, µs a put", isBetter: "less" },
+  { name: "putCpu", title: "CPU of the server, µs per put", isBetter: "less" },
 ];
 
 const GET_FIGURES: readonly Figure[] = [
   { name: "get", title: "linearizable gets/s", isBetter: "more" },
-  { name: "getCpu", title: "CPU of the server, µs a get", isBetter: "less" },
+  { name: "getCpu", title: "CPU of the server, µs per get", isBetter: "less" },
 ];
 
-/** How many a second, and what each cost the server, under the names that the figures have. */
+/** Returns the throughput and the server's CPU time per operation, by figure name. */
 function rateAndCpu(name: string, load: MeasuredLoad): Readonly<Record<string, number>> {
   return {
     [name]: load.operations / load.seconds,
@@ -29,7 +29,7 @@ function rateAndCpu(name: string, load: MeasuredLoad): Readonly<Record<string, n
   };
 }
 
-async function puts(deployment: Deployment, effort: Effort, load: LoadSettings = CROWD) {
+async function puts(deployment: Deployment, effort: Effort, load: LoadSettings = MANY_CALLERS) {
   const settings = { ...load, ...loadTimes(effort) };
   const put = await measureLoad(deployment, "put", settings);
   return { ...rateAndCpu("put", put), putP99: quantileMs(put, 0.99) };
@@ -37,20 +37,25 @@ async function puts(deployment: Deployment, effort: Effort, load: LoadSettings =
 
 async function putsAndGets(deployment: Deployment, keys: number, effort: Effort): Promise<Sample> {
   const times = loadTimes(effort);
-  const get = await measureLoad(deployment, "get", { ...CROWD, keys, filled: true, ...times });
+  const get = await measureLoad(deployment, "get", {
+    ...MANY_CALLERS,
+    keys,
+    filled: true,
+    ...times,
+  });
   const page = await measureLoad(deployment, "page", { ...FEW, keys, ...times });
   return {
     figures: {
-      ...(await puts(deployment, effort, { ...CROWD, keys })),
+      ...(await puts(deployment, effort, { ...MANY_CALLERS, keys })),
       ...rateAndCpu("get", get),
       page: page.operations / page.seconds,
     },
   };
 }
 
-/** Opens what `load hold` can, and keeps it open. */
+/** Opens idle resources with `load hold`, and keeps them open. */
 async function held(deployment: Deployment, settings: LoadSettings): Promise<AsyncDisposable> {
-  const load = new LoadProcess("hold", deployment.endpoints, { ...CROWD, ...settings });
+  const load = new LoadProcess("hold", deployment.endpoints, { ...MANY_CALLERS, ...settings });
   await load.next("held");
   return load;
 }
@@ -68,7 +73,7 @@ const keys: GrowthLine = {
   ],
   isHeld: true,
   async grow(deployment, from, to) {
-    await measureLoad(deployment, "fill", { ...CROWD, count: from, keys: to });
+    await measureLoad(deployment, "fill", { ...MANY_CALLERS, count: from, keys: to });
     return null;
   },
   measure: putsAndGets,
@@ -83,12 +88,12 @@ const leases: GrowthLine = {
   figures: [
     ...PUT_FIGURES,
     { name: "renewed", title: "keep-alives/s", isBetter: "more" },
-    { name: "renewedCpu", title: "CPU of the server, µs a keep-alive", isBetter: "less" },
+    { name: "renewedCpu", title: "CPU of the server, µs per keep-alive", isBetter: "less" },
   ],
   isHeld: true,
   grow: (deployment, from, to) => held(deployment, { leases: to - from }),
   async measure(deployment, _, effort) {
-    const settings = { ...CROWD, ...loadTimes(effort) };
+    const settings = { ...MANY_CALLERS, ...loadTimes(effort) };
     const renewed = await measureLoad(deployment, "keep-alive", settings);
     return { figures: { ...(await puts(deployment, effort)), ...rateAndCpu("renewed", renewed) } };
   },
@@ -143,11 +148,11 @@ const queue: GrowthLine = {
   quickPoints: [0, 200],
   figures: [
     { name: "oldest", title: "responses/s, 8 callers", isBetter: "more" },
-    { name: "oldestCpu", title: "CPU of the server, µs an answer", isBetter: "less" },
+    { name: "oldestCpu", title: "CPU of the server, µs per response", isBetter: "less" },
   ],
   isHeld: true,
   async grow(deployment, from, to) {
-    await measureLoad(deployment, "leave-queue", { ...CROWD, count: from, keys: to });
+    await measureLoad(deployment, "leave-queue", { ...MANY_CALLERS, count: from, keys: to });
     return null;
   },
   async measure(deployment, _, effort) {

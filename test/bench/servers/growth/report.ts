@@ -7,7 +7,7 @@ import type { Figure } from "../row.ts";
 import type { GrowthLine } from "./line.ts";
 import type { PointResult } from "./runner.ts";
 
-/** How much of the throughput may be lost on the way. */
+/** The fraction of the initial throughput that should remain at the last point. */
 const KEPT_GOAL = 0.8;
 
 export interface MeasuredLine {
@@ -15,7 +15,7 @@ export interface MeasuredLine {
   readonly results: readonly PointResult[];
 }
 
-/** What each line comes to from its first point to its last, and what one more of what grows costs in memory. */
+/** Each series at its first and last points, and its memory per object. */
 export function growthTable(measured: readonly MeasuredLine[]): string {
   const servers = ["Conclave", "etcd"];
   const heading = ["what grows", "figure", ...servers, "bytes per item, Conclave", "etcd"];
@@ -44,7 +44,7 @@ export function growthTable(measured: readonly MeasuredLine[]): string {
   return table([heading, ["---", "---", "--:", "--:", "--:", "--:"], ...lines]);
 }
 
-/** All figures at all points, and what one of them costs in memory. */
+/** All figures at all points, and the memory per object. */
 export function growthText(line: GrowthLine, results: readonly PointResult[]): string {
   const kinds = kindsIn(results);
   const points = [...new Set(results.map(({ point }) => point))];
@@ -56,7 +56,7 @@ export function growthText(line: GrowthLine, results: readonly PointResult[]): s
     kinds.map((kind) => lineOf(figure.title, kind, (result) => medianOf(result, figure))),
   );
   const resident = kinds.map((kind) =>
-    lineOf("RSS at rest, MiB", kind, (result) => result.residentMiB),
+    lineOf("idle RSS, MiB", kind, (result) => result.residentMiB),
   );
   const heading = [line.counted, ...points.map((point) => point.toLocaleString("en"))];
   const all = table([heading, ["---", ...points.map(() => "--:")], ...figures, ...resident]);
@@ -64,7 +64,7 @@ export function growthText(line: GrowthLine, results: readonly PointResult[]): s
   return `${all}\n${kept.map((each) => `- ${each}\n`).join("")}`;
 }
 
-/** What is left of the throughput at the last point, and what the memory has grown by on the way from point to point. */
+/** Describes the remaining throughput at the last point, and the memory per object. */
 function keptText(line: GrowthLine, results: readonly PointResult[], kind: ServerKind): string {
   const own = results.filter((result) => result.kind === kind);
   const [first, last] = [own[0]!, own.at(-1)!];
@@ -77,10 +77,10 @@ function keptText(line: GrowthLine, results: readonly PointResult[], kind: Serve
   });
   const bytes = bytesForOneMore(results, kind);
   const goal = kind === "conclave" ? bytesGoalText(line, bytes) : "";
-  return `${SERVER_TITLES[kind]} keeps ${kept.join(" and ")}; one more of the ${line.counted} is ${figureText(bytes)} bytes of RSS${goal}.`;
+  return `${SERVER_TITLES[kind]} keeps ${kept.join(" and ")}; ${line.counted} cost ${figureText(bytes)} bytes of RSS each${goal}.`;
 }
 
-/** Of RSS at rest. */
+/** The growth of idle RSS per object. */
 function bytesForOneMore(results: readonly PointResult[], kind: ServerKind): number {
   const own = results.filter((result) => result.kind === kind);
   const grownMiB = own.slice(1).reduce((sum, result) => sum + result.grownMiB, 0);
@@ -92,7 +92,7 @@ function bytesGoalText({ bytesEachGoal }: GrowthLine, bytes: number): string {
   return ` (goal ≤ ${figureText(bytesEachGoal)}${bytes <= bytesEachGoal ? "" : ": missed"})`;
 }
 
-/** The line's first figure over its points, which stand at equal distances. */
+/** Charts the first figure of a series, with evenly spaced points. */
 export function growthDrawing(line: GrowthLine, results: readonly PointResult[]): string {
   const [figure] = line.figures;
   const points = [...new Set(results.map(({ point }) => point))];
@@ -117,6 +117,6 @@ function kindsIn(results: readonly PointResult[]): ServerKind[] {
 
 function medianOf({ samples }: PointResult, { name }: Figure): number {
   const value = median(samples.map(({ figures }) => figures[name] ?? Number.NaN));
-  if (!Number.isFinite(value)) throw new Error(`no figure ${name}`);
+  if (!Number.isFinite(value)) throw new Error(`missing figure ${name}`);
   return value;
 }

@@ -3,24 +3,24 @@ import type { Deployment, ServerKind } from "../../../support/server-process.ts"
 import type { Effort } from "../../section.ts";
 import { residentMiB } from "../cost.ts";
 import type { Sample } from "../row.ts";
-import { inWords, startAll } from "../runner.ts";
+import { startAll, summaryOf } from "../runner.ts";
 import type { GrowthLine } from "./line.ts";
 
-/** What one server came to at one point. */
+/** The results of one server at one point. */
 export interface PointResult {
   readonly point: number;
   readonly kind: ServerKind;
-  /** RSS at rest, before anything was measured at this point. */
+  /** Idle RSS before the measurements at this point. */
   readonly residentMiB: number;
-  /** What RSS at rest has grown by while it was brought here from the point before; MiB. Work between the points is not in it. */
+  /** The growth of idle RSS while the objects for this point were added, in MiB. Excludes growth caused by the measurements. */
   readonly grownMiB: number;
   readonly samples: readonly Sample[];
 }
 
-/** What has just been opened is tidied up behind. */
+/** Time for a server to settle before its memory is measured. */
 const REST_MS = 2_000;
 
-/** Measures a line on a server of each kind: point by point, and at each the servers in turn (A B A B …). */
+/** Measures a series on both servers, alternating between them at each point (A B A B …). */
 export async function runGrowth(
   line: GrowthLine,
   effort: Effort,
@@ -40,7 +40,7 @@ export async function runGrowth(
         if (opened !== null) open.unshift(opened);
       }
       for (const deployment of isWarm ? [] : servers.values()) {
-        await line.measure(deployment, point, effort); // compiled, and with a heap of its usual size
+        await line.measure(deployment, point, effort); // warms up the JIT compiler and the heap
       }
       isWarm = true;
       const resting = await restingMiB(servers, effort);
@@ -57,7 +57,7 @@ export async function runGrowth(
 type Servers = ReadonlyMap<ServerKind, Deployment>;
 type Mebibytes = ReadonlyMap<ServerKind, number>;
 
-/** RSS of each server once it has tidied up. */
+/** The RSS of each server after it has settled. */
 async function restingMiB(servers: Servers, effort: Effort): Promise<Mebibytes> {
   if (!effort.isQuick) await sleep(REST_MS);
   return new Map([...servers].map(([kind, deployment]) => [kind, residentMiB(deployment)]));
@@ -84,7 +84,7 @@ async function measurePoint(
       const sample = await line.measure(deployment, point, effort);
       samples.push(sample);
       const turn = `${line.name} ${point} ${round}/${effort.rounds}`;
-      progress(`${turn} ${kind}: ${inWords(line, sample)}`);
+      progress(`${turn} ${kind}: ${summaryOf(line, sample)}`);
     }
   }
   return results;

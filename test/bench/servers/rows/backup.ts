@@ -9,7 +9,7 @@ import { fillQuickly, loadTimes, measureLoad, quantileMs } from "../measure-load
 import type { Figure, Sample, ServerRow } from "../row.ts";
 
 const CALLERS = { connections: 4, callers: 16 } as const;
-/** As long as a backup takes, or about. */
+/** Makes the baseline run about as long as a backup. */
 const ALONE_TIMES_LONGER = 2;
 const SAVE_TIMEOUT_MS = 120_000;
 
@@ -17,7 +17,7 @@ const keysFor = ({ isQuick }: Effort): number => (isQuick ? 2_000 : 1_000_000);
 
 export const backup: ServerRow = {
   name: "save",
-  title: "A backup of a million keys, under the puts of 16 callers",
+  title: "Backup of a million keys while 16 callers write",
   members: 1,
   needs: etcdctl,
   figures: [

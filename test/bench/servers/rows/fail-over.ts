@@ -4,7 +4,7 @@ import type { Deployment, MemberProcess } from "../../../support/server-process.
 import { LoadProcess } from "../load-process.ts";
 import type { ServerRow } from "../row.ts";
 
-/** What writers saw of a disturbance, in the words of the Go program. */
+/** What the writers observed, as reported by the Go program. */
 interface Disturbance {
   readonly nextWriteMs: number;
   readonly longestGapMs: number;
@@ -13,10 +13,10 @@ interface Disturbance {
 
 const WRITERS = { callers: 8 } as const;
 
-/** How long nobody can write when a leader is lost, and when it is shut down in order. */
+/** How long writes are unavailable when the leader is killed, and when it shuts down gracefully. */
 export const failOver: ServerRow = {
   name: "fail-over",
-  title: "The leader of 3 members is killed, or shut down in order, under 8 writers",
+  title: "The leader of 3 members is killed or shut down gracefully, with 8 writers",
   members: 3,
   figures: [
     { name: "killed", title: "killed, to the next write, ms", isBetter: "less", valueGoal: 2_000 },
@@ -38,7 +38,7 @@ export const failOver: ServerRow = {
   },
 };
 
-/** Ends the leader while writers work, and brings it back once they have written again. */
+/** Stops the leader during writes, and restarts it once writes succeed again. */
 async function disturbed(
   deployment: Deployment,
   end: (leader: MemberProcess) => Promise<unknown>,
@@ -61,5 +61,5 @@ async function leaderOf(deployment: Deployment): Promise<MemberProcess> {
     const status = await client.call("Maintenance.Status", {});
     if (status.leader === status.header.member_id) return member;
   }
-  throw new Error("no member leads");
+  throw new Error("there is no leader");
 }

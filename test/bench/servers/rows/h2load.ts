@@ -13,12 +13,12 @@ interface H2loadRowOptions {
   readonly name: string;
   readonly title: string;
   readonly members?: 1 | 3;
-  /** A message of etcd's, and where it goes. */
+  /** An etcd request message and its path. */
   readonly request: Pick<H2loadSettings, "path" | "message">;
   readonly writes: boolean;
   readonly reads: boolean;
   readonly load: Pick<H2loadSettings, "connections" | "streams">;
-  /** What Conclave ÷ etcd has to be. */
+  /** The goal for Conclave ÷ etcd. */
   readonly rateGoal: number;
 }
 
@@ -37,17 +37,17 @@ const TXN = requestOf("KV.Txn", {
 
 const PUTS = { request: PUT, writes: true, reads: false } as const;
 const GETS = { request: GET, writes: false, reads: true } as const;
-const CROWD = { connections: 16, streams: 16 } as const;
-/** Of three members, each with a third of the connections. */
-const SPREAD_CROWD = { connections: 15, streams: 17 } as const;
+const MANY_CALLERS = { connections: 16, streams: 16 } as const;
+/** For three members, each with a third of the connections. */
+const MANY_CALLERS_SPREAD = { connections: 15, streams: 17 } as const;
 
-/** The same requests from a generator that costs next to nothing: what the server can do when it has a core to itself. */
+/** The same requests from a generator that uses almost no CPU, so that the server has a core to itself. */
 export const h2loadRows: readonly ServerRow[] = [
   h2loadRow({
     name: "put-h2load",
     title: "Put of one key, 1 member, 256 concurrent h2load requests",
     ...PUTS,
-    load: CROWD,
+    load: MANY_CALLERS,
     rateGoal: 2.5,
   }),
   h2loadRow({
@@ -69,7 +69,7 @@ export const h2loadRows: readonly ServerRow[] = [
     title: "Put of one key, 3 members, 255 concurrent h2load requests over all members",
     members: 3,
     ...PUTS,
-    load: SPREAD_CROWD,
+    load: MANY_CALLERS_SPREAD,
     rateGoal: 2.5,
   }),
   h2loadRow({
@@ -78,14 +78,14 @@ export const h2loadRows: readonly ServerRow[] = [
     request: TXN,
     writes: true,
     reads: true,
-    load: CROWD,
+    load: MANY_CALLERS,
     rateGoal: 4,
   }),
   h2loadRow({
     name: "get-h2load",
     title: "Linearizable get of one key, 1 member, 256 concurrent h2load requests",
     ...GETS,
-    load: CROWD,
+    load: MANY_CALLERS,
     rateGoal: 5,
   }),
   h2loadRow({
@@ -94,7 +94,7 @@ export const h2loadRows: readonly ServerRow[] = [
       "Linearizable get of one key, 3 members, 255 concurrent h2load requests over all members",
     members: 3,
     ...GETS,
-    load: SPREAD_CROWD,
+    load: MANY_CALLERS_SPREAD,
     rateGoal: 3.5,
   }),
   h2loadRow({
@@ -102,7 +102,7 @@ export const h2loadRows: readonly ServerRow[] = [
     title: "Serializable get of one key, 1 member, 256 concurrent h2load requests",
     ...GETS,
     request: SERIALIZABLE_GET,
-    load: CROWD,
+    load: MANY_CALLERS,
     rateGoal: 5,
   }),
 ];
@@ -136,17 +136,17 @@ function figuresWith(rateGoal: number): readonly Figure[] {
   ];
 }
 
-/** h2load looks at the status of HTTP only: whether gRPC's was good shows in what became of the calls. */
+/** h2load checks only the HTTP status, so gRPC errors are detected from the effects of the calls. */
 function checkWrites({ answered }: H2loadReport, written: number): void {
-  if (written < answered) throw new Error(`${answered} answers, ${written} puts`);
+  if (written < answered) throw new Error(`${answered} responses, but only ${written} puts`);
 }
 
 function checkReads({ answered, bodyBytes }: H2loadReport): void {
   if (bodyBytes >= answered * VALUE.length) return;
-  throw new Error(`${answered} answers are ${bodyBytes} bytes only`);
+  throw new Error(`${answered} responses contain only ${bodyBytes} bytes`);
 }
 
-/** A short time may pass without an answer, on a busy machine. */
+/** A quick run uses a request count, because a short timed run may complete no request on a busy machine. */
 function amountOf({ isQuick, durationMs }: Pick<Effort, "isQuick" | "durationMs">) {
   return isQuick ? { requests: 512 } : { durationMs };
 }

@@ -9,13 +9,13 @@ const base64 = (text: string): string => Buffer.from(text).toString("base64");
 const KEY = "k".repeat(16);
 const VALUE = "v".repeat(64);
 
-/** One request at a time on each connection, as HTTP/1 has it; so does gRPC here. */
+/** HTTP/1 allows one request at a time per connection. The gRPC comparison uses the same limit. */
 const LOAD = { connections: 64, streams: 1 } as const;
 
-/** After so many a runtime has compiled what is hot. Count. */
+/** Enough requests for JIT compilation to finish. */
 const WARM_UP_REQUESTS = 20_000;
 
-/** Small requests to the JSON gateway, and what they cost beside the same ones over gRPC. */
+/** Small requests to the JSON gateway, compared with the same requests over gRPC. */
 export const httpRows: readonly ServerRow[] = [
   httpRow("put-http", "Put", "/v3/kv/put", "KV.Put", { key: KEY, value: VALUE }),
   httpRow("get-http", "Linearizable get", "/v3/kv/range", "KV.Range", { key: KEY }),
@@ -40,7 +40,7 @@ function httpRow(
     figures: [
       { name: "rate", title: "calls/s", isBetter: "more" },
       { name: "serverCpu", title: "CPU of the server, µs each", isBetter: "less", ratioGoal: 1 },
-      { name: "timesGrpc", title: "that ÷ the same over gRPC", isBetter: "less", valueGoal: 3 },
+      { name: "timesGrpc", title: "CPU relative to gRPC", isBetter: "less", valueGoal: 3 },
     ],
     async measure(deployment, effort) {
       using client = new RawClient(deployment.endpoints[0]!);

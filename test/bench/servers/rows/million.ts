@@ -4,16 +4,16 @@ import { LoadProcess } from "../load-process.ts";
 import { measureLoad, quantileMs } from "../measure-load.ts";
 import type { ServerRow } from "../row.ts";
 
-const CROWD = { connections: 16, callers: 256 } as const;
-/** Of the steady load, beside the filled store. */
+const MANY_CALLERS = { connections: 16, callers: 256 } as const;
+/** The rate of the steady load on the filled store. */
 const PUTS_PER_SECOND = 10_000;
-/** A stall of seconds has to fit into the time that it is looked for. */
+/** The measurement must be long enough to include a stall of several seconds. */
 const STEADY_TIMES_LONGER = 5;
 
-/** One life of a store with a million keys: filled, worked on, stopped, started again. */
+/** Fills a store with a million keys, runs a steady load, and restarts it. */
 export const million: ServerRow = {
   name: "million",
-  title: "A million keys: filled, held under 10,000 puts/s, restarted",
+  title: "A million keys: fill, 10,000 puts/s, restart",
   members: 1,
   isFresh: true,
   figures: [
@@ -29,9 +29,9 @@ export const million: ServerRow = {
   ],
   async measure(deployment, { durationMs, isQuick }) {
     const keys = isQuick ? 2_000 : 1_000_000;
-    const fill = await measureLoad(deployment, "fill", { ...CROWD, keys, count: 0 });
+    const fill = await measureLoad(deployment, "fill", { ...MANY_CALLERS, keys, count: 0 });
     const steady = await measureLoad(deployment, "steady-put", {
-      ...CROWD,
+      ...MANY_CALLERS,
       keys,
       rate: isQuick ? 500 : PUTS_PER_SECOND,
       seconds: (durationMs / 1000) * STEADY_TIMES_LONGER,
@@ -54,7 +54,7 @@ export const million: ServerRow = {
   },
 };
 
-/** From the start of the process to the answer to a linearizable read. */
+/** The time from process start until a linearizable read succeeds. */
 async function restartSeconds(deployment: Deployment, keys: number): Promise<number> {
   const member = deployment.nextMember();
   await member.terminate();

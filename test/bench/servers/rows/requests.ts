@@ -1,14 +1,14 @@
 import { loadRow } from "../load-row.ts";
 import type { ServerRow } from "../row.ts";
 
-const CROWD = { connections: 16, callers: 256 } as const;
+const MANY_CALLERS = { connections: 16, callers: 256 } as const;
 
-/** Short calls of a crowd of callers; the goals are those of the project's plan. */
+/** Small requests from many concurrent callers. */
 export const requestRows: readonly ServerRow[] = [
   loadRow({
     name: "put",
     title: "Put, 1 member, 256 callers",
-    load: CROWD,
+    load: MANY_CALLERS,
     goals: { cpu: 0.4, p99: 0.5 },
   }),
   loadRow({
@@ -23,7 +23,7 @@ export const requestRows: readonly ServerRow[] = [
     title: "Put, 1 member, one caller",
     workload: "put",
     load: { connections: 1, callers: 1 },
-    warmUpLoad: CROWD, // one caller needs minutes for what a crowd does in seconds
+    warmUpLoad: MANY_CALLERS, // one caller would need minutes to warm up the server
     goals: { rate: 1.3 },
   }),
   loadRow({
@@ -31,19 +31,19 @@ export const requestRows: readonly ServerRow[] = [
     title: "Put, 3 members, 256 callers over all members",
     workload: "put",
     members: 3,
-    load: CROWD,
+    load: MANY_CALLERS,
     goals: { rate: 1.8, cpu: 0.45 },
   }),
   loadRow({
     name: "txn",
     title: "Transaction (1 compare, put and get), 256 callers",
-    load: CROWD,
+    load: MANY_CALLERS,
     goals: { cpu: 0.25 },
   }),
   loadRow({
     name: "get",
     title: "Linearizable get, 1 member, 256 callers",
-    load: CROWD,
+    load: MANY_CALLERS,
     goals: { rate: 5 },
   }),
   loadRow({
@@ -51,13 +51,13 @@ export const requestRows: readonly ServerRow[] = [
     title: "Linearizable get, 3 members, 256 callers over all members",
     workload: "get",
     members: 3,
-    load: CROWD,
+    load: MANY_CALLERS,
     goals: { cpu: 0.4 },
   }),
   loadRow({
     name: "get-serializable",
     title: "Serializable get, 1 member, 256 callers",
-    load: CROWD,
+    load: MANY_CALLERS,
     goals: { rate: 5 },
   }),
   loadRow({
@@ -65,32 +65,32 @@ export const requestRows: readonly ServerRow[] = [
     title: "Serializable get, 3 members, 256 callers over all members",
     workload: "get-serializable",
     members: 3,
-    load: CROWD,
+    load: MANY_CALLERS,
   }),
   loadRow({
     name: "keep-alive",
     title: "Lease keep-alive, 256 callers, one stream per caller",
-    load: CROWD,
+    load: MANY_CALLERS,
     goals: { rate: 4 },
   }),
   loadRow({
     name: "keep-alive-once",
     title: "Lease keep-alive, 256 callers, a stream for each renewal",
-    load: CROWD,
+    load: MANY_CALLERS,
     goals: { rate: 4 },
   }),
   loadRow({
     name: "lock",
     title: "Contended lock (Go `concurrency.Mutex`), 8 callers, 1 name",
     load: { connections: 8, callers: 8 },
-    unit: "hand-overs",
+    unit: "handovers",
     goals: { rate: 15 },
   }),
   loadRow({
     name: "locks",
     title: "Uncontended locks (Go `concurrency.Mutex`), 64 callers, 64 names",
     load: { connections: 16, callers: 64 },
-    unit: "acquired and released",
+    unit: "lock cycles",
     goals: { rate: 2.5 },
   }),
   loadRow({

@@ -1,17 +1,17 @@
 import { VirtualClock } from "@conclave/base";
 import * as wire from "@conclave/wire";
 import { DecodeError, type MessageCodec } from "@conclave/wire";
-import { parseTarget } from "../../packages/rpc/src/client/dial.ts";
+import { parseTarget } from "../../../packages/rpc/src/client/dial.ts";
 import {
   decodeGrpcMessage,
   parseTimeoutMs,
   readRequestHead,
   readResponseHead,
-} from "../../packages/rpc/src/grpc/heads.ts";
-import { ConnectionFault, Flag, PREFACE } from "../../packages/rpc/src/http2/frame.ts";
-import { HpackDecoder, HpackEncoder } from "../../packages/rpc/src/http2/hpack.ts";
-import { huffmanDecode, huffmanEncode } from "../../packages/rpc/src/http2/huffman.ts";
-import { MessageReader } from "../../packages/rpc/src/http2/stream.ts";
+} from "../../../packages/rpc/src/grpc/heads.ts";
+import { ConnectionFault, Flag, PREFACE } from "../../../packages/rpc/src/http2/frame.ts";
+import { HpackDecoder, HpackEncoder } from "../../../packages/rpc/src/http2/hpack.ts";
+import { huffmanDecode, huffmanEncode } from "../../../packages/rpc/src/http2/huffman.ts";
+import { MessageReader } from "../../../packages/rpc/src/http2/stream.ts";
 import {
   frame,
   message,
@@ -19,9 +19,9 @@ import {
   rawPeer,
   requestFields,
   settings,
-} from "../../packages/rpc/src/testing/raw-peer.ts";
-import type { Door } from "./door.ts";
-import { randomProtobuf, textInputs, textOf } from "./inputs.ts";
+} from "../../../packages/rpc/src/testing/raw-peer.ts";
+import type { FuzzTarget } from "../fuzzer.ts";
+import { randomProtobuf, textInputs, textOf } from "../inputs.ts";
 
 type AnyCodec = MessageCodec<object, object>;
 
@@ -29,17 +29,17 @@ function isCodec(value: unknown): value is AnyCodec {
   return typeof value === "object" && value !== null && "decode" in value && "encode" in value;
 }
 
-/** Every message of etcd's protocol. What is taken means the same when it is written again. */
-export const messageDoors: readonly Door[] = Object.entries(wire)
+/** Every message of etcd's protocol. An accepted message must survive a round trip. */
+export const messageTargets: readonly FuzzTarget[] = Object.entries(wire)
   .filter((entry): entry is [string, AnyCodec] => isCodec(entry[1]))
   .map(([name, codec]) => ({
     name: `message ${name}`,
     corpus: [codec.encode({})],
     generate: randomProtobuf,
-    knock: (input) => {
+    run: (input) => {
       const written = codec.encode(codec.decode(input));
       if (!Buffer.from(codec.encode(codec.decode(written))).equals(written)) {
-        throw new Error("it reads differently when it is written again");
+        throw new Error("the message changed in a round trip");
       }
     },
     refusals: [DecodeError],
@@ -74,7 +74,7 @@ function huffmanOf(text: string): Uint8Array {
   return out.subarray(0, huffmanEncode(text, out, 0));
 }
 
-/** A conversation that a server has an answer to, in one piece. */
+/** A valid client conversation, as one buffer. */
 function conversation(): Uint8Array {
   const { peer } = rawPeer(new VirtualClock(), { isServer: false });
   return Buffer.concat([
@@ -89,43 +89,43 @@ function conversation(): Uint8Array {
 }
 
 /** Everything between a socket and a message. */
-export const transportDoors: readonly Door[] = [
+export const transportTargets: readonly FuzzTarget[] = [
   {
-    name: "octets of a connection to the server",
+    name: "bytes received by the server",
     corpus: [conversation()],
     share: 0.5,
-    knock: (input) => {
+    run: (input) => {
       const client = rawClient();
       client.say(input);
       client.peer.disconnect();
       client.clock.advance(2_000);
-      if (client.server.callCount !== 0) throw new Error("a call is left over");
+      if (client.server.callCount !== 0) throw new Error("a call was leaked");
       return `${client.peer.goAway?.text} ${[1, 3].map((id) => client.peer.resets(id))}`;
     },
     refusals: [],
   },
   {
-    name: "header block of a request",
+    name: "request header block",
     corpus: [requestBlock],
-    knock: (input) => void readRequestHead(readFields(input).fields),
+    run: (input) => void readRequestHead(readFields(input).fields),
     refusals: [ConnectionFault],
   },
   {
-    name: "header block of a response",
+    name: "response header block",
     corpus: [responseBlock],
-    knock: (input) => void readResponseHead(readFields(input).fields),
+    run: (input) => void readResponseHead(readFields(input).fields),
     refusals: [ConnectionFault],
   },
   {
     name: "Huffman code",
     corpus: [huffmanOf("application/grpc"), huffmanOf("\0\xff~{}")],
-    knock: (input) => void huffmanDecode(input, 0, input.length),
+    run: (input) => void huffmanDecode(input, 0, input.length),
     refusals: [],
   },
   {
     name: "messages inside DATA",
     corpus: [message("hello"), Buffer.concat([message(""), message("x".repeat(100))])],
-    knock: (input) => {
+    run: (input) => {
       const reader = new MessageReader();
       reader.reset(64);
       const bytes = Buffer.from(input);
@@ -138,7 +138,7 @@ export const transportDoors: readonly Door[] = [
   {
     name: "grpc-timeout",
     corpus: textInputs("1S", "99999999n", "20m"),
-    knock: (input) => {
+    run: (input) => {
       const timeoutMs = parseTimeoutMs(textOf(input));
       if (timeoutMs !== null && !(timeoutMs >= 0)) throw new Error(`${timeoutMs} ms`);
     },
@@ -147,13 +147,13 @@ export const transportDoors: readonly Door[] = [
   {
     name: "grpc-message",
     corpus: textInputs("etcdserver: no leader", "%E2%82%AC%", "a%0Ab"),
-    knock: (input) => void decodeGrpcMessage(Buffer.from(input).toString("latin1")),
+    run: (input) => void decodeGrpcMessage(Buffer.from(input).toString("latin1")),
     refusals: [],
   },
   {
-    name: "endpoint of a channel",
+    name: "channel target",
     corpus: textInputs("http://127.0.0.1:2379", "[::1]:2379", "unix:/tmp/s", "dns:///host:1"),
-    knock: (input) => void parseTarget(textOf(input)),
+    run: (input) => void parseTarget(textOf(input)),
     refusals: [TypeError],
   },
 ];

@@ -1,15 +1,15 @@
 import { assert, Status, VirtualClock } from "@conclave/base";
 import type { CallStatus } from "@conclave/rpc";
 import { claimOf } from "@conclave/wire";
-import { decodeEndpoint, holderOf } from "../../packages/client/src/discovery/endpoint.ts";
-import { ConclaveError } from "../../packages/client/src/errors.ts";
-import { KeyValue } from "../../packages/client/src/kv/key-value.ts";
-import { Namespace } from "../../packages/client/src/kv/keys.ts";
-import { decoderOf } from "../../packages/client/src/kv/value-codec.ts";
-import { entryFacts, standingEntries } from "../../packages/client/src/locks/query.ts";
-import { errorOfStatus } from "../../packages/client/src/transport/status-errors.ts";
-import { refreshAfterMs } from "../../packages/client/src/transport/token-life.ts";
-import { Flag, FrameType } from "../../packages/rpc/src/http2/frame.ts";
+import { decodeEndpoint, holderOf } from "../../../packages/client/src/discovery/endpoint.ts";
+import { ConclaveError } from "../../../packages/client/src/errors.ts";
+import { KeyValue } from "../../../packages/client/src/kv/key-value.ts";
+import { Namespace } from "../../../packages/client/src/kv/keys.ts";
+import { decoderOf } from "../../../packages/client/src/kv/value-codec.ts";
+import { entryFacts, standingEntries } from "../../../packages/client/src/locks/query.ts";
+import { errorOfStatus } from "../../../packages/client/src/transport/status-errors.ts";
+import { refreshAfterMs } from "../../../packages/client/src/transport/token-life.ts";
+import { Flag, FrameType } from "../../../packages/rpc/src/http2/frame.ts";
 import {
   frame,
   HEAD,
@@ -18,9 +18,9 @@ import {
   RawServer,
   rawPeer,
   settings,
-} from "../../packages/rpc/src/testing/raw-peer.ts";
-import type { Door } from "./door.ts";
-import { textInputs, textOf } from "./inputs.ts";
+} from "../../../packages/rpc/src/testing/raw-peer.ts";
+import type { FuzzTarget } from "../fuzzer.ts";
+import { textInputs, textOf } from "../inputs.ts";
 
 const root = new Namespace("");
 const jsonOf = decoderOf((pair: KeyValue) => pair.json());
@@ -36,7 +36,7 @@ function pairOf(key: string, value: Uint8Array, leaseId = 0n): KeyValue {
   });
 }
 
-/** An answer to a unary call and two messages of a stream, in one piece, as a server of any make may send them. */
+/** A unary response and two stream messages, as one buffer. */
 function answers(): Uint8Array {
   const { peer } = rawPeer(new VirtualClock(), { isServer: true });
   return Buffer.concat([
@@ -52,13 +52,13 @@ function answers(): Uint8Array {
   ]);
 }
 
-/** What a server, or somebody who wrote into its store, gives to the SDK. */
-export const sdkDoors: readonly Door[] = [
+/** Input that the SDK receives from a server, including values written by other clients. */
+export const sdkTargets: readonly FuzzTarget[] = [
   {
-    name: "octets of a connection to the client",
+    name: "bytes received by the client",
     corpus: [answers()],
     share: 0.5,
-    knock: (input) => {
+    run: (input) => {
       const server = new RawServer();
       const call = server.call({ timeoutMs: 1_000 });
       const stream = server.open({ timeoutMs: 1_000 });
@@ -73,60 +73,61 @@ export const sdkDoors: readonly Door[] = [
     refusals: [],
   },
   {
-    name: "status of a call",
+    name: "call status",
     corpus: textInputs("etcdserver: mvcc: required revision has been compacted", "no leader"),
-    knock: (input) => {
+    run: (input) => {
       const code = ((input[0] ?? 0) % 18) as CallStatus["code"];
       const trailers = new Map<string, string>() as unknown as CallStatus["trailers"];
       const status = { code, message: textOf(input), trailers, mayHaveReachedServer: true };
       const error = errorOfStatus({ ...status, endpoint: null }, "once", "/t.S/Put");
-      assert(code === Status.OK || error.outcome !== undefined, "an error says what became of it");
+      assert(code === Status.OK || error.outcome !== undefined, "an error has an outcome");
     },
     refusals: [],
   },
   {
-    name: "endpoint of a service",
+    name: "service endpoint",
     corpus: textInputs(
       '{"Op":0,"Addr":"10.0.0.1:80","Metadata":{"instance":"i","weight":2,"status":"up"}}',
       '{"Addr":"h:1","Metadata":null}',
     ),
-    knock: (input) => {
+    run: (input) => {
       const pair = pairOf("s/1", input);
       holderOf(pair);
       const { addr, weight } = decodeEndpoint(pair);
       assert(typeof addr === "string", "an endpoint has an address");
-      assert(weight >= 0 && Number.isFinite(weight), "a weight can be counted with");
+      assert(weight >= 0 && Number.isFinite(weight), "a weight is finite and not negative");
     },
     refusals: [TypeError, SyntaxError],
   },
   {
-    name: "entry of a lock's queue",
+    name: "lock queue entry",
     corpus: textInputs('{"permits":2,"of":3,"owner":"a"}', '{"mode":"shared"}', '{"delay":5}', "x"),
-    knock: (input) => {
+    run: (input) => {
       const holder = pairOf("lock/7", Buffer.from('{"mode":"shared"}'), 7n);
       const pair = pairOf("lock/8", input, 8n);
       const claim = claimOf(pair.text);
-      if (claim.kind === "permits") assert(claim.permits <= claim.of, "no more than there are");
+      if (claim.kind === "permits")
+        assert(claim.permits <= claim.of, "permits do not exceed the total");
       entryFacts(pair);
       for (const entry of standingEntries([holder, pair])) {
-        assert(entry.waitingOn().length <= 1, "nobody waits for himself");
+        assert(entry.waitingOn().length <= 1, "an entry does not wait for itself");
       }
     },
     refusals: [],
   },
   {
-    name: "value of a typed key",
+    name: "typed key value",
     corpus: textInputs('{"a":[1,2,{"b":null}]}', "true", '"text"'),
-    knock: (input) => void jsonOf(pairOf("k", input)),
+    run: (input) => void jsonOf(pairOf("k", input)),
     refusals: [ConclaveError],
   },
   {
-    name: "token of a server",
+    name: "auth token",
     corpus: textInputs(
       `a.${Buffer.from('{"exp":1790000000,"username":"u"}').toString("base64url")}.c`,
       "simple.7",
     ),
-    knock: (input) => {
+    run: (input) => {
       const afterMs = refreshAfterMs(textOf(input), 1_790_000_000_000);
       assert(afterMs > 0, "a token is used for a while before it is replaced");
     },

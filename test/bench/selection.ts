@@ -1,6 +1,6 @@
 import type { Section } from "./section.ts";
 
-/** A section, and which of its rows are wanted. */
+/** A section and its selected rows. */
 export interface Choice {
   readonly section: Section;
   readonly rows: readonly string[];
@@ -8,11 +8,11 @@ export interface Choice {
 }
 
 /**
- * What the words of the command line choose: a section (`sdk`), a row of one (`sdk/put`), or the first row of that name
- * (`put`). No words: everything.
- * @throws Error naming what there is, when there is no such thing.
+ * Resolves the command-line arguments. Each names a section (`sdk`), a row of a section (`sdk/put`), or the first row with that name (`put`).
+ * No arguments select everything.
+ * @throws Error that lists the valid names, if an argument matches nothing
  */
-export function chosenBy(words: readonly string[], sections: readonly Section[]): Choice[] {
+export function selectRows(words: readonly string[], sections: readonly Section[]): Choice[] {
   const wanted = words.map((word) => placeOf(word, sections));
   return sections.flatMap((section): Choice[] => {
     const rows = section.rows.map(({ name }) => name);
@@ -38,5 +38,5 @@ function placeOf(word: string, sections: readonly Section[]) {
     name,
     ...rows.map((row) => `${name}/${row.name}`),
   ]);
-  throw new Error(`no section or row ${word}; there are: ${known.join(" ")}`);
+  throw new Error(`unknown section or row "${word}"; expected one of: ${known.join(" ")}`);
 }

@@ -1,22 +1,25 @@
 import { assert } from "@conclave/base";
 import { decodeMessage, encodeMessage, type Message } from "@conclave/raft";
-import { MalformedBytes } from "../../packages/raft/src/membership.ts";
-import { openFrame, sealFrame } from "../../packages/server/src/peer/peer-frame.ts";
+import { MalformedBytes } from "../../../packages/raft/src/membership.ts";
+import { openFrame, sealFrame } from "../../../packages/server/src/peer/peer-frame.ts";
 import {
   decodeForward,
   decodeIntroductionAnswer,
   encodeForward,
   encodeIntroductionAnswer,
   parseId,
-} from "../../packages/server/src/peer/peer-protocol.ts";
-import { decodeNumbers, decodeStateReport } from "../../packages/server/src/peer/peer-service.ts";
+} from "../../../packages/server/src/peer/peer-protocol.ts";
+import {
+  decodeNumbers,
+  decodeStateReport,
+} from "../../../packages/server/src/peer/peer-service.ts";
 import {
   decodeRecords as decodeState,
   encodeRecords as encodeState,
-} from "../../packages/server/src/peer/snapshot-transfer.ts";
-import { entries, mark } from "../../packages/server/src/storage/testing/wal-fixture.ts";
-import type { Door } from "./door.ts";
-import { textInputs, textOf } from "./inputs.ts";
+} from "../../../packages/server/src/peer/snapshot-transfer.ts";
+import { entries, mark } from "../../../packages/server/src/storage/testing/wal-fixture.ts";
+import type { FuzzTarget } from "../fuzzer.ts";
+import { textInputs, textOf } from "../inputs.ts";
 
 /** Frames between members. */
 const messages: readonly Message[] = [
@@ -35,75 +38,75 @@ const messages: readonly Message[] = [
   },
 ];
 
-export const peerDoors: readonly Door[] = [
+export const peerTargets: readonly FuzzTarget[] = [
   {
-    name: "Raft message of a peer",
+    name: "peer Raft message",
     corpus: messages.map(encodeMessage),
-    knock: (input) => {
+    run: (input) => {
       const written = encodeMessage(decodeMessage(Uint8Array.from(input)));
       const again = encodeMessage(decodeMessage(written));
-      // Members may come in any order and leave sorted; nothing else has two forms.
-      assert(Buffer.from(again).equals(written), "it reads the same when it is written again");
-      assert(written.length === input.length, "nothing is passed over");
+      // Encoding sorts the members. Everything else has only one representation.
+      assert(Buffer.from(again).equals(written), "a message survives a round trip");
+      assert(written.length === input.length, "no bytes are ignored");
     },
     refusals: [MalformedBytes],
   },
   {
-    name: "frame of a peer, with its checksum",
+    name: "peer frame with checksum",
     corpus: messages.map((message) => sealFrame(encodeMessage(message))),
-    knock: (input) => {
+    run: (input) => {
       const body = openFrame(input);
       if (body !== null) decodeMessage(Uint8Array.from(body));
     },
     refusals: [MalformedBytes],
   },
   {
-    name: "digests that a peer answers",
+    name: "peer state report",
     corpus: [new Uint8Array(32)],
-    knock: (input) => void decodeStateReport(input),
+    run: (input) => void decodeStateReport(input),
     refusals: [],
   },
   {
-    name: "batch that a peer forwards",
+    name: "forwarded batch",
     corpus: [encodeForward(3, Buffer.from("commands"))],
-    knock: (input) => void decodeForward(input),
+    run: (input) => void decodeForward(input),
     refusals: [],
   },
   {
-    name: "numbers that a peer answers",
+    name: "numeric peer response",
     corpus: [new Uint8Array(16)],
-    knock: (input) => void decodeNumbers(input, 2),
+    run: (input) => void decodeNumbers(input, 2),
     refusals: [],
   },
   {
-    name: "removed members that a peer tells",
+    name: "list of removed members",
     corpus: [
       encodeIntroductionAnswer(new Set()),
       encodeIntroductionAnswer(new Set([1n, 0xffff_ffff_ffff_ffffn])),
     ],
-    knock: (input) => {
+    run: (input) => {
       const removed = decodeIntroductionAnswer(Uint8Array.from(input));
-      assert(removed.length === Math.floor(input.length / 8), "each whole id is one member");
+      assert(removed.length === Math.floor(input.length / 8), "each complete ID is one member");
     },
     refusals: [],
   },
   {
-    name: "identity that a peer claims",
+    name: "peer ID",
     corpus: textInputs("ffffffffffffffff", "0"),
-    knock: (input) => void parseId(textOf(input)),
+    run: (input) => void parseId(textOf(input)),
     refusals: [],
   },
   {
-    name: "frame of a snapshot",
+    name: "snapshot frame",
     corpus: [
       ...encodeState([
         ["key", Buffer.from("value")],
         ["k2", Buffer.from("")],
       ]),
     ],
-    knock: (input) => {
+    run: (input) => {
       for (const [key, value] of decodeState(input)) {
-        assert(key.length + value.length <= input.length, "no more than there was");
+        assert(key.length + value.length <= input.length, "a record is no larger than the input");
       }
     },
     refusals: [RangeError],

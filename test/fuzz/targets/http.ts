@@ -1,25 +1,25 @@
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
-import { setImmediate as turnOfTheLoop } from "node:timers/promises";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { assert, Status, systemClock } from "@conclave/base";
 import { createRpcServer } from "@conclave/rpc";
 import { KV, Lease } from "@conclave/wire";
-import { parseEtcdVersion } from "../../packages/server/src/config/values.ts";
-import { answerPrometheus } from "../../packages/server/src/discovery/prometheus.ts";
-import { Gateway } from "../../packages/server/src/gateway/gateway.ts";
-import { HttpService } from "../../packages/server/src/http/http-service.ts";
-import { FrameError, FrameReader } from "../../packages/server/src/http/web-socket-frames.ts";
-import { silentLogger } from "../../packages/server/src/observe/logger.ts";
-import { MetricsRegistry } from "../../packages/server/src/observe/metrics.ts";
-import type { Door } from "./door.ts";
-import { textInputs } from "./inputs.ts";
+import { parseEtcdVersion } from "../../../packages/server/src/config/values.ts";
+import { answerPrometheus } from "../../../packages/server/src/discovery/prometheus.ts";
+import { Gateway } from "../../../packages/server/src/gateway/gateway.ts";
+import { HttpService } from "../../../packages/server/src/http/http-service.ts";
+import { FrameError, FrameReader } from "../../../packages/server/src/http/web-socket-frames.ts";
+import { silentLogger } from "../../../packages/server/src/observe/logger.ts";
+import { MetricsRegistry } from "../../../packages/server/src/observe/metrics.ts";
+import type { FuzzTarget } from "../fuzzer.ts";
+import { textInputs } from "../inputs.ts";
 
 const TURNS_MAX = 50;
-/** Then the client says that there is no more to come. */
+/** The client half-closes the connection after this many turns. */
 const ANSWERED_AFTER_TURNS = 5;
 
-/** A connection whose client says one thing. */
-class OneThingSaid extends Duplex {
+/** A connection whose client sends one input. */
+class ScriptedConnection extends Duplex {
   readonly answered: Buffer[] = [];
 
   constructor(input: Uint8Array) {
@@ -37,7 +37,7 @@ class OneThingSaid extends Duplex {
 }
 
 const clock = systemClock();
-/** Answers each method with a message that has no fields. */
+/** Responds to each method with an empty message. */
 const server = createRpcServer({ clock });
 for (const { path } of [...Object.values(KV), Lease.LeaseRevoke]) {
   server.unary(path, (call) => call.reply(Buffer.alloc(0)));
@@ -74,7 +74,7 @@ const service = new HttpService({
 });
 
 /** The HTTP/1 side of a client port, without a socket. */
-export const httpDoors: readonly Door[] = [
+export const httpTargets: readonly FuzzTarget[] = [
   {
     name: "HTTP/1 request",
     corpus: textInputs(
@@ -87,29 +87,29 @@ export const httpDoors: readonly Door[] = [
       "GET /readyz?verbose&exclude=x HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\n\r\n",
     ),
     share: 0.2,
-    knock: async (input) => {
-      const connection = new OneThingSaid(input);
+    run: async (input) => {
+      const connection = new ScriptedConnection(input);
       service.accept(connection as unknown as Socket);
       for (let turns = 0; service.connectionCount > 0; turns++) {
-        assert(turns < TURNS_MAX, "a connection is left over");
-        await turnOfTheLoop();
+        assert(turns < TURNS_MAX, "the connection is closed");
+        await nextTurn();
         if (turns === ANSWERED_AFTER_TURNS) connection.push(null);
       }
       const [answer] = connection.answered;
-      if (answer === undefined) return "no answer";
+      if (answer === undefined) return "no response";
       const [, status] = /^HTTP\/1\.1 (\d{3}) /.exec(answer.toString()) ?? [];
-      assert(status !== undefined, "an answer is HTTP");
+      assert(status !== undefined, "the response is valid HTTP");
       return status;
     },
     refusals: [],
   },
   {
-    name: "frames of a WebSocket",
+    name: "WebSocket frames",
     corpus: ["818537fa213d7f9f4d5158", "018037fa213d808037fa213d", "898537fa213d7f9f4d5158"].map(
       (hex) => Buffer.from(hex, "hex"),
     ),
-    knock: (input) => {
-      const heard = (chunks: readonly Uint8Array[]): string => {
+    run: (input) => {
+      const parse = (chunks: readonly Uint8Array[]): string => {
         let text = "";
         const reader = new FrameReader({
           onPart: (part) => {
@@ -125,8 +125,8 @@ export const httpDoors: readonly Door[] = [
         for (const chunk of chunks) reader.read(Buffer.from(chunk));
         return text;
       };
-      const cut = heard([...input].map((octet) => Uint8Array.of(octet)));
-      assert(heard([input]) === cut, "messages do not depend on how the stream is cut");
+      const cut = parse([...input].map((octet) => Uint8Array.of(octet)));
+      assert(parse([input]) === cut, "messages do not depend on chunk boundaries");
     },
     refusals: [FrameError],
   },

@@ -1,21 +1,21 @@
 import { assert } from "@conclave/base";
-import { fenceRevision } from "../../packages/client/src/fencing/fence-token.ts";
-import { durationMs } from "../../packages/client/src/limits.ts";
-import { parseCommandLine } from "../../packages/server/src/config/command-line.ts";
-import { parseInitialCluster } from "../../packages/server/src/config/initial-cluster.ts";
-import { resolveServerConfig } from "../../packages/server/src/config/resolve.ts";
+import { fenceRevision } from "../../../packages/client/src/fencing/fence-token.ts";
+import { durationMs } from "../../../packages/client/src/limits.ts";
+import { parseCommandLine } from "../../../packages/server/src/config/command-line.ts";
+import { parseInitialCluster } from "../../../packages/server/src/config/initial-cluster.ts";
+import { resolveServerConfig } from "../../../packages/server/src/config/resolve.ts";
 import {
   ConfigError,
   parseEndpointUrl,
   parseEtcdVersion,
   parseGoDuration,
-} from "../../packages/server/src/config/values.ts";
-import { HostCheck } from "../../packages/server/src/http/http-service.ts";
-import type { Door } from "./door.ts";
-import { textInputs, textOf } from "./inputs.ts";
+} from "../../../packages/server/src/config/values.ts";
+import { HostCheck } from "../../../packages/server/src/http/http-service.ts";
+import type { FuzzTarget } from "../fuzzer.ts";
+import { textInputs, textOf } from "../inputs.ts";
 
-/** What people write: flags, variables, URLs, durations, tokens. */
-export const textDoors: readonly Door[] = [
+/** Text that users write: flags, environment variables, URLs, durations and tokens. */
+export const textTargets: readonly FuzzTarget[] = [
   {
     name: "command line",
     corpus: textInputs(
@@ -23,7 +23,7 @@ export const textDoors: readonly Door[] = [
       "--heartbeat-interval=100\n--election-timeout\n1000\n--quota-backend-bytes=8589934592",
       "--initial-cluster=a=http://h:1,b=http://h:2\n--initial-cluster-state\nnew\n--log-level=warn",
     ),
-    knock: (input) => {
+    run: (input) => {
       const { options } = parseCommandLine(textOf(input).split("\n"), {});
       resolveServerConfig(options);
     },
@@ -32,7 +32,7 @@ export const textDoors: readonly Door[] = [
   {
     name: "environment",
     corpus: textInputs("ETCD_NAME\nm1\nETCD_DATA_DIR\n/tmp/d", "ETCD_ELECTION_TIMEOUT\n1000"),
-    knock: (input) => {
+    run: (input) => {
       const words = textOf(input).split("\n");
       const pairs = words.flatMap((word, at) => (at % 2 === 0 ? [[word, words[at + 1]]] : []));
       parseCommandLine([], Object.fromEntries(pairs));
@@ -42,40 +42,40 @@ export const textDoors: readonly Door[] = [
   {
     name: "--initial-cluster",
     corpus: textInputs("m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380", "a=http://[::1]:1"),
-    knock: (input) => void parseInitialCluster(textOf(input)),
+    run: (input) => void parseInitialCluster(textOf(input)),
     refusals: [ConfigError],
   },
   {
-    name: "URL of an endpoint",
+    name: "endpoint URL",
     corpus: textInputs("http://127.0.0.1:2379", "https://[::1]:0", "unix:///tmp/s"),
-    knock: (input) => void parseEndpointUrl(textOf(input), "a flag"),
+    run: (input) => void parseEndpointUrl(textOf(input), "a flag"),
     refusals: [ConfigError],
   },
   {
-    name: "duration of a flag",
+    name: "duration flag",
     corpus: textInputs("1h30m", "100ms", "1.5s", "0"),
-    knock: (input) => void parseGoDuration(textOf(input)),
+    run: (input) => void parseGoDuration(textOf(input)),
     refusals: [],
   },
   {
     name: "version to emulate",
     corpus: textInputs("3.6.14", "3.4.0"),
-    knock: (input) => void parseEtcdVersion(textOf(input), "a flag"),
+    run: (input) => void parseEtcdVersion(textOf(input), "a flag"),
     refusals: [ConfigError],
   },
   {
     name: "Host header",
     corpus: textInputs("localhost:2379", "[::1]:2379", "example.org."),
-    knock: (input) => {
-      const isLetIn = new HostCheck([]).allows(Buffer.from(input).toString("latin1"));
-      assert(typeof isLetIn === "boolean", "yes or no");
+    run: (input) => {
+      const isAllowed = new HostCheck([]).allows(Buffer.from(input).toString("latin1"));
+      assert(typeof isAllowed === "boolean", "the result is a boolean");
     },
     refusals: [],
   },
   {
-    name: "duration of an option",
+    name: "duration option",
     corpus: textInputs("10s", "1m", "2.5h", "100ms"),
-    knock: (input) => {
+    run: (input) => {
       const ms = durationMs(textOf(input) as "1s", "ttl");
       assert(ms >= 0 && Number.isFinite(ms), "a duration is a number of ms");
     },
@@ -84,7 +84,7 @@ export const textDoors: readonly Door[] = [
   {
     name: "fence token",
     corpus: textInputs("0000000000000042", "7"),
-    knock: (input) => {
+    run: (input) => {
       assert(Number.isSafeInteger(fenceRevision(textOf(input))), "a fence is a safe integer");
     },
     refusals: [RangeError],

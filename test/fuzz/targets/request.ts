@@ -12,25 +12,25 @@ import {
   TxnRequestView,
   WatchRequest,
 } from "@conclave/wire";
-import { CommandKind } from "../../packages/state-machine/src/command.ts";
+import { CommandKind } from "../../../packages/state-machine/src/command.ts";
 import {
   checkDeleteRangeRequest,
   checkPutRequest,
   checkRangeRequest,
   checkTxnRequest,
-} from "../../packages/state-machine/src/mvcc/txn-check.ts";
-import { bytes, Member, TestStream } from "../../packages/state-machine/src/testing/member.ts";
-import type { Door } from "./door.ts";
-import { randomProtobuf } from "./inputs.ts";
+} from "../../../packages/state-machine/src/mvcc/txn-check.ts";
+import { bytes, Member, TestStream } from "../../../packages/state-machine/src/testing/member.ts";
+import type { FuzzTarget } from "../fuzzer.ts";
+import { randomProtobuf } from "../inputs.ts";
 
 const TXN_OPS_MAX = 128;
-/** A member is replaced after so many requests, before its history slows the test down. */
+/** The member is replaced after this many requests, before its history slows the test down. */
 const REQUESTS_PER_MEMBER = 2_000;
 
 let member = new Member();
 let requests = 0;
 
-/** Whatever passes the checks of the service is applied by every member: it may be refused there, and nothing else. */
+/** Every member applies a request that passes the service's checks. It may refuse the request, but must not throw. */
 function apply(kind: CommandKind, body: Uint8Array): void {
   requests += 1;
   if (requests % REQUESTS_PER_MEMBER === 0) member = new Member();
@@ -41,13 +41,13 @@ function apply(kind: CommandKind, body: Uint8Array): void {
 
 const [key, value] = [bytes("k"), bytes("v")];
 
-/** Requests that decode, checked as their service checks them, then applied. */
-export const requestDoors: readonly Door[] = [
+/** Requests are decoded, validated as in their service, and applied. */
+export const requestTargets: readonly FuzzTarget[] = [
   {
     name: "put, applied",
     corpus: [PutRequest.encode({ key, value, lease: 7n, prevKv: true })],
     generate: randomProtobuf,
-    knock: (input) => {
+    run: (input) => {
       if (checkPutRequest(PutRequestView.decode(input)) !== null) return;
       apply(CommandKind.PUT, Uint8Array.from(input));
     },
@@ -57,7 +57,7 @@ export const requestDoors: readonly Door[] = [
     name: "delete, applied",
     corpus: [DeleteRangeRequest.encode({ key, rangeEnd: bytes("\0"), prevKv: true })],
     generate: randomProtobuf,
-    knock: (input) => {
+    run: (input) => {
       if (checkDeleteRangeRequest(DeleteRangeRequestView.decode(input)) !== null) return;
       apply(CommandKind.DELETE_RANGE, Uint8Array.from(input));
     },
@@ -73,7 +73,7 @@ export const requestDoors: readonly Door[] = [
       }),
     ],
     generate: randomProtobuf,
-    knock: (input) => {
+    run: (input) => {
       if (checkTxnRequest(TxnRequestView.decode(input), TXN_OPS_MAX) !== null) return;
       apply(CommandKind.TXN, Uint8Array.from(input));
     },
@@ -83,7 +83,7 @@ export const requestDoors: readonly Door[] = [
     name: "compaction, applied",
     corpus: [CompactionRequest.encode({ revision: 2, physical: true })],
     generate: randomProtobuf,
-    knock: (input) => {
+    run: (input) => {
       CompactionRequest.decode(input);
       apply(CommandKind.COMPACT, Uint8Array.from(input));
     },
@@ -93,7 +93,7 @@ export const requestDoors: readonly Door[] = [
     name: "lease, granted",
     corpus: [LeaseGrantRequest.encode({ ID: 7n, TTL: 60 })],
     generate: randomProtobuf,
-    knock: (input) => {
+    run: (input) => {
       LeaseGrantRequest.decode(input);
       apply(CommandKind.LEASE_GRANT, Uint8Array.from(input));
     },
@@ -107,14 +107,14 @@ export const requestDoors: readonly Door[] = [
       WatchRequest.encode({ cancelRequest: { watchId: 7 } }),
     ],
     generate: randomProtobuf,
-    knock: (input) => {
+    run: (input) => {
       const { createRequest, cancelRequest } = WatchRequest.decode(input);
       const stream = new TestStream(member, 1_000);
       if (createRequest !== null) stream.stream.create(createRequest);
       if (cancelRequest !== null) stream.stream.cancel(cancelRequest.watchId);
       stream.take();
       stream.stream.close();
-      assert(member.machine.watchHub.watcherCount === 0, "a watcher is left over");
+      assert(member.machine.watchHub.watcherCount === 0, "no watcher is leaked");
     },
     refusals: [DecodeError],
   },
@@ -122,7 +122,7 @@ export const requestDoors: readonly Door[] = [
     name: "range, read",
     corpus: [RangeRequest.encode({ key, rangeEnd: bytes("\0"), limit: 3, revision: 1 })],
     generate: randomProtobuf,
-    knock: (input) => {
+    run: (input) => {
       const request = RangeRequest.decode(input);
       if (checkRangeRequest(request) === null) member.machine.range(request);
     },

@@ -2,24 +2,24 @@ import { assert, InvariantViolation } from "@conclave/base";
 import type { Entry } from "@conclave/raft";
 import { MemoryStateStore, StateMachine } from "@conclave/state-machine";
 import { DecodeError } from "@conclave/wire";
-import type { Disk } from "../../packages/server/src/storage/disk/disk.ts";
+import type { Disk } from "../../../packages/server/src/storage/disk/disk.ts";
 import {
   DataDirectoryError,
   WalCorruption,
   WalMismatch,
-} from "../../packages/server/src/storage/disk/errors.ts";
-import type { MemoryDisk } from "../../packages/server/src/storage/disk/memory-disk.ts";
-import { withChecksum } from "../../packages/server/src/storage/disk/small-file.ts";
+} from "../../../packages/server/src/storage/disk/errors.ts";
+import type { MemoryDisk } from "../../../packages/server/src/storage/disk/memory-disk.ts";
+import { withChecksum } from "../../../packages/server/src/storage/disk/small-file.ts";
 import {
   IDENTITY_NAME,
   readIdentity,
   writeIdentity,
-} from "../../packages/server/src/storage/identity.ts";
+} from "../../../packages/server/src/storage/identity.ts";
 import {
   VOTE_NAME,
   VoteFile,
   type VoteRecord,
-} from "../../packages/server/src/storage/log/vote-file.ts";
+} from "../../../packages/server/src/storage/log/vote-file.ts";
 import {
   decodeRecords,
   entriesRecordBytes,
@@ -29,8 +29,8 @@ import {
   UnknownRecord,
   writeEntries,
   writeMark,
-} from "../../packages/server/src/storage/log/wal-format.ts";
-import { replayLog } from "../../packages/server/src/storage/log/wal-replay.ts";
+} from "../../../packages/server/src/storage/log/wal-format.ts";
+import { replayLog } from "../../../packages/server/src/storage/log/wal-replay.ts";
 import {
   appendDurably,
   diskForWal,
@@ -40,10 +40,10 @@ import {
   openWal,
   WAL_DIRECTORY,
   walOptions,
-} from "../../packages/server/src/storage/testing/wal-fixture.ts";
-import { Member } from "../../packages/state-machine/src/testing/member.ts";
-import type { Door } from "./door.ts";
-import { textInputs, textOf } from "./inputs.ts";
+} from "../../../packages/server/src/storage/testing/wal-fixture.ts";
+import { Member } from "../../../packages/state-machine/src/testing/member.ts";
+import type { FuzzTarget } from "../fuzzer.ts";
+import { textInputs, textOf } from "../inputs.ts";
 
 function recordBody(): Buffer {
   const logged = entries(1, 3);
@@ -52,27 +52,27 @@ function recordBody(): Buffer {
   return body;
 }
 
-export const diskDoors: readonly Door[] = [
+export const diskTargets: readonly FuzzTarget[] = [
   {
-    name: "records of a group whose checksum is good",
+    name: "log records with a valid checksum",
     corpus: [recordBody()],
-    knock: (input) => void decodeRecords(Buffer.from(input)),
+    run: (input) => void decodeRecords(Buffer.from(input)),
     refusals: [UnknownRecord],
   },
   {
-    name: "name of a segment",
+    name: "log segment name",
     corpus: textInputs(segmentName(1, 1), segmentName(99, 12_345)),
-    knock: (input) => void parseSegmentName(textOf(input)),
+    run: (input) => void parseSegmentName(textOf(input)),
     refusals: [],
   },
-  await logDoor(),
-  ...(await identityDoors()),
-  await voteDoor(),
-  stateRecordDoor(),
+  await logTarget(),
+  ...(await identityTargets()),
+  await voteTarget(),
+  stateRecordTarget(),
 ];
 
-/** A log that comes back as anything but the beginning of what was written would be corruption unnoticed. */
-async function logDoor(): Promise<Door> {
+/** Replay must return a prefix of what was written. Anything else is undetected corruption. */
+async function logTarget(): Promise<FuzzTarget> {
   const written = entries(1, 12);
   const disk = await diskForWal();
   const { wal } = await openWal(disk);
@@ -83,10 +83,10 @@ async function logDoor(): Promise<Door> {
   const segment = await contentOf(disk, `${WAL_DIRECTORY}/${name}`);
   const { clusterId, memberId } = walOptions();
   return {
-    name: "segment of the log",
+    name: "log segment",
     corpus: [segment],
     inputBytesMax: segment.length + 64,
-    knock: async (input) => {
+    run: async (input) => {
       const damaged = await diskForWal();
       await putFile(damaged, `${WAL_DIRECTORY}/${name}`, input);
       const options = { clusterId, memberId, newestSegment: 0, durableIndex: 0 };
@@ -105,7 +105,7 @@ function isSame(entry: Entry, original: Entry | undefined): boolean {
   return Buffer.from(entry.data).equals(original.data);
 }
 
-async function identityDoors(): Promise<Door[]> {
+async function identityTargets(): Promise<FuzzTarget[]> {
   const disk = await diskForWal();
   const members = [{ id: 2n, name: "m1", peerUrls: ["http://127.0.0.1:2380"] }];
   await writeIdentity(disk, WAL_DIRECTORY, { clusterId: 1n, memberId: 2n, name: "m1", members });
@@ -117,24 +117,24 @@ async function identityDoors(): Promise<Door[]> {
   };
   return [
     {
-      name: "identity of a data directory",
+      name: "identity file",
       corpus: [file],
       share: 0.5,
-      knock: reading,
+      run: reading,
       refusals: [DataDirectoryError],
     },
     {
-      name: "identity whose checksum is good",
+      name: "identity file with a valid checksum",
       corpus: [file.subarray(0, file.lastIndexOf("crc32"))],
       share: 0.5,
-      knock: (input) => reading(Buffer.from(withChecksum(textOf(input)))),
+      run: (input) => reading(Buffer.from(withChecksum(textOf(input)))),
       refusals: [DataDirectoryError],
     },
   ];
 }
 
-/** A vote that was not written must never be read: the member would keep a word that it did not give. */
-async function voteDoor(): Promise<Door> {
+/** Reading must never return a vote that was not written, because the member would honor a vote that it did not cast. */
+async function voteTarget(): Promise<FuzzTarget> {
   const disk = await diskForWal();
   const ids = { clusterId: 1n, memberId: 2n };
   const file = await VoteFile.open(disk, WAL_DIRECTORY, ids);
@@ -144,11 +144,11 @@ async function voteDoor(): Promise<Door> {
   for (const vote of votes) await file.settle(vote);
   await file.close();
   return {
-    name: "vote of a member",
+    name: "vote file",
     corpus: [await contentOf(disk, `${WAL_DIRECTORY}/${VOTE_NAME}`)],
     inputBytesMax: 16_384,
     share: 0.5,
-    knock: async (input) => {
+    run: async (input) => {
       const damaged = await diskForWal();
       await putFile(damaged, `${WAL_DIRECTORY}/${VOTE_NAME}`, input);
       const { record } = (await VoteFile.open(damaged, WAL_DIRECTORY, ids)).reading;
@@ -163,8 +163,8 @@ async function voteDoor(): Promise<Door> {
   };
 }
 
-/** LevelDB's own checksums stand before it: what a program wrote there wrongly ends in an assertion, not in a state. */
-function stateRecordDoor(): Door {
+/** LevelDB's checksums detect disk corruption. A record that was written incorrectly must raise an error when it is loaded. */
+function stateRecordTarget(): FuzzTarget {
   const member = new Member();
   member.grant(7n);
   member.put("key", "value", { lease: 7n });
@@ -176,9 +176,9 @@ function stateRecordDoor(): Door {
     records.push(Buffer.concat([Buffer.from([keyBytes.length]), keyBytes, value]));
   }
   return {
-    name: "record of the state",
+    name: "state record",
     corpus: records,
-    knock: (input) => {
+    run: (input) => {
       const machine = new StateMachine({ store: new MemoryStateStore() });
       const end = 1 + (input[0] ?? 0);
       machine.load(Buffer.from(input.subarray(1, end)).toString("latin1"), input.subarray(end));

@@ -1,5 +1,5 @@
-/** Where time goes, from the socket to the disk; the order of the page. */
-export const ROOMS = [
+/** The components that CPU time is attributed to, in page order. */
+export const COMPONENTS = [
   "connections, frames, headers (`rpc`)",
   "messages decoded and encoded (`wire`)",
   "services (`server/api`)",
@@ -14,10 +14,10 @@ export const ROOMS = [
   "collector",
   "libuv and the kernel, outside JavaScript",
 ] as const;
-export type Room = (typeof ROOMS)[number];
+export type Component = (typeof COMPONENTS)[number];
 
-/** The first that fits a source is its room. */
-const SOURCES: readonly (readonly [RegExp, Room])[] = [
+/** The first matching pattern determines a source file's component. */
+const SOURCES: readonly (readonly [RegExp, Component])[] = [
   [/packages\/rpc\/src\//, "connections, frames, headers (`rpc`)"],
   [/packages\/wire\/src\//, "messages decoded and encoded (`wire`)"],
   [/packages\/server\/src\/api\//, "services (`server/api`)"],
@@ -31,8 +31,8 @@ const SOURCES: readonly (readonly [RegExp, Room])[] = [
   [/^node:|node_modules\//, "the rest of Node"],
 ];
 
-/** V8's names for what is no function. */
-const META: ReadonlyMap<string, Room> = new Map([
+/** V8's pseudo-functions. */
+const META: ReadonlyMap<string, Component> = new Map([
   ["(garbage collector)", "collector"],
   ["(program)", "libuv and the kernel, outside JavaScript"],
 ]);
@@ -40,11 +40,10 @@ const META: ReadonlyMap<string, Room> = new Map([
 export const isIdle = (functionName: string) => functionName === "(idle)";
 
 /**
- * The room of a function.
- * @param sources of the function and of its callers, the nearest first: what is built into V8 and Node has none of its own
- * and belongs to whoever called it
+ * Returns the component of a function.
+ * @param sources the files of the function and its callers, innermost first; built-ins have none and are attributed to their caller
  */
-export function roomOf(functionName: string, sources: readonly string[]): Room {
+export function componentOf(functionName: string, sources: readonly string[]): Component {
   const meta = META.get(functionName);
   if (meta !== undefined) return meta;
   const source = sources.find((each) => each !== "");
