@@ -7,8 +7,8 @@ import { connectOver } from "../../packages/client/src/client.ts";
 import { handlesOpen } from "../support/cut-sweep.ts";
 import { describeEachServer } from "../support/each-server.ts";
 import { eventually } from "../support/eventually.ts";
+import { FaultyCaller } from "../support/faulty-caller.ts";
 import { isQuick } from "../support/quick-contract.ts";
-import { WaywardCaller } from "../support/wayward-caller.ts";
 
 /** Operations with a timeout and a signal, which they must honour regardless of the underlying calls. */
 interface Limits {
@@ -92,17 +92,17 @@ describeEachServer(
     );
 
     /** On a busy machine, the first request may take longer than the timeout under test. */
-    async function connectWayward(prng: Prng) {
+    async function connectFaulty(prng: Prng) {
       const channel = createChannel({ endpoints: server.deployment.endpoints });
-      const wayward = new WaywardCaller(channel, prng);
-      wayward.isOrderly = true;
+      const faulty = new FaultyCaller(channel, prng);
+      faulty.isHealthy = true;
       const options = { namespace, timeout: TIMEOUT_MS, session: { ttl: "60s" } } as const;
-      return { client: await connectOver(() => wayward, options), wayward };
+      return { client: await connectOver(() => faulty, options), faulty };
     }
 
     async function endsInTime(call: Call, round: number, prng: Prng): Promise<string | null> {
-      const { client, wayward } = await eventually(() => connectWayward(prng));
-      wayward.isOrderly = false;
+      const { client, faulty } = await eventually(() => connectFaulty(prng));
+      faulty.isHealthy = false;
       const isGivenUp = nextBelow(prng, 3) === 0;
       const limitMs = isGivenUp ? nextBelow(prng, TIMEOUT_MS) : TIMEOUT_MS;
       const controller = new AbortController();
@@ -112,7 +112,7 @@ describeEachServer(
       const error = await call(client, `name${round}`, limits).then(() => null, asIs);
       const tookMs = performance.now() - startedMs;
       clearTimeout(giveUp);
-      wayward.isOrderly = true;
+      faulty.isHealthy = true;
       await client.close();
       if (tookMs > limitMs + SLACK_MS) return `round ${round} took ${tookMs} of ${limitMs} ms`;
       if (error === null) return null;

@@ -269,7 +269,7 @@ function onServer(server: ServerUnderTest, tools: ReturnType<typeof toolsOf>): v
     expect(sent).toBeLessThan(1_000);
     expect(watch.stream.writable).toBe(false);
     expect(watch.drains).toBe(0);
-    proxy.speak();
+    proxy.resume();
     await eventually(() => expect(watch.drains).toBeGreaterThan(0));
     expect(watch.stream.writable).toBe(true);
   });
@@ -310,7 +310,7 @@ function onServer(server: ServerUnderTest, tools: ReturnType<typeof toolsOf>): v
     expect(await watch.ended).toMatchObject({ code: Status.UNAVAILABLE });
     const late = await unary(caller, KV.Put, put());
     expect(late.status).toMatchObject({ code: Status.CANCELLED, mayHaveReachedServer: false });
-    proxy.speak();
+    proxy.resume();
     await eventually(() => expect(proxy.open).toBe(0));
   });
 }

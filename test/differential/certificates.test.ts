@@ -12,7 +12,7 @@ import { conclaveServer, etcdServer, missingOf, openssl } from "../support/tools
 const SERVER_NAME = "member.test";
 const missing = missingOf([etcdServer, conclaveServer, openssl]);
 
-/** What becomes of a put by whoever has a certificate of each common name. The one of `revoked` is on the list of revoked ones. */
+/** The outcome of a put with a certificate for each common name. The certificate of `revoked` is on the revocation list. */
 async function outcomesOf(kind: ServerKind): Promise<Readonly<Record<string, string>>> {
   const authority = await CertificateAuthority.create();
   onTestFinished(() => authority[Symbol.asyncDispose]());
@@ -60,7 +60,7 @@ async function outcomesOf(kind: ServerKind): Promise<Readonly<Record<string, str
       channel.close();
     }
   };
-  // Users without a password are new in etcd 3.5; nobody signs in by these.
+  // etcd before 3.5 requires a password. These are never used.
   for (const name of ["root", "shop", "revoked"]) {
     expect(await ask("root", Auth.UserAdd, { name, password: "unused" })).toBe("OK");
     expect(await ask("root", Auth.RoleAdd, { name })).toBe("OK");
@@ -77,8 +77,8 @@ async function outcomesOf(kind: ServerKind): Promise<Readonly<Record<string, str
   return outcomes;
 }
 
-describe.skipIf(missing !== "")(`users by their certificates${missing}`, () => {
-  test("are let in, and kept out, as by etcd", { timeout: 60_000 }, async () => {
+describe.skipIf(missing !== "")(`client certificate authentication${missing}`, () => {
+  test("accepts and rejects the same users as etcd", { timeout: 60_000 }, async () => {
     const [etcd, conclave] = [await outcomesOf("etcd"), await outcomesOf("conclave")];
     expect(conclave).toEqual(etcd);
     expect(conclave).toMatchObject({ root: "OK", shop: "OK", revoked: "no connection" });

@@ -12,8 +12,8 @@ import { Refused } from "./reference-checks.ts";
 import { type Answer, type ReferenceEvent, ReferenceStore } from "./reference-store.ts";
 
 /**
- * `CONCLAVE_STEPS` goes further. Conclave keeps to the order of a connection, so that many writes may be under way; etcd begins
- * each request as a task of its own, and is asked to write one at a time.
+ * `CONCLAVE_STEPS` sets the number of steps. Conclave applies a connection's requests in order, so its writes can be pipelined. etcd handles
+ * each request in its own goroutine, so it gets one write at a time.
  */
 const LOADS = {
   conclave: { steps: Number(process.env.CONCLAVE_STEPS ?? 200_000), writesAtOnce: 300 },
@@ -21,14 +21,14 @@ const LOADS = {
 } as const;
 const READS_AT_ONCE = 150;
 const WATCHES = 6;
-/** Events are compared for so many steps: each is read by reflection, and there are many. */
+/** Events are compared only for this many steps, because decoding them by reflection is slow. */
 const WATCHED_STEPS = 10_000;
 
 describeEachServer(
   "random requests and the reference store",
   (server) => {
     const { steps } = LOADS[server.kind];
-    test(`agree on ${steps.toLocaleString("en")} answers, refusals and all events of the first ${WATCHED_STEPS.toLocaleString("en")}`, async () => {
+    test(`agree on ${steps.toLocaleString("en")} responses and errors, and on all events of the first ${WATCHED_STEPS.toLocaleString("en")}`, async () => {
       const run = new DifferentialRun(server, testSeed());
       try {
         const beganMs = performance.now();
@@ -38,7 +38,7 @@ describeEachServer(
         await run.steps(steps - WATCHED_STEPS);
         const seconds = (performance.now() - beganMs) / 1_000;
         console.info(
-          `   ${server.kind}: ${run.stepsDone} answers alike in ${seconds.toFixed(1)} s; ${run.refusals} of them refusals`,
+          `   ${server.kind}: ${run.stepsDone} matching responses in ${seconds.toFixed(1)} s; ${run.refusals} of them errors`,
         );
       } finally {
         run[Symbol.dispose]();
@@ -48,7 +48,7 @@ describeEachServer(
   { sizes: [1] },
 );
 
-/** The same requests to a server and to the reference store. */
+/** Sends the same requests to a server and to the reference store. */
 class DifferentialRun implements Disposable {
   readonly #client: RawClient;
   readonly #pipeline: Pipeline;
@@ -80,7 +80,7 @@ class DifferentialRun implements Disposable {
     }
   }
 
-  /** Some writes, then some reads of what they came to, and again: what is under way together may not depend on its order. */
+  /** Alternates batches of writes and batches of reads, because a concurrent read is not ordered with respect to writes. */
   async steps(count: number): Promise<void> {
     const until = this.stepsDone + count;
     while (this.stepsDone < until) {
@@ -110,7 +110,7 @@ class DifferentialRun implements Disposable {
     }
   }
 
-  /** And watches no more. */
+  /** Also closes the watches. */
   async compareEvents(): Promise<void> {
     for (const { request, stream } of this.#watches.splice(0)) {
       const expected = this.#reference

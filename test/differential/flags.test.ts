@@ -7,11 +7,11 @@ import { etcdServer, missingOf } from "../support/tools.ts";
 
 const missing = missingOf([etcdServer]);
 
-/** etcd reads all flags before it prints its version, and starts nothing. */
-const etcdTakes = async (flag: string): Promise<boolean> =>
+/** With `--version`, etcd parses all flags and exits without starting. */
+const etcdAccepts = async (flag: string): Promise<boolean> =>
   (await runCommand(etcdServer.path, [flag, "--version"])).code === 0;
 
-function conclaveTakes(flag: string): boolean {
+function conclaveAccepts(flag: string): boolean {
   try {
     resolveServerConfig(parseCommandLine([flag], {}).options);
     return true;
@@ -21,7 +21,7 @@ function conclaveTakes(flag: string): boolean {
 }
 
 const NUMBERS = ["5000", "0x1388", "011610", "0b1001110001000", "0o11610", "5_000", "", " 5000"];
-const NO_NUMBERS = ["1e3", "5.0", "09", "0x", "5k", "_5000", "5__000"];
+const INVALID_NUMBERS = ["1e3", "5.0", "09", "0x", "5k", "_5000", "5__000"];
 const DURATIONS = [
   "5s",
   "1h30m",
@@ -36,14 +36,14 @@ const DURATIONS = [
   "s",
 ];
 const SWITCHES = ["1", "t", "T", "TRUE", "true", "True", "0", "f", "F", "FALSE", "false", "False"];
-const NO_SWITCHES = ["yes", "on", "tRUE", "2", ""];
+const INVALID_SWITCHES = ["yes", "on", "tRUE", "2", ""];
 
 const VALUES: readonly (readonly [flag: string, values: readonly string[]])[] = [
-  ["election-timeout", [...NUMBERS, ...NO_NUMBERS]],
-  ["quota-backend-bytes", [...NUMBERS, ...NO_NUMBERS, "-1", "+7"]],
+  ["election-timeout", [...NUMBERS, ...INVALID_NUMBERS]],
+  ["quota-backend-bytes", [...NUMBERS, ...INVALID_NUMBERS, "-1", "+7"]],
   ["grpc-keepalive-timeout", DURATIONS],
-  ["pre-vote", [...SWITCHES, ...NO_SWITCHES]],
-  ["strict-reconfig-check", [...SWITCHES, ...NO_SWITCHES]],
+  ["pre-vote", [...SWITCHES, ...INVALID_SWITCHES]],
+  ["strict-reconfig-check", [...SWITCHES, ...INVALID_SWITCHES]],
   ["initial-cluster-state", ["new", "existing", "New", "old"]],
   [
     "listen-peer-urls",
@@ -55,19 +55,19 @@ const VALUES: readonly (readonly [flag: string, values: readonly string[]])[] = 
   ],
 ];
 
-describe.skipIf(missing !== "")(`flags as etcd reads them${missing}`, () => {
+describe.skipIf(missing !== "")(`flag parsing, compared with etcd${missing}`, () => {
   test.each(VALUES)(
-    "--%s takes what etcd takes, and nothing else",
+    "--%s accepts exactly the values that etcd accepts",
     async (flag, values) => {
       const written = values.map((value) => `--${flag}=${value}`);
-      const taken = await Promise.all(written.map(etcdTakes));
+      const taken = await Promise.all(written.map(etcdAccepts));
       const ofEtcd = written.map((each, at) => [each, taken[at]]);
-      expect(written.map((each) => [each, conclaveTakes(each)])).toEqual(ofEtcd);
+      expect(written.map((each) => [each, conclaveAccepts(each)])).toEqual(ofEtcd);
     },
     60_000,
   );
 
-  test("every flag in the help of the etcd that is installed is known", async () => {
+  test("every flag in the installed etcd's help is recognized", async () => {
     const { stdout, stderr } = await runCommand(etcdServer.path, ["--help"]);
     const names = [...`${stdout}${stderr}`.matchAll(/^ {2}--([a-z0-9-]+)/gm)].map(
       ([, name]) => name,

@@ -1,15 +1,15 @@
 /** A request to the JSON gateway. */
 export interface HttpRequest {
   readonly path: string;
-  /** Text goes as it is. */
+  /** A string is sent unchanged. */
   readonly body: unknown;
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Only status and code are compared: the text is that of Go's JSON reader. */
-  readonly isTextFree?: boolean;
-  /** Conclave says more than etcd 3.4. */
-  readonly saysMore?: boolean;
-  /** The answer never ends: so many lines of it are read. Count. */
+  /** Compare only the status and code, because the message comes from Go's JSON parser. */
+  readonly ignoresMessage?: boolean;
+  /** Conclave's response has more fields than etcd 3.4's. */
+  readonly hasMoreFields?: boolean;
+  /** The number of lines to read from a streaming response. */
   readonly lines?: number;
 }
 
@@ -18,9 +18,9 @@ const [a, b, c, z] = ["a", "b", "c", "z"].map(base64);
 const post = (path: string, ...bodies: readonly unknown[]): HttpRequest[] =>
   bodies.map((body) => ({ path, body }));
 const wrong = (path: string, ...bodies: readonly unknown[]): HttpRequest[] =>
-  post(path, ...bodies).map((request) => ({ ...request, isTextFree: true }));
+  post(path, ...bodies).map((request) => ({ ...request, ignoresMessage: true }));
 
-/** In order: what one writes the next reads. */
+/** The order matters: later requests read what earlier ones wrote. */
 export const HTTP_REQUESTS: readonly HttpRequest[] = [
   ...post(
     "/v3/kv/put",
@@ -109,7 +109,7 @@ export const HTTP_REQUESTS: readonly HttpRequest[] = [
     lines: at === 2 ? 1 : 2,
   })),
   ...post("/v3/cluster/member/remove", { ID: 5 }),
-  { path: "/v3/maintenance/alarm", body: { action: "GET" }, saysMore: true },
+  { path: "/v3/maintenance/alarm", body: { action: "GET" }, hasMoreFields: true },
   ...post("/v3/maintenance/defragment", {}),
   ...post("/v3/maintenance/transfer-leadership", { targetID: 5 }),
   ...post("/v3/election/leader", { name: a }, {}),

@@ -8,21 +8,21 @@ interface Answer {
   readonly body: unknown;
 }
 
-/** What is each cluster's own. */
+/** Fields that differ between clusters. */
 const OWN = new Set(["cluster_id", "member_id", "raft_term"]);
 
 /** gRPC's FAILED_PRECONDITION was 412 up to etcd 3.4. */
 const statusOf = (status: number): number => (status === 412 ? 400 : status);
 
 async function ask(endpoint: string, request: HttpRequest): Promise<Answer> {
-  const { path, body, method = "POST", headers = {}, isTextFree = false } = request;
+  const { path, body, method = "POST", headers = {}, ignoresMessage = false } = request;
   const text = typeof body === "string" || body === undefined ? body : JSON.stringify(body);
   const init = { method, headers, ...(text !== undefined && { body: text }) };
   const answer = await fetch(`http://${endpoint}${path}`, init);
   const status = statusOf(answer.status);
   const lines = await linesOf(answer, request.lines);
   const isJson = answer.headers.get("content-type") === "application/json";
-  const answered = isJson ? lines.map((line) => comparable(line, isTextFree)) : lines;
+  const answered = isJson ? lines.map((line) => comparable(line, ignoresMessage)) : lines;
   return { status, body: answered };
 }
 
@@ -35,10 +35,10 @@ async function linesOf(answer: Response, count = Number.POSITIVE_INFINITY): Prom
   return text.trimEnd().split("\n");
 }
 
-function comparable(line: string, isTextFree: boolean): unknown {
+function comparable(line: string, ignoresMessage: boolean): unknown {
   const left = (name: string, value: unknown): unknown => {
-    if (OWN.has(name) || name === "details") return undefined; // the latter is said from etcd 3.6 on
-    return isTextFree && (name === "error" || name === "message") ? "" : value;
+    if (OWN.has(name) || name === "details") return undefined; // `details` is new in etcd 3.6
+    return ignoresMessage && (name === "error" || name === "message") ? "" : value;
   };
   return line === "" ? line : (JSON.parse(line, left) as unknown);
 }
@@ -46,7 +46,7 @@ function comparable(line: string, isTextFree: boolean): unknown {
 const missing = missingOf([conclaveServer, etcdServer]);
 
 test.skipIf(missing !== "")(
-  `the JSON gateway answers as etcd's does, request by request${missing}`,
+  `the JSON gateway returns the same response as etcd's for each request${missing}`,
   { timeout: 120_000 },
   async () => {
     await using ours = await Deployment.start({ kind: "conclave" });
@@ -56,7 +56,7 @@ test.skipIf(missing !== "")(
         [ours, theirs].map(({ endpoints }) => ask(endpoints[0]!, request)),
       );
       const asked = JSON.stringify(request).slice(0, 200);
-      if (request.saysMore) expect.soft(our, asked).toMatchObject(their!);
+      if (request.hasMoreFields) expect.soft(our, asked).toMatchObject(their!);
       else expect.soft(our, asked).toEqual(their);
     }
   },

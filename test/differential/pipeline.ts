@@ -7,7 +7,7 @@ import type { Answer } from "./reference-store.ts";
 const NAME_OF_STATUS = new Map(Object.entries(Status).map(([name, code]) => [code, name]));
 const TIMEOUT_MS = 30_000;
 
-/** Many requests under way on one connection; they leave in the order in which they were given. */
+/** Sends concurrent requests on one connection, in call order. */
 export class Pipeline implements Disposable {
   readonly #channel: Channel;
   readonly #methods = new Map<Step["call"], Method>();
@@ -43,7 +43,7 @@ export class Pipeline implements Disposable {
   }
 }
 
-/** Without ids and terms, without what is absent, and with lists sorted whose order etcd leaves open. */
+/** Removes IDs, terms and absent fields, and sorts the lists whose order etcd does not define. */
 function comparable(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(comparable);
   if (typeof value !== "object" || value === null) return value;

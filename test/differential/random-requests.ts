@@ -9,7 +9,7 @@ import type {
   WatchCreateRequest,
 } from "../support/etcd-messages.ts";
 
-/** One step of a script: a request, as the reference store and the raw client both take it. */
+/** One request, in the form that both the reference store and the raw client accept. */
 export type Step =
   | { readonly call: "KV.Range"; readonly request: RangeRequest }
   | { readonly call: "KV.Put"; readonly request: PutRequest }
@@ -21,20 +21,20 @@ export type Step =
   | { readonly call: "Lease.LeaseTimeToLive"; readonly request: { ID: bigint; keys: boolean } }
   | { readonly call: "Lease.LeaseLeases"; readonly request: Record<string, never> };
 
-/** Few, so that steps meet; with the borders of ranges among them, and bytes that are no text. */
+/** Few keys, so that requests collide. They include range boundaries and bytes that are not valid text. */
 const KEYS = ["a", "a\0", "a/", "a/b", "a/b\xff", "a0", "b", "\0", "\xff", "\xff\xff"];
 const VALUES = ["", "1", "2", "\0", "x".repeat(300)];
 const RANGE_ENDS = ["", "\0", "a0", "b", "c", "\xff", ...KEYS];
 const LEASES = [11n, 12n, 13n, 0x7fff_ffff_ffff_fffen];
 const TXN_DEPTH_MAX = 3;
 
-/** Draws requests, most of them valid, as a function of a seed. `revisionOf` says how far the store is. */
+/** Generates mostly valid requests from a seed. `revisionNow` returns the store's current revision. */
 export class RandomRequests {
   readonly #prng: Prng;
   readonly #revisionNow: () => number;
   readonly #avoidsPanics: boolean;
 
-  /** `avoidsPanics`: leaves out what ends an etcd 3.4 process. */
+  /** `avoidsPanics` omits requests that crash etcd 3.4. */
   constructor(prng: Prng, revisionNow: () => number, options: { avoidsPanics: boolean }) {
     this.#prng = prng;
     this.#revisionNow = revisionNow;
@@ -123,8 +123,8 @@ export class RandomRequests {
   }
 
   /**
-   * A delete to the end of all keys passes etcd's check that no key is put and deleted by one transaction. Where one was
-   * both, etcd 3.4.23 ended now and then: twice in six runs of 3,000 steps.
+   * An open-ended delete bypasses etcd's check that a transaction does not both put and delete a key. Such transactions sometimes crash etcd
+   * 3.4.23: twice in six runs of 3,000 steps.
    */
   #deleteInTxn(): DeleteRangeRequest {
     const request = this.#deleteRange();
@@ -132,7 +132,7 @@ export class RandomRequests {
     return isToEnd && this.#avoidsPanics ? { ...request, range_end: "" } : request;
   }
 
-  /** One that only reads takes the way of reads, which is not in line with writes. */
+  /** A read-only transaction takes the read path, which is not ordered with respect to writes. */
   #writingTxn(): TxnRequest {
     for (;;) {
       const request = this.#txn(1);
@@ -178,7 +178,7 @@ export class RandomRequests {
     return { revision: this.#revision(), physical: this.#chance(0.5) };
   }
 
-  /** Mostly of the recent past; now and then 0 or still to come. */
+  /** Usually a recent revision, sometimes 0 or a future one. */
   #revision(): number {
     const now = this.#revisionNow();
     return Math.max(0, now + 2 - nextBelow(this.#prng, this.#chance(0.8) ? 12 : now + 3));

@@ -18,12 +18,12 @@ export function isInRange(key: string, start: string, end: string): boolean {
   return key >= start && (end === "\0" || key < end);
 }
 
-/** Operations of a transaction, at each level. */
+/** The maximum number of operations at each level of a transaction. */
 const TXN_OPS_MAX = 128;
 
 const invalid = (text: string) => new Refused("INVALID_ARGUMENT", `etcdserver: ${text}`);
 
-/** What etcd refuses about a request before it looks at any key. */
+/** The validation that etcd performs before it reads any key. */
 export function checkRequest(operation: RequestOp): void {
   const { request_range, request_put, request_delete_range, request_txn } = operation;
   if (request_range && !request_range.key) throw invalid("key is not provided");
@@ -56,7 +56,7 @@ interface Touched {
   readonly deletes: (readonly [start: string, end: string])[];
 }
 
-/** No key may be put twice, nor put and deleted, on any one way through the transaction. */
+/** No path through the transaction may put a key twice, or both put and delete it. */
 function checkKeysOnce(operations: readonly RequestOp[]): Touched {
   const duplicate = () => invalid("duplicate key given in txn request");
   const deletes = operations.flatMap(({ request_delete_range: request }) =>
@@ -81,7 +81,7 @@ function checkKeysOnce(operations: readonly RequestOp[]): Touched {
   return { puts, deletes };
 }
 
-/** As etcd compares here: `"\0"`, the end of all keys elsewhere, is a key like any other, so nothing is before it. */
+/** In this check etcd treats the range end `"\0"` as an ordinary key, so the range is empty. */
 function isInInterval(key: string, start: string, end: string): boolean {
   return end !== "\0" && isInRange(key, start, end);
 }

@@ -9,7 +9,7 @@ import type {
 } from "../support/etcd-messages.ts";
 import { checkRequest, isInRange, Refused } from "./reference-checks.ts";
 
-/** An answer without what differs from cluster to cluster: ids and terms. */
+/** A response without the fields that differ between clusters: IDs and terms. */
 export type Answer = Readonly<Record<string, unknown>>;
 
 const keyNotFound = () => new Refused("INVALID_ARGUMENT", "etcdserver: key not found");
@@ -19,13 +19,13 @@ const compacted = () =>
 const future = () =>
   new Refused("OUT_OF_RANGE", "etcdserver: mvcc: required revision is a future revision");
 
-/** One change of one key: a pair, or the end of one. */
+/** A put or delete of one key. */
 interface Change {
   readonly pair: KeyValue;
   readonly isDelete: boolean;
 }
 
-/** The pairs at a revision, which is that of the last of so many changes. */
+/** A snapshot of the pairs at a revision, after the first `changes` changes. */
 interface Milestone {
   readonly changes: number;
   readonly revision: number;
@@ -40,19 +40,19 @@ export interface ReferenceEvent {
   readonly prev_kv: KeyValue | null;
 }
 
-/** Leases shorter than this are lengthened, s: 1.5 election timeouts, as etcd's default is 1 s. */
+/** The minimum TTL in seconds: 1.5 times etcd's default election timeout of 1 s, rounded up. */
 const LEASE_TTL_MIN = 2;
 
 /**
- * The keys, revisions and leases of etcd as plainly as they can be written down: a list of all changes that were ever made,
- * read again for every question. It shares no line with the product, so that one's mistake is not the other's.
+ * A simple model of etcd's keys, revisions and leases: a list of all changes, which is replayed for every read. It shares no code with the
+ * product, so that they do not share bugs.
  */
 export class ReferenceStore {
   revision = 1;
-  /** Nothing below it can be read; -1 before the first compaction, which may then be of revision 0. */
+  /** Earlier revisions cannot be read. -1 before the first compaction, which may therefore be at revision 0. */
   compactRevision = -1;
   readonly #changes: Change[] = [];
-  /** What the changes before some of them came to, so that not every question goes back to the first. */
+  /** Periodic snapshots, so that reads do not replay the whole history. */
   readonly #milestones: Milestone[] = [];
   readonly #leases = new Map<bigint, number>();
 
@@ -79,7 +79,7 @@ export class ReferenceStore {
     const path = this.#choose(request);
     for (const operation of flatten(path)) {
       if (!operation.request_put) continue;
-      this.#checkIgnored(operation.request_put); // The other way round than alone.
+      this.#checkIgnored(operation.request_put); // The opposite order from a standalone put.
       this.#checkLease(operation.request_put);
     }
     for (const operation of flatten(path)) {
@@ -137,12 +137,12 @@ export class ReferenceStore {
       .map(({ pair, isDelete }) => ({
         type: isDelete ? "DELETE" : "PUT",
         kv: pair,
-        // Something may have been there at the revision before, and deleted in the same transaction.
+        // The key may have existed at the previous revision and been deleted earlier in the same transaction.
         prev_kv: isCreation(pair) ? null : (this.#pair(pair.key, pair.mod_revision - 1) ?? null),
       }));
   }
 
-  /** Runs a change; the revision moves on if it made one. */
+  /** Runs a change, and advances the revision if it wrote anything. */
   #commit(change: () => Answer): Answer {
     const answer = change();
     this.revision = this.#writingRevision();
@@ -157,7 +157,7 @@ export class ReferenceStore {
     this.#milestones.push({ changes, revision: this.revision, pairs });
   }
 
-  /** The revision that a read inside the current change sees: one more as soon as it wrote something. */
+  /** The revision that a read within the current change sees, which advances with the first write. */
   #writingRevision(): number {
     return Math.max(this.revision, this.#changes.at(-1)?.pair.mod_revision ?? 0);
   }
@@ -239,7 +239,7 @@ export class ReferenceStore {
     return { header: { revision: 0 }, succeeded: path.succeeded, responses };
   }
 
-  /** Which branch each transaction takes: all are decided before anything is written. */
+  /** Chooses the branch of every nested transaction before anything is written. */
   #choose(request: TxnRequest): Path {
     const succeeded = (request.compare ?? []).every((compare) => this.#holds(compare));
     const operations = (succeeded ? request.success : request.failure) ?? [];
@@ -256,13 +256,13 @@ export class ReferenceStore {
     const { key = "", range_end = "" } = compare;
     const pairs = this.#pairs(this.revision).filter((pair) => isInRange(pair.key, key, range_end));
     if (pairs.length > 0) return pairs.every((pair) => holdsFor(compare, pair));
-    // What is not there has no value to compare, and zero of everything else.
+    // A missing key fails any value comparison. Its other fields are zero.
     if (compare.target === "VALUE") return false;
     const nothing = { key, value: "", mod_revision: 0, create_revision: 0, version: 0, lease: 0n };
     return holdsFor(compare, nothing);
   }
 
-  /** What is to stay as it is has to be there. */
+  /** `ignore_value` and `ignore_lease` require the key to exist. */
   #checkIgnored({ key = "", ignore_value, ignore_lease }: PutRequest): void {
     if (!ignore_value && !ignore_lease) return;
     if (this.#pair(key, this.revision) === undefined) throw keyNotFound();
@@ -332,7 +332,7 @@ const BOUNDS = [
   "max_create_revision",
 ] as const;
 
-/** A plain range stops at its limit (and one more, to know that there is more); others sort and filter all of it. */
+/** A plain range reads one key beyond its limit, to compute `more`. Sorted or filtered ranges read everything. */
 function fetched(request: RangeRequest, found: KeyValue[]): KeyValue[] {
   const { limit = 0, sort_order = "NONE" } = request;
   const takesAll = sort_order !== "NONE" || BOUNDS.some((bound) => (request[bound] ?? 0) !== 0);

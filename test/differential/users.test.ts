@@ -24,11 +24,11 @@ import { etcdServer, missingOf } from "../support/tools.ts";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
-/** Who asks. The user `shop` may do anything below shop/, `bank` below bank/. */
+/** The callers. The user `shop` has full access to shop/, and `bank` to bank/. */
 const CALLERS = ["nobody", "a wrong token", "bank", "shop", "root"] as const;
 type CallerName = (typeof CALLERS)[number];
 
-/** What an answer amounts to: OK, or the status. */
+/** "OK", or the error status. */
 type Outcome = string;
 
 type AnyMethod = MethodDescriptor<unknown, unknown, never, unknown>;
@@ -47,7 +47,7 @@ class Server {
     this.#channel.close();
   }
 
-  /** The first answer, or how the call ended without one. */
+  /** Returns the first response, or the status if the call ended without one. */
   ask(method: AnyMethod, request: object, caller: CallerName): Promise<[Outcome, unknown]> {
     const token = this.#tokens.get(caller);
     const metadata = token === undefined ? {} : { token };
@@ -85,14 +85,14 @@ class Server {
   }
 }
 
-/** A watch is refused in its first answer. */
+/** A watch reports a refusal in its first response. */
 function outcomeOf(answer: unknown): Outcome {
   const { canceled = false, cancelReason = "" } = answer as Record<string, unknown>;
   return canceled === true ? `canceled: ${cancelReason}` : "OK";
 }
 
-/** Two services with their keys, and one lease for each. */
-async function furnish(server: Server): Promise<void> {
+/** Creates two service users, each with its keys and one lease. */
+async function setUp(server: Server): Promise<void> {
   for (const name of ["root", "shop", "bank"]) {
     await server.must(Auth.UserAdd, { name, password: name });
     if (name === "root") {
@@ -125,8 +125,8 @@ const key = bytes("shop/a");
 const put = { requestPut: { key } };
 const watch = (createRequest: WatchRequestInit["createRequest"]) => ({ createRequest });
 
-/** What is asked, all of it about keys of `shop`, or about nobody's. */
-const QUESTIONS: Readonly<Record<string, readonly [AnyMethod, object]>> = {
+/** The requests. They concern the keys of `shop`, or no keys. */
+const REQUESTS: Readonly<Record<string, readonly [AnyMethod, object]>> = {
   "KV.Range": [KV.Range, { key }],
   "KV.Range, from the local state": [KV.Range, { key, serializable: true }],
   "KV.Range, of all keys": [KV.Range, { key: bytes("\0"), rangeEnd: bytes("\0") }],
@@ -201,7 +201,7 @@ const QUESTIONS: Readonly<Record<string, readonly [AnyMethod, object]>> = {
   "Health.Watch": [Health.Watch, {}],
 };
 
-/** What a refusal is, by who asks. */
+/** The expected error for each caller. */
 const REFUSALS: Readonly<Partial<Record<CallerName, string>>> = {
   nobody: EtcdErrors.userEmpty.message,
   "a wrong token": EtcdErrors.invalidAuthToken.message,
@@ -209,10 +209,10 @@ const REFUSALS: Readonly<Partial<Record<CallerName, string>>> = {
   shop: EtcdErrors.permissionDenied.message,
 };
 
-/** Where etcd 3.4.23 answers, or tells more, than later ones do: what Conclave refuses besides is named by the fault that was mended. */
+/** Requests for which etcd 3.4.23 is more permissive than later versions. Conclave may refuse them; each entry names the etcd bug or fix. */
 const LAX: Readonly<Record<string, string>> = {
   "KV.Txn, within another": "CVE-2026-33343",
-  "KV.Txn, that puts on the lease of another": "mended in 3.5.30",
+  "KV.Txn, that puts on the lease of another": "fixed in 3.5.30",
   "KV.Compact": "CVE-2026-33413",
   "Watch.Watch, from a key on": "GHSA-xg4h-6gfc-h4m8",
   "Lease.LeaseGrant": "CVE-2026-33413",
@@ -222,8 +222,8 @@ const LAX: Readonly<Record<string, string>> = {
   "Lease.LeaseTimeToLive, with keys": "CVE-2026-33413",
   "Lease.LeaseLeases": "CVE-2026-33413",
   "Cluster.MemberList": "CVE-2026-33413",
-  "Cluster.MemberAdd": "the request is looked at before the user",
-  "Election.Observe": "a refusal looks like an end",
+  "Cluster.MemberAdd": "the request is validated before the user",
+  "Election.Observe": "a refusal looks like the end of the stream",
   "Maintenance.Status": "CVE-2026-33413",
   "Maintenance.Alarm": "CVE-2026-33413",
   "Maintenance.Alarm, to end one": "CVE-2026-33413",
@@ -237,7 +237,7 @@ const LAX: Readonly<Record<string, string>> = {
 const missing = missingOf([etcdServer]);
 
 describe.skipIf(missing !== "")(
-  `each method, asked by each user, of etcd and of Conclave${missing}`,
+  `authorization of each method for each user, compared with etcd${missing}`,
   () => {
     const servers: Server[] = [];
     const closing: (() => Promise<void>)[] = [];
@@ -256,7 +256,7 @@ describe.skipIf(missing !== "")(
         new Server("etcd", etcd.endpoints[0]!),
         new Server("conclave", conclave.clientUrls[0]!),
       );
-      for (const server of servers) await furnish(server);
+      for (const server of servers) await setUp(server);
     }, 60_000);
 
     afterAll(async () => {
@@ -264,8 +264,8 @@ describe.skipIf(missing !== "")(
       for (const close of closing) await close();
     });
 
-    test.each(Object.entries(QUESTIONS))(
-      "%s is answered to the same users, and alike",
+    test.each(Object.entries(REQUESTS))(
+      "%s has the same outcome for each user",
       async (title, [method, request]) => {
         for (const caller of CALLERS) {
           const [etcd, conclave] = await Promise.all(
@@ -283,9 +283,9 @@ describe.skipIf(missing !== "")(
   },
 );
 
-test("every method is asked", () => {
-  const asked = new Set(Object.values(QUESTIONS).map(([{ path }]) => path));
-  // etcd 3.4 lacks the first three; the last would end the test.
+test("every method is covered", () => {
+  const asked = new Set(Object.values(REQUESTS).map(([{ path }]) => path));
+  // etcd 3.4 lacks the first three, and the last would disable authentication for the other tests.
   const others = [Auth.AuthStatus, Maintenance.Downgrade, KV.RangeStream, Auth.AuthDisable].map(
     ({ path }) => path,
   );

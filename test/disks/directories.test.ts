@@ -17,7 +17,7 @@ async function put(cluster: DiskCluster, by: MemberProcess, count: number, round
 const directoryOf = (cluster: DiskCluster, { name }: MemberProcess): string =>
   join(cluster.directory, name);
 
-/** Starts a member that has to end by itself, with one line that says why. */
+/** Starts a member, and expects it to exit with one log line that gives the reason. */
 async function expectRefusal(cluster: DiskCluster, member: MemberProcess, why: RegExp) {
   const before = (await cluster.log(member)).length;
   member.start();
@@ -39,7 +39,7 @@ async function threeMembers() {
   return { cluster, leader, victim, other };
 }
 
-/** All members answer, and hold the same. */
+/** Waits until all members respond with the same hash. */
 async function expectSame(cluster: DiskCluster): Promise<void> {
   await eventually(async () => {
     const hashes = await Promise.all(
@@ -49,8 +49,8 @@ async function expectSame(cluster: DiskCluster): Promise<void> {
   }, 30_000);
 }
 
-describe.skipIf(!conclaveServer.present)("a data directory that is not the member's own", () => {
-  test("or is gone: the member is refused by name, the others serve; with its directory it is welcome again", async () => {
+describe.skipIf(!conclaveServer.present)("a member with the wrong data directory", () => {
+  test("exits with an error if the directory is missing; the others keep serving, and it rejoins once the directory is restored", async () => {
     const { cluster, leader, victim } = await threeMembers();
     await using _ = cluster;
     await victim.terminate();
@@ -68,7 +68,7 @@ describe.skipIf(!conclaveServer.present)("a data directory that is not the membe
     await expectSame(cluster);
   }, 120_000);
 
-  test("but an old copy of it, of before its last start or of within it, is refused by name", async () => {
+  test("exits with an error if the directory is an old copy, taken before or during its last run", async () => {
     const { cluster, leader, victim } = await threeMembers();
     await using _ = cluster;
     const directory = directoryOf(cluster, victim);
@@ -86,7 +86,7 @@ describe.skipIf(!conclaveServer.present)("a data directory that is not the membe
     );
     await rm(directory, { recursive: true });
     await rename(`${directory}.aside`, directory);
-    // A snapshot of the volume while the member ran: the next start is one that nobody has seen.
+    // A volume snapshot taken while the member runs. The next start has a number that no peer has seen.
     await victim.restart();
     await victim.signal("SIGSTOP");
     await rm(`${directory}.copy`, { recursive: true });
@@ -100,7 +100,7 @@ describe.skipIf(!conclaveServer.present)("a data directory that is not the membe
     await expectRefusal(cluster, victim, /fatal error.*an old copy: its log ends at index/);
   }, 180_000);
 
-  test("but another member's, or another cluster's, is refused by name", async () => {
+  test("exits with an error if the directory belongs to another member or another cluster", async () => {
     const { cluster, leader, victim, other } = await threeMembers();
     await using _ = cluster;
     await Promise.all([victim.terminate(), other.terminate()]);
@@ -134,54 +134,57 @@ describe.skipIf(!conclaveServer.present)("a data directory that is not the membe
   }, 180_000);
 });
 
-describe.skipIf(!conclaveServer.present)("a member whose disk rotted while it was stopped", () => {
-  test.each([
-    {
-      what: "LevelDB's files",
-      folder: "state",
-      file: /^MANIFEST/,
-      offset: 10,
-      told: /rebuilding the state/,
-    },
-    {
-      what: "its log",
-      folder: "wal",
-      file: /\.wal$/,
-      offset: 80,
-      told: /keeps the intact entries/,
-    },
-    {
-      what: "its identity",
-      folder: "",
-      file: /^identity$/,
-      offset: 30,
-      told: /connected to a peer/,
-    },
-  ])(
-    "in $what repairs itself: all answer, and hold the same",
-    async ({ folder, file, offset, told }) => {
-      const { cluster, leader, victim } = await threeMembers();
-      await using _ = cluster;
-      await victim.terminate();
-      const logged = (await cluster.log(victim)).length;
-      const damaged = await flipIn(
-        join(directoryOf(cluster, victim), "member", folder),
-        file,
-        offset,
-      );
-      await put(cluster, leader, 20, "meanwhile");
-      await victim.restart();
-      await expectSame(cluster);
-      expect(damaged).toBeGreaterThan(0);
-      expect((await cluster.log(victim)).slice(logged)).toMatch(told);
-      const { kvs } = await cluster.client(victim).call("KV.Range", { key: "a", range_end: "z" });
-      expect(kvs).toHaveLength(40);
-    },
-    120_000,
-  );
-});
+describe.skipIf(!conclaveServer.present)(
+  "a member whose files were corrupted while it was stopped",
+  () => {
+    test.each([
+      {
+        what: "LevelDB's files",
+        folder: "state",
+        file: /^MANIFEST/,
+        offset: 10,
+        expected: /rebuilding the state/,
+      },
+      {
+        what: "its log",
+        folder: "wal",
+        file: /\.wal$/,
+        offset: 80,
+        expected: /keeps the intact entries/,
+      },
+      {
+        what: "its identity",
+        folder: "",
+        file: /^identity$/,
+        offset: 30,
+        expected: /connected to a peer/,
+      },
+    ])(
+      "repairs $what, and ends up with the same data as the others",
+      async ({ folder, file, offset, expected }) => {
+        const { cluster, leader, victim } = await threeMembers();
+        await using _ = cluster;
+        await victim.terminate();
+        const logged = (await cluster.log(victim)).length;
+        const damaged = await flipIn(
+          join(directoryOf(cluster, victim), "member", folder),
+          file,
+          offset,
+        );
+        await put(cluster, leader, 20, "meanwhile");
+        await victim.restart();
+        await expectSame(cluster);
+        expect(damaged).toBeGreaterThan(0);
+        expect((await cluster.log(victim)).slice(logged)).toMatch(expected);
+        const { kvs } = await cluster.client(victim).call("KV.Range", { key: "a", range_end: "z" });
+        expect(kvs).toHaveLength(40);
+      },
+      120_000,
+    );
+  },
+);
 
-/** Turns a bit in each file of a kind. @returns how many */
+/** Flips a bit in each matching file. @returns the number of files */
 async function flipIn(directory: string, kind: RegExp, offset: number): Promise<number> {
   let count = 0;
   for (const name of await readdir(directory, { recursive: true })) {

@@ -8,13 +8,13 @@ import { RawClient } from "../support/raw-client.ts";
 
 export interface DiskClusterOptions {
   readonly size: 1 | 3;
-  /** Variables for the environment of a member. */
+  /** Environment variables for a member. */
   readonly env?: (directory: string, name: string) => Readonly<Record<string, string>>;
-  /** Where a member has its data. Default: a directory of the cluster's. */
+  /** A member's data location. Default: the cluster's temporary directory. */
   readonly dataDir?: (name: string) => string | undefined;
 }
 
-/** Members as processes on disks that a test spoils. */
+/** A cluster of member processes whose disks a test can break. */
 export class DiskCluster implements AsyncDisposable {
   readonly members: readonly MemberProcess[];
   readonly directory: string;
@@ -32,7 +32,7 @@ export class DiskCluster implements AsyncDisposable {
     return cluster;
   }
 
-  /** None of its members is started. */
+  /** Does not start the members. */
   static async create(options: DiskClusterOptions): Promise<DiskCluster> {
     const directory = await mkdtemp(join(await dataPlace(), "disks-"));
     const ports = await freePorts(2 * options.size);
@@ -72,14 +72,14 @@ export class DiskCluster implements AsyncDisposable {
     return client;
   }
 
-  /** Who leads, as one of `asked` knows it. */
+  /** Waits until one of `asked` reports that it is the leader. */
   leader(asked: readonly MemberProcess[] = this.members): Promise<MemberProcess> {
     return eventually(async () => {
       for (const member of asked) {
         const status = await this.client(member).call("Maintenance.Status", {});
         if (status.header.member_id === status.leader) return member;
       }
-      throw new Error("nobody leads");
+      throw new Error("there is no leader");
     }, 30_000);
   }
 

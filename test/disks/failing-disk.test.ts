@@ -8,7 +8,7 @@ import { compileFaultyIo, FaultyIo } from "./faulty-io.ts";
 const library = process.platform === "linux" ? compileFaultyIo() : null;
 const canRun = library !== null && conclaveServer.present;
 
-/** Members whose logs' disks can be made to fail. Not started. */
+/** Creates members whose log writes can be made to fail. Does not start them. */
 async function faultyMembers(size: 1 | 3) {
   const disks = new Map<string, FaultyIo>();
   const cluster = await DiskCluster.create({
@@ -29,16 +29,16 @@ async function faultyCluster() {
   return faulty;
 }
 
-describe.skipIf(!canRun)("a leader's disk (a preloaded library; needs gcc)", () => {
-  test("that fails ends the member at once, with one line and its code; the others serve, and nothing acknowledged is lost", async () => {
+describe.skipIf(!canRun)("a leader with a faulty disk (a preloaded library; needs gcc)", () => {
+  test("exits at once on an I/O error and logs it; the others keep serving, and no acknowledged write is lost", async () => {
     const { cluster, diskOf } = await faultyCluster();
     await using _ = cluster;
     const leader = await cluster.leader();
     const others = cluster.members.filter((member) => member !== leader);
     await cluster.client(leader).call("KV.Put", { key: "before", value: "1" });
     diskOf(leader.name).fail();
-    // Acknowledged or not: the entry may still reach a quorum that has good disks.
-    const fate = await cluster
+    // Either outcome is valid, because the entry may still reach a quorum of healthy disks.
+    const outcome = await cluster
       .client(leader)
       .call("KV.Put", { key: "doubtful", value: "2" })
       .then(
@@ -59,22 +59,22 @@ describe.skipIf(!canRun)("a leader's disk (a preloaded library; needs gcc)", () 
     const { kvs } = await cluster.client(leader).call("KV.Range", { key: "a", range_end: "z" });
     const keys = kvs.map(({ key }) => key.toString());
     expect(keys).toEqual(expect.arrayContaining(["after", "before"]));
-    if (fate === "acknowledged") expect(keys).toContain("doubtful");
+    if (outcome === "acknowledged") expect(keys).toContain("doubtful");
   }, 120_000);
 
-  test("that hangs costs it its leadership within seconds; leases of live clients outlive that, and it comes back", async () => {
+  test("loses leadership within seconds if the disk hangs; leases survive, and the member recovers", async () => {
     const { cluster, diskOf } = await faultyCluster();
     await using _ = cluster;
     const leader = await cluster.leader();
     const others = cluster.members.filter((member) => member !== leader);
     const { ID } = await cluster.client(leader).call("Lease.LeaseGrant", { TTL: 10 });
     await cluster.client(leader).call("KV.Put", { key: "leased", lease: ID });
-    // A slow write sends the next ones to the thread pool: the loop goes on, and with it the heartbeats.
+    // After a slow write, later writes use the thread pool, so the event loop and the heartbeats keep running.
     diskOf(leader.name).delay(100);
     await cluster.client(leader).call("KV.Put", { key: "slow" });
     diskOf(leader.name).delay(8_000);
     const hungAt = performance.now();
-    // Clients keep writing: that is what the disk hangs on.
+    // These writes hang on the disk.
     const writes = ["a", "b", "c"].map((key) =>
       cluster
         .client(leader)
@@ -84,7 +84,7 @@ describe.skipIf(!canRun)("a leader's disk (a preloaded library; needs gcc)", () 
     const successor = await cluster.leader(others);
     const successionMs = performance.now() - hungAt;
     expect(await cluster.log(leader)).toContain("disk stalled");
-    // A second of patience, an election, and a machine that is busy with other tests.
+    // Allows for the 1 s stall timeout, an election, and a busy machine.
     expect(successionMs).toBeLessThan(15_000);
     await cluster.client(successor).call("KV.Put", { key: "served", value: "on" });
     const renewal = cluster.client(successor).stream("Lease.LeaseKeepAlive");
@@ -102,7 +102,7 @@ describe.skipIf(!canRun)("a leader's disk (a preloaded library; needs gcc)", () 
 });
 
 test.skipIf(!canRun)(
-  "a slow disk makes slow requests: they are logged with method, key and time, and without their values",
+  "requests delayed by a slow disk are logged with method, key and duration, but without values",
   async () => {
     const { cluster, diskOf } = await faultyMembers(1);
     await using _ = cluster;
@@ -111,9 +111,9 @@ test.skipIf(!canRun)(
     await member.restart();
     diskOf(member.name).delay(150);
     await cluster.client(member).call("KV.Put", { key: "waits", value: "secret" });
-    const told =
+    const expected =
       /"apply request took too long","tookMs":\d{3,},"slowestPart":"disk",.*"method":"Put","key":"waits"/;
-    await eventually(async () => expect(await cluster.log(member)).toMatch(told));
+    await eventually(async () => expect(await cluster.log(member)).toMatch(expected));
     expect(await cluster.log(member)).not.toContain("secret");
   },
   60_000,
@@ -122,7 +122,7 @@ test.skipIf(!canRun)(
 describe.skipIf(!canRun)(
   "a disk that fails while a member starts (a preloaded library; needs gcc)",
   () => {
-    test("ends the start with one line and a code, on an empty directory as on one with data, and costs nothing once it is mended", async () => {
+    test("fails the start with one log line and an exit code, with or without existing data, and loses nothing once it is repaired", async () => {
       const { cluster, diskOf } = await faultyMembers(1);
       await using _ = cluster;
       const [member] = cluster.members;
@@ -131,7 +131,7 @@ describe.skipIf(!canRun)(
         const before = (await cluster.log(member).catch(() => "")).length;
         diskOf(member.name).fail();
         member.start();
-        // Not 15 s of silence and then nothing: whoever watches over it is told at once.
+        // The member must exit, so that its supervisor notices the failure at once.
         expect(await member.ended(30_000)).toBe(1);
         const lines = (await cluster.log(member)).slice(before).trim().split("\n");
         expect(lines.filter((line) => line.includes("EIO"))).toHaveLength(1);

@@ -1,7 +1,7 @@
 /*
- * Preloaded into a server: makes its writes to files of the log fail or wait. What to do is read from the file
- * FAULTY_IO_CONTROL before each call: "eio" (fail with EIO), "delay <ms>" (wait first); no file: nothing.
- * FAULTY_IO_PATH: what the paths of other files contain that are to be spoiled instead.
+ * Preloaded into a server to fail or delay its log writes. Before each call it reads the file named by FAULTY_IO_CONTROL: "eio" fails the call
+ * with EIO, and "delay <ms>" delays it. Without the file, calls are unaffected.
+ * If FAULTY_IO_PATH is set, files whose path contains it are affected instead of the log.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -16,7 +16,7 @@
 #include <time.h>
 #include <unistd.h>
 
-static int is_spoiled(int fd) {
+static int is_affected(int fd) {
   char link[64], path[4096];
   snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
   ssize_t length = readlink(link, path, sizeof path - 1);
@@ -26,10 +26,10 @@ static int is_spoiled(int fd) {
   return strstr(path, part == NULL ? "/wal/" : part) != NULL;
 }
 
-/* 0: go on. -1: the call fails. */
+/* Returns 0 to proceed, or -1 to fail the call. */
 static int fault(int fd) {
   const char *control = getenv("FAULTY_IO_CONTROL");
-  if (control == NULL || !is_spoiled(fd)) return 0;
+  if (control == NULL || !is_affected(fd)) return 0;
   int file = syscall(SYS_openat, AT_FDCWD, control, O_RDONLY);
   if (file < 0) return 0;
   char text[64] = {0};

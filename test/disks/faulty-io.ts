@@ -6,14 +6,14 @@ import { fileURLToPath } from "node:url";
 
 const SOURCE = fileURLToPath(new URL("faulty-io.c", import.meta.url));
 
-/** The compiled library that {@link FaultyIo} needs, or null where there is no C compiler. */
+/** Compiles the library for {@link FaultyIo}. Returns its path, or null if there is no C compiler. */
 export function compileFaultyIo(): string | null {
   const library = join(mkdtempSync(join(tmpdir(), "faulty-io-")), "faulty-io.so");
   const args = ["-shared", "-fPIC", "-O1", "-o", library, SOURCE, "-ldl"];
   return spawnSync("gcc", args, { timeout: 60_000 }).status === 0 ? library : null;
 }
 
-/** A switch for the log's disk of one process. */
+/** Controls faults in the log writes of one process. */
 export class FaultyIo {
   readonly env: Readonly<Record<string, string>>;
   readonly #control: string;
@@ -28,7 +28,7 @@ export class FaultyIo {
     writeFileSync(this.#control, "eio");
   }
 
-  /** Every write and sync of the log takes so much longer from now on. */
+  /** Delays every later write and sync of the log. */
   delay(ms: number): void {
     writeFileSync(this.#control, `delay ${ms}`);
   }

@@ -15,8 +15,8 @@ const canRun = probe !== null && conclaveServer.present;
 const put = (cluster: DiskCluster, member: MemberProcess, key: string) =>
   cluster.client(member).call("KV.Put", { key, value: "v" });
 
-describe.skipIf(!canRun)("a disk about to be full (a loop mount; needs root)", () => {
-  test("raises NOSPACE while there is room to work in: reads, deletes and compaction go on, and room again takes it back", async () => {
+describe.skipIf(!canRun)("an almost full disk (a loop mount; needs root)", () => {
+  test("raises NOSPACE early; reads, deletes and compaction still work, and freeing space clears the alarm", async () => {
     using disk = SmallFileSystem.mount(256)!;
     await using cluster = await DiskCluster.start({ size: 1, dataDir: () => disk.path });
     const [member] = cluster.members as [MemberProcess];
@@ -33,7 +33,7 @@ describe.skipIf(!canRun)("a disk about to be full (a loop mount; needs root)", (
     expect((await client.call("KV.Range", { key: "kept" })).kvs).toHaveLength(1);
     expect((await client.call("KV.DeleteRange", { key: "deleted" })).deleted).toBe(1);
     await client.call("KV.Compact", { revision: header.revision, physical: true });
-    disk.makeRoom();
+    disk.freeSpace();
     await eventually(() => put(cluster, member, "served again"), 20_000);
     await member.kill();
     await member.restart();
@@ -41,7 +41,7 @@ describe.skipIf(!canRun)("a disk about to be full (a loop mount; needs root)", (
     expect(kvs.map(({ key }) => key.toString())).toEqual(["kept", "served again"]);
   }, 120_000);
 
-  test("stops the fastest writer in time, and refuses to defragment where there is no room for it", async () => {
+  test("stops fast writers in time, and refuses to defragment without enough space", async () => {
     using disk = SmallFileSystem.mount(512)!;
     await using cluster = await DiskCluster.start({ size: 1, dataDir: () => disk.path });
     const [member] = cluster.members as [MemberProcess];
@@ -61,7 +61,7 @@ describe.skipIf(!canRun)("a disk about to be full (a loop mount; needs root)", (
     expect((await client.call("KV.Range", { key: "0/0" })).kvs).toHaveLength(1);
   }, 120_000);
 
-  test("and then full to the last byte: the member starts, deletes, gives room back and takes writes again, with all it acknowledged", async () => {
+  test("that fills completely still lets the member start, delete, free space and write again, without losing acknowledged writes", async () => {
     using disk = SmallFileSystem.mount(300)!;
     await using cluster = await DiskCluster.start({ size: 1, dataDir: () => disk.path });
     const [member] = cluster.members as [MemberProcess];
@@ -84,20 +84,20 @@ describe.skipIf(!canRun)("a disk about to be full (a loop mount; needs root)", (
     const keys = kvs.map(({ key }) => key.toString());
     expect(keys).toEqual(expect.arrayContaining(acknowledged));
     await expect(put(cluster, member, "~")).rejects.toMatchObject({ text: NO_SPACE });
-    // What is kept must fit into the room of the ballast, 27 MiB, beside what the start has written.
+    // The remaining data, plus what the start wrote, must fit in the 27 MiB that the ballast frees.
     const { header } = await client.call("KV.DeleteRange", { key: "0", range_end: "3/7" });
     await client.call("KV.Compact", { revision: header.revision, physical: true });
-    // LevelDB gives back what the compaction freed a little later.
+    // LevelDB releases the compacted space with a delay.
     const defragment = () => client.call("Maintenance.Defragment", {}, { timeoutMs: 60_000 });
     await eventually(defragment, 30_000);
-    disk.makeRoom();
+    disk.freeSpace();
     await eventually(() => put(cluster, member, "served again"), 20_000);
     const left = (await client.call("KV.Range", all)).kvs.map(({ key }) => key.toString());
     expect(left).toEqual(keys.filter((key) => key >= "3/7"));
     expect(left).toContain("3/9");
   }, 180_000);
 
-  test("and gets room while the member is stopped: it takes its alarm back after the next start", async () => {
+  test("clears the alarm on the next start if space was freed while the member was stopped", async () => {
     using disk = SmallFileSystem.mount(256)!;
     await using cluster = await DiskCluster.start({ size: 1, dataDir: () => disk.path });
     const [member] = cluster.members as [MemberProcess];
@@ -106,12 +106,12 @@ describe.skipIf(!canRun)("a disk about to be full (a loop mount; needs root)", (
       await expect(put(cluster, member, "~")).rejects.toMatchObject({ text: NO_SPACE });
     }, 20_000);
     await member.terminate();
-    disk.makeRoom();
+    disk.freeSpace();
     await member.restart();
     await eventually(() => put(cluster, member, "served again"), 20_000);
   }, 120_000);
 
-  test("on one member only is an alarm that names it, and all members serve reads", async () => {
+  test("on one member raises an alarm that names it, and all members serve reads", async () => {
     using disk = SmallFileSystem.mount(256)!;
     await using cluster = await DiskCluster.start({
       size: 3,
@@ -127,31 +127,31 @@ describe.skipIf(!canRun)("a disk about to be full (a loop mount; needs root)", (
     for (const member of cluster.members) {
       expect((await cluster.client(member).call("KV.Range", { key: "kept" })).kvs).toHaveLength(1);
     }
-    const told = /another member raised the NOSPACE alarm.*m2/;
-    await eventually(async () => expect(await cluster.log(first)).toMatch(told), 20_000);
+    const expected = /another member raised the NOSPACE alarm.*m2/;
+    await eventually(async () => expect(await cluster.log(first)).toMatch(expected), 20_000);
     await cluster.client(first).call("KV.DeleteRange", { key: "kept" });
-    disk.makeRoom();
+    disk.freeSpace();
     await eventually(() => put(cluster, first, "served again"), 20_000);
   }, 120_000);
 });
 
 test.skipIf(!canRun)(
-  "a file system that turned read-only ends the member at once, and it serves again once that is mended",
+  "the member exits at once when its file system becomes read-only, and serves again after a repair",
   async () => {
     using disk = SmallFileSystem.mount(256)!;
     await using cluster = await DiskCluster.start({ size: 1, dataDir: () => disk.path });
     const [member] = cluster.members as [MemberProcess];
     await put(cluster, member, "kept");
     expect(disk.turnReadOnly()).toBe(true);
-    // The kernel gives up the journal first and remounts a little later: until then a write may still pass.
+    // The kernel aborts the journal and remounts a little later. Until then, a write may still succeed.
     await eventually(() => expect(put(cluster, member, "lost")).rejects.toThrow(), 20_000);
     await eventually(() => expect(member.running).toBe(false), 20_000);
     expect(await member.terminate()).toBe(1);
     const fatal = (await cluster.log(member)).split("\n").filter((line) => /fatal/i.test(line));
     expect(fatal).toHaveLength(1);
-    // Whoever wrote first says why: the log with the system's code, LevelDB in the system's words.
+    // The first failed write is reported: the log gives the error code, and LevelDB the error message.
     expect(fatal[0]).toMatch(/EROFS|EIO|Read-only file system|Input\/output error/);
-    expect(disk.mend()).toBe(true);
+    expect(disk.repair()).toBe(true);
     await member.restart();
     const { kvs } = await cluster.client(member).call("KV.Range", { key: "kept" });
     expect(kvs).toHaveLength(1);

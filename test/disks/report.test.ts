@@ -16,7 +16,7 @@ interface Figures {
   readonly counts: Readonly<Record<string, number>>;
 }
 
-/** The lines of a run that say what failed. */
+/** The lines of a test run's output that report failures. */
 function problemsIn(output: string): string {
   return output
     .split("\n")
@@ -24,31 +24,31 @@ function problemsIn(output: string): string {
     .join("\n");
 }
 
-/** One test, as vitest tells it in JSON. */
-interface Told {
+/** One test in vitest's JSON report. */
+interface TestResult {
   readonly fullName: string;
   readonly status: string;
   /** Milliseconds. */
   readonly duration?: number;
 }
 
-/** What was done to processes on real file systems: a row for each test, those too that could not be run here. */
+/** One row for each test on real file systems, including skipped tests. */
 function fileSystemRows(): readonly string[] {
   const paths = ON_FILE_SYSTEMS.map((name) => `test/disks/${name}.test.ts`);
   const args = ["vitest", "run", ...paths, "--reporter=json"];
   const { stdout, status } = spawnSync("npx", args, { encoding: "utf8" });
   expect(status, stdout.slice(0, 10_000)).toBe(0);
-  const { testResults }: { testResults: readonly { assertionResults: readonly Told[] }[] } =
+  const { testResults }: { testResults: readonly { assertionResults: readonly TestResult[] }[] } =
     JSON.parse(stdout.slice(stdout.indexOf("{")));
-  const told = testResults.flatMap(({ assertionResults }) => assertionResults);
-  expect(told.length).toBeGreaterThan(ON_FILE_SYSTEMS.length);
-  return told.map(({ fullName, status, duration = 0 }) => {
-    const outcome = status === "passed" ? `${(duration / 1_000).toFixed(1)} s` : "not run here";
+  const reported = testResults.flatMap(({ assertionResults }) => assertionResults);
+  expect(reported.length).toBeGreaterThan(ON_FILE_SYSTEMS.length);
+  return reported.map(({ fullName, status, duration = 0 }) => {
+    const outcome = status === "passed" ? `${(duration / 1_000).toFixed(1)} s` : "skipped";
     return `| ${fullName} | ${outcome} |`;
   });
 }
 
-/** Lines of one kind and name, added up: each seed prints its own. */
+/** Sums the lines of each kind and name, because every seed prints its own. */
 function sum(lines: readonly Figures[]): Map<string, Map<string, number>> {
   const sums = new Map<string, Map<string, number>>();
   for (const { kind, what, counts } of lines) {
@@ -63,7 +63,7 @@ function sum(lines: readonly Figures[]): Map<string, Map<string, number>> {
 }
 
 test.skipIf(process.env.CONCLAVE_REPORT === undefined)(
-  "what the crash images and flips of a run came to is printed (CONCLAVE_REPORT)",
+  "prints a summary of the crash images and bit flips (CONCLAVE_REPORT)",
   () => {
     const paths = RUNS.map((name) => `${STORAGE}/${name}`);
     const run = spawnSync("npx", ["vitest", "run", ...paths], { encoding: "utf8" });
@@ -77,14 +77,14 @@ test.skipIf(process.env.CONCLAVE_REPORT === undefined)(
       return `| ${name} | ${total} | ${outcomes} |`;
     });
     const text = [
-      "## What a disk may do\n",
-      "Power cuts at every operation of recorded runs, and bits flipped, each booted and compared with what was promised before; disks that",
-      `fail at every operation of a start. One that promised wrongly would have failed the run. ${dayAndMachine()}; \`${COMMAND}\`.\n`,
-      "| kind | of | count | came to |",
+      "## Disk faults\n",
+      "Power failures at every operation of recorded runs, bit flips, and disk errors at every operation of a start. Each result is booted and",
+      `compared with the acknowledged writes; any loss fails the run. ${dayAndMachine()}; \`${COMMAND}\`.\n`,
+      "| kind | scenario | count | outcomes |",
       "|---|---|--:|---|",
       ...rows,
-      "\nProcesses of the built server on real file systems, which fill up, turn read-only, fail or hang below the log, or hold what they should not:\n",
-      "| what is promised | held, in |",
+      "\nServer processes on real file systems that fill up, become read-only, fail, hang, or contain the wrong data:\n",
+      "| guarantee | verified in |",
       "|---|--:|",
       ...fileSystemRows(),
     ].join("\n");

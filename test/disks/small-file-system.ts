@@ -9,7 +9,7 @@ function run(command: string, ...args: readonly string[]): boolean {
   return spawnSync(command, args, { stdio: "ignore", timeout: 60_000 }).status === 0;
 }
 
-/** A real, small ext4 in a file, mounted by way of a loop device. */
+/** A small ext4 file system in a file, mounted through a loop device. */
 export class SmallFileSystem implements Disposable {
   readonly path: string;
   readonly #image: string;
@@ -21,7 +21,7 @@ export class SmallFileSystem implements Disposable {
     this.#directory = directory;
   }
 
-  /** Null where this process may not mount, or has no mkfs.ext4. */
+  /** Returns null if this process cannot mount, or mkfs.ext4 is missing. */
   static mount(sizeMiB: number): SmallFileSystem | null {
     const directory = mkdtempSync(join(tmpdir(), "small-disk-"));
     const image = join(directory, "image");
@@ -37,22 +37,22 @@ export class SmallFileSystem implements Disposable {
     return null;
   }
 
-  /** Leaves so much; 0: not a block. */
+  /** Fills the file system, except for `leaveMiB`. */
   fill(leaveMiB: number): void {
     run(
       "sh",
       "-c",
       `fallocate -l $(( $(stat -f -c '%a*%S' ${this.path}) - ${leaveMiB * 1024 * 1024} )) ${this.path}/filler`,
     );
-    // What fallocate leaves for its own bookkeeping.
+    // fallocate leaves a few blocks for its own metadata.
     if (leaveMiB === 0) run("sh", "-c", `cat /dev/zero >> ${this.path}/filler`);
   }
 
-  makeRoom(): void {
+  freeSpace(): void {
     rmSync(join(this.path, "filler"), { force: true });
   }
 
-  /** What the kernel does when it finds the file system damaged. Open files can be read only from then on. */
+  /** Triggers the kernel's response to corruption. Afterwards even open files are read-only. */
   turnReadOnly(): boolean {
     const { stdout } = spawnSync("findmnt", ["-n", "-o", "SOURCE", this.path], {
       encoding: "utf8",
@@ -62,15 +62,16 @@ export class SmallFileSystem implements Disposable {
   }
 
   /**
-   * Checks a copy and mounts that instead: whoever made a mount namespace meanwhile, as other tests do, still has the file
-   * system as it was, and keeps it from being mounted anew. Requires: no process has a file open on it.
+   * Repairs a copy and mounts that. Mount namespaces that other tests have created may still hold the original, which prevents mounting it
+   * again.
+   * Requires: no process has a file open on it.
    */
-  mend(): boolean {
+  repair(): boolean {
     run("umount", "-l", this.path);
-    const mended = `${this.#image}.mended`;
-    copyFileSync(this.#image, mended);
-    run("e2fsck", "-f", "-y", mended);
-    return run("mount", "-o", MOUNT_OPTIONS, mended, this.path);
+    const repaired = `${this.#image}.repaired`;
+    copyFileSync(this.#image, repaired);
+    run("e2fsck", "-f", "-y", repaired);
+    return run("mount", "-o", MOUNT_OPTIONS, repaired, this.path);
   }
 
   [Symbol.dispose](): void {

@@ -1,30 +1,30 @@
 import { expect, test } from "vitest";
+import { coverageOf } from "./coverage.ts";
 import { allExamples, compiled, javaScriptOf, typeErrors } from "./examples.ts";
 import { CALLED_BY_THE_LANGUAGE, NOT_RUN } from "./not-run.ts";
 import {
+  documentsRejection,
   isAsynchronous,
   isDeprecated,
   type PublicSymbol,
   publicSymbols,
-  tellsOfRejection,
 } from "./public-api.ts";
-import { showing } from "./shown.ts";
 
 const symbols = publicSymbols();
 const examples = compiled(allExamples());
 const namesOf = (wanting: readonly PublicSymbol[]) =>
   wanting.map(({ name, file }) => `${file}: ${name}`).sort();
 
-test("everything that users can name says what it is", () => {
+test("every public name is documented", () => {
   expect(namesOf(symbols.filter(({ doc }) => doc === ""))).toEqual([]);
 });
 
-test("every function and class shows how it is used", () => {
+test("every function and class has an example", () => {
   const callable = symbols.filter(({ kind }) => kind === "function" || kind === "class");
   expect(namesOf(callable.filter(({ examples }) => examples.length === 0))).toEqual([]);
 });
 
-test("the examples of guides and docstrings are right by their types", () => {
+test("the examples in guides and docstrings type-check", () => {
   expect(examples.sources.size).toBeGreaterThan(0);
   expect(typeErrors(examples)).toEqual([]);
 }, 120_000);
@@ -34,22 +34,22 @@ test("examples import the names that installing the package provides", () => {
   expect(wrong.map(({ title }) => title)).toEqual([]);
 });
 
-test("what an example says that it prints is checked with what it prints", () => {
+test("an output comment in an example becomes a check", () => {
   const example = { title: "", subject: "", source: "console.log(a, b); // true 7: for a reason" };
   expect(javaScriptOf(example, "")).toContain('printed("true 7", a, b)');
 });
 
-test("what can reject says with what, or that it never does", () => {
+test("every asynchronous function documents its errors, or that it never rejects", () => {
   const rejecting = symbols.filter(isAsynchronous);
   expect(rejecting.length).toBeGreaterThan(0);
-  expect(namesOf(rejecting.filter((each) => !tellsOfRejection(each)))).toEqual([]);
+  expect(namesOf(rejecting.filter((each) => !documentsRejection(each)))).toEqual([]);
 });
 
-test("an example that runs uses every function, method, option and result, and leads to every type", () => {
-  const { notRun, notShown } = showing(examples);
+test("runnable examples use every function, method, option, result and type", () => {
+  const { notRun, notCovered } = coverageOf(examples);
   const named = (each: PublicSymbol) =>
     !CALLED_BY_THE_LANGUAGE.includes(each.name) && !isDeprecated(each);
-  expect(namesOf(notShown.filter(named))).toEqual([]);
+  expect(namesOf(notCovered.filter(named))).toEqual([]);
   expect(
     notRun
       .filter(named)

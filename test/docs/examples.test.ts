@@ -7,7 +7,7 @@ import { describeEachServer } from "../support/each-server.ts";
 import { allExamples, type Example, javaScriptOf } from "./examples.ts";
 
 const examples = allExamples();
-/** The first one that starts a server has all of its sources compiled, which takes long on a busy machine. */
+/** The first example that starts a server compiles all of its sources, which is slow on a busy machine. */
 const TIMEOUT_MS = 120_000;
 /** Examples listen for these for the life of the process. */
 const SIGNALS = ["SIGTERM", "SIGINT", "SIGHUP"] as const;
@@ -17,7 +17,7 @@ describeEachServer(
   (server) => {
     let directory = "";
     beforeAll(async () => {
-      // Beside this file, so that they resolve the packages that this file does.
+      // Inside this directory, so that the examples resolve the same packages as this file.
       directory = await mkdtemp(join(import.meta.dirname, "run-"));
     });
     afterAll(() => rm(directory, { recursive: true, force: true }));
@@ -28,10 +28,10 @@ describeEachServer(
       await writeFile(file, javaScriptOf(example, endpoint));
       const client = await connect(endpoint, { namespace: server.prefix("example") });
       vi.stubGlobal("client", client);
-      const lies: string[] = [];
+      const mismatches: string[] = [];
       vi.stubGlobal("printed", (claim: string, ...values: readonly unknown[]) => {
         const text = values.map(String).join(" ");
-        if (text !== claim && !text.startsWith(`${claim} `)) lies.push(`${text} // ${claim}`);
+        if (text !== claim && !text.startsWith(`${claim} `)) mismatches.push(`${text} // ${claim}`);
       });
       const log = vi.spyOn(console, "log").mockReturnValue();
       vi.stubEnv("CONCLAVE_SEED", String(testSeed(1))); // for examples that simulate without a seed
@@ -43,18 +43,18 @@ describeEachServer(
           for (const added of process.listeners(name))
             if (!listeners.has(added)) process.off(name, added);
         }
-        // First, for what an example leaves behind may still speak of it.
+        // Close first, because callbacks that an example left running may still use the stubs.
         await client.close();
         log.mockRestore();
         vi.unstubAllGlobals();
         vi.unstubAllEnvs();
       }
-      expect(lies).toEqual([]);
+      expect(mismatches).toEqual([]);
     };
     for (const [index, example] of examples.entries()) {
       if (server.kind === "etcd" && example.source.includes("// Requires a Conclave server."))
         continue;
-      test(`${example.title} runs as it stands`, () => run(example, index), TIMEOUT_MS);
+      test(`${example.title} runs unchanged`, () => run(example, index), TIMEOUT_MS);
     }
   },
   { sizes: [1] },

@@ -9,7 +9,7 @@ import {
   root,
 } from "./public-api.ts";
 
-/** A piece of documentation that claims to run. */
+/** A runnable example from the documentation. */
 export interface Example {
   /** `docs/guides/guard-a-section.md 2`, `Client.close in packages/client/src/client.ts`. */
   readonly title: string;
@@ -18,7 +18,7 @@ export interface Example {
   readonly source: string;
 }
 
-/** The address that examples connect to; a test puts that of its server there. */
+/** The address that examples connect to. Tests replace it with the address of their server. */
 export const EXAMPLE_ADDRESS = "127.0.0.1:2379";
 
 const BLOCK = /```ts\n([\s\S]*?)```/g;
@@ -48,18 +48,18 @@ function symbolExamples({ name, file, examples }: PublicSymbol): readonly Exampl
   }));
 }
 
-/** Examples import the installed package. Here they use the sources, which have the names of the workspace. */
+/** Rewrites imports of the installed package to the workspace packages, so that examples run on the sources. */
 export const onSources = (source: string) =>
   source.replaceAll('from "conclave/', 'from "@conclave/');
 
-/** Examples have a connected client at hand. */
+/** Examples may use a connected `client`. */
 export const SCOPE = `import type { Client } from "conclave/client";
 declare global {
   const client: Client;
 }
 `;
 
-/** Examples with the entries of our packages, as the compiler sees them. */
+/** A TypeScript program with the examples and the entry points of our packages. */
 export interface ExampleProgram {
   readonly program: ts.Program;
   readonly sources: ReadonlyMap<Example, ts.SourceFile>;
@@ -67,7 +67,7 @@ export interface ExampleProgram {
 
 export function compiled(examples: readonly Example[]): ExampleProgram {
   const options = { ...compilerOptions(), noEmit: true };
-  // In this folder, for what they import has to be found from somewhere.
+  // The files are placed in this directory, so that their imports resolve.
   const fileOf = (index: number) => join(import.meta.dirname, `example-${index}.ts`);
   const files = new Map([[join(import.meta.dirname, "example-scope.d.ts"), onSources(SCOPE)]]);
   for (const [index, { source }] of examples.entries()) {
@@ -81,7 +81,7 @@ export function compiled(examples: readonly Example[]): ExampleProgram {
   return { program, sources: new Map(sources) };
 }
 
-/** Sees `files`, by name and text, as if they were on the disk. */
+/** A compiler host that adds in-memory `files` to those on disk. */
 function hostWith(
   files: ReadonlyMap<string, string>,
   options: ts.CompilerOptions,
@@ -99,7 +99,7 @@ function hostWith(
   return host;
 }
 
-/** What the compiler has to say about each example that is not right, by title. */
+/** The compiler's errors, each prefixed with the example's title. */
 export function typeErrors({ program, sources }: ExampleProgram): readonly string[] {
   return [...sources].flatMap(([{ title }, sourceFile]) =>
     ts.getPreEmitDiagnostics(program, sourceFile).map(({ messageText, start = 0 }) => {
@@ -109,12 +109,12 @@ export function typeErrors({ program, sources }: ExampleProgram): readonly strin
   );
 }
 
-/** `console.log(…); // true 7: because`: what it says that it prints is checked as far as it is made of such literals. */
+/** Matches an output comment, such as `console.log(…); // true 7: reason`. Only its leading literals are checked. */
 const CLAIM = /console\.log\((.*)\); \/\/ ((?:(?:true|false|null|\d+)(?=[ :,]|$) ?)+).*$/gm;
 
 /**
- * As a module for Node, against the server at `endpoint`. Where it claims what it prints, it calls `printed` with the claim and
- * with what it prints.
+ * Transpiles an example to a module that connects to `endpoint`. A `console.log` with an output comment becomes a call to `printed` with the
+ * expected text and the actual values.
  */
 export function javaScriptOf({ source }: Example, endpoint: string): string {
   const addressed = onSources(source)

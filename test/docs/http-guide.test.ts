@@ -13,9 +13,9 @@ const lines = [...guide.matchAll(/```sh\n([\s\S]*?)```/g)].flatMap(([, block]) =
 const address = EXAMPLE_ADDRESS.replace("127.0.0.1", "localhost");
 
 describeEachServer(
-  "the guide to HTTP",
+  "the HTTP guide",
   (server) => {
-    test("every command prints what stands behind it, one after the other", async () => {
+    test("the commands, run in order, print the output in their comments", async () => {
       expect(lines.length).toBeGreaterThan(5);
       for (const line of lines) {
         const [command = "", claim] = line.split("  # ");
@@ -25,7 +25,7 @@ describeEachServer(
       }
     });
 
-    test("the lock for a shell script keeps others out, and is free when the script ends", async () => {
+    test("the shell script's lock excludes others, and is released when the script exits", async () => {
       const [, recipe = ""] = /```bash\n([\s\S]*?)```/.exec(guide)!;
       const [endpoint = ""] = server.deployment.endpoints;
       const status = `curl -s -o /dev/null -w '%{http_code}' -X PUT -d x -H 'If-None-Match: *' ${endpoint}/v3/text/keys/lock/report`;
@@ -35,7 +35,7 @@ describeEachServer(
       expect((await runCommand("bash", ["-c", status])).stdout).toBe("200");
     });
 
-    test("the lock for a shell script works for a user, and says what it is refused for", async () => {
+    test("the shell script's lock works with authentication, and reports why it was refused", async () => {
       await using users = await AuthServer.start("conclave", { tokens: "simple" });
       const [, recipe = ""] = /```bash\n([\s\S]*?)```/.exec(guide)!;
       const script = recipe.replaceAll(`http://${address}`, users.endpoints[0]!);

@@ -10,7 +10,7 @@ const isThere = (path: string) => existsSync(join(root, path));
 const git = ["ls-files", "--cached", "--others", "--exclude-standard", "*.md"];
 const pages = spawnSync("git", git, { cwd: root, encoding: "utf8" }).stdout.trim().split("\n");
 
-/** A page without its blocks of code. */
+/** A page without its code blocks. */
 const textOf = (path: string) => read(path).replaceAll(/^ *```[\s\S]*?^ *```$/gm, "");
 
 /** The anchor that a heading has on GitHub. */
@@ -24,7 +24,7 @@ function hasAnchor(page: string, anchor: string): boolean {
   return headings.some(([, heading = ""]) => anchorOf(heading) === anchor);
 }
 
-/** What a page links to and what is not there. */
+/** The links of a page whose targets do not exist. */
 function brokenLinks(page: string): readonly string[] {
   const links = [...textOf(page).matchAll(/\]\((?!https?:)([^)\s]+)\)/g)];
   return links.flatMap(([, link = ""]) => {
@@ -37,7 +37,7 @@ function brokenLinks(page: string): readonly string[] {
   });
 }
 
-test("every link of a page leads to a file, and to a heading where it names one", () => {
+test("every link points to an existing file and heading", () => {
   expect(pages.length).toBeGreaterThan(20);
   const broken = pages.filter(isThere).flatMap((page) => {
     return brokenLinks(page).map((link) => `${page}: ${link}`);

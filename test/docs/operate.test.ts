@@ -1,34 +1,34 @@
 import { describe, expect, test } from "vitest";
 import { conclaveServer, curl, etcdctl, missingOf } from "../support/tools.ts";
-import { isShown, stepsOf, type } from "./typed.ts";
+import { matchesPage, runSteps, stepsOf } from "./shell-steps.ts";
 
-/** On a machine that others use. Milliseconds. */
+/** Generous, for a shared machine. */
 const TIMEOUT_MS = 300_000;
 const tools = [conclaveServer, etcdctl, curl];
 const missing = missingOf(tools);
 
-describe.skipIf(missing !== "")(`what the operating pages say to type${missing}`, () => {
-  // Each page leaves a cluster on which those behind it go on: it is started once for all of them.
+describe.skipIf(missing !== "")(`the commands in the operations pages${missing}`, () => {
+  // Each page continues with the cluster that the previous page left, so one cluster serves the whole group.
   test.each([
     { pages: ["upgrade.md", "members.md", "lost-majority.md"] },
     { pages: ["backup.md", "full-disk.md"] },
   ])(
-    "$pages show what happens to the three members of install.md",
+    "$pages match the behavior of the cluster from install.md",
     async ({ pages }) => {
       for (const page of pages) expect(stepsOf(page)).not.toEqual([]);
       const steps = ["install.md", ...pages].flatMap(stepsOf);
-      const outcomes = await type(steps, TIMEOUT_MS);
-      const wrong = outcomes.filter((outcome) => !isShown(outcome));
+      const outcomes = await runSteps(steps, TIMEOUT_MS);
+      const wrong = outcomes.filter((outcome) => !matchesPage(outcome));
       expect(wrong).toEqual([]);
     },
     TIMEOUT_MS + 20_000,
   );
 
   test(
-    "secure.md brings three members with TLS, and a client that they know",
+    "secure.md sets up three members with TLS and an authenticated client",
     async () => {
-      const outcomes = await type(stepsOf("secure.md"), TIMEOUT_MS);
-      expect(outcomes.filter((outcome) => !isShown(outcome))).toEqual([]);
+      const outcomes = await runSteps(stepsOf("secure.md"), TIMEOUT_MS);
+      expect(outcomes.filter((outcome) => !matchesPage(outcome))).toEqual([]);
     },
     TIMEOUT_MS + 20_000,
   );

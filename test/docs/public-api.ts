@@ -5,21 +5,21 @@ import ts from "typescript";
 
 export const root = fileURLToPath(new URL("../..", import.meta.url));
 
-/** Something that users of a package can name: an export, or a public member of an exported class or interface. */
+/** An export of a package, or a public member of an exported class or interface. */
 export interface PublicSymbol {
   /** `Client.close`, `connect`. */
   readonly name: string;
   readonly kind: "function" | "class" | "interface" | "type" | "variable" | "member";
-  /** From the root of the repository. */
+  /** Relative to the repository root. */
   readonly file: string;
-  /** The text of its docstring and of what it says about arguments, results and errors; empty if there is none. */
+  /** The docstring, including all tags except examples. Empty if there is none. */
   readonly doc: string;
   readonly examples: readonly string[];
-  /** Where it is declared; several for overloads. */
+  /** Overloads have several declarations. */
   readonly declarations: readonly ts.Declaration[];
 }
 
-/** An old spelling that still works, and that examples must not teach. */
+/** Deprecated names still work, but examples must not use them. */
 export function isDeprecated({ declarations }: PublicSymbol): boolean {
   return declarations.every((declaration) => ts.getJSDocDeprecatedTag(declaration) !== undefined);
 }
@@ -29,10 +29,10 @@ export function compilerOptions(): ts.CompilerOptions {
   return ts.parseJsonConfigFileContent(config, ts.sys, root).options;
 }
 
-/** Entries for the other packages of this repository: no user imports them. */
+/** Entry points that only other packages of this repository import. */
 const INTERNAL_ENTRIES = ["./simulation", "./internal", "./cluster"];
 
-/** The sources of a package's entries. */
+/** The source files of a package's entry points. */
 export function entriesOf(packageName: string): readonly string[] {
   const directory = join(root, "packages", packageName);
   const manifest = JSON.parse(readFileSync(join(directory, "package.json"), "utf8"));
@@ -43,18 +43,17 @@ export function entriesOf(packageName: string): readonly string[] {
   });
 }
 
-/** The packages whose entries are for users. */
+/** The packages with a public API. */
 const PUBLIC_PACKAGES = ["client", "testing"];
 
-/** The sources of their entries. */
 export const publicEntries = (): readonly string[] => PUBLIC_PACKAGES.flatMap(entriesOf);
 
-/** Everything public that the entries of our packages export, each once. */
+/** All public symbols of our packages, without duplicates. */
 export function publicSymbols(): readonly PublicSymbol[] {
   return publicSymbolsIn(ts.createProgram(publicEntries(), compilerOptions()));
 }
 
-/** The same, as a program that has these entries among its files sees it. */
+/** Like {@link publicSymbols}, for an existing program that includes the entry points. */
 export function publicSymbolsIn(program: ts.Program): readonly PublicSymbol[] {
   const checker = program.getTypeChecker();
   const found = new Map<ts.Symbol, readonly PublicSymbol[]>();
@@ -70,7 +69,7 @@ export function publicSymbolsIn(program: ts.Program): readonly PublicSymbol[] {
   return [...found.values()].flat();
 }
 
-/** An export and its members. What other packages than ours declare is not ours to describe. */
+/** An export and its members. Skips declarations from third-party packages. */
 function described(symbol: ts.Symbol, checker: ts.TypeChecker): readonly PublicSymbol[] {
   const [declaration] = symbol.declarations ?? [];
   if (declaration === undefined || isForeign(declaration)) return [];
@@ -109,7 +108,7 @@ function publicSymbol(
   };
 }
 
-/** Whether who uses it has to expect a rejection: it is asked for a promise, or for what is read by `for await`. */
+/** Whether the symbol's type is a promise or an async iterator, so that callers must expect a rejection. */
 export function isAsynchronous({ declarations }: PublicSymbol): boolean {
   return declarations.some((declaration) => {
     const { type } = declaration as ts.Node as { readonly type?: ts.TypeNode };
@@ -117,8 +116,8 @@ export function isAsynchronous({ declarations }: PublicSymbol): boolean {
   });
 }
 
-/** Whether its docstring says what it rejects with, or that it does not. */
-export function tellsOfRejection({ doc, declarations }: PublicSymbol): boolean {
+/** Whether the docstring lists the errors, or says that there are none. */
+export function documentsRejection({ doc, declarations }: PublicSymbol): boolean {
   const tags = declarations.flatMap((declaration) => ts.getJSDocTags(declaration));
   const throws = tags.some(({ tagName }) => tagName.text === "throws");
   return throws || /never (throws|rejects)/i.test(doc);
@@ -129,8 +128,8 @@ function isForeign(declaration: ts.Declaration): boolean {
 }
 
 /**
- * Named, declared in a class or interface of ours, and neither private nor marked as internal. What a class inherits is
- * described where it is declared; disposal is what the language says it is.
+ * Whether a member is named, and neither private nor internal. Overrides are documented in the base class, and disposal methods need no
+ * documentation.
  */
 function isPublic(member: ts.Symbol): boolean {
   const [declaration] = member.declarations ?? [];

@@ -7,7 +7,7 @@ import { RunningCommand } from "../support/run-command.ts";
 import { sourceProgram } from "../support/source-program.ts";
 import { onSources } from "./examples.ts";
 
-const PATIENCE = { timeout: 30_000 };
+const POLL_OPTIONS = { timeout: 30_000 };
 const PAGES = ["/a", "/a", "/b", "/c"];
 
 /** The server of the guide, unchanged, after the lines that connect its `client`. */
@@ -42,7 +42,7 @@ describeEachServer(
         const added = () => counter.endpoints.find(({ key }) => !known.has(key));
         const child = new RunningCommand(process.execPath, [program.file]);
         processes.push(child);
-        await expect.poll(added, PATIENCE).toBeDefined();
+        await expect.poll(added, POLL_OPTIONS).toBeDefined();
         return { child, instance: added()! };
       };
 
@@ -71,10 +71,10 @@ describeEachServer(
           // This request is still waiting for its lock when the instance has left the list.
           const lock = await client.locks.acquire("page/slow");
           const slow = fetch(`http://${instance.addr}/slow`, { headers: { connection: "close" } });
-          await expect.poll(() => client.kv.count("page/slow/"), PATIENCE).toBe(2);
+          await expect.poll(() => client.kv.count("page/slow/"), POLL_OPTIONS).toBe(2);
           const servedBefore = served;
           child.kill("SIGTERM");
-          await expect.poll(() => statusOf(instance), PATIENCE).toBeUndefined();
+          await expect.poll(() => statusOf(instance), POLL_OPTIONS).toBeUndefined();
           await lock.release();
           expect((await slow).status).toBe(200);
           expect(await child.result(30_000)).toMatchObject({ signal: "SIGTERM", stderr: "" });

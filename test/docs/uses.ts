@@ -1,10 +1,10 @@
 import ts from "typescript";
 
-/** What a piece of source uses, each as its declaration. */
+/** The declarations that a source file uses. */
 export interface Uses {
-  /** In what runs when the source does. */
+  /** Used by code that runs. */
   readonly run: ReadonlySet<ts.Declaration>;
-  /** In functions of it that nothing calls. */
+  /** Used by functions that are never called. */
   readonly uncalled: ReadonlySet<ts.Declaration>;
 }
 
@@ -22,14 +22,14 @@ export function usesIn(source: ts.SourceFile, checker: ts.TypeChecker): Uses {
   return { run, uncalled };
 }
 
-/** The types that a declaration names: of its arguments, its result or its value, and what it extends. */
+/** The types that a declaration refers to: its arguments, result or value, and its base types. */
 export function typesNamedBy(
   declaration: ts.Declaration,
   checker: ts.TypeChecker,
 ): readonly ts.Declaration[] {
   const found: ts.Declaration[] = [];
   const visit = (node: ts.Node): void => {
-    // Members are shown one by one.
+    // Members are covered individually.
     if (ts.isBlock(node) || (ts.isClassElement(node) && node !== declaration)) return;
     if (ts.isInterfaceDeclaration(declaration) && ts.isTypeElement(node)) return;
     if (ts.isIdentifier(node)) {
@@ -42,7 +42,7 @@ export function typesNamedBy(
   return found;
 }
 
-/** The members of the interfaces that a class says it implements of which this member is the implementation. */
+/** The interface members that a class member implements. */
 export function implementedBy(
   member: ts.Declaration,
   checker: ts.TypeChecker,
@@ -60,7 +60,7 @@ function declarationsOf(symbol: ts.Symbol, checker: ts.TypeChecker): readonly ts
   return (isAlias ? checker.getAliasedSymbol(symbol) : symbol).declarations ?? [];
 }
 
-/** A function whose name is nowhere else in its source does not run with it. */
+/** Whether a node is a function whose name appears nowhere else in the source. */
 function isNeverCalled(node: ts.Node, source: ts.SourceFile): boolean {
   if (!ts.isFunctionDeclaration(node) || node.name === undefined) return false;
   const { text } = node.name;
@@ -82,12 +82,12 @@ function symbolsAt(node: ts.Node, checker: ts.TypeChecker): readonly ts.Symbol[]
 
 const isThere = <Value>(value: Value | undefined): value is Value => value !== undefined;
 
-/** An import shows nothing by itself. */
+/** An import alone is not a use. */
 function isImported({ parent }: ts.Identifier): boolean {
   return ts.isImportSpecifier(parent) || ts.isImportClause(parent);
 }
 
-/** The fields that `{ name: … }` gives to whoever takes the object. */
+/** The properties of the expected type that `{ name: … }` sets. */
 function givenFields(
   element: ts.ObjectLiteralElementLike,
   checker: ts.TypeChecker,
@@ -101,7 +101,7 @@ function givenFields(
   return types.map((type) => type.getProperty(name.text)).filter(isThere);
 }
 
-/** The field that `const { name } = …` takes. */
+/** The property that `const { name } = …` reads. */
 function takenField(element: ts.BindingElement, checker: ts.TypeChecker): ts.Symbol | undefined {
   const name = element.propertyName ?? element.name;
   if (!ts.isIdentifier(name) || !ts.isObjectBindingPattern(element.parent)) return undefined;

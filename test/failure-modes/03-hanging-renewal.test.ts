@@ -62,7 +62,7 @@ describeEachServer(
       expect(lock.signal.reason).toBeInstanceOf(LockLostError);
       expect(lock.signal.reason).toMatchObject({ reason: "expired" });
       expect(await observer.kv.get(lock.key)).not.toBeNull();
-      for (const network of networks) network.speak();
+      for (const network of networks) network.resume();
     }, 10_000);
   },
   { sizes: [1] },

@@ -3,7 +3,7 @@ import type { KeyValue, Member } from "../support/etcd-messages.ts";
 import { methodOf } from "../support/etcd-protocol.ts";
 import type { RawClient } from "../support/raw-client.ts";
 
-/** A key with all that is said of it. Bytes as one-byte strings; long ones as their length and hash. */
+/** A key and its metadata. Bytes are Latin-1 strings, and a long value is replaced by its length and hash. */
 export interface ListedKey {
   readonly key: string;
   readonly value: string;
@@ -13,13 +13,13 @@ export interface ListedKey {
   readonly lease: string;
 }
 
-/** Everything that a client can learn of a member's data. */
+/** Everything that a client can read from a member. */
 export interface Answers {
   readonly revision: number;
   /** -1: never compacted. */
   readonly compactRevision: number;
   readonly keys: readonly ListedKey[];
-  /** All changes that were not compacted, as a watch tells them: the type, the key after it, the key before it. */
+  /** All uncompacted events: the type, the new pair and the previous pair. */
   readonly changes: readonly (readonly [string, ListedKey, ListedKey | null])[];
   /** HashKV of every tenth readable revision, and of the last. */
   readonly hashes: Readonly<Record<number, number>>;
@@ -30,10 +30,10 @@ export interface Answers {
   }[];
   readonly members: readonly Omit<Member, "ID">[];
   readonly alarms: readonly string[];
-  /** What is told of each user and each role, by its name. Left out if there are none. */
+  /** The details of each user and role, by name. Omitted if there are none. */
   readonly users?: Readonly<Record<string, unknown>>;
   readonly roles?: Readonly<Record<string, unknown>>;
-  /** Left out unless it is lower than that of the members. */
+  /** Omitted unless it is lower than the members' version. */
   readonly clusterVersion?: string;
 }
 
@@ -84,7 +84,7 @@ async function changesOf(client: RawClient, from: number, to: number): Promise<A
   using stream = client.stream("Watch.Watch");
   stream.send({ create_request: { ...EVERY_KEY, start_revision: from, prev_kv: true } });
   const changes: Answers["changes"][number][] = [];
-  // Each revision changed something, so the last one ends the list.
+  // Every revision has an event, so the list ends at the last revision.
   while (from <= to && (changes.at(-1)?.[1].modRevision ?? 0) < to) {
     const { events, canceled, cancel_reason } = await stream.next();
     if (canceled) throw new Error(`the watch was cancelled: ${cancel_reason}`);
@@ -113,7 +113,7 @@ async function leasesOf(client: RawClient): Promise<Answers["leases"]> {
   return (await Promise.all(found)).sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-/** A member tells its own client URLs anew at each start, so those are left out. */
+/** Omits the member's own client URLs, which it publishes again at each start. */
 async function membersOf(client: RawClient): Promise<Answers["members"]> {
   const { header, members } = await client.call("Cluster.MemberList", {});
   return members
@@ -130,7 +130,7 @@ async function alarmsOf(client: RawClient): Promise<readonly string[]> {
   return alarms.map(({ alarm, memberID }) => `${alarm} of ${memberID.toString(16)}`).sort();
 }
 
-/** The roles of each user, or the rights of each role. */
+/** The roles of each user, or the permissions of each role. */
 async function namedOf(
   client: RawClient,
   kind: "User" | "Role",

@@ -12,7 +12,7 @@ const recorded = readdirSync(releases, { recursive: true, encoding: "utf8" })
   .filter((file) => file.endsWith(".backups.gz"))
   .map((file) => join(releases, file));
 
-/** What a restore gives back: a new cluster has members of its own, no alarms, and no downgrade of its version. */
+/** The data that a restore preserves. The new cluster has its own members, no alarms and no downgrade. */
 const restoredPart = ({ members, alarms, clusterVersion, ...rest }: Answers) => rest;
 
 describe.each(recorded)("the backups in %s", (file) => {
@@ -20,7 +20,7 @@ describe.each(recorded)("the backups in %s", (file) => {
     readFileSync(file.replace(".backups.gz", ".json"), "utf8"),
   );
 
-  test.each(Object.keys(answers))("%s gives what was saved", async (name) => {
+  test.each(Object.keys(answers))("%s restores the saved data", async (name) => {
     await using directory = await unpacked(file);
     const dataDirectory = join(directory.path, "new");
     const flags = ["--data-dir", dataDirectory, "--bump-revision", "0"];

@@ -10,26 +10,26 @@ import { storedData } from "./replayed-log.ts";
 const directories = recordedDirectories();
 
 const REMEDY =
-  "Data of users would be lost or read wrongly. Keep reading what this release wrote; " +
-  "a new format gets a version of its own, and a recording beside this one: test/golden/record.mjs";
+  "User data would be lost or misread. Keep reading what this release wrote. " +
+  "A new format needs a new version and its own recording: see test/golden/record.mjs";
 
 test("each format of the log has a recording", () => {
   const recorded = new Set(directories.flatMap(({ stored }) => stored.logFormats));
   const known = Array.from({ length: FORMAT_VERSION }, (_, before) => before + 1);
   const missing = known.filter((format) => !recorded.has(format));
-  expect(missing, "record what the new format writes: test/golden/record.mjs says how").toEqual([]);
+  expect(missing, "record the new format: see test/golden/record.mjs").toEqual([]);
 });
 
 describe.each(directories)(
   "the data directory $name",
   { timeout: 60_000 },
   ({ file, stored, answers }) => {
-    test("gives the state that its release computed, at each index of the log", async () => {
+    test("yields the state that its release computed, at each log index", async () => {
       await using directory = await unpacked(file);
       expect(await storedData(directory.path), REMEDY).toEqual(stored);
     });
 
-    test("is served whole, can be written to, and keeps both over a restart", async () => {
+    test("is served completely, accepts writes, and keeps both across a restart", async () => {
       await using directory = await unpacked(file);
       const written = await served(directory.path, async (client) => {
         expect(await answersOf(client), REMEDY).toEqual(answers);
@@ -61,7 +61,7 @@ async function served<T>(
   return await use(client);
 }
 
-/** Changes and removes what the release had written: a key with history, a lease with its keys, an alarm. */
+/** Modifies data that the release wrote: a key with history, a lease with its keys, and an alarm. */
 async function writeOn(client: RawClient): Promise<void> {
   const { header } = await client.call("KV.Range", { key: "any" });
   const alarm = { alarm: "NOSPACE", memberID: header.member_id };

@@ -13,7 +13,7 @@ const KINDS = [
 ] as const;
 
 const REMEDY =
-  "Users rely on these. Keep them, and add the better way beside them. " +
+  "Users rely on these. Keep them, and add an alternative instead. " +
   "If the old result was wrong, correct it in test/golden/releases too, and say why in the commit.";
 
 let today: Offered;
@@ -21,12 +21,12 @@ beforeAll(async () => {
   today = await offeredToday();
 });
 
-describe.each(recordedOffers())("users of $commit", ({ commit, offered }) => {
-  test.each(KINDS)("find all $title as they were", ({ kind, title }) => {
+describe.each(recordedOffers())("compatibility with $commit", ({ commit, offered }) => {
+  test.each(KINDS)("the $title are unchanged", ({ kind, title }) => {
     expect(changes(offered[kind], today[kind]), `${title} of ${commit}: ${REMEDY}`).toEqual([]);
   });
 
-  test("start the server with the arguments that they had", () => {
+  test("the server accepts the same arguments", () => {
     const refused = offered.acceptedArguments.filter((argument) => !isAccepted(argument));
     expect(refused, `arguments that ${commit} accepted: ${REMEDY}`).toEqual([]);
   });

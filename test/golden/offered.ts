@@ -9,23 +9,23 @@ import { foreignFlags } from "../../packages/server/src/config/foreign-flags.ts"
 import { serverDefaults } from "../../packages/server/src/config/options.ts";
 import { RawClient, RpcError } from "../support/raw-client.ts";
 
-/** Names that users rely on, each with what it stands for. */
+/** Names that users rely on, each with a description of its behavior. */
 export type Names = Readonly<Record<string, string>>;
 
-/** What scripts, dashboards and clients of other languages rely on. */
+/** The interfaces that scripts, dashboards and clients in other languages rely on. */
 export interface Offered {
   /** With their default; a switch takes no argument. */
   readonly flags: Names;
-  /** Flags of etcd that start scripts carry along: `--name=value`. */
+  /** etcd flags that existing start scripts may pass, as `--name=value`. */
   readonly acceptedArguments: readonly string[];
-  /** Options of a server, with what applies where one is left out. */
+  /** Server options and their defaults. */
   readonly defaults: Names;
   readonly exitCodes: Names;
   /** With status and content type. */
   readonly httpRoutes: Names;
   /** With type and labels. */
   readonly metrics: Names;
-  /** That are implemented. */
+  /** The implemented methods. */
   readonly grpcMethods: Names;
   readonly errorCodes: Names;
 }
@@ -53,13 +53,13 @@ export async function offeredToday(): Promise<Offered> {
     ),
     exitCodes: await exitCodes(),
     httpRoutes: await httpRoutes(server),
-    metrics: await metrics(server), // after the calls above: a metric with labels shows them once it has counted
+    metrics: await metrics(server), // after the calls above, because labels appear only once a metric has a sample
     grpcMethods,
     errorCodes: Object.fromEntries(ERROR_CODES.map((code) => [code, "offered"])),
   };
 }
 
-/** Whether a server starts with an argument. */
+/** Whether the server accepts a command-line argument. */
 export function isAccepted(argument: string): boolean {
   try {
     parseCommandLine([argument], {});
@@ -83,7 +83,7 @@ async function exitCodes(): Promise<Names> {
   return Object.fromEntries(Object.entries(codes).map(([when, code]) => [when, String(code)]));
 }
 
-/** Of commands that start no server. */
+/** For commands that do not start a server. */
 function exitCodeOf(args: readonly string[]): Promise<number> {
   const nothing = (): void => {};
   const host = {
@@ -101,7 +101,9 @@ function exitCodeOf(args: readonly string[]): Promise<number> {
     tellServiceManager: nothing,
     exit: nothing,
   };
-  return runCommandLine(host, () => Promise.reject(new Error("no server was asked for")));
+  return runCommandLine(host, () =>
+    Promise.reject(new Error("the command must not start a server")),
+  );
 }
 
 const ROUTES = [
@@ -138,7 +140,7 @@ async function metrics({ clientUrls: [url = ""] }: RunningServer): Promise<Names
   );
 }
 
-/** Long enough for an answer, and for a call that waits to be one that is served. Milliseconds. */
+/** A call that is still waiting after this time counts as implemented. */
 const ANSWER_WITHIN_MS = 500;
 
 /** Calls each method without arguments. */

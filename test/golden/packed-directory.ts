@@ -3,13 +3,13 @@ import { dirname, join, relative } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { dataPlace } from "../support/data-place.ts";
 
-/** A file of a packed directory. The log keeps megabytes of zeros ahead of its end: zeros at the end of a file are left out. */
+/** A file of a packed directory. Trailing zeros are omitted, because the log preallocates megabytes of them. */
 interface PackedFile {
   readonly sizeBytes: number;
   readonly base64: string;
 }
 
-/** Packs a data directory into one file: compressed JSON, which needs no program to read. */
+/** Packs a data directory into one file of compressed JSON, which can be read without external tools. */
 export async function pack(directory: string, file: string): Promise<void> {
   const found = await readdir(directory, { recursive: true, withFileTypes: true });
   const paths = found

@@ -29,12 +29,12 @@ import {
 
 /** How one kind of message is read and written. */
 interface Codec<Value> {
-  /** @returns null if the bytes are no such message */
+  /** @returns null if the bytes are not a valid message */
   readonly decode: (body: Uint8Array) => Value | null;
   readonly encode: (value: Value) => Uint8Array;
 }
 
-/** Forgets the type of the value between the two: what one gives, the other takes. */
+/** Erases the value type, so that all codecs fit in one table. */
 function codec<Value>(decode: Codec<Value>["decode"], encode: Codec<Value>["encode"]) {
   return { decode, encode } as Codec<unknown>;
 }
@@ -66,7 +66,7 @@ const leaseId = codec<bigint>(
   },
 );
 
-/** What goes in each direction of a call, by its path. */
+/** The request and response codecs, by path. */
 const CODECS: Readonly<Record<string, readonly [request: Codec<unknown>, answer: Codec<unknown>]>> =
   {
     [PeerPath.link]: [raftMessage, nothing],
@@ -102,15 +102,15 @@ const CODECS: Readonly<Record<string, readonly [request: Codec<unknown>, answer:
     ],
   };
 
-/** Where a message stood. */
+/** The position of a message within a call. */
 export interface PeerMessagePlace {
   readonly path: string;
   readonly isRequest: boolean;
-  /** A stream of records begins with a message of Raft's. */
+  /** A stream of records starts with a Raft message. */
   readonly isFirst: boolean;
 }
 
-/** A message as it is kept: with what the release that wrote it understands by it. */
+/** A recorded message, with the value that its release decoded from it. */
 export interface KeptMessage extends PeerMessagePlace {
   readonly headers: Readonly<Record<string, string>>;
   /** Hexadecimal. */
@@ -119,24 +119,24 @@ export interface KeptMessage extends PeerMessagePlace {
 }
 
 export interface ReadPeerMessage {
-  /** Ids and bytes as hexadecimal text. */
+  /** IDs and bytes are hexadecimal strings. */
   readonly value: unknown;
-  /** The message written again, from its value. */
+  /** The value, encoded again. */
   readonly bytes: Uint8Array;
 }
 
-/** Reads a message with its checksum, and writes it again. @throws Error if it cannot be read */
+/** Decodes a checksummed message, and encodes it again. @throws Error if it cannot be decoded */
 export function readPeerMessage(place: PeerMessagePlace, frame: Uint8Array): ReadPeerMessage {
   const { path, isRequest, isFirst } = place;
   const [request, answer] = CODECS[path] ?? [];
   const records = isRequest && request === stateRecords;
   const { decode, encode } =
     (records && isFirst ? raftMessage : isRequest ? request : answer) ?? {};
-  if (decode === undefined || encode === undefined) throw new Error(`nobody answers ${path}`);
-  // Who is no member yet asks with nothing at all.
+  if (decode === undefined || encode === undefined) throw new Error(`no codec for ${path}`);
+  // A node that is not yet a member sends an empty request.
   if (frame.length === 0) return { value: null, bytes: frame };
   const body = openFrame(frame);
-  if (body === null) throw new Error("its checksum is wrong");
+  if (body === null) throw new Error("checksum mismatch");
   const value = decode(body);
   return { value: JSON.parse(JSON.stringify(value, asText)), bytes: sealFrame(encode(value)) };
 }
@@ -144,7 +144,7 @@ export function readPeerMessage(place: PeerMessagePlace, frame: Uint8Array): Rea
 function asText(_key: string, value: unknown): unknown {
   if (typeof value === "bigint") return BigInt.asUintN(64, value).toString(16);
   if (value instanceof Uint8Array) return Buffer.from(value).toString("hex");
-  // A Buffer has become this before it is seen here.
+  // `Buffer.toJSON` runs before the replacer.
   const { type, data } = (value ?? {}) as { readonly type?: unknown; readonly data?: unknown };
   return type === "Buffer" ? Buffer.from(data as number[]).toString("hex") : value;
 }

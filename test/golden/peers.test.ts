@@ -4,11 +4,11 @@ import { readPeerMessage } from "./peer-messages.ts";
 import { recordedConversations } from "./releases.ts";
 
 const REMEDY =
-  "Members of this release and of today could not form one cluster, as they do while it is upgraded. " +
-  "Keep reading and writing these messages; a new protocol gets a version of its own: PEER_PROTOCOL_VERSION";
+  "This release and the current code could not run in one cluster during an upgrade. " +
+  "Keep reading and writing these messages. A new protocol needs a new PEER_PROTOCOL_VERSION.";
 
 describe.each(recordedConversations())("members of $commit", ({ messages }) => {
-  test("introduce themselves in headers that members of today read", () => {
+  test("send headers that current members understand", () => {
     const headers = messages.flatMap((message) => Object.keys(message.headers));
     const known: readonly string[] = Object.values(PeerHeader);
     expect(
@@ -24,9 +24,12 @@ describe.each(recordedConversations())("members of $commit", ({ messages }) => {
     const direction = message.isRequest ? "request" : "answer";
     return { name: `${message.path} ${direction} ${type}`, message };
   });
-  test.each(named)("say what members of today read and write alike: $name", ({ message }) => {
-    const { value, bytes } = readPeerMessage(message, Buffer.from(message.frame, "hex"));
-    expect(value, REMEDY).toEqual(message.value);
-    expect(Buffer.from(bytes).toString("hex"), REMEDY).toBe(message.frame);
-  });
+  test.each(named)(
+    "send messages that current members decode and encode identically: $name",
+    ({ message }) => {
+      const { value, bytes } = readPeerMessage(message, Buffer.from(message.frame, "hex"));
+      expect(value, REMEDY).toEqual(message.value);
+      expect(Buffer.from(bytes).toString("hex"), REMEDY).toBe(message.frame);
+    },
+  );
 });

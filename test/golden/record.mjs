@@ -1,16 +1,16 @@
 // @ts-check
 /**
- * `node test/golden/record.mjs CHECKOUT [alone] [cluster] [backups] [offered] [declarations] [sdk]`: records what a commit stores, says and offers into
- * `test/golden/releases/COMMIT`, where the tests of this folder find it. All six parts, or those named.
+ * `node test/golden/record.mjs CHECKOUT [alone] [cluster] [backups] [offered] [declarations] [sdk]`: records a commit's data, messages and interfaces in
+ * `test/golden/releases/COMMIT`, where the tests in this folder find them. By default it records all six parts.
  *
- * Record a release, and each commit that writes a new format or offers something new that is to stay:
+ * Record each release, and each commit that adds a stored format or a permanent interface:
  *
  *     git worktree add ../release COMMIT
  *     cd ../release && npm run build && cd -
  *     node test/golden/record.mjs ../release
  *     git worktree remove --force ../release
  *
- * The recorder runs with the packages of the checkout in place of our own: what it imports from `packages/` is that commit's.
+ * The recorder's imports from `packages/` resolve to the checkout, so it runs that commit's code.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, rmSync } from "node:fs";
@@ -38,7 +38,7 @@ const packagesOfCheckout = {
       if (pluginData === "asked" || args.kind === "entry-point") return undefined;
       const found = await resolveFurther(path, { ...args, pluginData: "asked" });
       if (found.errors.length > 0 || !isAbsolute(found.path)) return found;
-      // Installed packages stay where they are: some have files beside their code.
+      // Installed packages stay external, because some load files relative to their code.
       if (found.path.includes("/node_modules/")) return { path: found.path, external: true };
       const place = relative(root, found.path);
       return place.startsWith("packages/") ? { path: join(checkout, place) } : found;
@@ -46,7 +46,10 @@ const packagesOfCheckout = {
   },
 };
 
-/** What is recorded runs in processes of its own; this one starts no threads and has an empty console page. @type {import("esbuild").Plugin} */
+/**
+ * The recorded servers run as separate processes, so the recorder needs no worker scripts or console page.
+ * @type {import("esbuild").Plugin}
+ */
 const noThreads = {
   name: "no-threads",
   setup({ onResolve, onLoad }) {
@@ -57,7 +60,7 @@ const noThreads = {
   },
 };
 
-// As deep in the project as its source: it looks for files beside it.
+// At the same depth as its source, because it loads files by relative path.
 const program = join(root, `test/dist/record-${process.pid}.mjs`);
 try {
   await build({

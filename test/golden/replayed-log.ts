@@ -19,36 +19,36 @@ import { decodeSegmentHeader } from "../../packages/server/src/storage/log/wal-f
 import type { MemberStorage } from "../../packages/server/src/storage/recovery.ts";
 import { openStorage } from "../../packages/server/src/storage/recovery.ts";
 
-/** A fingerprint of the state, by the index of the entry that led to it. Null: a compaction is not swept yet. */
+/** State digests by log index. Null while a compaction has not been swept. */
 export type Digests = Readonly<Record<number, number | null>>;
 
 /** What the log and the state of a directory hold, as the storage layer reads them. */
 export interface StoredData {
-  /** Of its log's segments, oldest first: docs/reference/disk-format.md. */
+  /** The format versions of the log segments, oldest first. See docs/reference/disk-format.md. */
   readonly logFormats: readonly number[];
   readonly clusterId: string;
   readonly memberId: string;
   readonly term: number;
   readonly vote: string;
   readonly commit: number;
-  /** Where the log begins, and who the members were there. */
+  /** The start of the log, and the voters at that point. */
   readonly floor: {
     readonly index: number;
     readonly term: number;
     readonly voters: readonly string[];
   };
   readonly lastIndex: number;
-  /** The index of the entry up to which the database of the state reaches. */
+  /** The index of the last entry applied to the state database. */
   readonly appliedIndex: number;
   readonly members: readonly string[];
   readonly removedMembers: readonly string[];
-  /** From the database on: its own content first, then after each committed entry that it lacks. */
+  /** The digest of the database, then the digest after each committed entry that it lacks. */
   readonly fromState: Digests;
-  /** From nothing on, after each committed entry; null if the log does not go back to the first one. */
+  /** The digest after each committed entry, from an empty state. Null if the log does not start at the first entry. */
   readonly fromNothing: Digests | null;
 }
 
-/** Opens a directory as a server does, and computes the state from what is in it. The directory counts one more start. */
+/** Opens a directory as a server does, and computes its state. This increments the directory's start count. */
 export async function storedData(path: string): Promise<StoredData> {
   const identity = await identityOf(nodeDisk, path);
   if (identity === null) throw new Error(`${path} holds no data`);
@@ -59,7 +59,7 @@ export async function storedData(path: string): Promise<StoredData> {
       throw error;
     },
     onRepair: (message) => {
-      throw new Error(`it opens as if it were damaged: ${message}`);
+      throw new Error(`the directory was treated as damaged: ${message}`);
     },
   });
   try {
@@ -151,9 +151,9 @@ function applyAll(machine: StateMachine, entries: readonly Entry[]): Digests {
 function apply(machine: StateMachine, { index, term, kind, data }: Entry): void {
   const observer = { onResult: () => {} };
   if (kind === "command") {
-    if (!writtenAgain(data).equals(data)) {
+    if (!reencoded(data).equals(data)) {
       throw new Error(
-        `today's commands are not those of entry ${index}: a member of its release misreads them`,
+        `entry ${index} is encoded differently now; a member of its release would misread it`,
       );
     }
     machine.apply({ index, term, data }, observer);
@@ -165,8 +165,8 @@ function apply(machine: StateMachine, { index, term, kind, data }: Entry): void 
   machine.apply({ index, term, data: new Uint8Array(0), membership: command }, observer);
 }
 
-/** The commands of an entry, as today's leader gives them to members of any release. */
-function writtenAgain(data: Uint8Array): Buffer {
+/** Re-encodes the commands of an entry as a current leader would send them to a member of any release. */
+function reencoded(data: Uint8Array): Buffer {
   const batch = new CommandBatch(data.length);
   const reader = new CommandReader();
   reader.reset(data);

@@ -2,21 +2,21 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 
-/** One turn as the contender itself told it. Times are the machine's clock, ms. */
+/** One turn as reported by the contender. Times are wall-clock milliseconds. */
 export interface ReportedTurn {
   readonly who: string;
   readonly key: string;
   readonly fence: number;
   readonly acquiredAtMs: number;
-  /** Null while it lasts, or when it was cut short. */
+  /** Null while the turn lasts, or if it was interrupted. */
   releasedAtMs: number | null;
 }
 
-/** What a contender has told so far. */
+/** The events that a contender has reported. */
 export class Reports {
   readonly who: string;
   readonly turns: ReportedTurn[] = [];
-  /** Why turns, or places in the queue, were lost. */
+  /** The reasons for lost turns and lost queue entries. */
   readonly losses: string[] = [];
   #isHolding = false;
 
@@ -36,7 +36,7 @@ export class Reports {
 
   released(fence: number, atMs: number): void {
     const last = this.turns.at(-1);
-    if (last?.fence !== fence) throw new Error(`${this.who} released what it did not hold`);
+    if (last?.fence !== fence) throw new Error(`${this.who} released a lock that it did not hold`);
     last.releasedAtMs = atMs;
     this.#isHolding = false;
   }
@@ -46,7 +46,7 @@ export class Reports {
     this.#isHolding = false;
   }
 
-  /** Its process was killed. @returns whether it held */
+  /** Records that the process was killed. @returns whether it was the holder */
   killed(): boolean {
     const held = this.#isHolding;
     this.#isHolding = false;
@@ -54,14 +54,14 @@ export class Reports {
   }
 }
 
-/** Who stands in the queue. `kill` is `kill -9`; it can be started again. */
+/** A participant in the queue. `kill` sends SIGKILL, and it can be started again afterwards. */
 export interface Contender {
   readonly reports: Reports;
-  /** In the middle of the run. */
+  /** Whether it may be killed during the run. */
   readonly mayBeKilled: boolean;
   start(): void;
   kill(): Promise<void>;
-  /** Why it ended although nobody killed it, or null. */
+  /** The reason for an unexpected exit, or null. */
   failure(): string | null;
 }
 
@@ -75,7 +75,7 @@ interface ReportLine {
   readonly reason: string;
 }
 
-/** A contender that is a process of its own and prints a line of JSON for what happens. */
+/** A contender in its own process, which prints its events as JSON lines. */
 export class ContenderProcess implements Contender {
   readonly reports: Reports;
   readonly mayBeKilled = true;
@@ -105,12 +105,12 @@ export class ContenderProcess implements Contender {
     if (child === null || hasEnded(child)) return;
     const closed = once(child, "close");
     child.kill("SIGKILL");
-    await closed; // with everything it had printed
+    await closed; // after all of its output has been read
   }
 
   failure(): string | null {
     if (this.#child === null || !hasEnded(this.#child)) return null;
-    return `${this.reports.who} ended by itself: ${this.#stderr}`;
+    return `${this.reports.who} exited unexpectedly: ${this.#stderr}`;
   }
 
   #accept(text: string): void {

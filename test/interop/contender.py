@@ -1,10 +1,10 @@
-"""A contender for one queue, by python-etcd3: takes its turn again and again, and appends its fence to a shared register.
+"""A contender built on python-etcd3. It acquires the lock repeatedly, and appends its fence to a shared register.
 
     contender.py HOST:PORT NAME REGISTER WHO TTL_SECONDS HOLD_MILLISECONDS
 
-python-etcd3's own Lock is one key that is there or not, so it cannot stand in a queue with anyone. What everyone else
-does is written here again with its transactions and watches: an entry under the name, and a wait for the one before it.
-Prints a line of JSON for what happens. It is ended by killing it.
+python-etcd3's own Lock is a single key, so it cannot share a queue with the other contenders. This program implements
+their recipe with transactions and watches: create an entry under the name, then wait for its predecessor.
+It prints its events as JSON lines, and runs until it is killed.
 """
 
 import json
@@ -35,7 +35,7 @@ def keep_alive(lease, over):
 
 
 def enter(lease):
-    """Stands in the queue. @returns the entry's key and its create revision."""
+    """Joins the queue. Returns the entry's key and its create revision."""
     key = "%s/%x" % (name, lease.id)
     succeeded, answers = client.transaction(
         compare=[tx.create(key) == 0],
@@ -43,7 +43,7 @@ def enter(lease):
         failure=[],
     )
     if not succeeded:
-        raise Lost("stands in the queue already: " + key)
+        raise Lost("already in the queue: " + key)
     return key, answers[1][0][1].create_revision
 
 
@@ -69,7 +69,7 @@ def wait_for_delete(key, revision):
 
 
 def section(key, fence):
-    """What the lock protects: read, think, write. The write is guarded by the fence, not by what was read."""
+    """The critical section: read, wait, write. Only the fence guards the write, not the value that was read."""
     report("acquired", key=key, fence=fence)
     before, _ = client.get(register)
     text = (before or b"").decode()

@@ -1,6 +1,6 @@
 /**
- * A contender for one queue, by our SDK: takes its turn again and again, and appends its fence to a shared register. Prints a line
- * of JSON for what happens. It is ended by killing it.
+ * A contender built on our SDK. It acquires the lock repeatedly, and appends its fence to a shared register. It prints its
+ * events as JSON lines, and runs until it is killed.
  *
  * Arguments: "lock" or "election", endpoint, name, register, who, TTL in seconds, hold in milliseconds.
  */
@@ -21,7 +21,7 @@ function take(client: Client): Promise<Lock | Term> {
     : client.election(name, { value: who }).campaign();
 }
 
-/** What the lock protects: read, think, write. The write is guarded by the fence, not by what was read. */
+/** The critical section: read, wait, write. Only the fence guards the write, not the value that was read. */
 async function section(client: Client, hold: Lock | Term): Promise<void> {
   const fence = hold.fence.revision;
   report("acquired", { key: hold.key, fence });

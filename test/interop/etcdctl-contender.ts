@@ -3,22 +3,22 @@ import { RawClient } from "../support/raw-client.ts";
 import { RunningCommand } from "../support/run-command.ts";
 import { etcdctl } from "../support/tools.ts";
 import { type Contender, Reports } from "./contender-process.ts";
-import type { QueueTerms } from "./queue-terms.ts";
+import type { QueueSettings } from "./queue-settings.ts";
 
-/** `etcdctl lock` or `etcdctl elect`, again and again: etcdctl holds, and this process appends to the register for it. */
+/** Runs `etcdctl lock` or `etcdctl elect` repeatedly. While etcdctl is the holder, this process appends to the register. */
 export class EtcdctlContender implements Contender {
   readonly reports: Reports;
-  /** `etcdctl elect` has leases of 60 s and no way to say otherwise: its death would be the end of the run. */
+  /** `etcdctl elect` always uses a 60 s lease, so killing it would stall the run. */
   readonly mayBeKilled: boolean;
-  readonly #terms: QueueTerms;
+  readonly #settings: QueueSettings;
   #command: RunningCommand | null = null;
   #failure: unknown = null;
   #running: { readonly stop: AbortController; readonly ended: Promise<void> } | null = null;
 
-  constructor(who: string, terms: QueueTerms) {
+  constructor(who: string, settings: QueueSettings) {
     this.reports = new Reports(who);
-    this.#terms = terms;
-    this.mayBeKilled = terms.recipe === "lock";
+    this.#settings = settings;
+    this.mayBeKilled = settings.recipe === "lock";
   }
 
   start(): void {
@@ -29,7 +29,7 @@ export class EtcdctlContender implements Contender {
     this.#running = { stop, ended };
   }
 
-  /** Kills the etcdctl that waits or holds. */
+  /** Kills the current etcdctl process. */
   async kill(): Promise<void> {
     this.#running?.stop.abort();
     this.#command?.kill("SIGKILL");
@@ -43,11 +43,11 @@ export class EtcdctlContender implements Contender {
   }
 
   async #contend(stopped: AbortSignal): Promise<void> {
-    using client = new RawClient(this.#terms.endpoint);
+    using client = new RawClient(this.#settings.endpoint);
     while (!stopped.aborted) {
       const command = this.#spawn();
       this.#command = command;
-      const output = await command.waitForOutput(/\n/, this.#terms.waitMsMax);
+      const output = await command.waitForOutput(/\n/, this.#settings.waitMsMax);
       const key = output.slice(0, output.indexOf("\n"));
       await this.#section(client, key);
       command.kill("SIGTERM");
@@ -57,16 +57,16 @@ export class EtcdctlContender implements Contender {
   }
 
   #spawn(): RunningCommand {
-    const { recipe, endpoint, name, ttlSeconds } = this.#terms;
+    const { recipe, endpoint, name, ttlSeconds } = this.#settings;
     const args =
       recipe === "lock" ? ["lock", name, `--ttl=${ttlSeconds}`] : ["elect", name, this.reports.who];
     const env = { PATH: process.env.PATH, ETCDCTL_API: "3" };
     return new RunningCommand(etcdctl.path, ["--endpoints", endpoint, ...args], { env });
   }
 
-  /** What the lock protects: read, think, write. The write is guarded by the fence, not by what was read. */
+  /** The critical section: read, wait, write. Only the fence guards the write, not the value that was read. */
   async #section(client: RawClient, key: string): Promise<void> {
-    const { register, holdMs } = this.#terms;
+    const { register, holdMs } = this.#settings;
     const own = await client.call("KV.Range", { key });
     const fence = own.kvs[0]?.create_revision ?? 0;
     this.reports.acquired(key, fence, performance.timeOrigin + performance.now());

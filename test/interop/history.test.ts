@@ -15,7 +15,7 @@ const write = (text: string, revision: number): Change => ({
 describe("the history of a queue", () => {
   test.each([
     {
-      title: "turns in the order of the queue are fine, also when one is skipped because it left",
+      title: "accepts turns in queue order, even if an entry leaves without a turn",
       changes: [
         enter("q/a", 2),
         enter("q/b", 3),
@@ -28,12 +28,12 @@ describe("the history of a queue", () => {
       violations: [],
     },
     {
-      title: "a write while an older entry stands is noticed",
+      title: "detects a write while an older entry exists",
       changes: [enter("q/a", 2), enter("q/b", 3), write("3 b\n", 4)],
       violations: ["at revision 4 b wrote with fence 3 while 2 was the oldest"],
     },
     {
-      title: "a write over what was read too early is noticed",
+      title: "detects a write based on a stale read",
       changes: [
         enter("q/a", 2),
         write("2 a\n", 3),
@@ -44,12 +44,12 @@ describe("the history of a queue", () => {
       violations: ["at revision 6 an update was lost"],
     },
     {
-      title: "a write whose entry has gone is noticed",
+      title: "detects a write whose entry no longer exists",
       changes: [enter("q/a", 2), leave("q/a", 3), enter("q/b", 4), write("2 a\n", 5)],
       violations: ["at revision 5 a wrote with fence 2 while 4 was the oldest"],
     },
     {
-      title: "two writes in one turn are noticed",
+      title: "detects two writes in one turn",
       changes: [enter("q/a", 2), write("2 a\n", 3), write("2 a\n2 a\n", 4)],
       violations: ["at revision 4 fence 2 came after 2"],
     },
@@ -57,14 +57,14 @@ describe("the history of a queue", () => {
     expect(readHistory(changes, REGISTER).violations).toEqual(violations);
   });
 
-  test("a key that is written again keeps its place; one that is made again gets a new one", () => {
+  test("an updated key keeps its position, and a recreated key gets a new one", () => {
     const proclaimed: Change = { ...enter("q/a", 3), createRevision: 2 };
     const changes = [enter("q/a", 2), proclaimed, leave("q/a", 4), enter("q/a", 5)];
     expect(readHistory(changes, REGISTER).entries).toEqual([2, 5]);
   });
 });
 
-test("turns that overlap by the clock are named; a turn that was cut short is not a turn", () => {
+test("reports turns that overlap in time, and ignores interrupted turns", () => {
   const turns = [
     { who: "a", acquiredAtMs: 0, releasedAtMs: 10 },
     { who: "c", acquiredAtMs: 2, releasedAtMs: null },

@@ -1,4 +1,4 @@
-/** One change of a key, as the server's history tells it. */
+/** One change of a key in the server's history. */
 export interface Change {
   readonly type: "put" | "delete";
   readonly key: string;
@@ -13,21 +13,21 @@ export interface Appended {
   readonly who: string;
 }
 
-/** What a run's history says of its queue. */
+/** The result of checking a queue's history. */
 export interface QueueHistory {
   readonly appended: readonly Appended[];
-  /** Create revisions of all entries that ever stood in the queue, in that order. */
+  /** The create revisions of all entries that were ever in the queue, in order. */
   readonly entries: readonly number[];
-  /** What should not have happened, in words. */
+  /** Descriptions of the violated rules. */
   readonly violations: readonly string[];
 }
 
 /**
- * Goes through everything that happened to a queue and to the register that its holders append to. Nobody's word is taken
- * for anything: who held when follows from the entries that stood in the queue at that revision.
+ * Checks the history of a queue and of the register that its holders append to. It does not rely on the contenders' reports:
+ * the holder at each revision is derived from the entries in the queue.
  *
  * - Only the oldest entry may append: never two holders, and turns in the order of create revisions.
- * - Each append extends what was there by one line, with a fence greater than all before: no update is lost.
+ * - Each append adds exactly one line, with a fence greater than all previous ones: no update is lost.
  */
 export function readHistory(changes: readonly Change[], register: string): QueueHistory {
   const standing = new Map<string, number>();
@@ -78,7 +78,7 @@ function linesOf(text: string): Appended[] {
   });
 }
 
-/** Turns that overlap by the holders' own clocks, in words. All run on one machine. */
+/** Describes the turns that overlap according to the holders' clocks. All holders run on one machine. */
 export function overlaps(
   turns: readonly {
     readonly who: string;

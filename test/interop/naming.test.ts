@@ -5,7 +5,7 @@ import { buildGoProgram, goWithEtcd } from "../support/go-program.ts";
 import { runCommand } from "../support/run-command.ts";
 
 describeEachServer(
-  "services, together with Go's naming package",
+  "service discovery with Go's naming package",
   (server) => {
     const clients = clientsOf(server);
     let program = "";
@@ -22,7 +22,7 @@ describeEachServer(
 
     test("Go sees our instances, and we see Go's, with their weight and zone", async () => {
       const client = await clients.connect();
-      const service = `${clients.namespace}catalog`; // As Go names it, who knows no namespaces.
+      const service = `${clients.namespace}catalog`; // Go's client has no namespaces.
       const instance = { addr: "ours:1", weight: 2, zone: "a", meta: { version: 1 } };
       await using _ours = await client.services.register("catalog", instance, { drain: 0 });
       await go("add", service, "theirs:1");

@@ -3,7 +3,8 @@ import { describeEachServer } from "../support/each-server.ts";
 import { buildGoProgram, goWithEtcd } from "../support/go-program.ts";
 import { runCommand } from "../support/run-command.ts";
 
-// Each opens a stream, and resets it when it was answered: who takes that for an attack cuts the client's watches off, too.
+// Each renewal opens a stream and resets it after the response. A server that treats this as a rapid-reset attack would also drop the client's
+// watches.
 describeEachServer(
   "single renewals of a lease by etcd's Go client",
   (server) => {
@@ -12,7 +13,7 @@ describeEachServer(
       program = buildGoProgram("interop/go-renewals", "go-renewals");
     }, 240_000);
 
-    test("come as quick as they can on one connection, which stays", async () => {
+    test("do not cause the server to close the connection, even at full speed", async () => {
       const endpoint = server.deployment.endpoints[0]!;
       const { code, stdout, stderr } = await runCommand(program, [endpoint, "1000"]);
       expect(stderr).toBe("");

@@ -3,16 +3,16 @@ import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
 import { describe, expect, test } from "vitest";
 import { ChangingCluster } from "./changing-cluster.ts";
 
-/** Things that happen in a run, and the virtual ms between two of them at most. */
+/** The number of actions in a run, and the maximum virtual time between two of them. */
 const ACTS = 150;
 const BETWEEN_MS_MAX = 1_500;
-/** Once nothing fails any more. Virtual ms. */
+/** Virtual time allowed for recovery after the faults end. */
 const HEALED_WITHIN_MS = 60_000;
 
-// Members are added, removed, replaced and promoted under load, crashes, pauses and cuts.
-describe("whole members, while their cluster changes under load and faults", () => {
+// Members are added, removed, replaced and promoted under load, crashes, pauses and partitions.
+describe("membership changes under load and faults", () => {
   test.each(testSeeds(1, 6))(
-    "never have two leaders in a term, lose nothing acknowledged, and agree at the end; who was removed is gone (seed %i)",
+    "no term has two leaders, no acknowledged write is lost, members converge, and removed members stop (seed %i)",
     async (seed) => {
       printReplayOnFailure(seed);
       const prng = seededPrng(seed);
@@ -24,14 +24,14 @@ describe("whole members, while their cluster changes under load and faults", () 
       }
       changing.heal();
       await changing.pass(20_000);
-      changing.joinWhoWasAdded();
+      changing.startAddedMembers();
       await changing.pass(HEALED_WITHIN_MS, () => changing.problem === null);
       const { trace } = changing.cluster;
       const facts = () => [...changing.answers].join("\n") + trace.lastLines.slice(-60).join("\n");
       if (changing.problem !== null) console.error(facts());
       expect(changing.problem).toBeNull();
       expect(changing.lost()).toEqual([]);
-      // A run in which nobody came or went would show nothing.
+      // A run without a membership change would prove nothing.
       const changed = [...changing.answers].filter(([name]) => name.endsWith("changed"));
       expect(changed.reduce((sum, [, count]) => sum + count, 0)).toBeGreaterThan(0);
     },

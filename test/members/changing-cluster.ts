@@ -4,16 +4,16 @@ import { CommandKind } from "@conclave/state-machine";
 import { Cluster, type SimulatedMember } from "@conclave/testing/cluster";
 import { PutRequest, RangeRequest } from "@conclave/wire";
 
-/** Voters and learners that the test lets a cluster grow to. Count. */
+/** The maximum number of voters and learners. */
 const SIZE_MAX = 5;
 
-/** A simulated cluster that is written to and cut up while its members come and go. */
+/** A simulated cluster with writes, faults and membership changes. */
 export class ChangingCluster {
   readonly cluster: Cluster;
   readonly #prng: Prng;
-  /** Keys whose put was answered. */
+  /** Keys whose put was acknowledged. */
   readonly #acknowledged = new Set<string>();
-  /** Ids whose removal was answered. */
+  /** IDs whose removal was acknowledged. */
   readonly removed = new Set<bigint>();
   readonly answers = new Map<string, number>();
   readonly #leaders = new Map<number, bigint>();
@@ -30,36 +30,36 @@ export class ChangingCluster {
       heartbeatIntervalMs: 100,
       electionTimeoutMs: 1_000,
       preVote: true,
-      // Those who join late get a snapshot as often as the log.
+      // Low limits, so that new members catch up from a snapshot about as often as from the log.
       snapshotCount: 30,
       keptEntriesMax: 10,
     });
     for (const member of this.cluster.members) member.start();
   }
 
-  /** Lets time pass; no two members may ever lead one term (R1). */
+  /** Advances time, and checks that no term has two leaders (R1). */
   async pass(ms: number, isDone: () => boolean = () => false): Promise<boolean> {
     const { clock } = this.cluster;
-    return this.cluster.run(clock.nowMs() + ms, { onEvent: () => this.#lookAtLeaders() }, isDone);
+    return this.cluster.run(clock.nowMs() + ms, { onEvent: () => this.#checkLeaders() }, isDone);
   }
 
-  #lookAtLeaders(): void {
+  #checkLeaders(): void {
     for (const { id, node } of this.cluster.running) {
       if (node?.consensus.raft.role !== "leader") continue;
       const { term } = node.consensus.raft;
       const before = this.#leaders.get(term);
       if (before !== undefined && before !== id)
-        throw new Error(`R1: ${before} and ${id} lead ${term}`);
+        throw new Error(`R1: ${before} and ${id} both lead term ${term}`);
       this.#leaders.set(term, id);
     }
   }
 
-  /** Members that were not removed, whether they run or not. */
+  /** Members that have not been removed, including stopped ones. */
   get present(): readonly SimulatedMember[] {
     return this.cluster.members.filter(({ id, isRemoved }) => !isRemoved && !this.removed.has(id));
   }
 
-  /** One thing that happens: a write, a change of the membership, or a fault. */
+  /** Performs one random action: a write, a membership change or a fault. */
   act(): void {
     const draw = nextBelow(this.#prng, 20);
     if (draw < 10) this.#put();
@@ -146,8 +146,8 @@ export class ChangingCluster {
     for (const member of this.cluster.members) this.#restart(member);
   }
 
-  /** An addition that was not answered may have taken place: whoever asked for it looks, and starts the member. */
-  joinWhoWasAdded(): void {
+  /** An unacknowledged addition may have taken effect. Starts such members, as an operator would. */
+  startAddedMembers(): void {
     for (const { node } of this.cluster.running) {
       if (node?.consensus.raft.role !== "leader") continue;
       for (const id of node.state.machine.members().keys()) {
@@ -156,11 +156,11 @@ export class ChangingCluster {
     }
   }
 
-  /** What is not as it must be when all is well again; null: nothing. */
+  /** Describes why the cluster has not converged, or returns null if it has. */
   get problem(): string | null {
     const leader = this.cluster.running.find(({ node }) => node?.consensus.raft.role === "leader");
     const machine = leader?.node?.state.machine;
-    if (machine === undefined) return "nobody leads";
+    if (machine === undefined) return "there is no leader";
     for (const member of this.cluster.members) {
       const isMember = machine.members().has(member.id);
       const { node } = member;
@@ -176,7 +176,7 @@ export class ChangingCluster {
     return late === undefined ? null : `${late} has no vote yet`;
   }
 
-  /** Keys that were acknowledged and are gone; ids that were removed and are back. */
+  /** Acknowledged keys that are missing, and removed members that have returned. */
   lost(): string[] {
     const machine = this.present.find(({ node }) => node !== null)?.node?.state.machine;
     const keys = [...this.#acknowledged].filter((key) => {

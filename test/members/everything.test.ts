@@ -15,14 +15,14 @@ const MEMBERS = [0, 1, 2];
 /** These limits only detect hangs. */
 const WAIT_MS = 90_000;
 const TIMEOUT_MS = 600_000;
-/** An attempt that a restore left waiting for nothing gives up after this time. */
+/** Ends an attempt that would wait forever after a restore. */
 const ATTEMPT = { timeout: "5s" } as const;
 const PAUSE_MS = 100;
 /** Steps that every recipe must complete in every phase. */
 const STEPS = 3;
 const MONEY = 100;
 
-/** Runs all recipes on two clients, counts their steps, and collects what must not happen. */
+/** Runs all recipes on two clients, counts their steps, and collects unexpected errors. */
 class Workload {
   readonly steps = new Map<string, number>();
   readonly problems: unknown[] = [];
@@ -224,7 +224,7 @@ test.skipIf(!openssl.present)(
     }
     await users.enableAuth();
     const app = { namespace: "app/", auth: { username: "app", password: "secret" } };
-    // The leases outlast the test, so nothing comes free by expiry.
+    // The leases outlast the test, so nothing is released by expiry.
     const session = { ttl: "20m", margin: "1s" } as const;
     const a = await connectTo(MEMBERS, { ...app, session });
     const b = await connectTo(MEMBERS, { ...app, session: { ...session, keepalive: "worker" } });

@@ -24,10 +24,10 @@ export interface EtcdctlAnswer {
   readonly output: string;
 }
 
-/** Until a change is refused no more for the health of the cluster, which takes 5 s of connection. */
+/** A membership change is refused until the members have been connected for 5 s. */
 const HEALTHY_WITHIN_MS = 30_000;
 
-/** Processes whose cluster is changed while they run, by etcdctl as it is packaged. */
+/** A cluster of processes whose membership is changed with the real etcdctl. */
 export class GrowingCluster implements AsyncDisposable {
   readonly #directory: string;
   readonly #kind: ServerKind;
@@ -82,7 +82,7 @@ export class GrowingCluster implements AsyncDisposable {
     return member;
   }
 
-  /** Another process in place of a member's, which has ended. */
+  /** Replaces the process of a member that has exited. */
   replace(member: MemberProcess): MemberProcess {
     this.#members.set(member.name, member);
     return member;
@@ -107,12 +107,12 @@ export class GrowingCluster implements AsyncDisposable {
     return { code, output: `${stdout}${stderr}` };
   }
 
-  /** @throws Error unless it succeeds at last: the cluster may have to be healthy for a while first */
+  /** Retries until the command succeeds, because the cluster may have to be healthy for a while first. @throws Error on timeout */
   async succeed(by: string, ...args: readonly string[]): Promise<string> {
     return eventually(
       async () => {
         const { code, output } = await this.etcdctl(by, ...args);
-        if (code !== 0) throw new Error(`etcdctl ${args.join(" ")} by ${by}: ${output}`);
+        if (code !== 0) throw new Error(`etcdctl ${args.join(" ")} on ${by}: ${output}`);
         return output;
       },
       HEALTHY_WITHIN_MS,
@@ -135,17 +135,17 @@ export class GrowingCluster implements AsyncDisposable {
   async idOf(name: string, by: string): Promise<string> {
     const { peerPort } = this.member(name).settings;
     const found = (await this.members(by)).find(({ peerUrl }) => peerUrl.endsWith(`:${peerPort}`));
-    if (found === undefined) throw new Error(`${by} knows no member ${name}`);
+    if (found === undefined) throw new Error(`${by} does not list the member ${name}`);
     return found.id;
   }
 
-  /** `member add`, then a start as etcdctl says: with its environment as flags. Not waited for. */
+  /** Runs `member add`, and returns a process with the settings that etcdctl printed. Does not start it. */
   async add(name: string, by: string, ...flags: readonly string[]): Promise<MemberProcess> {
     const [clientPort = 0, peerPort = 0] = await freePorts(2);
     const url = `http://127.0.0.1:${peerPort}`;
     const output = await this.succeed(by, "member", "add", name, `--peer-urls=${url}`, ...flags);
     const initialCluster = /ETCD_INITIAL_CLUSTER="([^"]+)"/.exec(output)?.[1];
-    if (initialCluster === undefined) throw new Error(`no cluster to join in ${output}`);
+    if (initialCluster === undefined) throw new Error(`no ETCD_INITIAL_CLUSTER in ${output}`);
     return this.#make(name, clientPort, peerPort, initialCluster, "existing");
   }
 
@@ -157,7 +157,7 @@ export class GrowingCluster implements AsyncDisposable {
     return member;
   }
 
-  /** Without a majority a member is never healthy. */
+  /** Use this without a majority, when the member never becomes healthy. */
   async untilPeerPortAnswers(name: string): Promise<void> {
     const { peerPort } = this.member(name).settings;
     await eventually(async () => {
@@ -171,19 +171,19 @@ export class GrowingCluster implements AsyncDisposable {
     await this.succeed(by, "put", key, value);
   }
 
-  /** A linearizable read by one member. */
+  /** A linearizable read through one member. */
   async get(key: string, by: string): Promise<string> {
     return (await this.succeed(by, "get", key, "--print-value-only")).trim();
   }
 
-  /** Name of the member that leads, as one member sees it. */
+  /** The name of the leader, according to one member. */
   async leader(by: string): Promise<string> {
     return eventually(async () => {
       const status = await this.succeed(by, "endpoint", "status", "-w", "fields");
       const leader = /"Leader" : (\d+)/.exec(status)?.[1];
       const id = BigInt(leader ?? 0).toString(16);
       const found = (await this.members(by)).find((member) => member.id === id);
-      if (found === undefined) throw new Error(`${by} knows no leader: ${status}`);
+      if (found === undefined) throw new Error(`${by} reports no leader: ${status}`);
       return found.name;
     });
   }

@@ -9,7 +9,7 @@ import { GrowingCluster } from "./growing-cluster.ts";
 const TIMEOUT_MS = 120_000;
 const REFUSED = "etcdserver: rpc not supported for learner";
 
-/** What a learner could do some harm by, or answer with an old state. */
+/** Calls that a learner must refuse, because they could cause harm or return stale data. */
 const REFUSED_CALLS: { readonly [Name in keyof UnaryCalls]?: UnaryCalls[Name]["request"] } = {
   "KV.Range": { key: "a" },
   "KV.Put": { key: "a", value: "b" },
@@ -32,7 +32,7 @@ const REFUSED_CALLS: { readonly [Name in keyof UnaryCalls]?: UnaryCalls[Name]["r
   "Health.Check": {},
 };
 
-/** A voter and a learner, which has heard that it is one. */
+/** Starts a voter and a learner, and waits until the learner has caught up. */
 async function learning(kind: "conclave" | "etcd") {
   const cluster = await GrowingCluster.formed(1, kind);
   onTestFailed(() => console.error(cluster.logTail()));
@@ -53,9 +53,9 @@ for (const server of [conclaveServer, etcdServer]) {
   const missing = [server, etcdctl].filter((tool) => !tool.present);
   const reason = missing.map(({ name }) => ` (${name}: not installed)`).join("");
 
-  describe.skipIf(missing.length > 0)(`a learner, of ${kind}${reason}`, () => {
+  describe.skipIf(missing.length > 0)(`a learner on ${kind}${reason}`, () => {
     test(
-      "answers serializable ranges and tells its status, and refuses everything else until it is promoted",
+      "serves serializable ranges and its status, and refuses everything else until it is promoted",
       async () => {
         const { cluster, client } = await learning(kind);
         await using _ = cluster;
@@ -85,14 +85,14 @@ const missing = [conclaveServer, etcdctl].filter((tool) => !tool.present);
 const reason = missing.map(({ name }) => ` (${name}: not installed)`).join("");
 
 test.skipIf(missing.length > 0)(
-  `the SDK, given a learner among its endpoints, has served by the others what that refuses${reason}`,
+  `the SDK retries on another endpoint when a learner refuses a request${reason}`,
   async () => {
     const { cluster, learner, client: raw } = await learning("conclave");
     await using _ = cluster;
     using __ = raw;
     const endpoints = [learner, cluster.member("m1")].map(({ endpoint }) => endpoint);
     await using client = await connect(endpoints);
-    // Calls take turns between the endpoints: half of them meet the learner first.
+    // Calls alternate between the endpoints, so half of them reach the learner first.
     for (let n = 0; n < 8; n += 1) {
       await client.kv.put("n", `${n}`);
       expect((await client.kv.get("n"))?.text).toBe(`${n}`);

@@ -14,7 +14,7 @@ function conclave(...args: readonly string[]) {
   return runCommand(process.execPath, [conclaveServer.path, ...args]);
 }
 
-/** Three members with a key; all were killed, and two of them for good. */
+/** Creates three members with one key, and kills all of them. */
 async function withMajorityLost(): Promise<GrowingCluster> {
   const cluster = await GrowingCluster.formed(3);
   onTestFailed(() => console.error(cluster.logTail()));
@@ -23,12 +23,12 @@ async function withMajorityLost(): Promise<GrowingCluster> {
   return cluster;
 }
 
-/** The member that was left serves what it had, takes new members, and the old ones give up. */
-async function expectToGoOn(cluster: GrowingCluster, left: MemberProcess): Promise<void> {
+/** Checks that the survivor serves its data and accepts new members, and that the old members exit. */
+async function expectRecovered(cluster: GrowingCluster, left: MemberProcess): Promise<void> {
   await left.waitHealthy();
   expect(await cluster.get("kept", "m1")).toBe("by all");
   expect(await cluster.members("m1")).toHaveLength(1);
-  // Nobody is given a fence that the others may have given out.
+  // Fences must be higher than any that the lost members may have issued.
   const { header } = JSON.parse(await cluster.succeed("m1", "put", "next", "1", "-w", "json"));
   expect(header.revision).toBeGreaterThan(1_000_000_003);
   for (const name of ["m2", "m3"]) cluster.member(name).start();
@@ -40,7 +40,7 @@ async function expectToGoOn(cluster: GrowingCluster, left: MemberProcess): Promi
 }
 
 test.skipIf(missing.length > 0)(
-  `members that were stopped, copied and started one after the other refuse each other's copies; the newest copy goes on alone, with all it holds${reason}`,
+  `copies of members taken at different times reject each other, and the newest can be recovered with all of its data${reason}`,
   async () => {
     await using cluster = await GrowingCluster.formed(3);
     onTestFailed(() => console.error(cluster.logTail()));
@@ -84,7 +84,7 @@ test.skipIf(missing.length > 0)(
   TIMEOUT_MS,
 );
 
-/** Each file and folder, with when it or its attributes were last changed. */
+/** The ctime of each file and directory. */
 async function changeTimesIn(directory: string): Promise<Record<string, number>> {
   const times: Record<string, number> = {};
   for (const name of [".", ...(await readdir(directory, { recursive: true }))]) {
@@ -115,9 +115,9 @@ test.skipIf(missing.length > 0)(
   TIMEOUT_MS,
 );
 
-describe.skipIf(missing.length > 0)(`one of three members is left${reason}`, () => {
+describe.skipIf(missing.length > 0)(`one of three members survives${reason}`, () => {
   test(
-    "`conclave recover` makes it a cluster of its own, unless another one still runs",
+    "`conclave recover` makes it a single-member cluster, unless another member is still running",
     async () => {
       await using cluster = await withMajorityLost();
       const directory = cluster.dataDirectoryOf("m1");
@@ -135,20 +135,20 @@ describe.skipIf(missing.length > 0)(`one of three members is left${reason}`, () 
       });
       const left = cluster.member("m1");
       left.start();
-      await expectToGoOn(cluster, left);
+      await expectRecovered(cluster, left);
     },
     TIMEOUT_MS,
   );
 
   test(
-    "`--force-new-cluster` does the same, once: members that come later stay",
+    "`--force-new-cluster` does the same only once, so members added later remain",
     async () => {
       await using cluster = await withMajorityLost();
       const { settings } = cluster.member("m1");
       const left = new MemberProcess({ ...settings, flags: ["--force-new-cluster"] });
       try {
         left.start();
-        await expectToGoOn(cluster, left);
+        await expectRecovered(cluster, left);
       } finally {
         await left.kill();
       }

@@ -14,7 +14,7 @@ async function formed(size: number): Promise<GrowingCluster> {
   return cluster;
 }
 
-/** Whether all members named see the same members, all of them started and voting. */
+/** Waits until each of the named members lists exactly these members. */
 async function untilAllAgree(cluster: GrowingCluster, names: readonly string[]): Promise<void> {
   await eventually(async () => {
     for (const by of names) {
@@ -24,9 +24,9 @@ async function untilAllAgree(cluster: GrowingCluster, names: readonly string[]):
   }, 30_000);
 }
 
-describe.skipIf(missing.length > 0)(`members of a running cluster, by etcdctl${reason}`, () => {
+describe.skipIf(missing.length > 0)(`membership changes with etcdctl${reason}`, () => {
   test(
-    "one member grows to three and to five, all of which serve everything and come back after all were killed",
+    "a cluster grows from one member to five, and recovers after all of them are killed",
     async () => {
       await using cluster = await formed(1);
       await cluster.put("before", "it grew", "m1");
@@ -43,7 +43,7 @@ describe.skipIf(missing.length > 0)(`members of a running cluster, by etcdctl${r
       }
       const names = ["m1", "m2", "m3", "m4", "m5"];
       await untilAllAgree(cluster, names);
-      // With two of five gone the other three are a quorum: all five do vote.
+      // Three of five are a quorum only if the new members vote.
       await Promise.all(["m1", "m2"].map((name) => cluster.member(name).kill()));
       await cluster.put("two", "gone", "m3");
       await Promise.all(["m3", "m4", "m5"].map((name) => cluster.member(name).kill()));
@@ -56,7 +56,7 @@ describe.skipIf(missing.length > 0)(`members of a running cluster, by etcdctl${r
   );
 
   test(
-    "a removed leader hands over, tells why it stops, ends with 0, and does not start again",
+    "a removed leader transfers leadership, logs the reason, exits with 0, and does not rejoin",
     async () => {
       await using cluster = await formed(3);
       await cluster.put("a", "b", "m1");
@@ -64,7 +64,7 @@ describe.skipIf(missing.length > 0)(`members of a running cluster, by etcdctl${r
       const others = ["m1", "m2", "m3"].filter((name) => name !== leader);
       const id = await cluster.idOf(leader, leader);
       const [other = ""] = others;
-      // Asked of the one that is to go, of all.
+      // Send the removal to the member that is being removed.
       expect(await cluster.succeed(leader, "member", "remove", id)).toContain(`${id} removed`);
       expect(await cluster.member(leader).ended()).toBe(0);
       expect(cluster.member(leader).logTail()).toContain(
@@ -76,7 +76,7 @@ describe.skipIf(missing.length > 0)(`members of a running cluster, by etcdctl${r
       const code = await cluster.member(leader).ended();
       expect([0, 2]).toContain(code);
       await untilAllAgree(cluster, others);
-      // Down to one, that one decides alone.
+      // Shrink to one member, which is its own quorum.
       const [last = "", second = ""] = others;
       await cluster.succeed(last, "member", "remove", await cluster.idOf(second, last));
       expect(await cluster.member(second).ended()).toBe(0);
@@ -88,7 +88,7 @@ describe.skipIf(missing.length > 0)(`members of a running cluster, by etcdctl${r
   );
 
   test(
-    "a member whose data is gone does not come back as if nothing had happened, and is replaced under a new id",
+    "a member that lost its data cannot rejoin, and is replaced under a new ID",
     async () => {
       await using cluster = await formed(3);
       await cluster.put("kept", "by the others", "m1");
@@ -101,7 +101,7 @@ describe.skipIf(missing.length > 0)(`members of a running cluster, by etcdctl${r
       await untilAllAgree(cluster, ["m1", "m2", "m4"]);
       const found = await cluster.idOf("m4", "m2");
       expect(found).not.toBe(lost);
-      // Its data lost as well: the cluster knows that it took part.
+      // Lose its data too. The cluster remembers that this member has already run.
       await replacement.kill();
       await rm(cluster.dataDirectoryOf("m4"), { recursive: true });
       replacement.start();
@@ -112,7 +112,7 @@ describe.skipIf(missing.length > 0)(`members of a running cluster, by etcdctl${r
   );
 
   test(
-    "a learner follows without a vote until it is promoted, and what etcd refuses is refused in its words",
+    "a learner has no vote until it is promoted, and invalid changes fail with etcd's messages",
     async () => {
       await using cluster = await formed(1);
       const learner = await cluster.add("m2", "m1", "--learner");
@@ -147,7 +147,7 @@ describe.skipIf(missing.length > 0)(`members of a running cluster, by etcdctl${r
           true,
         );
       });
-      // It has no vote: without it the other goes on.
+      // The learner has no vote, so the voter continues without it.
       await learner.kill();
       await cluster.put("without", "the learner", "m1");
       learner.start();
@@ -170,7 +170,7 @@ describe.skipIf(missing.length > 0)(`members of a running cluster, by etcdctl${r
         "--peer-urls=http://127.0.0.1:2",
       );
       expect(more.output).toContain("re-configuration failed due to not enough started members");
-      // Added and never started, it costs the two others nothing: it is to vote only once it has caught up.
+      // A member that was added but never started does not affect the quorum, because it votes only after it has caught up.
       await cluster.put("unstarted", "harmless", "m2");
     },
     TIMEOUT_MS,

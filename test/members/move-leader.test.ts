@@ -10,7 +10,7 @@ describe.each([
 ] as const)("etcdctl move-leader, against $kind", ({ kind, server }) => {
   const missing = missingOf([server, etcdctl]);
   test.skipIf(missing !== "")(
-    `makes another member the leader, and is refused by whoever does not lead${missing}`,
+    `transfers leadership, and fails on a member that is not the leader${missing}`,
     async () => {
       await using cluster = await GrowingCluster.formed(3, kind);
       onTestFailed(() => console.error(cluster.logTail()));

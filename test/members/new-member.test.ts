@@ -2,10 +2,10 @@ import { JOIN_WAIT_MS, type MembershipRequest } from "@conclave/server/simulatio
 import { Cluster, type SimulatedMember } from "@conclave/testing/cluster";
 import { expect, test } from "vitest";
 
-const PATIENCE_MS = 60_000;
+const WAIT_MS = 60_000;
 
-/** A simulated cluster whose members come and go one after the other, without a fault. */
-class CalmCluster {
+/** A simulated cluster with sequential membership changes and no faults. */
+class FaultFreeCluster {
   readonly cluster = new Cluster({
     seed: 1,
     size: 1,
@@ -18,7 +18,7 @@ class CalmCluster {
     keptEntriesMax: 10,
   });
 
-  async until(isDone: () => boolean, ms = PATIENCE_MS): Promise<void> {
+  async until(isDone: () => boolean, ms = WAIT_MS): Promise<void> {
     const { clock } = this.cluster;
     expect(await this.cluster.run(clock.nowMs() + ms, { onEvent() {} }, isDone)).toBe(true);
   }
@@ -32,7 +32,7 @@ class CalmCluster {
     return this.cluster.running.find(({ node }) => node?.consensus.raft.role === "leader");
   }
 
-  /** Asked again until it is done: some things have to be healthy for a while first. */
+  /** Retries until the change succeeds, because the cluster may have to be healthy for a while first. */
   async change(request: MembershipRequest): Promise<bigint> {
     let id: bigint | null = null;
     let isAsked = false;
@@ -72,20 +72,20 @@ class CalmCluster {
   }
 }
 
-/** Founded by one member, which was replaced by another and is gone. */
+/** A cluster whose only founding member has been replaced. */
 async function withoutFounder() {
-  const calm = new CalmCluster();
+  const calm = new FaultFreeCluster();
   const [founder] = calm.cluster.members;
   if (founder === undefined) throw new Error("a cluster has members");
   founder.start();
   await calm.until(() => calm.leader !== undefined);
-  const heir = await calm.grown();
+  const successor = await calm.grown();
   await calm.remove(founder);
   await calm.until(() => founder.isRemoved);
-  return { calm, heir };
+  return { calm, successor };
 }
 
-test("a new member that is removed before it was sent anything is told so by those who were members when it was added, though the founders are gone", async () => {
+test("a member that is removed before it receives anything learns of its removal from its peers, even if the founders are gone", async () => {
   const { calm } = await withoutFounder();
   const newMember = await calm.added();
   await calm.remove(newMember);
@@ -93,11 +93,11 @@ test("a new member that is removed before it was sent anything is told so by tho
   await calm.until(() => newMember.isRemoved);
 });
 
-test("a new member gives up after five minutes, by name, when all whom it could ask are gone", async () => {
-  const { calm, heir } = await withoutFounder();
+test("a new member exits with an error after five minutes if none of its peers is reachable", async () => {
+  const { calm, successor } = await withoutFounder();
   const newMember = await calm.added();
   await calm.remove(newMember);
-  heir.kill();
+  successor.kill();
   newMember.start();
   await calm.pass(JOIN_WAIT_MS - 1_000);
   expect(newMember.isUp).toBe(true);
@@ -108,10 +108,10 @@ test("a new member gives up after five minutes, by name, when all whom it could 
   );
 });
 
-test("a new member waits for as long as it takes, once it has been sent something", async () => {
-  const { calm, heir } = await withoutFounder();
+test("a new member waits indefinitely once it has received something", async () => {
+  const { calm, successor } = await withoutFounder();
   const second = await calm.grown();
-  heir.kill();
+  successor.kill();
   await calm.pass(3 * JOIN_WAIT_MS);
   expect(second.isUp).toBe(true);
 });

@@ -18,7 +18,7 @@ const filesOf = (authority: CertificateAuthority, { certFile, keyFile }: KeyPair
 
 describe.skipIf(missing !== "")(`TLS between members${missing}`, () => {
   test(
-    "a cluster moves to it one member after the other, while clients write; who is of another authority is kept out",
+    "a cluster switches to TLS one member at a time while clients write, and rejects a certificate from another CA",
     async () => {
       await using authority = await CertificateAuthority.create();
       await using cluster = await GrowingCluster.formed(3);
@@ -29,7 +29,7 @@ describe.skipIf(missing !== "")(`TLS between members${missing}`, () => {
         await cluster.replace(new MemberProcess({ ...settings, flags })).restart();
         await cluster.put(name, "restarted", NAMES.find((other) => other !== name)!);
       };
-      // First everybody gets a certificate, so that each can connect to those that have moved.
+      // First give every member a certificate, so that it can connect to those that have switched.
       const flagsOf = new Map<string, string[]>();
       for (const name of NAMES) {
         flagsOf.set(name, filesOf(authority, await authority.issue("localhost", "127.0.0.1")));

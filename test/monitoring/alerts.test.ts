@@ -24,8 +24,8 @@ const OWN_FILE = new URL("../../examples/deploy/prometheus-alerts.yaml", import.
 
 const missing = missingOf([conclaveServer, promtool]);
 
-/** They tell of slowness, and a machine that runs other tests is slow now and then. */
-const OF_SLOWNESS: ReadonlySet<string> = new Set([
+/** Latency alerts, which may fire on a machine that is busy with other tests. */
+const LATENCY_ALERTS: ReadonlySet<string> = new Set([
   "etcdGRPCRequestsSlow",
   "etcdHighCommitDurations",
   "etcdHighFsyncDurations",
@@ -36,7 +36,7 @@ const OF_SLOWNESS: ReadonlySet<string> = new Set([
   "ConclaveRequestsSlow",
 ]);
 
-/** What fires of etcd's alerts and of ours when it goes on as it was recorded. */
+/** The alerts, etcd's and ours, that fire if the recorded behavior continues. */
 async function allFiring(
   recording: Recording,
   values: Readonly<Record<string, number>> = {},
@@ -44,12 +44,12 @@ async function allFiring(
   return new Evaluation(recording, values).firing([ETCD_RULES, await readFile(OWN_FILE, "utf8")]);
 }
 
-/** The same without those that tell of slowness. */
+/** Like {@link allFiring}, without the latency alerts. */
 async function firing(
   recording: Recording,
   values: Readonly<Record<string, number>> = {},
 ): Promise<readonly string[]> {
-  return (await allFiring(recording, values)).filter((name) => !OF_SLOWNESS.has(name));
+  return (await allFiring(recording, values)).filter((name) => !LATENCY_ALERTS.has(name));
 }
 
 async function started(options: Omit<DeploymentOptions, "kind"> = {}): Promise<Deployment> {
@@ -64,7 +64,7 @@ function clientOf({ members }: Deployment, at = 0): RawClient {
   return client;
 }
 
-/** Puts one key after the other for a while. Who is refused goes on. */
+/** Puts keys sequentially for `forMs`, and ignores errors. */
 async function putting(client: RawClient, forMs: number, value = "v"): Promise<void> {
   const endMs = performance.now() + forMs;
   for (let at = 0; performance.now() < endMs; at += 1) {
@@ -73,10 +73,10 @@ async function putting(client: RawClient, forMs: number, value = "v"): Promise<v
 }
 
 describe.skipIf(missing !== "")(`alerts${missing}`, () => {
-  test("none fires while a cluster works", async () => {
+  test("no alert fires on a healthy cluster", async () => {
     const deployment = await started({ members: 3 });
     await putting(clientOf(deployment), 1_000);
-    // Those of slowness are right about a machine that stands still: it gets another chance.
+    // Latency alerts are correct if the machine stalls, so record again in that case.
     await eventually(async () => {
       const recording = await Recording.of(deployment.members, () =>
         putting(clientOf(deployment), 6_000),
@@ -85,11 +85,11 @@ describe.skipIf(missing !== "")(`alerts${missing}`, () => {
     }, 120_000);
   }, 180_000);
 
-  test("a member that is down fires, and so does a lost majority", async () => {
+  test("alerts fire when a member is down, and when the majority is lost", async () => {
     const deployment = await started({ members: 3 });
     const [first, second, third] = deployment.members;
     await third!.kill();
-    // If it led, its successor is no change of leaders that goes on.
+    // If it was the leader, wait for the election, so that the recording contains no leader change.
     await eventually(() => clientOf(deployment).call("KV.Put", { key: "a", value: "b" }), 20_000);
     const oneDown = await Recording.of(deployment.members, () =>
       putting(clientOf(deployment), 4_000),
@@ -103,7 +103,7 @@ describe.skipIf(missing !== "")(`alerts${missing}`, () => {
       const putOne = (at: number) =>
         client.call("KV.Put", { key: `lost/${at}`, value: "v" }, { timeoutMs: 2_000 });
       await Promise.allSettled(Array.from({ length: 200 }, (_, at) => putOne(at)));
-      await sleep(7_000); // as long as a member waits for what became of a command
+      await sleep(7_000); // the member's proposal timeout
     });
     expect(await allFiring(twoDown)).toEqual(
       expect.arrayContaining(["ConclaveRequestsSlow", "etcdGRPCRequestsSlow"]),
@@ -121,7 +121,7 @@ describe.skipIf(missing !== "")(`alerts${missing}`, () => {
     ]);
   }, 180_000);
 
-  test("leaders that follow each other quickly fire", async () => {
+  test("alerts fire on frequent leader changes", async () => {
     const deployment = await started({ members: 3 });
     const clients = deployment.members.map((_, at) => clientOf(deployment, at));
     const recording = await Recording.of(deployment.members, async () => {
@@ -142,7 +142,7 @@ describe.skipIf(missing !== "")(`alerts${missing}`, () => {
     ]);
   }, 180_000);
 
-  test("a slow disk fires", async ({ skip }) => {
+  test("alerts fire on a slow disk", async ({ skip }) => {
     const library = compileFaultyIo();
     if (library === null) return skip("needs gcc");
     onTestFinished(() => rm(dirname(library), { recursive: true }));
@@ -164,7 +164,7 @@ describe.skipIf(missing !== "")(`alerts${missing}`, () => {
     );
   }, 180_000);
 
-  test("a store that grows fires before it is full, and once it nearly is", async () => {
+  test("alerts fire when the store grows quickly, and when it is almost full", async () => {
     const quotaBytes = 4_000_000;
     const deployment = await started({ flags: [`--quota-backend-bytes=${quotaBytes}`] });
     const client = clientOf(deployment);
@@ -182,13 +182,13 @@ describe.skipIf(missing !== "")(`alerts${missing}`, () => {
     expect(await firing(full)).toEqual(["ConclaveSpaceLow", "etcdDatabaseQuotaLowSpace"]);
   }, 180_000);
 
-  test("a peer that answers slowly fires", async () => {
+  test("alerts fire on a slow peer", async () => {
     const deployment = await started({ members: 3 });
     const client = clientOf(deployment);
     const { header, leader } = await client.call("Maintenance.Status", {});
     const follower = deployment.members[header.member_id === leader ? 1 : 0]!;
     const recording = await Recording.of(deployment.members, async () => {
-      // It stands still for most of the time, and for less than an election timeout.
+      // The follower is paused most of the time, but never for a whole election timeout.
       for (let pause = 0; pause < 16; pause += 1) {
         await follower.signal("SIGSTOP");
         await sleep(700);
@@ -205,7 +205,7 @@ describe.skipIf(missing !== "")(`alerts${missing}`, () => {
     );
   }, 180_000);
 
-  test("a long queue for a lock, and leases that nobody renews, fire", async () => {
+  test("alerts fire on a long lock queue, and on leases that are not renewed", async () => {
     const deployment = await started();
     const client = clientOf(deployment);
     const granted = async (count: number, TTL: number): Promise<readonly bigint[]> => {
@@ -227,7 +227,7 @@ describe.skipIf(missing !== "")(`alerts${missing}`, () => {
     expect(await firing(recording)).toEqual(["ConclaveLeasesNearEnd", "ConclaveLockQueueLong"]);
   }, 180_000);
 
-  test("a damaged message at the peer port fires", async () => {
+  test("an alert fires on a corrupted message at the peer port", async () => {
     const deployment = await started();
     const client = clientOf(deployment);
     const { header } = await client.call("Maintenance.Status", {});
@@ -247,7 +247,7 @@ describe.skipIf(missing !== "")(`alerts${missing}`, () => {
         "conclave-peer-version": "2",
       });
       link.on("error", () => {});
-      // Four bytes that are not the checksum of nothing.
+      // An empty message with a wrong checksum.
       link.write(Buffer.from([0, 0, 0, 0, 4, 1, 2, 3, 4]));
       await eventually(async () => {
         const text = await textOf(deployment.members[0]!.endpoint);
@@ -257,7 +257,7 @@ describe.skipIf(missing !== "")(`alerts${missing}`, () => {
     expect(await firing(recording)).toEqual(["ConclavePeerPortDisturbed"]);
   }, 180_000);
 
-  test("each metric that tells of a fault by itself fires", async () => {
+  test("each metric that indicates a fault fires its alert", async () => {
     const deployment = await started();
     await clientOf(deployment).call("Maintenance.Alarm", { action: "ACTIVATE", alarm: "NOSPACE" });
     const recording = await Recording.of(deployment.members, () => sleep(100));

@@ -1,5 +1,5 @@
 /**
- * The alerts that users of etcd have, as they stand in its monitoring mixin: name, expression, patience and severity.
+ * The alerts of etcd's monitoring mixin: name, expression, duration and severity.
  *
  * From https://github.com/etcd-io/etcd, contrib/mixin/alerts/alerts.libsonnet at c34dc7e, with the defaults of its config.libsonnet filled
  * in. Copyright The etcd Authors, licensed under the Apache License, Version 2.0.

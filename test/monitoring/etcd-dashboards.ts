@@ -1,6 +1,4 @@
-/**
- * What the dashboards ask for that users of etcd have. Copyright The etcd Authors, licensed under the Apache License, Version 2.0.
- */
+/** The queries of etcd's dashboards. Copyright The etcd Authors, licensed under the Apache License, Version 2.0. */
 
 /** https://github.com/etcd-io/etcd, contrib/mixin/dashboards/targets.libsonnet at c34dc7e, with the defaults of config.libsonnet filled in. */
 export const MIXIN_QUERIES: readonly string[] = [

@@ -10,7 +10,7 @@ interface Sample {
   readonly value: number;
 }
 
-/** Prometheus' own evaluation of rules and queries, on what was recorded. */
+/** Evaluates rules and queries on a recording with promtool. */
 export class Evaluation {
   readonly #recording: Recording;
   readonly #values: Readonly<Record<string, number>>;
@@ -21,13 +21,13 @@ export class Evaluation {
   }
 
   /**
-   * Names of the alerts that fire once what was recorded has gone on for an hour, each once, in order.
-   * @param rules texts of files for Prometheus
+   * The sorted names of the alerts that fire after the recording has been replayed for an hour.
+   * @param rules the contents of Prometheus rule files
    */
   async firing(rules: readonly string[]): Promise<readonly string[]> {
     const found = rules.flatMap((text) => [...text.matchAll(/\balert"?: ?"?(\w+)/g)]);
     const names = [...new Set(found.map(([, name = ""]) => name))].sort();
-    // One question for each: promtool compares, it does not tell.
+    // One check per alert, because promtool only compares results and does not print them.
     const questions = names.map((name) => ({
       expr: `count(ALERTS{alertname="${name}",alertstate="firing"}) > bool 0`,
       samples: [{ labels: "{}", value: 1 }],
@@ -36,7 +36,7 @@ export class Evaluation {
     return names.filter((_, at) => !failed.has(at));
   }
 
-  /** Those of the queries that find nothing. Variables of Grafana are filled in. */
+  /** The queries that return no series. Grafana variables are substituted. */
   async empty(queries: readonly string[]): Promise<readonly string[]> {
     const questions = queries.map((query) => ({
       expr: `count(${filledIn(query)}) > bool 0`,
@@ -46,7 +46,7 @@ export class Evaluation {
     return queries.filter((_, at) => failed.has(at));
   }
 
-  /** @returns which questions had another answer, by their place */
+  /** @returns the indexes of the checks that failed */
   async #failing(
     questions: readonly { readonly expr: string; readonly samples: readonly Sample[] }[],
     rules: readonly string[],
@@ -73,7 +73,7 @@ export class Evaluation {
       for (const [at, text] of rules.entries()) {
         await writeFile(join(directory, `rules-${at}.yml`), text);
       }
-      await writeFile(join(directory, "test.yml"), JSON.stringify(test)); // which is YAML
+      await writeFile(join(directory, "test.yml"), JSON.stringify(test)); // JSON is valid YAML
       const args = ["test", "rules", join(directory, "test.yml")];
       const { code, stdout, stderr } = await runCommand(promtool.path, args, {
         timeoutMs: 120_000,

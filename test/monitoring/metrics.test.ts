@@ -12,10 +12,10 @@ const missing = missingOf([conclaveServer, promtool]);
 const DASHBOARD = new URL("../../examples/deploy/grafana-dashboard.json", import.meta.url);
 
 /**
- * Metrics of etcd that are about what Conclave does not have: Go, the API of version 2, the proxy, BoltDB, snapshot files, a queue of events.
- * Nor does it count the versions of its clients, or promotions of learners.
+ * etcd metrics for things that Conclave does not have: Go, the v2 API, the proxy, BoltDB, snapshot files and an event queue. Conclave also
+ * does not count client versions or learner promotions.
  */
-const OF_ETCD_ALONE = new RegExp(
+const ETCD_ONLY = new RegExp(
   `^(${[
     "go_|promhttp_|process_virtual_memory_max_|etcd_server_go_version",
     "etcd_debugging_store_|etcd_grpc_proxy_|etcd_debugging_disk_backend_|etcd_mvcc_db_open_read_",
@@ -24,7 +24,7 @@ const OF_ETCD_ALONE = new RegExp(
   ].join("|")})`,
 );
 
-/** Grafana's panels, as far as they are looked at here. */
+/** The fields of a Grafana panel that these tests use. */
 interface Panel {
   readonly type: string;
   readonly title: string;
@@ -43,7 +43,7 @@ describe.skipIf(missing !== "")(`metrics${missing}`, () => {
     await deployment[Symbol.asyncDispose]();
   });
 
-  /** A cluster that is used in every way that dashboards show. */
+  /** Records a workload that covers everything on the dashboards. */
   const recorded = (): Promise<Recording> =>
     Recording.of(deployment.members, async () => {
       const { ID } = await client.call("Lease.LeaseGrant", { TTL: 60 });
@@ -51,22 +51,22 @@ describe.skipIf(missing !== "")(`metrics${missing}`, () => {
         await client.call("KV.Put", { key: `key/${at}`, value: "v", lease: ID });
       }
       await client.call("KV.Put", { key: "key", lease: 77n }).catch(() => {}); // there is no such lease
-      await new Promise((resolve) => setTimeout(resolve, 6_000)); // peers are asked every 5 s
+      await new Promise((resolve) => setTimeout(resolve, 6_000)); // peers are probed every 5 s
     });
 
-  test("every query of etcd's dashboards finds something", async () => {
+  test("every query of etcd's dashboards returns data", async () => {
     const evaluation = new Evaluation(await recorded());
     const queries = [...MIXIN_QUERIES, ...SAMPLE_QUERIES, ...OLD_SAMPLE_QUERIES];
     expect(await evaluation.empty([...new Set(queries)])).toEqual([]);
   }, 120_000);
 
-  test("every query of our dashboard finds something", async () => {
+  test("every query of our dashboard returns data", async () => {
     const { panels }: { readonly panels: readonly Panel[] } = JSON.parse(
       await readFile(DASHBOARD, "utf8"),
     );
     const queries = panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr));
     expect(queries.length).toBeGreaterThan(30);
-    // Of members that make backups, and that have certificates.
+    // These metrics exist only on members with backups and certificates.
     const configured = {
       conclave_backup_age_seconds: 60,
       conclave_certificate_end_timestamp_seconds: Date.now() / 1_000 + 1e6,
@@ -74,28 +74,28 @@ describe.skipIf(missing !== "")(`metrics${missing}`, () => {
     expect(await new Evaluation(await recorded(), configured).empty(queries)).toEqual([]);
   }, 120_000);
 
-  test("promtool reads all of them, and only minds names that are etcd's or were offered before", async () => {
+  test("promtool accepts all metrics, apart from names that come from etcd or an earlier release", async () => {
     const text = (await textOf(deployment.members[0]!.endpoint)) ?? "";
     const { stderr, stdout } = await runCommand(promtool.path, ["check", "metrics"], {
       input: text,
       timeoutMs: 60_000,
     });
-    const minded = `${stdout}${stderr}`.split("\n").filter((line) => line !== "");
+    const problems = `${stdout}${stderr}`.split("\n").filter((line) => line !== "");
     const offeredBefore =
       /^conclave_(event_loop_late|peer_frames_damaged|state_(comparisons|differences|repairs)|term_jumps)_total non-counter/;
-    const own = minded.filter((line) => !line.startsWith("etcd_") && !offeredBefore.test(line));
+    const own = problems.filter((line) => !line.startsWith("etcd_") && !offeredBefore.test(line));
     expect(own).toEqual([]);
   }, 60_000);
 
   test.skipIf(!etcdServer.present)(
-    `every metric of etcd that has a meaning here exists, with its type and labels${missingOf([etcdServer])}`,
+    `every applicable etcd metric exists, with the same type and labels${missingOf([etcdServer])}`,
     async () => {
       await using etcd = await Deployment.start({ kind: "etcd" });
       using etcdClient = new RawClient(etcd.members[0]!.endpoint);
       for (const each of [etcdClient, client]) await each.call("KV.Put", { key: "a", value: "b" });
       const theirs = describedIn((await textOf(etcd.members[0]!.endpoint)) ?? "");
       const ours = describedIn((await textOf(deployment.members[0]!.endpoint)) ?? "");
-      const compared = [...theirs].filter(([name]) => !OF_ETCD_ALONE.test(name));
+      const compared = [...theirs].filter(([name]) => !ETCD_ONLY.test(name));
       expect(compared.length).toBeGreaterThan(50);
       expect(Object.fromEntries(compared.map(([name]) => [name, ours.get(name)]))).toEqual(
         Object.fromEntries(compared),

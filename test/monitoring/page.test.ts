@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 
 const textOf = (path: string) => readFile(new URL(`../../${path}`, import.meta.url), "utf8");
 
-test("the alerts are about members whose scrape job is still called etcd, too", async () => {
+test("the alerts also match a scrape job that is still named etcd", async () => {
   const rules = await textOf("examples/deploy/prometheus-alerts.yaml");
   const selected = [...rules.matchAll(/\w+\{([^}]*)\}/g)].map(([, labels = ""]) => labels);
   const ofJob = selected.filter((labels) => !labels.startsWith(" "));
@@ -12,7 +12,7 @@ test("the alerts are about members whose scrape job is still called etcd, too", 
   );
 });
 
-test("the page about monitoring says of each alert what to do", async () => {
+test("the monitoring page documents every alert", async () => {
   const rules = await textOf("examples/deploy/prometheus-alerts.yaml");
   const page = await textOf("docs/operate/monitoring.md");
   const names = [...rules.matchAll(/alert: (\w+)/g)].map(([, name = ""]) => name);

@@ -1,6 +1,6 @@
 import type { MemberProcess } from "../support/member-process.ts";
 
-/** What one member said at `/metrics`, by series: a name with its labels. Null: it did not answer. */
+/** One member's `/metrics` values, by name and labels. Null if it did not respond. */
 type Scrape = ReadonlyMap<string, number> | null;
 
 interface MemberRecording {
@@ -10,17 +10,17 @@ interface MemberRecording {
   readonly seconds: number;
 }
 
-/** In Prometheus' configuration, and in etcd's alerts, the name of all members together. Those of both kinds of alerts fit it. */
+/** The Prometheus job name. It matches the selectors of both etcd's alerts and ours. */
 export const JOB = "conclave-etcd";
-/** How long what was recorded goes on when it is replayed. Minutes, one sample each. */
+/** The duration of a replay, with one sample per minute. */
 export const REPLAYED_MINUTES = 60;
 
-/** Names of what grows; the others are states, which last. */
+/** Metrics that are extrapolated. All others keep their last value. */
 const GROWING = /_(total|bytes|seconds|bucket|sum|count)$/;
 
 /**
- * Two scrapes of running members, and what happened between them. Alerts wait for minutes; replayed, it goes on as it went in between:
- * what grows grows as fast as it did.
+ * Two scrapes of running members. Alerts need minutes to fire, so a replay extrapolates: each growing metric continues at the rate that it had
+ * between the scrapes.
  */
 export class Recording {
   readonly #members: readonly MemberRecording[];
@@ -29,7 +29,7 @@ export class Recording {
     this.#members = members;
   }
 
-  /** @param during what is done to the cluster between the scrapes */
+  /** @param during runs between the scrapes */
   static async of(
     members: readonly MemberProcess[],
     during: () => Promise<void>,
@@ -51,8 +51,8 @@ export class Recording {
 
   /**
    * The series of these metrics, in the notation of `promtool test rules`.
-   * @param values in place of what was scraped, by metric: of what a test cannot bring about in a moment
-   * @param isBusyOnly leaves out calls that nobody made: they are most series, and no alert is about them
+   * @param values overrides by metric, for conditions that a test cannot create quickly
+   * @param isBusyOnly omits gRPC series without calls, which are most of the series and trigger no alerts
    */
   series(
     metrics: ReadonlySet<string>,
@@ -85,14 +85,14 @@ export class Recording {
   }
 }
 
-/** promtool's clock begins at 1970: what tells a time tells how far away it is. */
+/** promtool's clock starts in 1970, so timestamps are made relative to now. */
 function progression(metric: string, value: number, perMinute: number): string {
   const start = metric.endsWith("_timestamp_seconds") ? value - Date.now() / 1_000 : value;
   const step = `${perMinute < 0 ? "-" : "+"}${decimal(Math.abs(perMinute))}`;
   return `${decimal(start)}${step}x${REPLAYED_MINUTES}`;
 }
 
-/** promtool reads no exponents here. */
+/** promtool does not accept exponents here. */
 function decimal(value: number): string {
   return value.toFixed(9).replace(/\.?0+$/, "");
 }
@@ -109,7 +109,7 @@ async function scrape({ endpoint }: MemberProcess): Promise<Scrape> {
   );
 }
 
-/** What a member says at `/metrics`; null: it does not answer. */
+/** A member's `/metrics` response, or null if it does not respond. */
 export async function textOf(endpoint: string): Promise<string | null> {
   try {
     const signal = AbortSignal.timeout(5_000);

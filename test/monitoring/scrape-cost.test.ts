@@ -2,7 +2,7 @@ import { connect, op } from "@conclave/client";
 import { startServer } from "@conclave/server";
 import { expect, onTestFinished, test } from "vitest";
 
-/** What a scrape may keep from everybody else at a time. Milliseconds of CPU, those of other threads included. */
+/** The most CPU time, over all threads, that one event loop turn may take during a scrape. */
 const TURN_MS_MAX = 50;
 const KEYS = Number(process.env.CONCLAVE_SCRAPED_KEYS ?? 100_000);
 const LOCKS = 10_000;
@@ -31,7 +31,7 @@ test("scraping a member with very many keys and locks does not stall its event l
     }
   };
   await fill(KEYS, (at) => `key/${at}`);
-  // Each lock is held, and somebody waits for it.
+  // Each lock has a holder and a waiter.
   for (const _ of ["held", "awaited"]) {
     const { leaseId } = await client.leases.grant("10m");
     await fill(LOCKS, (at) => `lock/${at}/${leaseId.toString(16)}`, leaseId);
@@ -50,7 +50,7 @@ test("scraping a member with very many keys and locks does not stall its event l
     isOver = true;
   });
   const scrape = async () => (await fetch(`${url}/metrics`)).text();
-  await scrape(); // what runs for the first time is compiled
+  await scrape(); // warm-up
   before = process.cpuUsage();
   setImmediate(onTurn);
   const held = new RegExp(`^conclave_locks_held ${LOCKS}$`, "m");

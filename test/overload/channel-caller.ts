@@ -1,12 +1,12 @@
 import { type Channel, createChannel } from "@conclave/rpc";
 
-/** How a call ended: 0 is good. */
+/** The result of a call. Status 0 is success. */
 export interface CallEnd {
   readonly status: number;
   readonly text: string;
 }
 
-/** Unary calls of any size, by a client that keeps to flow control. */
+/** Makes unary calls of any size, and respects flow control. */
 export class ChannelCaller implements Disposable {
   readonly #channel: Channel;
 
@@ -31,7 +31,7 @@ interface AnyCaller {
   call(path: string, body: Uint8Array): Promise<CallEnd>;
 }
 
-/** Many calls, at most so many at a time. @throws Error at the first that is refused */
+/** Makes the calls with at most `atOnce` in flight. @throws Error on the first failure */
 export async function callAll(
   caller: AnyCaller,
   path: string,

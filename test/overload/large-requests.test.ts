@@ -11,7 +11,7 @@ import { RawClient, refusalOf } from "../support/raw-client.ts";
 import { Deployment } from "../support/server-process.ts";
 import { conclaveServer, missingOf, prlimit } from "../support/tools.ts";
 
-const PATIENT = { timeoutMs: 120_000 };
+const LONG_TIMEOUT = { timeoutMs: 120_000 };
 const MEGABYTE = "x".repeat(1_000_000);
 const DATA = { key: "data/", range_end: "data0" };
 const ranges = (count: number) => Array.from({ length: count }, () => ({ request_range: DATA }));
@@ -54,7 +54,7 @@ describe.skipIf(!prlimit.present)(
 
     async function putMegabytes(prefix: string, count: number): Promise<void> {
       for (let at = 0; at < count; at += 1) {
-        await client.call("KV.Put", { key: `${prefix}${at}`, value: MEGABYTE }, PATIENT);
+        await client.call("KV.Put", { key: `${prefix}${at}`, value: MEGABYTE }, LONG_TIMEOUT);
       }
     }
 
@@ -63,19 +63,19 @@ describe.skipIf(!prlimit.present)(
         const success = Array.from({ length: 100 }, (_, at) => ({
           request_put: { key: `${prefix}${from + at}`, lease },
         }));
-        await client.call("KV.Txn", { success }, PATIENT);
+        await client.call("KV.Txn", { success }, LONG_TIMEOUT);
       }
     }
 
     /** Every member runs, has the same keys, and never came near the limit. */
     async function expectMembersAgree(): Promise<void> {
-      const { header } = await client.call("KV.Put", { key: "probe" }, PATIENT);
+      const { header } = await client.call("KV.Put", { key: "probe" }, LONG_TIMEOUT);
       const hashes = new Set<number>();
       for (const member of deployment.members) {
         using each = new RawClient(member.endpoint);
-        await each.call("KV.Range", { key: "probe" }, PATIENT);
+        await each.call("KV.Range", { key: "probe" }, LONG_TIMEOUT);
         hashes.add(
-          (await each.call("Maintenance.HashKV", { revision: header.revision }, PATIENT)).hash,
+          (await each.call("Maintenance.HashKV", { revision: header.revision }, LONG_TIMEOUT)).hash,
         );
         const peakKb = /VmHWM:\s+(\d+)/.exec(
           readFileSync(`/proc/${member.pid}/status`, "utf8"),
@@ -171,17 +171,17 @@ describe.skipIf(!prlimit.present)(
         }
       }
       await eventually(async () => {
-        const { kvs } = await client.call("KV.Range", { key: "b", range_end: "c" }, PATIENT);
+        const { kvs } = await client.call("KV.Range", { key: "b", range_end: "c" }, LONG_TIMEOUT);
         expect(kvs.map(({ version }) => version)).toEqual(Array(20).fill(sessions.length));
       }, 120_000);
-      expect((await client.call("KV.Range", DATA, PATIENT)).kvs).toHaveLength(20);
+      expect((await client.call("KV.Range", DATA, LONG_TIMEOUT)).kvs).toHaveLength(20);
       await expectMembersAgree();
       for (const session of sessions) session.destroy();
     });
 
     test("a range that is too large to sort by value is refused", async () => {
       const sorted = { ...DATA, sort_target: "VALUE", sort_order: "ASCEND", limit: 1 } as const;
-      const refusal = await refusalOf(client.call("KV.Range", sorted, PATIENT));
+      const refusal = await refusalOf(client.call("KV.Range", sorted, LONG_TIMEOUT));
       expect(refusal).toEqual({
         code: "RESOURCE_EXHAUSTED",
         text: expect.stringContaining("--max-buffer-bytes"),
@@ -194,12 +194,16 @@ describe.skipIf(!prlimit.present)(
       using watch = client.stream("Watch.Watch");
       for (const prev_kv of [false, true]) {
         watch.send({ create_request: { ...old, prev_kv } });
-        await watch.next(PATIENT.timeoutMs);
+        await watch.next(LONG_TIMEOUT.timeoutMs);
       }
-      const { prev_kvs } = await client.call("KV.DeleteRange", { ...old, prev_kv: true }, PATIENT);
+      const { prev_kvs } = await client.call(
+        "KV.DeleteRange",
+        { ...old, prev_kv: true },
+        LONG_TIMEOUT,
+      );
       expect(prev_kvs.map(({ value }) => value === MEGABYTE)).toEqual(Array(20).fill(true));
-      expect((await watch.next(PATIENT.timeoutMs)).events).toHaveLength(20);
-      expect(await watch.next(PATIENT.timeoutMs)).toMatchObject({
+      expect((await watch.next(LONG_TIMEOUT.timeoutMs)).events).toHaveLength(20);
+      expect(await watch.next(LONG_TIMEOUT.timeoutMs)).toMatchObject({
         canceled: true,
         cancel_reason: expect.stringContaining("--max-buffer-bytes"),
       });
@@ -212,18 +216,23 @@ describe.skipIf(!prlimit.present)(
       const put = { request_put: { key: "c" } };
       const copy = (at: number) => ({ request_put: { key: `data/${at}`, ignore_value: true } });
       for (const call of [
-        () => client.call("KV.DeleteRange", many, PATIENT),
+        () => client.call("KV.DeleteRange", many, LONG_TIMEOUT),
         () =>
           client.call(
             "KV.Txn",
             { failure: [{ request_txn: { success: [{ request_delete_range: many }] } }] },
-            PATIENT,
+            LONG_TIMEOUT,
           ),
-        () => client.call("KV.Txn", { compare: Array(20).fill(exists), success: [put] }, PATIENT),
-        () => client.call("KV.Txn", { compare: Array(20).fill(exists) }, PATIENT),
         () =>
-          client.call("KV.Txn", { compare: [{ ...DATA, target: "VALUE", value: "" }] }, PATIENT),
-        () => client.call("KV.Txn", { success: [copy(0), copy(1)] }, PATIENT),
+          client.call("KV.Txn", { compare: Array(20).fill(exists), success: [put] }, LONG_TIMEOUT),
+        () => client.call("KV.Txn", { compare: Array(20).fill(exists) }, LONG_TIMEOUT),
+        () =>
+          client.call(
+            "KV.Txn",
+            { compare: [{ ...DATA, target: "VALUE", value: "" }] },
+            LONG_TIMEOUT,
+          ),
+        () => client.call("KV.Txn", { success: [copy(0), copy(1)] }, LONG_TIMEOUT),
       ]) {
         expect(await refusalOf(call())).toEqual({
           code: "INVALID_ARGUMENT",
@@ -232,39 +241,44 @@ describe.skipIf(!prlimit.present)(
       }
       const answers = await Promise.all(
         Array.from({ length: 300 }, (_, at) =>
-          client.call("KV.Txn", { compare: [exists], success: at % 2 === 0 ? [put] : [] }, PATIENT),
+          client.call(
+            "KV.Txn",
+            { compare: [exists], success: at % 2 === 0 ? [put] : [] },
+            LONG_TIMEOUT,
+          ),
         ),
       );
       expect(answers.filter(({ succeeded }) => succeeded)).toHaveLength(300);
       const half = await client.call(
         "KV.DeleteRange",
         { key: "many/", range_end: "many/2" },
-        PATIENT,
+        LONG_TIMEOUT,
       );
-      expect(half.deleted + (await client.call("KV.DeleteRange", many, PATIENT)).deleted).toBe(
+      expect(half.deleted + (await client.call("KV.DeleteRange", many, LONG_TIMEOUT)).deleted).toBe(
         KEYS_MAX + 100,
       );
     });
 
     test("a full lease accepts no further key, but its keys can be updated, listed and revoked", async () => {
-      const { ID } = await client.call("Lease.LeaseGrant", { TTL: 600 }, PATIENT);
+      const { ID } = await client.call("Lease.LeaseGrant", { TTL: 600 }, LONG_TIMEOUT);
       await putKeys("leased/", KEYS_MAX, ID);
       const put = { key: "leased/next", lease: ID };
       const full = {
         code: "INVALID_ARGUMENT",
         text: expect.stringMatching(/lease.*--max-request-keys/),
       };
-      expect(await refusalOf(client.call("KV.Put", put, PATIENT))).toEqual(full);
+      expect(await refusalOf(client.call("KV.Put", put, LONG_TIMEOUT))).toEqual(full);
       expect(
-        await refusalOf(client.call("KV.Txn", { success: [{ request_put: put }] }, PATIENT)),
+        await refusalOf(client.call("KV.Txn", { success: [{ request_put: put }] }, LONG_TIMEOUT)),
       ).toEqual(full);
-      await client.call("KV.Put", { key: "leased/0", lease: ID }, PATIENT);
+      await client.call("KV.Put", { key: "leased/0", lease: ID }, LONG_TIMEOUT);
       expect(
-        (await client.call("Lease.LeaseTimeToLive", { ID, keys: true }, PATIENT)).keys,
+        (await client.call("Lease.LeaseTimeToLive", { ID, keys: true }, LONG_TIMEOUT)).keys,
       ).toHaveLength(KEYS_MAX);
-      await client.call("Lease.LeaseRevoke", { ID }, PATIENT);
+      await client.call("Lease.LeaseRevoke", { ID }, LONG_TIMEOUT);
       expect(
-        (await client.call("KV.Range", { key: "leased/", range_end: "leased0" }, PATIENT)).count,
+        (await client.call("KV.Range", { key: "leased/", range_end: "leased0" }, LONG_TIMEOUT))
+          .count,
       ).toBe(0);
       await expectMembersAgree();
     });

@@ -12,9 +12,9 @@ import { MemberProcess, type MemberSettings } from "../support/member-process.ts
 import { RawClient } from "../support/raw-client.ts";
 import { conclaveServer, missingOf, openssl } from "../support/tools.ts";
 
-/** How long a member is left in a bad condition. Milliseconds. */
+/** How long a member is left in a faulty condition. */
 const TROUBLE_MS = 12_000;
-/** Lines with one message in a second. Count. */
+/** The maximum number of lines with the same message per second. */
 const REPEATS_MAX = 5;
 
 interface Line {
@@ -23,16 +23,16 @@ interface Line {
   readonly msg: string;
 }
 
-type Wish = Partial<MemberSettings> & { readonly token?: string };
+type Overrides = Partial<MemberSettings> & { readonly token?: string };
 
-/** Members of one cluster as they are wished for; none is started. */
-async function members(...wishes: readonly Wish[]): Promise<readonly MemberProcess[]> {
+/** Creates the members of one cluster with these settings. Does not start them. */
+async function members(...overrides: readonly Overrides[]): Promise<readonly MemberProcess[]> {
   const directory = await mkdtemp(join(await dataPlace(), "log-repeats-"));
-  const ports = await freePorts(2 * wishes.length);
-  const peerPort = (at: number): number => ports[wishes.length + at]!;
-  const initialCluster = wishes.map((_, at) => `m${at + 1}=http://127.0.0.1:${peerPort(at)}`);
-  const made = wishes.map(
-    (wish, at) =>
+  const ports = await freePorts(2 * overrides.length);
+  const peerPort = (at: number): number => ports[overrides.length + at]!;
+  const initialCluster = overrides.map((_, at) => `m${at + 1}=http://127.0.0.1:${peerPort(at)}`);
+  const made = overrides.map(
+    (override, at) =>
       new MemberProcess({
         kind: "conclave",
         name: `m${at + 1}`,
@@ -42,7 +42,7 @@ async function members(...wishes: readonly Wish[]): Promise<readonly MemberProce
         peerPort: peerPort(at),
         initialCluster: initialCluster.join(),
         flags: [],
-        ...wish,
+        ...override,
       }),
   );
   onTestFinished(async () => {
@@ -52,7 +52,7 @@ async function members(...wishes: readonly Wish[]): Promise<readonly MemberProce
   return made;
 }
 
-/** The log of a member, all of which is JSON. Fails if a message is repeated too often. */
+/** Parses a member's JSON log. Fails if a message is repeated too often. */
 async function quietLogOf({ settings }: MemberProcess): Promise<readonly Line[]> {
   const text = await readFile(settings.logFile, "utf8");
   const lines = text
@@ -64,10 +64,10 @@ async function quietLogOf({ settings }: MemberProcess): Promise<readonly Line[]>
     const second = `${ts.slice(11, 19)} ${msg}`;
     counts.set(second, (counts.get(second) ?? 0) + 1);
   }
-  // A second of the clock may hold the end of one period and the beginning of the next.
+  // One wall-clock second may span two rate-limit periods.
   const often = [...counts].filter(([, count]) => count > 2 * REPEATS_MAX - 1);
   expect(often, text.slice(0, 4_000)).toEqual([]);
-  // What goes on is said once, and again after a minute.
+  // A persistent condition is logged once, and again after a minute.
   const steady = [...new Set(lines.map(({ msg }) => msg))].filter(
     (msg) => lines.filter((line) => line.msg === msg).length > 3 * (TROUBLE_MS / 1_000),
   );
@@ -75,7 +75,7 @@ async function quietLogOf({ settings }: MemberProcess): Promise<readonly Line[]>
   return lines;
 }
 
-/** What a member says while it waits for others, once it does. */
+/** Waits for the line that a member logs while it waits for a majority. */
 function waitingLineOf({ settings }: MemberProcess): Promise<unknown> {
   return eventually(async () => {
     const text = await readFile(settings.logFile, "utf8");
@@ -86,8 +86,8 @@ function waitingLineOf({ settings }: MemberProcess): Promise<unknown> {
 
 const missing = missingOf([conclaveServer, openssl]);
 
-describe.skipIf(missing !== "")(`the log repeats nothing ten times a second${missing}`, () => {
-  test("while a majority is missing, and names those that are, with the reason", async () => {
+describe.skipIf(missing !== "")(`no log message repeats ten times per second${missing}`, () => {
+  test("while a majority is missing; the log names the missing members and the reason", async () => {
     const [first, second] = await members({}, {}, {}, {}, {});
     first!.start();
     second!.start();
@@ -132,7 +132,7 @@ describe.skipIf(missing !== "")(`the log repeats nothing ten times a second${mis
     for (const member of encrypted) await quietLogOf(member);
   }, 90_000);
 
-  test("while a peer of another cluster refuses", async () => {
+  test("while a peer from another cluster refuses connections", async () => {
     const both = await members({}, { flags: ["--initial-cluster-token=other"] });
     for (const member of both) member.start();
     for (const member of both) {
@@ -143,12 +143,12 @@ describe.skipIf(missing !== "")(`the log repeats nothing ten times a second${mis
     for (const member of both) await quietLogOf(member);
   }, 90_000);
 
-  test("while clients send nothing but nonsense", async () => {
+  test("while clients send only malformed requests", async () => {
     const [member] = await members({});
     await member!.restart();
     const { clientPort } = member!.settings;
     const endMs = performance.now() + TROUBLE_MS;
-    const nonsense = [
+    const malformed = [
       "\0\x01\x02\x03\x04\x05\x06\x07",
       "GET /nothing HTTP/1.1\r\nhost: a\r\n\r\n",
       "POST /v3/kv/put HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-length: 5\r\n\r\n{{{{{",
@@ -159,7 +159,7 @@ describe.skipIf(missing !== "")(`the log repeats nothing ten times a second${mis
     const client = new RawClient(member!.endpoint);
     onTestFinished(() => client[Symbol.dispose]());
     while (performance.now() < endMs) {
-      for (const text of nonsense) {
+      for (const text of malformed) {
         const socket = connect(clientPort, "127.0.0.1");
         socket.on("error", () => {});
         socket.end(text, "latin1");
@@ -182,13 +182,13 @@ probe?.[Symbol.dispose]();
 describe.skipIf(probe === null || missing !== "")(
   "with a full disk (a loop mount; needs root)",
   () => {
-    test("the log repeats nothing ten times a second while clients go on writing", async () => {
+    test("no log message repeats ten times per second while clients keep writing", async () => {
       using disk = SmallFileSystem.mount(256)!;
       const [member] = await members({ dataDir: disk.path });
       await member!.restart();
       const client = new RawClient(member!.endpoint);
       onTestFinished(() => client[Symbol.dispose]());
-      disk.fill(8); // below its reserve; without any room the member ends at its next write
+      disk.fill(8); // below its reserve; with no space at all, the member exits on its next write
       const endMs = performance.now() + TROUBLE_MS;
       let refused = 0;
       while (performance.now() < endMs && member!.running) {

@@ -5,8 +5,8 @@ import { afterAll, describe, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { conclaveServer } from "../support/tools.ts";
 import { ChannelCaller, callAll } from "./channel-caller.ts";
-import { Crowd } from "./crowd.ts";
 import { type Figures, OverloadRun } from "./overload-run.ts";
+import { PutFlood } from "./put-flood.ts";
 import { RawCaller } from "./raw-caller.ts";
 import { RawConnection } from "./raw-connection.ts";
 import { record, report } from "./report.ts";
@@ -14,8 +14,8 @@ import { grant, put, rangeOf, watchOf } from "./requests.ts";
 import {
   CONNECTIONS,
   CONNECTIONS_REMARK,
-  CROWD_CONNECTIONS,
-  CROWD_MS,
+  FLOOD_CONNECTIONS,
+  FLOOD_MS,
   isFull,
   KEYS,
   LEASES,
@@ -26,8 +26,8 @@ const MIB = 2 ** 20;
 const TEST_TIMEOUT_MS = isFull ? 600_000 : 90_000;
 
 /**
- * A renewal that takes longer than a third of the shortest lease is late for it. The machine is shared with the load and
- * with other tests: these bounds are what must never happen, the report says what did.
+ * A renewal is late if it takes more than a third of the shortest lease. The machine is shared with the load and other tests, so these bounds
+ * are generous; the report shows the actual values.
  */
 const KEEP_ALIVE_MS_MAX = 3_000;
 
@@ -46,21 +46,21 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
   afterAll(() => report(`${isFull ? "CONCLAVE_OVERLOAD=full " : ""}npx vitest run test/overload`));
 
   test(
-    "a crowd that wants ten times what the server carries: renewals go on, nobody else leads, what is refused is refused early",
+    "at ten times the server's capacity, renewals continue, the leader is stable, and excess requests are refused early",
     async () => {
       await using run = await OverloadRun.begin({ members: 3 });
       const termsBefore = await run.terms();
       let remark = "";
       const figures = await run.measure(async () => {
-        using crowd = await Crowd.gather(run.port, CROWD_CONNECTIONS, 1_000, 100);
-        await sleep(CROWD_MS);
-        const { ok, refused } = crowd.outcome;
+        using flood = await PutFlood.start(run.port, FLOOD_CONNECTIONS, 1_000, 100);
+        await sleep(FLOOD_MS);
+        const { ok, refused } = flood.outcome;
         expect(Object.keys(refused).filter((text) => text !== TOO_MANY)).toEqual([]);
-        const perSecond = Math.round(ok / (CROWD_MS / 1_000));
-        remark = `${count(perSecond)} puts/s answered, ${count(refused[TOO_MANY] ?? 0)} refused`;
+        const perSecond = Math.round(ok / (FLOOD_MS / 1_000));
+        remark = `${count(perSecond)} puts/s succeeded, ${count(refused[TOO_MANY] ?? 0)} refused`;
         expect(ok).toBeGreaterThan(1_000);
       });
-      record(`${count(CROWD_CONNECTIONS * 1_000)} puts at once, three members`, figures, remark);
+      record(`${count(FLOOD_CONNECTIONS * 1_000)} concurrent puts, three members`, figures, remark);
       expect(await run.terms()).toEqual(termsBefore);
       expectBounded(figures, 1_024 * MIB);
     },
@@ -68,7 +68,7 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
   );
 
   test(
-    "very many connections: each costs little, and one more than the limit is closed as it comes",
+    "many connections stay open, and each uses little memory",
     async () => {
       await using run = await OverloadRun.begin();
       const connections: RawConnection[] = [];
@@ -88,18 +88,18 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
   );
 
   test(
-    "connections that say nothing, or a byte a second, are closed in time, and keep nobody waiting",
+    "silent and slow connections are closed in time, and do not delay other clients",
     async () => {
       await using run = await OverloadRun.begin();
       const starts = ["", "PRI * HTTP/2", "GET /version HTTP/1.1\r\nHost: loc"];
       const figures = await run.measure(async () => {
         const silent = Array.from({ length: 300 }, (_, at) =>
-          slowTalker(run.port, starts[at % 3]!),
+          slowClient(run.port, starts[at % 3]!),
         );
         await Promise.all(silent);
       });
       record(
-        "300 connections that say nothing, or a byte a second",
+        "300 connections that send nothing, or one byte per second",
         figures,
         "closed by the server",
       );
@@ -109,17 +109,17 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
   );
 
   test(
-    "very many watches: made, and all told of a change",
+    "many watches can be created, and all receive a change",
     async () => {
       await using run = await OverloadRun.begin();
       using caller = await RawCaller.open(run.port);
       let remark = "";
       const figures = await run.measure(async () => {
-        let told = 0;
+        let received = 0;
         const streams = 10;
         const watchers = await RawConnection.open(run.port, {
           onData: (_id, payload) => {
-            told += payload.length;
+            received += payload.length;
           },
         });
         const create = watchOf("watched");
@@ -134,12 +134,16 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
           async () => expect(await run.metric(WATCHER_METRIC)).toBe(WATCHES),
           60_000,
         );
-        const toldBefore = told;
+        const receivedBefore = received;
         const beganMs = performance.now();
         expect(await caller.call(KV.Put.path, put("watched", 10))).toMatchObject({ status: 0 });
-        // An event is longer than the key, the value and the least of headers.
-        await eventually(() => expect(told - toldBefore).toBeGreaterThan(WATCHES * 40), 60_000, 5);
-        remark = `all told of a change in ${Math.round(performance.now() - beganMs)} ms`;
+        // Each event is longer than its key, its value and a minimal header.
+        await eventually(
+          () => expect(received - receivedBefore).toBeGreaterThan(WATCHES * 40),
+          60_000,
+          5,
+        );
+        remark = `all notified in ${Math.round(performance.now() - beganMs)} ms`;
         watchers[Symbol.dispose]();
       });
       record(`${count(WATCHES)} watches of one key`, figures, remark);
@@ -150,7 +154,7 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
   );
 
   test(
-    "very many leases that end at once: all end, and those that are renewed do not",
+    "many leases that expire at once are all revoked, and a renewed lease survives",
     async () => {
       await using run = await OverloadRun.begin();
       using caller = await RawCaller.open(run.port);
@@ -159,34 +163,34 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
         const ids = Array.from({ length: LEASES }, (_, at) => grant(isFull ? 20 : 5, 1_000 + at));
         await callAll(caller, Lease.LeaseGrant.path, ids);
         const grantedMs = performance.now();
-        // The pulse's own lease stays.
+        // The probe's own lease remains.
         await eventually(
           async () => expect(await run.metric("conclave_leases")).toBe(1),
           120_000,
           200,
         );
-        remark = `gone ${((performance.now() - grantedMs) / 1_000).toFixed(1)} s after the last grant`;
+        remark = `revoked ${((performance.now() - grantedMs) / 1_000).toFixed(1)} s after the last grant`;
       });
-      record(`${count(LEASES)} leases that end at once`, figures, remark);
+      record(`${count(LEASES)} leases that expire at once`, figures, remark);
       expectBounded(figures, 128 * MIB + LEASES * 4 * 1024);
     },
     TEST_TIMEOUT_MS,
   );
 
   test(
-    "clients that never read: what waits for them is bounded, and they are cut",
+    "memory is bounded for clients that never read their responses",
     async () => {
       await using run = await OverloadRun.begin();
       using caller = new ChannelCaller(run.port);
       const values = Array.from({ length: 40 }, (_, at) => put(`large/${at}`, MIB));
       await callAll(caller, KV.Put.path, values, 4);
-      const deaf: RawConnection[] = [];
+      const stalled: RawConnection[] = [];
       const figures = await run.measure(async () => {
         for (let at = 0; at < 10; at++) {
           const connection = await RawConnection.open(run.port);
           connection.socket.pause();
-          deaf.push(connection);
-          // 40 MiB each: a connection may leave no more than one and a half of them unread.
+          stalled.push(connection);
+          // Each response is 40 MiB. A connection may leave at most one and a half of them unread.
           const asks = Array.from({ length: 50 }, () =>
             connection.call(KV.Range.path, rangeOf("large/")),
           );
@@ -194,8 +198,8 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
         }
         await sleep(4_000);
       });
-      for (const connection of deaf) connection[Symbol.dispose]();
-      record("10 clients that ask for 20 GB and never read", figures, "");
+      for (const connection of stalled) connection[Symbol.dispose]();
+      record("10 clients that request 20 GB and never read", figures, "");
       expectBounded(figures, 1_024 * MIB);
     },
     TEST_TIMEOUT_MS,
@@ -207,13 +211,13 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
       await using run = await OverloadRun.begin();
       using caller = new ChannelCaller(run.port);
       const figures = await run.measure(async () => {
-        const deaf: RawConnection[] = [];
+        const stalled: RawConnection[] = [];
         for (let at = 0; at < 50; at++) {
           const connection = await RawConnection.open(run.port, {}, { windowBytes: 2 ** 20 });
           connection.send(connection.open(Watch.Watch.path), watchOf("seen"));
           await sleep(5);
           connection.socket.pause();
-          deaf.push(connection);
+          stalled.push(connection);
         }
         await callAll(
           caller,
@@ -221,17 +225,17 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
           Array.from({ length: 400 }, () => put("seen", MIB / 4)),
           8,
         );
-        for (const connection of deaf) connection[Symbol.dispose]();
+        for (const connection of stalled) connection[Symbol.dispose]();
       });
       record("50 watchers that never read 100 MB each", figures, "");
-      // 100 MB of history are there for everybody, 5 GB of events would be for each.
+      // The 100 MB of history is shared. Buffering the events per watcher would take 5 GB.
       expectBounded(figures, 700 * MIB);
     },
     TEST_TIMEOUT_MS,
   );
 
   test(
-    "streams that are reset as soon as they were opened: the connection is cut (CVE-2023-44487)",
+    "a connection that resets its streams immediately is closed (CVE-2023-44487)",
     async () => {
       await using run = await OverloadRun.begin();
       let cut = 0;
@@ -255,7 +259,7 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
           }
         }
       });
-      record("rapid resets, on new connections again and again", figures, `${count(cut)} cut`);
+      record("rapid resets on successive connections", figures, `${count(cut)} closed`);
       expect(cut).toBeGreaterThanOrEqual(5);
       expectBounded(figures, 256 * MIB);
     },
@@ -263,7 +267,7 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
   );
 
   test(
-    "values at the limit go in side by side; what is larger is refused",
+    "concurrent values near the size limit are accepted, and larger ones are refused",
     async () => {
       await using run = await OverloadRun.begin();
       using caller = new ChannelCaller(run.port);
@@ -287,7 +291,7 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
   );
 
   test(
-    "ranges over very many keys are read in slices: renewals and writes go on in between",
+    "ranges over many keys are read in slices, so renewals and writes continue",
     async () => {
       await using run = await OverloadRun.begin();
       using caller = await RawCaller.open(run.port);
@@ -310,7 +314,7 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
         );
         expect(answers.map(({ status }) => status)).toEqual([0, 0, 0, 0]);
         expect(answers[0]!.bytes).toBeGreaterThan(KEYS * 20);
-        remark = `answered in ${((performance.now() - beganMs) / 1_000).toFixed(1)} s`;
+        remark = `completed in ${((performance.now() - beganMs) / 1_000).toFixed(1)} s`;
       });
       record(`4 ranges over ${count(KEYS)} keys, two of them sorted`, figures, remark);
       expectBounded(figures, 256 * MIB + KEYS * 1_024);
@@ -326,8 +330,8 @@ function* numberedPuts(size: number): Iterable<Uint8Array> {
   for (let at = 0; at < size; at++) yield put(`n/${String(at).padStart(8, "0")}`, 16);
 }
 
-/** Connects, says the beginning and then a byte a second. Resolves when the server has closed. */
-function slowTalker(port: number, beginning: string): Promise<void> {
+/** Connects, sends `beginning`, then sends one byte per second. Resolves when the server closes the connection. */
+function slowClient(port: number, beginning: string): Promise<void> {
   return new Promise((resolve) => {
     const socket = connect({ port, host: "127.0.0.1" });
     const dripping = setInterval(() => socket.write("x"), 1_000);

@@ -3,11 +3,11 @@ import { RawConnection } from "./raw-connection.ts";
 export interface RawAnswer {
   readonly status: number;
   readonly text: string;
-  /** Message with its prefix. */
+  /** The size of the message, including its prefix. */
   readonly bytes: number;
 }
 
-/** Unary calls on one raw connection, as many at a time as one likes. */
+/** Makes unary calls on one raw connection, without a concurrency limit. */
 export class RawCaller implements Disposable {
   readonly connection: RawConnection;
   readonly #waiting = new Map<number, { bytes: number; resolve: (answer: RawAnswer) => void }>();

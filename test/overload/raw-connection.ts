@@ -19,19 +19,19 @@ import {
 } from "../../packages/rpc/src/testing/raw-peer.ts";
 
 const HEADER_LIMITS = { headerListBytesMax: 1 << 20, headerListPairsMax: 1_000 };
-/** Room for the answers is given back when so much was read. */
-const WINDOW_GIVEN_BACK_BYTES = 2 ** 24;
+/** The flow-control window is replenished after this many bytes have been read. */
+const WINDOW_UPDATE_BYTES = 2 ** 24;
 
 export interface RawEvents {
-  /** A stream ended, with a status if it had one; -1: it was reset. */
+  /** Called when a stream ends, with its gRPC status, or -1 if it was reset. */
   onEnd?(streamId: number, grpcStatus: number, text: string): void;
   onData?(streamId: number, payload: Buffer): void;
   onGoAway?(text: string): void;
 }
 
 /**
- * A connection that speaks as much HTTP/2 as an overload takes, on a plain socket: ready-made frames out, statuses in. It
- * keeps no promise of a client, so that it can break them.
+ * A minimal HTTP/2 client on a plain socket, which sends prebuilt frames and reads statuses. It enforces none of the rules for clients, so
+ * tests can break them.
  */
 export class RawConnection implements Disposable {
   readonly socket: Socket;
@@ -41,7 +41,7 @@ export class RawConnection implements Disposable {
   #rest: Buffer = Buffer.alloc(0);
   #unreturnedBytes = 0;
   readonly #events: RawEvents;
-  /** Without a table at the server's end a block means the same each time, and need not be decoded again. */
+  /** The server's dynamic table is disabled, so a header block always has the same meaning and can be cached. */
   readonly #statuses = new Map<string, { readonly status: number; readonly text: string }>();
   readonly #blocks = new Map<string, Buffer>();
 
@@ -146,7 +146,7 @@ export class RawConnection implements Disposable {
         if ((flags & Flag.END_STREAM) !== 0) this.#onTrailers(id, payload);
         break;
       case FrameType.DATA:
-        this.#giveBack(payload.length);
+        this.#replenishWindow(payload.length);
         this.#events.onData?.(id, payload);
         break;
       case FrameType.RST_STREAM:
@@ -178,9 +178,9 @@ export class RawConnection implements Disposable {
     this.#events.onEnd?.(id, known.status, known.text);
   }
 
-  #giveBack(bytes: number): void {
+  #replenishWindow(bytes: number): void {
     this.#unreturnedBytes += bytes;
-    if (this.#unreturnedBytes < WINDOW_GIVEN_BACK_BYTES) return;
+    if (this.#unreturnedBytes < WINDOW_UPDATE_BYTES) return;
     this.write(frame(FrameType.WINDOW_UPDATE, 0, 0, uint32(this.#unreturnedBytes)));
     this.#unreturnedBytes = 0;
   }

@@ -31,9 +31,9 @@ export function report(command: string): void {
   });
   const text = [
     "## Overload\n",
-    "A server process of its own for each load; the load comes from raw sockets, the pulse (a lease's keep-alive and a put, every 50 ms)",
-    `from a third process, all on one machine. ${dayAndMachine()}; \`${command}\`.\n`,
-    "| load | resident, MiB: before → most | keep-alive, ms: median before → median, longest | put, ms: the same | quick again after, s | |",
+    "Each load runs from raw sockets against its own server process. A third process measures the latency of a lease keep-alive and a put",
+    `every 50 ms. All run on one machine. ${dayAndMachine()}; \`${command}\`.\n`,
+    "| load | RSS, MiB: before → peak | keep-alive, ms: median before → median, max | put, ms: median before → median, max | recovery, s | notes |",
     "|---|--:|--:|--:|--:|---|",
     ...lines.map((line) => `| ${line} |`),
   ].join("\n");

@@ -1,22 +1,22 @@
 import { readFileSync } from "node:fs";
 
-/** How much of each load: `CONCLAVE_OVERLOAD=full` for the whole of it, else what fits into every run of the tests. */
+/** `CONCLAVE_OVERLOAD=full` runs the loads at full size. By default they are small enough for every test run. */
 export const isFull = process.env.CONCLAVE_OVERLOAD === "full";
 
 const size = (usual: number, full: number): number => (isFull ? full : usual);
 
-export const CROWD_CONNECTIONS = size(40, 200);
-export const CROWD_MS = size(4_000, 15_000);
+export const FLOOD_CONNECTIONS = size(40, 200);
+export const FLOOD_MS = size(4_000, 15_000);
 const CONNECTIONS_WANTED = size(1_500, 9_900);
-/** What else a process has open. Files. */
+/** File descriptors reserved for other uses. */
 const OTHER_FILES = 200;
 
-/** Node raises the soft limit of open files to the hard one itself; more than that no process here can have. */
+/** Node raises its soft limit on open files to the hard limit, which is therefore the maximum. */
 export const CONNECTIONS = Math.min(CONNECTIONS_WANTED, openFilesMax() - OTHER_FILES);
-/** Said with the figures if there were fewer connections than wanted. */
+/** A note for the report if the connection count had to be reduced. */
 export const CONNECTIONS_REMARK =
   CONNECTIONS < CONNECTIONS_WANTED
-    ? `not ${CONNECTIONS_WANTED}: ulimit -Hn is ${openFilesMax()}`
+    ? `reduced from ${CONNECTIONS_WANTED}: ulimit -Hn is ${openFilesMax()}`
     : "";
 
 function openFilesMax(): number {
@@ -25,7 +25,7 @@ function openFilesMax(): number {
       /^Max open files +\d+ +(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8")) ?? [];
     return hard === "" ? Number.POSITIVE_INFINITY : Number(hard);
   } catch {
-    return Number.POSITIVE_INFINITY; // no such file: another system, which may refuse
+    return Number.POSITIVE_INFINITY; // not Linux, so the limit is unknown
   }
 }
 

@@ -12,7 +12,7 @@ const { packageManager } = JSON.parse(await readFile(join(root, "package.json"),
 const npm = ["npm"];
 const pnpm = ["npx", "--yes", packageManager];
 
-/** What a user's project gets to install, how it does, and what the packages are called in it. */
+/** The installation methods: the sources, the command, and the resulting package scope. */
 const WAYS: readonly {
   readonly way: string;
   readonly scope: string;
@@ -20,13 +20,13 @@ const WAYS: readonly {
   readonly sources: (project: string) => Promise<readonly string[]>;
 }[] = [
   {
-    way: "from git, as the last commit has it",
+    way: "from git, at the last commit",
     scope: "conclave",
     add: [...npm, "install"],
     sources: async () => [`git+file://${root}`],
   },
   {
-    way: "by folder",
+    way: "from local folders",
     scope: "@conclave",
     add: [...npm, "install"],
     sources: async () => packages,
@@ -46,7 +46,7 @@ const WAYS: readonly {
 ];
 
 test.each(WAYS)(
-  "a new project that installs Conclave $way runs a member, locks on it, and has the testing kit and the command",
+  "a new project that installs Conclave $way can run a member, acquire a lock, and use the testing kit and the command",
   async ({ scope, add, sources }) => {
     const project = await emptyProject(tmpdir());
     onTestFinished(() => rm(project, { recursive: true, force: true }));
@@ -65,7 +65,7 @@ test.each(WAYS)(
   300_000,
 );
 
-/** Packs each package as its author would publish it. @returns the tarballs */
+/** Packs each package as it would be published. @returns the tarballs */
 async function packed(manager: readonly string[], project: string): Promise<string[]> {
   for (const directory of packages) {
     await succeed(directory, [...manager, "pack", "--pack-destination", project]);

@@ -22,13 +22,13 @@ describe.each(PUBLISHED)("the package in %s as it is published", { timeout: 120_
   });
   afterAll(() => rmSync(tarballs, { recursive: true, force: true }));
 
-  test("publint finds nothing in its manifest and entries", async () => {
+  test("publint reports no problems", async () => {
     const manifest = JSON.parse(readFileSync(join(directory, "package.json"), "utf8"));
     const { messages } = await publint({ pkgDir: directory, strict: true, pack: "npm" });
     expect(messages.map((message) => formatMessage(message, manifest))).toEqual([]);
   });
 
-  test("every entry has the types that its format needs, for import, for require and for older compilers", async () => {
+  test("every entry point has correct types for import, require and older compilers", async () => {
     const args = ["pack", "--json", "--ignore-scripts", "--pack-destination", tarballs];
     const packed = JSON.parse(execFileSync("npm", args, { cwd: directory, encoding: "utf8" }));
     const tarball = readFileSync(join(tarballs, packed[0].filename));
@@ -37,12 +37,12 @@ describe.each(PUBLISHED)("the package in %s as it is published", { timeout: 120_
   });
 });
 
-test("every entry of a package can be imported from what is built, and from the root", async () => {
+test("every entry point can be imported from the build, and from the root package", async () => {
   const script = join(root, "scripts/entries.mjs");
   expect(execFileSync(process.execPath, [script], { encoding: "utf8" })).toBe("");
 });
 
-test("who installs the repository gets all that its packages need", () => {
+test("the root package lists all dependencies of its packages", () => {
   const dependenciesOf = (folder: string): Record<string, string> =>
     JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8")).dependencies;
   expect(dependenciesOf(".")).toMatchObject({
@@ -64,7 +64,7 @@ test("no private field in a CommonJS chunk overwrites an export of the same name
 });
 
 describe("the main entry of the SDK, with every recipe", () => {
-  test("is at most 160 kB minified and gzipped, with its dependencies but protobuf tables", async () => {
+  test("is at most 160 kB minified and gzipped, including all dependencies except the protobuf tables", async () => {
     const { outputFiles } = await build({
       absWorkingDir: root,
       entryPoints: ["packages/client/src/index.ts"],
@@ -96,11 +96,7 @@ describe("the fencing entry of the SDK", () => {
   });
 });
 
-/**
- * Left out rather than split off: a bundler that splits cuts the core itself into as many files as there are combinations
- * of rooms that share a module, each gzipped alone, which says more about the bundler than about the core.
- */
-/** The keep-alive thread's script is a second copy of the transport, as text that is compiled only when a thread starts. */
+/** The keep-alive thread's script is a second copy of the transport, stored as text and compiled only when a thread starts. */
 const withoutWorkerScript: Plugin = {
   name: "without-worker-script",
   setup({ onResolve }) {
@@ -108,7 +104,10 @@ const withoutWorkerScript: Plugin = {
   },
 };
 
-/** The generated codecs; their index is all that the rest imports. */
+/**
+ * Excludes the generated codecs. Code splitting would divide the core into many separately gzipped files, which would measure the bundler
+ * instead.
+ */
 const withoutProtobufTables: Plugin = {
   name: "without-protobuf-tables",
   setup({ onResolve }) {

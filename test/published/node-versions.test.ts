@@ -8,7 +8,7 @@ const built = (name: string) =>
   new URL(`../../packages/${name}/dist/index.js`, import.meta.url).href;
 const command = fileURLToPath(new URL("../../packages/server/dist/cli.js", import.meta.url));
 
-/** That Node, which npm brings as a package and downloads once; null if it cannot. */
+/** The path of a Node version, which npx downloads once. Null if it is unavailable. */
 async function nodeOf(major: number): Promise<string | null> {
   if (process.versions.node.startsWith(`${major}.`)) return process.execPath;
   const args = ["--yes", "--prefer-offline", `node@${major}`, "-p", "process.execPath"];
@@ -20,11 +20,11 @@ async function nodeOf(major: number): Promise<string | null> {
 }
 
 test.for([20, 22, 24])(
-  "Node %i runs a member, locks on it, and has the command",
+  "Node %i can run a member, acquire a lock, and run the command",
   { timeout: 120_000 },
   async (major, { skip }) => {
     const node = await nodeOf(major);
-    if (node === null) return skip(`npm did not bring node@${major}`);
+    if (node === null) return skip(`npm could not install node@${major}`);
     const program = lockingProgram(built("client"), built("server"));
     const locking = await run(node, ["--input-type=module", "--eval", program], { isQuiet: true });
     expect(locking.output).toMatch(LOCKED);

@@ -42,7 +42,7 @@ const FILES = {
 
 let folder = "";
 let tarball = "";
-/** Has the tarball installed by npm, and nothing else. */
+/** A project in which npm has installed only the tarball. */
 let project = "";
 let server: Deployment;
 let endpoint = "";
@@ -279,7 +279,7 @@ for (const tool of RUNTIMES) {
     });
 
     if (tool === bun) {
-      test.concurrent("a member refuses to start, and says how to run one", async () => {
+      test.concurrent("a member refuses to start, and explains how to run one", async () => {
         const { code, output } = await run(tool.path, ["member.mjs"], {
           cwd: project,
           isQuiet: true,

@@ -2,8 +2,8 @@
 export const LOCKED = /^held with fence \d+\n$/;
 
 /**
- * A program that runs a member, takes a lock on it, and loads its console; `client` and `server` are what it imports them by. The
- * member stores its data in the directory that `DATA` names, or else in memory.
+ * A program that runs a member, acquires a lock on it, and loads its console. `client` and `server` are the import specifiers. The member
+ * stores its data in the directory that `DATA` names, or else in memory.
  */
 export const lockingProgram = (client: string, server: string): string => `
 import { connect } from ${JSON.stringify(client)};

@@ -3,7 +3,7 @@ import type { SimulatedMember } from "@conclave/testing/cluster";
 import { describe, expect, test } from "vitest";
 import { loseARecord, SmallCluster } from "./small-cluster.ts";
 
-/** How long clients may not be served by the others because of it. Virtual ms. */
+/** Virtual time allowed for the repair. */
 const HEALED_WITHIN_MS = 30_000;
 
 async function started(size: number, seed: number, snapshotCount?: number): Promise<SmallCluster> {
@@ -21,11 +21,11 @@ function follower(small: SmallCluster): SimulatedMember {
 }
 
 async function untilHealed(small: SmallCluster): Promise<void> {
-  await small.until("all members agree again", () => small.isSound, HEALED_WITHIN_MS);
+  await small.until("all members agree again", () => small.isConsistent, HEALED_WITHIN_MS);
 }
 
-describe.each(testSeeds(1, 4))("a member whose state was changed on its disk (seed %i)", (seed) => {
-  test("is found, named in an alarm that all see, put in quarantine and healed, while the others go on", async () => {
+describe.each(testSeeds(1, 4))("a member whose stored state was corrupted (seed %i)", (seed) => {
+  test("is detected, named in an alarm, quarantined and repaired while the others keep serving", async () => {
     const small = await started(3, seed);
     const victim = follower(small);
     await small.damage(victim);
@@ -39,10 +39,10 @@ describe.each(testSeeds(1, 4))("a member whose state was changed on its disk (se
     expect(victim.node?.health.stateCheck.repairs).toBe(1);
     await small.work(120);
     await small.pass(20_000);
-    expect(small.isSound).toBe(true);
+    expect(small.isConsistent).toBe(true);
   });
 
-  test("that lost a record is healed under load, with the log being cut and compacted meanwhile", async () => {
+  test("is repaired after losing a record, under load and with concurrent log truncation and compaction", async () => {
     const small = await started(3, seed, 10);
     const victim = follower(small);
     await small.damage(victim, loseARecord);
@@ -54,7 +54,7 @@ describe.each(testSeeds(1, 4))("a member whose state was changed on its disk (se
     await untilHealed(small);
   });
 
-  test("gives leadership away if it leads, and is healed by its successor", async () => {
+  test("transfers leadership if it is the leader, and is repaired by its successor", async () => {
     const small = await started(3, seed);
     const victim = follower(small);
     await small.damage(victim);
@@ -67,7 +67,7 @@ describe.each(testSeeds(1, 4))("a member whose state was changed on its disk (se
     expect(victim.node?.health.stateCheck.repairs).toBe(1);
   });
 
-  test("is healed though it loses power in the middle of it", async () => {
+  test("is repaired even if it loses power during the repair", async () => {
     const small = await started(3, seed);
     const victim = follower(small);
     await small.damage(victim);
@@ -81,7 +81,7 @@ describe.each(testSeeds(1, 4))("a member whose state was changed on its disk (se
 });
 
 describe("if no state has a majority", () => {
-  test("of three members with one down, nobody answers until the third decides", async () => {
+  test("with one of three members down, requests are refused until the third breaks the tie", async () => {
     const small = await started(3, 7);
     const [victim, absent] = small.cluster.running.filter((member) => member !== small.leader);
     if (victim === undefined || absent === undefined) throw new Error("three members");
@@ -101,8 +101,8 @@ describe("if no state has a majority", () => {
     expect(await small.put("a", "b")).toBe(true);
   });
 
-  // A state that came from the leader is no second opinion.
-  test("of two members that know it by themselves, the one that was brought up by a snapshot does not decide", async () => {
+  // A state copied from the leader is not independent evidence.
+  test("a member that caught up from the leader's snapshot does not break the tie", async () => {
     const small = await started(3, 10, 10);
     const victim = follower(small);
     const absent = small.cluster.running.find((member) => ![victim, small.leader].includes(member));
@@ -127,7 +127,7 @@ describe("if no state has a majority", () => {
     }
   });
 
-  test("of two members, the alarm is for the cluster and stays, for a human to decide", async () => {
+  test("with two members, the alarm applies to the whole cluster and stays until an operator intervenes", async () => {
     const small = await started(2, 8);
     const victim = follower(small);
     await small.damage(victim);
@@ -138,7 +138,7 @@ describe("if no state has a majority", () => {
   });
 });
 
-test("members that agree are compared again and again, and no alarm is raised", async () => {
+test("members with identical states are compared repeatedly without raising an alarm", async () => {
   const small = await started(3, 9);
   for (let round = 0; round < 10; round += 1) {
     await small.work(120);

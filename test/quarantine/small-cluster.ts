@@ -3,9 +3,9 @@ import { CommandKind } from "@conclave/state-machine";
 import { Cluster, type SimulatedMember } from "@conclave/testing/cluster";
 import { AlarmType, CompactionRequest, LeaseGrantRequest, PutRequest } from "@conclave/wire";
 
-const NOBODY = { onEvent: () => {} };
+const NO_OBSERVER = { onEvent: () => {} };
 
-/** A simulated cluster whose clock a test moves by hand, and whose members it talks to without a network. */
+/** A simulated cluster with a manual clock. Tests call its members directly. */
 export class SmallCluster {
   readonly cluster: Cluster;
   #count = 0;
@@ -35,24 +35,25 @@ export class SmallCluster {
     return this.cluster.running.find(({ node }) => node?.consensus.raft.role === "leader");
   }
 
-  /** Lets time pass until something is so. @throws Error with the last lines of the trace if it takes too long */
-  async until(what: string, isSo: () => boolean, withinMs = 30_000): Promise<void> {
+  /** Advances time until a condition holds. @throws Error with the end of the trace on timeout */
+  async until(what: string, condition: () => boolean, withinMs = 30_000): Promise<void> {
     const { clock, trace } = this.cluster;
-    if (isSo() || (await this.cluster.run(clock.nowMs() + withinMs, NOBODY, isSo))) return;
-    throw new Error([`never: ${what}`, ...trace.lastLines.slice(-60)].join("\n"));
+    if (condition() || (await this.cluster.run(clock.nowMs() + withinMs, NO_OBSERVER, condition)))
+      return;
+    throw new Error([`timed out waiting for: ${what}`, ...trace.lastLines.slice(-60)].join("\n"));
   }
 
   async pass(ms: number): Promise<void> {
-    await this.cluster.run(this.cluster.clock.nowMs() + ms, NOBODY);
+    await this.cluster.run(this.cluster.clock.nowMs() + ms, NO_OBSERVER);
   }
 
-  /** Puts through a member; whether it was answered. */
+  /** Puts a key through a member. @returns whether it succeeded */
   async put(key: string, value: string, by = this.leader): Promise<boolean> {
     const body = PutRequest.encode({ key: Buffer.from(key), value: Buffer.from(value) });
     return (await this.execute(CommandKind.PUT, body, by)) === "put";
   }
 
-  /** Writes as clients do: many keys, over and over, with leases and compactions. */
+  /** Runs a typical workload: repeated puts to several keys, with leases and compactions. */
   async work(commands: number): Promise<void> {
     for (let done = 0; done < commands; done += 1) {
       this.#count += 1;
@@ -90,7 +91,7 @@ export class SmallCluster {
     await this.until("the damaged member is back", () => member.node !== null);
   }
 
-  /** Ids that the CORRUPT alarm is raised for, as a member sees them. */
+  /** The member IDs in the CORRUPT alarm, according to one member. */
   corrupt(member: SimulatedMember | undefined): bigint[] {
     const machine = member?.node?.state.machine;
     return machine?.alarms(AlarmType.CORRUPT).map(({ memberID }) => memberID) ?? [];
@@ -100,8 +101,8 @@ export class SmallCluster {
     return member.node?.health.stateCheck.quarantine.isQuarantined ?? false;
   }
 
-  /** Whether all members run, at the same index, in the same state, and none is under an alarm. */
-  get isSound(): boolean {
+  /** Whether all members are running, with the same index and state and no alarms. */
+  get isConsistent(): boolean {
     const machines = this.cluster.members.map(({ node }) => node?.state.machine);
     const [first] = machines;
     if (first === undefined) return false;
@@ -119,7 +120,7 @@ export class SmallCluster {
   }
 }
 
-/** Changes the last byte of the last value. */
+/** Flips a bit in the newest value. */
 function flipABit(records: Map<string, Uint8Array>): void {
   const key = [...records.keys()]
     .filter((name) => name.startsWith("k"))
@@ -132,7 +133,7 @@ function flipABit(records: Map<string, Uint8Array>): void {
   records.set(key, pair);
 }
 
-/** Loses the newest revision. */
+/** Deletes the newest revision. */
 export function loseARecord(records: Map<string, Uint8Array>): void {
   const key = [...records.keys()]
     .filter((name) => name.startsWith("k"))

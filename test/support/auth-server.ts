@@ -5,20 +5,20 @@ import { join } from "node:path";
 import { type Client, connect } from "@conclave/client";
 import { Deployment, type ServerKind } from "./server-process.ts";
 
-/** The user that the tests are, who may do anything below this prefix and nothing else. */
+/** The test user, which has full access under `ALLOWED_PREFIX` and none elsewhere. */
 export const USER = "alice";
 export const PASSWORD = "open-sesame-42";
 export const ALLOWED_PREFIX = "alice/";
 const ROOT = { username: "root", password: "toor" };
 
 export interface AuthServerOptions {
-  /** Of the tokens: the server's own; or signed ones that live `jwtTtl`. */
+  /** Simple tokens, or signed tokens that expire after `jwtTtl`. */
   readonly tokens: "simple" | "jwt";
   readonly jwtTtl?: string;
   readonly members?: 1 | 3;
 }
 
-/** A server that asks who is there. */
+/** A server with authentication enabled. */
 export class AuthServer implements AsyncDisposable {
   readonly deployment: Deployment;
   readonly #directory: string;
@@ -34,7 +34,7 @@ export class AuthServer implements AsyncDisposable {
     const flags = tokens === "jwt" ? ["--auth-token", await jwtProvider(directory, jwtTtl)] : [];
     const deployment = await Deployment.start({ kind, members, flags });
     const server = new AuthServer(deployment, directory);
-    await server.#furnish();
+    await server.#setUp();
     return server;
   }
 
@@ -42,7 +42,7 @@ export class AuthServer implements AsyncDisposable {
     return this.deployment.endpoints;
   }
 
-  async #furnish(): Promise<void> {
+  async #setUp(): Promise<void> {
     await using client = await connect(this.endpoints);
     const { users } = client;
     await users.add(ROOT.username, ROOT.password);

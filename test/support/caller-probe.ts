@@ -1,14 +1,14 @@
 import type { Caller, CallOptions, CallStatus, ClientStream } from "@conclave/rpc";
 import type { MethodDescriptor } from "@conclave/wire";
 
-/** How a unary call went. */
+/** The result of a unary call. */
 export interface Answer<Response> {
   readonly status: CallStatus;
   readonly response: Response | null;
   readonly tookMs: number;
 }
 
-/** Makes one unary call, as it is: no retries, statuses instead of errors. */
+/** Makes one unary call without retries, and returns its status instead of throwing. */
 export function unary<Request, Response, RequestInit, ResponseInit>(
   caller: Caller,
   method: MethodDescriptor<Request, Response, RequestInit, ResponseInit>,
@@ -24,10 +24,10 @@ export function unary<Request, Response, RequestInit, ResponseInit>(
   });
 }
 
-/** A stream that keeps what it heard. */
+/** A stream that records its messages and events. */
 export class StreamProbe<Request, Response, RequestInit, ResponseInit> {
   readonly messages: Response[] = [];
-  /** How it ended, each time it was told so. */
+  /** The status of each `onEnd` call. */
   readonly ends: CallStatus[] = [];
   opened = 0;
   drains = 0;

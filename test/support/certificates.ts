@@ -11,7 +11,7 @@ export interface KeyPair {
   readonly certFile: string;
 }
 
-/** A certificate authority made by openssl for one test run, and what it has signed. */
+/** A temporary certificate authority, created with openssl. */
 export class CertificateAuthority implements AsyncDisposable {
   readonly directory: string;
   readonly ca: KeyPair;
@@ -35,7 +35,7 @@ export class CertificateAuthority implements AsyncDisposable {
     return CertificateAuthority.create(["-subj", "/CN=intermediate", ...signer, ...args]);
   }
 
-  /** @param dnsName what the certificate is for, as a server's name and as a client's common name */
+  /** @param dnsName used as both the server name and the common name */
   async issue(dnsName: string, ip?: string, args: readonly string[] = []): Promise<KeyPair> {
     this.#issued += 1;
     const [keyFile, certFile] = ["key", "crt"].map((end) =>
@@ -51,13 +51,13 @@ export class CertificateAuthority implements AsyncDisposable {
     return { keyFile, certFile };
   }
 
-  /** @returns the file of a list that revokes the certificate, and `others` further serial numbers */
+  /** @returns the path of a revocation list with this certificate and `others` more serial numbers */
   async revoke({ certFile }: KeyPair, others = 0): Promise<string> {
     const { serialNumber } = new X509Certificate(await readFile(certFile));
     const [index, settings, list] = ["index.txt", "ca.cnf", "revoked.crl"].map((name) =>
       join(this.directory, name),
     ) as [string, string, string];
-    // A line of openssl's database: revoked, its end, since when, serial number, file, subject.
+    // A line of openssl's database: status, expiry, revocation date, serial number, file, subject.
     const lineOf = (serial: string): string =>
       `R\t490101000000Z\t250101000000Z\t${serial}\tunknown\t/CN=revoked\n`;
     const serials = Array.from({ length: others }, (_, nth) => String(10_000_000 + nth));
@@ -86,7 +86,7 @@ async function request({ keyFile, certFile }: KeyPair, args: readonly string[]):
   if (code !== 0) throw new Error(`openssl req: ${stderr}`);
 }
 
-/** A pair in the words of TLS options. */
+/** Reads a key pair in the form that TLS options accept. */
 export async function pemOf({ keyFile, certFile }: KeyPair) {
   const [key, cert] = await Promise.all([readFile(keyFile), readFile(certFile)]);
   return { key, cert };

@@ -5,7 +5,7 @@ import { prefixEnd } from "./member-clients.ts";
 import { RawClient, RpcError } from "./raw-client.ts";
 import { WatchStream } from "./watch-stream.ts";
 
-/** A write that the cluster said it had done. */
+/** A write that the cluster acknowledged. */
 export interface AcknowledgedWrite {
   readonly key: string;
   readonly value: string;
@@ -14,21 +14,20 @@ export interface AcknowledgedWrite {
 
 const WRITERS = 4;
 const CALL_TIMEOUT_MS = 3_000;
-/** Long against an election on a busy machine, short against the whole test. */
+/** Longer than an election on a busy machine, and shorter than the test. */
 const SESSION_TTL_SECONDS = 10;
 
 /**
- * Clients at work on a cluster while its members die and come back: writers that each put one new
- * key after the other, a reader, a watcher that follows it all, and a session that renews its lease.
- * What a client sees that must never be seen is kept in `violations`. A call that failed may have
- * taken effect or not: its key is in neither list, and both endings are right.
+ * A workload for a cluster whose members are killed and restarted: writers that put new keys, a reader, a watcher, and a session that renews
+ * its lease. Consistency violations are collected in `violations`. A failed call may or may not have taken effect, so its key is not recorded
+ * and both outcomes are accepted.
  */
 export class ClusterWorkload implements AsyncDisposable {
   readonly prefix = "workload/";
   readonly acknowledged: AcknowledgedWrite[] = [];
   readonly events: WatchEvent[] = [];
   readonly violations: string[] = [];
-  /** Calls of which nothing is known but that they failed. */
+  /** The number of failed calls, whose outcome is unknown. */
   unknownOutcomes = 0;
   watchResumes = 0;
   sessionLease = 0n;
@@ -36,7 +35,7 @@ export class ClusterWorkload implements AsyncDisposable {
   readonly #loops: Promise<void>[] = [];
   #writing = true;
   #running = true;
-  /** The largest revision that any client was told of so far. */
+  /** The highest revision that any client has seen. */
   #revisionSeen = 0;
   #watch: WatchStream | undefined;
 
@@ -70,7 +69,7 @@ export class ClusterWorkload implements AsyncDisposable {
     this.#writing = false;
     await Promise.all(this.#loops.slice(3));
     const newest = { ...this.range, sort_target: "MOD", sort_order: "DESCEND", limit: 1 } as const;
-    // A channel that watched its member die may still be waiting to dial again.
+    // After its member was killed, a channel may still be waiting to reconnect.
     const last = await eventually(() => this.#client(0).call("KV.Range", newest));
     const revision = last.kvs[0]?.mod_revision ?? 0;
     const deadline = performance.now() + 15_000;
@@ -109,7 +108,7 @@ export class ClusterWorkload implements AsyncDisposable {
     }
   }
 
-  /** Linearizable reads of the newest acknowledged write: it is there, at a revision not gone back. */
+  /** Checks that linearizable reads return the newest acknowledged write, and that revisions never decrease. */
   async #read(): Promise<void> {
     for (let turn = 0; this.#running; turn++) {
       const newest = this.acknowledged.at(-1);
@@ -130,7 +129,7 @@ export class ClusterWorkload implements AsyncDisposable {
     }
   }
 
-  /** A watcher as every client has one: broken, it starts again behind the last event it saw. */
+  /** Watches the prefix, and resumes after the last event when the stream breaks. */
   async #follow(startRevision: number): Promise<void> {
     for (let turn = 0; this.#running; turn++) {
       const next = (this.events.at(-1)?.kv.mod_revision ?? startRevision - 1) + 1;
@@ -169,7 +168,7 @@ export class ClusterWorkload implements AsyncDisposable {
           await sleep(500);
         }
       } catch {
-        await sleep(50); // broken or silent: renew through the next member
+        await sleep(50); // the stream failed or timed out; try the next member
       }
     }
   }

@@ -3,24 +3,24 @@ import { testSeed } from "@conclave/base/testing";
 import type { Cut, CutKind, Direction } from "./cutting-proxy.ts";
 import { isQuick } from "./quick-contract.ts";
 
-/** Bytes that pass in each direction while nothing is cut. */
+/** The bytes in each direction of an uninterrupted exchange. */
 export type ExchangeSize = Readonly<Record<Direction, number>>;
 
 const KINDS: readonly CutKind[] = ["reset", "half-close", "black-hole"];
 const DIRECTIONS: readonly Direction[] = ["up", "down"];
-/** Ids are drawn at random and take more or fewer bytes. */
+/** IDs are random, so their encoded size varies. */
 const SIZE_VARIES_BY_BYTES = 4;
-/** Runs at once: most of a run is waiting. */
+/** Runs mostly wait, so several run concurrently. */
 const CONCURRENCY = 10;
 
-/** `CONCLAVE_CUT=full` cuts at every byte; otherwise some of them are drawn. */
+/** `CONCLAVE_CUT=full` cuts at every byte. By default the positions are sampled. */
 const isFull = process.env.CONCLAVE_CUT === "full";
-/** Quick tests make every so many-th of the others' cuts. */
+/** Quick tests make fewer cuts, by this factor. */
 const STEP_FACTOR = isQuick ? 8 : 1;
 
 /**
- * The cuts to make in an exchange: all kinds, both directions, at each byte boundary, of which every `n`-th is taken from a
- * random first one on so that at most `runsMax` of each kind and direction are.
+ * The cuts to make in an exchange, of every kind and in both directions. Positions are evenly spaced from a random offset, with at most
+ * `runsMax` per kind and direction.
  */
 export function cutsOf(size: ExchangeSize, runsMax: Readonly<Record<CutKind, number>>): Cut[] {
   const prng = seededPrng(testSeed());
@@ -38,7 +38,7 @@ export function cutsOf(size: ExchangeSize, runsMax: Readonly<Record<CutKind, num
   );
 }
 
-/** Does all of them, some at a time. @returns what failed, each with the cut it failed at */
+/** Runs the cuts concurrently. @returns a description of each failure and its cut */
 export async function sweep(
   cuts: readonly Cut[],
   run: (cut: Cut) => Promise<void>,

@@ -13,14 +13,14 @@ export type Direction = "up" | "down";
 /**
  * What happens to the connection once the bytes have passed.
  * - `reset`: both ends get a reset
- * - `black-hole`: nothing more passes in this direction, and nobody is told
- * - `half-close`: the receiver sees the orderly end of what the sender sends
+ * - `black-hole`: further bytes in this direction are silently dropped
+ * - `half-close`: the receiver sees a normal end of the stream
  */
 export type CutKind = "reset" | "black-hole" | "half-close";
 
 export interface Cut {
   readonly direction: Direction;
-  /** How many bytes still pass, counted over all connections from the moment the cut is armed. */
+  /** The number of bytes to let through after the cut is armed, counted over all connections. */
   readonly afterBytes: number;
   readonly kind: CutKind;
 }
@@ -28,21 +28,18 @@ export interface Cut {
 interface Pair {
   readonly client: Socket;
   readonly server: Socket;
-  /** Directions in which nothing passes any more. */
+  /** Directions in which bytes are dropped. */
   readonly silent: Set<Direction>;
 }
 
-/**
- * A network that fails at a chosen byte: a TCP relay in front of a server, which cuts one connection after exactly so many
- * bytes. Connections made later pass, unless all is silenced.
- */
+/** A TCP proxy that cuts one connection after an exact number of bytes. Later connections are unaffected, unless {@link silence} was called. */
 export class CuttingProxy implements AsyncDisposable {
   readonly #listener: Server;
   readonly #pairs = new Set<Pair>();
   readonly #target: { readonly host: string; readonly port: number };
   #armed: { readonly cut: Cut; bytesLeft: number; readonly onCut: () => void } | null = null;
   #isSilent = false;
-  /** Where it listens. */
+  /** The address that the proxy listens on. */
   endpoint = "";
   /** Bytes passed since the last {@link arm} or {@link count}. */
   readonly passed: Record<Direction, number> = { up: 0, down: 0 };
@@ -67,7 +64,7 @@ export class CuttingProxy implements AsyncDisposable {
     return proxy;
   }
 
-  /** Connections there are. */
+  /** The number of open connections. */
   get open(): number {
     return this.#pairs.size;
   }
@@ -82,13 +79,13 @@ export class CuttingProxy implements AsyncDisposable {
     this.#armed = null;
   }
 
-  /** Counts {@link passed} from here. */
+  /** Resets {@link passed}. */
   count(): void {
     this.passed.up = 0;
     this.passed.down = 0;
   }
 
-  /** Nothing passes any more in either direction, on any connection, until {@link speak}. */
+  /** Pauses both directions of all connections until {@link resume} is called. */
   silence(): void {
     this.#isSilent = true;
     for (const { client, server } of this.#pairs) {
@@ -97,7 +94,7 @@ export class CuttingProxy implements AsyncDisposable {
     }
   }
 
-  speak(): void {
+  resume(): void {
     this.#isSilent = false;
     for (const { client, server } of this.#pairs) {
       client.resume();
@@ -105,7 +102,7 @@ export class CuttingProxy implements AsyncDisposable {
     }
   }
 
-  /** Resets every connection there is. */
+  /** Resets all connections. */
   resetAll(): void {
     for (const pair of [...this.#pairs]) this.#reset(pair);
   }
@@ -140,7 +137,7 @@ export class CuttingProxy implements AsyncDisposable {
     from.on("error", () => {});
     from.on("close", (hadError) => {
       this.#pairs.delete(pair);
-      // What was sent before an orderly end still arrives.
+      // Data sent before a normal close is still delivered.
       if (hadError || !to.writableEnded) to.destroy();
     });
   }

@@ -5,8 +5,8 @@ const MEMORY = "/dev/shm";
 const MEMORY_BYTES_MIN = 4 * 1024 ** 3;
 
 /**
- * Where servers under test keep their data: in memory if there is room. Whatever is done to them, short of cutting the kernel's power,
- * leaves what they wrote; a disk that they share with others stands still for seconds, which says nothing about them.
+ * The directory for the data of servers under test, in memory if there is enough space. Written data survives any fault short of a power
+ * failure, whereas a shared disk can stall for seconds and fail tests spuriously.
  */
 export async function dataPlace(): Promise<string> {
   const room = await statfs(MEMORY).catch(() => null);

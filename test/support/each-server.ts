@@ -5,20 +5,20 @@ import { Deployment, type DeploymentOptions, type ServerKind } from "./server-pr
 import { conclaveServer, etcdServer, missingOf, type Tool } from "./tools.ts";
 
 export interface EachServerOptions {
-  /** Tools beside the server without which the suite cannot run. */
+  /** Tools that the suite requires in addition to the server. */
   readonly needs?: readonly Tool[];
   /** Default: both. */
   readonly kinds?: readonly ServerKind[];
-  /** Default: one member, and three. A quick run takes the smallest. */
+  /** Default: one member and three. A quick run uses only the first size. */
   readonly sizes?: readonly (1 | 3)[];
-  /** Whether no other suite gets its server even in a quick run, for it stops members, say. Default: if it has flags. */
+  /** Gives the suite its own server even in a quick run, for example to stop members. Default: true if there are flags. */
   readonly hasOwnServer?: boolean;
   readonly flags?: DeploymentOptions["flags"];
-  /** Whether quick runs leave the suite out, for it waits long. */
+  /** Excludes a slow suite from quick runs. */
   readonly isLong?: boolean;
 }
 
-/** What a suite's tests see of the server they are run against. */
+/** The server that a suite runs against. */
 export interface ServerUnderTest {
   readonly kind: ServerKind;
   readonly size: 1 | 3;
@@ -29,14 +29,14 @@ export interface ServerUnderTest {
 }
 
 const servers: Record<ServerKind, Tool> = { conclave: conclaveServer, etcd: etcdServer };
-/** Those that tests are run against unless they say otherwise. */
+/** The default server kinds. */
 export const serverKinds: readonly ServerKind[] = isQuick ? ["conclave"] : ["conclave", "etcd"];
 const START_TIMEOUT_MS = 60_000;
 
 /**
- * Runs one suite against each kind of server in each size. Each has no keys at first and is shared by
- * the suite's tests, which therefore keep to their own key prefixes. What is not installed is
- * skipped under a title that says so. The members' logs are printed when a test fails.
+ * Runs a suite against each kind of server in each size. A server starts without keys and is shared by the suite's tests, so each test must
+ * use its own key prefix. If a tool is missing, the suite is skipped and its title names the tool. The members' logs are printed when a test
+ * fails.
  */
 export function describeEachServer(
   area: string,

@@ -1,7 +1,6 @@
 /**
- * etcd's messages as the raw client takes and gives them: field names as in the protocol, counts as
- * numbers, identifiers as bigints, bytes as one-byte strings (latin1), enums by name. In answers
- * every scalar is present; a message field that was absent is null.
+ * etcd's messages as the raw client represents them. Field names follow the protocol. Counts are numbers, identifiers are bigints, bytes are
+ * Latin-1 strings, and enums are names. In responses every scalar is present, and an absent message field is null.
  */
 
 export interface ResponseHeader {
@@ -11,7 +10,7 @@ export interface ResponseHeader {
   readonly raft_term: number;
 }
 
-/** null only for the few calls that answer without one. */
+/** A response with a header. The few responses that may lack one declare it separately. */
 interface Headed {
   readonly header: ResponseHeader;
 }
@@ -30,7 +29,7 @@ export interface RangeRequest {
   readonly range_end?: string;
   readonly limit?: number;
   readonly revision?: number;
-  /** A number to send what no version knows. */
+  /** Use a number to send an unknown enum value. */
   readonly sort_order?: "NONE" | "ASCEND" | "DESCEND" | number;
   readonly sort_target?: "KEY" | "VERSION" | "CREATE" | "MOD" | "VALUE" | number;
   readonly serializable?: boolean;

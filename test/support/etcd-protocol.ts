@@ -4,8 +4,8 @@ import { fileURLToPath } from "node:url";
 import protobuf from "protobufjs";
 
 /**
- * Reads and writes etcd's messages by reflection over the .proto files, apart from the codecs that
- * the product uses: a mistake in those must not cancel out here.
+ * Encodes and decodes etcd's messages by reflection over the .proto files, independently of the product's codecs, so that bugs in those cannot
+ * cancel out.
  */
 const protoDirectory = fileURLToPath(new URL("../../proto/", import.meta.url));
 
@@ -30,14 +30,14 @@ function loadProtocol(): protobuf.Root {
 if (!protobuf.util.Long) throw new Error("protobufjs would round 64-bit integers");
 const root = loadProtocol();
 
-/** One method: where it is called, and its codecs. */
+/** A method's path and codecs. */
 export interface Method {
   readonly path: string;
   encode(request: object): Buffer;
   decode(bytes: Buffer): unknown;
 }
 
-/** @param name `Service.Method`, the package being known from the service. */
+/** @param name `Service.Method`; the package is derived from the service */
 export function methodOf(name: string): Method {
   const [service = "", method = ""] = name.split(".");
   const packageName =
@@ -66,7 +66,7 @@ function decodeMessage(type: protobuf.Type, bytes: Buffer): unknown {
   return fromProtobuf(type, object);
 }
 
-/** The plain form that protobufjs takes: byte strings become buffers, bigints decimal strings. */
+/** Converts a message for protobufjs: byte strings become buffers, and bigints become decimal strings. */
 function toProtobuf(type: protobuf.Type, message: object): Record<string, unknown> {
   return mapFields(type, message, (field, value) => {
     if (field.type === "bytes") return Buffer.from(String(value), "latin1");

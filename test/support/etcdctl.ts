@@ -5,7 +5,7 @@ import { etcdctl } from "./tools.ts";
 export interface EtcdctlResult {
   readonly code: number | null;
   readonly stdout: string;
-  /** What etcdctl says itself. The client library's JSON log lines are left out. */
+  /** etcdctl's own messages, without the client library's JSON log lines. */
   readonly stderr: string;
   /** Name of the gRPC code of a refused call, as the client library logged it: `NotFound`. */
   readonly grpcCode: string | undefined;
@@ -19,7 +19,7 @@ export class Etcdctl {
     this.#server = server;
   }
 
-  /** Runs a command to its end; `input` is its stdin. */
+  /** Runs a command to completion. `input` is written to its stdin. */
   async run(args: readonly string[], options: CommandOptions = {}): Promise<EtcdctlResult> {
     const { code, stdout, stderr } = await runCommand(etcdctl.path, this.#addressed(args), {
       ...options,
@@ -44,31 +44,31 @@ export class Etcdctl {
     return text === "" ? [] : text.split("\n");
   }
 
-  /** The `-w json` output, 64-bit ids kept exact by reading every long number as a string. */
+  /** Parses the `-w json` output. Long numbers become strings, so that 64-bit IDs stay exact. */
   async json<T>(...args: readonly string[]): Promise<T> {
     const output = await this.ok(...args, "-w", "json");
     return JSON.parse(output.replace(/([:[,])(\d{16,})(?=[,}\]])/g, '$1"$2"')) as T;
   }
 
-  /** The store's revision now. */
+  /** The store's current revision. */
   async revision(): Promise<number> {
     const answer = await this.json<{ header: { revision: number } }>("get", "no-such-key");
     return answer.header.revision;
   }
 
-  /** Starts a command that runs until it is told to stop. */
+  /** Starts a long-running command. */
   start(...args: readonly string[]): RunningCommand {
     return new RunningCommand(etcdctl.path, this.#addressed(args), { env: environment });
   }
 
-  /** Adds the next member's address, unless the command brings its own: etcdctl would use both. */
+  /** Adds the next member's address, unless the arguments include one, because etcdctl would use both. */
   #addressed(args: readonly string[]): string[] {
     if (args.some((arg) => arg.startsWith("--endpoints="))) return [...args];
     return ["--endpoints", this.#server.deployment.nextMember().endpoint, ...args];
   }
 }
 
-/** etcdctl refuses a flag that its environment sets too, so nothing of ours may leak in. */
+/** etcdctl rejects a flag that is also set in the environment, so ETCD variables are removed. */
 const environment: NodeJS.ProcessEnv = {
   ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("ETCD"))),
   ETCDCTL_API: "3",

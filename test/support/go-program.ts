@@ -19,10 +19,10 @@ export const goWithEtcd: Tool = {
 };
 
 /**
- * Builds the Go program of a folder of test/, unless the same sources were built by the same compiler before.
+ * Builds the Go program in a folder of test/. The result is cached by sources and compiler version.
  * @param tags Go's build tags, comma-separated
  * @returns the program's path
- * @throws Error with what the compiler says
+ * @throws Error with the compiler's output
  */
 export function buildGoProgram(folder: string, name: string, tags = ""): string {
   const sources = fileURLToPath(new URL(`../${folder}/`, import.meta.url));
@@ -38,6 +38,6 @@ export function buildGoProgram(folder: string, name: string, tags = ""): string 
     encoding: "utf8",
   });
   if (status !== 0) throw new Error(`go build: ${stderr}`);
-  renameSync(building, program); // whole, or not there: another run may look at this moment
+  renameSync(building, program); // atomic, because another run may be looking for the file
   return program;
 }

@@ -26,12 +26,12 @@ export class MemberClients {
     return this.#server.deployment.endpoints.map((endpoint) => this.#to(endpoint));
   }
 
-  /** The client of the next member in turn. */
+  /** The client of the next member, round-robin. */
   next(): RawClient {
     return this.#to(this.#server.deployment.nextMember().endpoint);
   }
 
-  /** A unary call through the next member in turn. */
+  /** Makes a unary call through the next member. */
   call<Name extends keyof UnaryCalls>(
     name: Name,
     request: UnaryCalls[Name]["request"],
@@ -40,7 +40,7 @@ export class MemberClients {
     return this.next().call(name, request, options);
   }
 
-  /** The store's revision now. */
+  /** The store's current revision. */
   async revision(): Promise<number> {
     const { header } = await this.call("KV.Range", { key: "no-such-key" });
     return header.revision;

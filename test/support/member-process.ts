@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { conclaveServer, etcdServer } from "./tools.ts";
 
-/** The two servers that one suite is run against. */
+/** The servers that suites run against. */
 export type ServerKind = "conclave" | "etcd";
 
 export interface MemberSettings {
@@ -18,19 +18,19 @@ export interface MemberSettings {
   readonly peerPort: number;
   /** `name=peerUrl` of every member, comma-separated. */
   readonly initialCluster: string;
-  /** Whether that cluster is to be formed or joined. Default new. */
+  /** Whether to create the cluster or join it. Default: "new". */
   readonly initialClusterState?: "new" | "existing";
-  /** Flags beyond those every member gets, under etcd's names. */
+  /** Additional flags, with etcd's names. */
   readonly flags: readonly string[];
-  /** Address that it listens on. Default 127.0.0.1. */
+  /** The listen address. Default: 127.0.0.1. */
   readonly host?: string;
-  /** What is started, before the flags. Default: the server of that kind. */
+  /** The command that precedes the flags. Default: the server of this kind. */
   readonly command?: readonly string[];
-  /** Variables of its environment beside our own. */
+  /** Additional environment variables. */
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** A member did not come up because another process had taken one of its ports. */
+/** A member failed to start because another process was using one of its ports. */
 export class PortTakenError extends Error {
   override readonly name = "PortTakenError";
 }
@@ -38,7 +38,7 @@ export class PortTakenError extends Error {
 const HEALTHY_TIMEOUT_MS = 30_000;
 const EXIT_TIMEOUT_MS = 15_000;
 
-/** Processes that must not outlive this one, whatever ends it. */
+/** Processes to kill when this process exits. */
 const alive = new Set<ChildProcess>();
 process.on("exit", () => {
   for (const child of alive) child.kill("SIGKILL");
@@ -57,7 +57,7 @@ export class MemberProcess {
     return this.settings.name;
   }
 
-  /** `host:port`, the form that gRPC channels and etcdctl take. */
+  /** `host:port`, as gRPC channels and etcdctl expect it. */
   get endpoint(): string {
     return `${hostOf(this.settings)}:${this.settings.clientPort}`;
   }
@@ -74,7 +74,7 @@ export class MemberProcess {
 
   /** Spawns the process. Requires: not running. */
   start(): void {
-    if (this.running) throw new Error(`${this.name} runs already`);
+    if (this.running) throw new Error(`${this.name} is already running`);
     const [file = "", ...args] = commandLine(this.settings);
     const log = openSync(this.settings.logFile, "a");
     const env = { ...process.env, ...this.settings.env };
@@ -87,8 +87,8 @@ export class MemberProcess {
   }
 
   /**
-   * Resolves once the member answers `/health` with true, which takes a leader and a linearizable read.
-   * @throws Error with the end of the log when it exits first or takes too long.
+   * Resolves once `/health` reports true, which requires a leader and a linearizable read.
+   * @throws Error with the end of the log if the member exits or the timeout expires
    */
   async waitHealthy(timeoutMs = HEALTHY_TIMEOUT_MS): Promise<void> {
     const deadline = performance.now() + timeoutMs;
@@ -98,7 +98,7 @@ export class MemberProcess {
       if (!this.running) {
         const log = this.logTail();
         if (/address already in use|EADDRINUSE/i.test(log)) throw new PortTakenError(log);
-        throw new Error(`${this.name} ended before it was healthy\n${log}`);
+        throw new Error(`${this.name} exited before it was healthy\n${log}`);
       }
       if (healthy) return;
       if (performance.now() > deadline) {
@@ -121,7 +121,7 @@ export class MemberProcess {
     return child.exitCode;
   }
 
-  /** The power cord: nothing is flushed, nobody is told. */
+  /** Sends SIGKILL, so the member cannot flush or notify anything. */
   async kill(): Promise<void> {
     await this.signal("SIGKILL");
   }
@@ -136,7 +136,7 @@ export class MemberProcess {
     await this.waitHealthy();
   }
 
-  /** Resolves with the code when the process has ended by itself. */
+  /** Waits for the process to exit, and returns its exit code. */
   async ended(timeoutMs = EXIT_TIMEOUT_MS): Promise<number | null> {
     const child = this.#child;
     if (child === undefined || !this.running) return child?.exitCode ?? null;
@@ -201,7 +201,7 @@ function isHealthy(settings: MemberSettings): Promise<boolean> {
       response.on("end", () => resolve(/"health":\s*"true"/.test(body)));
       response.on("error", () => resolve(false));
     });
-    request.on("timeout", () => request.destroy(new Error("no answer")));
+    request.on("timeout", () => request.destroy(new Error("timed out")));
     request.on("error", () => resolve(false));
   });
 }

@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { cpus, totalmem } from "node:os";
 
 /**
- * Puts a section into a page between its marks, in place of what an earlier run had put there. A section that the page
- * does not know yet goes to its end. The text between the marks is the run's alone: what people write stands outside.
+ * Replaces the text between a section's markers in a page. A new section is appended to the page. Text between the markers is overwritten by
+ * every run, so manual edits belong outside them.
  */
 export function writeSection(path: string, name: string, text: string): void {
   writeFileSync(path, withSection(readFileSync(path, "utf8"), name, text));
@@ -15,13 +15,13 @@ export function withSection(page: string, name: string, text: string): string {
   const end = `<!-- end of ${name} -->\n`;
   const [from, to] = [page.indexOf(begin), page.indexOf(end)];
   if (from < 0 !== to < 0 || to < from)
-    throw new Error(`the marks of section ${name} do not match`);
+    throw new Error(`the markers of section ${name} do not match`);
   const [before, after] =
     from < 0 ? [`${page}\n`, ""] : [page.slice(0, from), page.slice(to + end.length)];
   return `${before}${begin}${text.trimEnd()}\n${end}${after}`;
 }
 
-/** When and on what figures were measured: `2026-11-21, 2 × AMD EPYC, 24 GiB`. */
+/** The date and the machine, for reports: `2026-11-21, 2 × AMD EPYC, 24 GiB`. */
 export function dayAndMachine(): string {
   const [cpu] = cpus();
   const day = new Date().toISOString().slice(0, 10);

@@ -7,7 +7,7 @@ import { dataPlace } from "./data-place.ts";
 import { freePorts } from "./free-ports.ts";
 import { postgresql } from "./tools.ts";
 
-/** As short as Patroni lets them be: `ttl` is at least the pause and two retries. Seconds. */
+/** The shortest times that Patroni allows, in seconds. `ttl` must be at least `loop_wait` plus twice `retry_timeout`. */
 const TIMES = { ttl: 10, loop_wait: 1, retry_timeout: 4 } as const;
 export const LEADER_TTL_MS = TIMES.ttl * 1_000;
 
@@ -39,7 +39,7 @@ export class PatroniNode {
     this.#patroni = patroni;
   }
 
-  /** @param hosts of the etcd that they agree by, `host:port` */
+  /** @param hosts `host:port` of each member of the coordination cluster */
   static async start(name: string, place: string, hosts: readonly string[]): Promise<PatroniNode> {
     const [port = 0, restPort = 0] = await freePorts(2);
     const directory = join(place, name);
@@ -63,7 +63,7 @@ export class PatroniNode {
     return readFileSync(join(this.#directory, "log"), "utf8");
   }
 
-  /** Whether it answers to this path of its REST API: `leader`, `sync`. */
+  /** Whether this path of its REST API, such as `leader` or `sync`, reports success. */
   async is(role: string): Promise<boolean> {
     const asked = fetch(`http://127.0.0.1:${this.#restPort}/${role}`);
     return asked.then(
@@ -72,7 +72,7 @@ export class PatroniNode {
     );
   }
 
-  /** As when its machine dies. */
+  /** Kills Patroni and PostgreSQL, like a machine failure. */
   async kill(): Promise<void> {
     const { exitCode, signalCode } = this.#patroni;
     if (exitCode === null && signalCode === null) {
@@ -82,7 +82,7 @@ export class PatroniNode {
     const pidFile = join(this.#directory, "data/postmaster.pid");
     if (!existsSync(pidFile)) return;
     const pid = Number(readFileSync(pidFile, "utf8").split("\n")[0]);
-    // The number may be another process's by now.
+    // The PID may have been reused.
     const command = spawnSync("ps", ["-o", "args=", "-p", `${pid}`]).stdout.toString();
     if (command.includes(this.#directory)) process.kill(pid, "SIGKILL");
   }
@@ -121,7 +121,7 @@ function settingsOf({ name, port, restPort, directory, hosts }: NodeSettings): o
       pg_hba: ["host all all 127.0.0.1/32 trust", "host replication all 127.0.0.1/32 trust"],
       parameters: {
         unix_socket_directories: directory,
-        dynamic_shared_memory_type: "mmap", // in the data directory, so that nothing stays behind
+        dynamic_shared_memory_type: "mmap", // in the data directory, so that nothing is left behind
         shared_buffers: "16MB",
         max_connections: 20,
       },
@@ -129,7 +129,7 @@ function settingsOf({ name, port, restPort, directory, hosts }: NodeSettings): o
   };
 }
 
-/** Two nodes, of which one follows in step with the other. */
+/** Two nodes with synchronous replication. */
 export class PatroniCluster implements AsyncDisposable {
   readonly nodes: readonly PatroniNode[];
   readonly #place: string;
@@ -151,7 +151,7 @@ export class PatroniCluster implements AsyncDisposable {
     return undefined;
   }
 
-  /** Runs a statement where it can write. Rejects if nobody takes it. */
+  /** Runs a statement on the writable node. Rejects if there is none. */
   async query(statement: string): Promise<string> {
     const hosts = this.nodes.map(({ port }) => `127.0.0.1:${port}`).join();
     const url = `postgresql://postgres@${hosts}/postgres?target_session_attrs=read-write&connect_timeout=2`;

@@ -12,8 +12,8 @@ declare module "vitest" {
 }
 
 /**
- * Global setup of quick runs: starts one member of Conclave for each worker. A worker runs one suite at a time, so that every suite has
- * its server for itself: suites count revisions, compact, and read everything there is.
+ * The global setup of quick runs, which starts one Conclave member per worker. A worker runs one suite at a time, so each suite has exclusive
+ * use of its server. Suites rely on that to count revisions, compact, and read all keys.
  */
 export default async function setup(project: TestProject): Promise<() => Promise<void>> {
   const workers = conclaveServer.present ? project.vitest.config.maxWorkers : 0;
@@ -29,7 +29,7 @@ export default async function setup(project: TestProject): Promise<() => Promise
   };
 }
 
-/** A member that later suites get as well. */
+/** A member that is reused by later suites. */
 class SharedMember extends MemberProcess {
   override get pid(): number {
     return this.#refuse();
@@ -44,7 +44,9 @@ class SharedMember extends MemberProcess {
   }
 
   #refuse(): never {
-    throw new Error(`${this.name} is shared: suites that stop members take \`hasOwnServer: true\``);
+    throw new Error(
+      `${this.name} is shared: suites that stop members must set \`hasOwnServer: true\``,
+    );
   }
 }
 

@@ -2,7 +2,7 @@ import grpc from "@grpc/grpc-js";
 import type { StreamCalls, UnaryCalls } from "./etcd-messages.ts";
 import { methodOf } from "./etcd-protocol.ts";
 
-/** How a call ended, with the code by name: what clients switch on. */
+/** The status of a failed call, with the code's name. */
 export interface Refusal {
   readonly code: string;
   readonly text: string;
@@ -28,14 +28,14 @@ export interface CallOptions {
 
 const UNARY_TIMEOUT_MS = 10_000;
 
-/** etcd's protocol as it is on the wire, over `@grpc/grpc-js`, to one member. */
+/** A raw etcd protocol client for one member, built on `@grpc/grpc-js`. */
 export class RawClient implements Disposable {
   readonly #client: grpc.Client;
 
   constructor(endpoint: string) {
     this.#client = new grpc.Client(endpoint, grpc.credentials.createInsecure(), {
       "grpc.enable_retries": 0,
-      "grpc.use_local_subchannel_pool": 1, // one client's broken connection is not another's
+      "grpc.use_local_subchannel_pool": 1, // isolates this client's connection from other clients
       "grpc.max_receive_message_length": -1,
       "grpc.max_send_message_length": -1,
       "grpc.initial_reconnect_backoff_ms": 50,
@@ -56,7 +56,7 @@ export class RawClient implements Disposable {
     );
   }
 
-  /** A unary call of any path, known or not, in bytes. */
+  /** Makes a unary call to any path, with raw bytes. */
   callPath(path: string, request: Buffer, options: CallOptions = {}): Promise<Buffer> {
     return new Promise((resolve, reject) => {
       const call = this.#client.makeUnaryRequest(
@@ -95,19 +95,19 @@ export class RawClient implements Disposable {
   }
 }
 
-/** One open stream: requests go out with `send`, answers are taken one at a time with `next`. */
+/** An open stream. `send` writes a request, and `next` returns one response. */
 export class MessageStream<Request extends object, Response> implements Disposable {
   readonly #call: grpc.ClientDuplexStream<object, unknown>;
   readonly #arrived: Response[] = [];
   #waiting: { resolve(message: Response): void; reject(error: Error): void } | undefined;
   #ended: RpcError | undefined;
-  /** Resolves with the status when the stream is over, whoever ended it. */
+  /** Resolves with the status when either side ends the stream. */
   readonly ended: Promise<RpcError>;
 
   constructor(call: grpc.ClientDuplexStream<object, unknown>) {
     this.#call = call;
     call.on("data", (message: Response) => this.#accept(message));
-    call.on("error", () => {}); // the status event tells the same
+    call.on("error", () => {}); // the status event reports the same error
     this.ended = new Promise((resolve) => {
       call.on("status", (status: grpc.StatusObject) => {
         this.#ended = new RpcError(status);
@@ -122,17 +122,17 @@ export class MessageStream<Request extends object, Response> implements Disposab
     this.#call.write(request);
   }
 
-  /** Says that no more requests come; answers still may. */
+  /** Ends the request stream. Responses may still arrive. */
   halfClose(): void {
     this.#call.end();
   }
 
-  /** Messages that have arrived and not been taken. */
+  /** The number of received messages that `next` has not returned yet. */
   get pending(): number {
     return this.#arrived.length;
   }
 
-  /** @throws RpcError when the stream ends first; Error when nothing comes in time. */
+  /** @throws RpcError if the stream ends first; Error on timeout */
   next(timeoutMs = 10_000): Promise<Response> {
     const arrived = this.#arrived.shift();
     if (arrived !== undefined) return Promise.resolve(arrived);
@@ -164,7 +164,7 @@ export class MessageStream<Request extends object, Response> implements Disposab
   }
 }
 
-/** The refusal of a call. @throws Error when it was answered instead. */
+/** Returns the error status of a call. @throws Error if the call succeeds */
 export async function refusalOf(call: Promise<unknown>): Promise<Refusal> {
   try {
     await call;
@@ -172,7 +172,7 @@ export async function refusalOf(call: Promise<unknown>): Promise<Refusal> {
     if (error instanceof RpcError) return { code: error.code, text: error.text };
     throw error;
   }
-  throw new Error("the call was answered, not refused");
+  throw new Error("expected the call to fail, but it succeeded");
 }
 
 function metadataOf(options: CallOptions): grpc.Metadata {

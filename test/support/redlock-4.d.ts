@@ -1,4 +1,4 @@
-/** redlock 4 has no declarations: what the tests use of it. */
+/** redlock 4 has no type declarations. These cover what the tests use. */
 declare module "redlock-4" {
   import type { Redis } from "ioredis";
 

@@ -1,4 +1,4 @@
-/** The package has declarations, but its manifest does not say where: what the tests use of them. */
+/** The package's manifest does not export its type declarations. These cover what the tests use. */
 declare module "redlock" {
   import type { Redis } from "ioredis";
 

@@ -8,14 +8,14 @@ declare module "vitest" {
 }
 
 /**
- * The only tests that may be retried: those of the console's pages, of documents and packaging, and of a third-party client with a race
- * of its own. Every other file counts as a test of a safety property, where a failure that happens once is a bug.
+ * The only tests that may be retried: those of the console's pages, the docs, the packaging, and a third-party client that has its own race.
+ * Every other file counts as a safety test, where even one failure is a bug.
  */
 const RETRYABLE_FILES = /^test\/(console\/|docs\/|published\/|conformance\/npm-etcd3\.test\.ts$)/;
 
 /**
  * Test options that run a test once more after one kind of failure.
- * @param message of the errors that are retried; any other error fails the test at once
+ * @param message matches the errors that are retried; any other error fails the test at once
  * @param reason why that failure is not a bug of Conclave
  */
 export function retryOn(message: RegExp, reason: string): TestOptions {

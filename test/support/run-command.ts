@@ -1,7 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 
-/** What a finished command left behind. */
+/** The output and exit status of a command. */
 export interface CommandResult {
   readonly stdout: string;
   readonly stderr: string;
@@ -16,13 +16,13 @@ export interface CommandOptions {
   readonly env?: NodeJS.ProcessEnv;
   /** The command is killed after this long. Default 15 s. */
   readonly timeoutMs?: number;
-  /** Whether it runs without the terminal that the tests may have, as a service does. Default false. */
+  /** Runs the command without a controlling terminal, like a service. Default false. */
   readonly detached?: boolean;
 }
 
 const COMMAND_TIMEOUT_MS = 15_000;
 
-/** A command that is talked to while it runs: a watch, an election, an interactive shell. */
+/** A running command that a test interacts with, such as a watch, an election or a shell. */
 export class RunningCommand implements AsyncDisposable {
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #closed: Promise<unknown>;
@@ -41,7 +41,7 @@ export class RunningCommand implements AsyncDisposable {
       this.#stderr += text;
       this.#wake();
     });
-    this.#child.stdin.on("error", () => {}); // the command may end before it has read all
+    this.#child.stdin.on("error", () => {}); // the command may exit before reading all input
     this.#closed = once(this.#child, "close").then(() => this.#wake());
     if (options.input !== undefined) this.#child.stdin.end(options.input);
   }
@@ -73,8 +73,8 @@ export class RunningCommand implements AsyncDisposable {
   }
 
   /**
-   * Resolves with stdout once `accept` holds of it.
-   * @throws Error with everything printed so far when the command ends, or time passes, before that.
+   * Resolves with stdout once it satisfies `accept`.
+   * @throws Error with all output so far if the command exits or the timeout expires first
    */
   async waitForOutput(
     accept: RegExp | ((stdout: string) => boolean),

@@ -10,17 +10,17 @@ export interface DeploymentOptions {
   readonly kind: ServerKind;
   /** Default 1. */
   readonly members?: 1 | 3;
-  /** Directory under which the members get theirs. Default: in memory if there is room. */
+  /** The parent of the members' data directories. Default: in memory if there is enough space. */
   readonly dataPlace?: string;
-  /** Flags beyond the usual ones, under etcd's names. */
+  /** Additional flags, with etcd's names. */
   readonly flags?: readonly string[];
-  /** What is started, before the flags. Default: the server of that kind. */
+  /** The command that precedes the flags. Default: the server of this kind. */
   readonly command?: readonly string[];
-  /** Variables of its environment beside our own. */
+  /** Additional environment variables. */
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** Another process may take a port between our look and the server's bind. */
+/** Another process may bind a port between our check and the server's start. */
 const START_ATTEMPTS_MAX = 4;
 
 /** A running cluster of one kind, its members' processes and their temporary directory. */
@@ -29,7 +29,7 @@ export class Deployment implements AsyncDisposable {
   readonly members: readonly MemberProcess[];
   readonly #directory: string;
   #turn = 0;
-  /** What the logs ended with, kept for a test that failed when their directory is gone already. */
+  /** The end of the logs, saved for failure reports after the directory has been removed. */
   #lastLogTail: string | undefined;
 
   constructor(kind: ServerKind, members: readonly MemberProcess[], directory: string) {
@@ -86,10 +86,7 @@ export class Deployment implements AsyncDisposable {
     return this.members.map((member) => member.endpoint);
   }
 
-  /**
-   * Members in turn, so that what one call wrote through one member the next reads through another:
-   * no member may be a worse place to ask.
-   */
+  /** Returns the members round-robin, so that a write through one member is read through another. */
   nextMember(): MemberProcess {
     const member = this.members[this.#turn++ % this.members.length];
     if (member === undefined) throw new Error("a deployment without members");

@@ -1,24 +1,25 @@
 import { join } from "node:path";
 import type { Plugin } from "vite";
 
-/** A change of the sources that one run loads and nobody else sees. */
+/** A source change that is applied at load time, for one run only. */
 export interface SourceEdit {
-  /** From the root of the repository. */
+  /** Relative to the repository root. */
   readonly file: string;
   /** Text that is found exactly once in the file. */
   readonly find: string;
   readonly replace: string;
 }
 
-/** @throws Error if the text is not there exactly once: the code moved on, so must whoever wrote the edit */
+/** @throws Error unless the text occurs exactly once, which means that the edit must be updated to match the code */
 export function editSource(code: string, { file, find, replace }: SourceEdit): string {
-  if (code.split(find).length !== 2) throw new Error(`${file}: not exactly once: ${find}`);
+  if (code.split(find).length !== 2)
+    throw new Error(`${file}: expected exactly one occurrence of: ${find}`);
   return code.replace(find, () => replace);
 }
 
 /**
- * Loads the sources as if the edits had been made, to show that a test notices.
- * @throws Error while loading, if an edit does not fit
+ * A plugin that applies the edits while loading the sources, to show that a test detects them.
+ * @throws Error during loading if an edit does not match
  */
 export function editedSources(root: string, edits: readonly SourceEdit[]): Plugin {
   return {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { build } from "esbuild";
 import { scriptModules } from "../../scripts/script-modules.ts";
 
-/** A TypeScript program of the tests as one file that Node runs, made of the sources as they are, not of a build. */
+/** Bundles a TypeScript test program into one file for Node, using the package sources instead of the build. */
 export async function sourceProgram(
   path: string,
 ): Promise<{ readonly file: string } & AsyncDisposable> {
@@ -16,7 +16,7 @@ export async function sourceProgram(
     bundle: true,
     platform: "node",
     format: "esm",
-    // Dependencies in the other module format ask for Node's own modules this way.
+    // CommonJS dependencies load Node's built-in modules with `require`.
     banner: {
       js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);',
     },

@@ -4,19 +4,19 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isQuick } from "./quick-contract.ts";
 
-/** Programs that the suites drive but the repository does not hold; a missing one skips by name. */
+/** An external program that tests need. Tests are skipped, and name the program, if it is missing. */
 export interface Tool {
   readonly name: string;
   readonly path: string;
   readonly present: boolean;
 }
 
-/** Which of the tools that a test needs are missing, for its title; "" if none is. */
+/** A suffix for a test title that names the missing tools. Empty if none is missing. */
 export function missingOf(tools: readonly Tool[]): string {
   return tools.map(({ name, present }) => (present ? "" : ` (needs ${name})`)).join("");
 }
 
-/** Whether it is there is asked when somebody wants to know, and once. */
+/** Checks for the tool lazily, and only once. */
 function tool(name: string, path: string, isPresent: () => boolean): Tool {
   let present: boolean | undefined;
   return {
@@ -33,7 +33,7 @@ function answers(path: string, args: readonly string[]): boolean {
   return spawnSync(path, args, { stdio: "ignore", timeout: 20_000 }).status === 0;
 }
 
-/** A server or client of others. Quick tests do without, so that they are the same on every machine. */
+/** A third-party server or client. Quick tests never use one, so that they are the same on every machine. */
 function foreign(name: string, path: string, versionArgs: readonly string[]): Tool {
   return tool(name, path, () => !isQuick && answers(path, versionArgs));
 }
@@ -64,7 +64,7 @@ export const pythonEtcd3gw = foreign("python3-etcd3gw", "/usr/bin/python3", [
 
 export const patroni = foreign("patroni", "/usr/bin/patroni", ["--version"]);
 
-/** Debian keeps each version in a place of its own, not in the PATH. */
+/** Debian installs each version in its own directory, outside the PATH. */
 const postgresqlPlace = "/usr/lib/postgresql";
 const [postgresqlVersion = "none"] = existsSync(postgresqlPlace)
   ? readdirSync(postgresqlPlace).sort().reverse()
@@ -91,7 +91,7 @@ export const zookeeper = tool("ZooKeeper", zookeeperPath, () =>
 
 export const curl = tool("curl", "curl", () => answers("curl", ["--version"]));
 
-/** The browser of Debian. `CHROMIUM_BINARY` names another. */
+/** Debian's browser. `CHROMIUM_BINARY` selects another. */
 export const chromium = foreign("chromium", process.env.CHROMIUM_BINARY ?? "chromium", [
   "--version",
 ]);
@@ -132,7 +132,7 @@ export const kubeApiserver = foreign(
   ["--version"],
 );
 
-/** That of util-linux, which runs a command on a new terminal. */
+/** Runs a command on a new terminal; part of util-linux. */
 export const script = tool("script", "script", () =>
   answers("script", ["-qec", "true", "/dev/null"]),
 );

@@ -1,6 +1,6 @@
 import type { RequestOp, TxnRequest } from "./etcd-messages.ts";
 
-/** The four operations of a transaction, for tests that are about their arrangement. */
+/** Shorthands for the four operations of a transaction. */
 export const putOp = (key: string, value = "v"): RequestOp => ({ request_put: { key, value } });
 export const rangeOp = (key: string, range_end = ""): RequestOp => ({
   request_range: { key, range_end },

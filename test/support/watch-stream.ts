@@ -8,7 +8,7 @@ import type { MessageStream, RawClient } from "./raw-client.ts";
 
 type WatchMessages = StreamCalls["Watch.Watch"];
 
-/** A raw watch stream with the few steps that every test of it takes. */
+/** A raw watch stream with methods for common steps. */
 export class WatchStream implements Disposable {
   readonly messages: MessageStream<WatchMessages["request"], WatchMessages["response"]>;
 
@@ -16,7 +16,7 @@ export class WatchStream implements Disposable {
     this.messages = client.stream("Watch.Watch");
   }
 
-  /** Creates a watcher and takes its first answer. */
+  /** Creates a watcher and returns the first response. */
   create(request: WatchCreateRequest): Promise<WatchResponse> {
     this.messages.send({ create_request: request });
     return this.messages.next();
@@ -31,7 +31,7 @@ export class WatchStream implements Disposable {
     return this.messages.next();
   }
 
-  /** Takes answers until they have brought `count` events. @throws Error if there are more. */
+  /** Reads responses until there are `count` events. @throws Error if there are more */
   async events(count: number): Promise<WatchEvent[]> {
     const events: WatchEvent[] = [];
     while (events.length < count) events.push(...(await this.messages.next()).events);
@@ -40,8 +40,8 @@ export class WatchStream implements Disposable {
   }
 
   /**
-   * Proves that nothing more was sent: creates a watcher that is refused and expects that refusal
-   * next, since answers on one stream keep their order.
+   * Checks that nothing else was sent. Creates an invalid watcher and expects its refusal as the next response, because responses on one
+   * stream are ordered.
    */
   async expectNothingBefore(): Promise<void> {
     const refused = await this.create({ key: "b", range_end: "a" });

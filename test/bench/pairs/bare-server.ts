@@ -63,10 +63,11 @@ function gather(body: Uint8Array): void {
   const { key, value } = PutRequest.decode(body);
   revision += 1;
   const kv = { key, value, createRevision: header.revision, modRevision: revision, version: 1 };
-  if (gathered.push(WatchResponse.encode({ events: [{ kv }] })) === 1) setTimeout(tell, GATHER_MS);
+  if (gathered.push(WatchResponse.encode({ events: [{ kv }] })) === 1)
+    setTimeout(sendEvents, GATHER_MS);
 }
 
-function tell(): void {
+function sendEvents(): void {
   const events = Buffer.concat(gathered.splice(0));
   for (const { stream, head } of watchers) stream.send(head, events);
 }

@@ -78,7 +78,7 @@ export class LoadProcess implements AsyncDisposable {
     return said as Event;
   }
 
-  tell(line: string): void {
+  send(line: string): void {
     this.#child.stdin.write(`${line}\n`);
   }
 

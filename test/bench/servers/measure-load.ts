@@ -23,7 +23,7 @@ export async function measureLoad(
   const before = serverCpuMicros(deployment);
   if (meanwhile !== undefined) {
     await meanwhile();
-    load.tell("over");
+    load.send("over");
   }
   await load.next("over");
   const cost = {

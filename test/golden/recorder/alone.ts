@@ -8,7 +8,7 @@ import { addAndRemoveMember, fill, fillAgain, fillBeyondState } from "./fill.ts"
 import { keep } from "./keep.ts";
 import { SilentPeer } from "./silent-peer.ts";
 
-/** A member that was always alone: its log goes back to the first entry. */
+/** Records a single member whose log starts at the first entry. */
 export async function recordAlone(serverPath: string, target: string): Promise<void> {
   const directory = await mkdtemp(join(await dataPlace(), "golden-alone-"));
   const [clientPort = 0, peerPort = 0] = await freePorts(2);
@@ -29,7 +29,7 @@ export async function recordAlone(serverPath: string, target: string): Promise<v
     await using silent = await SilentPeer.listening();
     await addAndRemoveMember(client, silent.url);
     await fill(client);
-    // A start makes tables of what the database had in its log.
+    // A restart makes LevelDB flush its log to tables.
     await member.terminate();
     await member.restart();
     await fillAgain(client);

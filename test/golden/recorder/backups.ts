@@ -9,7 +9,7 @@ import { answersOf } from "../answers.ts";
 import { pack } from "../packed-directory.ts";
 import { fill, fillAgain } from "./fill.ts";
 
-/** A full backup, two increments that go on from it, and what the member answered when each was made. */
+/** Records a full backup, two incremental backups based on it, and the member's responses at the time of each. */
 export async function recordBackups(serverPath: string, target: string): Promise<void> {
   const directory = await mkdtemp(join(await dataPlace(), "golden-backups-"));
   const saved = join(directory, "saved");

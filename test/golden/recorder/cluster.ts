@@ -13,18 +13,18 @@ import { addMember, changeMember, fill, fillAgain, fillBeyondState } from "./fil
 import { keep } from "./keep.ts";
 import { PeerRecorder } from "./peer-recorder.ts";
 
-/** So few that a member which comes later gets a snapshot. */
+/** Small enough that a member that joins later receives a snapshot. */
 const SNAPSHOT_COUNT = 20;
-/** A change of the membership wants members that have been connected for so long. Milliseconds. */
+/** A membership change is refused until the members have been connected for a while. */
 const HEALTHY_WITHIN_MS = 30_000;
 
-/** Three members, and a fourth that joins: what they say to each other, and a log that began anew after a damage. */
+/** Records the peer messages of three members and a fourth that joins, and a log that was repaired after corruption. */
 export async function recordCluster(serverPath: string, target: string): Promise<void> {
   const directory = await mkdtemp(join(await dataPlace(), "golden-cluster-"));
   await using cluster = new RecordedCluster(directory, serverPath);
   try {
     await cluster.form(["m1", "m2", "m3"]);
-    await talkThroughFollower(cluster);
+    await requestThroughFollower(cluster);
     await cluster.restartAll();
     // Before any member receives a snapshot: a copy of the leader's state has no vote in the comparison.
     await damageState(cluster, "m2");
@@ -47,8 +47,8 @@ export async function recordCluster(serverPath: string, target: string): Promise
   }
 }
 
-/** Whatever a follower asks its leader for. */
-async function talkThroughFollower(cluster: RecordedCluster): Promise<void> {
+/** Triggers each request that a follower forwards to the leader. */
+async function requestThroughFollower(cluster: RecordedCluster): Promise<void> {
   const { client } = await cluster.follower();
   for (let count = 1; count <= 2 * SNAPSHOT_COUNT; count += 1) {
     await client.call("KV.Put", { key: `key ${count % 5}`, value: `value ${count}` });
@@ -73,15 +73,15 @@ async function joinAsLearner(cluster: RecordedCluster, name: string): Promise<vo
   await changeThroughFollower(client, id, url);
 }
 
-/** What a leader is asked for, and refuses: its URL is taken already. */
+/** Forwards membership changes to the leader, including one that fails because its URL is in use. */
 async function changeThroughFollower(client: RawClient, ID: bigint, url: string): Promise<void> {
   await changeMember(client, "Cluster.MemberUpdate", { ID, peerURLs: [url] });
   await changeMember(client, "Cluster.MemberPromote", { ID });
   const refusal = await addMember(client, url, true).catch((error: unknown) => error);
-  if (!(refusal instanceof RpcError)) throw new Error("an URL was given to two members");
+  if (!(refusal instanceof RpcError)) throw new Error("two members were given the same URL");
 }
 
-/** Turns a bit in the middle of a follower's log: it begins anew with what is certain, and has the rest from the others. */
+/** Flips a bit in the middle of a follower's log. It keeps the intact entries and receives the rest from its peers. */
 async function damageLog(cluster: RecordedCluster, name: string): Promise<void> {
   const { process, directory } = cluster.member(name);
   await process.kill();
@@ -96,7 +96,7 @@ async function damageLog(cluster: RecordedCluster, name: string): Promise<void> 
   if (!names.some((each) => each.endsWith(".damaged"))) throw new Error("the log was not damaged");
 }
 
-/** Changes a value in a member's database: the others notice, and it is sent their state. */
+/** Changes a value in a member's database. The members detect the mismatch, and it receives a new state. */
 async function damageState(cluster: RecordedCluster, name: string): Promise<void> {
   const { process, directory } = cluster.member(name);
   await process.terminate();
@@ -107,7 +107,7 @@ async function damageState(cluster: RecordedCluster, name: string): Promise<void
   await changeLastRevision(join(stateDirectory, database));
   await process.restart();
   await eventually(() => {
-    if (!cluster.conversations.hasHeard("/conclave.Peer/State"))
+    if (!cluster.conversations.hasRecorded("/conclave.Peer/State"))
       throw new Error("no state was sent");
   }, HEALTHY_WITHIN_MS);
 }
@@ -136,18 +136,18 @@ async function changeLastRevision(path: string): Promise<void> {
 interface RecordedMember {
   readonly process: MemberProcess;
   readonly client: RawClient;
-  /** Where its data are. */
+  /** The member's data directory. */
   readonly directory: string;
 }
 
-/** Members that reach each other through those who write down what they say. */
+/** Members whose peer traffic passes through recording proxies. */
 class RecordedCluster implements AsyncDisposable {
   readonly conversations = new Conversations();
   readonly #directory: string;
   readonly #serverPath: string;
   readonly #members = new Map<string, RecordedMember>();
   readonly #recorders: PeerRecorder[] = [];
-  /** `name=url` of all members, where they are recorded. */
+  /** `name=url` for each member, with the URL of its proxy. */
   readonly #places: string[] = [];
   readonly #peerPorts = new Map<string, number>();
 
@@ -161,7 +161,7 @@ class RecordedCluster implements AsyncDisposable {
     await Promise.all(names.map((name) => this.start(name, "new")));
   }
 
-  /** @returns the URL under which the others know the member that will be started */
+  /** @returns the peer URL that the new member will advertise */
   async reserve(name: string): Promise<string> {
     const [peerPort = 0] = await freePorts(1);
     const url = `http://127.0.0.1:${peerPort}`;
@@ -212,7 +212,7 @@ class RecordedCluster implements AsyncDisposable {
     throw new Error("no follower");
   }
 
-  /** One after the other, so that leadership is handed over. */
+  /** Restarts the members one at a time, which transfers leadership. */
   async restartAll(): Promise<void> {
     for (const { process } of this.#members.values()) {
       await process.terminate();

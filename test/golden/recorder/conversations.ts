@@ -1,7 +1,7 @@
 import { type KeptMessage, readPeerMessage } from "../peer-messages.ts";
 import type { RecordedMessage } from "./peer-recorder.ts";
 
-/** Kept of each kind, those that differ in length first. Count. */
+/** The number of messages kept per kind. Each has a different length. */
 const KEPT_MAX = 3;
 const FRAME_BYTES_MAX = 8 * 1024;
 
@@ -21,7 +21,7 @@ export class Conversations {
     kept.set(bytes.length, { path, isRequest, isFirst, headers, frame, value });
   }
 
-  hasHeard(path: string): boolean {
+  hasRecorded(path: string): boolean {
     return [...this.#kinds.keys()].some((kind) => kind.startsWith(`${path} `));
   }
 

@@ -1,5 +1,5 @@
 // @ts-check
-/** Records what a release declared, and writes the program that compares it with what is declared today. */
+/** Records a release's type declarations, and generates the program that compares them with the current ones. */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript";
@@ -7,8 +7,8 @@ import ts from "typescript";
 const { factory } = ts;
 
 /**
- * What users import, by the name of its file here. The entries for simulations have no semver.
- * isShallow: it gives parts of the server away, of which only what users can name is compared.
+ * The public entry points, by recorded file name. The simulation entry points are not covered by semver.
+ * isShallow: the entry point exposes server internals, so only its exported names are compared.
  * @type {Record<string, { module: string, file: string, isShallow?: boolean }>}
  */
 const ENTRIES = {
@@ -36,20 +36,20 @@ const ENTRIES = {
 };
 
 const COMPARISONS = `
-// Where one of these fails, programs that were written for this release do not compile any more. Keep what they use as it was, and add
-// the better way beside it.
+// If one of these checks fails, programs written for this release no longer compile. Keep the released API unchanged, and add an alternative
+// to it.
 
-/** What programs are given has all that they find in it. */
+/** Values that programs receive still have all their members. */
 type Given<Before, Now extends Before> = [Before, Now];
-/** What programs pass is still taken. */
+/** Values that programs pass are still accepted. */
 type Taken<Before extends Now, Now> = [Before, Now];
-/** No name is gone, not even one that may be left out. */
+/** No name has been removed, including optional ones. */
 type Named<Before extends Now, Now> = [Before, Now];
 `;
 
 /**
- * Each exported name is declared as it was, but in terms of today's other names: so each is compared alone, and one that has grown
- * fits wherever it is passed.
+ * Each export keeps its released declaration, but refers to the current versions of other exports. Each is therefore compared in
+ * isolation, and a type that has gained members can still be passed everywhere.
  * @param {string} checkout with its packages built
  * @param {string} target the folder of the release
  */
@@ -89,7 +89,7 @@ function imports() {
 }
 
 class DeclarationWriter {
-  /** @type {Map<ts.Symbol, string>} what users can name, and the entry where they find it first */
+  /** @type {Map<ts.Symbol, string>} public symbols, and the first entry point that exports each */
   #public = new Map();
 
   /** @param {ts.TypeChecker} checker */
@@ -135,7 +135,7 @@ class DeclarationWriter {
     const checks = [];
     const isError = symbol.name.endsWith("Error");
     if ((symbol.flags & ts.SymbolFlags.Value) !== 0) {
-      // Users make errors themselves. Other objects they are given: how those are made is not theirs.
+      // Users construct errors, but no other classes, so other constructors are not compared.
       const isMade = (symbol.flags & ts.SymbolFlags.Class) === 0 || isError;
       checks.push(
         isMade
@@ -153,7 +153,7 @@ class DeclarationWriter {
     return checks;
   }
 
-  /** Of exported names, and of those that users cannot name but which these are made of. @param {Set<ts.Symbol>} exported */
+  /** Prints the exported symbols, and the unexported ones that they refer to. @param {Set<ts.Symbol>} exported */
   #declarationsOf(exported) {
     const needed = new Set(exported);
     const printer = ts.createPrinter({ removeComments: true });
@@ -174,7 +174,7 @@ class DeclarationWriter {
         text += `${exported.has(symbol) ? "export " : ""}${printed.replace(/^export /, "")}\n`;
       }
     }
-    // Without it, everything in such a file is exported.
+    // Without `export {}`, everything in a declaration file is exported.
     return `${text}export {};\n`;
   }
 
@@ -182,7 +182,7 @@ class DeclarationWriter {
    * @template {ts.Node} Root
    * @param {Root} root
    * @param {ts.TransformationContext} context
-   * @param {Set<ts.Symbol>} needed what is not public is added to it
+   * @param {Set<ts.Symbol>} needed collects the unexported symbols that are referenced
    * @returns {Root}
    */
   #rewrite(root, context, needed) {
@@ -197,7 +197,7 @@ class DeclarationWriter {
   }
 
   /**
-   * A method as a property that is a function: TypeScript compares arguments of methods loosely.
+   * Turns a method into a function property, because TypeScript compares method parameters bivariantly.
    * @param {Method} method
    * @param {(node: ts.Node) => ts.Node | undefined} visit
    */
@@ -229,7 +229,7 @@ class DeclarationWriter {
     if (found === undefined) return node;
     const symbol = this.#original(found);
     const isBase = ts.isExpressionWithTypeArguments(node.parent);
-    // A base is declared beside it: some classes are exported as types, which nothing can extend.
+    // Refer to a local copy of a base class, because some classes are exported only as types and cannot be extended.
     if (isBase && needed.has(symbol)) return factory.createIdentifier(symbol.name);
     const known = this.#public.get(symbol);
     if (known !== undefined) return factory.createIdentifier(known);
@@ -269,7 +269,7 @@ function isReference({ parent }) {
 /** @param {ts.Node} node @returns {node is Method} */
 const isMethod = (node) => ts.isMethodDeclaration(node) || ts.isMethodSignature(node);
 
-/** What users cannot reach: a class with private members fits no other. @param {ts.Node} node */
+/** Whether users cannot access a member. Private members would make a class incompatible with any other. @param {ts.Node} node */
 function isHidden(node) {
   if (!ts.isClassElement(node) && !ts.isTypeElement(node)) return false;
   if (ts.getJSDocTags(node).some(({ tagName }) => tagName.text === "internal")) return true;

@@ -2,10 +2,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { methodOf } from "../../support/etcd-protocol.ts";
 import type { RawClient } from "../../support/raw-client.ts";
 
-/** By when the server has written to its database what it was told. Milliseconds. */
+/** Time for the server to write applied entries to its database. */
 const STATE_WRITTEN_AFTER_MS = 400;
 
-/** Makes one of everything that a data directory can hold. */
+/** Creates one of everything that a data directory can hold. */
 export async function fill(client: RawClient): Promise<void> {
   await keysWithHistory(client);
   await compact(client, 25);
@@ -35,7 +35,7 @@ async function keysWithHistory(client: RawClient): Promise<void> {
   await client.call("KV.Put", { key: "history/reborn", value: "second life" });
   await client.call("KV.Put", { key: "history/reborn", ignore_value: true });
   const many = Array.from({ length: 20 }, (_, at) => `many/${at}`);
-  // At once: these share entries of the log.
+  // Concurrent puts share log entries.
   await Promise.all(many.map((key) => client.call("KV.Put", { key, value: key })));
   await client.call("KV.DeleteRange", { key: "many/1", range_end: "many/2" });
 }
@@ -49,7 +49,7 @@ async function keysOfOddBytes(client: RawClient): Promise<void> {
   await client.call("KV.Put", { key: "empty value" });
 }
 
-/** Each alone in a write of the database, large enough to leave a milestone there. */
+/** Each value gets its own database write, and is large enough to leave a milestone there. */
 async function largeValues(client: RawClient): Promise<void> {
   for (const [at, bytes] of [40_000, 70_000, 300_000, 100_000].entries()) {
     const value = `line of a large value ${at}\n`.repeat(bytes).slice(0, bytes);
@@ -114,7 +114,7 @@ async function leases(client: RawClient): Promise<void> {
   while ((await client.call("KV.Range", { key: "leased/expired" })).count > 0) await sleep(100);
 }
 
-/** What the services for locks and elections leave in the store. */
+/** Creates the keys of the lock and election services. */
 async function queues(client: RawClient): Promise<void> {
   await client.call("Lock.Lock", { name: "locks/held", lease: 0x10n });
   const { key } = await client.call("Lock.Lock", { name: "locks/released", lease: 0x10n });
@@ -122,7 +122,7 @@ async function queues(client: RawClient): Promise<void> {
   await client.call("Election.Campaign", { name: "elections/won", lease: 0x10n, value: "me" });
 }
 
-/** Nobody is asked for in the end: whoever reads the recording has no password. */
+/** Ends with authentication disabled, so that the recording can be read without a password. */
 async function users(client: RawClient): Promise<void> {
   let token = "";
   const ask = async (name: string, request: object): Promise<unknown> => {
@@ -156,7 +156,7 @@ async function users(client: RawClient): Promise<void> {
   await ask("AuthDisable", {});
 }
 
-/** Up to so many revisions before the newest. */
+/** Compacts up to `behind` revisions before the current one. */
 async function compact(client: RawClient, behind: number): Promise<void> {
   const { header } = await client.call("KV.Range", { key: "\0" });
   await client.call("KV.Compact", { revision: header.revision - behind, physical: true });
@@ -171,7 +171,7 @@ async function alarms(client: RawClient): Promise<void> {
   await client.call("Maintenance.Alarm", { action: "ACTIVATE", ...nobody });
 }
 
-/** Writes over what is in tables already, and waits until the database has them. */
+/** Overwrites keys that are already in LevelDB tables, and waits until the database has the changes. */
 export async function fillAgain(client: RawClient): Promise<void> {
   await client.call("KV.Put", { key: "history/reborn", value: "third value of it" });
   await client.call("KV.DeleteRange", { key: "large/0" });
@@ -179,7 +179,7 @@ export async function fillAgain(client: RawClient): Promise<void> {
   await sleep(STATE_WRITTEN_AFTER_MS);
 }
 
-/** Writes that are acknowledged and in the log, but not in the database yet: whoever kills the server does it at once. */
+/** Makes writes that are acknowledged and in the log, but not yet in the database. The caller must kill the server immediately. */
 export async function fillBeyondState(client: RawClient): Promise<void> {
   const { header } = await client.call("KV.Range", { key: "\0" });
   const memberID = header.member_id;
@@ -195,7 +195,7 @@ export async function fillBeyondState(client: RawClient): Promise<void> {
   await client.call("KV.DeleteRange", { key: "beyond/a" });
 }
 
-/** Adds a member that is not there, and removes it: its id stays known for ever. */
+/** Adds a member that never starts, and removes it. Its ID is remembered permanently. */
 export async function addAndRemoveMember(client: RawClient, peerUrl: string): Promise<void> {
   const id = await addMember(client, peerUrl, true);
   await client.call("Cluster.MemberRemove", { ID: id });

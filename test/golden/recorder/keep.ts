@@ -10,13 +10,13 @@ import { storedData } from "../replayed-log.ts";
 
 export interface Kept {
   readonly serverPath: string;
-  /** Nobody has it open. */
+  /** Must not be in use. */
   readonly dataDirectory: string;
   readonly target: string;
   readonly name: string;
 }
 
-/** Packs a data directory, and beside it what the release that wrote it makes of it. */
+/** Packs a data directory, together with the state and responses that its release produces from it. */
 export async function keep({ serverPath, dataDirectory, target, name }: Kept): Promise<void> {
   const file = join(target, `${name}.data.gz`);
   await pack(dataDirectory, file);
@@ -45,7 +45,7 @@ async function answersOfServer(serverPath: string, path: string): Promise<Answer
     logFile: join(path, "server.log"),
     clientPort,
     peerPort,
-    // Not looked at: a directory with data knows its cluster.
+    // Ignored, because an existing data directory identifies its cluster.
     initialCluster: `${name}=http://127.0.0.1:${peerPort}`,
     initialClusterState: "existing",
     flags: [],
@@ -54,7 +54,7 @@ async function answersOfServer(serverPath: string, path: string): Promise<Answer
   try {
     member.start();
     using client = new RawClient(member.endpoint);
-    // Not until it is healthy: with an alarm it never is.
+    // Do not wait for health: a member with an alarm never reports healthy.
     await eventually(() => client.call("KV.Range", { key: "any" }));
     return await answersOf(client);
   } finally {

@@ -18,19 +18,19 @@ export interface RecordedMessage {
   readonly isRequest: boolean;
   /** The first in its direction. */
   readonly isFirst: boolean;
-  /** What the call said of its caller. */
+  /** The headers that identify the caller. */
   readonly headers: Readonly<Record<string, string>>;
   /** With its checksum. */
   readonly bytes: Buffer;
 }
 
 /**
- * Addresses of members stay in the data that they leave: nobody else is to be there when a test opens it. Linux answers on each address
- * of the loopback network.
+ * Member addresses are stored in the recorded data, so they must not belong to another process when a test opens it. Linux accepts every
+ * address of the loopback network.
  */
 const HOST = "127.77.0.1";
 
-/** Stands where a member is reached by the others, passes everything on, and remembers what was said. */
+/** A proxy in front of a member's peer port that records the messages. */
 export class PeerRecorder implements AsyncDisposable {
   readonly url: string;
   readonly #server: Http2Server;
@@ -59,7 +59,7 @@ export class PeerRecorder implements AsyncDisposable {
     return new PeerRecorder(server, memberUrl, onMessage);
   }
 
-  /** A connection of its own for each, so that one that ends ends the other. */
+  /** Each session gets its own upstream connection, and closing either closes the other. */
   #serve(session: ServerHttp2Session): void {
     const member = connect(this.#memberUrl);
     for (const [one, other] of [
@@ -79,20 +79,20 @@ export class PeerRecorder implements AsyncDisposable {
   #pass(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, member: ClientHttp2Session): void {
     const path = String(headers[":path"]);
     const call = member.request(headers);
-    const said = Object.fromEntries(
+    const callerHeaders = Object.fromEntries(
       Object.entries(headers).filter(([name]) => name.startsWith("conclave-")),
     ) as Record<string, string>;
-    const tell = (isRequest: boolean) => (bytes: Buffer, isFirst: boolean) =>
-      this.#onMessage({ path, isRequest, isFirst, headers: said, bytes });
-    eachMessage(stream, tell(true));
-    eachMessage(call, tell(false));
+    const record = (isRequest: boolean) => (bytes: Buffer, isFirst: boolean) =>
+      this.#onMessage({ path, isRequest, isFirst, headers: callerHeaders, bytes });
+    eachMessage(stream, record(true));
+    eachMessage(call, record(false));
     answer(stream, call);
     stream.pipe(call);
     stream.on("error", () => {});
     call.on("error", () => {});
     stream.once("close", () => call.close(constants.NGHTTP2_CANCEL));
     call.once("close", () => {
-      // One that ended well still has its trailers to send.
+      // A call that ended normally still has trailers to send.
       if (call.rstCode !== constants.NGHTTP2_NO_ERROR) stream.close(call.rstCode);
     });
   }
@@ -103,19 +103,19 @@ export class PeerRecorder implements AsyncDisposable {
   }
 }
 
-/** Passes headers, messages and trailers on. */
+/** Forwards the response headers, messages and trailers. */
 function answer(stream: ServerHttp2Stream, call: ClientHttp2Stream): void {
   let trailers = {};
-  call.on("trailers", (told) => {
-    trailers = told;
+  call.on("trailers", (received) => {
+    trailers = received;
   });
-  call.on("response", (told, flags) => {
+  call.on("response", (received, flags) => {
     if (stream.destroyed) return;
     if ((flags & constants.NGHTTP2_FLAG_END_STREAM) !== 0) {
-      stream.respond(told, { endStream: true });
+      stream.respond(received, { endStream: true });
       return;
     }
-    stream.respond(told, { waitForTrailers: true });
+    stream.respond(received, { waitForTrailers: true });
     stream.on("wantTrailers", () => stream.sendTrailers(trailers));
     call.pipe(stream);
   });
@@ -123,7 +123,7 @@ function answer(stream: ServerHttp2Stream, call: ClientHttp2Stream): void {
 
 const PREFIX_BYTES = 5;
 
-/** gRPC's messages: a flag, the length (4 bytes), the message. */
+/** Splits a stream into gRPC messages: a flag byte, a 4-byte length, and the payload. */
 function eachMessage(
   stream: ServerHttp2Stream | ClientHttp2Stream,
   onMessage: (bytes: Buffer, isFirst: boolean) => void,

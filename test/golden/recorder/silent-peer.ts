@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server } from "node:net";
 
-/** Where a member would be that was added and never starts: whoever connects is sent away. */
+/** Stands in for a member that was added but never starts. Closes every connection. */
 export class SilentPeer implements AsyncDisposable {
   readonly url: string;
   readonly #server: Server;

@@ -1,4 +1,4 @@
-// Registers or lists the endpoints of a service by etcd's own naming package.
+// Registers or lists the endpoints of a service with etcd's naming package.
 //
 //	naming add ENDPOINT SERVICE ADDRESS
 //	naming list ENDPOINT SERVICE

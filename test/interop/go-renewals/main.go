@@ -1,4 +1,4 @@
-// Renews one lease many times, each by the client's call for a single renewal, and prints how many connections that took.
+// Renews one lease repeatedly with KeepAliveOnce, and prints the number of connections that the client opened.
 //
 //	renewals ENDPOINT COUNT
 package main

@@ -1,5 +1,5 @@
-// A contender for one queue, by a recipe of etcd's own Go packages: takes its turn again and again, and appends its fence
-// to a shared register each time. Prints a line of JSON for what happens. It is ended by killing it.
+// A contender built on the recipes of etcd's Go packages. It acquires the lock repeatedly, and appends its fence to a shared register. It
+// prints its events as JSON lines, and runs until it is killed.
 //
 //	contender RECIPE ENDPOINT NAME REGISTER WHO TTL_SECONDS HOLD_MILLISECONDS
 package main
@@ -16,7 +16,7 @@ import (
 	"go.etcd.io/etcd/clientv3/concurrency"
 )
 
-// turn is what a recipe hands over once it is this contender's turn.
+// turn is what a recipe returns when this contender becomes the holder.
 type turn struct {
 	key     string
 	release func(context.Context) error
@@ -34,7 +34,7 @@ func main() {
 	arguments := os.Args[1:]
 	take, known := recipes[arguments[0]]
 	if !known {
-		panic("no recipe " + arguments[0])
+		panic("unknown recipe " + arguments[0])
 	}
 	client, err := clientv3.New(clientv3.Config{
 		Endpoints:   []string{arguments[1]},
@@ -60,7 +60,7 @@ func main() {
 	}
 }
 
-// contend takes turns until something goes wrong with the session.
+// contend takes turns until the session fails.
 func (c *contender) contend(session *concurrency.Session, take recipe) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
@@ -82,14 +82,14 @@ func (c *contender) contend(session *concurrency.Session, take recipe) error {
 	}
 }
 
-// section is what the lock protects: read, think, write. The write is guarded by the fence, not by what was read.
+// section is the critical section: read, wait, write. Only the fence guards the write, not the value that was read.
 func (c *contender) section(ctx context.Context, mine *turn) error {
 	own, err := c.client.Get(ctx, mine.key)
 	if err != nil {
 		return err
 	}
 	if len(own.Kvs) == 0 {
-		return fmt.Errorf("given a turn without a key: %s", mine.key)
+		return fmt.Errorf("the holder's key does not exist: %s", mine.key)
 	}
 	fence := own.Kvs[0].CreateRevision
 	report("acquired", map[string]interface{}{"key": mine.key, "fence": fence})

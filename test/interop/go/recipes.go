@@ -8,7 +8,7 @@ import (
 	"go.etcd.io/etcd/etcdserver/api/v3lock/v3lockpb"
 )
 
-// recipe waits for this contender's turn. The session's lease carries its place in the queue.
+// recipe waits for this contender's turn. Its queue entry is attached to the session's lease.
 type recipe func(context.Context, *contender, *concurrency.Session) (*turn, error)
 
 var recipes = map[string]recipe{

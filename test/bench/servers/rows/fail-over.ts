@@ -46,10 +46,10 @@ async function disturbed(
   await using writers = new LoadProcess("writers", deployment.endpoints, WRITERS);
   await writers.next("writing");
   const leader = await eventually(() => leaderOf(deployment));
-  writers.tell("begin");
+  writers.send("begin");
   await writers.next("begun");
   await end(leader);
-  writers.tell("end");
+  writers.send("end");
   const seen = await writers.next<Disturbance>("ended");
   await leader.restart();
   return seen;

@@ -7,17 +7,17 @@ import { describeEachServer } from "../support/each-server.ts";
 import { buildGoProgram, goWithEtcd } from "../support/go-program.ts";
 import { sourceProgram } from "../support/source-program.ts";
 import { etcdctl, pythonEtcd3 } from "../support/tools.ts";
-import { Company, type Run } from "./company.ts";
 import { type Contender, ContenderProcess } from "./contender-process.ts";
+import { Contest, type Run } from "./contest.ts";
 import { EtcdctlContender } from "./etcdctl-contender.ts";
 import { type Change, overlaps, type QueueHistory, readHistory } from "./history.ts";
-import type { QueueTerms, Recipe } from "./queue-terms.ts";
+import type { QueueSettings, Recipe } from "./queue-settings.ts";
 
-/** How long the turns are taken, after everyone has had two. `CONCLAVE_INTEROP_MS=60000` makes it a minute. */
+/** The duration of the run after every contender has had two turns. `CONCLAVE_INTEROP_MS` overrides it. */
 const DURATION_MS = Number(process.env.CONCLAVE_INTEROP_MS ?? 10_000);
 const SEED = chooseSeed(1);
 const START_TIMEOUT_MS = 120_000;
-/** Each kill of a holder costs the rest its TTL. */
+/** Killing a holder blocks the others for its TTL. */
 const TEST_TIMEOUT_MS = 120_000 + 2 * DURATION_MS;
 const pythonProgram = fileURLToPath(new URL("./contender.py", import.meta.url));
 
@@ -26,9 +26,9 @@ interface Programs {
   readonly go: string;
 }
 
-/** Two of our own, so that they meet each other too, and one of everything that stands in such queues. */
-function contenders(terms: QueueTerms, programs: Programs): Contender[] {
-  const { recipe, endpoint, name, register, ttlSeconds, holdMs } = terms;
+/** Two SDK contenders, so that they also compete with each other, and one of every other implementation. */
+function contenders(settings: QueueSettings, programs: Programs): Contender[] {
+  const { recipe, endpoint, name, register, ttlSeconds, holdMs } = settings;
   const process_ = (who: string, file: string, ...before: string[]) =>
     new ContenderProcess(who, file, [
       ...[...before, endpoint, name, register, who, `${ttlSeconds}`, `${holdMs}`],
@@ -39,11 +39,11 @@ function contenders(terms: QueueTerms, programs: Programs): Contender[] {
     process_("go", programs.go, recipe === "lock" ? "mutex" : "election"),
     process_("service", programs.go, recipe === "lock" ? "lock-service" : "election-service"),
     process_("python", pythonEtcd3.path, pythonProgram),
-    new EtcdctlContender("etcdctl", terms),
+    new EtcdctlContender("etcdctl", settings),
   ];
 }
 
-/** Everything that happened to the keys of a prefix since a revision. */
+/** All changes under a prefix after a revision. */
 async function changesSince(client: Client, prefix: string, revision: number): Promise<Change[]> {
   const end = await client.kv.put(`${prefix}end`, "");
   const changes: Change[] = [];
@@ -57,7 +57,7 @@ async function changesSince(client: Client, prefix: string, revision: number): P
 
 function suite(recipe: Recipe): void {
   describeEachServer(
-    `${recipe}s in mixed company`,
+    `${recipe}s shared with other clients`,
     (server) => {
       let run: Run;
       let history: QueueHistory;
@@ -71,13 +71,13 @@ function suite(recipe: Recipe): void {
         const [endpoint = ""] = server.deployment.endpoints;
         const space = server.prefix(recipe);
         const [name, register] = [`${space}queue`, `${space}register`];
-        const terms = { recipe, endpoint, name, register, ttlSeconds: 3, holdMs: 10 };
-        const all = contenders({ ...terms, waitMsMax: 30_000 }, { sdk: sdk.file, go });
-        await using company = new Company(all, seededPrng(SEED));
+        const settings = { recipe, endpoint, name, register, ttlSeconds: 3, holdMs: 10 };
+        const all = contenders({ ...settings, waitMsMax: 30_000 }, { sdk: sdk.file, go });
+        await using contest = new Contest(all, seededPrng(SEED));
         who = all.map(({ reports }) => reports.who);
         await using client = await connect(endpoint);
         const { revision } = await client.kv.getAll(register);
-        run = await company.run(DURATION_MS);
+        run = await contest.run(DURATION_MS);
         history = readHistory(await changesSince(client, space, revision), register);
         console.info(summary(run, history, who));
       }, START_TIMEOUT_MS + TEST_TIMEOUT_MS);
@@ -86,24 +86,24 @@ function suite(recipe: Recipe): void {
         expect(history.violations).toEqual([]);
       });
 
-      test("turns do not overlap by the clock of the machine either", () => {
+      test("turns do not overlap in wall-clock time", () => {
         expect(overlaps(run.turns)).toEqual([]);
       });
 
-      test("everyone has turns, also with holders and waiters killed in between", () => {
+      test("every contender gets turns, even when holders and waiters are killed", () => {
         expect(run.killed.holders).toBeGreaterThan(0);
         expect(run.killed.waiters).toBeGreaterThan(0);
         const turns = who.map((each) => history.appended.filter((turn) => turn.who === each));
         for (const each of turns) expect(each.length).toBeGreaterThanOrEqual(4);
       });
 
-      test("nobody who stood in the queue is passed over, but those who were killed there", () => {
-        const passedOver = history.entries.length - history.appended.length;
+      test("no waiter is skipped unless it was killed", () => {
+        const skipped = history.entries.length - history.appended.length;
         const excused = run.killed.holders + run.killed.waiters + run.losses.length + who.length;
-        expect(passedOver, run.losses.join("\n")).toBeLessThanOrEqual(excused);
+        expect(skipped, run.losses.join("\n")).toBeLessThanOrEqual(excused);
       });
 
-      test("what the holders tell of themselves is what happened", () => {
+      test("the holders' reports match the server's history", () => {
         const appended = new Map(history.appended.map((turn) => [turn.fence, turn.who]));
         const finished = run.turns.filter(({ releasedAtMs }) => releasedAtMs !== null);
         for (const turn of finished) expect(appended.get(turn.fence)).toBe(turn.who);
@@ -121,7 +121,7 @@ function summary(run: Run, history: QueueHistory, who: readonly string[]): strin
   );
   const { holders, waiters } = run.killed;
   const losses = run.losses.length === 0 ? "" : `; lost: ${run.losses.join(", ")}`;
-  return `turns: ${turns.join(", ")}; killed: ${holders} holders, ${waiters} waiters${losses}; the same victims: ${replayCommand(SEED)}`;
+  return `turns: ${turns.join(", ")}; killed: ${holders} holders, ${waiters} waiters${losses}; replay with: ${replayCommand(SEED)}`;
 }
 
 suite("lock");

@@ -4,17 +4,17 @@ import { type PublicSymbol, publicSymbolsIn } from "./public-api.ts";
 import { implementedBy, typesNamedBy, usesIn } from "./uses.ts";
 
 /**
- * How users are shown what they can name. A function, class, method, option or field of a result is shown where an example
- * uses it; a type also where something that is shown names it: as an argument, a result, the value of an option.
+ * Which public symbols the examples cover. A function, class, method, option or result field is covered if an example uses it. A type is also
+ * covered if a covered symbol refers to it as an argument, a result or an option.
  */
-export interface Showing {
-  /** Of which no example runs. */
+export interface Coverage {
+  /** Symbols that no example runs. */
   readonly notRun: readonly PublicSymbol[];
-  /** Those of them that are not in the part of an example either that is there to be read only. */
-  readonly notShown: readonly PublicSymbol[];
+  /** The subset of `notRun` that does not appear in an example's uncalled functions either. */
+  readonly notCovered: readonly PublicSymbol[];
 }
 
-export function showing({ program, sources }: ExampleProgram): Showing {
+export function coverageOf({ program, sources }: ExampleProgram): Coverage {
   const checker = program.getTypeChecker();
   const symbols = publicSymbolsIn(program);
   const uses = [...sources.values()].map((source) => usesIn(source, checker));
@@ -28,17 +28,17 @@ export function showing({ program, sources }: ExampleProgram): Showing {
       [each, ...implementedBy(each, checker)].some((at) => shown.has(at)),
     );
   const notRun = symbols.filter((symbol) => !isAmong(run, symbol));
-  return { notRun, notShown: notRun.filter((symbol) => !isAmong(read, symbol)) };
+  return { notRun, notCovered: notRun.filter((symbol) => !isAmong(read, symbol)) };
 }
 
-/** What is used, with the types that are named on the way. */
+/** The used declarations, and all types that they refer to. */
 function reached(
   used: Iterable<ts.Declaration>,
   types: ReadonlySet<ts.Declaration>,
   checker: ts.TypeChecker,
 ): ReadonlySet<ts.Declaration> {
   const shown = new Set(used);
-  // What is added while it is gone through comes up, too.
+  // Iterating over a Set also visits the elements added during the iteration.
   for (const declaration of shown) {
     for (const type of typesNamedBy(declaration, checker)) if (types.has(type)) shown.add(type);
   }

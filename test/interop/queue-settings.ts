@@ -1,18 +1,18 @@
 /** The two uses of one queue layout. */
 export type Recipe = "lock" | "election";
 
-/** What every contender of one queue is told. */
-export interface QueueTerms {
+/** The settings that all contenders of a queue share. */
+export interface QueueSettings {
   readonly recipe: Recipe;
   readonly endpoint: string;
   /** The queue's entries are the keys under `<name>/`. */
   readonly name: string;
   /** The key to which each holder appends a line, `<fence> <who>`. */
   readonly register: string;
-  /** How long a killed contender's entry stays. */
+  /** How long a killed contender's entry remains. */
   readonly ttlSeconds: number;
-  /** Between reading the register and writing it: a lost update is a matter of this time. */
+  /** The delay between reading and writing the register, which is the window for a lost update. */
   readonly holdMs: number;
-  /** Longer than this no contender of a queue that moves waits. */
+  /** The longest wait in a queue that is making progress. */
   readonly waitMsMax: number;
 }

@@ -9,15 +9,15 @@ export interface Latencies {
   readonly max: number;
 }
 
-export interface Felt {
+export interface Measurements {
   readonly keepAlive: Latencies;
   readonly put: Latencies;
-  /** Texts of refused puts, with how often. */
+  /** Counts of refused puts, by error message. */
   readonly refusals: Readonly<Record<string, number>>;
 }
 
-/** Keep-alives and puts from a process of its own, while others load the server. */
-export class Pulse implements AsyncDisposable {
+/** Measures keep-alive and put latencies from a separate process while the server is under load. */
+export class LatencyProbe implements AsyncDisposable {
   readonly #command: RunningCommand;
   readonly #program: AsyncDisposable;
   #linesTaken = 0;
@@ -27,14 +27,14 @@ export class Pulse implements AsyncDisposable {
     this.#program = program;
   }
 
-  static async begin(endpoint: string): Promise<Pulse> {
-    const program = await sourceProgram(new URL("pulse-program.ts", import.meta.url).pathname);
+  static async begin(endpoint: string): Promise<LatencyProbe> {
+    const program = await sourceProgram(new URL("latency-program.ts", import.meta.url).pathname);
     const command = new RunningCommand(process.execPath, [program.file, endpoint]);
-    return new Pulse(command, program);
+    return new LatencyProbe(command, program);
   }
 
-  /** What was felt since the last call. */
-  async take(): Promise<Felt> {
+  /** Returns the measurements since the previous call. */
+  async take(): Promise<Measurements> {
     this.#command.write("\n");
     this.#linesTaken += 1;
     const output = await this.#command.waitForOutput(

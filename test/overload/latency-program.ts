@@ -1,7 +1,6 @@
 /**
- * Feels a server's pulse from a process of its own, so that what is measured is the server and not whoever loads it: a
- * lease's keep-alive and a put, each again and again. Argument: the endpoint. On each line of input it prints what it felt
- * since the last one, as a line of JSON.
+ * Measures the latency of lease keep-alives and puts. It runs in its own process, so that the load generator does not affect it. For each line
+ * of input, it prints the measurements since the previous line as JSON. Argument: the endpoint.
  */
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -21,15 +20,15 @@ const TTL_SECONDS = 10;
 const [endpoint = ""] = process.argv.slice(2);
 const channel = createChannel({ endpoints: [endpoint] });
 
-interface Felt {
+interface Measurements {
   keepAliveMs: number[];
   putMs: number[];
   refusals: Record<string, number>;
 }
 
-const nothing = (): Felt => ({ keepAliveMs: [], putMs: [], refusals: {} });
-let felt = nothing();
-/** When what is still unanswered was asked; null: nothing is. */
+const nothing = (): Measurements => ({ keepAliveMs: [], putMs: [], refusals: {} });
+let measured = nothing();
+/** When the pending request was sent, or null if there is none. */
 let putAskedMs: number | null = null;
 let keepAliveAskedMs: number | null = null;
 
@@ -37,18 +36,18 @@ function call(path: string, request: Uint8Array): Promise<Uint8Array | null> {
   return new Promise((resolve) => {
     channel.unary(path, request, { timeoutMs: 30_000, waitForReady: true }, (status, response) => {
       if (response === null)
-        felt.refusals[status.message] = (felt.refusals[status.message] ?? 0) + 1;
+        measured.refusals[status.message] = (measured.refusals[status.message] ?? 0) + 1;
       resolve(response);
     });
   });
 }
 
-async function putAgainAndAgain(): Promise<void> {
-  const request = PutRequest.encode({ key: Buffer.from("pulse"), value: Buffer.from("beat") });
+async function putRepeatedly(): Promise<void> {
+  const request = PutRequest.encode({ key: Buffer.from("probe"), value: Buffer.from("beat") });
   for (;;) {
     putAskedMs = performance.now();
     if ((await call(KV.Put.path, request)) !== null)
-      felt.putMs.push(performance.now() - putAskedMs);
+      measured.putMs.push(performance.now() - putAskedMs);
     putAskedMs = null;
     await sleep(EVERY_MS);
   }
@@ -59,7 +58,7 @@ async function keepAlive(): Promise<void> {
     Lease.LeaseGrant.path,
     LeaseGrantRequest.encode({ TTL: TTL_SECONDS, ID: 0n }),
   );
-  if (granted === null) throw new Error("no lease");
+  if (granted === null) throw new Error("the lease grant failed");
   const request = LeaseKeepAliveRequest.encode({ ID: LeaseGrantResponse.decode(granted).ID });
   let onAnswer: () => void = () => {};
   const stream = channel.stream(
@@ -68,7 +67,7 @@ async function keepAlive(): Promise<void> {
     {
       onMessage: () => onAnswer(),
       onEnd: ({ message }) => {
-        felt.refusals[`keep-alives ended: ${message}`] = 1;
+        measured.refusals[`keep-alives ended: ${message}`] = 1;
         onAnswer();
       },
     },
@@ -79,18 +78,18 @@ async function keepAlive(): Promise<void> {
     await new Promise<void>((resolve) => {
       onAnswer = resolve;
     });
-    felt.keepAliveMs.push(performance.now() - keepAliveAskedMs);
+    measured.keepAliveMs.push(performance.now() - keepAliveAskedMs);
     keepAliveAskedMs = null;
     await sleep(EVERY_MS);
   }
 }
 
-void putAgainAndAgain();
+void putRepeatedly();
 void keepAlive();
 createInterface({ input: process.stdin }).on("line", () => {
-  // Who waits now has waited that long at least.
-  if (putAskedMs !== null) felt.putMs.push(performance.now() - putAskedMs);
-  if (keepAliveAskedMs !== null) felt.keepAliveMs.push(performance.now() - keepAliveAskedMs);
-  process.stdout.write(`${JSON.stringify(felt)}\n`);
-  felt = nothing();
+  // A pending request has taken at least this long.
+  if (putAskedMs !== null) measured.putMs.push(performance.now() - putAskedMs);
+  if (keepAliveAskedMs !== null) measured.keepAliveMs.push(performance.now() - keepAliveAskedMs);
+  process.stdout.write(`${JSON.stringify(measured)}\n`);
+  measured = nothing();
 });

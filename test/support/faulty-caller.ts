@@ -8,8 +8,8 @@ import type {
 } from "@conclave/rpc";
 import type { ClosableCaller } from "../../packages/client/src/transport/transport.ts";
 
-/** What may become of a call. `hang`: nothing, until its time is over or its signal aborts. */
-const FATES = [
+/** The possible faults of a call. A call that hangs ends only on its timeout or abort signal. */
+const FAULTS = [
   "pass",
   "pass",
   "pass",
@@ -18,15 +18,15 @@ const FATES = [
   "hang",
   "hang-after",
 ] as const;
-const STREAM_FATES = ["pass", "pass", "hang", "break"] as const;
-/** Longest wait before a loss is told, ms. */
+const STREAM_FAULTS = ["pass", "pass", "hang", "break"] as const;
+/** The maximum delay before a loss is reported. */
 const LOSS_DELAY_MAX_MS = 30;
 
-/** A real caller whose calls get lost, hang and break as the seed wills, and keep their deadlines all the same. */
-export class WaywardCaller implements ClosableCaller {
+/** Wraps a caller, and loses, hangs or breaks calls at random. Deadlines still apply. */
+export class FaultyCaller implements ClosableCaller {
   readonly #inner: ClosableCaller;
   readonly #prng: Prng;
-  isOrderly = false;
+  isHealthy = false;
 
   constructor(inner: ClosableCaller, prng: Prng) {
     this.#inner = inner;
@@ -34,24 +34,24 @@ export class WaywardCaller implements ClosableCaller {
   }
 
   unary(path: string, request: Uint8Array, options: CallOptions, callback: UnaryCallback): void {
-    const fate = this.isOrderly ? "pass" : FATES[nextBelow(this.#prng, FATES.length)]!;
+    const fault = this.isHealthy ? "pass" : FAULTS[nextBelow(this.#prng, FAULTS.length)]!;
     const lost = () => this.#soon(() => callback(statusOf(Status.UNAVAILABLE, "lost", sent), null));
-    const sent = fate !== "lose-request";
-    if (fate === "pass") this.#inner.unary(path, request, options, callback);
-    if (fate === "lose-request") lost();
-    if (fate === "lose-answer") this.#inner.unary(path, request, options, lost);
-    if (fate === "hang") hang(options, callback);
-    if (fate === "hang-after") {
+    const sent = fault !== "lose-request";
+    if (fault === "pass") this.#inner.unary(path, request, options, callback);
+    if (fault === "lose-request") lost();
+    if (fault === "lose-answer") this.#inner.unary(path, request, options, lost);
+    if (fault === "hang") hang(options, callback);
+    if (fault === "hang-after") {
       this.#inner.unary(path, request, options, () => {});
       hang(options, callback);
     }
   }
 
   stream(path: string, options: CallOptions, handler: ClientStreamHandler): ClientStream {
-    const fate = this.isOrderly
+    const fault = this.isHealthy
       ? "pass"
-      : STREAM_FATES[nextBelow(this.#prng, STREAM_FATES.length)]!;
-    let isDeaf = fate === "hang";
+      : STREAM_FAULTS[nextBelow(this.#prng, STREAM_FAULTS.length)]!;
+    let isDeaf = fault === "hang";
     const stream = this.#inner.stream(path, options, {
       ...handler,
       onMessage: (message) => {
@@ -61,7 +61,7 @@ export class WaywardCaller implements ClosableCaller {
         if (!isDeaf || status.code === Status.CANCELLED) handler.onEnd(status);
       },
     });
-    if (fate === "break") {
+    if (fault === "break") {
       this.#soon(() => {
         isDeaf = true;
         stream.cancel();
@@ -80,7 +80,7 @@ export class WaywardCaller implements ClosableCaller {
   }
 }
 
-/** Ends by deadline or signal alone, as the contract of a caller demands. */
+/** Ends the call only on its deadline or signal, as the `Caller` contract requires. */
 function hang({ timeoutMs, signal }: CallOptions, callback: UnaryCallback): void {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const end = (code: StatusCode, message: string) => {

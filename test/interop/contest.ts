@@ -2,20 +2,20 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { nextBelow, type Prng } from "@conclave/base";
 import type { Contender, ReportedTurn } from "./contender-process.ts";
 
-/** Turns between two kills: enough for everyone to come by. */
+/** Enough turns between two kills for every contender to get one. */
 const TURNS_BETWEEN_KILLS = 20;
-const LOOK_EVERY_MS = 5;
+const POLL_MS = 5;
 const STALLED_AFTER_MS = 30_000;
 
-/** What the contenders told, and what was done to them, while a company of contenders took turns. */
+/** The contenders' reports and the kill counts of one run. */
 export interface Run {
   readonly turns: readonly ReportedTurn[];
   readonly losses: readonly string[];
   readonly killed: { readonly holders: number; readonly waiters: number };
 }
 
-/** Contenders of several kinds at one queue, and the killing among them. */
-export class Company implements AsyncDisposable {
+/** Runs different kinds of contenders on one queue, and kills them at random. */
+export class Contest implements AsyncDisposable {
   readonly #contenders: readonly Contender[];
   readonly #prng: Prng;
   readonly #killed = { holders: 0, waiters: 0 };
@@ -26,8 +26,8 @@ export class Company implements AsyncDisposable {
   }
 
   /**
-   * Lets them take turns for a time, and on until a holder and a waiter were killed, and everyone has had turns after that.
-   * @throws Error when a contender ends by itself, or turns stop coming
+   * Runs for at least `durationMs`, and until a holder and a waiter have been killed and every contender has had turns afterwards.
+   * @throws Error if a contender exits unexpectedly, or the queue stalls
    */
   async run(durationMs: number): Promise<Run> {
     for (const contender of this.#contenders) contender.start();
@@ -48,7 +48,7 @@ export class Company implements AsyncDisposable {
     };
   }
 
-  /** Kills all that run. */
+  /** Kills all contenders. */
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#contenders.map((contender) => contender.kill()));
   }
@@ -62,7 +62,7 @@ export class Company implements AsyncDisposable {
     victim.start();
   }
 
-  /** Everyone finishes two more turns. */
+  /** Waits until every contender has finished two more turns. */
   async #turnsOfAll(): Promise<void> {
     for (const { reports } of this.#contenders) {
       const target = finishedTurns(reports.turns) + 2;
@@ -74,7 +74,7 @@ export class Company implements AsyncDisposable {
     const total = () =>
       this.#contenders.reduce((sum, { reports }) => sum + finishedTurns(reports.turns), 0);
     const target = total() + count;
-    await this.#until(() => total() >= target, "anyone");
+    await this.#until(() => total() >= target, "any contender");
   }
 
   async #until(holds: () => boolean, who: string): Promise<void> {
@@ -84,8 +84,8 @@ export class Company implements AsyncDisposable {
         const failure = contender.failure();
         if (failure !== null) throw new Error(failure);
       }
-      if (performance.now() > deadline) throw new Error(`no turn of ${who} came`);
-      await sleep(LOOK_EVERY_MS);
+      if (performance.now() > deadline) throw new Error(`timed out waiting for a turn of ${who}`);
+      await sleep(POLL_MS);
     }
   }
 }

@@ -6,14 +6,14 @@ import { dataPlace } from "../support/data-place.ts";
 import { runCommand } from "../support/run-command.ts";
 import { conclaveServer } from "../support/tools.ts";
 
-/** What a page says to type, and what is shown then; null if the page does not say it. */
+/** Commands from a page, and their documented output, which is null if the page shows none. */
 export interface Step {
   readonly page: string;
   readonly typed: string;
   readonly shown: string | null;
 }
 
-/** Every `sh` block of an operating page, in order, each with the `text` block behind it. */
+/** Every `sh` block of an operations page, in order, each with the `text` block that follows it. */
 export function stepsOf(page: string): readonly Step[] {
   const text = readFileSync(new URL(`../../docs/operate/${page}`, import.meta.url), "utf8");
   const blocks = [...text.matchAll(/^( *)```(\w+)\n([\s\S]*?)^ *```$/gm)].map(
@@ -29,7 +29,7 @@ export function stepsOf(page: string): readonly Step[] {
   });
 }
 
-/** The pages' ports end so, after the number of the member. */
+/** A port in the pages is the member's number followed by one of these. */
 const ENDINGS = ["2379", "2380"] as const;
 const MEMBERS = ["", 1, 2, 3, 4];
 
@@ -41,7 +41,7 @@ function isFree(port: number): Promise<boolean> {
   });
 }
 
-/** Four other digits for each ending, which make free ports for all members. */
+/** Finds a four-digit replacement for each ending that gives free ports for all members. */
 async function freeEndings(): Promise<readonly string[]> {
   const found: string[] = [];
   while (found.length < ENDINGS.length) {
@@ -55,15 +55,15 @@ async function freeEndings(): Promise<readonly string[]> {
 
 export interface Outcome {
   readonly step: Step;
-  /** What was printed, with the ports of the page; null if it never came so far. */
+  /** The output, with ports mapped back to those of the page. Null if the step was not reached. */
   readonly printed: string | null;
 }
 
 const MARK = "\u0001";
 const FAILED = "this command failed:";
 
-/** Types all steps into one shell, in an empty directory. What runs in its background ends with it. */
-export async function type(steps: readonly Step[], timeoutMs: number): Promise<Outcome[]> {
+/** Runs all steps in one shell, in an empty directory. Background jobs are killed when the shell exits. */
+export async function runSteps(steps: readonly Step[], timeoutMs: number): Promise<Outcome[]> {
   const directory = await mkdtemp(join(await dataPlace(), "conclave-typed-"));
   try {
     await mkdir(join(directory, "bin"));
@@ -72,7 +72,7 @@ export async function type(steps: readonly Step[], timeoutMs: number): Promise<O
     const endings = await freeEndings();
     const typed = steps.map(({ typed: text }) => `printf '${MARK}'\n${text}`).join("\n");
     const script = ENDINGS.reduce((all, ending, at) => all.replaceAll(ending, endings[at]!), typed);
-    // Those that end a member have its status.
+    // `kill` and `wait` may fail, because they report the status of a stopped member.
     const check = `trap 'case $BASH_COMMAND in kill*|wait*) ;; *) echo "${FAILED} $BASH_COMMAND" ;; esac' ERR`;
     const end = "trap 'kill -KILL $(jobs -p) 2> /dev/null; wait 2> /dev/null' EXIT";
     const file = join(directory, "typed.sh");
@@ -90,8 +90,8 @@ export async function type(steps: readonly Step[], timeoutMs: number): Promise<O
   }
 }
 
-/** Whether a step succeeded and a page shows what was printed, if anything: "…" stands for anything within a line. */
-export function isShown({ step: { shown }, printed }: Outcome): boolean {
+/** Whether a step succeeded and printed its documented output, if any. "…" matches anything within a line. */
+export function matchesPage({ step: { shown }, printed }: Outcome): boolean {
   if (printed === null || printed.includes(FAILED)) return false;
   if (shown === null) return true;
   const pattern = shown

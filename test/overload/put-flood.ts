@@ -1,36 +1,33 @@
 import { KV, PutRequest } from "@conclave/wire";
 import { RawConnection } from "./raw-connection.ts";
 
-/** How the calls of a crowd ended. */
-export interface CrowdOutcome {
+/** The results of all calls. */
+export interface FloodOutcome {
   readonly ok: number;
-  /** By text. */
+  /** Counts by error message. */
   readonly refused: Readonly<Record<string, number>>;
 }
 
-/**
- * Connections that each keep as many puts under way as they may, and ask the next as soon as one is answered: whatever the
- * server can carry, they want more.
- */
-export class Crowd implements Disposable {
+/** Connections that each keep a fixed number of puts in flight, and replace each as soon as it completes. This saturates the server. */
+export class PutFlood implements Disposable {
   readonly connections: RawConnection[] = [];
   #ok = 0;
   readonly #refused: Record<string, number> = {};
   #isOver = false;
 
-  static async gather(
+  static async start(
     port: number,
     size: number,
     each: number,
     valueBytes: number,
-  ): Promise<Crowd> {
-    const crowd = new Crowd();
+  ): Promise<PutFlood> {
+    const flood = new PutFlood();
     const value = Buffer.alloc(valueBytes, "v");
     for (let at = 0; at < size; at++) {
-      const body = PutRequest.encode({ key: Buffer.from(`crowd/${at}`), value });
+      const body = PutRequest.encode({ key: Buffer.from(`flood/${at}`), value });
       let waiting = 0;
       const ask = (): void => {
-        if (crowd.#isOver || connection.isClosed) return;
+        if (flood.#isOver || connection.isClosed) return;
         const calls: Buffer[] = [];
         for (; waiting < each; waiting++) calls.push(connection.call(KV.Put.path, body).bytes);
         if (calls.length > 0) connection.write(...calls);
@@ -39,8 +36,8 @@ export class Crowd implements Disposable {
       const connection = await RawConnection.open(port, {
         onEnd: (_id, status, text) => {
           waiting -= 1;
-          if (status === 0) crowd.#ok += 1;
-          else crowd.#refused[text] = (crowd.#refused[text] ?? 0) + 1;
+          if (status === 0) flood.#ok += 1;
+          else flood.#refused[text] = (flood.#refused[text] ?? 0) + 1;
           if (isAsking) return;
           isAsking = true;
           setImmediate(() => {
@@ -49,13 +46,13 @@ export class Crowd implements Disposable {
           });
         },
       });
-      crowd.connections.push(connection);
+      flood.connections.push(connection);
       ask();
     }
-    return crowd;
+    return flood;
   }
 
-  get outcome(): CrowdOutcome {
+  get outcome(): FloodOutcome {
     return { ok: this.#ok, refused: this.#refused };
   }
 
