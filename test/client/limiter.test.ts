@@ -154,7 +154,7 @@ describeEachServer(
     });
 
     test.each([
-      { why: "no rate", options: {}, error: /rate must be an integer/ },
+      { why: "no rate", options: {}, error: /rate must be a positive integer/ },
       {
         why: "a rate of 0",
         options: { rate: 0, per: "1s" },

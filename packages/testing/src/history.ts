@@ -60,7 +60,7 @@ export interface ChangeRecord {
  *     const due = changes.filter(
  *       ({ key, revision, atMs }) => covers(key) && revision >= fromRevision && atMs < nowMs - 5_000,
  *     );
- *     if (delivered.length < due.length) return `${client} was not told of all changes of ${target}`;
+ *     if (delivered.length < due.length) return `${client} missed changes of ${target}`;
  *   }
  *   return null;
  * };
@@ -102,7 +102,7 @@ export interface WatchRecord {
  *     const hold = holds.find((each) => each.fence === fence);
  *     if (hold !== undefined && hold.fromMs <= atMs && atMs <= hold.toMs) continue;
  *     const whose = hold === undefined ? "nobody's" : `${hold.client}'s, ${hold.names}: ${hold.end}`;
- *     return `${resource} took a write with fence ${fence} at ${atMs} ms, ${whose}`;
+ *     return `${resource} accepted a write with fence ${fence} at ${atMs} ms, ${whose}`;
  *   }
  *   return null;
  * };
@@ -133,7 +133,7 @@ export interface AcceptedRecord {
  *   await sim.pause(worker, "30s");
  *   sim.history.check(({ stops }) => {
  *     const long = stops.find(({ fromMs, toMs }) => toMs - fromMs > 60_000);
- *     return long === undefined ? null : `${long.client} was stopped for more than a minute`;
+ *     return long === undefined ? null : `${long.client} was paused for more than a minute`;
  *   });
  * });
  * ```
@@ -181,7 +181,7 @@ const LINES_SHOWN = 40;
  *
  * await simulate({ members: 1 }, async (sim) => {
  *   try {
- *     sim.history.check(({ holds }) => (holds.length === 0 ? "nobody ever held anything" : null));
+ *     sim.history.check(({ holds }) => (holds.length === 0 ? "no lock was ever held" : null));
  *   } catch (error) {
  *     if (!(error instanceof HistoryError)) throw error;
  *   }

@@ -131,7 +131,7 @@ export class Users {
    *
    * try {
    *   const { isEnabled, revision } = await client.users.authState();
-   *   console.log(isEnabled ? `asks, by rules of revision ${revision}` : "asks nobody");
+   *   console.log(isEnabled ? `enabled, at auth revision ${revision}` : "disabled");
    * } catch (error) {
    *   if (!(error instanceof ConclaveError) || error.code !== "UNIMPLEMENTED") throw error;
    * }

@@ -52,7 +52,7 @@ export interface ReadOptions {
  *   limit: 10,
  *   keysOnly: true,
  * });
- * console.log(items.map(({ keyText }) => keyText), more ? `of ${count}` : "that is all");
+ * console.log(items.map(({ keyText }) => keyText), more ? `of ${count}` : "(complete)");
  *
  * // Orders modified since that read, and orders created since.
  * const written = await client.kv.getAll("orders/", { minModRevision: revision + 1 });

@@ -24,7 +24,7 @@ export type StandardResult<T> =
  *     validate: (value) =>
  *       typeof value === "string" && value.length <= 8
  *         ? { value }
- *         : { issues: [{ message: "not a short text" }] },
+ *         : { issues: [{ message: "must be a short string" }] },
  *   },
  * };
  * await client.kv.put(client.key("motd", shortText)(), "hello");
