@@ -1,5 +1,5 @@
 /**
- * A process that takes permits as fast as it can, and prints the machine's monotonic time for each. Its wall clock is skewed.
+ * Takes permits as fast as it can, and prints the machine's monotonic time before and after each call. Its wall clock is skewed.
  *
  * Arguments: the server's address, the namespace, the rate, its period in ms, and the clock skew in ms.
  */
@@ -12,8 +12,10 @@ Date.now = () => rightNow() + Number(wrongByMs);
 
 const client = await connect(address, { namespace });
 const limiter = client.limiter("api", { rate: Number(rate), per: Number(per) });
+const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
 for (;;) {
+  const calledMs = nowMs();
   const { allowed, retryAfter } = await limiter.take("ada");
-  if (allowed) process.stdout.write(`${Number(process.hrtime.bigint()) / 1e6}\n`);
+  if (allowed) process.stdout.write(`${calledMs} ${nowMs()}\n`);
   else await sleep(Math.min(retryAfter, 20));
 }

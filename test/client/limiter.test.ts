@@ -5,7 +5,6 @@ import { isQuick } from "../support/quick-contract.ts";
 import { RunningCommand } from "../support/run-command.ts";
 import { sourceProgram } from "../support/source-program.ts";
 import { clientsOf } from "./client-support.ts";
-import { mostWithin } from "./most-within.ts";
 
 const TXN = "/etcdserverpb.KV/Txn";
 
@@ -200,9 +199,15 @@ describeEachServer(
         } finally {
           for (const each of processes) each.kill("SIGKILL");
         }
-        const timesMs = processes.flatMap(({ stdout }) => stdout.trim().split("\n").map(Number));
+        const takes = processes
+          .flatMap(({ stdout }) => stdout.split("\n").slice(0, -1))
+          .map((line) => line.split(" ").map(Number) as [calledMs: number, returnedMs: number]);
+        // A process can be descheduled between a grant and its timestamp, so a window counts the calls that lie entirely within it.
+        const countFrom = (startMs: number) =>
+          takes.filter(([from, to]) => from >= startMs && to < startMs + perMs).length;
+        const timesMs = takes.map(([, returnedMs]) => returnedMs);
         const last = Math.max(...timesMs);
-        expect(mostWithin(timesMs, perMs)).toBeLessThanOrEqual(rate);
+        expect(Math.max(...takes.map(([from]) => countFrom(from)))).toBeLessThanOrEqual(rate);
         expect(timesMs.filter((timeMs) => timeMs > last - 2_000).length).toBeGreaterThan(rate);
       },
       30_000,
