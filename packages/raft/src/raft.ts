@@ -175,7 +175,8 @@ export class Raft {
       return;
     }
     state.electionElapsed += 1;
-    state.outbox.refusedReads.push(...state.forwardedReads.tick(state.config.electionTicks));
+    // A forwarded read takes two round trips, and a leader stays in office while each is shorter than an election timeout.
+    state.outbox.refusedReads.push(...state.forwardedReads.tick(2 * state.config.electionTicks));
     if (!mayCampaign(state) || isVoteUnderWay(state)) return;
     // A sole voter has no leader to wait for.
     const isAlone = isSoleVoter(state) && state.role === "follower";
@@ -206,7 +207,7 @@ export class Raft {
 
   /**
    * Requests the index at which a linearizable read may be served. The result always appears in either `Ready.reads` or
-   * `Ready.refusedReads`. If a follower's request or its response is lost, the read is refused after an election timeout.
+   * `Ready.refusedReads`. If a follower's request or its response is lost, the read is refused after two election timeouts.
    * Requires: `readId` is unique within this process.
    */
   readIndex(readId: number): void {

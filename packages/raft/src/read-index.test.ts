@@ -189,9 +189,12 @@ test.each([
   expect(refusedOf(drain(raft).readies)).toEqual([1, 2]);
 });
 
-test("forwarded reads whose answer is lost are refused after an election timeout", () => {
+test("forwarded reads whose answer is lost are refused after two election timeouts", () => {
   const { raft } = followerWithReads();
-  for (let ticks = 0; ticks < 9; ticks += 1) raft.tick();
+  for (let ticks = 0; ticks < 19; ticks += 1) {
+    raft.step(append(1, [0, 0]));
+    raft.tick();
+  }
   expect(refusedOf(drain(raft).readies)).toEqual([]);
   raft.tick();
   expect(refusedOf(drain(raft).readies)).toEqual([1, 2]);

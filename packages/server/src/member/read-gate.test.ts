@@ -61,20 +61,24 @@ test("a read that arrives after a round has started is not part of it", () => {
   expect(asked).toEqual([1, 2]);
 });
 
-// etcd 20418: an acknowledgement of an earlier round confirmed its retry.
-test("a retried round has a new id, and a confirmation of the old id is ignored", () => {
-  const { gate, asked, outcomes, submit, tick } = gateWith();
-  submit("a");
-  gate.ask();
-  tick(1_000);
-  expect(asked).toEqual([1, 2]);
-  gate.onConfirmed(1, 3);
-  gate.serve(100);
-  expect(outcomes).toEqual([]);
-  gate.onConfirmed(2, 4);
-  gate.serve(100);
-  expect(outcomes).toEqual(["a"]);
-});
+// etcd 20418: a retry reused the id, so that acknowledgements of the first request confirmed the second.
+test.each([1, 2])(
+  "a retry has a new id, and request %i serves only the reads before it",
+  (first) => {
+    const { gate, asked, outcomes, submit, tick } = gateWith();
+    submit("a");
+    gate.ask();
+    tick(1_000);
+    expect(asked).toEqual([1, 2]);
+    submit("b");
+    gate.ask();
+    for (const readId of [first, 3 - first]) {
+      gate.onConfirmed(readId, 3);
+      gate.serve(100);
+      expect(outcomes).toEqual(["a"]);
+    }
+  },
+);
 
 test("a refused round is retried at the next tick", () => {
   const { gate, asked, submit, tick } = gateWith();

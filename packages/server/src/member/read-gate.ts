@@ -14,7 +14,8 @@ export interface ReadWaiter {
 }
 
 interface Round {
-  readonly readId: number;
+  /** The id of its latest request. */
+  readId: number;
   readonly waiters: readonly ReadWaiter[];
   readonly deadlineMs: number;
   /** Applied index to wait for; null until leadership was proved. */
@@ -35,6 +36,8 @@ export interface ReadGateLimits {
 /**
  * Linearizable reads with ReadIndex (thesis 6.4). Reads that arrive after a round has started share the next one. Round ids are never
  * reused, because an acknowledgement of an earlier round must not confirm a later one (etcd #20418).
+ * A retry does not cancel the round's earlier requests: they were also made after its reads arrived, and on a slow network
+ * no request would be answered before its retry.
  */
 export class ReadGate {
   readonly #limits: ReadGateLimits;
@@ -44,8 +47,10 @@ export class ReadGate {
   #nextReadId = 1;
   #arriving: ReadWaiter[] = [];
   #arrivingDeadlineMs = Number.POSITIVE_INFINITY;
-  /** Rounds under way, by id; oldest first. */
-  readonly #rounds = new Map<number, Round>();
+  /** Unconfirmed rounds, oldest first. */
+  readonly #rounds = new Set<Round>();
+  /** By read id. Raft limits their number, and confirms or refuses each. */
+  readonly #requests = new Map<number, Round>();
   #confirmed: Round[] = [];
   #waiters = 0;
   #retryAtMs = Number.POSITIVE_INFINITY;
@@ -90,23 +95,26 @@ export class ReadGate {
   /** Starts a round for the reads that arrived since the last one. */
   ask(): void {
     if (this.#arriving.length === 0) return;
-    this.#startRound(this.#arriving, this.#arrivingDeadlineMs);
+    const [waiters, deadlineMs] = [this.#arriving, this.#arrivingDeadlineMs];
+    const round: Round = { readId: 0, waiters, deadlineMs, index: null, confirmedMs: 0 };
+    this.#rounds.add(round);
+    this.#request(round);
     this.#arriving = [];
   }
 
-  #startRound(waiters: readonly ReadWaiter[], deadlineMs: number): void {
-    const readId = this.#nextReadId;
+  #request(round: Round): void {
+    round.readId = this.#nextReadId;
     this.#nextReadId += 1;
-    this.#rounds.set(readId, { readId, waiters, deadlineMs, index: null, confirmedMs: 0 });
+    this.#requests.set(round.readId, round);
     this.#retryAtMs = Math.min(this.#retryAtMs, this.#clock.nowMs() + this.#limits.retryMs);
-    this.#askRaft(readId);
+    this.#askRaft(round.readId);
   }
 
   /** Leadership was proved for a round: it may be served once `index` is applied. */
   onConfirmed(readId: number, index: number): void {
-    const round = this.#rounds.get(readId);
-    if (round === undefined) return;
-    this.#rounds.delete(readId);
+    const round = this.#requests.get(readId);
+    this.#requests.delete(readId);
+    if (round === undefined || !this.#rounds.delete(round)) return;
     round.index = index;
     round.confirmedMs = this.#clock.nowMs();
     this.#confirmed.push(round);
@@ -114,7 +122,9 @@ export class ReadGate {
 
   /** The core will never confirm this round. It is retried with a new id at the next tick. */
   onRefused(readId: number): void {
-    if (this.#rounds.has(readId)) this.#retryAtMs = this.#clock.nowMs();
+    const round = this.#requests.get(readId);
+    this.#requests.delete(readId);
+    if (round?.readId === readId && this.#rounds.has(round)) this.#retryAtMs = this.#clock.nowMs();
   }
 
   /** Serves every confirmed round whose index is applied. */
@@ -154,12 +164,9 @@ export class ReadGate {
     this.#confirmed = this.#confirmed.filter((round) => !this.#timeOut(round, nowMs, timeoutError));
     if (nowMs < this.#retryAtMs && !this.#isOldestOverdue(nowMs)) return;
     this.#retryAtMs = Number.POSITIVE_INFINITY;
-    const unanswered = [...this.#rounds.values()];
-    this.#rounds.clear();
-    for (const round of unanswered) {
-      if (!this.#timeOut(round, nowMs, timeoutError)) {
-        this.#startRound(round.waiters, round.deadlineMs);
-      }
+    for (const round of [...this.#rounds]) {
+      if (this.#timeOut(round, nowMs, timeoutError)) this.#rounds.delete(round);
+      else this.#request(round);
     }
   }
 
