@@ -5,6 +5,7 @@ import { testSeeds } from "@conclave/base/testing";
 import type { Client } from "@conclave/client";
 import { monotonicFences, mutualExclusion, type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
+import { isKind } from "../../packages/client/src/retry.ts";
 import { describeEachServer, type ServerUnderTest } from "../support/each-server.ts";
 import { eventually } from "../support/eventually.ts";
 import { runCommand } from "../support/run-command.ts";
@@ -63,6 +64,47 @@ describe.each(testSeeds(1, 3))("in the simulator, with seed %i", (seed) => {
         expect(signal.reason).toMatchObject(RESTORED);
       }
       sim.history.check(monotonicFences());
+    }));
+
+  test("clients that contend for a lock during a restore all get it again, with higher fences", () =>
+    simulate({ seed }, async (sim) => {
+      const acquiredMs = [0, 0, 0];
+      let isOver = false;
+      const loops = acquiredMs.map(async (_, at) => {
+        const client = sim.client({ session });
+        while (!isOver) {
+          const request = client.locks.request("order", () => {
+            acquiredMs[at] = sim.nowMs;
+            return sim.sleep(50);
+          });
+          await request.catch((error) => expect(isKind(error, "lost", "outage")).toBe(true));
+        }
+      });
+      await sim.sleep("1s");
+      const backup = sim.backup();
+      await sim.sleep("1s");
+      await sim.restore(backup);
+      const restoredMs = sim.nowMs;
+      await until(sim, restoredMs + STALL_MS, async () => Math.min(...acquiredMs) > restoredMs);
+      isOver = true;
+      await Promise.all(loops);
+      sim.history.check(monotonicFences());
+    }));
+
+  test("a request whose response was lost does not acquire the lock through a revived key", () =>
+    simulate({ seed }, async (sim) => {
+      const client = sim.client({ session });
+      const first = await client.locks.acquire("order");
+      const backup = sim.backup();
+      await first.release();
+      // It reuses the key of the first request.
+      sim.dropAcks(client);
+      const second = client.locks
+        .request("order", () => "acquired")
+        .catch((error: unknown) => error);
+      await sim.sleep(100);
+      await sim.restore(backup);
+      expect(await second).toMatchObject(RESTORED);
     }));
 
   test("a holder has the margin to stop before its lock goes to a waiter", () =>

@@ -1,3 +1,4 @@
+import { KV, Maintenance } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { type ClusterMark, RestoreDetector } from "./restore-detector.ts";
 
@@ -28,6 +29,23 @@ test.each([
   for (const _ of [1, 2]) detector.observe({ header: { ...KNOWN, ...header } });
   expect(counts).toEqual({ probes: 0, restores });
 });
+
+test.each([
+  { method: KV.Range, request: {}, restores: 1 },
+  { method: KV.Range, request: { serializable: true }, restores: 0 },
+  { method: KV.Txn, request: { failure: [{ requestRange: {} }] }, restores: 1 },
+  { method: KV.Txn, request: { success: [{ requestRange: { serializable: true } }] }, restores: 0 },
+  { method: KV.Txn, request: {}, restores: 0 },
+  { method: Maintenance.Status, request: {}, restores: 0 },
+])(
+  "a read from another cluster counts only if it is linearizable: $request",
+  ({ method, request, restores }) => {
+    const { detector, counts } = detectorOf();
+    for (const clusterId of [1n, 0n, 2n, 2n])
+      detector.observeRead({ header: { ...KNOWN, clusterId } }, method.path, request);
+    expect(counts).toEqual({ probes: 0, restores });
+  },
+);
 
 test.each([{ revision: 99 }, { raftTerm: 2 }])(
   "a member at %o is a restore only if the log confirms it, and is reported once",

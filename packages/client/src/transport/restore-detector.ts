@@ -1,4 +1,9 @@
-import type { ResponseHeader } from "@conclave/wire";
+import {
+  KV,
+  type RangeRequestInit,
+  type ResponseHeader,
+  type TxnRequestInit,
+} from "@conclave/wire";
 
 /** Identifies a cluster and its progress. A field is 0 if it is unknown: proxies may omit it. */
 export type ClusterMark = Pick<ResponseHeader, "clusterId" | "raftTerm" | "revision">;
@@ -38,18 +43,27 @@ export class RestoreDetector {
     this.#revision = revision;
   }
 
-  /** For responses to writes, and messages of streams. Reads are left out: a proxy's cache or a former member may answer them. */
+  /** For responses to writes, and messages of streams. */
   observe(response: unknown): void {
     const { header } = response as { readonly header?: ClusterMark | null };
     if (!header || header.clusterId === 0n) return;
-    const isRecovered = this.#raftTerm > 0 && header.raftTerm > this.#raftTerm + RECOVERY_TERMS_MIN;
     if (this.#clusterId === 0n) this.mark = header;
-    else if (header.clusterId !== this.#clusterId || isRecovered) this.#restoredAt(header);
+    else if (this.#isOtherCluster(header)) this.#restoredAt(header);
     else if (header.revision > this.#revision || this.#raftTerm === 0) {
       // Without a new revision, the term may be that of a candidate that is cut off, which the cluster has not reached.
       this.#raftTerm = Math.max(this.#raftTerm, header.raftTerm);
       this.#revision = Math.max(this.#revision, header.revision);
     }
+  }
+
+  /**
+   * For responses to reads, which can grant a lock: a waiter must not take a revived key for its own. Only linearizable reads count,
+   * because a proxy's cache or a former member may answer the others.
+   */
+  observeRead(response: unknown, path: string, request: unknown): void {
+    const { header } = response as { readonly header?: ClusterMark | null };
+    if (!header || header.clusterId === 0n || this.#clusterId === 0n) return;
+    if (this.#isOtherCluster(header) && isLinearizable(path, request)) this.#restoredAt(header);
   }
 
   /**
@@ -67,6 +81,11 @@ export class RestoreDetector {
     this.#compare({ clusterId: known.clusterId, raftTerm: 0, revision }, known);
   }
 
+  #isOtherCluster({ clusterId, raftTerm }: ClusterMark): boolean {
+    const isRecovered = this.#raftTerm > 0 && raftTerm > this.#raftTerm + RECOVERY_TERMS_MIN;
+    return clusterId !== this.#clusterId || isRecovered;
+  }
+
   #compare(current: ClusterMark, known: ClusterMark): void {
     const isNoticed = this.#clusterId !== known.clusterId || isBehind(this.mark, known);
     if (isBehind(current, known) && !isNoticed) this.#restoredAt(current);
@@ -76,6 +95,15 @@ export class RestoreDetector {
     this.mark = mark;
     this.onRestore();
   }
+}
+
+function isLinearizable(path: string, request: unknown): boolean {
+  if (path === KV.Range.path) return !(request as RangeRequestInit).serializable;
+  if (path !== KV.Txn.path) return false;
+  const { success = [], failure = [] } = request as TxnRequestInit;
+  return [...success, ...failure].some(
+    ({ requestRange }) => requestRange && !requestRange.serializable,
+  );
 }
 
 function isBehind({ raftTerm, revision }: ClusterMark, known: ClusterMark): boolean {

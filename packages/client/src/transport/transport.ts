@@ -101,6 +101,7 @@ interface Sent {
 }
 
 interface Attempt {
+  readonly request: unknown;
   readonly effect: Effect;
   readonly deadlineMs: number;
   readonly limits: CallLimits;
@@ -192,7 +193,8 @@ export class Transport {
     const deadlineMs = this.#runtime.clock.nowMs() + timeoutMs;
     const bytes = method.request.encode(request);
     const sent: Sent = { endpoint: null, hasMoved: false };
-    const attempt = () => this.#attempt(method, bytes, { effect, deadlineMs, limits, sent });
+    const attempt = () =>
+      this.#attempt(method, bytes, { effect, deadlineMs, limits, sent, request });
     try {
       return await attempt();
     } catch (error) {
@@ -295,6 +297,7 @@ export class Transport {
         try {
           const message = method.response.decode(response);
           if (effect !== "read") this.restores.observe(message);
+          else this.restores.observeRead(message, method.path, attempt.request);
           resolve(message);
         } catch (cause) {
           reject(protocolError(method.path, effect, cause));
