@@ -28,6 +28,20 @@ const cutOff = (sim: Simulation, member: number): void => {
   for (const other of MEMBERS) sim.partition(member, other);
 };
 
+function restart(sim: Simulation, member: number): void {
+  sim.member(member).hasStartupGate = true;
+  sim.member(member).start();
+}
+
+/** The member runs for 10 ms every two seconds. */
+async function starve(sim: Simulation, member: number): Promise<void> {
+  const pauseMs = 2_000;
+  for (const endMs = sim.nowMs + FAULT_MS - pauseMs; sim.nowMs < endMs; ) {
+    sim.member(member).pause(pauseMs);
+    await sim.sleep(pauseMs + 10);
+  }
+}
+
 const FAULTS = {
   killed: (sim, member) => sim.kill(member),
   hung: (sim, member) => sim.member(member).pause(FAULT_MS),
@@ -36,13 +50,22 @@ const FAULTS = {
   "writing to a slow disk": (sim, member) => {
     sim.member(member).disk.troubles.slowMs = 3_000;
   },
-  "still joining": (sim, member) => {
+  "starved of CPU": (sim, member) => void starve(sim, member),
+  "restarting without reaching its peers": (sim, member) => {
     sim.kill(member);
     cutOff(sim, member);
-    sim.member(member).hasStartupGate = true;
-    sim.member(member).start();
+    restart(sim, member);
   },
-} satisfies Record<string, (sim: Simulation, member: number) => void>;
+  "still receiving its snapshot": async (sim, member) => {
+    sim.kill(member);
+    const loader = sim.client();
+    for (let at = 0; at < 32; at += 1) await loader.kv.put(`large/${at}`, "x".repeat(100_000));
+    // Clients reach it at full speed.
+    const slow = { delayMs: 1_000, lossProbability: 0 };
+    sim.network.setWeather(sim.member(sim.leader!).name, sim.member(member).name, slow);
+    restart(sim, member);
+  },
+} satisfies Record<string, (sim: Simulation, member: number) => unknown>;
 type Fault = keyof typeof FAULTS;
 
 /** Clients with default options, and the longest time that each kind of their work has taken. */
@@ -143,12 +166,16 @@ async function checkStalls(seed: number, fault: Fault, role: "follower" | "leade
     const workload = new Workload(sim, member);
     await workload.start();
     await sim.sleep(SETTLE_MS + ((seed * 617) % 800));
+    await FAULTS[fault](sim, member);
     const faultMs = sim.nowMs;
-    FAULTS[fault](sim, member);
     while (sim.leader === null || sim.leader === member) await sim.sleep(10);
     const electionMs = sim.nowMs - faultMs;
     await sim.sleep(FAULT_MS - electionMs - 100);
     await workload.stop();
+    if (fault === "still receiving its snapshot") {
+      const { progress } = sim.member(sim.leader!).node!.consensus.raft;
+      expect(progress.find(({ id }) => id === sim.member(member).id)?.state).toBe("snapshot");
+    }
     if (process.env.SHOW)
       console.log(seed, fault, role, electionMs, JSON.stringify(workload.longestMs));
     const longest = Object.entries(workload.longestMs);
@@ -165,11 +192,35 @@ describe.each(testSeeds(1, 1))("one bad member out of three, seed %i", (seed) =>
     (fault) => checkStalls(seed, fault, "follower"),
   );
 
-  test.each(["killed", "hung", "cut off from its peers", "behind a slow network"] as const)(
-    "no work stalls for 1.5 s plus the election when the leader is %s",
-    (fault) => checkStalls(seed, fault, "leader"),
+  test.each([
+    "killed",
+    "hung",
+    "cut off from its peers",
+    "behind a slow network",
+    "writing to a slow disk",
+    "starved of CPU",
+  ] as const)("no work stalls for 1.5 s plus the election when the leader is %s", (fault) =>
+    checkStalls(seed, fault, "leader"),
   );
 });
+
+test.each([250, 400])(
+  "reads and renewals succeed on every member while the leader is %i ms away from its followers",
+  (delayMs) =>
+    simulate({ seed: 1 }, async (sim) => {
+      const leader = sim.leader!;
+      const clients = await Promise.all(MEMBERS.map((at) => clientWithStreamsAt(sim, at)));
+      sim.delay(leader, delayMs);
+      for (const endMs = sim.nowMs + FAULT_MS; sim.nowMs < endMs; ) {
+        const sinceMs = sim.nowMs;
+        await Promise.all(clients.map((client) => client.kv.get("any")));
+        // One round trip to the leader, and one to its followers.
+        expect(sim.nowMs - sinceMs).toBeLessThan(4 * delayMs + 100);
+      }
+      expect(sim.leader).toBe(leader);
+      expect(clients.filter(({ session }) => session.state === "lost")).toEqual([]);
+    }),
+);
 
 describe("an idle client whose member hangs", () => {
   /** Runs `body` at several moments of the probe interval, with a client whose streams are at a follower. */
