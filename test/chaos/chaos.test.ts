@@ -3,72 +3,81 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { conclaveServer } from "../support/tools.ts";
 import { FAULT_KINDS } from "./faults/plan.ts";
 import { Launcher } from "./launch.ts";
-import { type Findings, figuresSection, hasFigures, missedGoals, runsSection } from "./report.ts";
+import { STALL_TRIALS } from "./measurements/stalls.ts";
+import {
+  hasMeasurements,
+  measurementsSection,
+  missedGoals,
+  type Results,
+  runsSection,
+} from "./report.ts";
 import { hasFaketime, sandbox } from "./sandbox.ts";
 import { faultTotals, runSeries } from "./series.ts";
 import { settings } from "./settings.ts";
 import { summaryOf } from "./summary.ts";
 
-/** Enough to include all kinds of faults. Count. */
+/** Enough runs to include every kind of fault. */
 const DEFAULT_RUNS = 20;
-/** For one run while another is under way, on a machine that others use. Milliseconds. */
+/** Allows for a concurrent run and a busy machine. */
 const RUN_TIMEOUT_MS = 60_000;
 
-/** Of members, in a run of nothing else. Count. */
+/** Members replaced in the run that has no other faults. */
 const REPLACEMENTS = 4;
 
-/** One trial with the restart that follows it, likewise. Milliseconds. */
+/** For one trial and the restart that follows it, on a busy machine. */
 const TRIAL_TIMEOUT_MS = 30_000;
-/** Far above the goals, which `npm run chaos` measures on a quiet machine: here others may use it. Milliseconds. */
+/** Far above the goals, because the machine may be busy. `npm run chaos` checks the goals. */
 const FAILOVER_MS_MAX = 10_000;
 const HAND_OVER_MS_MAX = 1_000;
-/** The default timeout of a call, which a client reaches if it does not leave a member. The simulation checks the goal of 1.5 s. Milliseconds. */
+/** The default call timeout, which a client reaches if it stays with the bad member. The simulator checks the goal of 1.5 s. */
 const STALL_MS_MAX = 5_000;
+/** Far above the session margin plus the longest reconnection backoff, and far below the TTL of the revived leases. */
+const RESTORE_STALL_MS_MAX = 45_000;
 
 const seeds = testSeeds(1, DEFAULT_RUNS);
 const { faults, holdMsMax, trials, isPrinting, isReporting } = settings;
 const missing = conclaveServer.present ? sandbox().missing : "conclave: not built";
 const because = missing === null ? "" : ` (${missing})`;
 
-const findings: Findings = {};
+const results: Results = {};
 
 function printReport(): void {
-  if (findings.series !== undefined) console.log(runsSection(findings.series));
-  if (hasFigures(findings)) console.log(figuresSection(findings));
+  if (results.series !== undefined) console.log(runsSection(results.series));
+  if (hasMeasurements(results)) console.log(measurementsSection(results));
 }
 
 const printed = (line: string) => {
   if (isPrinting) console.log(line);
 };
 
-describe.skipIf(missing !== null)(`members as processes on a network that fails${because}`, () => {
+describe.skipIf(missing !== null)(`member processes on an unreliable network${because}`, () => {
   let launcher: Launcher;
   beforeAll(async () => {
     launcher = await Launcher.create();
   });
   afterAll(async () => {
     await launcher[Symbol.asyncDispose]();
-    if (hasFigures(findings)) {
-      for (const missed of missedGoals(findings)) printed(`goal missed: ${missed}`);
+    if (hasMeasurements(results)) {
+      for (const missed of missedGoals(results)) printed(`goal missed: ${missed}`);
     }
     if (isReporting) printReport();
   });
 
   test(
-    `nothing acknowledged is lost in ${seeds.length} runs of ${faults} faults, and everything works again after each`,
+    `no acknowledged write is lost in ${seeds.length} runs of ${faults} faults, and the cluster recovers after each`,
     async () => {
       const terms = { faults, holdMsMax, hasFaketime: hasFaketime() };
       const series = await runSeries(launcher, seeds, terms, printed);
-      findings.series = series;
+      results.series = series;
       const { reports, failed } = series;
-      // Real processes do not replay exactly: the seed draws the same cluster and the same faults again.
-      const told = failed.map(
+      // A seed reproduces the cluster and the faults, but not the timing.
+      const failures = failed.map(
         ({ seed, reason }) =>
           `seed ${seed}: CONCLAVE_SEED=${seed} CONCLAVE_CHAOS_FAULTS=${faults} CONCLAVE_CHAOS_HOLD_MS=${holdMsMax} npx vitest run test/chaos\n${reason}`,
       );
-      expect(told).toEqual([]);
+      expect(failures).toEqual([]);
       if (seeds.length < DEFAULT_RUNS) return;
-      // What never happens is not tested.
+      // Every kind of fault must have occurred.
       const kinds = FAULT_KINDS.filter((kind) => kind !== "clock-step" || hasFaketime());
       const totals = faultTotals(reports);
       expect(kinds.filter((kind) => !totals.has(kind))).toEqual([]);
@@ -76,9 +85,9 @@ describe.skipIf(missing !== null)(`members as processes on a network that fails$
     seeds.length * RUN_TIMEOUT_MS,
   );
 
-  // Among the faults of the runs above they are few.
+  // The runs above contain few replacements.
   test(
-    "members are replaced one after the other under load, and in the end those listed are those that run",
+    "after successive replacements under load, the member list matches the running members",
     async () => {
       const options = { seed: 1, faults: REPLACEMENTS, holdMsMax, hasFaketime: false };
       const timeoutMs = REPLACEMENTS * RUN_TIMEOUT_MS;
@@ -90,7 +99,7 @@ describe.skipIf(missing !== null)(`members as processes on a network that fails$
   );
 
   test(
-    "a cluster that has forgotten everything is found out",
+    "the checks detect a cluster that has lost its data",
     async () => {
       const options = {
         seed: 1,
@@ -100,20 +109,20 @@ describe.skipIf(missing !== null)(`members as processes on a network that fails$
         kinds: ["kill"] as const,
       };
       const problem = await launcher.launch("canary", options, RUN_TIMEOUT_MS * 2);
-      // The first operation that is looked at was a put that succeeded, or anything else.
+      // The message depends on whether the first checked operation is a successful put.
       expect(problem).toMatch(
-        /^R16: (answered at \d+, found at undefined: .*|revision \d+ was told, and is in no ledger)$/,
+        /^R16: (acknowledged at \d+, found at undefined: .*|revision \d+ was reported, but is not in the ledger)$/,
       );
     },
     RUN_TIMEOUT_MS * 2,
   );
 
   test(
-    `after a leader lost its power others write again soon, ${trials} times`,
+    `writes resume soon after the leader is killed (${trials} trials)`,
     async () => {
       const report = await launcher.launch("failover", { trials }, trials * TRIAL_TIMEOUT_MS);
       const { timesMs } = report;
-      findings.failover = report;
+      results.failover = report;
       printed(`failover ${summaryOf(timesMs)}`);
       expect(timesMs).toHaveLength(trials);
       expect(Math.max(...timesMs)).toBeLessThan(FAILOVER_MS_MAX);
@@ -122,10 +131,10 @@ describe.skipIf(missing !== null)(`members as processes on a network that fails$
   );
 
   test(
-    `a leader that is shut down in order fails no write, ${trials} times`,
+    `no write fails when the leader shuts down gracefully (${trials} trials)`,
     async () => {
       const report = await launcher.launch("handOver", { trials }, trials * TRIAL_TIMEOUT_MS);
-      findings.handOver = report;
+      results.handOver = report;
       printed(`hand-over ${summaryOf(report.gapsMs)}`);
       expect(report.failures).toEqual([]);
       expect(Math.max(...report.gapsMs)).toBeLessThan(HAND_OVER_MS_MAX);
@@ -135,28 +144,43 @@ describe.skipIf(missing !== null)(`members as processes on a network that fails$
 
   // R14: pre-vote and check-quorum together.
   test(
-    `a follower that goes away and comes back changes no leader, ${trials} times`,
+    `a follower that leaves and returns causes no leader change (${trials} trials)`,
     async () => {
       const report = await launcher.launch("disruption", { trials }, trials * TRIAL_TIMEOUT_MS);
-      findings.disruption = report;
+      results.disruption = report;
       expect(report).toEqual({ trials, disrupted: [] });
     },
     trials * TRIAL_TIMEOUT_MS,
   );
 
+  const stallTrials = Math.max(STALL_TRIALS.length, Math.ceil(trials / 2));
   test(
-    "clients keep their sessions and leave a member that is stopped or cut off from its peers",
+    "clients keep their sessions and keep working while one member is killed, hung, cut off, slow or joining",
     async () => {
-      const options = { trials: Math.ceil(trials / 2) };
-      const stalls = await launcher.launch("stalls", options, trials * TRIAL_TIMEOUT_MS);
-      expect(stalls).toHaveLength(options.trials);
-      for (const { role, fault, longestMs, lostSessions } of stalls) {
+      const timeoutMs = stallTrials * RUN_TIMEOUT_MS;
+      const stalls = await launcher.launch("stalls", { trials: stallTrials }, timeoutMs);
+      expect(stalls).toHaveLength(stallTrials);
+      for (const { role, fault, longestMs } of stalls) {
         printed(`${role} ${fault}: longest stall ${longestMs} ms`);
-        expect(lostSessions).toBe(0);
-        expect(longestMs).toBeLessThan(role === "leader" ? FAILOVER_MS_MAX : STALL_MS_MAX);
       }
+      const limitsMs = { follower: STALL_MS_MAX, leader: FAILOVER_MS_MAX };
+      expect(stalls.filter(({ role, longestMs }) => longestMs >= limitsMs[role])).toEqual([]);
+      expect(stalls.filter(({ lostSessions }) => lostSessions > 0)).toEqual([]);
     },
-    trials * TRIAL_TIMEOUT_MS,
+    stallTrials * RUN_TIMEOUT_MS,
+  );
+
+  const restores = Math.max(2, Math.ceil(trials / 5));
+  test(
+    "running clients notice a restore, release what it revived, and never receive a fence twice",
+    async () => {
+      const timeoutMs = restores * 2 * RUN_TIMEOUT_MS;
+      const stallsMs = await launcher.launch("restore", { trials: restores }, timeoutMs);
+      printed(`stall after a restore: ${summaryOf(stallsMs)}`);
+      expect(stallsMs).toHaveLength(restores);
+      expect(Math.max(...stallsMs)).toBeLessThan(RESTORE_STALL_MS_MAX);
+    },
+    restores * 2 * RUN_TIMEOUT_MS,
   );
 
   test.skipIf(!hasFaketime())("wall clocks jump in some of the runs (libfaketime)", () => {

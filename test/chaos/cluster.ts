@@ -8,35 +8,36 @@ import { MemberProcess } from "../support/member-process.ts";
 import { callUnary } from "./call-unary.ts";
 import { ClockShift, findFaketime } from "./clock-shift.ts";
 import { Namespaces } from "./network/namespaces.ts";
+import { runTool } from "./run-tool.ts";
 
 const CLIENT_PORT = 2379;
 const PEER_PORT = 2380;
 const STATUS_TIMEOUT_MS = 500;
-/** Nothing has failed yet, but other runs may begin at the same moment. Milliseconds. */
+/** Allows for other runs that start at the same time. */
 const START_TIMEOUT_MS = 60_000;
 
 export interface ClusterOptions {
-  /** The built command line. */
+  /** The path of the built CLI. */
   readonly server: string;
-  /** For data, logs and what else the run leaves. */
+  /** For data directories, logs and other output. */
   readonly directory: string;
   readonly size: number;
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: number;
   readonly snapshotCount: number;
-  /** Changes of the membership wait until the members have been connected for a while. */
+  /** Sets `--strict-reconfig-check`. Default true. */
   readonly isStrict?: boolean;
-  /** There is a place where no member is at first, for one that comes later. */
+  /** Whether to create an additional host for a replacement member. */
   readonly hasSpare?: boolean;
-  /** Members have wall clocks that can be set; null says that libfaketime is not installed. */
+  /** Whether the members' wall clocks can be shifted. Requires libfaketime. */
   readonly hasClocks: boolean;
 }
 
-/** A member, and what may be done to it. */
+/** A member process, with the means to inject faults into it. */
 export class ChaosMember {
   readonly process: MemberProcess;
   readonly clock: ClockShift | null;
-  /** For questions to this very member. */
+  /** Connects to this member only. */
   readonly channel: Channel;
   isStopped = false;
 
@@ -54,18 +55,18 @@ export class ChaosMember {
     return this.process.name;
   }
 
-  /** SIGSTOP: it runs nothing until {@link goOn}. */
+  /** Suspends the process with SIGSTOP until {@link resume}. */
   async stop(): Promise<void> {
     this.isStopped = true;
     await this.process.signal("SIGSTOP");
   }
 
-  async goOn(): Promise<void> {
+  async resume(): Promise<void> {
     this.isStopped = false;
     await this.process.signal("SIGCONT");
   }
 
-  /** What it says of itself. @throws Error without an answer in time */
+  /** @throws Error if the member does not respond in time */
   async status(): Promise<StatusResponse> {
     const { response, status } = await callUnary(
       this.channel,
@@ -78,7 +79,7 @@ export class ChaosMember {
   }
 }
 
-/** Members as processes, each in a place of its own on a network that can fail. A member has the name of its place. */
+/** Member processes on an unreliable network. Each member has its own host, and is named after it. */
 export class ChaosCluster implements AsyncDisposable {
   readonly options: ClusterOptions;
   readonly network: Namespaces;
@@ -89,18 +90,18 @@ export class ChaosCluster implements AsyncDisposable {
   private constructor(options: ClusterOptions, network: Namespaces) {
     this.options = options;
     this.network = network;
-    const names = placesOf({ size: options.size });
+    const names = hostsOf({ size: options.size });
     const initialCluster = names.map((name) => `${name}=${this.peerUrlOf(name)}`).join(",");
     this.#members = names.map((name) => this.#makeMember(name, initialCluster, "new"));
-    this.#spare = placesOf(options).find((place) => !names.includes(place)) ?? null;
+    this.#spare = hostsOf(options).find((host) => !names.includes(host)) ?? null;
   }
 
-  /** Those that belong to the cluster now. */
+  /** The current members. */
   get members(): readonly ChaosMember[] {
     return this.#members;
   }
 
-  /** Those that were removed while they ran, and are to end by themselves. */
+  /** Members that were removed while running, and must exit by themselves. */
   get retired(): readonly ChaosMember[] {
     return [...this.#retired.values()];
   }
@@ -108,7 +109,7 @@ export class ChaosCluster implements AsyncDisposable {
   /** Starts every member, and waits until all of them are healthy. */
   static async start(options: ClusterOptions): Promise<ChaosCluster> {
     mkdirSync(options.directory, { recursive: true });
-    const cluster = new ChaosCluster(options, await Namespaces.create(placesOf(options)));
+    const cluster = new ChaosCluster(options, await Namespaces.create(hostsOf(options)));
     for (const { process } of cluster.members) process.start();
     await cluster.healthy(START_TIMEOUT_MS);
     return cluster;
@@ -132,7 +133,7 @@ export class ChaosCluster implements AsyncDisposable {
       peerPort: PEER_PORT,
       initialCluster,
       initialClusterState,
-      host: this.network.hostOf(name),
+      host: this.network.addressOf(name),
       command: [...this.network.commandAt(name), process.execPath, server, "serve"],
       env: clock?.env ?? {},
       flags: [
@@ -145,67 +146,89 @@ export class ChaosCluster implements AsyncDisposable {
     return new ChaosMember(process_, clock);
   }
 
-  /** Of all places, those too where no member is now. */
+  /** The endpoints of all hosts, including the spare. */
   get endpoints(): readonly string[] {
-    return placesOf(this.options).map((place) => `${this.network.hostOf(place)}:${CLIENT_PORT}`);
+    return hostsOf(this.options).map((host) => `${this.network.addressOf(host)}:${CLIENT_PORT}`);
   }
 
-  peerUrlOf(place: string): string {
-    return `http://${this.network.hostOf(place)}:${PEER_PORT}`;
+  peerUrlOf(host: string): string {
+    return `http://${this.network.addressOf(host)}:${PEER_PORT}`;
   }
 
-  placeOf(peerUrl: string): string {
-    const place = placesOf(this.options).find((each) => this.peerUrlOf(each) === peerUrl);
-    if (place === undefined) throw new Error(`nobody has ever been at ${peerUrl}`);
-    return place;
+  hostOf(peerUrl: string): string {
+    const host = hostsOf(this.options).find((each) => this.peerUrlOf(each) === peerUrl);
+    if (host === undefined) throw new Error(`no host has the peer URL ${peerUrl}`);
+    return host;
   }
 
-  /** The place where no member is, until {@link leaveSpare}; null if somebody has it: members are replaced one at a time. */
-  takeSpare(): string | null {
+  /** Reserves the unused host until {@link releaseSpare}. Returns null if it is reserved, so members are replaced one at a time. */
+  reserveSpare(): string | null {
     const spare = this.#spare;
     this.#spare = null;
     return spare;
   }
 
-  leaveSpare(place: string): void {
-    this.#spare = place;
+  releaseSpare(host: string): void {
+    this.#spare = host;
   }
 
-  /** The power cord, and a new disk. */
+  /** Kills a member and deletes its data directory. */
   async loseDirectory({ name, process }: ChaosMember): Promise<void> {
     await process.kill();
     await rm(join(this.options.directory, name), { recursive: true, force: true });
   }
 
-  /** Nothing is left of who was there before. */
-  async clear(place: string): Promise<void> {
-    const before = this.#retired.get(place);
+  /** Removes the process and the data of a retired member from a host. */
+  async clear(host: string): Promise<void> {
+    const before = this.#retired.get(host);
     if (before === undefined) return;
     const code = before.process.running ? 0 : await before.process.ended();
-    if (code !== 0) throw new Error(`${place} was removed and ended with ${code}`);
+    if (code !== 0) throw new Error(`${host} was removed and exited with code ${code}`);
     await this.loseDirectory(before);
-    this.#retired.delete(place);
+    this.#retired.delete(host);
   }
 
-  /** It is removed while it runs: it is to end by itself, and its directory stays until {@link clear}. */
+  /** Records that a running member is being removed. Its directory stays until {@link clear}. */
   retire(member: ChaosMember): void {
     this.#retired.set(member.name, member);
   }
 
-  /** Another member is in `place` now, with an empty directory, and the old one in the list no more. Not started. */
-  succeed(old: ChaosMember, place: string, initialCluster: string): ChaosMember {
+  /** Replaces `old` in the list by a new member on `host`, which has an empty directory and is not started. */
+  replaceMember(old: ChaosMember, host: string, initialCluster: string): ChaosMember {
     old.channel.close();
-    const newMember = this.#makeMember(place, initialCluster, "existing");
+    const newMember = this.#makeMember(host, initialCluster, "existing");
     this.#members[this.#members.indexOf(old)] = newMember;
     return newMember;
   }
 
-  /** Everything runs and everything can be reached, once it has healed. */
+  /** Saves a backup. @returns the function that kills all members, restores them from it, and waits until they are healthy */
+  async backup(): Promise<() => Promise<void>> {
+    const { server, directory } = this.options;
+    const file = join(directory, "backup.db");
+    const snapshot = (...args: string[]) =>
+      runTool(process.execPath, [server, "snapshot", ...args]);
+    await snapshot("save", file, "--endpoints", (await this.awaitLeader()).process.endpoint);
+    return async () => {
+      await Promise.all(this.members.map((member) => this.loseDirectory(member)));
+      const restoring = this.members.map(({ name, process }) =>
+        snapshot(
+          ...["restore", file, "--name", name, "--data-dir", join(directory, name)],
+          ...["--initial-advertise-peer-urls", this.peerUrlOf(name)],
+          ...["--initial-cluster", process.settings.initialCluster],
+        ),
+      );
+      await Promise.all(restoring);
+      for (const { process } of this.members) process.start();
+      await this.healthy(START_TIMEOUT_MS);
+    };
+  }
+
+  /** Waits until every member is healthy. */
   async healthy(timeoutMs?: number): Promise<void> {
     await Promise.all(this.members.map(({ process }) => process.waitHealthy(timeoutMs)));
   }
 
-  /** The member that leads, by its own account and in the highest term. @throws Error while there is none */
+  /** Returns the member that reports itself as the leader in the highest term. @throws Error if there is none */
   async leader(): Promise<ChaosMember> {
     const views = await Promise.all(
       this.members.map(async (member) => ({
@@ -217,11 +240,11 @@ export class ChaosCluster implements AsyncDisposable {
       .filter(({ status }) => status !== null && status.leader === status.header?.memberId)
       .sort((a, b) => (b.status?.raftTerm ?? 0) - (a.status?.raftTerm ?? 0));
     const [first] = leading;
-    if (first === undefined) throw new Error("no member says that it leads");
+    if (first === undefined) throw new Error("no member reports itself as the leader");
     return first.member;
   }
 
-  /** {@link leader} once there is one. */
+  /** Waits until there is a {@link leader}. */
   awaitLeader(): Promise<ChaosMember> {
     return eventually(() => this.leader(), 20_000, 20);
   }
@@ -232,6 +255,6 @@ export class ChaosCluster implements AsyncDisposable {
   }
 }
 
-function placesOf({ size, hasSpare = false }: Pick<ClusterOptions, "size" | "hasSpare">): string[] {
+function hostsOf({ size, hasSpare = false }: Pick<ClusterOptions, "size" | "hasSpare">): string[] {
   return Array.from({ length: hasSpare ? size + 1 : size }, (_, at) => `m${at + 1}`);
 }

@@ -11,10 +11,10 @@ import { sandbox } from "./sandbox.ts";
 
 const PROGRAM = fileURLToPath(new URL("program.ts", import.meta.url));
 
-/** What every job is told by whoever launches it. */
-type Told = "server" | "directory";
+/** The options that the launcher adds to every job. */
+type LauncherOption = "server" | "directory";
 
-/** Starts jobs, each in a process and a sandbox of its own. */
+/** Runs each job in its own process and sandbox. */
 export class Launcher implements AsyncDisposable {
   readonly #program: { readonly file: string } & AsyncDisposable;
 
@@ -27,23 +27,23 @@ export class Launcher implements AsyncDisposable {
   }
 
   /**
-   * @returns what it reported
-   * @throws Error with what went wrong, and with the directory where its logs and its history are kept
+   * @returns the job's report
+   * @throws Error with the cause, and the directory in which the logs and the history are kept
    */
   async launch<Name extends keyof Jobs>(
     job: Name,
-    options: Omit<Parameters<Jobs[Name]>[0], Told>,
+    options: Omit<Parameters<Jobs[Name]>[0], LauncherOption>,
     timeoutMs: number,
   ): Promise<Awaited<ReturnType<Jobs[Name]>>> {
     const directory = mkdtempSync(join(await dataPlace(), `chaos-${job}-`));
-    const told = { job, options: { ...options, server: conclaveServer.path, directory } };
+    const request = { job, options: { ...options, server: conclaveServer.path, directory } };
     const [file = "", ...args] = [...sandbox().command, process.execPath, this.#program.file];
-    const ended = await runCommand(file, [...args, JSON.stringify(told)], { timeoutMs });
+    const ended = await runCommand(file, [...args, JSON.stringify(request)], { timeoutMs });
     if (ended.code === 0) {
       await rm(directory, { recursive: true, force: true });
       return JSON.parse(ended.stdout);
     }
-    const reason = ended.code === null ? `not over after ${timeoutMs} ms` : ended.stderr.trim();
+    const reason = ended.code === null ? `timed out after ${timeoutMs} ms` : ended.stderr.trim();
     throw new Error(`${reason}\nlogs and history: ${directory}`);
   }
 

@@ -8,7 +8,7 @@ const EVERYTHING = Uint8Array.of(0);
 const CALL_TIMEOUT_MS = 5_000;
 const LEDGER_TIMEOUT_MS = 20_000;
 
-/** Every change up to `revision` as one member tells it, by a watch from the first on. @throws Error if it stays silent */
+/** Reads all changes up to `revision` from one member, with a watch from revision 1. @throws Error if the watch ends early */
 export function readLedger(channel: Channel, revision: number): Promise<WatchedEvent[]> {
   const events: WatchedEvent[] = [];
   return new Promise((resolve, reject) => {
@@ -37,17 +37,17 @@ export function readLedger(channel: Channel, revision: number): Promise<WatchedE
   });
 }
 
-/** The hash over all revisions of all keys, and up to which revision it goes. @throws Error without an answer */
+/** Returns the hash of all revisions of all keys, and the last revision that it covers. @throws Error if the call fails */
 export async function readHash(channel: Channel): Promise<{ hash: number; revision: number }> {
   const { response, status } = await callUnary(channel, Maintenance.HashKV, {}, CALL_TIMEOUT_MS);
-  if (response === null) throw new Error(`no hash: ${status.message}`);
+  if (response === null) throw new Error(`HashKV failed: ${status.message}`);
   return { hash: response.hash, revision: response.header?.revision ?? 0 };
 }
 
-/** How many keys begin with `prefix`. @throws Error without an answer */
+/** Counts the keys that start with `prefix`. @throws Error if the call fails */
 export async function countKeys(channel: Channel, prefix: string): Promise<number> {
   const range = { key: bytesOf(prefix), rangeEnd: prefixEnd(prefix), countOnly: true };
   const { response, status } = await callUnary(channel, KV.Range, range, CALL_TIMEOUT_MS);
-  if (response === null) throw new Error(`no count: ${status.message}`);
+  if (response === null) throw new Error(`Range failed: ${status.message}`);
   return response.count;
 }

@@ -1,6 +1,6 @@
 /**
  * `npm run chaos -- [--runs N] [--faults N] [--seed S] [--hold MS] [--trials N] [--report [--remark TEXT]]`: runs test/chaos for longer
- * than every commit does, and with --report prints what the runs came to.
+ * than the test suite does. With --report, it prints a summary.
  */
 import { spawnSync } from "node:child_process";
 import { parseArgs } from "node:util";
@@ -32,6 +32,6 @@ const { status } = spawnSync("node_modules/.bin/vitest", ["run", "test/chaos"], 
   },
 });
 if (status !== 0) {
-  process.stderr.write("a promise was broken, or a goal missed\n");
+  process.stderr.write("a chaos test failed; see the output above\n");
   process.exitCode = 1;
 }

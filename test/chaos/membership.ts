@@ -5,13 +5,13 @@ import { callUnary } from "./call-unary.ts";
 import type { ChaosCluster, ChaosMember } from "./cluster.ts";
 import { othersOf } from "./faults/active-fault.ts";
 
-/** Longer than a server goes on with a change: after this, whoever asked again asks alone. Milliseconds. */
+/** Longer than the server's timeout for a membership change, so that a retry does not overlap the previous attempt. */
 const CALL_TIMEOUT_MS = 8_000;
-/** While members are cut off or down nothing is changed; no fault lasts so long. Milliseconds. */
-const PATIENCE_MS = 60_000;
+/** Longer than any fault, because changes may be refused while members are cut off or down. */
+const RETRY_TIMEOUT_MS = 60_000;
 const POLL_MS = 100;
 
-/** @throws Error without an answer */
+/** @throws Error if the call fails */
 export async function listMembers(
   channel: Channel,
   linearizable: boolean,
@@ -22,60 +22,60 @@ export async function listMembers(
     { linearizable },
     CALL_TIMEOUT_MS,
   );
-  if (response === null) throw new Error(`no list of members: ${status.message}`);
+  if (response === null) throw new Error(`MemberList failed: ${status.message}`);
   return response.members;
 }
 
-/** An operator who asks one member after the other, until the members listed are those that are wanted. */
+/** Changes the membership as an operator would: tries the members in turn until the member list shows the change. */
 export class Operator {
   readonly #others: readonly ChaosMember[];
   #turn = 0;
 
-  /** @param about asked of everybody else, though those may be down or cut off at the moment */
+  /** @param about the member to be changed. Requests go to the others, which may be down or cut off. */
   constructor(cluster: ChaosCluster, about: ChaosMember) {
     this.#others = othersOf(cluster, about);
   }
 
-  /** What is listed at a peer URL, as a quorum knows it. */
+  /** Looks up the member with a peer URL, using a linearizable read. */
   memberAt(peerUrl: string): Promise<Member | undefined> {
     return this.#until(async (channel) => memberAt(await listMembers(channel, true), peerUrl));
   }
 
   async remove(peerUrl: string): Promise<void> {
     const found = await this.memberAt(peerUrl);
-    if (found === undefined) throw new Error(`${peerUrl} was no member`);
+    if (found === undefined) throw new Error(`${peerUrl} is not a member`);
     const { ID } = found;
     await this.#until(async (channel) => {
       const members = await listMembers(channel, true);
       if (!members.some((member) => member.ID === ID)) return;
       const { status } = await callUnary(channel, Cluster.MemberRemove, { ID }, CALL_TIMEOUT_MS);
-      // Whatever was answered, the list decides.
-      throw new Error(`is a member still: ${status.message}`);
+      // Whatever the response was, the next attempt checks the list.
+      throw new Error(`${peerUrl} is still a member: ${status.message}`);
     });
   }
 
-  /** @returns all members with it */
+  /** @returns all members, including the new one */
   add(peerUrl: string): Promise<readonly Member[]> {
     return this.#until(async (channel) => {
       const members = await listMembers(channel, true);
       if (memberAt(members, peerUrl) !== undefined) return members;
       const request = { peerURLs: [peerUrl] };
       const { status } = await callUnary(channel, Cluster.MemberAdd, request, CALL_TIMEOUT_MS);
-      throw new Error(`is no member yet: ${status.message}`);
+      throw new Error(`${peerUrl} is not a member yet: ${status.message}`);
     });
   }
 
-  /** Asks until it is told without an error, the next member each time. */
+  /** Repeats a request until it succeeds, on the next member each time. */
   #until<Result>(ask: (channel: Channel) => Promise<Result>): Promise<Result> {
     return eventually(
       () => {
         const able = this.#others.filter(({ process, isStopped }) => process.running && !isStopped);
         this.#turn += 1;
         const asked = able[this.#turn % able.length];
-        if (asked === undefined) throw new Error("nobody runs who could be asked");
+        if (asked === undefined) throw new Error("no other member is running");
         return ask(asked.channel);
       },
-      PATIENCE_MS,
+      RETRY_TIMEOUT_MS,
       POLL_MS,
     );
   }

@@ -1,7 +1,7 @@
 /**
- * What clients of real processes asked and were told. There is no log of theirs to compare with as in the simulation: the
- * ledger is what a watch from the beginning tells. Times are ms; `Infinity`: no answer,
- * so it may have happened, or may yet.
+ * A client's request and its response. Unlike the simulation, a run cannot inspect the members' logs, so operations are compared with
+ * the ledger: the events of a watch from revision 1. `completedMs` is `Infinity` if there was no response, in which case the operation
+ * may have taken effect, or may still.
  */
 export interface OperationBase {
   readonly client: string;
@@ -14,13 +14,13 @@ export interface Write extends OperationBase {
   readonly key: string;
   /** Unique in the run; empty for a delete. */
   readonly value: string;
-  /** For a compare-and-put: the mod revision it wants to find. */
+  /** The mod revision that a compare-and-put requires. */
   readonly expectedModRevision: number;
-  /** Of the answer; 0 without one. */
+  /** The revision in the response, or 0 if there was none. */
   revision: number;
-  /** Of the answer: the transaction's branch, or whether something was deleted. */
+  /** From the response: whether the comparison held, or whether a key was deleted. */
   succeeded: boolean;
-  /** Certainly not applied: the refusal says so. */
+  /** The error guarantees that the write was not applied. */
   isRefused: boolean;
 }
 
@@ -33,36 +33,36 @@ export interface Pair {
 }
 
 export interface Read extends OperationBase {
-  /** A serializable one may be old, but is a state there was. */
+  /** A serializable range may be stale, but must match the state at its revision. */
   readonly kind: "range" | "serializable-range";
   readonly prefix: string;
   revision: number;
   pairs: readonly Pair[];
 }
 
-export interface LeaseLife {
+export interface LeaseRecord {
   readonly client: string;
   readonly id: bigint;
-  /** As granted. Milliseconds. */
+  /** The granted TTL. */
   readonly ttlMs: number;
   readonly key: string;
-  /** When the newest request that was answered with a TTL was sent: the lease lives from then, or later, for its TTL. */
+  /** When the last successful grant or renewal was sent. The lease must last for its TTL from then. */
   renewedAtMs: number;
-  /** Its client let it go. */
-  revokeAskedMs: number;
+  /** When the client sent a revocation; `Infinity` if it did not. */
+  revokeSentMs: number;
 }
 
 export interface Hold {
   readonly client: string;
   readonly key: string;
-  /** Revision of the answer to Lock. */
+  /** The revision in the response to Lock. */
   readonly revision: number;
 }
 
 export interface WatchedEvent {
   readonly revision: number;
   readonly key: string;
-  /** Null: deleted. */
+  /** Null for a deletion. */
   readonly value: string | null;
 }
 
@@ -75,10 +75,10 @@ export interface Watched {
 export class History {
   readonly writes: Write[] = [];
   readonly reads: Read[] = [];
-  readonly leases: LeaseLife[] = [];
+  readonly leases: LeaseRecord[] = [];
   readonly holds: Hold[] = [];
   readonly watches: Watched[] = [];
-  /** Calls that have not ended. */
+  /** Calls in progress. */
   pendingCalls = 0;
 
   get operationCount(): number {

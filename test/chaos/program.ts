@@ -1,22 +1,24 @@
-/** The process of one job, in a sandbox of its own. Argument: which job and its options, as JSON. Prints its report as JSON. */
-import { type DisruptionReport, disruption } from "./figures/disruption.ts";
-import { type FailoverReport, type FigureOptions, failover } from "./figures/failover.ts";
-import { type HandOverReport, handOver } from "./figures/hand-over.ts";
-import { type Stall, stalls } from "./figures/stalls.ts";
+/** Runs one job inside a sandbox. Takes the job's name and options as a JSON argument, and prints its report as JSON. */
+import { type DisruptionReport, disruption } from "./measurements/disruption.ts";
+import { type FailoverReport, failover, type MeasurementOptions } from "./measurements/failover.ts";
+import { type HandOverReport, handOver } from "./measurements/hand-over.ts";
+import { restore } from "./measurements/restore.ts";
+import { type Stall, stalls } from "./measurements/stalls.ts";
 import { canary, run } from "./run.ts";
 import type { RunOptions, RunReport } from "./run-options.ts";
 
-/** What can be done in a sandbox: from what options, to what report. */
+/** The jobs that can run in a sandbox. */
 export interface Jobs {
   run(options: RunOptions): Promise<RunReport>;
   canary(options: RunOptions): Promise<string | null>;
-  failover(options: FigureOptions): Promise<FailoverReport>;
-  handOver(options: FigureOptions): Promise<HandOverReport>;
-  disruption(options: FigureOptions): Promise<DisruptionReport>;
-  stalls(options: FigureOptions): Promise<readonly Stall[]>;
+  failover(options: MeasurementOptions): Promise<FailoverReport>;
+  handOver(options: MeasurementOptions): Promise<HandOverReport>;
+  disruption(options: MeasurementOptions): Promise<DisruptionReport>;
+  stalls(options: MeasurementOptions): Promise<readonly Stall[]>;
+  restore(options: MeasurementOptions): Promise<readonly number[]>;
 }
 
-const jobs: Jobs = { run, canary, failover, handOver, disruption, stalls };
+const jobs: Jobs = { run, canary, failover, handOver, disruption, stalls, restore };
 
 async function work(): Promise<unknown> {
   const { job, options } = JSON.parse(process.argv[2] ?? "{}");

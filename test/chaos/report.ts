@@ -1,29 +1,31 @@
 import { dayAndMachine } from "../support/page-section.ts";
-import type { DisruptionReport } from "./figures/disruption.ts";
-import type { FailoverReport } from "./figures/failover.ts";
-import type { HandOverReport } from "./figures/hand-over.ts";
+import type { DisruptionReport } from "./measurements/disruption.ts";
+import type { FailoverReport } from "./measurements/failover.ts";
+import type { HandOverReport } from "./measurements/hand-over.ts";
 import { faultTotals, type Series, sumOf } from "./series.ts";
 import { settings } from "./settings.ts";
 import { percentile, summaryOf } from "./summary.ts";
 
-/** What the measurements came to. */
-export interface Figures {
+/** The results of the measurements. */
+export interface Measurements {
   readonly failover: FailoverReport;
   readonly handOver: HandOverReport;
   readonly disruption: DisruptionReport;
 }
 
-/** What all of it came to; what was not run is not there. */
-export type Findings = { series?: Series } & { -readonly [Name in keyof Figures]?: Figures[Name] };
+/** All results. Those of tests that did not run are absent. */
+export type Results = { series?: Series } & {
+  -readonly [Name in keyof Measurements]?: Measurements[Name];
+};
 
-export function hasFigures(findings: Findings): findings is Findings & Figures {
-  const { failover, handOver, disruption } = findings;
+export function hasMeasurements(results: Results): results is Results & Measurements {
+  const { failover, handOver, disruption } = results;
   return failover !== undefined && handOver !== undefined && disruption !== undefined;
 }
 
 const { faults, holdMsMax, trials, remark } = settings;
 
-/** What the runs came to, in Markdown. */
+/** Summarizes the runs in Markdown. */
 export function runsSection({ reports, failed, minutes }: Series): string {
   const kinds = [...faultTotals(reports)].sort((a, b) => b[1] - a[1]);
   const runs = reports.length + failed.length;
@@ -32,22 +34,22 @@ export function runsSection({ reports, failed, minutes }: Series): string {
     "",
     conditions(`npm run chaos -- --runs ${runs} --faults ${faults} --hold ${holdMsMax} --report`),
     "",
-    "Members are processes of the built server, each in a network namespace of its own. Faults are drawn from the seed and may overlap.",
-    "Clients are in one process with the checkers: the bare protocol, and the SDK's keys, transactions, leases, locks, elections and watches.",
-    "Where there is room members keep their data in memory: what is done to them leaves the kernel alive.",
+    "Each member is a process of the built server in its own network namespace. Faults are generated from the seed and may overlap.",
+    "Clients run in one process with the checks. They use the raw protocol, and the SDK's keys, transactions, leases, locks, elections and watches.",
+    "If there is enough space, data directories are in memory; the faults do not affect the kernel.",
     "",
     ...table([
-      ["runs, each of three or five members and ten clients", count(runs)],
-      ["runs that failed", count(failed.length)],
-      ["minutes for all of them", minutes.toFixed(1)],
+      ["runs, each with three or five members and ten clients", count(runs)],
+      ["failed runs", count(failed.length)],
+      ["total minutes", minutes.toFixed(1)],
       ["faults", count(kinds.reduce((sum, [, times]) => sum + times, 0))],
-      ["operations that were acknowledged, and checked", count(sumOf(reports, "operations"))],
-      ["writes of unknown outcome", count(sumOf(reports, "unknown"))],
-      ["revisions that all members told alike", count(sumOf(reports, "revisions"))],
-      ["watched events, each compared", count(sumOf(reports, "eventsWatched"))],
+      ["acknowledged operations checked", count(sumOf(reports, "operations"))],
+      ["writes with an unknown outcome", count(sumOf(reports, "unknown"))],
+      ["revisions compared across members", count(sumOf(reports, "revisions"))],
+      ["watch events checked", count(sumOf(reports, "eventsWatched"))],
       ["locks and terms held", count(sumOf(reports, "holds"))],
       [
-        "last fault over → next acknowledged write",
+        "end of the last fault → next acknowledged write",
         summaryOf(reports.map((each) => each.recoveryMs)),
       ],
     ]),
@@ -56,25 +58,25 @@ export function runsSection({ reports, failed, minutes }: Series): string {
   ].join("\n");
 }
 
-/** What the measurements came to, in Markdown. */
-export function figuresSection(figures: Figures): string {
-  const { failover, handOver, disruption } = figures;
-  const missed = missedGoals(figures);
+/** Summarizes the measurements in Markdown. */
+export function measurementsSection(measurements: Measurements): string {
+  const { failover, handOver, disruption } = measurements;
+  const missed = missedGoals(measurements);
   return [
-    "### Changes of leaders",
+    "### Leader changes",
     "",
     conditions(`npm run chaos -- --trials ${trials} --report`),
     "",
-    "Three members with the settings that apply if nobody says otherwise: heartbeats every 100 ms, elections after 1 to 2 s of silence.",
-    "Where there is room they keep their data in memory, so that a disk which others use as well has no part in the figures.",
-    "Goals: leader killed p50 1,300 ms and p99 2,000 ms; hand-over 100 ms and no failed write; no change of leaders.",
+    "Three members with default settings: heartbeats every 100 ms, and an election after 1 to 2 s of silence.",
+    "If there is enough space, data directories are in memory, so that a shared disk does not affect the results.",
+    "Goals: p50 1,300 ms and p99 2,000 ms after the leader is killed; 100 ms and no failed write for a hand-over; no leader change caused by a follower.",
     "",
     ...table([
-      ["leader killed → answer to the next write", summaryOf(failover.timesMs)],
-      ["leader shut down in order: longest gap in answered writes", summaryOf(handOver.gapsMs)],
-      ["writes failed by that", count(handOver.failures.length)],
+      ["leader killed → next acknowledged write", summaryOf(failover.timesMs)],
+      ["graceful leader shutdown: longest gap between writes", summaryOf(handOver.gapsMs)],
+      ["writes that failed during a shutdown", count(handOver.failures.length)],
       [
-        "followers cut off, deaf, mute, stopped or killed, and back → changes of leaders",
+        "followers temporarily cut off, stopped or killed → leader changes",
         `${count(disruption.trials)} → ${count(disruption.disrupted.length)}`,
       ],
     ]),
@@ -83,8 +85,8 @@ export function figuresSection(figures: Figures): string {
   ].join("\n");
 }
 
-/** Goals that were missed, in words. */
-export function missedGoals({ failover, handOver }: Figures): readonly string[] {
+/** Describes the goals that were missed. */
+export function missedGoals({ failover, handOver }: Measurements): readonly string[] {
   const { timesMs } = failover;
   const goals = [
     { what: "leader killed, p50", ms: percentile(timesMs, 0.5), atMostMs: 1_300 },
@@ -101,7 +103,11 @@ function conditions(command: string): string {
 }
 
 function table(rows: readonly (readonly string[])[]): readonly string[] {
-  return ["| what | figure |", "| --- | --: |", ...rows.map((cells) => `| ${cells.join(" | ")} |`)];
+  return [
+    "| measurement | result |",
+    "| --- | --: |",
+    ...rows.map((cells) => `| ${cells.join(" | ")} |`),
+  ];
 }
 
 function count(value: number): string {

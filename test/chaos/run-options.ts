@@ -1,33 +1,33 @@
 import { nextBelow, nextChance, type Prng } from "@conclave/base";
 import type { FaultKind } from "./faults/plan.ts";
 
-/** What one run is told: the same seed draws the same cluster and the same plan of faults. */
+/** The options of one run. The seed determines the cluster and the fault plan. */
 export interface RunOptions {
   readonly seed: number;
   readonly server: string;
-  /** For data and logs, and, of a run that failed, its history. */
+  /** For data, logs, and the history of a failed run. */
   readonly directory: string;
   readonly faults: number;
-  /** No fault lasts longer, ms. */
+  /** The maximum duration of a fault. */
   readonly holdMsMax: number;
   readonly hasFaketime: boolean;
-  /** Faults of these kinds only. Default: of all. */
+  /** The kinds of faults to inject. Default: all. */
   readonly kinds?: readonly FaultKind[];
 }
 
-/** What one run came to. */
+/** The result of one run. */
 export interface RunReport {
   readonly seed: number;
   readonly members: number;
   readonly faults: Readonly<Record<string, number>>;
-  /** Acknowledged, of keys and leases. */
+  /** Acknowledged key and lease operations. */
   readonly operations: number;
-  /** Writes of which nobody was told whether they happened. */
+  /** Writes with an unknown outcome. */
   readonly unknown: number;
   readonly revisions: number;
   readonly eventsWatched: number;
   readonly holds: number;
-  /** From the end of the last fault to the next acknowledged write, ms. */
+  /** From the end of the last fault to the next acknowledged write. */
   readonly recoveryMs: number;
   readonly seconds: number;
 }
@@ -37,9 +37,9 @@ export interface DrawnCluster {
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: number;
   readonly snapshotCount: number;
-  /** Members are replaced only while the others have been connected for 5 s, which is seldom among faults. */
+  /** Members can be replaced only after the others have been connected for 5 s, which is rare during faults. */
   readonly isStrict: boolean;
-  /** In the end all members are killed once more: what was acknowledged has to be on their disks. */
+  /** All members are killed at the end, to check that acknowledged writes are on disk. */
   readonly endsWithPowerLoss: boolean;
 }
 
@@ -49,7 +49,7 @@ export function drawCluster(prng: Prng): DrawnCluster {
     size: nextChance(prng, 0.7) ? 3 : 5,
     heartbeatIntervalMs,
     electionTimeoutMs: heartbeatIntervalMs * 10,
-    // Small ones make members that were away come back by snapshot.
+    // Small values make the members truncate their logs often.
     snapshotCount: [10_000, 500, 50][nextBelow(prng, 3)] ?? 50,
     endsWithPowerLoss: nextChance(prng, 0.5),
     isStrict: nextChance(prng, 0.1),

@@ -2,10 +2,10 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 
-/** Runs a program of the system. @returns what it printed @throws Error with what it complained of */
+/** Runs a system program. @returns its standard output @throws Error with its standard error if it fails */
 export async function runTool(file: string, args: readonly string[], input = ""): Promise<string> {
   const child = spawn(file, args, { stdio: "pipe" });
-  child.stdin.on("error", () => {}); // it may end before it has read all
+  child.stdin.on("error", () => {}); // it may exit without reading its input
   child.stdin.end(input);
   const closed = once(child, "close");
   const [stdout, stderr, [code]] = await Promise.all([

@@ -4,22 +4,22 @@ import { seededPrng } from "@conclave/base";
 import { History as Holds } from "../../packages/testing/src/history.ts";
 import { checkMembers } from "./checks/members.ts";
 import { ChaosCluster } from "./cluster.ts";
-import { FaultPlayer } from "./faults/fault-player.ts";
+import { FaultInjector } from "./faults/fault-injector.ts";
 import { drawPlan, FAULT_KINDS } from "./faults/plan.ts";
 import { History as Operations } from "./operations.ts";
 import { drawCluster, type RunOptions, type RunReport } from "./run-options.ts";
 import { agreedLedger, agreedRevision, verify } from "./verify.ts";
-import { Crew } from "./workers/crew.ts";
-import type { Scene } from "./workers/worker.ts";
+import type { RunContext } from "./workers/worker.ts";
+import { Workload } from "./workers/workload.ts";
 
-/** Acknowledged writes that a run has to have before its faults, and again after them, to say anything. Count. */
+/** Acknowledged writes that a run needs before its faults, and again after them. */
 const WRITES_MIN = 100;
-/** A machine that has too much else to do for that makes the run void. Milliseconds. */
+/** A run is inconclusive if the machine is too busy to complete them in this time. */
 const WRITES_MS_MAX = 90_000;
-/** V1: after the last fault the next write is acknowledged in this time. Milliseconds. */
+/** V1: the limit for the first acknowledged write after the last fault. */
 const RECOVERY_MS_MAX = 30_000;
 
-/** One run: a cluster at work, a plan of faults, rest, and then every promise is looked at. */
+/** Starts a cluster and its clients, injects the planned faults, waits for recovery, and checks every guarantee. */
 export async function run(options: RunOptions, losesData = false): Promise<RunReport> {
   const prng = seededPrng(options.seed);
   const drawn = drawCluster(prng);
@@ -38,38 +38,41 @@ export async function run(options: RunOptions, losesData = false): Promise<RunRe
   const holds = new Holds(nowMs, `seed ${options.seed}`);
   const problems: string[] = [];
   const fail = (problem: string) => problems.push(problem);
-  const scene: Scene = { cluster, prng, operations: new Operations(), holds, nowMs, fail };
-  const faults = new FaultPlayer(cluster, (text) => holds.note(`FAULT ${text}`));
+  const context: RunContext = { cluster, prng, operations: new Operations(), holds, nowMs, fail };
+  const faults = new FaultInjector(cluster, (text) => holds.note(`FAULT ${text}`));
   try {
-    await using crew = new Crew(scene);
-    crew.start();
-    await crew.progress(WRITES_MIN, WRITES_MS_MAX);
-    await faults.play(plan);
-    const recoveryMs = await recover(cluster, crew);
-    crew.stopWriting();
-    await crew.writersEnded();
-    if (losesData) await losePower(scene, options.directory);
-    else if (drawn.endsWithPowerLoss) await losePower(scene);
-    await finish(scene, crew);
+    await using workload = new Workload(context);
+    workload.start();
+    await workload.progress(WRITES_MIN, WRITES_MS_MAX);
+    await faults.inject(plan);
+    const recoveryMs = await recover(cluster, workload);
+    workload.stopWriting();
+    await workload.writersEnded();
+    if (losesData) await losePower(context, options.directory);
+    else if (drawn.endsWithPowerLoss) await losePower(context);
+    await finish(context, workload);
     if (problems.length > 0) throw new Error(problems.join("\n"));
     faults.checkRunning();
-    return reportOf(scene, options, faults, recoveryMs);
+    return reportOf(context, options, faults, recoveryMs);
   } catch (error) {
-    keep(options.directory, scene);
+    saveHistory(options.directory, context);
     throw error;
   }
 }
 
-async function recover(cluster: ChaosCluster, crew: Crew): Promise<number> {
+async function recover(cluster: ChaosCluster, workload: Workload): Promise<number> {
   const healedMs = performance.now();
-  const firstMs = crew.nextWrite(RECOVERY_MS_MAX).then(() => performance.now() - healedMs);
+  const firstMs = workload.nextWrite(RECOVERY_MS_MAX).then(() => performance.now() - healedMs);
   await Promise.all([firstMs, cluster.healthy()]);
-  await crew.progress(WRITES_MIN, WRITES_MS_MAX);
+  await workload.progress(WRITES_MIN, WRITES_MS_MAX);
   return firstMs;
 }
 
-/** What was acknowledged has to be on the members' disks, unless these are wiped. */
-async function losePower({ cluster, holds }: Scene, wiped: string | null = null): Promise<void> {
+/** Kills and restarts all members. Acknowledged writes must survive, unless the data directories in `wiped` are deleted. */
+async function losePower(
+  { cluster, holds }: RunContext,
+  wiped: string | null = null,
+): Promise<void> {
   holds.note("FAULT all members lose power");
   await Promise.all(cluster.members.map(({ process }) => process.kill()));
   for (const { name, process } of cluster.members) {
@@ -79,17 +82,17 @@ async function losePower({ cluster, holds }: Scene, wiped: string | null = null)
   await cluster.healthy();
 }
 
-async function finish(scene: Scene, crew: Crew): Promise<void> {
-  const { cluster } = scene;
+async function finish(context: RunContext, workload: Workload): Promise<void> {
+  const { cluster } = context;
   await checkMembers(cluster);
-  await crew.leasesEnded();
+  await workload.leasesEnded();
   const revision = await agreedRevision(cluster);
   const ledger = await agreedLedger(cluster, revision);
-  await crew.watchersHaveSeen(ledger);
-  verify(scene, ledger, (at) => crew.seenMs(at));
+  await workload.watchersHaveSeen(ledger);
+  verify(context, ledger, (at) => workload.seenMs(at));
 }
 
-/** A run in which all members lose their data in the end. @returns what it finds wrong; null if nothing */
+/** A run in which all members lose their data at the end. @returns the violation that the checks found, or null */
 export async function canary(options: RunOptions): Promise<string | null> {
   try {
     await run(options, true);
@@ -100,29 +103,29 @@ export async function canary(options: RunOptions): Promise<string | null> {
 }
 
 function reportOf(
-  scene: Scene,
+  context: RunContext,
   { seed }: RunOptions,
-  faults: FaultPlayer,
+  faults: FaultInjector,
   recoveryMs: number,
 ): RunReport {
-  const { writes, reads, leases } = scene.operations;
+  const { writes, reads, leases } = context.operations;
   const answered = writes.filter(({ revision }) => revision > 0);
   return {
     seed,
-    members: scene.cluster.members.length,
+    members: context.cluster.members.length,
     faults: Object.fromEntries(faults.counts),
     operations: answered.length + reads.length + leases.length,
     unknown: writes.filter(({ revision, isRefused }) => revision === 0 && !isRefused).length,
-    revisions: scene.holds.changes.at(-1)?.revision ?? 0,
-    eventsWatched: scene.holds.watches.reduce((sum, { delivered }) => sum + delivered.length, 0),
-    holds: scene.holds.holds.length,
+    revisions: context.holds.changes.at(-1)?.revision ?? 0,
+    eventsWatched: context.holds.watches.reduce((sum, { delivered }) => sum + delivered.length, 0),
+    holds: context.holds.holds.length,
     recoveryMs: Math.round(recoveryMs),
     seconds: Math.round(performance.now() / 1_000),
   };
 }
 
-/** For whoever looks into a run that failed: what clients asked and were told, beside the members' logs. */
-function keep(directory: string, { operations, holds }: Scene): void {
+/** Saves the clients' requests and responses next to the members' logs, for debugging a failed run. */
+function saveHistory(directory: string, { operations, holds }: RunContext): void {
   const text = (_: string, value: unknown) => (typeof value === "bigint" ? `${value}` : value);
   const history = {
     operations,

@@ -2,33 +2,33 @@ import { spawnSync } from "node:child_process";
 import { findFaketime } from "./clock-shift.ts";
 
 /**
- * Namespaces of its own for a run: network, processes and mounts. Whatever the run started and made ends with it, also
- * when it is killed. A user who is not root becomes one inside, where the kernel allows that.
+ * Each run gets its own network, process and mount namespaces, so everything that it creates ends with it, even if it is killed.
+ * Other users become root inside, if the kernel allows it.
  */
 const ISOLATION = ["--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
 const AS_ROOT = ["--user", "--map-root-user"];
 const TOOLS = ["ip", "nft", "tc", "nsenter"];
 
 export interface Sandbox {
-  /** What a command is put behind to run in a sandbox of its own. */
+  /** The prefix that runs a command in a new sandbox. */
   readonly command: readonly string[];
-  /** What is missing here, in words; null if nothing is. */
+  /** Describes the missing prerequisite; null if there is none. */
   readonly missing: string | null;
 }
 
 let known: Sandbox | undefined;
 
 export function sandbox(): Sandbox {
-  known ??= lookForSandbox();
+  known ??= detectSandbox();
   return known;
 }
 
-function lookForSandbox(): Sandbox {
+function detectSandbox(): Sandbox {
   const isRoot = process.getuid?.() === 0;
   const command = ["unshare", ...(isRoot ? [] : AS_ROOT), ...ISOLATION];
   const absent = TOOLS.filter((tool) => !succeeds(["which", tool]));
   if (absent.length > 0) return { command, missing: `${absent.join(", ")}: not installed` };
-  // What a run does first, and what some containers forbid.
+  // The first steps of a run, which some containers forbid.
   const probe = "ip link add probe type bridge && nft add table inet probe";
   if (!succeeds([...command, "sh", "-c", probe])) {
     return { command, missing: "network namespaces: not allowed here" };
@@ -36,7 +36,7 @@ function lookForSandbox(): Sandbox {
   return { command, missing: null };
 }
 
-/** Steps of clocks are left out of the runs where it is not installed. */
+/** Without libfaketime, the runs contain no clock steps. */
 export const hasFaketime = (): boolean => findFaketime() !== null;
 
 function succeeds([file = "", ...args]: readonly string[]): boolean {

@@ -1,9 +1,9 @@
 import type { Launcher } from "./launch.ts";
 import type { RunOptions, RunReport } from "./run-options.ts";
 
-/** Runs at a time. Each has three to five members, which mostly wait: for elections, faults, leases, and one another. */
-const AT_ONCE = 2;
-/** A run takes ten seconds; what takes so much longer hangs. */
+/** Concurrent runs. Each has three to five members, which spend most of their time waiting. */
+const CONCURRENT_RUNS = 2;
+/** A run normally takes ten seconds, so this limit only detects hangs. */
 const RUN_TIMEOUT_MS = 180_000;
 
 export interface FailedRun {
@@ -14,11 +14,11 @@ export interface FailedRun {
 export interface Series {
   readonly reports: readonly RunReport[];
   readonly failed: readonly FailedRun[];
-  /** All of it. */
+  /** The total duration. */
   readonly minutes: number;
 }
 
-/** One run for each seed. A run that fails ends no other. */
+/** Performs one run for each seed. A failed run does not stop the others. */
 export async function runSeries(
   launcher: Launcher,
   seeds: readonly number[],
@@ -42,11 +42,11 @@ export async function runSeries(
       }
     }
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, work));
+  await Promise.all(Array.from({ length: CONCURRENT_RUNS }, work));
   return { reports, failed, minutes: (performance.now() - begunMs) / 60_000 };
 }
 
-/** How often each kind of fault there is came about. */
+/** Counts the faults of each kind. */
 export function faultTotals(reports: readonly RunReport[]): ReadonlyMap<string, number> {
   const totals = new Map<string, number>();
   for (const { faults } of reports) {
@@ -57,10 +57,10 @@ export function faultTotals(reports: readonly RunReport[]): ReadonlyMap<string, 
   return totals;
 }
 
-/** A figure of all runs together. */
+/** Sums a counter over all runs. */
 export function sumOf(
   reports: readonly RunReport[],
-  figure: "operations" | "unknown" | "revisions" | "eventsWatched" | "holds",
+  counter: "operations" | "unknown" | "revisions" | "eventsWatched" | "holds",
 ): number {
-  return reports.reduce((sum, report) => sum + report[figure], 0);
+  return reports.reduce((sum, report) => sum + report[counter], 0);
 }

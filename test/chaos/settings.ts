@@ -1,21 +1,22 @@
-/** Longer runs than those of every commit are asked for by environment variables, or by the options of `npm run chaos`. */
+/** Environment variables select longer runs. `npm run chaos` sets them from its options. */
 export const settings = {
   /** Faults in each run. */
   faults: setting("CONCLAVE_CHAOS_FAULTS", 5),
-  /** No fault lasts longer, ms. */
+  /** The maximum duration of a fault. */
   holdMsMax: setting("CONCLAVE_CHAOS_HOLD_MS", 2_500),
-  /** How often each figure is measured. */
+  /** Trials of each measurement. */
   trials: setting("CONCLAVE_CHAOS_TRIALS", 6),
-  /** What each run came to is printed. */
+  /** Whether to print the result of each run. */
   isPrinting: process.env.CONCLAVE_CHAOS_PRINT !== undefined,
-  /** What all runs came to is printed in the end. */
+  /** Whether to print a summary at the end. */
   isReporting: process.env.CONCLAVE_CHAOS_REPORT !== undefined,
-  /** What the report says of the machine, such as "shared with other work". */
+  /** A note about the machine for the summary, such as "shared with other work". */
   remark: process.env.CONCLAVE_CHAOS_REMARK ?? "",
 };
 
-function setting(name: string, usual: number): number {
-  const text = process.env[name] ?? `${usual}`;
-  if (!/^\d+$/.test(text)) throw new Error(`${name}=${text}: not a whole number`);
+function setting(name: string, defaultValue: number): number {
+  const text = process.env[name] ?? `${defaultValue}`;
+  if (!/^\d+$/.test(text))
+    throw new Error(`${name} must be a non-negative integer; received "${text}"`);
   return Number(text);
 }

@@ -1,4 +1,4 @@
-/** The value below which `share` of the values lie, by rank. Requires: there are some. */
+/** The nearest-rank percentile, for a `share` from 0 to 1. Requires: `values` is not empty. */
 export function percentile(values: readonly number[], share: number): number {
   const ascending = [...values].sort((a, b) => a - b);
   return ascending[Math.ceil(share * ascending.length) - 1] ?? Number.NaN;

@@ -15,25 +15,25 @@ import { readHash, readLedger } from "./ledger.ts";
 import type { WatchedEvent } from "./operations.ts";
 import { PREFIX } from "./workers/key-names.ts";
 import { ELECTION_NAME, FENCED_KEY, LOCK_NAME } from "./workers/lock-worker.ts";
-import type { Scene } from "./workers/worker.ts";
+import type { RunContext } from "./workers/worker.ts";
 
 const AGREE_TIMEOUT_MS = 20_000;
 
-/** All members come to hold the same. @returns the revision that they are at @throws Error if they do not */
+/** Waits until all members have the same state. @returns its revision @throws Error if they do not converge */
 export function agreedRevision({ members }: ChaosCluster): Promise<number> {
   return eventually(async () => {
     const hashes = await Promise.all(members.map(({ channel }) => readHash(channel)));
     const [first] = hashes;
-    const told = hashes.map(({ hash, revision }) => `${hash} at ${revision}`);
+    const states = hashes.map(({ hash, revision }) => `${hash} at ${revision}`);
     check(
       hashes.every((each) => isDeepStrictEqual(each, first)),
-      () => `R19: members hold different states: ${told.join(", ")}`,
+      () => `R19: members have different states: ${states.join(", ")}`,
     );
     return first?.revision ?? 0;
   }, AGREE_TIMEOUT_MS);
 }
 
-/** What every member tells of all changes there ever were, which is the same. */
+/** Reads the ledger from every member, and checks that all are equal. */
 export async function agreedLedger(
   { members }: ChaosCluster,
   revision: number,
@@ -43,21 +43,21 @@ export async function agreedLedger(
   for (const [at, ledger] of ledgers.entries()) {
     check(
       isDeepStrictEqual(ledger, first),
-      () => `W5: ${members[at]?.name} tells another history than ${members[0]?.name}`,
+      () => `W5: ${members[at]?.name} and ${members[0]?.name} report different histories`,
     );
   }
   return first;
 }
 
-/** Every promise that was made to clients, against what came of it. @throws Violation, HistoryError */
+/** Checks the recorded history against every guarantee. @throws Violation, HistoryError */
 export function verify(
-  { operations, holds }: Scene,
+  { operations, holds }: RunContext,
   ledger: readonly WatchedEvent[],
   seenMs: (revision: number) => number,
 ): void {
   const states = new LedgerStates(ledger);
   const { writes, reads, leases } = operations;
-  // Keys of locks and elections are the SDK's own: their values may come again.
+  // The SDK writes the keys of locks and elections, and their values may repeat.
   const own = ledger.filter(({ key }) => isOwn(key));
   checkWrites(writes, own, states);
   checkRealTime(writes, reads);
@@ -66,8 +66,8 @@ export function verify(
   const left = [...states.at(states.lastRevision).keys()].filter((key) =>
     key.startsWith(PREFIX.leased),
   );
-  check(left.length === 0, () => `L2: the leases of ${left} did not end`);
-  enterLedger(holds, ledger, seenMs);
+  check(left.length === 0, () => `L2: the leases of ${left} did not expire`);
+  recordLedger(holds, ledger, seenMs);
   holds.check(
     mutualExclusion(LOCK_NAME),
     mutualExclusion(ELECTION_NAME),
@@ -81,9 +81,9 @@ function isOwn(key: string): boolean {
   return key.startsWith(PREFIX.shared) || key.startsWith(PREFIX.leased);
 }
 
-/** Changes are what watches are compared with; what holders wrote under their guards, what a resource let through. */
-function enterLedger(
-  holds: Scene["holds"],
+/** Adds the ledger to the history: all changes for the watch checks, and the holders' guarded writes for the fence check. */
+function recordLedger(
+  holds: RunContext["holds"],
   ledger: readonly WatchedEvent[],
   seenMs: (revision: number) => number,
 ): void {
@@ -96,6 +96,6 @@ function enterLedger(
   }
   check(
     holds.accepted.some(({ resource }) => resource === FENCED_KEY),
-    () => "void: no holder of the lock wrote anything",
+    () => "inconclusive: no lock holder wrote anything",
   );
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Namespaces } from "../chaos/network/namespaces.ts";
-import { CLIENTS, type Place } from "../chaos/network/packet-rules.ts";
+import { CLIENTS, type Host } from "../chaos/network/packet-rules.ts";
 import { runTool } from "../chaos/run-tool.ts";
 import { DnsServer } from "./dns-server.ts";
 
@@ -31,18 +31,18 @@ export class Machines {
     const options = "ndots:5 timeout:1 attempts:1";
     writeFileSync(
       this.resolverFile,
-      `nameserver ${network.hostOf(CLIENTS)}\nsearch ${DOMAIN}\noptions ${options}\n`,
+      `nameserver ${network.addressOf(CLIENTS)}\nsearch ${DOMAIN}\noptions ${options}\n`,
     );
   }
 
-  static async create(places: readonly Place[], directory: string): Promise<Machines> {
+  static async create(places: readonly Host[], directory: string): Promise<Machines> {
     const network = await Namespaces.create(places);
-    const dns = await DnsServer.listen(network.hostOf(CLIENTS));
+    const dns = await DnsServer.listen(network.addressOf(CLIENTS));
     return new Machines(dns, network, directory);
   }
 
   /** A new address, which is not published in DNS. */
-  async move(place: Place, wanted?: string): Promise<string> {
+  async move(place: Host, wanted?: string): Promise<string> {
     this.#lastHost += 1;
     const address = wanted ?? `10.99.0.${this.#lastHost}`;
     const batch = `address flush dev eth0\naddress add ${address}/24 dev eth0\n`;
@@ -51,20 +51,20 @@ export class Machines {
   }
 
   /** Runs a program on a machine until it exits. @returns its output */
-  tool(place: Place, command: readonly string[], input = ""): Promise<string> {
+  tool(place: Host, command: readonly string[], input = ""): Promise<string> {
     const [file = "", ...args] = [...this.#network.commandAt(place), ...command];
     return runTool(file, args, input);
   }
 
   /** Runs Node on a machine, with a resolver file that only this process sees. */
-  start(place: Place, args: readonly string[], env: Readonly<Record<string, string>> = {}) {
+  start(place: Host, args: readonly string[], env: Readonly<Record<string, string>> = {}) {
     const script = `mount --bind ${this.resolverFile} /etc/resolv.conf && exec "$@"`;
     const own = ["unshare", "--mount", "sh", "-c", script, "sh"];
     return this.run(place, [...own, process.execPath, ...args], { ...process.env, ...env });
   }
 
   /** Starts a program on a machine, and collects its output. */
-  run(place: Place, command: readonly string[], env: NodeJS.ProcessEnv): ChildProcess {
+  run(place: Host, command: readonly string[], env: NodeJS.ProcessEnv): ChildProcess {
     const [file = "", ...args] = [...this.#network.commandAt(place), ...command];
     const child = spawn(file, args, { stdio: "pipe", env: { PATH: process.env.PATH, ...env } });
     for (const stream of [child.stdout, child.stderr]) {

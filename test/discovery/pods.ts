@@ -4,7 +4,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseAllDocuments } from "yaml";
-import type { Place } from "../chaos/network/packet-rules.ts";
+import type { Host } from "../chaos/network/packet-rules.ts";
 import { DOMAIN, type Machines } from "./machines.ts";
 
 interface Probe {
@@ -89,13 +89,13 @@ export function inContainer(
 /** One pod, run as the kubelet runs it. */
 export class Pod {
   readonly name: string;
-  readonly #place: Place;
+  readonly #place: Host;
   readonly #machines: Machines;
   readonly #set: PodSet;
   #address = "";
   process: ChildProcess | null = null;
 
-  constructor(machines: Machines, place: Place, set: PodSet, name: string) {
+  constructor(machines: Machines, place: Host, set: PodSet, name: string) {
     this.#machines = machines;
     this.#place = place;
     this.#set = set;

@@ -1,21 +1,21 @@
 import { check } from "../../simulation/checks/violation.ts";
-import type { LeaseLife } from "../operations.ts";
+import type { LeaseRecord } from "../operations.ts";
 import type { Ledger } from "./ledger.ts";
 
-/** L1: a key is taken by the end of its lease only after the TTL since the last renewal that was answered. */
+/** L1: a lease expires no earlier than one TTL after its last acknowledged renewal. */
 export function checkLeases(
-  leases: readonly LeaseLife[],
+  leases: readonly LeaseRecord[],
   ledger: Ledger,
   appearedMs: (revision: number) => number,
   fastestClockMs: (fromMs: number, toMs: number) => number = (fromMs, toMs) => toMs - fromMs,
 ): void {
-  const lives = new Map(leases.map((lease) => [lease.key, lease]));
+  const leasesByKey = new Map(leases.map((lease) => [lease.key, lease]));
   for (const { key, value, revision } of ledger) {
-    const lease = value === null ? lives.get(key) : undefined;
+    const lease = value === null ? leasesByKey.get(key) : undefined;
     if (lease === undefined) continue;
     const endedMs = appearedMs(revision);
-    if (lease.revokeAskedMs <= endedMs) continue;
-    // A leader counts on its own clock, which may be a fast one.
+    if (lease.revokeSentMs <= endedMs) continue;
+    // The leader uses its own clock, which may run fast.
     const livedMs = fastestClockMs(lease.renewedAtMs, endedMs);
     check(
       livedMs >= lease.ttlMs,

@@ -1,12 +1,12 @@
 import { check, Violation } from "../../simulation/checks/violation.ts";
 import type { Pair, WatchedEvent } from "../operations.ts";
 
-/** Every change there was, in order: what a watch from revision 1 delivers in the end. */
+/** All changes in order, as delivered by a watch from revision 1. */
 export type Ledger = readonly WatchedEvent[];
 
-/** The state at each revision, by replaying the ledger: a second, naive implementation. */
+/** A reference model that replays the ledger to compute the state at each revision. */
 export class LedgerStates {
-  /** By revision: the keys that exist. */
+  /** The existing keys, indexed by revision. */
   readonly #states: ReadonlyMap<string, Pair>[] = [new Map(), new Map()];
   readonly lastRevision: number;
 
@@ -18,7 +18,7 @@ export class LedgerStates {
   at(revision: number): ReadonlyMap<string, Pair> {
     const state = this.#states[revision];
     if (state === undefined)
-      throw new Violation(`R16: revision ${revision} was told, and is in no ledger`);
+      throw new Violation(`R16: revision ${revision} was reported, but is not in the ledger`);
     return state;
   }
 

@@ -6,12 +6,12 @@ import { listMembers } from "../membership.ts";
 
 const AGREE_TIMEOUT_MS = 20_000;
 
-/** Who is listed, at every member, is who runs, under its own id and with a vote; who was removed has ended (R13). */
+/** R13: every member lists exactly the running members, all of them are voters, and removed members have exited. */
 export async function checkMembers(cluster: ChaosCluster): Promise<void> {
   await eventually(async () => {
     const statuses = await Promise.all(cluster.members.map((member) => member.status()));
     const running = cluster.members.map(({ name }, at) => {
-      check(statuses[at]?.isLearner === false, () => `R13: ${name} has no vote`);
+      check(statuses[at]?.isLearner === false, () => `R13: ${name} is not a voter`);
       return `${statuses[at]?.header?.memberId.toString(16)} ${name} ${cluster.peerUrlOf(name)}`;
     });
     for (const { name, channel } of cluster.members) {
@@ -21,12 +21,16 @@ export async function checkMembers(cluster: ChaosCluster): Promise<void> {
       );
       check(
         isDeepStrictEqual(listed.sort(), running.sort()),
-        () => `R13: ${name} lists ${listed.join(", ")}, but there run ${running.join(", ")}`,
+        () =>
+          `R13: ${name} lists ${listed.join(", ")}, but the running members are ${running.join(", ")}`,
       );
     }
   }, AGREE_TIMEOUT_MS);
   for (const { name, process } of cluster.retired) {
-    const code = await process.ended(AGREE_TIMEOUT_MS).catch(() => "not at all");
-    check(code === 0, () => `${name} was removed and ended with ${code}\n${process.logTail()}`);
+    const code = await process.ended(AGREE_TIMEOUT_MS).catch(() => "none");
+    check(
+      code === 0,
+      () => `${name} was removed, but its exit code is ${code}\n${process.logTail()}`,
+    );
   }
 }

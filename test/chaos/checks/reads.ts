@@ -2,11 +2,11 @@ import { check } from "../../simulation/checks/violation.ts";
 import type { Pair, Read, Write } from "../operations.ts";
 import type { LedgerStates } from "./ledger.ts";
 
-/** R17: what is answered shows everything that was acknowledged before it was asked for. */
+/** R17: a response reflects every operation that was acknowledged before its request was sent. */
 export function checkRealTime(writes: readonly Write[], reads: readonly Read[]): void {
   const answered = writes.filter(({ revision }) => revision > 0);
   const acknowledged = answered.map(({ completedMs, revision }) => ({ completedMs, revision }));
-  // A read shows its revision to its reader: a later one must not be older.
+  // A read reveals its revision, so later operations must not return an older one.
   const linearizable = reads.filter(({ kind }) => kind === "range");
   for (const { completedMs, revision } of linearizable)
     acknowledged.push({ completedMs, revision });
@@ -22,12 +22,13 @@ export function checkRealTime(writes: readonly Write[], reads: readonly Read[]):
     const oldest = isChange ? newest + 1 : newest;
     check(
       operation.revision >= oldest,
-      () => `R17: revision ${newest} was acknowledged before, yet: ${JSON.stringify(operation)}`,
+      () =>
+        `R17: revision ${newest} was acknowledged before this operation: ${JSON.stringify(operation)}`,
     );
   }
 }
 
-/** M3: a read is the state at its revision. */
+/** M3: a read returns the state at its revision. */
 export function checkReads(reads: readonly Read[], states: LedgerStates): void {
   for (const read of reads) {
     const expected = [...states.at(read.revision).values()]
@@ -35,7 +36,8 @@ export function checkReads(reads: readonly Read[], states: LedgerStates): void {
       .sort((a, b) => (a.key < b.key ? -1 : 1));
     check(
       samePairs(expected, read.pairs),
-      () => `M3: at ${read.revision} was ${JSON.stringify(expected)}: ${JSON.stringify(read)}`,
+      () =>
+        `M3: expected ${JSON.stringify(expected)} at revision ${read.revision}; received ${JSON.stringify(read)}`,
     );
   }
 }

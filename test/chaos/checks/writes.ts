@@ -2,7 +2,7 @@ import { check } from "../../simulation/checks/violation.ts";
 import type { Write } from "../operations.ts";
 import type { Ledger, LedgerStates } from "./ledger.ts";
 
-/** R16, M4, M6: every answered write is in the ledger as answered, and no write is there twice or after its refusal. */
+/** R16, M4, M6: every acknowledged write is in the ledger at its revision, no write appears twice, and no refused write appears. */
 export function checkWrites(writes: readonly Write[], ledger: Ledger, states: LedgerStates): void {
   const revisionOfValue = new Map<string, number>();
   for (const { value, revision } of ledger) {
@@ -21,7 +21,10 @@ function checkAnswered(write: Write, at: number | undefined, states: LedgerState
   const { kind, key, revision, succeeded, expectedModRevision } = write;
   if (kind !== "delete") {
     const expected = succeeded ? revision : undefined;
-    check(at === expected, () => `R16: answered at ${revision}, found at ${at}: ${textOf(write)}`);
+    check(
+      at === expected,
+      () => `R16: acknowledged at ${revision}, found at ${at}: ${textOf(write)}`,
+    );
   }
   const before = states.at(succeeded ? revision - 1 : revision).get(key);
   if (kind === "compare-and-put") {

@@ -1,30 +1,30 @@
 import type { ChaosCluster, ChaosMember } from "../cluster.ts";
 import type { PlannedFault } from "./plan.ts";
 
-/** A fault that has begun. */
+/** A fault in progress. */
 export interface ActiveFault {
-  /** What it does and to whom. */
+  /** Describes the fault and its target. */
   readonly text: string;
   end(): Promise<void>;
 }
 
-/** What a fault is done with. */
-export interface FaultScene {
+/** The inputs for starting a fault. */
+export interface FaultContext {
   readonly cluster: ChaosCluster;
   readonly plan: PlannedFault;
-  /** The member that it is for. */
+  /** The target. */
   readonly member: ChaosMember;
-  /** Takes members for a fault of their processes; false if another has one of them. */
-  take(members: readonly ChaosMember[]): boolean;
-  leave(members: readonly ChaosMember[]): void;
+  /** Reserves members for a process fault. Returns false if another fault has reserved one of them. */
+  reserve(members: readonly ChaosMember[]): boolean;
+  release(members: readonly ChaosMember[]): void;
 }
 
-/** Null: it cannot be done now. */
-export type BeginFault = (scene: FaultScene) => Promise<ActiveFault | null>;
+/** Resolves with null if the fault cannot start yet. */
+export type StartFault = (context: FaultContext) => Promise<ActiveFault | null>;
 
 export function itemAt<Item>(items: readonly Item[], share: number): Item {
   const item = items[Math.min(items.length - 1, Math.floor(share * items.length))];
-  if (item === undefined) throw new Error("nothing to choose from");
+  if (item === undefined) throw new Error("the list must not be empty");
   return item;
 }
 

@@ -1,13 +1,13 @@
 import type { ChaosCluster } from "../cluster.ts";
-import { CLIENTS, type Impairment, type Place } from "../network/packet-rules.ts";
-import { type ActiveFault, type BeginFault, itemAt, othersOf } from "./active-fault.ts";
+import { CLIENTS, type Host, type Impairment } from "../network/packet-rules.ts";
+import { type ActiveFault, itemAt, othersOf, type StartFault } from "./active-fault.ts";
 
 const LOSS_MAX = 0.3;
 const KILOBITS_MIN = 128;
 const KILOBITS_MAX = 4_096;
 
-/** One member alone, sometimes cut off from the clients as well. */
-export const isolate: BeginFault = ({ cluster, plan, member }) => {
+/** Cuts a member off from its peers, and sometimes from the clients. */
+export const isolate: StartFault = ({ cluster, plan, member }) => {
   const others = othersOf(cluster, member).map(({ name }) => name);
   const rest = plan.other < 0.5 ? others : [...others, CLIENTS];
   return imposed(cluster, `isolate ${member.name} from ${rest.join(" ")}`, [
@@ -15,8 +15,8 @@ export const isolate: BeginFault = ({ cluster, plan, member }) => {
   ]);
 };
 
-/** One direction only: a member that is not heard, one that hears nobody, or one link. */
-export const oneWayCut: BeginFault = ({ cluster, plan, member }) => {
+/** Cuts one direction: from a member or to it, for all of its peers or for one. */
+export const oneWayCut: StartFault = ({ cluster, plan, member }) => {
   const others = othersOf(cluster, member).map(({ name }) => name);
   const far = plan.other < 0.6 ? others : [itemAt(others, plan.other)];
   const isOutgoing = plan.strength < 0.5;
@@ -30,8 +30,8 @@ export const oneWayCut: BeginFault = ({ cluster, plan, member }) => {
   return imposed(cluster, `cut ${way}`, cuts);
 };
 
-/** Two sides that hear each other only through one member, which is on both. */
-export const bridge: BeginFault = ({ cluster, member }) => {
+/** Creates two partitions that have one member in common. */
+export const bridge: StartFault = ({ cluster, member }) => {
   const others = othersOf(cluster, member).map(({ name }) => name);
   const half = Math.ceil(others.length / 2);
   const [one, two] = [others.slice(0, half), others.slice(half)];
@@ -39,20 +39,20 @@ export const bridge: BeginFault = ({ cluster, member }) => {
   return imposed(cluster, text, cutsBetween(one, two));
 };
 
-/** A majority and a minority, in which the leader may be. */
-export const split: BeginFault = ({ cluster, plan, member }) => {
+/** Splits the cluster into a majority and a minority, which may contain the leader. */
+export const split: StartFault = ({ cluster, plan, member }) => {
   const others = othersOf(cluster, member).map(({ name }) => name);
   const minoritySize = Math.floor((cluster.members.length - 1) / 2);
   const from = Math.floor(plan.other * others.length);
-  const company = [...others.slice(from), ...others.slice(0, from)].slice(0, minoritySize - 1);
-  const minority = [member.name, ...company];
-  const majority = others.filter((name) => !company.includes(name));
+  const companions = [...others.slice(from), ...others.slice(0, from)].slice(0, minoritySize - 1);
+  const minority = [member.name, ...companions];
+  const majority = others.filter((name) => !companions.includes(name));
   const text = `split ${minority.join(" ")} | ${majority.join(" ")}`;
   return imposed(cluster, text, cutsBetween(minority, majority));
 };
 
-/** Packets get lost everywhere between members. */
-export const loss: BeginFault = ({ cluster, plan }) => {
+/** Drops a share of the packets between all members. */
+export const loss: StartFault = ({ cluster, plan }) => {
   const names = cluster.members.map(({ name }) => name);
   const share = LOSS_MAX * Math.max(0.1, plan.strength);
   const impairments = names.flatMap((from) =>
@@ -61,8 +61,8 @@ export const loss: BeginFault = ({ cluster, plan }) => {
   return imposed(cluster, `loss of ${(share * 100).toFixed(0)} %`, impairments);
 };
 
-/** Connections of a member to the others, or to the clients, break. */
-export const reset: BeginFault = ({ cluster, plan, member }) => {
+/** Resets a member's connections to its peers, or to the clients. */
+export const reset: StartFault = ({ cluster, plan, member }) => {
   const others = othersOf(cluster, member).map(({ name }) => name);
   const far = plan.other < 0.5 ? others : [CLIENTS];
   const impairments = far.flatMap((name): Impairment[] => [
@@ -72,11 +72,14 @@ export const reset: BeginFault = ({ cluster, plan, member }) => {
   return imposed(cluster, `reset ${member.name} - ${far.join(" ")}`, impairments);
 };
 
-export const slow: BeginFault = async ({ cluster, plan, member }) => {
+export const slow: StartFault = async ({ cluster, plan, member }) => {
   const { network } = cluster;
   const rate = Math.round(KILOBITS_MIN * (KILOBITS_MAX / KILOBITS_MIN) ** plan.strength);
-  await network.slow(member.name, rate);
-  return { text: `slow ${member.name}, ${rate} kbit/s`, end: () => network.quicken(member.name) };
+  await network.limitBandwidth(member.name, rate);
+  return {
+    text: `slow ${member.name}, ${rate} kbit/s`,
+    end: () => network.restoreBandwidth(member.name),
+  };
 };
 
 async function imposed(
@@ -88,7 +91,7 @@ async function imposed(
   return { text, end: () => network.lift(...impairments) };
 }
 
-function cutsBetween(some: readonly Place[], others: readonly Place[]): Impairment[] {
+function cutsBetween(some: readonly Host[], others: readonly Host[]): Impairment[] {
   return some.flatMap((a) =>
     others.flatMap((b): Impairment[] => [
       { kind: "cut", from: a, to: b },

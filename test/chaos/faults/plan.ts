@@ -1,6 +1,6 @@
 import { nextBelow, nextChance, type Prng } from "@conclave/base";
 
-/** Everything that is done to a cluster, each as likely as its weight. */
+/** All kinds of faults, with their relative probability and the range of their duration. */
 const KINDS = {
   kill: { weight: 4, holdMs: [100, 2_500] },
   "kill-all": { weight: 1, holdMs: [50, 500] },
@@ -22,25 +22,25 @@ export type FaultKind = keyof typeof KINDS;
 
 export const FAULT_KINDS = Object.keys(KINDS) as readonly FaultKind[];
 
-/** A fault as it is drawn before the run; whom it meets depends on who leads when it begins. Shares are of 0 to 1. */
+/** A fault as generated before the run. Its target is resolved when it starts. `target`, `other` and `strength` range from 0 to 1. */
 export interface PlannedFault {
   readonly kind: FaultKind;
-  /** It is for the leader, if there is one; else for the member that `target` stands for. */
+  /** Targets the leader if there is one. Otherwise `target` selects the member. */
   readonly isForLeader: boolean;
   readonly target: number;
   readonly other: number;
   readonly strength: number;
-  /** How long it lasts, ms. */
+  /** The duration. */
   readonly holdMs: number;
-  /** From its beginning to that of the next one, which may come before its end. */
+  /** The delay until the next fault starts, which may be before this one ends. */
   readonly nextAfterMs: number;
 }
 
 export interface PlanLimits {
   readonly faults: number;
-  /** No fault lasts longer, ms. */
+  /** The maximum duration of a fault. */
   readonly holdMsMax: number;
-  /** Kinds that can be had here. */
+  /** The kinds that this machine supports. */
   readonly kinds: readonly FaultKind[];
 }
 
@@ -66,11 +66,11 @@ function drawFault(prng: Prng, limits: PlanLimits): PlannedFault {
 }
 
 function drawKind(prng: Prng, kinds: readonly FaultKind[]): FaultKind {
-  const lots = kinds.flatMap((kind) => Array<FaultKind>(KINDS[kind].weight).fill(kind));
-  return lots[nextBelow(prng, lots.length)] ?? "kill";
+  const weighted = kinds.flatMap((kind) => Array<FaultKind>(KINDS[kind].weight).fill(kind));
+  return weighted[nextBelow(prng, weighted.length)] ?? "kill";
 }
 
-/** Short times as often as long ones: evenly on a logarithmic scale. */
+/** Draws from a log-uniform distribution, so that short durations are as common as long ones. */
 function drawBetween(prng: Prng, least: number, most: number): number {
   if (most <= least) return least;
   return least * (most / least) ** drawShare(prng);

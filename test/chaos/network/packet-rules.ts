@@ -1,31 +1,35 @@
-/** Where packets come from and go to: a member by its name, or {@link CLIENTS}. */
-export type Place = string;
+/** The source or destination of a packet: a member's name, or {@link CLIENTS}. */
+export type Host = string;
 
-/** Where all clients of a run are. */
-export const CLIENTS: Place = "clients";
+/** The host of all clients. */
+export const CLIENTS: Host = "clients";
 
-/** What happens to packets on their way from one place to another. */
+/** A fault of the packets from one host to another. */
 export type Impairment =
-  | { readonly kind: "cut"; readonly from: Place; readonly to: Place }
-  /** `share` of the packets, from 0 to 1. */
-  | { readonly kind: "loss"; readonly from: Place; readonly to: Place; readonly share: number }
-  /** Every connection that a packet belongs to is reset. */
-  | { readonly kind: "reset"; readonly from: Place; readonly to: Place };
+  | { readonly kind: "cut"; readonly from: Host; readonly to: Host }
+  /** Drops a `share` of the packets, from 0 to 1. */
+  | { readonly kind: "loss"; readonly from: Host; readonly to: Host; readonly share: number }
+  /** Drops the packets that exceed a rate. */
+  | {
+      readonly kind: "throttle";
+      readonly from: Host;
+      readonly to: Host;
+      readonly bytesPerSecond: number;
+    }
+  /** Answers each packet with a TCP reset. */
+  | { readonly kind: "reset"; readonly from: Host; readonly to: Host };
 
 const PER_MILLE = 1_000;
 
-/**
- * nft's script for what arrives at one place, in place of the rules that it had. Loaded as one transaction: there is no
- * moment without rules.
- */
+/** The nft script that replaces a host's rules for incoming packets. It is loaded atomically, so the host is never without rules. */
 export function rulesAt(
-  place: Place,
+  host: Host,
   impairments: Iterable<Impairment>,
-  addressOf: (place: Place) => string,
+  addressOf: (host: Host) => string,
 ): string {
   const rules = [...impairments]
-    .filter(({ to }) => to === place)
-    .map((impairment) => `ip saddr ${addressOf(impairment.from)} ${verdictOf(impairment)}`);
+    .filter(({ to }) => to === host)
+    .map((impairment) => `ip saddr ${addressOf(impairment.from)} ${actionOf(impairment)}`);
   return [
     "table inet chaos",
     "delete table inet chaos",
@@ -39,9 +43,11 @@ export function rulesAt(
   ].join("\n");
 }
 
-function verdictOf(impairment: Impairment): string {
+function actionOf(impairment: Impairment): string {
   if (impairment.kind === "cut") return "drop";
   if (impairment.kind === "reset") return "meta l4proto tcp reject with tcp reset";
+  if (impairment.kind === "throttle")
+    return `limit rate over ${impairment.bytesPerSecond} bytes/second drop`;
   const lost = Math.round(impairment.share * PER_MILLE);
   return `numgen random mod ${PER_MILLE} < ${lost} drop`;
 }

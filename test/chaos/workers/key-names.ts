@@ -1,10 +1,10 @@
-/** Prefixes of the keys that workers write, by what they stand for. */
+/** The key prefixes that workers use. */
 export const PREFIX = {
-  /** Few keys, written and read by all. */
+  /** A few keys that all workers read and write. */
   shared: "k/",
-  /** One for each lease. */
+  /** One key for each lease. */
   leased: "l/",
-  /** Written by holders of the lock alone. */
+  /** Written only by lock holders and leaders. */
   fenced: "f/",
 } as const;
 

@@ -3,37 +3,37 @@ import { nextBelow } from "@conclave/base";
 import type { Client, Lock, Term } from "@conclave/client";
 import { PREFIX } from "./key-names.ts";
 import { openClient } from "./sdk-client.ts";
-import { ignoreOwnErrors } from "./sdk-writer.ts";
-import type { Scene, Worker } from "./worker.ts";
+import { ignoreSdkErrors } from "./sdk-writer.ts";
+import type { RunContext, Worker } from "./worker.ts";
 
 export const LOCK_NAME = "lock";
 export const ELECTION_NAME = "election";
-/** What holders write, and nobody else. */
+/** Written only by the lock's holder. */
 export const FENCED_KEY = `${PREFIX.fenced}data`;
 
 const HOLD_MS_MAX = 60;
 const WAIT = "2s";
 
-/** Takes the lock or the lead, writes its fence under its own guard, and lets go. */
+/** Repeatedly acquires the lock or the leadership, writes its fence with a guarded put, and releases it. */
 export class LockWorker implements Worker {
   readonly name: string;
-  readonly #scene: Scene;
+  readonly #context: RunContext;
   readonly #client: Client;
   readonly #kind: "lock" | "election";
   #isStopping = false;
 
-  constructor(name: string, scene: Scene, kind: "lock" | "election") {
+  constructor(name: string, context: RunContext, kind: "lock" | "election") {
     this.name = name;
-    this.#scene = scene;
-    this.#client = openClient(name, scene);
+    this.#context = context;
+    this.#client = openClient(name, context);
     this.#kind = kind;
   }
 
   async run(): Promise<void> {
     while (!this.#isStopping) {
-      await sleep(nextBelow(this.#scene.prng, 10));
+      await sleep(nextBelow(this.#context.prng, 10));
       const held = this.#kind === "lock" ? this.#lock() : this.#lead();
-      await held.catch(ignoreOwnErrors);
+      await held.catch(ignoreSdkErrors);
     }
   }
 
@@ -57,8 +57,8 @@ export class LockWorker implements Worker {
   }
 
   async #work(hold: Lock | Term): Promise<void> {
-    await sleep(nextBelow(this.#scene.prng, HOLD_MS_MAX));
+    await sleep(nextBelow(this.#context.prng, HOLD_MS_MAX));
     const key = this.#kind === "lock" ? FENCED_KEY : `${PREFIX.fenced}${ELECTION_NAME}`;
-    await hold.kv.put(key, `${this.#kind} ${hold.fence.revision} ${this.#scene.nowMs()}`);
+    await hold.kv.put(key, `${this.#kind} ${hold.fence.revision} ${this.#context.nowMs()}`);
   }
 }

@@ -8,22 +8,22 @@ import {
   KV,
   type MethodDescriptor,
 } from "@conclave/wire";
-import { type Answer, callUnary } from "../call-unary.ts";
+import { type CallResult, callUnary } from "../call-unary.ts";
 import type { Pair, Read, Write } from "../operations.ts";
 import { bytesOf, prefixEnd, textOf } from "./bytes.ts";
 import { PREFIX, SHARED_KEYS } from "./key-names.ts";
 import { RecordedWrites } from "./recorded-writes.ts";
-import type { Scene, Worker } from "./worker.ts";
+import type { RunContext, Worker } from "./worker.ts";
 
 const THINK_MS_MAX = 4;
 const CALL_TIMEOUT_MS = 1_500;
-/** After an operation that failed: a member that is down refuses at once. */
+/** The delay after a failed operation, because a member that is down refuses connections immediately. */
 const PAUSE_MS = 20;
 
-/** A client of the bare protocol: every call goes to a member chosen at random, once. */
+/** A client of the raw protocol. Each call goes to a random member, and is not retried. */
 export class RawWorker implements Worker {
   readonly name: string;
-  readonly #scene: Scene;
+  readonly #context: RunContext;
   readonly #prng: Prng;
   readonly #writes: RecordedWrites;
   readonly #channels: readonly Channel[];
@@ -31,12 +31,12 @@ export class RawWorker implements Worker {
   readonly #seen = new Map<string, number>();
   #isStopping = false;
 
-  constructor(name: string, scene: Scene) {
+  constructor(name: string, context: RunContext) {
     this.name = name;
-    this.#scene = scene;
-    this.#prng = scene.prng;
-    this.#writes = new RecordedWrites(name, scene);
-    this.#channels = scene.cluster.endpoints.map(
+    this.#context = context;
+    this.#prng = context.prng;
+    this.#writes = new RecordedWrites(name, context);
+    this.#channels = context.cluster.endpoints.map(
       (endpoint) =>
         new Channel({
           endpoints: [endpoint],
@@ -61,7 +61,7 @@ export class RawWorker implements Worker {
     for (const channel of this.#channels) channel.close();
   }
 
-  /** @returns whether it was answered */
+  /** @returns whether there was a response */
   #operate(): Promise<boolean> {
     const key = `${PREFIX.shared}${nextBelow(this.#prng, SHARED_KEYS)}`;
     const draw = nextBelow(this.#prng, 10);
@@ -114,7 +114,7 @@ export class RawWorker implements Worker {
   }
 
   async #range(kind: Read["kind"]): Promise<boolean> {
-    const invokedMs = this.#scene.nowMs();
+    const invokedMs = this.#context.nowMs();
     const { response } = await this.#call(KV.Range, {
       key: bytesOf(PREFIX.shared),
       rangeEnd: prefixEnd(PREFIX.shared),
@@ -122,12 +122,12 @@ export class RawWorker implements Worker {
     });
     if (response === null) return false;
     const pairs = response.kvs.map(pairOf);
-    this.#scene.operations.reads.push({
+    this.#context.operations.reads.push({
       kind,
       client: this.name,
       prefix: PREFIX.shared,
       invokedMs,
-      completedMs: this.#scene.nowMs(),
+      completedMs: this.#context.nowMs(),
       revision: response.header?.revision ?? 0,
       pairs,
     });
@@ -141,7 +141,7 @@ export class RawWorker implements Worker {
     return true;
   }
 
-  #unanswered(write: Write, { status }: Answer<unknown>): false {
+  #unanswered(write: Write, { status }: CallResult<unknown>): false {
     write.isRefused = !status.mayHaveReachedServer;
     return false;
   }
@@ -149,9 +149,9 @@ export class RawWorker implements Worker {
   #call<Request, Response, RequestInit, ResponseInit>(
     method: MethodDescriptor<Request, Response, RequestInit, ResponseInit>,
     init: RequestInit,
-  ): Promise<Answer<Response>> {
+  ): Promise<CallResult<Response>> {
     const channel = this.#channels[nextBelow(this.#prng, this.#channels.length)];
-    if (channel === undefined) throw new Error("a cluster has members");
+    if (channel === undefined) throw new Error("the cluster has no members");
     return callUnary(channel, method, init, CALL_TIMEOUT_MS);
   }
 }

@@ -1,18 +1,18 @@
 import type { Write } from "../operations.ts";
-import type { Scene } from "./worker.ts";
+import type { RunContext } from "./worker.ts";
 
-/** Writes of one client, each written down before it is asked for: what never gets an answer may have happened. */
+/** The writes of one client. Each is recorded before it is sent, because a write without a response may still take effect. */
 export class RecordedWrites {
   readonly #client: string;
-  readonly #scene: Scene;
+  readonly #context: RunContext;
   #count = 0;
 
-  constructor(client: string, scene: Scene) {
+  constructor(client: string, context: RunContext) {
     this.#client = client;
-    this.#scene = scene;
+    this.#context = context;
   }
 
-  /** No other write of the run has this value. */
+  /** Returns a value that is unique in the run. */
   drawValue(): string {
     this.#count += 1;
     return `${this.#client}-${this.#count}`;
@@ -25,18 +25,18 @@ export class RecordedWrites {
       key,
       value,
       expectedModRevision,
-      invokedMs: this.#scene.nowMs(),
+      invokedMs: this.#context.nowMs(),
       completedMs: Number.POSITIVE_INFINITY,
       revision: 0,
       succeeded: false,
       isRefused: false,
     };
-    this.#scene.operations.writes.push(write);
+    this.#context.operations.writes.push(write);
     return write;
   }
 
   answered(write: Write, revision: number, succeeded: boolean): void {
-    write.completedMs = this.#scene.nowMs();
+    write.completedMs = this.#context.nowMs();
     write.revision = revision;
     write.succeeded = succeeded;
   }

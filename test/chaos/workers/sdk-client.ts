@@ -4,14 +4,14 @@ import { Channel } from "@conclave/rpc";
 import { beforeContinuations } from "../../../packages/client/src/stall-guard.ts";
 import { LIMITS } from "../../../packages/client/src/transport/h2.ts";
 import { RecordedClient, recordHold } from "../../../packages/testing/src/recorded-client.ts";
-import type { Scene } from "./worker.ts";
+import type { RunContext } from "./worker.ts";
 
-/** Long against an election, short against a run: faults end sessions now and then. */
+/** Longer than an election, but short enough that faults sometimes end a session. */
 const SESSION = { ttl: "3s", margin: "1s" } as const;
 const TIMEOUT = "3s";
 
-/** The SDK as it is shipped, on all members, with its holds and watches written down. */
-export function openClient(name: string, { cluster, holds, prng }: Scene): RecordedClient {
+/** Creates an SDK client for all members, which records its locks, terms and watches. */
+export function openClient(name: string, { cluster, holds, prng }: RunContext): RecordedClient {
   const clock = systemClock({ keepsProcessAlive: true });
   const channel = new Channel({ endpoints: cluster.endpoints, limits: LIMITS });
   const runtime = {

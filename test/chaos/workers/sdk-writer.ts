@@ -5,31 +5,31 @@ import type { Write } from "../operations.ts";
 import { PREFIX, SHARED_KEYS } from "./key-names.ts";
 import { RecordedWrites } from "./recorded-writes.ts";
 import { openClient } from "./sdk-client.ts";
-import type { Scene, Worker } from "./worker.ts";
+import type { RunContext, Worker } from "./worker.ts";
 
 const THINK_MS_MAX = 4;
 
-/** Puts and transactions by the SDK: it repeats what certainly did not happen, and its errors say what may have. */
+/** Sends puts and transactions through the SDK, which retries writes that were not applied and reports unknown outcomes. */
 export class SdkWriter implements Worker {
   readonly name: string;
-  readonly #scene: Scene;
+  readonly #context: RunContext;
   readonly #client: Client;
   readonly #writes: RecordedWrites;
   #isStopping = false;
 
-  constructor(name: string, scene: Scene) {
+  constructor(name: string, context: RunContext) {
     this.name = name;
-    this.#scene = scene;
-    this.#client = openClient(name, scene);
-    this.#writes = new RecordedWrites(name, scene);
+    this.#context = context;
+    this.#client = openClient(name, context);
+    this.#writes = new RecordedWrites(name, context);
   }
 
   async run(): Promise<void> {
     while (!this.#isStopping) {
-      await sleep(nextBelow(this.#scene.prng, THINK_MS_MAX));
-      const key = `${PREFIX.shared}${nextBelow(this.#scene.prng, SHARED_KEYS)}`;
-      const write = nextChance(this.#scene.prng, 0.5) ? this.#put(key) : this.#replace(key);
-      await write.catch(ignoreOwnErrors);
+      await sleep(nextBelow(this.#context.prng, THINK_MS_MAX));
+      const key = `${PREFIX.shared}${nextBelow(this.#context.prng, SHARED_KEYS)}`;
+      const write = nextChance(this.#context.prng, 0.5) ? this.#put(key) : this.#replace(key);
+      await write.catch(ignoreSdkErrors);
     }
   }
 
@@ -47,7 +47,7 @@ export class SdkWriter implements Worker {
     this.#writes.answered(write, revision, true);
   }
 
-  /** Reads, and writes if nobody else did in between. */
+  /** Reads a key, and writes it unless it has changed since. */
   async #replace(key: string): Promise<void> {
     const seen = (await this.#client.kv.get(key))?.modRevision ?? 0;
     const write = this.#writes.begin("compare-and-put", key, this.#writes.drawValue(), seen);
@@ -60,7 +60,7 @@ export class SdkWriter implements Worker {
   }
 }
 
-/** Writes down what an error says about the write. */
+/** Records whether an error guarantees that the write was not applied. */
 export async function settled<Result>(write: Write, result: Promise<Result>): Promise<Result> {
   try {
     return await result;
@@ -70,7 +70,7 @@ export async function settled<Result>(write: Write, result: Promise<Result>): Pr
   }
 }
 
-/** Whatever fails while a cluster is in trouble fails with an error of the SDK. */
-export function ignoreOwnErrors(error: unknown): void {
+/** SDK errors are expected during faults. Any other error fails the run. */
+export function ignoreSdkErrors(error: unknown): void {
   if (!(error instanceof ConclaveError)) throw error;
 }

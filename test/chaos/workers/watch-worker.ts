@@ -1,22 +1,27 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@conclave/client";
 import { openClient } from "./sdk-client.ts";
-import { ignoreOwnErrors } from "./sdk-writer.ts";
-import type { Scene, Worker } from "./worker.ts";
+import { ignoreSdkErrors } from "./sdk-writer.ts";
+import type { RunContext, Worker } from "./worker.ts";
 
-/** Follows every change of a prefix from the first revision on, through whatever happens. */
+/** Watches a prefix from revision 1, throughout all faults. */
 export class WatchWorker implements Worker {
   readonly name: string;
   readonly #client: Client;
   readonly prefix: string;
-  readonly #scene: Scene;
+  readonly #context: RunContext;
   readonly #onEvent: (revision: number) => void;
   readonly #stopped = new AbortController();
 
-  constructor(name: string, scene: Scene, prefix: string, onEvent: (revision: number) => void) {
+  constructor(
+    name: string,
+    context: RunContext,
+    prefix: string,
+    onEvent: (revision: number) => void,
+  ) {
     this.name = name;
-    this.#scene = scene;
-    this.#client = openClient(name, scene);
+    this.#context = context;
+    this.#client = openClient(name, context);
     this.prefix = prefix;
     this.#onEvent = onEvent;
   }
@@ -27,13 +32,13 @@ export class WatchWorker implements Worker {
     try {
       for await (const { revision } of watch) this.#onEvent(revision);
     } catch (error) {
-      ignoreOwnErrors(error);
+      ignoreSdkErrors(error);
     }
-    if (!signal.aborted) this.#scene.fail(`the watch of ${this.name} ended by itself`);
+    if (!signal.aborted) this.#context.fail(`the watch of ${this.name} ended unexpectedly`);
     await sleep(0);
   }
 
-  /** To be called when it has seen what there is to see. */
+  /** Call this after the watch has received all events. */
   stop(): void {
     this.#stopped.abort();
   }

@@ -3,20 +3,20 @@ import type { History as Holds } from "../../../packages/testing/src/history.ts"
 import type { ChaosCluster } from "../cluster.ts";
 import type { History as Operations } from "../operations.ts";
 
-/** What clients work on and write down. All times are of one monotonic clock, ms. */
-export interface Scene {
+/** The cluster and the histories that all workers share. All times come from one monotonic clock. */
+export interface RunContext {
   readonly cluster: ChaosCluster;
   readonly prng: Prng;
-  /** What was asked of keys and leases, and answered. */
+  /** Key and lease operations, with their responses. */
   readonly operations: Operations;
   /** Locks, terms and watches. */
   readonly holds: Holds;
   nowMs(): number;
-  /** A worker found what must never be. */
+  /** Reports a violation. */
   fail(problem: string): void;
 }
 
-/** One client at work: it ends its operation and then itself when it is told to stop. */
+/** One client's workload. After `stop`, it completes its current operation and `run` resolves. */
 export interface Worker {
   readonly name: string;
   run(): Promise<void>;

@@ -6,10 +6,10 @@ export interface Acknowledged {
   readonly ackedMs: number;
 }
 
-/** Writers that each put one value after the other, by the SDK with its defaults, and write down what came of it. */
+/** Writers that put values in a loop, using an SDK client with default options, and record the results. */
 export class Writers implements AsyncDisposable {
   readonly acknowledged: Acknowledged[] = [];
-  /** Writes that ended with an error, in words. */
+  /** The errors of failed writes. */
   readonly failures: string[] = [];
   readonly #client: Client;
   readonly #loops: readonly Promise<void>[];

@@ -2,21 +2,21 @@ import { eventually } from "../../support/eventually.ts";
 import { ChaosCluster } from "../cluster.ts";
 import { Writers } from "./writers.ts";
 
-export interface FigureOptions {
+export interface MeasurementOptions {
   readonly server: string;
   readonly directory: string;
   readonly trials: number;
 }
 
 export interface FailoverReport {
-  /** From SIGKILL of the leader to the answer to the first write that was asked for after it; one for each trial, ms. */
+  /** For each trial, the time from killing the leader until a write that was sent afterwards is acknowledged. */
   readonly timesMs: readonly number[];
 }
 
 const WRITERS = 4;
 const NEXT_WRITE_MS_MAX = 30_000;
 
-/** The settings that a member has if nobody says otherwise. */
+/** Three members with default settings. */
 export const DEFAULT_CLUSTER = {
   size: 3,
   heartbeatIntervalMs: 100,
@@ -25,8 +25,8 @@ export const DEFAULT_CLUSTER = {
   hasClocks: false,
 } as const;
 
-/** How long nobody can write after a leader lost its power. */
-export async function failover(options: FigureOptions): Promise<FailoverReport> {
+/** Measures how long writes are unavailable after the leader is killed. */
+export async function failover(options: MeasurementOptions): Promise<FailoverReport> {
   await using cluster = await ChaosCluster.start({ ...options, ...DEFAULT_CLUSTER });
   await using writers = await Writers.start(cluster.endpoints, WRITERS);
   const timesMs: number[] = [];
@@ -44,6 +44,7 @@ export async function failover(options: FigureOptions): Promise<FailoverReport> 
 
 function firstSince({ acknowledged }: Writers, sinceMs: number): number {
   const times = acknowledged.filter(({ invokedMs }) => invokedMs >= sinceMs);
-  if (times.length === 0) throw new Error("void: no write was acknowledged after the leader died");
+  if (times.length === 0)
+    throw new Error("inconclusive: no write was acknowledged after the leader was killed");
   return Math.min(...times.map(({ ackedMs }) => ackedMs));
 }

@@ -1,26 +1,26 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { ChaosCluster, type ChaosMember } from "../cluster.ts";
 import type { Impairment } from "../network/packet-rules.ts";
-import { DEFAULT_CLUSTER, type FigureOptions } from "./failover.ts";
+import { DEFAULT_CLUSTER, type MeasurementOptions } from "./failover.ts";
 import { Writers } from "./writers.ts";
 
-/** How a follower is kept away from a leader that has its quorum without it. */
-const ABSENCES = ["cut off", "deaf", "mute", "stopped", "killed"] as const;
+/** Ways to take a follower away from a leader that has a quorum without it. */
+const ABSENCES = ["cut off", "not receiving", "not sending", "stopped", "killed"] as const;
 export type Absence = (typeof ABSENCES)[number];
 
 export interface DisruptionReport {
   readonly trials: number;
-  /** Trials after which another term had begun, and how its follower had been away. */
+  /** The kind of absence in each trial that changed the term. */
   readonly disrupted: readonly Absence[];
 }
 
-/** Past every election timeout of the one that is away. */
+/** Longer than the follower's longest election timeout. */
 const AWAY_MS = 2_300;
-/** After its return: long enough for what it may have begun. */
+/** Long enough for the follower to cause an election after it returns. */
 const BACK_MS = 1_200;
 
-/** A follower goes away and comes back, again and again: the others keep their leader. Thesis 4.2.3, R14. */
-export async function disruption(options: FigureOptions): Promise<DisruptionReport> {
+/** Checks that a follower that leaves and returns does not depose the leader (thesis 4.2.3, R14). */
+export async function disruption(options: MeasurementOptions): Promise<DisruptionReport> {
   await using cluster = await ChaosCluster.start({ ...options, ...DEFAULT_CLUSTER });
   await using _writers = await Writers.start(cluster.endpoints, 1);
   const disrupted: Absence[] = [];
@@ -29,9 +29,9 @@ export async function disruption(options: FigureOptions): Promise<DisruptionRepo
     const leader = await cluster.awaitLeader();
     const followers = cluster.members.filter((member) => member !== leader);
     const follower = followers[trial % followers.length];
-    if (follower === undefined) throw new Error("a cluster has followers");
+    if (follower === undefined) throw new Error("the cluster has no follower");
     const before = (await leader.status()).raftTerm;
-    await goAway(cluster, follower, absence);
+    await interrupt(cluster, follower, absence);
     await sleep(BACK_MS);
     const after = await (await cluster.awaitLeader()).status();
     if (after.raftTerm !== before) disrupted.push(absence);
@@ -39,7 +39,7 @@ export async function disruption(options: FigureOptions): Promise<DisruptionRepo
   return { trials: options.trials, disrupted };
 }
 
-async function goAway(
+async function interrupt(
   cluster: ChaosCluster,
   follower: ChaosMember,
   absence: Absence,
@@ -47,7 +47,7 @@ async function goAway(
   if (absence === "stopped") {
     await follower.stop();
     await sleep(AWAY_MS);
-    await follower.goOn();
+    await follower.resume();
   } else if (absence === "killed") {
     await follower.process.kill();
     await sleep(AWAY_MS);
@@ -63,12 +63,12 @@ async function goAway(
 export function cutsOf(
   { members }: ChaosCluster,
   { name }: ChaosMember,
-  absence: "cut off" | "deaf" | "mute",
+  absence: "cut off" | "not receiving" | "not sending",
 ): Impairment[] {
   const others = members.map((member) => member.name).filter((other) => other !== name);
   const incoming = others.map((from): Impairment => ({ kind: "cut", from, to: name }));
   const outgoing = others.map((to): Impairment => ({ kind: "cut", from: name, to }));
-  if (absence === "deaf") return incoming;
-  if (absence === "mute") return outgoing;
+  if (absence === "not receiving") return incoming;
+  if (absence === "not sending") return outgoing;
   return [...incoming, ...outgoing];
 }

@@ -9,7 +9,7 @@ import { LockWorker } from "./lock-worker.ts";
 import { RawWorker } from "./raw-worker.ts";
 import { SdkWriter } from "./sdk-writer.ts";
 import { WatchWorker } from "./watch-worker.ts";
-import type { Scene, Worker } from "./worker.ts";
+import type { RunContext, Worker } from "./worker.ts";
 
 const STOP_TIMEOUT_MS = 20_000;
 const LEASES_TIMEOUT_MS = 20_000;
@@ -17,21 +17,21 @@ const WATCH_TIMEOUT_MS = 20_000;
 const POLL_MS = 20;
 
 /** All clients of a run. */
-export class Crew implements AsyncDisposable {
-  readonly #scene: Scene;
+export class Workload implements AsyncDisposable {
+  readonly #context: RunContext;
   readonly #writers: readonly Worker[];
   readonly #watchers: readonly WatchWorker[];
   readonly #running = new Map<Worker, Promise<void>>();
-  /** When a revision was first seen by a watch, by revision. */
+  /** The time at which a watch first saw each revision. */
   readonly #seenMs = new Map<number, number>();
-  /** What each watch has come to. */
+  /** The latest revision of each watch. */
   readonly #watchedRevisions = new Map<string, number>();
 
-  constructor(scene: Scene) {
-    this.#scene = scene;
-    const own = (at: number): Scene => ({
-      ...scene,
-      prng: seededPrng(scene.prng.nextUint32() + at),
+  constructor(context: RunContext) {
+    this.#context = context;
+    const own = (at: number): RunContext => ({
+      ...context,
+      prng: seededPrng(context.prng.nextUint32() + at),
     });
     this.#writers = [
       ...["r1", "r2", "r3"].map((name, at) => new RawWorker(name, own(at))),
@@ -52,7 +52,7 @@ export class Crew implements AsyncDisposable {
     for (const worker of [...this.#watchers, ...this.#writers]) {
       const ended = worker.run().catch((error: unknown) => {
         const reason = error instanceof Error ? error.stack : String(error);
-        this.#scene.fail(`${worker.name}: ${reason}`);
+        this.#context.fail(`${worker.name}: ${reason}`);
       });
       this.#running.set(worker, ended);
     }
@@ -62,13 +62,14 @@ export class Crew implements AsyncDisposable {
     return this.#seenMs.get(revision) ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Resolves once `count` more writes were acknowledged. @throws Error: the run is void, for too little happens */
+  /** Resolves once `count` more writes have been acknowledged. @throws Error on timeout, which makes the run inconclusive */
   async progress(count: number, timeoutMs: number): Promise<void> {
     const target = this.#acknowledged() + count;
     await eventually(
       () => {
         const have = this.#acknowledged();
-        if (have < target) throw new Error(`void: ${have} of ${target} writes were acknowledged`);
+        if (have < target)
+          throw new Error(`inconclusive: ${have} of ${target} writes were acknowledged`);
       },
       timeoutMs,
       POLL_MS,
@@ -83,7 +84,7 @@ export class Crew implements AsyncDisposable {
     for (const worker of this.#writers) worker.stop();
   }
 
-  /** V1: every call ends. */
+  /** V1: every call completes. */
   async writersEnded(): Promise<void> {
     let isOver = false;
     const over = Promise.all(this.#writers.map((worker) => this.#running.get(worker)));
@@ -92,27 +93,27 @@ export class Crew implements AsyncDisposable {
     });
     await eventually(
       () => {
-        if (!isOver) throw new Error("V1: after healing, calls do not end");
+        if (!isOver) throw new Error("V1: calls did not complete after the faults ended");
       },
       STOP_TIMEOUT_MS,
       POLL_MS,
     );
   }
 
-  /** L2: what nobody renews comes to its end. */
+  /** L2: leases that are not renewed expire. */
   async leasesEnded(): Promise<void> {
-    const { channel } = itemAt(this.#scene.cluster.members, 0);
+    const { channel } = itemAt(this.#context.cluster.members, 0);
     await eventually(
       async () => {
         const left = await countKeys(channel, PREFIX.leased);
-        if (left > 0) throw new Error(`L2: ${left} leases did not end`);
+        if (left > 0) throw new Error(`L2: ${left} leases did not expire`);
       },
       LEASES_TIMEOUT_MS,
       POLL_MS * 5,
     );
   }
 
-  /** W5: every watch has come to the last change that is for it. */
+  /** W5: every watch has received the last change in its range. */
   async watchersHaveSeen(ledger: Ledger): Promise<void> {
     for (const { name, prefix } of this.#watchers) {
       const last = ledger.findLast(({ key }) => key.startsWith(prefix))?.revision ?? 0;
@@ -132,14 +133,14 @@ export class Crew implements AsyncDisposable {
     await Promise.all([...this.#running.keys()].map((worker) => worker.close()));
   }
 
-  #watcher(name: string, prefix: string, scene: Scene): WatchWorker {
-    return new WatchWorker(name, scene, prefix, (revision) => {
+  #watcher(name: string, prefix: string, context: RunContext): WatchWorker {
+    return new WatchWorker(name, context, prefix, (revision) => {
       this.#watchedRevisions.set(name, revision);
-      if (!this.#seenMs.has(revision)) this.#seenMs.set(revision, scene.nowMs());
+      if (!this.#seenMs.has(revision)) this.#seenMs.set(revision, context.nowMs());
     });
   }
 
   #acknowledged(): number {
-    return this.#scene.operations.writes.filter(({ revision }) => revision > 0).length;
+    return this.#context.operations.writes.filter(({ revision }) => revision > 0).length;
   }
 }

@@ -1,21 +1,21 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { ChaosCluster } from "../cluster.ts";
-import { DEFAULT_CLUSTER, type FigureOptions } from "./failover.ts";
+import { DEFAULT_CLUSTER, type MeasurementOptions } from "./failover.ts";
 import { Writers } from "./writers.ts";
 
 export interface HandOverReport {
-  /** The longest time without an acknowledged write, from SIGTERM of the leader until its process had ended; one a trial, ms. */
+  /** For each trial, the longest gap between acknowledged writes from the leader's SIGTERM until its exit. */
   readonly gapsMs: readonly number[];
-  /** Writes that ended with an error, over all trials. */
+  /** The errors of failed writes in all trials. */
   readonly failures: readonly string[];
 }
 
 const WRITERS = 8;
-/** Members that have just come up are busy with themselves. */
+/** Lets a restarted member settle. */
 const REST_MS = 500;
 
-/** How long nobody can write while a leader is shut down in order, and what becomes of the writes under way. */
-export async function handOver(options: FigureOptions): Promise<HandOverReport> {
+/** Measures write gaps and failures while the leader shuts down gracefully. */
+export async function handOver(options: MeasurementOptions): Promise<HandOverReport> {
   await using cluster = await ChaosCluster.start({ ...options, ...DEFAULT_CLUSTER });
   await using writers = await Writers.start(cluster.endpoints, WRITERS);
   const gapsMs: number[] = [];
@@ -25,7 +25,7 @@ export async function handOver(options: FigureOptions): Promise<HandOverReport> 
     const fromMs = performance.now();
     const code = await leader.process.terminate();
     const toMs = performance.now();
-    if (code !== 0) throw new Error(`${leader.name} ended with ${code} after SIGTERM`);
+    if (code !== 0) throw new Error(`${leader.name} exited with code ${code} after SIGTERM`);
     await sleep(REST_MS);
     gapsMs.push(longestGap(writers, fromMs, toMs));
     await leader.process.restart();
@@ -34,7 +34,7 @@ export async function handOver(options: FigureOptions): Promise<HandOverReport> 
   return { gapsMs, failures: writers.failures };
 }
 
-/** The longest gap that touches the time between. */
+/** The longest gap that overlaps the interval. */
 function longestGap({ acknowledged }: Writers, fromMs: number, toMs: number): number {
   const times = acknowledged.map(({ ackedMs }) => ackedMs).sort((a, b) => a - b);
   let longest = 0;
@@ -42,6 +42,7 @@ function longestGap({ acknowledged }: Writers, fromMs: number, toMs: number): nu
     const [before = 0, after = 0] = [times[at - 1], times[at]];
     if (after >= fromMs && before <= toMs) longest = Math.max(longest, after - before);
   }
-  if ((times.at(-1) ?? 0) < toMs) throw new Error("void: no write was acknowledged afterwards");
+  if ((times.at(-1) ?? 0) < toMs)
+    throw new Error("inconclusive: no write was acknowledged afterwards");
   return Math.round(longest);
 }

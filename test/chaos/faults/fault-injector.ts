@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ChaosCluster, ChaosMember } from "../cluster.ts";
-import { type ActiveFault, type BeginFault, type FaultScene, itemAt } from "./active-fault.ts";
+import { type ActiveFault, type FaultContext, itemAt, type StartFault } from "./active-fault.ts";
 import { clockStep } from "./clock-faults.ts";
 import { bridge, isolate, loss, oneWayCut, reset, slow, split } from "./network-faults.ts";
 import type { FaultKind, PlannedFault } from "./plan.ts";
 import { kill, killAll, rollingRestart, stop, terminate } from "./process-faults.ts";
 import { replace } from "./replacement.ts";
 
-const BEGINNINGS: Readonly<Record<FaultKind, BeginFault>> = {
+const STARTERS: Readonly<Record<FaultKind, StartFault>> = {
   kill,
   "kill-all": killAll,
   stop,
@@ -24,16 +24,16 @@ const BEGINNINGS: Readonly<Record<FaultKind, BeginFault>> = {
   "clock-step": clockStep,
 };
 
-/** Between two looks at whether a member that is needed is free. */
+/** The polling interval while a fault waits for a reserved member. */
 const POLL_MS = 20;
 
-/** Plays a plan: faults begin one after the other and may overlap; in the end all of them are over. */
-export class FaultPlayer {
+/** Executes a plan. Faults start in order and may overlap. */
+export class FaultInjector {
   readonly #cluster: ChaosCluster;
   readonly #note: (text: string) => void;
-  /** Members whose process a fault has. */
-  readonly #taken = new Set<ChaosMember>();
-  /** How many of each kind have begun. */
+  /** Members that are reserved by a process fault. */
+  readonly #reserved = new Set<ChaosMember>();
+  /** The number of started faults of each kind. */
   readonly counts = new Map<FaultKind, number>();
 
   constructor(cluster: ChaosCluster, note: (text: string) => void) {
@@ -41,8 +41,8 @@ export class FaultPlayer {
     this.#note = note;
   }
 
-  /** @throws what a fault threw; a member that ended by itself is one too */
-  async play(plans: readonly PlannedFault[]): Promise<void> {
+  /** Resolves when all faults have ended. @throws any error of a fault; Error if a member exits unexpectedly */
+  async inject(plans: readonly PlannedFault[]): Promise<void> {
     const endings: Promise<void>[] = [];
     const failures: unknown[] = [];
     for (const plan of plans) {
@@ -62,25 +62,25 @@ export class FaultPlayer {
     this.checkRunning();
   }
 
-  /** Whatever nobody killed has to be alive. */
+  /** Checks that every member is running, unless a fault has reserved it. */
   checkRunning(): void {
     for (const member of this.#cluster.members) {
-      if (this.#taken.has(member) || member.process.running) continue;
-      throw new Error(`${member.name} ended by itself\n${member.process.logTail()}`);
+      if (this.#reserved.has(member) || member.process.running) continue;
+      throw new Error(`${member.name} exited unexpectedly\n${member.process.logTail()}`);
     }
   }
 
-  /** Waits until the members that it is for are free. One whose fault failed never is, so that is looked for, too. */
+  /** Waits until the fault's members are free. A failed fault never releases its members, so failures end the wait. */
   async #begin(plan: PlannedFault, failures: readonly unknown[]): Promise<ActiveFault> {
     for (;;) {
       if (failures.length > 0) throw failures[0];
-      const fault = await BEGINNINGS[plan.kind](await this.#sceneOf(plan));
+      const fault = await STARTERS[plan.kind](await this.#contextOf(plan));
       if (fault !== null) return fault;
       await sleep(POLL_MS);
     }
   }
 
-  async #sceneOf(plan: PlannedFault): Promise<FaultScene> {
+  async #contextOf(plan: PlannedFault): Promise<FaultContext> {
     const cluster = this.#cluster;
     const chosen = itemAt(cluster.members, plan.target);
     const leader = plan.isForLeader ? await cluster.leader().catch(() => null) : null;
@@ -88,13 +88,13 @@ export class FaultPlayer {
       cluster,
       plan,
       member: leader ?? chosen,
-      take: (members) => {
-        if (members.some((member) => this.#taken.has(member))) return false;
-        for (const member of members) this.#taken.add(member);
+      reserve: (members) => {
+        if (members.some((member) => this.#reserved.has(member))) return false;
+        for (const member of members) this.#reserved.add(member);
         return true;
       },
-      leave: (members) => {
-        for (const member of members) this.#taken.delete(member);
+      release: (members) => {
+        for (const member of members) this.#reserved.delete(member);
       },
     };
   }
