@@ -104,7 +104,7 @@ test("a new member exits with an error after five minutes if none of its peers i
   await calm.until(() => !newMember.isUp);
   expect(newMember.isRemoved).toBe(false);
   expect(calm.cluster.trace.lastLines.join("\n")).toMatch(
-    /gives up: the new member [0-9a-f]+ received nothing from its cluster for 5 minutes/,
+    /fails: the new member [0-9a-f]+ received nothing from its cluster for 5 minutes/,
   );
 });
 
