@@ -238,7 +238,7 @@ export class Consensus {
   }
 
   /** Like {@link isLeading}, but false in quarantine. Only then may this member respond on behalf of the cluster. */
-  get isSoundLeader(): boolean {
+  get isHealthyLeader(): boolean {
     return this.#driver.isLeading && !this.#isQuarantined;
   }
 

@@ -113,7 +113,8 @@ export class Health implements ConsensusListener, StateListener {
 
   /** Sends the state to a member whose own is damaged. @returns whether it is being sent, at `indexMin` or later */
   sendState(to: MemberId, indexMin: LogIndex): boolean {
-    if (!this.#consensus.isSoundLeader || this.#state.machine.appliedIndex < indexMin) return false;
+    if (!this.#consensus.isHealthyLeader || this.#state.machine.appliedIndex < indexMin)
+      return false;
     return this.#peers.sendState(to);
   }
 

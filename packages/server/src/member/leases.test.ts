@@ -36,7 +36,7 @@ function keeper() {
     { machine },
     {
       raft: cluster,
-      get isSoundLeader() {
+      get isHealthyLeader() {
         return cluster.isLeading;
       },
       propose: (kind, body, waiter) => {

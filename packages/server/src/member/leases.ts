@@ -36,7 +36,7 @@ export interface LeaseTime {
 }
 
 type LeaseOptions = Pick<MemberOptions, "clock" | "prng" | "electionTimeoutMs">;
-type LeaseConsensus = Pick<Consensus, "isSoundLeader" | "propose" | "readLinearizable"> & {
+type LeaseConsensus = Pick<Consensus, "isHealthyLeader" | "propose" | "readLinearizable"> & {
   readonly raft: Pick<Raft, "leader">;
 };
 type LeasePeers = Pick<Peers, "timeoutMs"> & { readonly links: Pick<PeerTransport, "call"> };
@@ -137,7 +137,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
 
   /** Proposes the revocation of expired leases. The command is refused when applied if the leader has changed meanwhile. */
   onTick(): void {
-    if (!this.#expiry.isLeader || !this.#consensus.isSoundLeader) return;
+    if (!this.#expiry.isLeader || !this.#consensus.isHealthyLeader) return;
     const due = this.#expiry.takeDue(this.#o.clock.nowMs(), EXPIRE_BATCH_MAX, (id) =>
       Math.ceil((this.#machine.costs.ofRevoke(id) + 1) / KEYS_PER_EXPIRY),
     );
@@ -218,13 +218,13 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
   }
 
   #provingLeadership(refuse: (nothing: null) => void, act: () => void): void {
-    if (!this.#consensus.isSoundLeader) {
+    if (!this.#consensus.isHealthyLeader) {
       refuse(null);
       return;
     }
     const waiter: ReadWaiter = {
       onReadable: () => {
-        if (this.#consensus.isSoundLeader && this.#expiry.isLeader) act();
+        if (this.#consensus.isHealthyLeader && this.#expiry.isLeader) act();
         else refuse(null);
       },
       onRefused: () => refuse(null),
@@ -247,7 +247,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     };
     const attempt = (): void => {
       const leader = this.#consensus.raft.leader;
-      if (this.#consensus.isSoundLeader) askHere(onAnswer);
+      if (this.#consensus.isHealthyLeader) askHere(onAnswer);
       else if (leader === 0n) onAnswer(null);
       else forward(leader);
     };

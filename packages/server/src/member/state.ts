@@ -11,12 +11,12 @@ import type { ResponseHeader } from "@conclave/wire";
 import type { StateInstall } from "../storage/state/state-install.ts";
 import type { DurableStateStore } from "../storage/state/state-store.ts";
 import { CompactionSweeper } from "./compaction-sweeper.ts";
-import { CrowdPace } from "./crowd-pace.ts";
 import { defragment } from "./defragment.ts";
 import { LongReads } from "./long-reads.ts";
 import type { MemberOptions } from "./member-options.ts";
 import type { SlowRequests } from "./slow-requests.ts";
 import { StateLoading } from "./state-loading.ts";
+import { WatchThrottle } from "./watch-throttle.ts";
 
 /** Size of the store's metadata. Included so that no store reports a size of 0. */
 const BOOKKEEPING_BYTES = 64;
@@ -65,7 +65,7 @@ export class MemberState {
   readonly #o: MemberStateOptions;
   readonly #raft: Pick<Raft, "term" | "isRecovering">;
   readonly #loading: StateLoading;
-  readonly #crowdPace: CrowdPace;
+  readonly #watchThrottle: WatchThrottle;
   #listeners: readonly StateListener[] = [];
   /** Bounded by the calls that clients may have open. */
   #awaitingLoad: (() => void)[] = [];
@@ -96,10 +96,10 @@ export class MemberState {
         responseBytesMax: options.watchResponseBytesMax ?? Number.POSITIVE_INFINITY,
         header: () => this.header(0),
         onCatchUpNeeded: () => this.#catchUp(),
-        onCrowdServed: (watchers) => this.#crowdPace.onServed(watchers),
+        onGroupNotified: (watchers) => this.#watchThrottle.onNotified(watchers),
       },
     });
-    this.#crowdPace = new CrowdPace(clock, () => this.machine.watchHub.releaseCrowds());
+    this.#watchThrottle = new WatchThrottle(clock, () => this.machine.watchHub.releaseGroups());
     this.sweeper = new CompactionSweeper({ machine: this.machine, store, defer });
     this.longReads = new LongReads({
       slowRequests,
@@ -137,7 +137,7 @@ export class MemberState {
   stop(): void {
     this.#isStopped = true;
     this.#progressTimer?.cancel();
-    this.#crowdPace.stop();
+    this.#watchThrottle.stop();
     this.sweeper.stop();
     this.longReads.close();
   }

@@ -191,8 +191,8 @@ describe("a full stream", () => {
 
   test("watchers that fall behind together share the same bytes, unless their options differ", () => {
     const member = new Member();
-    const crowd = Array.from({ length: 3 }, () => member.openStream(1));
-    for (const stream of crowd) stream.create("a", "z");
+    const identical = Array.from({ length: 3 }, () => member.openStream(1));
+    for (const stream of identical) stream.create("a", "z");
     const others = [{ filters: [FilterType.NOPUT] }, { prevKv: true }, { startRevision: 4 }];
     const streams = others.map((more) => {
       const stream = member.openStream(1);
@@ -206,7 +206,7 @@ describe("a full stream", () => {
     member.put("b", "3");
     member.put("z", "4");
     const encodings = vi.spyOn(EventBatch.prototype, "bytes", "get");
-    for (const stream of crowd) {
+    for (const stream of identical) {
       stream.drain();
       expect(stream.story()).toEqual(["#0 @1 created", "#0 @6 [2 a=1] [3 a=2] [4 -a] [5 b=3]"]);
     }
@@ -226,11 +226,11 @@ describe("a full stream", () => {
 
   test("a large batch is not cached for other watchers", () => {
     const member = new Member();
-    const crowd = Array.from({ length: 2 }, () => member.openStream(1));
-    for (const stream of crowd) stream.create("a", "z");
+    const identical = Array.from({ length: 2 }, () => member.openStream(1));
+    for (const stream of identical) stream.create("a", "z");
     member.put("a", "x".repeat(3 * CATCH_UP_BYTES_MAX));
     const encodings = vi.spyOn(EventBatch.prototype, "bytes", "get");
-    for (const stream of crowd) {
+    for (const stream of identical) {
       stream.drain();
       expect(stream.take().map(({ events }) => events.length)).toEqual([0, 1]);
     }

@@ -15,8 +15,8 @@ import { type WatchRegistry, type WatchSink, WatchStream } from "./watch-stream.
 export const FRAGMENT_BYTES_MAX = 2 * 1024 * 1024;
 /** Consecutive revisions are combined into one response up to this size, which fits in one HTTP/2 frame. A larger revision is not split. */
 const RESPONSE_BYTES_MAX = 15 * 1024;
-/** Number of watchers from which a range is a "crowd", whose changes may be batched. */
-export const CROWD_WATCHERS_MIN = 128;
+/** Minimum number of watchers of one range that form a watcher group, whose changes may be batched. */
+export const GROUP_WATCHERS_MIN = 128;
 /** Number of lagging watchers whose catch-up plans are kept. The others repeat their lookup. */
 const PLANS_MAX = 64;
 /** A response up to this size is sent even if the turn's budget is used up. */
@@ -33,8 +33,8 @@ export interface WatchHubOptions {
   readonly header?: () => HeaderFacts;
   /** Called when catch-up work becomes available. The caller should call `catchUp` soon. */
   readonly onCatchUpNeeded?: () => void;
-  /** Called after changes were sent to a crowd. If it returns true, further changes are held until `releaseCrowds`. Default: false. */
-  readonly onCrowdServed?: (watchers: number) => boolean;
+  /** Called after changes were sent to a watcher group. If it returns true, further changes are held until `releaseGroups`. Default: false. */
+  readonly onGroupNotified?: (watchers: number) => boolean;
   /** Default {@link FRAGMENT_BYTES_MAX}. */
   readonly fragmentBytesMax?: number;
   /** Bytes of events that are encoded in one turn. Watchers whose events do not fit catch up later. Default: no limit. */
@@ -64,7 +64,7 @@ export class WatchHub implements WatchRegistry {
   /** Watchers with a plan, the oldest plan first. */
   readonly #planned = new Set<Watcher>();
   readonly #onCatchUpNeeded: () => void;
-  readonly #onCrowdServed: (watchers: number) => boolean;
+  readonly #onGroupNotified: (watchers: number) => boolean;
   readonly #fragmentBytesMax: number;
   readonly #responseBytesMax: number;
   readonly #budget: TurnBudget | null;
@@ -91,7 +91,7 @@ export class WatchHub implements WatchRegistry {
     this.#held = new HeldChanges(mvcc);
     this.#history = new HistoryReader(mvcc, this.#recent);
     this.#onCatchUpNeeded = options.onCatchUpNeeded ?? (() => {});
-    this.#onCrowdServed = options.onCrowdServed ?? (() => false);
+    this.#onGroupNotified = options.onGroupNotified ?? (() => false);
     this.#fragmentBytesMax = options.fragmentBytesMax ?? FRAGMENT_BYTES_MAX;
     this.#responseBytesMax = options.responseBytesMax ?? Number.POSITIVE_INFINITY;
     this.#budget = options.budget ?? null;
@@ -186,7 +186,7 @@ export class WatchHub implements WatchRegistry {
   }
 
   /**
-   * Sends the published changes, or holds them for a crowd. The state machine calls it at the end of each entry, so that the changes of one
+   * Sends the published changes, or holds them for a group. The state machine calls it at the end of each entry, so that the changes of one
    * entry are delivered together.
    */
   sendPublished(): void {
@@ -211,8 +211,8 @@ export class WatchHub implements WatchRegistry {
     this.#deliverHeld(new Set());
   }
 
-  /** Ends the hold that `onCrowdServed` requested. */
-  releaseCrowds(): void {
+  /** Ends the hold that `onGroupNotified` requested. */
+  releaseGroups(): void {
     this.#isHolding = false;
     this.flush();
   }
@@ -294,7 +294,7 @@ export class WatchHub implements WatchRegistry {
   /** @returns whether the changes were held */
   #maybeHold(first: Watcher, changes: readonly Change[]): boolean {
     const isBehindHeld = this.#held.has(first);
-    if (!isBehindHeld && !(this.#isHolding && isCrowd(first))) return false;
+    if (!isBehindHeld && !(this.#isHolding && isWatcherGroup(first))) return false;
     if (this.#held.maybeAdd(first, changes)) return true;
     this.#deliverHeld();
     return this.#held.maybeAdd(first, changes);
@@ -325,7 +325,7 @@ export class WatchHub implements WatchRegistry {
         this.#send(watcher, deliveries.lastRevision, events);
       } else this.#fallBehind(watcher, deliveries.firstRevisionFor(watcher));
     }
-    if (watchers >= CROWD_WATCHERS_MIN) this.#isHolding = this.#onCrowdServed(watchers);
+    if (watchers >= GROUP_WATCHERS_MIN) this.#isHolding = this.#onGroupNotified(watchers);
   }
 
   /** Charges the encoding of events to the budget. @returns false if they have to wait for a later turn */
@@ -445,9 +445,9 @@ function tooLargeReason(bytes: number, bytesMax: number): string {
   return `rpc error: code = InvalidArgument desc = etcdserver: the events of one revision are larger than --max-buffer-bytes allows ${sizes}; watch without prev_kv, or read the keys again`;
 }
 
-function isCrowd(first: Watcher): boolean {
+function isWatcherGroup(first: Watcher): boolean {
   let watcher: Watcher | null = first;
-  for (let count = 1; count < CROWD_WATCHERS_MIN && watcher !== null; count += 1) {
+  for (let count = 1; count < GROUP_WATCHERS_MIN && watcher !== null; count += 1) {
     watcher = watcher.nextOfRange;
   }
   return watcher !== null;

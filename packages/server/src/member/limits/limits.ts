@@ -179,11 +179,11 @@ export class Limits {
     const { live, total, liveBytes, historyBytes, isCounted } = account;
     const limit = account.limits.storedBytes;
     const freeBytes = this.#o.quotaBytes - this.#machine.sizeBytes;
-    const crowdsOthers = (addedBytes: number): boolean =>
+    const isHistoryExcessive = (addedBytes: number): boolean =>
       historyBytes + addedBytes > HISTORY_TO_FREE_RATIO * (freeBytes - addedBytes);
-    const countsHistory = crowdsOthers(total.pendingBytes + write.putBytes);
+    const countsHistory = isHistoryExcessive(total.pendingBytes + write.putBytes);
     if (!isCounted) live.reset();
-    if (!isCounted || !crowdsOthers(total.pendingBytes)) total.reset();
+    if (!isCounted || !isHistoryExcessive(total.pendingBytes)) total.reset();
     if (!live.fits(limit, liveBytes, write.growthBytes, write)) {
       const used = `stores ${liveBytes + live.pendingBytes} of ${limit} bytes`;
       const detail = `${used}, and the request adds ${write.growthBytes}; delete keys, or raise the limit`;

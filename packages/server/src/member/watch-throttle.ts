@@ -13,10 +13,10 @@ export const QUIET_MS = 250;
  * Decides how long changes are batched for large groups of watchers. Without batching, a key with a thousand watchers and a few hundred
  * writes per second would saturate the event loop with small responses, and delay every other request.
  */
-export class CrowdPace {
+export class WatchThrottle {
   readonly #clock: Clock;
   readonly #release: () => void;
-  #servedAtMs = Number.NEGATIVE_INFINITY;
+  #notifiedAtMs = Number.NEGATIVE_INFINITY;
   /** Since the last idle period. */
   #responses = 0;
   #timer: Timer | null = null;
@@ -27,10 +27,10 @@ export class CrowdPace {
   }
 
   /** Records that `watchers` were notified. @returns whether to hold further changes until `release` is called */
-  onServed(watchers: number): boolean {
+  onNotified(watchers: number): boolean {
     const nowMs = this.#clock.nowMs();
-    if (nowMs - this.#servedAtMs >= QUIET_MS) this.#responses = 0;
-    this.#servedAtMs = nowMs;
+    if (nowMs - this.#notifiedAtMs >= QUIET_MS) this.#responses = 0;
+    this.#notifiedAtMs = nowMs;
     this.#responses += watchers;
     if (this.#responses < BURST_RESPONSES) return false;
     this.#timer ??= this.#clock.setTimer(Math.min(watchers * WATCHER_MS, HOLD_MS_MAX), () => {

@@ -3,11 +3,11 @@ import { testSeeds } from "@conclave/base/testing";
 import { describe, expect, test } from "vitest";
 import { Member, type TestStream, text } from "../testing/member.ts";
 import { HELD_BYTES_MAX, HELD_PREVIOUS_BYTES_MAX } from "./held-changes.ts";
-import { CROWD_WATCHERS_MIN } from "./watch-hub.ts";
+import { GROUP_WATCHERS_MIN } from "./watch-hub.ts";
 
-/** A member with a crowd watching `[a, c)` that has received revision 2, so later changes are held. */
-function busyCrowd(watchers = CROWD_WATCHERS_MIN) {
-  const member = new Member({ watch: { onCrowdServed: () => true } });
+/** A member with a watcher group watching `[a, c)` that has received revision 2, so later changes are held. */
+function busyGroup(watchers = GROUP_WATCHERS_MIN) {
+  const member = new Member({ watch: { onGroupNotified: () => true } });
   const [others, observed] = [member.openStream(), member.openStream()];
   for (let count = 1; count < watchers; count += 1) others.create("a", "c");
   observed.create("a", "c", { prevKv: true, progressNotify: true });
@@ -16,60 +16,60 @@ function busyCrowd(watchers = CROWD_WATCHERS_MIN) {
   return { member, hub: member.machine.watchHub, others, observed };
 }
 
-describe("changes for a busy crowd", () => {
-  test("are held, and sent in one response when the crowd is released", () => {
-    const { member, hub, observed } = busyCrowd();
+describe("changes for a busy watcher group", () => {
+  test("are held, and sent in one response when the watcher group is released", () => {
+    const { member, hub, observed } = busyGroup();
     member.put("a", "3");
     member.put("b", "4");
     expect(observed.story()).toEqual([]);
-    hub.releaseCrowds();
+    hub.releaseGroups();
     expect(observed.story()).toEqual(["#0 @4 [3 a=3 was 2] [4 b=4]"]);
   });
 
   test("are not held with one watcher fewer", () => {
-    const { member, observed } = busyCrowd(CROWD_WATCHERS_MIN - 1);
+    const { member, observed } = busyGroup(GROUP_WATCHERS_MIN - 1);
     member.put("b", "3");
     expect(observed.story()).toEqual(["#0 @3 [3 b=3]"]);
   });
 
   test("reach a watcher of another range at once", () => {
-    const { member } = busyCrowd();
+    const { member } = busyGroup();
     const lone = member.openStream();
     lone.create("b");
     member.put("b", "3");
     expect(lone.story()).toEqual(["#0 @2 created", "#0 @3 [3 b=3]"]);
   });
 
-  test("are not overtaken when the crowd has left meanwhile", () => {
-    const { member, hub, others, observed } = busyCrowd();
+  test("are not overtaken when the rest of the group has left", () => {
+    const { member, hub, others, observed } = busyGroup();
     member.put("b", "3");
     others.stream.close();
     member.put("b", "4");
-    hub.releaseCrowds();
+    hub.releaseGroups();
     expect(observed.story()).toEqual(["#0 @4 [3 b=3] [4 b=4 was 3]"]);
   });
 
   test("are sent once to a watcher that caught up, or began, while they were held", () => {
-    const { member, hub } = busyCrowd();
+    const { member, hub } = busyGroup();
     member.put("b", "3");
     const late = member.openStream();
     late.create("a", "c", { startRevision: 2 });
     late.create("a", "c");
     expect(late.story()).toEqual(["#0 @3 created", "#1 @3 created", "#0 @3 [2 a=2] [3 b=3]"]);
     member.put("b", "4");
-    hub.releaseCrowds();
+    hub.releaseGroups();
     expect(late.story().sort()).toEqual(["#0 @4 [4 b=4]", "#1 @4 [4 b=4]"]);
   });
 
   test("are sent before the response to a progress request", () => {
-    const { member, observed } = busyCrowd();
+    const { member, observed } = busyGroup();
     member.put("b", "3");
     observed.stream.requestProgress();
     expect(observed.story()).toEqual(["#0 @3 [3 b=3]", "#-1 @3"]);
   });
 
   test("are sent instead of a periodic progress notification", () => {
-    const { member, hub, observed } = busyCrowd();
+    const { member, hub, observed } = busyGroup();
     hub.notifyProgress();
     member.put("b", "3");
     hub.notifyProgress();
@@ -77,7 +77,7 @@ describe("changes for a busy crowd", () => {
   });
 
   test("are sent before a compaction, which cancels no watch", () => {
-    const { member, observed } = busyCrowd();
+    const { member, observed } = busyGroup();
     member.put("a", "3");
     member.put("a", "4");
     member.compact(4);
@@ -86,7 +86,7 @@ describe("changes for a busy crowd", () => {
   });
 
   test("overfill a stream that has room rather than lose its watchers to a compaction", () => {
-    const { member } = busyCrowd();
+    const { member } = busyGroup();
     const [roomy, full] = [member.openStream(3), member.openStream(1)];
     for (const stream of [roomy, roomy, full]) stream.create("a", "c");
     for (const stream of [roomy, full]) stream.take();
@@ -99,11 +99,11 @@ describe("changes for a busy crowd", () => {
   });
 
   test("are sent when their previous pairs are large", () => {
-    const { member, others, observed } = busyCrowd();
+    const { member, others, observed } = busyGroup();
     others.stream.close();
     const large = "x".repeat(HELD_PREVIOUS_BYTES_MAX / 2);
     const quiet = member.openStream(1);
-    for (let count = 1; count < CROWD_WATCHERS_MIN; count += 1) quiet.create("a", "c");
+    for (let count = 1; count < GROUP_WATCHERS_MIN; count += 1) quiet.create("a", "c");
     for (const key of ["b1", "b2"]) member.put(key, large);
     observed.take();
     for (const key of ["b1", "b2"]) member.delete(key);
@@ -111,7 +111,7 @@ describe("changes for a busy crowd", () => {
   });
 
   test("are sent before a snapshot replaces the state", () => {
-    const { member, observed } = busyCrowd();
+    const { member, observed } = busyGroup();
     member.put("b", "3");
     member.machine.reset();
     member.load();
@@ -119,7 +119,7 @@ describe("changes for a busy crowd", () => {
   });
 
   test("are sent in order when no more can be held", () => {
-    const { member, observed } = busyCrowd();
+    const { member, observed } = busyGroup();
     const revisions = () =>
       observed.take().map(({ events }) => events.map(({ kv }) => kv!.modRevision));
     member.put("b", "3");
@@ -132,18 +132,18 @@ describe("changes for a busy crowd", () => {
 });
 
 test.each(testSeeds(1, 12))(
-  "each watcher of a crowd gets each event once and in order, and no progress before them, CONCLAVE_SEED=%i",
+  "each watcher in a group gets each event once and in order, and no progress before them, CONCLAVE_SEED=%i",
   (seed) => {
     const prng = seededPrng(seed);
-    const member = new Member({ watch: { onCrowdServed: () => nextChance(prng, 0.9) } });
+    const member = new Member({ watch: { onGroupNotified: () => nextChance(prng, 0.9) } });
     const hub = member.machine.watchHub;
     const ranges = [
       ["a", "c"],
       ["b", ""],
     ] as const;
-    const crowd = member.openStream();
-    for (let count = 2; count < CROWD_WATCHERS_MIN; count += 1) {
-      for (const [key, end] of ranges) crowd.create(key, end);
+    const group = member.openStream();
+    for (let count = 2; count < GROUP_WATCHERS_MIN; count += 1) {
+      for (const [key, end] of ranges) group.create(key, end);
     }
     /** The key of each revision, from revision 2 on. */
     const written: string[] = [];
@@ -166,11 +166,11 @@ test.each(testSeeds(1, 12))(
       () => anyStream().drain(),
       () => anyStream().stream.requestProgress(),
       () => hub.catchUp(1 + nextBelow(prng, 5)),
-      () => (nextChance(prng, 0.8) ? hub.releaseCrowds() : hub.notifyProgress()),
+      () => (nextChance(prng, 0.8) ? hub.releaseGroups() : hub.notifyProgress()),
     ];
     join();
     for (let step = 0; step < 150; step += 1) steps[nextBelow(prng, steps.length)]!();
-    hub.releaseCrowds();
+    hub.releaseGroups();
     while (hub.laggingCount > 0) {
       for (const { stream } of clients) stream.drain();
       hub.catchUp(1_000);
