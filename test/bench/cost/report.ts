@@ -12,7 +12,7 @@ const NOT_TRACED = "strace is not installed or cannot attach";
 
 /** CPU time by component, with one column per path. */
 export function componentsTable(costs: readonly PathCost[]): string {
-  const heading = ["µs of the main thread, for", ...costs.map(({ path }) => path.unit)];
+  const heading = ["main thread CPU, µs", ...costs.map(({ path }) => path.unit)];
   const components = COMPONENTS.map((component) => [
     component,
     ...costs.map(({ cpu, main }) => figureText((cpu.components.get(component) ?? 0) * sum(main))),
@@ -57,7 +57,7 @@ function figuresOf(cost: PathCost): string[][] {
     ["operations per second", figureText(cost.perSecond)],
     ["CPU of the main thread, µs", cpu(main)],
     ["CPU of the other threads, µs", cpu(others)],
-    ["CPU of the load, µs", figureText(cost.loadCpu)],
+    ["client CPU, µs/op", figureText(cost.loadCpu)],
     ["event loop utilization", percent(cost.busyShare)],
     ["operations per event loop turn", figureText(cost.perTurn)],
     ...(log === null || !cost.path.isLogged

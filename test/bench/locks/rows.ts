@@ -74,7 +74,7 @@ export const lockRows: readonly Row[] = [
   lockRow({ name: "one-task", title: "One task, a new name each time", tasks: 1 }, newName),
   lockRow({ name: "64-tasks", title: "64 tasks, a new name each time", tasks: 64 }, newName),
   lockRow(
-    { name: "handover", title: "Four processes on one name", tasks: 1, processes: 4 },
+    { name: "handover", title: "Four processes contending for one lock", tasks: 1, processes: 4 },
     () => "bench/handover",
   ),
 ];

@@ -96,7 +96,7 @@ export const consoleSection = pairSection({
   ],
   contestants: ["100 pages", "none"],
   rows: [
-    row("pages", "Puts of 256 callers", MANY_CALLERS),
-    row("pages-16", "Puts of 16 callers", { connections: 4, callers: 16 }),
+    row("pages", "Put, 256 callers", MANY_CALLERS),
+    row("pages-16", "Put, 16 callers", { connections: 4, callers: 16 }),
   ],
 });

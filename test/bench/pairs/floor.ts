@@ -42,7 +42,7 @@ export const floorSection = pairSection({
   notes: [
     "A write needs two messages, one write and one `fdatasync`. A bare server does only that, on Conclave's transport: it syncs the requests of each",
     "event loop turn to a file, and sends a fixed response. It has no consensus and no keys. For three members it syncs three files, and sends nothing between them.",
-    "It sends watchers the same bytes every 20 ms, and buffers what they have not read. The load is that of the first table.",
+    "It sends watchers the same bytes every 20 ms, and buffers what they have not read. The workloads are those of the comparison with etcd.",
   ],
   contestants: ["Conclave", "bare server"],
   rows: [
@@ -51,6 +51,6 @@ export const floorSection = pairSection({
     row("put-3", "Put, 3 members", 3),
     row("txn", "Transaction, 1 member", 1),
     row("get-3", "Get, 3 members", 3),
-    row("fan-out", "Events at 1,000 watchers", 1, { callers: 64, watchers: 1_000 }),
+    row("fan-out", "Events, 1,000 watchers", 1, { callers: 64, watchers: 1_000 }),
   ],
 });

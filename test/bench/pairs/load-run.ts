@@ -21,8 +21,8 @@ export async function loadRun(
     return {
       "per second": operations / seconds,
       "p99, ms": quantileMs(measured, 0.99),
-      "CPU of the servers, µs each": serverCpuMicros / operations,
-      "CPU of the load, µs each": cpuMicros / operations,
+      "server CPU, µs/op": serverCpuMicros / operations,
+      "client CPU, µs/op": cpuMicros / operations,
     };
   };
 }

@@ -112,6 +112,6 @@ function tableOf(columns: readonly string[], lines: readonly string[][]): string
 function conditions(contestants: readonly string[], { effort, remark }: Order): string {
   return [
     `${dayAndMachine()}${remark === "" ? "" : ` (${remark})`}; Node ${process.versions.node}. ${effort.rounds} rounds of ${effort.durationMs / 1000} s each after ${effort.warmUpMs / 1000} s of warm-up, alternating.`,
-    `A pair of figures is ${contestants.join(" : ")}, medians; a ratio is the median of the rounds' ratios.\n`,
+    `Pairs of figures are ${contestants.join(" : ")}, medians; a ratio is the median of the rounds' ratios.\n`,
   ].join("\n");
 }

@@ -91,7 +91,7 @@ async function measure(server: Deployment, workers: number, idleMs: number): Pro
     const joinWrites = (await revision()) - before;
     await fleet.settle(() => fleet.leave(joiner));
     return {
-      "all start, ms": settleMs,
+      "startup, ms": settleMs,
       "idle server CPU, ms/s": idleCpu,
       "join, ms": joinMs,
       "join, write transactions": joinWrites,

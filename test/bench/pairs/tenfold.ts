@@ -38,16 +38,16 @@ export const tenfoldSection = pairSection({
   title: "Ten times the size",
   notes: [
     "One cluster holds 10,000 keys, 1,000 leases, 1,000 idle watchers and 100 idle connections. Another holds ten times as many of each. Both get",
-    "the load of the first table, over all their keys.",
+    "the workloads of the comparison with etcd, spread over all their keys.",
   ],
-  contestants: ["ten times", "once"],
+  contestants: ["large", "small"],
   rows: [
-    row("put", "Put at 1 member", "put", 1),
-    row("put-lone", "Put of one caller", "put", 1, { connections: 1, callers: 1 }),
-    row("put-3", "Put at 3 members", "put", 3),
-    row("txn", "Transaction at 1 member", "txn", 1),
-    row("get-3", "Get at 3 members", "get", 3),
-    row("fan-out", "Events at 1,000 watchers", "fan-out", 1, { callers: 64, watchers: 1_000 }),
+    row("put", "Put, 1 member", "put", 1),
+    row("put-lone", "Put, one caller", "put", 1, { connections: 1, callers: 1 }),
+    row("put-3", "Put, 3 members", "put", 3),
+    row("txn", "Transaction, 1 member", "txn", 1),
+    row("get-3", "Get, 3 members", "get", 3),
+    row("fan-out", "Events, 1,000 watchers", "fan-out", 1, { callers: 64, watchers: 1_000 }),
   ],
 });
 
@@ -59,7 +59,7 @@ async function largeStore(millions: number, effort: Effort, keep: Keep): Promise
   const seconds = (effort.durationMs / 1000) * STEADY_TIMES_LONGER;
   const rate = effort.isQuick ? 500 : 10_000;
   return async () => {
-    const crowd = await puts();
+    const saturated = await puts();
     const steady = await measureLoad(member, "steady-put", {
       ...MANY_CALLERS,
       keys,
@@ -67,9 +67,9 @@ async function largeStore(millions: number, effort: Effort, keep: Keep): Promise
       seconds,
     });
     return {
-      "puts/s": crowd["per second"]!,
+      "puts/s": saturated["per second"]!,
       "steady puts, p99, ms": quantileMs(steady, 0.99),
-      "the longest, ms": quantileMs(steady, 1),
+      "maximum, ms": quantileMs(steady, 1),
       "RSS, MiB": residentMiB(member),
     };
   };
@@ -86,7 +86,7 @@ export const tenMillionSection = pairSection({
   rows: [
     {
       name: "ten-million",
-      title: "Keys of 16 bytes, values of 256",
+      title: "16-byte keys, 256-byte values",
       open: async (effort, keep) => [
         await largeStore(10, effort, keep),
         await largeStore(1, effort, keep),

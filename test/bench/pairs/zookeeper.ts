@@ -37,7 +37,7 @@ export const zookeeperSection = pairSection({
   name: "zookeeper",
   title: "Comparison with ZooKeeper",
   notes: [
-    "One member, and one server of Debian's ZooKeeper. Both sync their logs before they respond. The same Go program drives Conclave with `clientv3`",
+    "One Conclave member, and one server from Debian's ZooKeeper package. Both sync their logs before they respond. The same Go program drives Conclave with `clientv3`",
     "and ZooKeeper with `go-zookeeper`, each with its own lock recipe. The clients differ in cost, and share the cores with the server.",
     "A session connects, registers one ephemeral key, and closes.",
   ],

@@ -77,8 +77,8 @@ async function h2load(port, bodyFile, { connections, streams }, duration) {
   ]);
   const rate = Number(/finished in [^,]+, ([\d.]+) req\/s/.exec(stdout)?.[1]);
   const failed = /(\d+) failed, (\d+) errored/.exec(stdout);
-  const trouble = Number(failed?.[1]) + Number(failed?.[2]);
-  if (trouble !== 0) throw new Error(`h2load reported failed requests:\n${stdout}`);
+  const failures = Number(failed?.[1]) + Number(failed?.[2]);
+  if (failures !== 0) throw new Error(`h2load reported failed requests:\n${stdout}`);
   return rate;
 }
 

@@ -16,7 +16,7 @@ export const plan: Plan = {
   title: "The SDK compared with npm etcd3 and redlock",
   notes: [
     [
-      "One client process with one connection, one member. In brackets: CPU of the client for each operation. Conclave and etcd sync every write",
+      "One client process, one connection and one member. Client CPU time per operation is in parentheses. Conclave and etcd sync every write",
       "to disk before they respond. Redis does so with `appendfsync always`; with `everysec` a crash loses up to a second.",
     ].join("\n"),
     [
@@ -26,8 +26,8 @@ export const plan: Plan = {
   ],
   rows: [put, get, txn, lockAlone, lockContended, election, watch, job],
   contestants: [
-    { title: "our SDK on Conclave", library: "conclave", server: "conclave" },
-    { title: "our SDK on etcd", library: "conclave", server: "etcd" },
+    { title: "Conclave SDK on Conclave", library: "conclave", server: "conclave" },
+    { title: "Conclave SDK on etcd", library: "conclave", server: "etcd" },
     { title: "npm etcd3 on Conclave", library: "etcd3", server: "conclave" },
     { title: "npm etcd3 on etcd", library: "etcd3", server: "etcd" },
     { title: "redlock on Redis, everysec", library: "redlock", server: "redis everysec" },

@@ -52,8 +52,8 @@ function figuresOf({ goals, unit = "calls" }: LoadRowOptions): Figure[] {
     { name: "p50", title: "p50, ms", isBetter: "less" },
     { name: "p99", title: "p99, ms", isBetter: "less", ratioGoal: goals?.p99 ?? 1 },
     { name: "p999", title: "p99.9, ms", isBetter: "less" },
-    { name: "serverCpu", title: "CPU of the servers, µs each", isBetter: "less", ...cpuGoal },
-    { name: "loadCpu", title: "CPU of the load, µs each", isBetter: "less" },
+    { name: "serverCpu", title: "server CPU, µs/op", isBetter: "less", ...cpuGoal },
+    { name: "loadCpu", title: "client CPU, µs/op", isBetter: "less" },
     { name: "resident", title: "RSS of the largest member, MiB", isBetter: "less" },
   ];
 }

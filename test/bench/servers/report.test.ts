@@ -9,7 +9,7 @@ const row = {
   figures: [
     { name: "rate", title: "calls/s", isBetter: "more", ratioGoal: 2.5 },
     { name: "p99", title: "p99, ms", isBetter: "less", ratioGoal: 0.6 },
-    { name: "serverCpu", title: "CPU of the servers, µs each", isBetter: "less" },
+    { name: "serverCpu", title: "server CPU, µs/op", isBetter: "less" },
   ],
 } as const satisfies Omit<ServerRow, "measure">;
 

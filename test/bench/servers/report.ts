@@ -54,7 +54,7 @@ export function compared({ row, samples }: RowResult, drawing: string): Compared
 
 /** One line per workload, with the throughput and resource use of both servers. */
 export function workloadsTable(rows: readonly ComparedRow[]): string {
-  const costs = ["p99, ms", "CPU of the servers, µs each", "CPU of the load, µs", "RSS, MiB"];
+  const costs = ["p99, ms", "server CPU, µs/op", "client CPU, µs/op", "RSS, MiB"];
   const heading = ["workload", "Conclave, per second", "etcd", "ratio", ...costs];
   const both = (figure: Compared | undefined, name = "") => {
     if (figure === undefined) return "–";

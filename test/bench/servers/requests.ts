@@ -9,7 +9,7 @@ export const requestsSection = serverSection({
   notes: [
     [
       "etcd's own Go client puts the same load on both servers: 16-byte keys, 256-byte values, and connections spread evenly over the members.",
-      "Both servers sync every write to disk before they respond. A pair of figures is Conclave : etcd. A linked workload has a chart",
+      "Both servers sync every write to disk before they respond. Pairs of figures are Conclave : etcd. A linked workload has a chart",
       "of its latencies.",
     ].join("\n"),
     [

@@ -10,7 +10,7 @@ const name = uniqueName("lock-contended");
 
 export const lockContended: Row = {
   name: "lock-contended",
-  title: "Lock, acquire and release, 8 tasks at one name",
+  title: "Lock, acquire and release, 8 tasks, one lock",
   tasks: 8,
   libraries: {
     conclave: conclave((client) => () => client.locks.request(name, () => {})),

@@ -13,12 +13,12 @@ const MANY_CALLERS = { connections: 16, callers: 256 } as const;
 const PUT_FIGURES: readonly Figure[] = [
   { name: "put", title: "puts/s", isBetter: "more" },
   { name: "putP99", title: "put p99, ms", isBetter: "less" },
-  { name: "putCpu", title: "CPU of the server, µs per put", isBetter: "less" },
+  { name: "putCpu", title: "server CPU, µs per put", isBetter: "less" },
 ];
 
 const GET_FIGURES: readonly Figure[] = [
   { name: "get", title: "linearizable gets/s", isBetter: "more" },
-  { name: "getCpu", title: "CPU of the server, µs per get", isBetter: "less" },
+  { name: "getCpu", title: "server CPU, µs per get", isBetter: "less" },
 ];
 
 /** Returns the throughput and the server's CPU time per operation, by figure name. */
@@ -88,7 +88,7 @@ const leases: GrowthLine = {
   figures: [
     ...PUT_FIGURES,
     { name: "renewed", title: "keep-alives/s", isBetter: "more" },
-    { name: "renewedCpu", title: "CPU of the server, µs per keep-alive", isBetter: "less" },
+    { name: "renewedCpu", title: "server CPU, µs per keep-alive", isBetter: "less" },
   ],
   isHeld: true,
   grow: (deployment, from, to) => held(deployment, { leases: to - from }),
@@ -148,7 +148,7 @@ const queue: GrowthLine = {
   quickPoints: [0, 200],
   figures: [
     { name: "oldest", title: "responses/s, 8 callers", isBetter: "more" },
-    { name: "oldestCpu", title: "CPU of the server, µs per response", isBetter: "less" },
+    { name: "oldestCpu", title: "server CPU, µs per response", isBetter: "less" },
   ],
   isHeld: true,
   async grow(deployment, from, to) {

@@ -64,7 +64,7 @@ export const backup: ServerRow = {
 function figuresOf(suffix: string, title: string): Figure[] {
   const figures: readonly Figure[] = [
     { name: "save", title: `${title}, s`, isBetter: "less" },
-    { name: "saveMillion", title: "… for a million pairs, s", isBetter: "less", ratioGoal: 1 },
+    { name: "saveMillion", title: "… per million records, s", isBetter: "less", ratioGoal: 1 },
     { name: "during", title: "… p99 of concurrent puts, ms", isBetter: "less" },
     { name: "growth", title: "… p99 relative to no backup", isBetter: "less", valueGoal: 2 },
     { name: "rate", title: "… concurrent puts/s", isBetter: "more" },

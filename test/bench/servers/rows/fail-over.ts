@@ -19,10 +19,15 @@ export const failOver: ServerRow = {
   title: "The leader of 3 members is killed or shut down gracefully, with 8 writers",
   members: 3,
   figures: [
-    { name: "killed", title: "killed, to the next write, ms", isBetter: "less", valueGoal: 2_000 },
-    { name: "killedFailed", title: "killed, failed writes", isBetter: "less" },
-    { name: "stopped", title: "shut down, longest pause, ms", isBetter: "less", valueGoal: 100 },
-    { name: "stoppedFailed", title: "shut down, failed writes", isBetter: "less", valueGoal: 0 },
+    {
+      name: "killed",
+      title: "SIGKILL: time until the next write, ms",
+      isBetter: "less",
+      valueGoal: 2_000,
+    },
+    { name: "killedFailed", title: "SIGKILL: failed writes", isBetter: "less" },
+    { name: "stopped", title: "SIGTERM: longest pause, ms", isBetter: "less", valueGoal: 100 },
+    { name: "stoppedFailed", title: "SIGTERM: failed writes", isBetter: "less", valueGoal: 0 },
   ],
   async measure(deployment) {
     const killed = await disturbed(deployment, (leader) => leader.kill());

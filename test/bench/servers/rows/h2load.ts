@@ -131,7 +131,7 @@ function figuresWith(rateGoal: number): readonly Figure[] {
   return [
     { name: "rate", title: "calls/s", isBetter: "more", ratioGoal: rateGoal },
     { name: "mean", title: "mean, ms", isBetter: "less" },
-    { name: "serverCpu", title: "CPU of the servers, µs each", isBetter: "less" },
+    { name: "serverCpu", title: "server CPU, µs/op", isBetter: "less" },
     { name: "resident", title: "RSS of the largest member, MiB", isBetter: "less" },
   ];
 }

@@ -39,7 +39,7 @@ function httpRow(
     needs: h2load,
     figures: [
       { name: "rate", title: "calls/s", isBetter: "more" },
-      { name: "serverCpu", title: "CPU of the server, µs each", isBetter: "less", ratioGoal: 1 },
+      { name: "serverCpu", title: "server CPU, µs/op", isBetter: "less", ratioGoal: 1 },
       { name: "timesGrpc", title: "CPU relative to gRPC", isBetter: "less", valueGoal: 3 },
     ],
     async measure(deployment, effort) {

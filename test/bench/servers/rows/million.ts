@@ -17,14 +17,14 @@ export const million: ServerRow = {
   members: 1,
   isFresh: true,
   figures: [
-    { name: "fill", title: "filled, puts/s", isBetter: "more", ratioGoal: 2 },
+    { name: "fill", title: "filling, puts/s", isBetter: "more", ratioGoal: 2 },
     { name: "fillP99", title: "p99 while filling, ms", isBetter: "less" },
     { name: "resident", title: "RSS after filling, MiB", isBetter: "less", ratioGoal: 0.75 },
     { name: "p50", title: "steady puts, p50, ms", isBetter: "less" },
     { name: "p99", title: "steady puts, p99, ms", isBetter: "less" },
     { name: "p999", title: "steady puts, p99.9, ms", isBetter: "less", ratioGoal: 1 },
-    { name: "longest", title: "steady puts, the longest, ms", isBetter: "less" },
-    { name: "restart", title: "restarted, to the first read, s", isBetter: "less", ratioGoal: 0.5 },
+    { name: "longest", title: "steady puts, maximum, ms", isBetter: "less" },
+    { name: "restart", title: "restart until the first read, s", isBetter: "less", ratioGoal: 0.5 },
     { name: "residentAgain", title: "RSS after the restart, MiB", isBetter: "less" },
   ],
   async measure(deployment, { durationMs, isQuick }) {
