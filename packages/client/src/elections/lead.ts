@@ -58,7 +58,7 @@ export interface LeadOptions {
 
 const RULES: Rules<LeadOptions> = { signal: "signal", grace: 0, onOverrun: 0, onError: 0 };
 
-/** What {@link Election.lead} does after its body threw. */
+/** What {@link Election.lead} does when its body throws. */
 export type AfterError = "stand-again" | "throw";
 
 const EXIT_CODE_OVERRUN = 70;

@@ -7,11 +7,11 @@ import { type ScheduleKeys, scheduleKeys } from "./format.ts";
 import type { ScheduledRun } from "./job-run.ts";
 import { ResultCodec } from "./result-codec.ts";
 
-/** Which runs are made up for after no process was available, or after an earlier run was still in progress. */
+/** Which missed runs are executed late. A run is missed if no process was available, or an earlier run was still in progress. */
 export type Missed = "none" | "latest" | "all";
 
 /**
- * Options of {@link Client.schedule}. All processes that share a schedule should give the same options.
+ * Options of {@link Client.schedule}. All processes that share a schedule should pass the same options.
  *
  * @example
  * ```ts

@@ -12,7 +12,7 @@ import { StoredRun } from "./stored-run.ts";
 
 /** Options of {@link Schedule.runs}. */
 export interface RunsOptions extends CallOptions {
-  /** The largest number of runs to return. Default 10. */
+  /** The maximum number of runs to return. Default 10. */
   readonly limit?: number;
 }
 

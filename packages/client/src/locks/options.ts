@@ -58,9 +58,9 @@ export interface LockOptions {
    * holders. Check fences where the exclusive holder writes. The same applies to permits.
    */
   readonly mode?: "exclusive" | "shared";
-  /** Makes the lock a semaphore: how many of the name's `of` permits it takes. All requests must agree on `of`. */
+  /** The number of permits to acquire, out of `of`. Makes the lock a semaphore. All requests must agree on `of`. */
   readonly permits?: number;
-  /** How many permits the name has. Only with `permits`. */
+  /** The total number of permits of the semaphore. Requires `permits`. */
   readonly of?: number;
   /** Cancels the wait and removes the request from the queue. It does not release a lock that is held. */
   readonly signal?: AbortSignal;
@@ -77,7 +77,7 @@ export interface LockOptions {
   /** Stored in the queue entry, to identify the requester in `query`, the console and error messages. */
   readonly label?: string;
   /**
-   * The longest time it may be held. After that it is lost with reason `max-hold`, so a holder that hangs while its session
+   * The maximum time for which the lock may be held. After that it is lost with reason `max-hold`, so a holder that hangs while its session
    * is still renewed does not block others forever. Default: no limit.
    */
   readonly maxHold?: Duration;

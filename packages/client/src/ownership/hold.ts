@@ -71,7 +71,7 @@ export class Hold implements AsyncDisposable {
   readonly names: readonly string[];
   /** The keys of its queue entries, one for each name, within the client's namespace. */
   readonly keys: readonly string[];
-  /** Writes that commit only while held. */
+  /** Writes that commit only while the lock or term is held. */
   readonly kv: GuardedKv;
   protected readonly context: ClientContext;
   protected readonly session: Session;
@@ -225,7 +225,7 @@ export class Hold implements AsyncDisposable {
   }
 
   /**
-   * Checks with a linearizable read that it is still held.
+   * Checks with a linearizable read that the lock or term is still held.
    * @throws LockLostError if it is not; ConclaveError if the server cannot be reached
    */
   async verify(options: CallOptions = {}): Promise<void> {
@@ -265,7 +265,7 @@ export class Hold implements AsyncDisposable {
   }
 
   /**
-   * Resolves when another task or client waits for it: a hint to finish soon, for work that can stop anywhere.
+   * Resolves when another task or client is waiting: a hint to finish soon, for work that can be interrupted.
    * Never rejects.
    *
    * @example
@@ -292,7 +292,7 @@ export class Hold implements AsyncDisposable {
   }
 
   /**
-   * Releases it. Never throws; calling it again returns the same result.
+   * Releases the lock or term. Never throws; calling it again returns the same result.
    *
    * @example
    * ```ts

@@ -131,7 +131,7 @@ export class Job<T> {
     return this.#done;
   }
 
-  /** @throws LockLostError if the job is lost by the clock; ConclaveError CLOSED after the handler has ended, TIMEOUT after its `timeout` */
+  /** @throws LockLostError if the local clock shows that the job is lost; ConclaveError CLOSED after the handler has ended, TIMEOUT after its `timeout` */
   assert(): void {
     if (this.#timeout?.aborted) {
       const cause: Error = this.#timeout.reason;

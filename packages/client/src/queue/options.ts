@@ -20,7 +20,7 @@ import { type Duration, durationMs, timeoutMsOf } from "../limits.ts";
 export interface QueueOptions<T> {
   /** A Standard Schema (zod, valibot, arktype and others) or two functions, as for {@link Client.key}. Default: unchecked JSON. */
   readonly codec?: KeyCodec<T>;
-  /** How long the id of a finished job stays taken, at least. 0 frees it at once. Default `"1h"`. */
+  /** The minimum time for which the id of a finished job stays reserved. 0 frees it at once. Default `"1h"`. */
   readonly keep?: Duration;
   /** @deprecated Use {@link keep}. */
   readonly remember?: Duration;
@@ -28,7 +28,7 @@ export interface QueueOptions<T> {
 
 /** Options of {@link Queue.work}. */
 export interface WorkOptions {
-  /** Jobs that this worker runs at once. Default 1. */
+  /** The maximum number of jobs that this worker runs concurrently. Default 1. */
   readonly concurrency?: number;
   /**
    * Attempts after the first, before a job becomes a dead letter. An attempt whose worker died counts only if the job ran in

@@ -22,11 +22,11 @@ export interface LimiterOptions {
   /**
    * What `take` does while the server is unreachable. Default `"throw"`.
    * - `"throw"`: rejects with the error
-   * - `"refuse"`: answers as if there were no permits
+   * - `"refuse"`: responds as if no permits were left
    * - `"allow"`: allows every call, without counting it
    */
   readonly unavailable?: "throw" | "refuse" | "allow";
-  /** How long `take` waits for the server. Default `"2s"`. After an outage is detected, calls do not wait for the next second. */
+  /** How long `take` waits for the server. Default `"2s"`. After an outage is detected, calls return immediately for one second. */
   readonly timeout?: Duration;
   /** Reserve nothing in advance: each call asks the server, and `remaining` is exact. Default false. */
   readonly exact?: boolean;

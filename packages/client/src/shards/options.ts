@@ -3,7 +3,7 @@ import type { Json } from "../discovery/endpoint.ts";
 import { type Duration, durationMs } from "../limits.ts";
 import { checkShardCount, SHARDS_MAX } from "./format.ts";
 
-/** Options of {@link Client.shards}. With neither of them, the client uses the group as it is stored. */
+/** Options of {@link Client.shards}. Without `count` or `ids`, the client uses the group as it is stored. */
 export interface ShardsOptions {
   /** The number of shards, 1 to 100,000. Their ids are `"0"`, `"1"` and so on. It must equal the stored count: see {@link Shards.resize}. */
   readonly count?: number;
@@ -37,11 +37,11 @@ export interface ShardRunOptions {
   readonly name?: string;
   /** How long the shards of this `name` stay reserved, without an owner, after its process has stopped. Default 0. */
   readonly rejoinDelay?: Duration;
-  /** Its share of the shards, relative to the other workers. 0.001 to 1,000,000; default 1. */
+  /** The worker's share of the shards, relative to the other workers. 0.001 to 1,000,000; default 1. */
   readonly weight?: number;
-  /** The most shards that it owns at a time. Default: no limit. */
+  /** The maximum number of shards that the worker owns at a time. Default: no limit. */
   readonly capacity?: number;
-  /** What {@link ShardOwners} shows for its shards, such as its address. At most 16 KiB of JSON. */
+  /** Metadata that {@link ShardOwners} reports for the worker's shards, such as its address. At most 16 KiB of JSON. */
   readonly meta?: Json;
   /** How long a body may take to end after its signal aborts. Then the shard is lost and moves anyway. Default `"30s"`. */
   readonly grace?: Duration;

@@ -40,7 +40,7 @@ export function readyText(facts: ReadyFacts): string {
     "",
     "Try next:",
     `  npx conclave${endpoints} put greeting hello && npx conclave${endpoints} get greeting`,
-    `  npx conclave${endpoints} lock my-lock echo "only one of us at a time"`,
+    `  npx conclave${endpoints} lock my-lock echo "one process at a time"`,
     ...(url.startsWith("unix") ? [] : [`  curl ${url}/health`]),
     "etcdctl has the same commands.",
     ...(url.startsWith("https:")

@@ -97,15 +97,17 @@ function hostOf(origin: string): string {
 /** For an origin that differs from the host although the request is not marked as cross-site. The usual cause is a proxy that rewrites `Host`. */
 function hostMismatchText(origin: string, host: string | undefined): string {
   return [
-    `A page of ${JSON.stringify(origin)} may not use this server, which was addressed as ${JSON.stringify(host ?? "")}.`,
+    `A web page from ${JSON.stringify(origin)} may not use this server, which was addressed as ${JSON.stringify(host ?? "")}.`,
     "If there is a proxy, configure it to forward the Host header (nginx: proxy_set_header Host $http_host).",
-    "To let pages of another site use the API, list their origin (--cors).",
+    "To let web pages from another site use the API, list their origin (--cors).",
     "",
   ].join("\n");
 }
 
 function crossSiteText(origin: string | undefined): string {
   const page =
-    origin === undefined ? "A page of another site" : `A page of ${JSON.stringify(origin)}`;
+    origin === undefined
+      ? "A web page from another site"
+      : `A web page from ${JSON.stringify(origin)}`;
   return `${page} may not use this server. To allow it, list its origin (--cors).\n`;
 }
