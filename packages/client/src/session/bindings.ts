@@ -1,4 +1,4 @@
-import { deferred, Status } from "@conclave/base";
+import { deferred, nextBelow, Status } from "@conclave/base";
 import type { CallStatus } from "@conclave/rpc";
 import { notDirect, tooManyBindings } from "@conclave/wire";
 import { JointSignal } from "../abort.ts";
@@ -7,6 +7,7 @@ import { waitAtMost } from "../lifecycle.ts";
 import type { BindingNetwork, Runtime } from "../runtime.ts";
 import { ErrorReporter, type NextStep, supervise } from "../supervisor.ts";
 import { isTokenRefusal } from "../transport/tokens.ts";
+import type { Transport } from "../transport/transport.ts";
 import { BindingConnection, type BindingTarget, systemNetwork } from "./binding-connection.ts";
 import type { WorkerConnection } from "./shared-cells.ts";
 
@@ -74,6 +75,8 @@ export interface Binding {
   settled(): Promise<void>;
 }
 
+type FleetSpread = Pick<Transport, "fleetSpreadMs">;
+
 interface Attempts {
   readonly target: BindingTarget;
   readonly signal: AbortSignal;
@@ -85,6 +88,7 @@ interface Attempts {
 /** The bindings of one client. They share one connection, which is open only while there are any. */
 export class Bindings {
   readonly #runtime: Runtime;
+  readonly #transport: FleetSpread;
   readonly #connectionOptions: WorkerConnection | null;
   readonly #reporter = new ErrorReporter("fast failover", "CONCLAVE_FAILOVER");
   #connection: BindingConnection | null = null;
@@ -95,7 +99,8 @@ export class Bindings {
   #count = 0;
   #boundCount = 0;
 
-  constructor(runtime: Runtime, connection: WorkerConnection | null) {
+  constructor(runtime: Runtime, connection: WorkerConnection | null, transport: FleetSpread) {
+    this.#transport = transport;
     this.#runtime = runtime;
     this.#connectionOptions = connection;
   }
@@ -179,7 +184,9 @@ export class Bindings {
     }
     const isRepeated = failed.has(connection.endpoint);
     failed.set(connection.endpoint, reason);
-    if (wasBound) return "again";
+    // All clients of a member lose their bindings together, and each needs a new connection.
+    const spreadMs = Math.ceil(this.#transport.fleetSpreadMs);
+    if (wasBound) return spreadMs > 0 ? nextBelow(this.#runtime.prng, spreadMs) : "again";
     const isUntried = (each: string): boolean => !failed.has(each) && !this.#proxies.has(each);
     if (!isRepeated && endpoints.some(isUntried)) return "next-endpoint";
     const isOutage = [...failed.values()].includes("connecting");

@@ -163,7 +163,8 @@ export class Renewer implements KeepAlive, KeepAliveStreamListener {
     const afterMs = this.#lateAfterMs * RESEND_AFTER_LATE_PART;
     this.#resend = this.#runtime.clock.setTimer(afterMs, () => {
       this.#resendUntilAnswered();
-      if (!this.#mayRenew()) return;
+      // Only a member itself reports a large fleet, so there is no proxy, and repeating the request would add to its load.
+      if (this.#transport.fleetSpreadMs > 0 || !this.#mayRenew()) return;
       for (const stream of this.#streams) stream.renew(this.#runtime.clock.nowMs());
     });
   }

@@ -30,7 +30,7 @@ function partsOf(transport: Transport, runtime: Runtime): SessionParts {
   const parts: SessionParts = {
     transport,
     runtime,
-    bindings: new Bindings(runtime, null),
+    bindings: new Bindings(runtime, null, { fleetSpreadMs: 0 }),
     prepareKeepAlive:
       async ({ renewWhile }) =>
       (lease, listener) =>

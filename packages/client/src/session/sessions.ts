@@ -90,7 +90,7 @@ export class Sessions {
     this.#parts = {
       transport,
       runtime,
-      bindings: new Bindings(runtime, connection),
+      bindings: new Bindings(runtime, connection, transport),
       prepareKeepAlive: (options) => this.#keepAlives.prepare(options),
       makeFork: (forked) => this.#make(forked),
       revokeLater: (leaseId, delayMs) => this.#revokeLater(leaseId, delayMs),

@@ -14,7 +14,7 @@ import { isOutage, type RetryPlan, retryAfter } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import { explained, type FailedCall } from "./explain.ts";
 import { FailedAttempts } from "./failed-attempts.ts";
-import { failoverOptions } from "./member-probe.ts";
+import { MemberProbe } from "./member-probe.ts";
 import {
   type MessageHandler,
   type MessageStream,
@@ -148,7 +148,7 @@ export class Transport {
   readonly #caller: Caller;
   readonly #runtime: Runtime;
   readonly #defaults: TransportDefaults;
-  readonly #failover: ReturnType<typeof failoverOptions>;
+  readonly #probe: MemberProbe;
   #closed = false;
   /** The member that last reported that it has no leader. */
   #leaderless: { readonly endpoint: string; readonly untilMs: number } | null = null;
@@ -157,7 +157,7 @@ export class Transport {
     this.#caller = caller;
     this.#runtime = runtime;
     this.#defaults = defaults;
-    this.#failover = failoverOptions(caller);
+    this.#probe = new MemberProbe(caller);
   }
 
   /** The default timeout of a call, ms. */
@@ -168,6 +168,11 @@ export class Transport {
   /** The endpoints, for error messages. */
   get where(): string {
     return this.#defaults.endpoints?.join(", ") ?? "the cluster";
+  }
+
+  /** If the members have many clients, the time over which those spread work that can wait; otherwise 0. ms */
+  get fleetSpreadMs(): number {
+    return this.#probe.intervalMs;
   }
 
   get isSignedIn(): boolean {
@@ -274,7 +279,8 @@ export class Transport {
       if (avoidEndpoint) options.avoidEndpoint = avoidEndpoint;
       if (needsLeader) options.metadata = REQUIRE_LEADER;
       if (method.path === Lease.LeaseGrant.path) this.#nameProcess(options);
-      if (!endpoint) options.failover = this.#failover[failoverOf(method.path, attempt, canMove)];
+      if (!endpoint)
+        options.failover = this.#probe.failover[failoverOf(method.path, attempt, canMove)];
       this.#caller.unary(method.path, bytes, options, (status, response) => {
         // A proxy can recycle many connections before a call gets its turn, so this is not counted as a retry.
         if (isRejectedByGoAway(status) && retry.retriesMax > 0 && clock.nowMs() < deadlineMs) {
@@ -316,7 +322,7 @@ export class Transport {
       ...(needsLeader && { metadata: REQUIRE_LEADER }),
       ...(avoidEndpoint !== null && { avoidEndpoint }),
       ...(isUrgent && { isUrgent }),
-      ...(failover && { failover: { ...this.#failover.repeatable, ...failover } }),
+      ...(failover && { failover: { ...this.#probe.failover.repeatable, ...failover } }),
     };
     if (method.path === Lease.LeaseKeepAlive.path) this.#nameProcess(options);
     return openMessageStream(this.#caller, method, options, handler, this.restores);

@@ -16,4 +16,6 @@ interface Inquiry {
   lostRounds: number;
   /** When the current round began. Only probes sent since then decide it. Monotonic ms. */
   roundBeganMs: number;
+  /** Until then the other endpoints are not probed, unless a unary call is waiting. Monotonic ms. */
+  readonly compareFromMs: number;
 }

@@ -159,6 +159,32 @@ test.each([160, 300, 700, 2_000])(
   },
 );
 
+test("a slow routine probe of a busy server causes no other probes, but a hung server is still left", () => {
+  const rig = new Rig();
+  rig.intervalMs = 6_800;
+  rig.subscribe(() => true);
+  rig.clock.advance(1_000);
+  rig.delaysMs["a:1"] = 1_400;
+  rig.clock.advance(29_000);
+  expect(rig.probed).toEqual(Array(5).fill("a:1"));
+  rig.delaysMs["a:1"] = 60_000;
+  rig.clock.advance(6_800 + 1_500 + 450);
+  expect(rig.endpointsOfCalls()).toEqual(["b:1", "c:1"]);
+});
+
+test("a call to a busy server that hangs does not wait for an unanswered routine probe", () => {
+  const rig = new Rig();
+  rig.intervalMs = 10_000;
+  rig.subscribe(() => true);
+  rig.clock.advance(1_000);
+  rig.delaysMs["a:1"] = 60_000;
+  rig.clock.advance(9_200);
+  expect(rig.probed).toEqual(["a:1", "a:1"]);
+  const ends = [1, 2, 3].map(() => rig.call("repeatable"));
+  expect(ends.map(({ code }) => code)).toContain(Status.UNAVAILABLE);
+  expect(Math.max(...ends.map(({ tookMs }) => tookMs))).toBeLessThan(800);
+});
+
 describe("a lost connection to a server that asks for 8 s between probes", () => {
   function afterProbes(intervalMs: number = 8_000): Rig {
     const rig = new Rig();

@@ -82,7 +82,7 @@ export class HealthMonitor {
       if (connection === null || !canCompare) health.inquiry = null;
     }
     // Before new inquiries begin: most of them end with their first probe, and need no comparison.
-    const needsRound = subchannels.some(({ health }) => health.inquiry !== null);
+    const needsRound = subchannels.some((subchannel) => this.#needsRound(subchannel, nowMs));
     let delayMs = Number.POSITIVE_INFINITY;
     for (const subchannel of subchannels) {
       const { health, connection } = subchannel;
@@ -92,12 +92,14 @@ export class HealthMonitor {
       const isDue = sinceProbeMs >= this.#intervalMs;
       if (canCompare && connection !== null) {
         const isLate = (call: ClientCall) => this.#isLate(call, health, nowMs);
-        const opens = health.inquiry === null && ((isSubscribed && isDue) || calls.some(isLate));
+        const hasLateCall = calls.some(isLate);
+        const opens = health.inquiry === null && ((isSubscribed && isDue) || hasLateCall);
         // A probe that failed is not repeated before the interval has passed.
         const isWitness = needsRound && (isDue || health.roundTripMs !== null);
         const mayRecover =
           health.isSuspect && sinceProbeMs >= RECOVERY_INTERVALS * this.#intervalMs;
-        if (opens) health.inquiry = { lostRounds: 0, roundBeganMs: nowMs };
+        const compareFromMs = hasLateCall ? nowMs : nowMs + this.#patienceMs;
+        if (opens) health.inquiry = { lostRounds: 0, roundBeganMs: nowMs, compareFromMs };
         if (opens || isWitness || mayRecover) this.#probe(subchannel);
       }
       const awaited = calls.filter(({ isAwaited }) => isAwaited);
@@ -109,13 +111,25 @@ export class HealthMonitor {
     this.#wakeAfter(delayMs);
   }
 
+  /** How long a renewal or a routine probe may take. A busy server must not get more probes whenever it is slow. ms */
+  get #patienceMs(): number {
+    return (this.#intervalMs - INTERVAL_MIN_MS) / 4;
+  }
+
+  /** Whether the other endpoints are probed for comparison. Unary calls are not made to wait for that. */
+  #needsRound(subchannel: Subchannel, nowMs: number): boolean {
+    const { inquiry } = subchannel.health;
+    if (inquiry === null) return false;
+    const isWaiting = (call: ClientCall) =>
+      call instanceof UnaryClientCall && call.seenAtMs !== null;
+    return nowMs >= inquiry.compareFromMs || monitoredCalls(subchannel).some(isWaiting);
+  }
+
   /** Whether a call has waited long enough to justify a probe. */
   #isLate(call: ClientCall, { probedAtMs, roundTripMs }: EndpointHealth, nowMs: number): boolean {
     if (call.seenAtMs === null) return false;
     const waitedMs = nowMs - call.seenAtMs;
-    // A server that asks for a longer interval has many clients, and must not get a probe for every slow renewal.
-    const streamPatienceMs = (this.#intervalMs - INTERVAL_MIN_MS) / 4;
-    if (!(call instanceof UnaryClientCall) && waitedMs < streamPatienceMs) return false;
+    if (!(call instanceof UnaryClientCall) && waitedMs < this.#patienceMs) return false;
     if (nowMs - probedAtMs >= this.#intervalMs) return true;
     // Within the interval, only a call that is newer than the last probe and much slower says anything new.
     return roundTripMs !== null && call.seenAtMs >= probedAtMs && waitedMs >= 2 * roundTripMs;
