@@ -17,8 +17,6 @@ const server = await startServer({
   listenMetricsUrls: HEALTH ? [HEALTH] : [], // /readyz and /livez, for probes
   dataDirectory: DATA ?? { inMemory: true },
   rejoinWithoutData: true,
-  heartbeatIntervalMs: 50,
-  electionTimeoutMs: 300, // a Raft election must fit into a third of the session's ttl
   logOutputs: ["stderr"],
   logLevel: "warn", // logs unreachable workers
 });
@@ -41,7 +39,7 @@ async function work(term) {
   }
 }
 
-const client = await connect(server.clientUrls, { session: { ttl: "3s" } });
+const client = await connect(server.clientUrls, { session: { ttl: "8s" } });
 await client.election("workers", { value: { name: NAME } }).lead(work, { signal: shutdown.signal });
 await client.close();
 await server.close(); // also transfers the Raft leadership

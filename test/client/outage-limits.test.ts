@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { Client } from "@conclave/client";
-import { Simulation, simulate } from "@conclave/testing";
+import { type Simulation, simulate } from "@conclave/testing";
 import { describe, expect, test, vi } from "vitest";
 
 // The bounds are in virtual time. Simulating them can take long on a busy machine.
@@ -86,28 +86,21 @@ describe.each([
 
 test.each([1, 2, 3])(
   "a worker that is its own cluster keeps its session while the Raft leader is blocked, at every phase (seed %i)",
-  async (seed) => {
-    const setting = (name: string): number =>
-      Number(new RegExp(`${name}: "?(\\d+)`).exec(guide("workers-as-cluster"))?.[1]);
-    const ttlMs = setting("ttl") * 1_000;
-    const timing = {
-      heartbeatIntervalMs: setting("heartbeatIntervalMs"),
-      electionTimeoutMs: setting("electionTimeoutMs"),
-    };
-    await using sim = new Simulation({ seed }, timing);
-    await sim.ready();
-    await sim.run(async () => {
+  (seed) =>
+    simulate({ seed }, async (sim) => {
+      const ttlSeconds = Number(
+        /session: \{ ttl: "(\d+)s" \}/.exec(guide("workers-as-cluster"))?.[1],
+      );
       const leader = sim.leader!;
-      const { lost } = await holders(sim, ttlMs / 3, (at) => {
-        const client = sim.client({ session: { ttl: ttlMs } });
+      const { lost } = await holders(sim, (ttlSeconds * 1_000) / 3, (at) => {
+        const client = sim.client({ session: { ttl: ttlSeconds * 1_000 } });
         // Each worker reaches only its own member.
         sim.partition(client, leader);
         sim.partition(client, (leader + 1 + (at % 2)) % 3);
         return client;
       });
-      sim.member(leader).pause(ttlMs);
-      await sim.sleep(ttlMs);
+      sim.member(leader).pause(ttlSeconds * 1_000);
+      await sim.sleep(ttlSeconds * 1_000);
       expect(lost()).toEqual([]);
-    });
-  },
+    }),
 );

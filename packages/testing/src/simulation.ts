@@ -108,10 +108,7 @@ export class Simulation implements AsyncDisposable {
   #operator: Client | null = null;
 
   /** @internal */
-  constructor(
-    options: SimulateOptions,
-    timing = { heartbeatIntervalMs: 100, electionTimeoutMs: 1_000 },
-  ) {
+  constructor(options: SimulateOptions) {
     checkOptions(options, RULES);
     const { members = 3, seed = drawSeed() } = options;
     const isSize = Number.isInteger(members) && members >= 1 && members <= 5;
@@ -124,7 +121,8 @@ export class Simulation implements AsyncDisposable {
       size: members,
       disk: { syncMsMax: durationMs(options.diskDelay ?? 2, "diskDelay"), flushMsMax: 50 },
       network: { delayMsMax: durationMs(options.networkDelay ?? 5, "networkDelay") },
-      ...timing,
+      heartbeatIntervalMs: 100,
+      electionTimeoutMs: 1_000,
       preVote: true,
       snapshotCount: 1_000,
       keptEntriesMax: 1_000,
