@@ -1,7 +1,8 @@
 /** A fleet in the simulator. Each client has a default session, a registration and a campaign. `CONCLAVE_FLEET` sets its size. */
 import { testSeed } from "@conclave/base/testing";
-import { mutualExclusion, simulate } from "@conclave/testing";
-import { expect, test } from "vitest";
+import { mutualExclusion, type Simulation, simulate } from "@conclave/testing";
+import { Watch } from "@conclave/wire";
+import { describe, expect, test } from "vitest";
 import { aborted } from "./client-support.ts";
 
 const SIZE = Number(process.env.CONCLAVE_FLEET ?? 100);
@@ -63,3 +64,47 @@ test(
     }),
   TIMEOUT_MS,
 );
+
+describe("clients of members that have 2,000 streams each", () => {
+  async function joinBusyCluster(sim: Simulation, count: number) {
+    const handler = { onMessage: () => {}, onEnd: () => {} };
+    for (const other of [sim.client(), sim.client(), sim.client()]) {
+      await other.kv.get("connect");
+      await sim.sleep("1s");
+      for (let at = 0; at < 2_000; at += 1) other.context.transport.stream(Watch.Watch, handler);
+    }
+    await sim.sleep("1s");
+    const clients = Array.from({ length: count }, () =>
+      sim.client({ session: { fastFailover: true } }),
+    );
+    await Promise.all(clients.map((client, at) => client.locks.acquire(`jobs/${at}`)));
+    await sim.sleep("4s");
+    return clients;
+  }
+
+  test("send a slow renewal only once", { timeout: 60_000 }, () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const [client] = await joinBusyCluster(sim, 1);
+      const { leases } = sim.member(sim.leader!).node!;
+      const before = leases.renewals;
+      sim.delay(client!, "600ms");
+      await sim.sleep("20s");
+      expect(client!.session.state).toBe("held");
+      expect([5, 6, 7]).toContain(leases.renewals - before);
+    }),
+  );
+
+  test("spread their new bindings over two seconds", { timeout: 60_000 }, () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const clients = await joinBusyCluster(sim, 40);
+      const unbound = () =>
+        clients.filter(({ session }) => session.failover.mode !== "fast").length;
+      expect(unbound()).toBe(0);
+      sim.kill((sim.leader! + 1) % 3);
+      await sim.sleep("300ms");
+      expect(unbound()).toBeGreaterThan(0);
+      await sim.sleep("2200ms");
+      expect(unbound()).toBe(0);
+    }),
+  );
+});
