@@ -87,7 +87,11 @@ export class Channel implements Caller, CallOwner {
       connectTimeoutMs: options.connectTimeoutMs ?? 5_000,
     };
     this.deadlines = new DeadlineWheel(clock);
-    this.#monitor = new HealthMonitor(clock, () => this.#balancer.subchannels);
+    this.#monitor = new HealthMonitor(
+      clock,
+      () => this.#balancer.subchannels,
+      () => this.#pending.size > 0,
+    );
     this.#pendingCallsMax = options.pendingCallsMax ?? 10_000;
     this.setEndpoints(options.endpoints);
   }

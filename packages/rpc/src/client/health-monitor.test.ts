@@ -1,6 +1,6 @@
 import { Status, seededPrng, VirtualClock } from "@conclave/base";
 import { describe, expect, test } from "vitest";
-import type { CallStatus, Failover, Prober } from "../grpc/call.ts";
+import type { CallStatus, ClientStream, Failover, Prober } from "../grpc/call.ts";
 import { clockTurn } from "../http2/turn.ts";
 import { memoryDial } from "../in-memory.ts";
 import { createRpcServer, type RpcServer } from "../server/server.ts";
@@ -55,9 +55,9 @@ class Rig {
     return { ...ends[0], tookMs: this.clock.nowMs() - sinceMs };
   }
 
-  subscribe(isSubscribed: () => boolean): void {
+  subscribe(isSubscribed: () => boolean): ClientStream {
     const failover = { kind: "repeatable", probe: this.#probe, isSubscribed } as const;
-    this.channel.stream("/t.S/Chat", { failover }, { onMessage: () => {}, onEnd: () => {} });
+    return this.channel.stream("/t.S/Chat", { failover }, { onMessage: () => {}, onEnd: () => {} });
   }
 
   /** Stops a server, and returns the function that starts it again. */
@@ -214,6 +214,37 @@ describe("a lost connection to a server that asks for 8 s between probes", () =>
     rig.stop("a:1");
     rig.clock.advance(1);
     expect(rig.endpointsOfCalls()).toEqual(["b:1", "c:1"]);
+  });
+
+  /** Only `a:1` is connected, although the other servers are running again. */
+  function afterTwoRestarts(): Rig {
+    const rig = afterProbes();
+    rig.stop("b:1")();
+    rig.stop("c:1")();
+    rig.clock.advance(100);
+    return rig;
+  }
+
+  test("stays postponed while the last connection responds", () => {
+    const rig = afterTwoRestarts();
+    expect(rig.endpointsOfCalls()).toEqual(["a:1"]);
+    rig.clock.advance(1_000);
+    expect(rig.dialed).toEqual([]);
+  });
+
+  test("is reopened when the last connection hangs, so that its calls can move", () => {
+    const rig = afterTwoRestarts();
+    rig.delaysMs["a:1"] = 60_000;
+    const { code, tookMs } = rig.call("repeatable");
+    expect(code).toBe(Status.UNAVAILABLE);
+    expect(tookMs).toBeLessThan(1_000);
+    expect(rig.endpointsOfCalls()).toEqual(["b:1", "c:1"]);
+  });
+
+  test("is reopened when a call waits for room on the last connection", () => {
+    const rig = afterTwoRestarts();
+    while (rig.subscribe(() => false).endpoint !== null);
+    expect(rig.call("repeatable")).toMatchObject({ code: Status.OK, tookMs: 151 });
   });
 
   test.each([{ endpoint: "b:1" }, { avoidEndpoint: "a:1" }])(

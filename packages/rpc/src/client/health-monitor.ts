@@ -36,6 +36,7 @@ const BYTES_PER_ROUND = 16 * 1024;
 export class HealthMonitor {
   readonly #clock: Clock;
   readonly #subchannels: () => readonly Subchannel[];
+  readonly #hasPendingCalls: () => boolean;
   #prober: Prober | null = null;
   #intervalMs = INTERVAL_MIN_MS;
   /** Consecutive successful probes, of any endpoint, that took longer than a tick. */
@@ -45,8 +46,13 @@ export class HealthMonitor {
   #isTicking = false;
   #isStopped = false;
 
-  constructor(clock: Clock, subchannels: () => readonly Subchannel[]) {
+  constructor(
+    clock: Clock,
+    subchannels: () => readonly Subchannel[],
+    hasPendingCalls: () => boolean,
+  ) {
     this.#clock = clock;
+    this.#hasPendingCalls = hasPendingCalls;
     this.#subchannels = subchannels;
   }
 
@@ -81,6 +87,8 @@ export class HealthMonitor {
     for (const { connection, health } of subchannels) {
       if (connection === null || !canCompare) health.inquiry = null;
     }
+    // The last connection may be hung. Detecting that requires another one, so reconnections are no longer postponed.
+    if (!canCompare && this.#isAnyCallSlow()) for (const each of subchannels) each.hasten();
     // Before new inquiries begin: most of them end with their first probe, and need no comparison.
     const needsRound = subchannels.some((subchannel) => this.#needsRound(subchannel, nowMs));
     let delayMs = Number.POSITIVE_INFINITY;
@@ -123,6 +131,12 @@ export class HealthMonitor {
     const isWaiting = (call: ClientCall) =>
       call instanceof UnaryClientCall && call.seenAtMs !== null;
     return nowMs >= inquiry.compareFromMs || monitoredCalls(subchannel).some(isWaiting);
+  }
+
+  /** Whether a call has waited for its response since an earlier tick, or has not been sent yet. */
+  #isAnyCallSlow(): boolean {
+    const calls = this.#subchannels().flatMap(monitoredCalls);
+    return this.#hasPendingCalls() || calls.some(({ seenAtMs }) => seenAtMs !== null);
   }
 
   /** Whether a call has waited long enough to justify a probe. */
