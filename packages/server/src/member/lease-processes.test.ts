@@ -8,6 +8,7 @@ function setUp() {
   const remote = { header: "", calls: 0 };
   const processes = new LeaseProcesses(clock, {
     members: () => [2n, 3n],
+    hasLease: () => true,
     links: {
       call: (to, _path, _body, onResponse) => {
         remote.calls += 1;

@@ -19,6 +19,7 @@ interface Cluster {
   readonly links: Pick<PeerTransport, "call">;
   /** May include this member: a call to it fails without being sent. */
   members(): Iterable<MemberId>;
+  hasLease(id: bigint): boolean;
 }
 
 /**
@@ -41,12 +42,18 @@ export class LeaseProcesses {
   /** The first valid header counts, so a tool that renews another process's lease does not replace it. */
   record(id: bigint, header: string | undefined): void {
     if (header === undefined || this.#headers.has(id) || !PROCESS.test(header)) return;
+    // A response from another member can arrive after the lease has ended, and its ID can be granted again.
+    if (!this.#cluster.hasLease(id)) return;
     if (this.#headers.size >= PROCESSES_MAX) this.#headers.clear();
     this.#headers.set(id, header);
   }
 
   forget(id: bigint): void {
     this.#headers.delete(id);
+  }
+
+  forgetAll(): void {
+    this.#headers.clear();
   }
 
   /** The response to another member's query. Empty if the process is unknown. */

@@ -267,3 +267,16 @@ test("a renewal that waits for a hung leader is granted by this member once it l
   tick(100);
   expect(renewal.text).toBe("TTL 30");
 });
+
+test("a lease that reuses an ID does not inherit the process of the previous one", () => {
+  const { leases, grant, revoke } = keeper();
+  grant(1n, 60);
+  leases.processes.record(1n, "7@old");
+  revoke(1n);
+  leases.processes.record(1n, "7@old"); // A late response from another member.
+  grant(1n, 60);
+  leases.processes.record(1n, "8@new");
+  expect(leases.processes.headerOf(1n)).toBe("8@new");
+  leases.onLoaded(); // The snapshot may contain yet another lease with this ID.
+  expect(leases.processes.headerOf(1n)).toBe("");
+});

@@ -75,8 +75,11 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     this.#machine = state.machine;
     this.#consensus = consensus;
     this.#peers = peers;
-    const members = () => state.machine.members().keys();
-    this.processes = new LeaseProcesses(options.clock, { links: peers.links, members });
+    this.processes = new LeaseProcesses(options.clock, {
+      links: peers.links,
+      members: () => state.machine.members().keys(),
+      hasLease: (id) => state.machine.lease(id) !== null,
+    });
   }
 
   /** Grants a lease. An id of 0 is replaced before proposing, so that all members grant the same id. */
@@ -100,6 +103,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
 
   /** Observes the leases of the loaded state. */
   onLoaded(): void {
+    this.processes.forgetAll(); // A snapshot does not report the leases that ended before it.
     this.#machine.observeLeases(this);
   }
 
