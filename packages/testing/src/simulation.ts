@@ -648,7 +648,6 @@ export class Simulation implements AsyncDisposable {
   }
 }
 
-/** The polling interval, in virtual time, for conditions that no promise signals. */
 /** Revisions between two restores. */
 const RESTORE_REVISIONS = 1_000_000_000;
 
