@@ -42,12 +42,12 @@ export const tenfoldSection = pairSection({
   ],
   contestants: ["large", "small"],
   rows: [
-    row("put", "Put, 1 member", "put", 1),
-    row("put-lone", "Put, one caller", "put", 1, { connections: 1, callers: 1 }),
-    row("put-3", "Put, 3 members", "put", 3),
-    row("txn", "Transaction, 1 member", "txn", 1),
-    row("get-3", "Get, 3 members", "get", 3),
-    row("fan-out", "Events, 1,000 watchers", "fan-out", 1, { callers: 64, watchers: 1_000 }),
+    row("put", "Put on 1 member", "put", 1),
+    row("put-lone", "Put by one caller", "put", 1, { connections: 1, callers: 1 }),
+    row("put-3", "Put on 3 members", "put", 3),
+    row("txn", "Transaction on 1 member", "txn", 1),
+    row("get-3", "Get on 3 members", "get", 3),
+    row("fan-out", "Events for 1,000 watchers", "fan-out", 1, { callers: 64, watchers: 1_000 }),
   ],
 });
 
