@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { goWithEtcd } from "../support/go-program.ts";
 import { runCommand } from "../support/run-command.ts";
-import { conclaveServer, etcdServer, redisServer } from "../support/tools.ts";
+import { conclaveServer, etcdServer } from "../support/tools.ts";
 import { plan } from "./sdk/plan.ts";
 import { sections } from "./sections.ts";
 import { selectRows } from "./selection.ts";
@@ -47,8 +47,7 @@ function partOf(page: string, title: string): string {
 }
 
 function isInstalled(server: string): boolean {
-  const tool = server.startsWith("redis") ? redisServer : etcdServer;
-  return server === "conclave" || tool.present;
+  return server === "conclave" || etcdServer.present;
 }
 
 describe("selecting benchmarks", () => {

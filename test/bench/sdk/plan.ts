@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import manifest from "../../package.json" with { type: "json" };
-import { conclaveServer, etcdServer, redisServer } from "../../support/tools.ts";
+import { conclaveServer, etcdServer } from "../../support/tools.ts";
 import type { Plan } from "./row.ts";
 import { election } from "./rows/election.ts";
 import { get } from "./rows/get.ts";
@@ -10,19 +10,16 @@ import { lockContended } from "./rows/lock-contended.ts";
 import { put } from "./rows/put.ts";
 import { txn } from "./rows/txn.ts";
 import { watch } from "./rows/watch.ts";
-import { member, redis } from "./servers.ts";
+import { member } from "./servers.ts";
 
 export const plan: Plan = {
-  title: "The SDK compared with npm etcd3 and redlock",
+  title: "The SDK compared with npm etcd3",
   notes: [
     [
       "One client process, one connection and one member. Client CPU time per operation is in parentheses. Conclave and etcd sync every write",
-      "to disk before they respond. Redis does so with `appendfsync always`; with `everysec` a crash loses up to a second.",
+      "to disk before they respond.",
     ].join("\n"),
-    [
-      "An npm etcd3 lock is a leased key without a queue, so waiters poll, here every 10 ms. redlock also polls every 10 ms; its",
-      "default is 200 ms. Neither is fair, and neither has a fence.",
-    ].join("\n"),
+    "An npm etcd3 lock is a leased key without a queue or a fence, so waiters poll, here every 10 ms.",
   ],
   rows: [put, get, txn, lockAlone, lockContended, election, watch, job],
   contestants: [
@@ -30,21 +27,15 @@ export const plan: Plan = {
     { title: "Conclave SDK on etcd", library: "conclave", server: "etcd" },
     { title: "npm etcd3 on Conclave", library: "etcd3", server: "conclave" },
     { title: "npm etcd3 on etcd", library: "etcd3", server: "etcd" },
-    { title: "redlock on Redis, everysec", library: "redlock", server: "redis everysec" },
-    { title: "redlock on Redis, always", library: "redlock", server: "redis always" },
   ],
   servers: {
     conclave: member("conclave", conclaveServer),
     etcd: member("etcd", etcdServer),
-    "redis everysec": redis("everysec"),
-    "redis always": redis("always"),
   },
   versions: () => ({
     Node: process.versions.node,
     etcd: versionOf(etcdServer.path, /etcd Version: (\S+)/),
     "npm etcd3": manifest.dependencies.etcd3,
-    Redis: versionOf(redisServer.path, /v=(\S+)/),
-    redlock: manifest.dependencies.redlock,
   }),
 };
 

@@ -1,7 +1,6 @@
-import { conclave, etcd3, redlock, uniqueName } from "../libraries.ts";
+import { conclave, etcd3, uniqueName } from "../libraries.ts";
 import type { Row } from "../row.ts";
 
-const TTL_MS = 10_000;
 const name = uniqueName("lock-alone");
 
 export const lockAlone: Row = {
@@ -17,9 +16,5 @@ export const lockAlone: Row = {
           .ttl(10)
           .do(() => {}),
     ),
-    redlock: redlock((locks) => async () => {
-      const lock = await locks.acquire([name], TTL_MS);
-      await lock.release();
-    }),
   },
 };

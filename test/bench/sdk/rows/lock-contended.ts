@@ -1,9 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { EtcdLockFailedError } from "etcd3";
-import { conclave, etcd3, redlock, uniqueName } from "../libraries.ts";
+import { conclave, etcd3, uniqueName } from "../libraries.ts";
 import type { Row } from "../row.ts";
 
-const TTL_MS = 10_000;
 /** npm etcd3 has no queue, so waiters must poll. */
 const RETRY_MS = 10;
 const name = uniqueName("lock-contended");
@@ -26,10 +25,6 @@ export const lockContended: Row = {
           await sleep(RETRY_MS);
         }
       }
-    }),
-    redlock: redlock((locks) => async () => {
-      const lock = await locks.acquire([name], TTL_MS);
-      await lock.release();
     }),
   },
 };
