@@ -302,8 +302,8 @@ describe("a scheduled time that arrives during a run", () => {
         runs.filter(({ state }) => state === "skipped").map(({ error }) => error),
       );
       const reasons = {
-        none: ["another run was under way"],
-        latest: ["a later moment had come"],
+        none: ["another run was in progress"],
+        latest: ["a later run was due"],
         all: [],
       };
       expect([...why]).toEqual(options.overlap ? [] : reasons[options.missed]);

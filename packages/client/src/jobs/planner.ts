@@ -117,7 +117,7 @@ export class Planner<Result> {
   /** Skips a run that was recorded but not started in time, if `missed` is `"none"`. @returns whether it did */
   async maybeSkipLate(moment: string, signal: AbortSignal): Promise<boolean> {
     const isLate = this.#isTooLate(new Date(moment));
-    return isLate && (await this.#maybeSkip(moment, "nobody was there in time", signal));
+    return isLate && (await this.#maybeSkip(moment, "no process was available in time", signal));
   }
 
   /** The last recorded moment up to `now`, or `""`. A manual run does not show that the moments before it were recorded. */
@@ -149,10 +149,10 @@ export class Planner<Result> {
     let isBusy = false;
     for (const { keyText } of done.results[0].items) {
       const other = momentIn(keyText);
-      if (missed === "latest") await this.#maybeSkip(other, "a later moment had come", signal);
+      if (missed === "latest") await this.#maybeSkip(other, "a later run was due", signal);
       else isBusy ||= !(await this.maybeSkipLate(other, signal));
     }
-    return !isBusy || !(await this.#maybeSkip(moment, "another run was under way", signal));
+    return !isBusy || !(await this.#maybeSkip(moment, "another run was in progress", signal));
   }
 
   /** Marks a run as skipped, unless it has started or is manual. */
