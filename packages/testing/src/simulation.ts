@@ -580,7 +580,9 @@ export class Simulation implements AsyncDisposable {
   /** Closes every client and stops the members. */
   async [Symbol.asyncDispose](): Promise<void> {
     for (const client of this.#crashed) this.#processes.delete(client);
-    for (const { name } of this.#processes.values()) this.#cluster.network.goOn(name);
+    for (const process of this.#processes.values()) {
+      if (process.isStopped) this.#cluster.network.goOn(process.name);
+    }
     this.#cluster.network.heal();
     const clients = [...this.#processes.keys()];
     const closed = Promise.all(clients.map((client) => client.close()));
