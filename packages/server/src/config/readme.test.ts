@@ -7,8 +7,9 @@ import { serverDefaults } from "./options.ts";
 const pageAt = (path: string) =>
   readFileSync(new URL(`../../../../${path}`, import.meta.url), "utf8");
 
-/** Flags of kube-apiserver, `conclave user`, `conclave snapshot restore` and clients. */
+/** Flags of Deno, kube-apiserver, `conclave user`, `conclave snapshot restore` and clients. */
 const FLAGS_OF_OTHERS = [
+  "allow-sys",
   "etcd-servers",
   "etcd-cafile",
   "etcd-certfile",
