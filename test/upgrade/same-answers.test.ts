@@ -15,6 +15,20 @@ const TIMEOUT_MS = 300_000;
 /** Unknown fields: a number, bytes, and a group. */
 const UNKNOWN_FIELDS = ["7801", "7a0178", "7b08017c"].map((hex) => Buffer.from(hex, "hex"));
 
+/** Explanations of malformed requests that are worded differently today. The status, the cause and the position must still agree. */
+const REWORDED: readonly (readonly [released: RegExp, today: string])[] = [
+  [/field number beyond/, "field number exceeds"],
+  [/field number 0/, "invalid field number 0"],
+  [/has wire type/, "has unexpected wire type"],
+  [/wire type (\d) where a field begins/, "invalid wire type $1"],
+  [/a group ends that did not begin/, "end-group tag without a matching start"],
+  [/the input ends inside a field/, "unexpected end of input"],
+  [/a length reaches past the end/, "field length exceeds the end"],
+];
+
+const reworded = (answer: string): string =>
+  REWORDED.reduce((text, [released, today]) => text.replace(released, today), answer);
+
 interface Request {
   readonly path: string;
   readonly body: Uint8Array;
@@ -98,9 +112,10 @@ for (const { commit, title } of RELEASES) {
       const command = [process.execPath, await builtRelease(commit), "serve"];
       const ports = await freePorts(2);
       const released = await answersOf(command, ports, requests);
+      const expected = released.map(reworded);
       const today = await answersOf(null, ports, requests);
       for (const [at, { path, body }] of requests.entries()) {
-        expect(today[at], `${path} ${Buffer.from(body).toString("hex")}`).toBe(released[at]);
+        expect(today[at], `${path} ${Buffer.from(body).toString("hex")}`).toBe(expected[at]);
       }
       const { header } = Maintenance.HashKV.response.decode(Buffer.from(today.at(-1)!, "hex"));
       expect(header?.revision).toBeGreaterThan(REQUESTS / 6);
