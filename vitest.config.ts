@@ -2,7 +2,7 @@ import { defaultServerConditions } from "vite";
 import { defineConfig } from "vitest/config";
 import { boundImports } from "./scripts/bound-imports.ts";
 import { scriptModulesOfSources } from "./scripts/script-modules.ts";
-import { editOf, removalsOf } from "./test/failure-modes/without-answer.ts";
+import { editOf, removalsOf } from "./test/contract/client/failure-modes/without-answer.ts";
 import { MUTANTS } from "./test/simulation/mutants/all.ts";
 import { mutantsNamed } from "./test/simulation/mutants/choice.ts";
 import { NOT_IN_QUICK_CONTRACT, QUICK_CONTRACT } from "./test/support/quick-contract.ts";
@@ -21,7 +21,7 @@ const conditions = [
 const UNITS = ["packages/*/src/**/*.test.ts", "scripts/*.test.ts"];
 const REST = ["test/**/*.test.ts", "examples/**/*.test.ts"];
 /** Tests that must fail, for the tests of the test commands. */
-const PLANTED = "test/runner/*.planted.ts";
+const PLANTED = "test/support/runner/*.planted.ts";
 /** Units that turn every bit, cut power at every write, kill processes or wait through outages: most of the time of all units. */
 const LONG_UNITS = [
   "packages/server/src/storage/**/*-{flips,crash,kill}.test.ts",
@@ -33,7 +33,7 @@ const LONG_UNITS = [
 ];
 /** What the quick tests take whole of the rest, so that the slow ones need not. */
 const QUICK_REST = [
-  "test/golden/!(declarations).test.ts", // `npm run types` checks the declarations too
+  "test/compat/golden/!(declarations).test.ts", // `npm run types` checks the declarations too
   "test/docs/links.test.ts",
 ];
 /** What both take, the slow ones more of it. */

@@ -17,7 +17,7 @@ import { install } from "./install.mjs";
 const PROGRAMS = {
   sim: { files: { main: "test/simulation/main.ts" }, isSimulation: true },
   mutants: { files: { main: "test/simulation/mutants/main.ts" } },
-  "without-answers": { files: { main: "test/failure-modes/without-answers.ts" } },
+  "without-answers": { files: { main: "test/contract/client/failure-modes/without-answers.ts" } },
   chaos: { files: { main: "test/chaos/main.ts" }, built: ["server"] },
   bench: {
     files: {

@@ -7,10 +7,10 @@ import { parseAllDocuments } from "yaml";
 import { run } from "../../scripts/commands.mjs";
 import { packageManagerEnvironment } from "../../scripts/install.mjs";
 import { sandbox } from "../../test/chaos/sandbox.ts";
-import { JOB_TIMEOUT_MS, launch } from "../../test/discovery/launch.ts";
-import type { Image } from "../../test/discovery/pods.ts";
 import { runCommand } from "../../test/support/run-command.ts";
 import { conclaveServer, kubectl, missingOf, systemdAnalyze } from "../../test/support/tools.ts";
+import { JOB_TIMEOUT_MS, launch } from "../../test/system/dns-bootstrap/launch.ts";
+import type { Image } from "../../test/system/dns-bootstrap/pods.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const pathOf = (name: string) => fileURLToPath(new URL(name, import.meta.url));

@@ -11,7 +11,8 @@ declare module "vitest" {
  * The only tests that may be retried: those of the console's pages, the docs, the packaging, and a third-party client that has its own race.
  * Every other file counts as a safety test, where even one failure is a bug.
  */
-const RETRYABLE_FILES = /^test\/(console\/|docs\/|published\/|conformance\/npm-etcd3\.test\.ts$)/;
+const RETRYABLE_FILES =
+  /^test\/(system\/console\/|docs\/|compat\/published\/|contract\/etcd\/npm-etcd3\.test\.ts$)/;
 
 /**
  * Test options that run a test once more after one kind of failure.

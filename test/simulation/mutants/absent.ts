@@ -20,7 +20,7 @@ export const ABSENT_BUGS: readonly AbsentBug[] = [
   },
   {
     bug: "removed members of etcd that came back",
-    why: "There is one source of membership, the log; ids of removed members are kept for ever and refused at the peer port and at the start: `member-directory.test.ts`, `peer-service.test.ts`, `test/members`.",
+    why: "There is one source of membership, the log; ids of removed members are kept for ever and refused at the peer port and at the start: `member-directory.test.ts`, `peer-service.test.ts`, `test/system/members`.",
   },
   {
     bug: "etcd 3.6.12",

@@ -1,0 +1,192 @@
+import "reflect-metadata";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Term } from "@conclave/client";
+import { ClusterCron, ConclaveModule, OnLeader } from "@conclave/client/nestjs";
+import { Injectable, Module, type Provider, Scope } from "@nestjs/common";
+import { NestFactory } from "@nestjs/core";
+import { Cron, CronExpression, ScheduleModule, SchedulerRegistry } from "@nestjs/schedule";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { clientsOf } from "../../support/client-support.ts";
+import { describeEachServer } from "../../support/each-server.ts";
+
+const EVERY_SECOND = "* * * * * *";
+const PATIENT = { timeout: 15_000 };
+
+/** Applies decorators as TypeScript does when they are written from top to bottom. */
+function decorate({ prototype }: { prototype: object }, key: string, ...decorators: unknown[]) {
+  const descriptor = Object.getOwnPropertyDescriptor(prototype, key);
+  const decorated = Reflect.decorate(decorators as MethodDecorator[], prototype, key, descriptor);
+  Object.defineProperty(prototype, key, decorated);
+}
+
+/** Wraps a method and copies its metadata, as decorators for tracing and transactions do. */
+const Wrapped = (_: object, __: string, descriptor: PropertyDescriptor): void => {
+  const inner = descriptor.value;
+  descriptor.value = function (this: object) {
+    return inner.call(this, "wrapped");
+  };
+  for (const key of Reflect.getMetadataKeys(inner)) {
+    Reflect.defineMetadata(key, Reflect.getMetadata(key, inner), descriptor.value);
+  }
+};
+
+async function start(imports: unknown[], providers: Provider[]) {
+  class App {}
+  Module({ imports: imports as never[], providers })(App);
+  const app = await NestFactory.createApplicationContext(App, {
+    logger: false,
+    abortOnError: false,
+  });
+  onTestFinished(() => app.close());
+  return app;
+}
+
+function warnings(): () => string[] {
+  const emitWarning = vi.spyOn(process, "emitWarning").mockReturnValue();
+  onTestFinished(() => emitWarning.mockRestore());
+  return () => emitWarning.mock.calls.map(([message]) => String(message));
+}
+
+describeEachServer(
+  "scheduled methods in Nest",
+  (server) => {
+    const clients = clientsOf(server);
+    const conclave = async () => ConclaveModule.forRoot({ client: await clients.connect() });
+
+    describe.each([
+      { name: "@Cron", Scheduled: Cron, root: async () => ScheduleModule.forRoot() },
+      { name: "@ClusterCron", Scheduled: ClusterCron, root: conclave },
+    ])("$name", ({ Scheduled, root }) => {
+      test("runs wrapped, inherited and failing methods, but no overridden or request-scoped one", async () => {
+        warnings();
+        const ran: string[] = [];
+        class Base {
+          inherited() {
+            ran.push("inherited");
+          }
+          overridden() {
+            ran.push("base");
+          }
+        }
+        class Jobs extends Base {
+          override overridden() {
+            ran.push("override");
+          }
+          wrapped(argument: string) {
+            ran.push(argument);
+          }
+          failing() {
+            ran.push("failing");
+            throw new Error("the database is unreachable");
+          }
+        }
+        class Scoped {
+          run() {
+            ran.push("scoped");
+          }
+        }
+        Injectable({ scope: Scope.REQUEST })(Scoped);
+        decorate(Base, "inherited", Scheduled("0/1 * * * * *"));
+        decorate(Base, "overridden", Scheduled(EVERY_SECOND));
+        decorate(Jobs, "wrapped", Wrapped, Scheduled(EVERY_SECOND));
+        decorate(Jobs, "failing", Scheduled(EVERY_SECOND));
+        decorate(Scoped, "run", Scheduled(EVERY_SECOND));
+        await start([await root()], [Jobs, Scoped]);
+        const repeated = () =>
+          [...new Set(ran.filter((name, at) => ran.indexOf(name) < at))].sort();
+        await expect.poll(repeated, PATIENT).toEqual(["failing", "inherited", "wrapped"]);
+        expect(new Set(ran).size).toBe(3);
+      });
+
+      test("starts no run once other modules are closing", async () => {
+        const runs: string[] = [];
+        let state = "open";
+        class Database {
+          async onApplicationShutdown() {
+            state = "closed";
+            await sleep(1_100); // Long enough for another run to be due.
+          }
+        }
+        class DatabaseModule {}
+        Module({ providers: [Database] })(DatabaseModule);
+        class Jobs {
+          run() {
+            runs.push(state);
+          }
+        }
+        decorate(Jobs, "run", Scheduled(EVERY_SECOND));
+        const app = await start([await root(), DatabaseModule], [Jobs]);
+        await expect.poll(() => runs, PATIENT).toContain("open");
+        await app.close();
+        expect(runs).not.toContain("closed");
+      });
+
+      test("fails the start of the application for an invalid pattern", async () => {
+        class Jobs {
+          run() {}
+        }
+        decorate(Jobs, "run", Scheduled("61 * * * *"));
+        await expect(start([await root()], [Jobs])).rejects.toThrow(/61/);
+      });
+    });
+
+    test("both decorators read a pattern the same way", async () => {
+      const stepped = ["0/15 0 3 1 1 *", "5/20 3 1 1 *", "0 1,4/6 1 1 *", "0 3 2/10 2/3 *"];
+      const patterns = [...stepped, CronExpression.EVERY_YEAR, CronExpression.EVERY_WEEKEND];
+      class Theirs {}
+      class Ours {}
+      for (const pattern of patterns) {
+        for (const { prototype } of [Theirs, Ours]) Reflect.set(prototype, pattern, () => {});
+        decorate(Theirs, pattern, Cron(pattern, { name: pattern, timeZone: "UTC" }));
+        decorate(Ours, pattern, ClusterCron(pattern));
+      }
+      const client = await clients.connect();
+      const schedule = vi.spyOn(client, "schedule");
+      const imports = [ScheduleModule.forRoot(), ConclaveModule.forRoot({ client })];
+      const registry = (await start(imports, [Theirs, Ours])).get(SchedulerRegistry);
+      expect(await Promise.all(schedule.mock.results.map(({ value }) => value.next()))).toEqual(
+        patterns.map((pattern) => registry.getCronJob(pattern).nextDate().toJSDate()),
+      );
+      expect(schedule.mock.calls.slice(0, 4).map(([, pattern]) => pattern)).toEqual([
+        "0-59/15 0 3 1 1 *",
+        "5-59/20 3 1 1 *",
+        "0 1,4-23/6 1 1 *",
+        "0 3 2-31/10 2-12/3 *",
+      ]);
+    });
+
+    test("each of several @ClusterCron on one method is a schedule", async () => {
+      const names = new Set<string>();
+      class Jobs {
+        run({ name }: { name: string }) {
+          names.add(name);
+        }
+      }
+      decorate(Jobs, "run", ClusterCron(EVERY_SECOND), ClusterCron("*/1 * * * * *"));
+      await start([await conclave()], [Jobs]);
+      await expect.poll(() => [...names].sort(), PATIENT).toEqual(["Jobs.run", "Jobs.run#2"]);
+    });
+
+    test("@OnLeader campaigns again after an error, and ends before the providers are shut down", async () => {
+      const warned = warnings();
+      const events: string[] = [];
+      class Billing {
+        async work(term: Term) {
+          if (events.push("elected") < 3) throw new Error("the database is unreachable");
+          await new Promise((resolve) => term.signal.addEventListener("abort", resolve));
+          events.push("ended");
+        }
+        onApplicationShutdown() {
+          events.push("shut down");
+        }
+      }
+      decorate(Billing, "work", OnLeader("billing"));
+      const app = await start([await conclave()], [Billing]);
+      await expect.poll(() => events.length, PATIENT).toBe(3);
+      await app.close();
+      expect(events.slice(3)).toEqual(["ended", "shut down"]);
+      expect(warned()).toEqual([expect.stringContaining("the database is unreachable")]);
+    });
+  },
+  { sizes: [1] },
+);

@@ -1,0 +1,84 @@
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { CONCLAVE } from "@conclave/client/nestjs";
+import type { INestApplication } from "@nestjs/common";
+import { NestFactory } from "@nestjs/core";
+import ts from "typescript";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { EXAMPLE_ADDRESS } from "../../docs/examples.ts";
+import { clientsOf } from "../../support/client-support.ts";
+import { describeEachServer } from "../../support/each-server.ts";
+
+const GUIDE = new URL("../../../docs/guides/with-your-framework.md", import.meta.url);
+
+/** The application from the guide, compiled as the Nest CLI compiles it. */
+async function compiledApp(address: string, namespace: string): Promise<string> {
+  const [, source = ""] = /```typescript\n([\s\S]*?)```/.exec(await readFile(GUIDE, "utf8")) ?? [];
+  const here = source
+    .replaceAll(/from "conclave\/client/g, 'from "@conclave/client')
+    .replace(`http://${EXAMPLE_ADDRESS}`, address)
+    .replace('namespace: "shop/"', `namespace: ${JSON.stringify(namespace)}`);
+  const compilerOptions = {
+    target: ts.ScriptTarget.ES2022,
+    module: ts.ModuleKind.ESNext,
+    experimentalDecorators: true,
+    emitDecoratorMetadata: true,
+  };
+  return ts.transpileModule(here, { compilerOptions }).outputText;
+}
+
+describeEachServer(
+  "a Nest application",
+  (server) => {
+    const clients = clientsOf(server);
+    let directory = "";
+    beforeAll(async () => {
+      directory = await mkdtemp(join(import.meta.dirname, "run-"));
+    });
+    afterAll(() => rm(directory, { recursive: true, force: true }));
+
+    /** A process of the application, as seen from outside. */
+    const start = async (name: string): Promise<{ app: INestApplication; url: string }> => {
+      const file = join(directory, `${name}.mjs`);
+      const [endpoint = ""] = server.deployment.endpoints;
+      await writeFile(file, await compiledApp(endpoint, clients.namespace));
+      const { AppModule } = await import(file);
+      const app = await NestFactory.create<INestApplication>(AppModule, { logger: ["error"] });
+      onTestFinished(() => app.close());
+      await app.listen(0, "127.0.0.1");
+      return { app, url: await app.getUrl() };
+    };
+
+    test("runs methods under locks, on the leader and on a schedule, and hands over when it is closed", async () => {
+      const log = vi.spyOn(console, "log").mockReturnValue();
+      onTestFinished(() => log.mockRestore());
+      const printed = (text: string) => log.mock.calls.filter(([line]) => line === text).length;
+      const [one, two] = [await start("one"), await start("two")];
+
+      // The decorator keeps the route, and serializes the two requests.
+      const shipped = await Promise.all(
+        [one, two].map(async ({ url }) => (await fetch(`${url}/orders/42/ship`)).text()),
+      );
+      expect(shipped.sort()).toEqual(["again", "shipped"]);
+
+      await expect.poll(() => printed("leads")).toBe(1);
+      await expect.poll(() => printed("report"), { timeout: 10_000 }).toBeGreaterThan(0);
+
+      // The first process started earlier and leads. When it stops, the other takes over.
+      const client = await clients.connect();
+      await one.app.close();
+      await expect.poll(() => printed("leads"), { timeout: 10_000 }).toBe(2);
+      await two.app.close();
+      expect((await client.locks.query()).held).toEqual([]);
+    }, 60_000);
+
+    test("injects the client, and closes it on shutdown", async () => {
+      const { app } = await start("three");
+      const client = app.get(CONCLAVE);
+      await client.kv.put("greeting", "hello");
+      await app.close();
+      await expect(client.kv.get("greeting")).rejects.toMatchObject({ code: "CLOSED" });
+    }, 60_000);
+  },
+  { sizes: [1] },
+);

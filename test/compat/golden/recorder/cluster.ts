@@ -1,0 +1,243 @@
+import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { systemClock } from "@conclave/base";
+import { TABLE } from "@conclave/state-machine";
+import { LevelStore } from "../../../../packages/server/src/storage/state/level-store.ts";
+import { dataPlace } from "../../../support/data-place.ts";
+import { eventually } from "../../../support/eventually.ts";
+import { freePorts } from "../../../support/free-ports.ts";
+import { MemberProcess } from "../../../support/member-process.ts";
+import { RawClient, RpcError } from "../../../support/raw-client.ts";
+import { Conversations } from "./conversations.ts";
+import { addMember, changeMember, fill, fillAgain, fillBeyondState } from "./fill.ts";
+import { keep } from "./keep.ts";
+import { PeerRecorder } from "./peer-recorder.ts";
+
+/** Small enough that a member that joins later receives a snapshot. */
+const SNAPSHOT_COUNT = 20;
+/** A membership change is refused until the members have been connected for a while. */
+const HEALTHY_WITHIN_MS = 30_000;
+
+/** Records the peer messages of three members and a fourth that joins, and a log that was repaired after corruption. */
+export async function recordCluster(serverPath: string, target: string): Promise<void> {
+  const directory = await mkdtemp(join(await dataPlace(), "golden-cluster-"));
+  await using cluster = new RecordedCluster(directory, serverPath);
+  try {
+    await cluster.form(["m1", "m2", "m3"]);
+    await requestThroughFollower(cluster);
+    await cluster.restartAll();
+    // Before any member receives a snapshot: a copy of the leader's state has no vote in the comparison.
+    await damageState(cluster, "m2");
+    await joinAsLearner(cluster, "m4");
+    await damageLog(cluster, "m3");
+    await cluster.removeAllBut("m3");
+    await writeFile(join(target, "peers.json"), cluster.conversations.toJson());
+    const { client } = cluster.member("m3");
+    await fill(client);
+    await fillAgain(client);
+    await fillBeyondState(client);
+    await cluster.member("m3").process.kill();
+    const dataDirectory = join(directory, "m3");
+    await keep({ serverPath, dataDirectory, target, name: "last-of-three" });
+  } catch (error) {
+    process.stderr.write(`${cluster.logTail()}\n`);
+    throw error;
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
+}
+
+/** Triggers each request that a follower forwards to the leader. */
+async function requestThroughFollower(cluster: RecordedCluster): Promise<void> {
+  const { client } = await cluster.follower();
+  for (let count = 1; count <= 2 * SNAPSHOT_COUNT; count += 1) {
+    await client.call("KV.Put", { key: `key ${count % 5}`, value: `value ${count}` });
+  }
+  await client.call("KV.Range", { key: "key 1" });
+  await client.call("Lease.LeaseGrant", { ID: 0x77n, TTL: 600 });
+  await client.call("Lease.LeaseTimeToLive", { ID: 0x77n, keys: true });
+  await client.call("Lease.LeaseTimeToLive", { ID: 0x78n });
+  using renewals = client.stream("Lease.LeaseKeepAlive");
+  for (const ID of [0x77n, 0x78n]) {
+    renewals.send({ ID });
+    await renewals.next();
+  }
+}
+
+async function joinAsLearner(cluster: RecordedCluster, name: string): Promise<void> {
+  const { client } = await cluster.follower();
+  const url = await cluster.reserve(name);
+  const id = await eventually(() => addMember(client, url, true), HEALTHY_WITHIN_MS);
+  await cluster.start(name, "existing");
+  await client.call("KV.Put", { key: "after", value: "the newcomer" });
+  await changeThroughFollower(client, id, url);
+}
+
+/** Forwards membership changes to the leader, including one that fails because its URL is in use. */
+async function changeThroughFollower(client: RawClient, ID: bigint, url: string): Promise<void> {
+  await changeMember(client, "Cluster.MemberUpdate", { ID, peerURLs: [url] });
+  await changeMember(client, "Cluster.MemberPromote", { ID });
+  const refusal = await addMember(client, url, true).catch((error: unknown) => error);
+  if (!(refusal instanceof RpcError)) throw new Error("two members were given the same URL");
+}
+
+/** Flips a bit in the middle of a follower's log. It keeps the intact entries and receives the rest from its peers. */
+async function damageLog(cluster: RecordedCluster, name: string): Promise<void> {
+  const { process, directory } = cluster.member(name);
+  await process.kill();
+  const logDirectory = join(directory, "wal");
+  const [segment = ""] = (await readdir(logDirectory)).filter((each) => each.endsWith(".wal"));
+  const bytes = await readFile(join(logDirectory, segment));
+  const middle = bytes.indexOf("value 20");
+  bytes[middle] = (bytes[middle] ?? 0) ^ 1;
+  await writeFile(join(logDirectory, segment), bytes);
+  await process.restart();
+  const names = await readdir(logDirectory);
+  if (!names.some((each) => each.endsWith(".damaged"))) throw new Error("the log was not damaged");
+}
+
+/** Changes a value in a member's database. The members detect the mismatch, and it receives a new state. */
+async function damageState(cluster: RecordedCluster, name: string): Promise<void> {
+  const { process, directory } = cluster.member(name);
+  await process.terminate();
+  const stateDirectory = join(directory, "state");
+  const [database = ""] = (await readdir(stateDirectory)).filter((each) =>
+    each.startsWith("state-"),
+  );
+  await changeLastRevision(join(stateDirectory, database));
+  await process.restart();
+  await eventually(() => {
+    if (!cluster.conversations.hasRecorded("/conclave.Peer/State"))
+      throw new Error("no state was sent");
+  }, HEALTHY_WITHIN_MS);
+}
+
+async function changeLastRevision(path: string): Promise<void> {
+  const store = await LevelStore.open(path, {
+    clock: systemClock(),
+    onFatal: (error) => {
+      throw error;
+    },
+  });
+  const snapshot = await store.snapshot();
+  let last: readonly [string, Uint8Array] | undefined;
+  for await (const chunk of snapshot.scan(TABLE.revision)) last = chunk.at(-1) ?? last;
+  await snapshot.close();
+  if (last === undefined) throw new Error("nothing to damage");
+  const [key, pair] = last;
+  const damaged = Uint8Array.from(pair);
+  const at = damaged.lastIndexOf("v".charCodeAt(0)); // in "value 40"
+  damaged[at] = "m".charCodeAt(0);
+  store.put(key, damaged);
+  store.seal(store.appliedIndex);
+  await store.close();
+}
+
+interface RecordedMember {
+  readonly process: MemberProcess;
+  readonly client: RawClient;
+  /** The member's data directory. */
+  readonly directory: string;
+}
+
+/** Members whose peer traffic passes through recording proxies. */
+class RecordedCluster implements AsyncDisposable {
+  readonly conversations = new Conversations();
+  readonly #directory: string;
+  readonly #serverPath: string;
+  readonly #members = new Map<string, RecordedMember>();
+  readonly #recorders: PeerRecorder[] = [];
+  /** `name=url` for each member, with the URL of its proxy. */
+  readonly #places: string[] = [];
+  readonly #peerPorts = new Map<string, number>();
+
+  constructor(directory: string, serverPath: string) {
+    this.#directory = directory;
+    this.#serverPath = serverPath;
+  }
+
+  async form(names: readonly string[]): Promise<void> {
+    for (const name of names) await this.reserve(name);
+    await Promise.all(names.map((name) => this.start(name, "new")));
+  }
+
+  /** @returns the peer URL that the new member will advertise */
+  async reserve(name: string): Promise<string> {
+    const [peerPort = 0] = await freePorts(1);
+    const url = `http://127.0.0.1:${peerPort}`;
+    const recorder = await PeerRecorder.inFrontOf(url, (message) =>
+      this.conversations.add(message),
+    );
+    this.#recorders.push(recorder);
+    this.#peerPorts.set(name, peerPort);
+    this.#places.push(`${name}=${recorder.url}`);
+    return recorder.url;
+  }
+
+  async start(name: string, initialClusterState: "new" | "existing"): Promise<void> {
+    const [clientPort = 0] = await freePorts(1);
+    const place = this.#places.find((each) => each.startsWith(`${name}=`)) ?? "";
+    const member = new MemberProcess({
+      kind: "conclave",
+      name,
+      dataDir: this.#directory,
+      logFile: join(this.#directory, `${name}.log`),
+      clientPort,
+      peerPort: this.#peerPorts.get(name) ?? 0,
+      initialCluster: this.#places.join(),
+      initialClusterState,
+      flags: [
+        ...["--initial-advertise-peer-urls", place.slice(name.length + 1)],
+        ...["--snapshot-count", String(SNAPSHOT_COUNT)],
+      ],
+      command: [process.execPath, this.#serverPath, "serve"],
+    });
+    const client = new RawClient(member.endpoint);
+    const directory = join(this.#directory, name, "member");
+    this.#members.set(name, { process: member, client, directory });
+    await member.restart();
+  }
+
+  member(name: string): RecordedMember {
+    const member = this.#members.get(name);
+    if (member === undefined) throw new Error(`no member ${name}`);
+    return member;
+  }
+
+  async follower(): Promise<RecordedMember> {
+    for (const member of this.#members.values()) {
+      const { header, leader, isLearner } = await member.client.call("Maintenance.Status", {});
+      if (leader !== header.member_id && !isLearner) return member;
+    }
+    throw new Error("no follower");
+  }
+
+  /** Restarts the members one at a time, which transfers leadership. */
+  async restartAll(): Promise<void> {
+    for (const { process } of this.#members.values()) {
+      await process.terminate();
+      await process.restart();
+    }
+  }
+
+  async removeAllBut(name: string): Promise<void> {
+    const { client } = this.member(name);
+    const { header, members } = await client.call("Cluster.MemberList", {});
+    for (const { ID } of members.toSorted((a, b) => Number(b.isLearner) - Number(a.isLearner))) {
+      if (ID === header.member_id) continue;
+      await eventually(() => client.call("Cluster.MemberRemove", { ID }), HEALTHY_WITHIN_MS);
+    }
+  }
+
+  logTail(): string {
+    return [...this.#members.values()].map(({ process }) => process.logTail()).join("\n");
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const { process, client } of this.#members.values()) {
+      client[Symbol.dispose]();
+      await process.kill();
+    }
+    for (const recorder of this.#recorders) await recorder[Symbol.asyncDispose]();
+  }
+}

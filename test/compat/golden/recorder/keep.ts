@@ -1,0 +1,63 @@
+import { writeFile } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { eventually } from "../../../support/eventually.ts";
+import { freePorts } from "../../../support/free-ports.ts";
+import { MemberProcess } from "../../../support/member-process.ts";
+import { RawClient } from "../../../support/raw-client.ts";
+import { type Answers, answersOf } from "../answers.ts";
+import { pack, unpacked } from "../packed-directory.ts";
+import { storedData } from "../replayed-log.ts";
+
+export interface Kept {
+  readonly serverPath: string;
+  /** Must not be in use. */
+  readonly dataDirectory: string;
+  readonly target: string;
+  readonly name: string;
+}
+
+/** Packs a data directory, together with the state and responses that its release produces from it. */
+export async function keep({ serverPath, dataDirectory, target, name }: Kept): Promise<void> {
+  const file = join(target, `${name}.data.gz`);
+  await pack(dataDirectory, file);
+  await using forStorage = await unpacked(file);
+  const stored = await storedData(forStorage.path);
+  if (stored.appliedIndex >= stored.commit) {
+    throw new Error(
+      "the database had caught up with the log before the server was killed: try again",
+    );
+  }
+  await using forServer = await unpacked(file);
+  const answers = await answersOfServer(serverPath, forServer.path);
+  await writeFile(
+    join(target, `${name}.json`),
+    `${JSON.stringify({ stored, answers }, null, 1)}\n`,
+  );
+}
+
+async function answersOfServer(serverPath: string, path: string): Promise<Answers> {
+  const [clientPort = 0, peerPort = 0] = await freePorts(2);
+  const name = basename(path);
+  const member = new MemberProcess({
+    kind: "conclave",
+    name,
+    dataDir: dirname(path),
+    logFile: join(path, "server.log"),
+    clientPort,
+    peerPort,
+    // Ignored, because an existing data directory identifies its cluster.
+    initialCluster: `${name}=http://127.0.0.1:${peerPort}`,
+    initialClusterState: "existing",
+    flags: [],
+    command: [process.execPath, serverPath, "serve"],
+  });
+  try {
+    member.start();
+    using client = new RawClient(member.endpoint);
+    // Do not wait for health: a member with an alarm never reports healthy.
+    await eventually(() => client.call("KV.Range", { key: "any" }));
+    return await answersOf(client);
+  } finally {
+    await member.kill();
+  }
+}

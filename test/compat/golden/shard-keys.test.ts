@@ -1,0 +1,77 @@
+/** The stored format of shard groups. Keys, values and hashes are literal, and later SDKs must keep reading and writing them. */
+import { readFileSync } from "node:fs";
+import { hostname } from "node:os";
+import { shardOf } from "@conclave/client";
+import { simulate } from "@conclave/testing";
+import { expect, test } from "vitest";
+
+const FEEDS = "conclave.shards/eu%2Ffeeds/";
+const REGISTRATION =
+  '{"count":null,"weight":2,"capacity":5,"rejoinDelayMs":30000,"isNamed":true,"isLeaving":false,"host":"node-1","pid":7,"meta":{"port":80},"failing":[["c","refused"]]}';
+
+test("a stored group is read", () =>
+  simulate({ members: 1, seed: 1 }, async (sim) => {
+    const client = sim.client();
+    const { kv } = client;
+    const { leaseId } = await client.leases.grant("1h");
+    await kv.put(`${FEEDS}group/config`, '{"count":null}');
+    await kv.put(`${FEEDS}group/ids`, '{"ids":["a/1","b","c"]}');
+    await kv.put(`${FEEDS}group/worker/w%2F0/1a-0123456789abcdef`, REGISTRATION, { leaseId });
+    await kv.put(
+      `${FEEDS}group/assignment/w1`,
+      '{"count":null,"rejoinDelayMs":9000,"shards":["b"]}',
+    );
+    await kv.put(`${FEEDS}group/drain/w2`, "");
+    await kv.put(`${FEEDS}owner/a%2F1`, "w/0", { leaseId });
+    expect(await client.shards("eu/feeds").status()).toMatchObject({
+      total: 3,
+      workers: [
+        { name: "w/0", state: "active", shards: ["a/1"], host: "node-1", meta: { port: 80 } },
+        { name: "w1", state: "away" },
+        { name: "w2", state: "drained" },
+      ],
+      unowned: ["b", "c"],
+      failing: [{ id: "c", worker: "w/0", error: "refused" }],
+    });
+  }));
+
+test("a worker stores the documented keys", () =>
+  simulate({ members: 1, seed: 1 }, async (sim) => {
+    const client = sim.client();
+    const options = {
+      name: "w/0",
+      weight: 2,
+      capacity: 5,
+      rejoinDelay: 30_000,
+      meta: { port: 80 },
+    };
+    void client.shards("eu/feeds", { count: 1 }).run((shard) => shard.until(), options);
+    await sim.advance("1s");
+    const own = { count: 1, host: hostname(), pid: process.pid, failing: [] };
+    const stored = (await client.kv.getAll(FEEDS)).items.map(({ keyText, text, leaseId }) => [
+      keyText.slice(FEEDS.length).replace(/\/[0-9a-f]+-[0-9a-f]{16}.*$/, "/ENTRY"),
+      text,
+      leaseId !== 0n,
+    ]);
+    expect(stored).toEqual([
+      ["group/assignment/w%2F0", '{"count":1,"rejoinDelayMs":30000,"shards":["0"]}', false],
+      ["group/config", '{"count":1}', false],
+      ["group/worker/w%2F0/ENTRY", JSON.stringify({ ...JSON.parse(REGISTRATION), ...own }), true],
+      ["owner/0", "w/0", true],
+      ["planner/ENTRY", "w/0", true],
+    ]);
+  }));
+
+test.each([
+  ["", "e3b0c442", "2", "610"],
+  ["acme", "822b33ad", "45", "357"],
+  ["user/42", "ff936730", "48", "288"],
+  ["日本", "cf2abf0c", "12", "132"],
+])("the key %j belongs to its documented shards", (key, digest, of64, of1000) => {
+  expect([shardOf(key, 64), shardOf(Buffer.from(key), 1_000)]).toEqual([of64, of1000]);
+  const page = readFileSync(
+    new URL("../../../docs/reference/shard-keys.md", import.meta.url),
+    "utf8",
+  );
+  expect(page).toContain(`| \`"${key}"\` | \`${digest}\` | ${of64} | ${of1000} |`);
+});

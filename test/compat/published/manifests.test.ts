@@ -1,0 +1,116 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { gzipSync } from "node:zlib";
+import { checkPackage, createPackageFromTarballData } from "@arethetypeswrong/core";
+import { build, type Plugin } from "esbuild";
+import { publint } from "publint";
+import { formatMessage } from "publint/utils";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+
+const root = fileURLToPath(new URL("../../..", import.meta.url));
+const PUBLISHED = [".", "packages/client", "packages/server", "packages/testing"];
+
+/** `npm test` has built them, with types. */
+describe.each(PUBLISHED)("the package in %s as it is published", { timeout: 120_000 }, (folder) => {
+  const directory = join(root, folder);
+  let tarballs = "";
+  beforeAll(() => {
+    tarballs = mkdtempSync(join(tmpdir(), "conclave-pack-"));
+  });
+  afterAll(() => rmSync(tarballs, { recursive: true, force: true }));
+
+  test("publint reports no problems", async () => {
+    const manifest = JSON.parse(readFileSync(join(directory, "package.json"), "utf8"));
+    const { messages } = await publint({ pkgDir: directory, strict: true, pack: "npm" });
+    expect(messages.map((message) => formatMessage(message, manifest))).toEqual([]);
+  });
+
+  test("every entry point has correct types for import, require and older compilers", async () => {
+    const args = ["pack", "--json", "--ignore-scripts", "--pack-destination", tarballs];
+    const packed = JSON.parse(execFileSync("npm", args, { cwd: directory, encoding: "utf8" }));
+    const tarball = readFileSync(join(tarballs, packed[0].filename));
+    const analysis = await checkPackage(createPackageFromTarballData(new Uint8Array(tarball)));
+    expect(analysis.types === false ? [{ kind: "Untyped" }] : analysis.problems).toEqual([]);
+  });
+});
+
+test("every entry point can be imported from the build, and from the root package", async () => {
+  const script = join(root, "scripts/entries.mjs");
+  expect(execFileSync(process.execPath, [script], { encoding: "utf8" })).toBe("");
+});
+
+test("the root package lists all dependencies of its packages", () => {
+  const dependenciesOf = (folder: string): Record<string, string> =>
+    JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8")).dependencies;
+  expect(dependenciesOf(".")).toMatchObject({
+    ...dependenciesOf("packages/client"),
+    ...dependenciesOf("packages/server"),
+  });
+});
+
+// tsup converts chunks to CommonJS with Sucrase, which takes `#name = …` for an assignment to the export `name`.
+test("no private field in a CommonJS chunk overwrites an export of the same name", () => {
+  const overwriting = PUBLISHED.slice(1).flatMap((folder) => {
+    const dist = join(root, folder, "dist");
+    const chunks = readdirSync(dist).filter((name) => name.endsWith(".cjs"));
+    return chunks.flatMap(
+      (name) => readFileSync(join(dist, name), "utf8").match(/#\w+ = exports\.\w+/g) ?? [],
+    );
+  });
+  expect(overwriting).toEqual([]);
+});
+
+describe("the main entry of the SDK, with every recipe", () => {
+  test("is at most 160 kB minified and gzipped, including all dependencies except the protobuf tables", async () => {
+    const { outputFiles } = await build({
+      absWorkingDir: root,
+      entryPoints: ["packages/client/src/index.ts"],
+      bundle: true,
+      minify: true,
+      write: false,
+      platform: "node",
+      format: "esm",
+      conditions: ["conclave-source"],
+      plugins: [withoutProtobufTables, withoutWorkerScript],
+    });
+    const [core] = outputFiles;
+    expect(gzipSync(core?.text ?? "", { level: 9 }).length).toBeLessThanOrEqual(160_000);
+  });
+});
+
+describe("the fencing entry of the SDK", () => {
+  test.each(["js", "cjs"])("depends on nothing, not even on Node, as .%s", async (extension) => {
+    const { metafile } = await build({
+      absWorkingDir: root,
+      entryPoints: [`packages/client/dist/fencing.${extension}`],
+      bundle: true,
+      write: false,
+      metafile: true,
+      platform: "node",
+    });
+    const imports = Object.values(metafile.inputs).flatMap((input) => input.imports);
+    expect(imports.filter(({ external }) => external).map(({ path }) => path)).toEqual([]);
+  });
+});
+
+/** The keep-alive thread's script is a second copy of the transport, stored as text and compiled only when a thread starts. */
+const withoutWorkerScript: Plugin = {
+  name: "without-worker-script",
+  setup({ onResolve }) {
+    onResolve({ filter: /\?script$/ }, ({ path }) => ({ path, external: true }));
+  },
+};
+
+/**
+ * Excludes the generated codecs. Code splitting would divide the core into many separately gzipped files, which would measure the bundler
+ * instead.
+ */
+const withoutProtobufTables: Plugin = {
+  name: "without-protobuf-tables",
+  setup({ onResolve }) {
+    onResolve({ filter: /\/generated\// }, () => ({ path: "protobuf-tables", external: true }));
+  },
+};

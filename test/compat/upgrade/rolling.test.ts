@@ -1,0 +1,185 @@
+import { join } from "node:path";
+import { type Client, connect } from "@conclave/client";
+import { expect, onTestFailed, onTestFinished, test } from "vitest";
+import { eventually } from "../../support/eventually.ts";
+import { freePorts } from "../../support/free-ports.ts";
+import { MemberProcess, type MemberSettings } from "../../support/member-process.ts";
+import { builtRelease, RELEASES, temporaryDirectory } from "./releases.ts";
+
+/** Releases that lack some of the current log commands. */
+const WITHOUT_COMMANDS: readonly string[] = ["4fce948"];
+const TIMEOUT_MS = 300_000;
+
+/** Writes one key after another. A write with an unknown outcome is not counted. */
+class Writer implements AsyncDisposable {
+  readonly #client: Client;
+  readonly written: string[] = [];
+  readonly #ended: Promise<void>;
+  #isStopped = false;
+
+  constructor(client: Client) {
+    this.#client = client;
+    this.#ended = this.#write();
+  }
+
+  async #write(): Promise<void> {
+    for (let at = 0; !this.#isStopped; at += 1) {
+      const key = `written/${String(at).padStart(6, "0")}`;
+      await this.#client.kv.put(key, key).then(
+        () => this.written.push(key),
+        () => {},
+      );
+    }
+  }
+
+  stop(): Promise<void> {
+    this.#isStopped = true;
+    return this.#ended;
+  }
+
+  /** Call this before closing the client: writes that fail immediately would starve the event loop. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+}
+
+/** Makes a member downgrade the cluster version, a command that the first release does not know. */
+async function downgrade({ endpoint }: MemberProcess): Promise<string> {
+  await using client = await connect(endpoint);
+  return await client.admin.downgrade("enable", "3.5.0");
+}
+
+/** Sends a member a command that no release knows. */
+async function limitUser({ endpoint }: MemberProcess): Promise<void> {
+  await using client = await connect(endpoint);
+  await client.users.setLimits("nobody", { leases: 1 });
+}
+
+async function clusterVersionAt({ endpoint }: MemberProcess): Promise<unknown> {
+  const answer = await fetch(`http://${endpoint}/version`);
+  return ((await answer.json()) as { readonly etcdcluster?: unknown }).etcdcluster;
+}
+
+/** Starts a member that does not belong to its cluster, and expects it to exit with an explanation. */
+async function expectRefusal(settings: MemberSettings): Promise<void> {
+  const member = new MemberProcess(settings);
+  onTestFinished(() => member.kill());
+  member.start();
+  expect(await member.ended(60_000)).not.toBe(0);
+  expect(member.logTail(50)).toMatch(/runs an earlier release|unknown (version|record)/);
+}
+
+/** Members of the release can neither restart nor join once the log contains commands that they lack. */
+async function expectNoWayBack(
+  command: readonly string[],
+  member: MemberProcess,
+  client: Client,
+): Promise<void> {
+  const { settings } = member;
+  const [clientPort = 0, peerPort = 0] = await freePorts(2);
+  const peerUrl = `http://127.0.0.1:${peerPort}`;
+  // Refused until all members have been connected for a while.
+  const { id } = await eventually(() => client.admin.addMember([peerUrl]), 60_000);
+  await expectRefusal({
+    ...settings,
+    command,
+    name: "newcomer",
+    logFile: `${settings.logFile}-newcomer`,
+    clientPort,
+    peerPort,
+    initialCluster: `${settings.initialCluster},newcomer=${peerUrl}`,
+    initialClusterState: "existing",
+  });
+  await client.admin.removeMember(id);
+  await member.terminate();
+  await expectRefusal({ ...settings, command });
+  await member.restart();
+}
+
+for (const { commit, title } of RELEASES) {
+  test.skipIf(title !== commit)(
+    `a rolling upgrade from ${title} under writes loses nothing and keeps a lock, all members agree, and new commands wait for the last member`,
+    async () => {
+      const isLacking = WITHOUT_COMMANDS.includes(commit);
+      const command = [process.execPath, await builtRelease(commit), "serve"];
+      const directory = await temporaryDirectory();
+      const names = ["m1", "m2", "m3"];
+      const ports = await freePorts(6);
+      const initialCluster = names
+        .map((name, at) => `${name}=http://127.0.0.1:${ports[3 + at]}`)
+        .join();
+      const members = names.map((name, at) => {
+        const place = { clientPort: ports[at] ?? 0, peerPort: ports[3 + at] ?? 0 };
+        const files = { dataDir: directory, logFile: join(directory, `${name}.log`) };
+        // Members that were down also catch up by snapshot.
+        const flags = ["--snapshot-count=200"];
+        return new MemberProcess({
+          kind: "conclave",
+          name,
+          ...files,
+          ...place,
+          initialCluster,
+          flags,
+          command,
+        });
+      });
+      onTestFailed(() => console.error(members.map((member) => member.logTail(20)).join("\n")));
+      onTestFinished(async () => {
+        await Promise.all(members.map((member) => member.kill()));
+      });
+      for (const member of members) member.start();
+      await Promise.all(members.map((member) => member.waitHealthy()));
+      await using client = await connect(
+        members.map(({ endpoint }) => endpoint),
+        { timeout: "20s" },
+      );
+      await using lock = await client.locks.acquire("kept");
+      await using writer = new Writer(client);
+      const goOn = () => {
+        const before = writer.written.length;
+        return eventually(
+          () => expect(writer.written.length).toBeGreaterThan(before + 300),
+          60_000,
+        );
+      };
+      await goOn();
+      for (const [at, member] of members.entries()) {
+        if (isLacking && at > 0) {
+          await expect(downgrade(members[0]!)).rejects.toThrow("runs an earlier release");
+        }
+        if (at > 0) {
+          const limiting = () => limitUser(members[0]!);
+          await eventually(() => expect(limiting()).rejects.toThrow("runs an earlier release"));
+        }
+        await member.terminate();
+        await goOn(); // more than the log retains for it
+        const { command: _, ...today } = member.settings;
+        const replaced = new MemberProcess(today);
+        members[at] = replaced;
+        replaced.start();
+        await replaced.waitHealthy();
+        await goOn();
+      }
+      await eventually(async () => expect(await downgrade(members[0]!)).toBe("3.6"));
+      // The command is in the log now, and every member has found that there is no such user.
+      await eventually(() => expect(limitUser(members[0]!)).rejects.toThrow("user name not found"));
+      await goOn();
+
+      if (isLacking) await expectNoWayBack(command, members[0]!, client);
+
+      await writer.stop();
+      expect(lock.lost.aborted).toBe(false);
+      const hashes = new Set<number>();
+      for (const { endpoint } of members) {
+        await using one = await connect(endpoint);
+        const { items } = await one.kv.getAll({ prefix: "written/" });
+        const keys = new Set(items.map(({ keyText }) => keyText));
+        expect(writer.written.filter((key) => !keys.has(key))).toEqual([]);
+        hashes.add((await one.admin.hashKv()).hash);
+      }
+      for (const member of members) expect(await clusterVersionAt(member)).toBe("3.5.0");
+      expect(hashes.size).toBe(1);
+    },
+    TIMEOUT_MS,
+  );
+}

@@ -1,0 +1,125 @@
+import { join } from "node:path";
+import { nextBelow, seededPrng } from "@conclave/base";
+import { printReplayOnFailure, testSeed } from "@conclave/base/testing";
+import { KV, Lease, Maintenance, type MethodDescriptor } from "@conclave/wire";
+import { expect, onTestFinished, test } from "vitest";
+import { LEASES, Script } from "../../../packages/state-machine/src/testing/request-script.ts";
+import { mutated } from "../../fuzz/inputs.ts";
+import { freePorts } from "../../support/free-ports.ts";
+import { MemberProcess } from "../../support/member-process.ts";
+import { RawClient, type RpcError } from "../../support/raw-client.ts";
+import { builtRelease, RELEASES, temporaryDirectory } from "./releases.ts";
+
+const REQUESTS = 6_000;
+const TIMEOUT_MS = 300_000;
+/** Unknown fields: a number, bytes, and a group. */
+const UNKNOWN_FIELDS = ["7801", "7a0178", "7b08017c"].map((hex) => Buffer.from(hex, "hex"));
+
+/** Explanations of malformed requests that are worded differently today. The status, the cause and the position must still agree. */
+const REWORDED: readonly (readonly [released: RegExp, today: string])[] = [
+  [/field number beyond/, "field number exceeds"],
+  [/field number 0/, "invalid field number 0"],
+  [/has wire type/, "has unexpected wire type"],
+  [/wire type (\d) where a field begins/, "invalid wire type $1"],
+  [/a group ends that did not begin/, "end-group tag without a matching start"],
+  [/the input ends inside a field/, "unexpected end of input"],
+  [/a length reaches past the end/, "field length exceeds the end"],
+];
+
+const reworded = (answer: string): string =>
+  REWORDED.reduce((text, [released, today]) => text.replace(released, today), answer);
+
+interface Request {
+  readonly path: string;
+  readonly body: Uint8Array;
+}
+
+function requestOf<Init>(
+  method: MethodDescriptor<unknown, unknown, Init, never>,
+  init: Init,
+): Request {
+  return { path: method.path, body: method.request.encode(init) };
+}
+
+/** Valid requests, requests with unknown fields, and corrupted ones. The last requests the hash of the store. */
+function randomRequests(seed: number): Request[] {
+  const script = new Script(seededPrng(seed), { revision: 1 });
+  const { prng, model } = script;
+  const requests = LEASES.slice(1).map((ID) => requestOf(Lease.LeaseGrant, { ID, TTL: 3_600 }));
+  const draws = [
+    () => requestOf(KV.Put, script.put()),
+    () => requestOf(KV.DeleteRange, script.delete()),
+    () => requestOf(KV.Range, script.range()),
+    () => requestOf(KV.Txn, script.txn()),
+    () => requestOf(KV.Txn, script.txn()),
+    () => {
+      const { key, lease } = script.put();
+      const oldest = { key, rangeEnd: Buffer.from("z"), limit: 1, sortOrder: 1, sortTarget: 2 };
+      const success = [{ requestPut: { key, lease } }, { requestRange: oldest }];
+      const failure = [{ requestRange: { key } }, { requestDeleteRange: { key } }];
+      return requestOf(KV.Txn, { compare: [script.compare()], success, failure });
+    },
+  ];
+  while (requests.length < REQUESTS) {
+    model.revision = requests.length >> 2;
+    const { path, body } = script.one(draws)();
+    const odd = [
+      Buffer.concat([body, script.one(UNKNOWN_FIELDS)]),
+      mutated(prng, { corpus: [body] }),
+    ];
+    requests.push({ path, body: odd[nextBelow(prng, 8)] ?? body });
+  }
+  return [...requests, requestOf(Maintenance.HashKV, {})];
+}
+
+/** The responses of a new member. Its ids are derived from its ports. @param command null for the current build */
+async function answersOf(
+  command: readonly string[] | null,
+  [clientPort = 0, peerPort = 0]: readonly number[],
+  requests: readonly Request[],
+): Promise<string[]> {
+  const dataDir = await temporaryDirectory();
+  const member = new MemberProcess({
+    kind: "conclave",
+    name: "m",
+    dataDir,
+    logFile: join(dataDir, "log"),
+    clientPort,
+    peerPort,
+    initialCluster: `m=http://127.0.0.1:${peerPort}`,
+    flags: [],
+    ...(command && { command }),
+  });
+  onTestFinished(() => member.kill());
+  await member.restart();
+  using client = new RawClient(member.endpoint);
+  const answers: string[] = [];
+  for (const { path, body } of requests) {
+    const answer = client.callPath(path, Buffer.from(body)).then((bytes) => bytes.toString("hex"));
+    answers.push(await answer.catch((error: RpcError) => error.message));
+  }
+  await member.kill();
+  return answers;
+}
+
+for (const { commit, title } of RELEASES) {
+  test.skipIf(title !== commit)(
+    `a member of ${title} and a current one return the same bytes for random requests, and store the same data`,
+    async () => {
+      const seed = testSeed(1);
+      printReplayOnFailure(seed);
+      const requests = randomRequests(seed);
+      const command = [process.execPath, await builtRelease(commit), "serve"];
+      const ports = await freePorts(2);
+      const released = await answersOf(command, ports, requests);
+      const expected = released.map(reworded);
+      const today = await answersOf(null, ports, requests);
+      for (const [at, { path, body }] of requests.entries()) {
+        expect(today[at], `${path} ${Buffer.from(body).toString("hex")}`).toBe(expected[at]);
+      }
+      const { header } = Maintenance.HashKV.response.decode(Buffer.from(today.at(-1)!, "hex"));
+      expect(header?.revision).toBeGreaterThan(REQUESTS / 6);
+    },
+    TIMEOUT_MS,
+  );
+}

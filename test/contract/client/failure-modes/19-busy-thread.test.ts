@@ -1,0 +1,26 @@
+import { expect, test } from "vitest";
+import { clientsOf } from "../../../support/client-support.ts";
+import { describeEachServer } from "../../../support/each-server.ts";
+import { blockThread } from "../block-thread.ts";
+
+describeEachServer(
+  "failure mode 19, the busy thread that cannot renew",
+  (server) => {
+    const clients = clientsOf(server);
+
+    test("a thread that computes for longer than its TTL keeps its lock, renewed by a worker", async () => {
+      const session = { ttl: "2s", keepalive: "worker", stallLimit: "10s" } as const;
+      const client = await clients.connect({ session });
+      await client.locks.request("job", async (lock) => {
+        blockThread(2_500);
+        expect(lock.remaining()).toBeGreaterThan(0);
+        await null;
+        expect(lock.signal.aborted).toBe(false);
+        await lock.verify();
+        await lock.kv.put("result", "computed");
+      });
+      expect((await client.kv.get("result"))?.text).toBe("computed");
+    });
+  },
+  { sizes: [1] },
+);

@@ -1,0 +1,96 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Worker } from "node:worker_threads";
+import { connect, type SessionOptions } from "@conclave/client";
+import { describe, expect, test } from "vitest";
+import { ScriptedCaller } from "../../../packages/client/src/testing/scripted-caller.ts";
+import { aborted, clientsOf, renewals } from "../../support/client-support.ts";
+import { describeEachServer } from "../../support/each-server.ts";
+import { eventually } from "../../support/eventually.ts";
+
+/** The test machine may stall for longer than the default stall limit. */
+const WORKER = { ttl: "2s", margin: "600ms", keepalive: "worker", stallLimit: "10s" } as const;
+
+/** The next thread that is started. */
+function nextThread(): Promise<Worker> {
+  return new Promise((resolve) => process.once("worker", resolve));
+}
+
+describeEachServer(
+  "SDK sessions renewed by a worker",
+  (server) => {
+    const clients = clientsOf(server);
+    const connectKept = (options: SessionOptions = {}) =>
+      clients.connect({ session: { ...WORKER, ...options } });
+
+    test("closing the client revokes the lease and ends the thread", async () => {
+      const started = nextThread();
+      const [client, other] = [await connectKept(), await clients.connect()];
+      const leaseId = await client.session.open();
+      const thread = await started;
+      const ended = new Promise((resolve) => thread.once("exit", resolve));
+      await client.close();
+      await ended;
+      expect(await other.leases.timeToLive(leaseId)).toBeNull();
+    });
+
+    test("a session and its fork are kept for longer than their TTL", async () => {
+      const client = await connectKept();
+      const fork = client.session.fork();
+      const [leaseId, forkedId] = [await client.session.open(), await fork.open()];
+      await sleep(2_600);
+      expect([client.session.state, fork.state]).toEqual(["held", "held"]);
+      expect(await client.leases.timeToLive(leaseId)).not.toBeNull();
+      expect(await client.leases.timeToLive(forkedId)).not.toBeNull();
+    });
+
+    test("when the worker exits, the main thread continues renewing", async () => {
+      const started = nextThread();
+      const client = await connectKept({ ttl: "5s" });
+      const leaseId = await client.session.open();
+      const warned = new Promise((resolve) => process.once("warning", resolve));
+      await (await started).terminate();
+      expect(await warned).toMatchObject({ code: "CONCLAVE_KEEPALIVE_WORKER" });
+      await renewals(client, 1);
+      expect(client.session.state).toBe("held");
+      expect(await client.leases.timeToLive(leaseId)).not.toBeNull();
+      const restarted = nextThread();
+      await client.session.fork().open();
+      await restarted;
+    });
+
+    test("a lease that an administrator revokes ends the session as revoked", async () => {
+      const client = await connectKept({ ttl: "5s" });
+      const { session } = client;
+      await client.leases.revoke(await session.open());
+      await aborted(session.signal);
+      expect(session.signal.reason).toMatchObject({ reason: "revoked" });
+    });
+
+    test("while renewWhile returns false the session is in doubt, and it is lost at its deadline", async () => {
+      let isHealthy = true;
+      const client = await connectKept({ renewWhile: () => isHealthy });
+      await client.session.open();
+      await renewals(client, 1);
+      expect(client.session.state).toBe("held");
+      isHealthy = false;
+      await eventually(() => expect(client.session.state).toBe("doubt"), 3_000, 5);
+      await aborted(client.session.signal);
+      expect(client.session.signal.reason).toMatchObject({ reason: "expired" });
+    });
+  },
+  { sizes: [1] },
+);
+
+describe("a keep-alive worker", () => {
+  test("is rejected immediately with a transport that cannot be passed to a thread", async () => {
+    const options = { transport: () => new ScriptedCaller(), session: WORKER };
+    await expect(connect("127.0.0.1:1", options)).rejects.toThrow(/requires the default transport/);
+  });
+
+  test("is rejected immediately with TLS options that cannot be passed to a thread", async () => {
+    const tls = { checkServerIdentity: () => undefined };
+    await expect(connect("https://127.0.0.1:1", { tls, session: WORKER })).rejects.toThrow(
+      /cannot be passed to a worker thread/,
+    );
+  });
+});

@@ -1,0 +1,58 @@
+import { expect, test } from "vitest";
+import { clientsOf } from "../../support/client-support.ts";
+import { describeEachServer } from "../../support/each-server.ts";
+import { eventually } from "../../support/eventually.ts";
+
+const TXN = "/etcdserverpb.KV/Txn";
+
+describeEachServer(
+  "the requests of a lock",
+  (server) => {
+    const clients = clientsOf(server);
+
+    test("concurrent tasks share one request to acquire and one to release", async () => {
+      const { client, faults } = await clients.connectFaulty();
+      const names = Array.from({ length: 10 }, (_, at) => `name-${at}`);
+      await Promise.all(names.map((name) => client.locks.request(name, () => {})));
+      expect(faults.calls.get(TXN)).toBe(2);
+      expect(await client.kv.count({ prefix: "name-" })).toBe(0);
+    });
+
+    test("a name and one below it get different fences, and the upper one waits if it is the later", async () => {
+      const client = await clients.connect();
+      const [child, parent] = [client.locks.acquire("order/1"), client.locks.acquire("order")];
+      const order: string[] = [];
+      void parent.then(() => order.push("parent"));
+      const held = await child;
+      await eventually(async () => expect(await client.kv.count("order/")).toBe(2));
+      order.push("released");
+      await held.release();
+      const { revision } = (await parent).fence;
+      expect(revision).not.toBe(held.fence.revision);
+      // The two requests are concurrent, and etcd applies them in either order.
+      if (revision > held.fence.revision) expect(order).toEqual(["released", "parent"]);
+    });
+
+    test("a shared release reports the one lock that was lost", async () => {
+      const client = await clients.connect();
+      const locks = await Promise.all(["a", "b", "c"].map((name) => client.locks.acquire(name)));
+      await client.kv.delete(locks[1]!.key);
+      const results = await Promise.all(locks.map((lock) => lock.release()));
+      expect(results).toEqual(["released", "already-lost", "released"]);
+    });
+
+    test("a waiter near the front sends one request to acquire, and reads nothing", async () => {
+      const holder = await clients.connect();
+      const { client, faults } = await clients.connectFaulty();
+      for (let round = 1; round <= 3; round++) {
+        const held = await holder.locks.acquire("job");
+        const waiting = client.locks.acquire("job");
+        await eventually(async () => expect(await holder.kv.count("job/")).toBe(2));
+        await held.release();
+        await (await waiting).release();
+        expect(faults.calls.get(TXN)).toBe(2 * round);
+      }
+    });
+  },
+  { sizes: [1] },
+);

@@ -1,0 +1,68 @@
+import { createPrivateKey } from "node:crypto";
+import type { TlsOptions } from "@conclave/client";
+import { expect, test } from "vitest";
+import { checkedTls } from "../../../packages/client/src/transport/check-tls.ts";
+import {
+  createAuthority,
+  issueCertificate,
+} from "../../../packages/server/src/tls/issue-certificate.ts";
+
+const authority = await createAuthority({ commonName: "authority", days: 1 });
+const { cert: ca } = authority;
+const issue = () => issueCertificate(authority, { commonName: "app", hosts: [], days: 1 });
+const { cert, key } = await issue();
+const passphrase = "sesame";
+const encrypted = String(
+  createPrivateKey(key).export({ format: "pem", type: "pkcs8", cipher: "aes-256-cbc", passphrase }),
+);
+const windows = (pem: string) => pem.replaceAll("\n", "\r\n");
+
+test.each<[how: string, tls: TlsOptions]>([
+  ["as they are", { ca, cert, key }],
+  ["as buffers and lists", { ca: [Buffer.from(ca)], cert: Buffer.from(cert), key: [{ pem: key }] }],
+  ["with the line ends of Windows", { ca: windows(ca), cert: windows(cert), key: windows(key) }],
+  ["with a byte order mark", { ca: `\uFEFF${ca}`, cert: `\uFEFF${cert}`, key: `\uFEFF${key}` }],
+  ["as PowerShell writes them", { ca: Buffer.from(`\uFEFF${ca}`, "utf16le") }],
+  ["in one line, as environment variables have them", { cert, key: key.replaceAll("\n", "\\n") }],
+  ["indented, as YAML has them", { cert, key: key.replaceAll(/^/gm, "  ") }],
+  ["with the CA before the certificate", { cert: ca + cert, key }],
+  ["with a passphrase", { cert, key: encrypted, passphrase }],
+  ["with an invalid CA if the server is not verified", { ca: "/x", rejectUnauthorized: false }],
+])("certificates and keys are accepted %s", (_, tls) => {
+  expect(() => checkedTls(tls)).not.toThrow();
+});
+
+const notPem = "must be the content of a PEM file";
+
+test.each<[what: string, tls: TlsOptions, complaint: string]>([
+  [
+    "a certificate and its key, swapped",
+    { cert: key, key: cert },
+    "tls.cert and tls.key are swapped",
+  ],
+  ["the path of an authority", { ca: "/etc/ssl/ca.pem" }, `tls.ca ${notPem}`],
+  ["the path of a certificate", { cert: "client.pem", key }, `tls.cert ${notPem}`],
+  ["the path of a key", { cert, key: "./client.key" }, `tls.key ${notPem}`],
+  [
+    "a path in place of options",
+    "ca.pem" as unknown as TlsOptions,
+    "tls must be an object such as { ca, cert, key",
+  ],
+  ["nothing in the file", { ca: "" }, `tls.ca ${notPem}`],
+  ["a promise", { ca: Promise.resolve(ca) as unknown as string }, `tls.ca ${notPem.slice(0, 27)}`],
+  [
+    "another's key",
+    { cert, key: (await issue()).key },
+    "tls.cert is not the certificate of tls.key",
+  ],
+  ["an encrypted key alone", { cert, key: encrypted }, "pass its passphrase as tls.passphrase"],
+  [
+    "a wrong passphrase",
+    { cert, key: encrypted, passphrase: "x" },
+    "tls.passphrase does not decrypt",
+  ],
+])("%s: the error names the option and what to do", (_, tls, complaint) => {
+  const check = () => checkedTls(tls);
+  expect(check).toThrow(TypeError);
+  expect(check).toThrow(complaint);
+});

@@ -1,0 +1,214 @@
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { get } from "node:https";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type ConnectOptions, connect, type TlsOptions } from "@conclave/client";
+import { grpcTransport } from "@conclave/client/grpc-js";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { issueCertificate } from "../../../packages/server/src/tls/issue-certificate.ts";
+import { CertificateAuthority, pemOf } from "../../support/certificates.ts";
+import { renewals } from "../../support/client-support.ts";
+import { CuttingProxy } from "../../support/cutting-proxy.ts";
+import { describeEachServer, serverKinds } from "../../support/each-server.ts";
+import { freePorts } from "../../support/free-ports.ts";
+import { MemberProcess, type ServerKind } from "../../support/member-process.ts";
+import { runCommand } from "../../support/run-command.ts";
+import { conclaveServer, etcdctl, etcdServer, missingOf, openssl } from "../../support/tools.ts";
+
+const transports: readonly (readonly [string, ConnectOptions])[] = [
+  ["our transport", {}],
+  ["grpc-js", { transport: grpcTransport() }],
+];
+const SERVER_NAME = "etcd.test";
+
+describe.each(serverKinds)("TLS with client certificates, against %s", (kind) => {
+  const tool = { conclave: conclaveServer, etcd: etcdServer }[kind];
+  const missing = missingOf([tool, openssl]);
+  describe.skipIf(missing !== "")(`a member${missing}`, () => suite(kind));
+});
+
+function suite(kind: ServerKind): void {
+  let authority: CertificateAuthority;
+  let stranger: CertificateAuthority;
+  let member: MemberProcess;
+  let endpoint = "";
+  let tls: Required<Pick<TlsOptions, "ca" | "cert" | "key" | "servername">>;
+
+  beforeAll(async () => {
+    authority = await CertificateAuthority.create();
+    stranger = await CertificateAuthority.create();
+    const ca = await readFile(authority.ca.certFile);
+    const client = await pemOf(await authority.issue("alice"));
+    tls = { ca, ...client, servername: SERVER_NAME };
+    const [clientPort = 0, peerPort = 0, tlsPort = 0] = await freePorts(3);
+    endpoint = `https://127.0.0.1:${tlsPort}`;
+    const { certFile, keyFile } = await authority.issue(SERVER_NAME);
+    member = new MemberProcess({
+      kind,
+      name: "m1",
+      dataDir: authority.directory,
+      logFile: join(authority.directory, "m1.log"),
+      clientPort,
+      peerPort,
+      initialCluster: `m1=http://127.0.0.1:${peerPort}`,
+      flags: [
+        ...["--listen-client-urls", `http://127.0.0.1:${clientPort},${endpoint}`],
+        ...["--cert-file", certFile, "--key-file", keyFile],
+        ...["--client-cert-auth", "--trusted-ca-file", authority.ca.certFile],
+      ],
+    });
+    member.start();
+    await member.waitHealthy();
+  }, 60_000);
+  afterAll(async () => {
+    await member.kill();
+    await authority[Symbol.asyncDispose]();
+    await stranger[Symbol.asyncDispose]();
+  });
+
+  describe.each(transports)("%s", (_name, transport) => {
+    const connectWith = (options: TlsOptions) =>
+      connect(endpoint, { ...transport, tls: options, timeout: "2s", retry: { retries: 0 } });
+
+    test("works with the CA, a client certificate, and the server's name", async () => {
+      await using client = await connectWith(tls);
+      const { revision } = await client.kv.put("k", "v");
+      await using watch = client.watch("k", { from: revision });
+      expect((await watch.next()).value?.text).toBe("v");
+      await client.locks.request("job", (lock) => lock.verify());
+    });
+
+    test.each([
+      ["https for a port without TLS", "https", false, "the endpoint does not use TLS"],
+      [
+        "http for a port with TLS",
+        "http",
+        true,
+        "the server closed the connection immediately; if it",
+      ],
+    ] as const)("%s is named in the error", async (_title, scheme, isTls, problem) => {
+      const address = `${scheme}://${(isTls ? endpoint : member.endpoint).replace(/^.*:\/\//, "")}`;
+      await expect(
+        connect(address, { ...transport, tls, timeout: "2s", retry: { retries: 0 } }),
+      ).rejects.toMatchObject({
+        code: "UNAVAILABLE",
+        message: expect.stringMatching(`${address}: .*${problem}`),
+      });
+    });
+
+    test("a server signed by another CA is not trusted, and the error says so", async () => {
+      const ca = await readFile(stranger.ca.certFile);
+      await expect(connectWith({ ...tls, ca })).rejects.toMatchObject({
+        code: "UNAVAILABLE",
+        outcome: "not-applied",
+        message: expect.stringMatching(/certificate was issued by an untrusted CA; tls\.ca/),
+      });
+    });
+
+    test("a server whose name differs from the endpoint's is not trusted, and the error names both", async () => {
+      const { servername: _, ...nameless } = tls;
+      await expect(connectWith(nameless)).rejects.toMatchObject({
+        code: "UNAVAILABLE",
+        message: expect.stringMatching(
+          /127\.0\.0\.1 is not in the server's certificate.*tls\.serv/,
+        ),
+      });
+    });
+
+    test.each([
+      ["without a certificate of ours", async () => ({}), "require a client certificate"],
+      [
+        "with a certificate from an unknown CA",
+        async () => pemOf(await stranger.issue("mallory")),
+        "not trust the issuer of tls.cert",
+      ],
+      [
+        "with an expired certificate",
+        async () => {
+          const { cert, key } = await pemOf(authority.ca);
+          const terms = { commonName: "late", hosts: [], days: -1 };
+          return issueCertificate({ cert: String(cert), key: String(key) }, terms);
+        },
+        "tls.cert expired on ",
+      ],
+    ] as const)("%s the server rejects the client", async (_title, own, problem) => {
+      const { ca, servername } = tls;
+      await expect(connectWith({ ca, servername, ...(await own()) })).rejects.toMatchObject({
+        code: "UNAVAILABLE",
+        message: expect.stringContaining(problem),
+      });
+    });
+  });
+
+  test("a keep-alive worker connects with the same certificates", async () => {
+    const session = { ttl: "6s", keepalive: "worker", stallLimit: "10s" } as const;
+    await using client = await connect(endpoint, { tls, session });
+    const lock = await client.locks.acquire("worker");
+    await renewals(client, 1);
+    await lock.verify();
+  });
+
+  test("plain HTTP works on the same port for clients with a certificate", async () => {
+    const { ca, cert, key, servername } = tls;
+    const body = await new Promise<string>((resolve, reject) => {
+      const ask = get(
+        `${endpoint}/health`,
+        { ca, cert, key, servername, agent: false },
+        (answer) => {
+          answer.setEncoding("utf8").on("data", resolve);
+        },
+      );
+      ask.on("error", reject);
+    });
+    expect(body).toMatch(/"health":\s*"true"/);
+  });
+
+  const noEtcdctl = missingOf([etcdctl]);
+  test.skipIf(noEtcdctl !== "")(`etcdctl connects with the same files${noEtcdctl}`, async () => {
+    const { certFile, keyFile } = await authority.issue("operator");
+    const files = ["--cacert", authority.ca.certFile, "--cert", certFile, "--key", keyFile];
+    const byName = endpoint.replace("127.0.0.1", "localhost");
+    const args = [
+      "--endpoints",
+      byName,
+      ...files,
+      "--insecure-skip-tls-verify",
+      "endpoint",
+      "health",
+    ];
+    const env = { PATH: process.env.PATH, ETCDCTL_API: "3" };
+    const { code, stderr } = await runCommand(etcdctl.path, args, { env });
+    expect(`${code} ${stderr}`).toMatch(/^0 /);
+  });
+}
+
+describeEachServer(
+  "unix sockets",
+  (server) => {
+    let directory = "";
+    beforeAll(async () => {
+      directory = await mkdtemp(join(tmpdir(), "socket-"));
+    });
+    afterAll(() => rm(directory, { recursive: true }));
+
+    test.each(transports)("%s connects to unix:///path", async (_name, transport) => {
+      const path = join(directory, "server.sock");
+      await using network = await CuttingProxy.start(server.deployment.endpoints[0]!, path);
+      expect(network.endpoint).toBe(`unix://${path}`);
+      const namespace = server.prefix("unix");
+      await using client = await connect(network.endpoint, { ...transport, namespace });
+      await client.kv.put("k", "v");
+      expect((await client.kv.get("k"))?.text).toBe("v");
+    });
+
+    test.each(transports)("%s names a missing socket", async (_name, transport) => {
+      const nowhere = `unix://${join(directory, "nobody.sock")}`;
+      await expect(connect(nowhere, { ...transport, timeout: "300ms" })).rejects.toMatchObject({
+        code: expect.stringMatching(/UNAVAILABLE|TIMEOUT/),
+        outcome: "not-applied",
+        message: expect.stringContaining("nobody.sock"),
+      });
+    });
+  },
+  { sizes: [1] },
+);

@@ -1,0 +1,110 @@
+/** A fleet in the simulator. Each client has a default session, a registration and a campaign. `CONCLAVE_FLEET` sets its size. */
+import { testSeed } from "@conclave/base/testing";
+import { mutualExclusion, type Simulation, simulate } from "@conclave/testing";
+import { Watch } from "@conclave/wire";
+import { describe, expect, test } from "vitest";
+import { aborted } from "../../support/client-support.ts";
+
+const SIZE = Number(process.env.CONCLAVE_FLEET ?? 100);
+const TIMEOUT_MS = 3_000 * SIZE;
+const JOIN_MS = 5_000;
+/** The longest backoffs of a connection and of a recipe, and the spread after them. */
+const RECOVERY_MS = 12_000;
+const WINDOW_MS = 100;
+
+test(
+  "a fleet keeps its sessions through a leader change and a rolling restart, and returns gradually after an outage",
+  () =>
+    simulate({ seed: testSeed(1) }, async (sim) => {
+      const terms: number[] = [];
+      const join = async (at: number) => {
+        await sim.sleep((at * JOIN_MS) / SIZE);
+        const client = sim.client();
+        const registration = await client.services.register("fleet", { addr: `host-${at}:80` });
+        void client.election("leader").lead(({ signal }) => {
+          terms.push(sim.nowMs);
+          return aborted(signal);
+        });
+        return { client, registration, session: client.session };
+      };
+      const fleet = await Promise.all(Array.from({ length: SIZE }, (_, at) => join(at)));
+      const lostCount = () => fleet.filter(({ session }) => session.state === "lost").length;
+      await sim.sleep("4s");
+
+      await sim.changeLeader();
+      for (const member of [0, 1, 2]) {
+        sim.kill(member);
+        await sim.sleep("2s");
+        await sim.restart(member);
+        await sim.sleep("3s");
+      }
+      await sim.sleep("7s");
+      expect([lostCount(), terms.length]).toEqual([0, 1]);
+
+      for (const member of [0, 1, 2]) sim.kill(member);
+      await sim.sleep("20s");
+      expect(lostCount()).toBe(SIZE);
+      const changesBefore = sim.history.changes.length;
+      await Promise.all([0, 1, 2].map((member) => sim.restart(member)));
+      const heldCount = () => fleet.filter(({ client }) => client.session.remaining() > 0).length;
+      const held = [0];
+      for (let ms = 0; ms < RECOVERY_MS; ms += WINDOW_MS) {
+        await sim.sleep(WINDOW_MS);
+        held.push(heldCount());
+      }
+      const peak = Math.max(...held.slice(1).map((count, at) => count - held[at]!));
+      expect(peak).toBeLessThan(SIZE / 4);
+      expect(fleet.every(({ registration }) => registration.state === "registered")).toBe(true);
+      expect([await fleet[0]!.client.kv.count("leader/"), terms.length]).toEqual([SIZE, 2]);
+      // For each client: the registration moves to the new lease, a new candidate appears, and the old one is deleted.
+      expect(sim.history.changes.length - changesBefore).toBe(3 * SIZE);
+      const deleted = sim.history.changes.filter(({ value }) => value === null);
+      expect(deleted.filter(({ key }) => key.startsWith("fleet/"))).toEqual([]);
+      sim.history.check(mutualExclusion("leader"));
+    }),
+  TIMEOUT_MS,
+);
+
+describe("clients of members that have 2,000 streams each", () => {
+  async function joinBusyCluster(sim: Simulation, count: number) {
+    const handler = { onMessage: () => {}, onEnd: () => {} };
+    for (const other of [sim.client(), sim.client(), sim.client()]) {
+      await other.kv.get("connect");
+      await sim.sleep("1s");
+      for (let at = 0; at < 2_000; at += 1) other.context.transport.stream(Watch.Watch, handler);
+    }
+    await sim.sleep("1s");
+    const clients = Array.from({ length: count }, () =>
+      sim.client({ session: { fastFailover: true } }),
+    );
+    await Promise.all(clients.map((client, at) => client.locks.acquire(`jobs/${at}`)));
+    await sim.sleep("4s");
+    return clients;
+  }
+
+  test("send a slow renewal only once", { timeout: 60_000 }, () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const [client] = await joinBusyCluster(sim, 1);
+      const { leases } = sim.member(sim.leader!).node!;
+      const before = leases.renewals;
+      sim.delay(client!, "600ms");
+      await sim.sleep("20s");
+      expect(client!.session.state).toBe("held");
+      expect([5, 6, 7]).toContain(leases.renewals - before);
+    }),
+  );
+
+  test("spread their new bindings over two seconds", { timeout: 60_000 }, () =>
+    simulate({ seed: 1 }, async (sim) => {
+      const clients = await joinBusyCluster(sim, 40);
+      const unbound = () =>
+        clients.filter(({ session }) => session.failover.mode !== "fast").length;
+      expect(unbound()).toBe(0);
+      sim.kill((sim.leader! + 1) % 3);
+      await sim.sleep("300ms");
+      expect(unbound()).toBeGreaterThan(0);
+      await sim.sleep("2200ms");
+      expect(unbound()).toBe(0);
+    }),
+  );
+});

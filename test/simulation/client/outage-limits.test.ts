@@ -1,0 +1,106 @@
+import { readFileSync } from "node:fs";
+import type { Client } from "@conclave/client";
+import { type Simulation, simulate } from "@conclave/testing";
+import { describe, expect, test, vi } from "vitest";
+
+// The bounds are in virtual time. Simulating them can take long on a busy machine.
+vi.setConfig({ testTimeout: 120_000 });
+
+const guide = (name: string): string =>
+  readFileSync(new URL(`../../../docs/guides/${name}.md`, import.meta.url), "utf8");
+
+const [, anyMoment, afterRenewal] =
+  /an outage of (\d+) s at any moment, and of (\d+) s if/.exec(guide("guard-a-section")) ?? [];
+/** For the default TTL. ms */
+const [ANY_MOMENT_MS, AFTER_RENEWAL_MS] = [Number(anyMoment) * 1_000, Number(afterRenewal) * 1_000];
+/** Moments of the renewal cycle at which an outage begins. Count. */
+const PHASES = 24;
+
+const OUTAGES = {
+  "drops all packets": async (sim, clients, durationMs) => {
+    for (const client of clients) sim.partition(client, "all");
+    await sim.sleep(durationMs);
+    sim.heal();
+  },
+  "drops the responses and then resets the connections": async (sim, clients, durationMs) => {
+    for (const client of clients) sim.dropAcks(client);
+    await sim.sleep(durationMs);
+    sim.heal();
+  },
+  "refuses connections": async (sim, _, durationMs) => {
+    sim.kill(0);
+    await sim.sleep(durationMs);
+    await sim.restart(0);
+  },
+  hangs: async (sim, _, durationMs) => {
+    sim.member(0).pause(durationMs);
+    await sim.sleep(durationMs);
+  },
+} satisfies Record<string, (sim: Simulation, clients: Client[], ms: number) => Promise<void>>;
+
+/** Locks whose renewals are spread evenly over `spreadMs`. Each has been renewed; the last one just now. */
+async function holders(sim: Simulation, spreadMs: number, open: (at: number) => Client) {
+  const locks = await Promise.all(
+    Array.from({ length: PHASES }, async (_, at) => {
+      await sim.sleep((at * spreadMs) / PHASES);
+      const client = open(at);
+      const lock = await client.locks.acquire(`lock-${at}`);
+      for await (const { renewals } of client.session.timings()) if (renewals > 0) break;
+      return { client, lock };
+    }),
+  );
+  return {
+    clients: locks.map(({ client }) => client),
+    lost: () => locks.flatMap(({ lock }, at) => (lock.signal.aborted ? [at] : [])),
+  };
+}
+
+describe.each([
+  { ttl: "10s", scale: 1 },
+  { ttl: "30s", scale: 3 },
+] as const)("a lock with a TTL of $ttl", ({ ttl, scale }) => {
+  describe.each(Object.entries(OUTAGES))("and a server that %s", (_, outage) => {
+    const lostAfter = (spreadMs: number, outageMs: number) =>
+      simulate({ members: 1, seed: 1 }, async (sim) => {
+        const { clients, lost } = await holders(sim, spreadMs, () =>
+          sim.client({ session: { ttl } }),
+        );
+        await outage(sim, clients, outageMs * scale);
+        await sim.sleep(7_000 * scale);
+        return lost();
+      });
+
+    test("survives the guide's outage at every phase of the renewal cycle", async () => {
+      expect(await lostAfter((10_000 * scale) / 3, ANY_MOMENT_MS)).toEqual([]);
+    });
+
+    test("survives the guide's longer outage right after a renewal", async () => {
+      expect(await lostAfter(100, AFTER_RENEWAL_MS)).toEqual([]);
+    });
+
+    test("is lost in an outage that lasts beyond its deadline", async () => {
+      expect(await lostAfter(100, 7_100)).toHaveLength(PHASES);
+    });
+  });
+});
+
+test.each([1, 2, 3])(
+  "a worker that is its own cluster keeps its session while the Raft leader is blocked, at every phase (seed %i)",
+  (seed) =>
+    simulate({ seed }, async (sim) => {
+      const ttlSeconds = Number(
+        /session: \{ ttl: "(\d+)s" \}/.exec(guide("workers-as-cluster"))?.[1],
+      );
+      const leader = sim.leader!;
+      const { lost } = await holders(sim, (ttlSeconds * 1_000) / 3, (at) => {
+        const client = sim.client({ session: { ttl: ttlSeconds * 1_000 } });
+        // Each worker reaches only its own member.
+        sim.partition(client, leader);
+        sim.partition(client, (leader + 1 + (at % 2)) % 3);
+        return client;
+      });
+      sim.member(leader).pause(ttlSeconds * 1_000);
+      await sim.sleep(ttlSeconds * 1_000);
+      expect(lost()).toEqual([]);
+    }),
+);

@@ -1,0 +1,133 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import type { Client } from "@conclave/client";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { clientsOf } from "../../support/client-support.ts";
+import { describeEachServer, type ServerUnderTest } from "../../support/each-server.ts";
+import { runCommand } from "../../support/run-command.ts";
+import { sourceProgram } from "../../support/source-program.ts";
+import { conclaveServer } from "../../support/tools.ts";
+
+interface Checkpoint {
+  readonly count: number;
+  readonly name: string;
+  readonly fence: number;
+}
+
+const COUNT = 6;
+const PATIENCE = { timeout: 60_000, interval: 100 };
+const TIMEOUT_MS = 240_000;
+
+let program: Awaited<ReturnType<typeof sourceProgram>>;
+beforeAll(async () => {
+  program = await sourceProgram(join(import.meta.dirname, "shards-program.ts"));
+}, 60_000);
+afterAll(() => program[Symbol.asyncDispose]());
+
+function startProcess(server: ServerUnderTest, namespace: string, name: string): ChildProcess {
+  const args = [program.file, server.deployment.endpoints.join(), namespace, name];
+  const child = spawn(process.execPath, args, { stdio: ["ignore", "ignore", "inherit"] });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  return child;
+}
+
+/** Waits until the last checkpoint of every shard is from its current owner, and these workers have equal shares. */
+async function untilWorking(client: Client, ...names: string[]): Promise<void> {
+  const writers = async () => {
+    await using owners = await client.shards("feeds").owners();
+    const { items } = await client.kv.getAll("checkpoints/");
+    return items
+      .map((pair) => [owners.get(pair.keyText.split("/")[1]!), pair.json() as Checkpoint] as const)
+      .filter(([owner, { fence }]) => owner?.fence.revision === fence)
+      .map(([, { name }]) => name)
+      .sort();
+  };
+  const expected = names.flatMap((name) => Array(COUNT / names.length).fill(name));
+  await expect.poll(writers, PATIENCE).toEqual(expected);
+}
+
+describeEachServer(
+  "shards in processes",
+  (server) => {
+    const clients = clientsOf(server);
+
+    test(
+      "no checkpoint is lost or repeated when workers are killed, paused and stopped",
+      async () => {
+        const client = await clients.connect();
+        const { revision: from } = await client.kv.put("start", "");
+        const [a, b, c] = ["a", "b", "c"].map((name) =>
+          startProcess(server, clients.namespace, name),
+        );
+        await untilWorking(client, "a", "b", "c");
+        a!.kill("SIGKILL");
+        b!.kill("SIGSTOP");
+        await untilWorking(client, "c");
+        b!.kill("SIGCONT");
+        await untilWorking(client, "b", "c");
+        const exited = once(c!, "exit");
+        c!.kill("SIGTERM");
+        expect(await exited).toEqual([0, null]);
+        await untilWorking(client, "b");
+
+        const { revision: to } = await client.kv.put("checkpoints/end", "");
+        const last = new Map<string, Checkpoint>();
+        for await (const event of client.watch("checkpoints/", { from })) {
+          if (event.revision === to) break;
+          const next = event.json() as Checkpoint;
+          const previous = last.get(event.keyText);
+          expect(next.count).toBe((previous?.count ?? 0) + 1);
+          expect(next.fence).toBeGreaterThanOrEqual(previous?.fence ?? 0);
+          last.set(event.keyText, next);
+        }
+        expect(last.size).toBe(COUNT);
+      },
+      TIMEOUT_MS,
+    );
+
+    if (server.kind !== "conclave") return;
+    test(
+      "workers that run through a restore continue with higher fences",
+      async () => {
+        const client = await clients.connect();
+        const member = server.deployment.members[0]!;
+        const { dataDir, initialCluster, name } = member.settings;
+        const conclave = async (...args: string[]) => {
+          const { code, stderr } = await runCommand(process.execPath, [
+            conclaveServer.path,
+            ...args,
+          ]);
+          expect(code, stderr).toBe(0);
+        };
+        const fences = async () =>
+          (await client.kv.getAll("checkpoints/")).items.map(
+            (pair) => (pair.json() as Checkpoint).fence,
+          );
+        startProcess(server, clients.namespace, "a");
+        await untilWorking(client, "a");
+        await conclave("snapshot", "save", `${dataDir}.db`, "--endpoints", member.endpoint);
+        startProcess(server, clients.namespace, "b");
+        await untilWorking(client, "a", "b");
+        const highest = Math.max(...(await fences()));
+
+        await member.kill();
+        await rm(dataDir, { recursive: true });
+        const peerUrl = initialCluster.slice(initialCluster.indexOf("=") + 1);
+        await conclave(
+          ...["snapshot", "restore", `${dataDir}.db`, "--data-dir", dataDir, "--name", name],
+          ...["--initial-cluster", initialCluster, "--initial-advertise-peer-urls", peerUrl],
+        );
+        member.start();
+        await member.waitHealthy();
+        await expect
+          .poll(async () => Math.min(...(await fences())), PATIENCE)
+          .toBeGreaterThan(highest);
+        await untilWorking(client, "a", "b");
+      },
+      TIMEOUT_MS,
+    );
+  },
+  { sizes: [1], hasOwnServer: true },
+);

@@ -1,0 +1,152 @@
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { eventually } from "../../support/eventually.ts";
+import { conclaveServer } from "../../support/tools.ts";
+import { DiskCluster } from "./disk-cluster.ts";
+import { compileFaultyIo, FaultyIo } from "./faulty-io.ts";
+
+const library = process.platform === "linux" ? compileFaultyIo() : null;
+const canRun = library !== null && conclaveServer.present;
+
+/** Creates members whose log writes can be made to fail. Does not start them. */
+async function faultyMembers(size: 1 | 3) {
+  const disks = new Map<string, FaultyIo>();
+  const cluster = await DiskCluster.create({
+    size,
+    env: (directory, name) => {
+      const disk = new FaultyIo(library ?? "", join(directory, `${name}.fault`));
+      disks.set(name, disk);
+      return disk.env;
+    },
+  });
+  return { cluster, diskOf: (name: string): FaultyIo => disks.get(name)! };
+}
+
+async function faultyCluster() {
+  const faulty = await faultyMembers(3);
+  for (const member of faulty.cluster.members) member.start();
+  await Promise.all(faulty.cluster.members.map((member) => member.waitHealthy(60_000)));
+  return faulty;
+}
+
+describe.skipIf(!canRun)("a leader with a faulty disk (a preloaded library; needs gcc)", () => {
+  test("exits at once on an I/O error and logs it; the others keep serving, and no acknowledged write is lost", async () => {
+    const { cluster, diskOf } = await faultyCluster();
+    await using _ = cluster;
+    const leader = await cluster.leader();
+    const others = cluster.members.filter((member) => member !== leader);
+    await cluster.client(leader).call("KV.Put", { key: "before", value: "1" });
+    diskOf(leader.name).fail();
+    // Either outcome is valid, because the entry may still reach a quorum of healthy disks.
+    const outcome = await cluster
+      .client(leader)
+      .call("KV.Put", { key: "doubtful", value: "2" })
+      .then(
+        () => "acknowledged",
+        () => "unknown",
+      );
+    await eventually(() => expect(leader.running).toBe(false), 20_000);
+    expect(await leader.terminate()).toBe(1);
+    const fatal = (await cluster.log(leader)).split("\n").filter((line) => /fatal/i.test(line));
+    expect(fatal).toHaveLength(1);
+    expect(fatal[0]).toContain("the write-ahead log cannot be written");
+    expect(fatal[0]).toContain("EIO");
+    const successor = await cluster.leader(others);
+    await cluster.client(successor).call("KV.Put", { key: "after", value: "3" });
+    diskOf(leader.name).heal();
+    leader.start();
+    await leader.waitHealthy(60_000);
+    const { kvs } = await cluster.client(leader).call("KV.Range", { key: "a", range_end: "z" });
+    const keys = kvs.map(({ key }) => key.toString());
+    expect(keys).toEqual(expect.arrayContaining(["after", "before"]));
+    if (outcome === "acknowledged") expect(keys).toContain("doubtful");
+  }, 120_000);
+
+  test("loses leadership within seconds if the disk hangs; leases survive, and the member recovers", async () => {
+    const { cluster, diskOf } = await faultyCluster();
+    await using _ = cluster;
+    const leader = await cluster.leader();
+    const others = cluster.members.filter((member) => member !== leader);
+    const { ID } = await cluster.client(leader).call("Lease.LeaseGrant", { TTL: 10 });
+    await cluster.client(leader).call("KV.Put", { key: "leased", lease: ID });
+    // After a slow write, later writes use the thread pool, so the event loop and the heartbeats keep running.
+    diskOf(leader.name).delay(100);
+    await cluster.client(leader).call("KV.Put", { key: "slow" });
+    diskOf(leader.name).delay(8_000);
+    const hungAt = performance.now();
+    // These writes hang on the disk.
+    const writes = ["a", "b", "c"].map((key) =>
+      cluster
+        .client(leader)
+        .call("KV.Put", { key }, { timeoutMs: 20_000 })
+        .catch(() => null),
+    );
+    const successor = await cluster.leader(others);
+    const successionMs = performance.now() - hungAt;
+    expect(await cluster.log(leader)).toContain("disk stalled");
+    // Allows for the 1 s stall timeout, an election, and a busy machine.
+    expect(successionMs).toBeLessThan(15_000);
+    await cluster.client(successor).call("KV.Put", { key: "served", value: "on" });
+    const renewal = cluster.client(successor).stream("Lease.LeaseKeepAlive");
+    renewal.send({ ID });
+    expect((await renewal.next(10_000)).TTL).toBe(10);
+    renewal[Symbol.dispose]();
+    diskOf(leader.name).heal();
+    await Promise.all(writes);
+    await leader.waitHealthy(60_000);
+    await eventually(async () => {
+      const { kvs } = await cluster.client(leader).call("KV.Range", { key: "leased" });
+      expect(kvs).toHaveLength(1);
+    });
+  }, 120_000);
+});
+
+test.skipIf(!canRun)(
+  "requests delayed by a slow disk are logged with method, key and duration, but without values",
+  async () => {
+    const { cluster, diskOf } = await faultyMembers(1);
+    await using _ = cluster;
+    const [member] = cluster.members;
+    if (member === undefined) throw new Error("a cluster has members");
+    await member.restart();
+    diskOf(member.name).delay(150);
+    await cluster.client(member).call("KV.Put", { key: "waits", value: "secret" });
+    const expected =
+      /"apply request took too long","tookMs":\d{3,},"slowestPart":"disk",.*"method":"Put","key":"waits"/;
+    await eventually(async () => expect(await cluster.log(member)).toMatch(expected));
+    expect(await cluster.log(member)).not.toContain("secret");
+  },
+  60_000,
+);
+
+describe.skipIf(!canRun)(
+  "a disk that fails while a member starts (a preloaded library; needs gcc)",
+  () => {
+    test("fails the start with one log line and an exit code, with or without existing data, and loses nothing once it is repaired", async () => {
+      const { cluster, diskOf } = await faultyMembers(1);
+      await using _ = cluster;
+      const [member] = cluster.members;
+      if (member === undefined) throw new Error("a cluster has members");
+      const failsToStart = async (): Promise<void> => {
+        const before = (await cluster.log(member).catch(() => "")).length;
+        diskOf(member.name).fail();
+        member.start();
+        // The member must exit, so that its supervisor notices the failure at once.
+        expect(await member.ended(30_000)).toBe(1);
+        const lines = (await cluster.log(member)).slice(before).trim().split("\n");
+        expect(lines.filter((line) => line.includes("EIO"))).toHaveLength(1);
+        diskOf(member.name).heal();
+      };
+      await failsToStart();
+      member.start();
+      await member.waitHealthy(60_000);
+      await cluster.client(member).call("KV.Put", { key: "kept", value: "1" });
+      await member.kill();
+      await failsToStart();
+      member.start();
+      await member.waitHealthy(60_000);
+      const { kvs } = await cluster.client(member).call("KV.Range", { key: "kept" });
+      expect(kvs.map(({ value }) => value)).toEqual(["1"]);
+    }, 120_000);
+  },
+);

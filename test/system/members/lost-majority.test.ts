@@ -1,0 +1,158 @@
+import { cp, readdir, readFile, rename, rm, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { describe, expect, onTestFailed, test } from "vitest";
+import { MemberProcess } from "../../support/member-process.ts";
+import { runCommand } from "../../support/run-command.ts";
+import { conclaveServer, etcdctl } from "../../support/tools.ts";
+import { GrowingCluster } from "./growing-cluster.ts";
+
+const missing = [conclaveServer, etcdctl].filter((tool) => !tool.present);
+const reason = missing.map(({ name }) => ` (${name}: not installed)`).join("");
+const TIMEOUT_MS = 120_000;
+
+function conclave(...args: readonly string[]) {
+  return runCommand(process.execPath, [conclaveServer.path, ...args]);
+}
+
+/** Creates three members with one key, and kills all of them. */
+async function withMajorityLost(): Promise<GrowingCluster> {
+  const cluster = await GrowingCluster.formed(3);
+  onTestFailed(() => console.error(cluster.logTail()));
+  await cluster.put("kept", "by all", "m1");
+  await Promise.all(cluster.running.map((member) => member.kill()));
+  return cluster;
+}
+
+/** Checks that the survivor serves its data and accepts new members, and that the old members exit. */
+async function expectRecovered(cluster: GrowingCluster, left: MemberProcess): Promise<void> {
+  await left.waitHealthy();
+  expect(await cluster.get("kept", "m1")).toBe("by all");
+  expect(await cluster.members("m1")).toHaveLength(1);
+  // Fences must be higher than any that the lost members may have issued.
+  const { header } = JSON.parse(await cluster.succeed("m1", "put", "next", "1", "-w", "json"));
+  expect(header.revision).toBeGreaterThan(1_000_000_003);
+  for (const name of ["m2", "m3"]) cluster.member(name).start();
+  for (const name of ["m2", "m3"]) expect(await cluster.member(name).ended()).toBe(0);
+  await cluster.grow("m4", "m1");
+  await left.terminate();
+  await left.restart();
+  expect(await cluster.members("m4")).toHaveLength(2);
+}
+
+test.skipIf(missing.length > 0)(
+  `copies of members taken at different times reject each other, and the newest can be recovered with all of its data${reason}`,
+  async () => {
+    await using cluster = await GrowingCluster.formed(3);
+    onTestFailed(() => console.error(cluster.logTail()));
+    const names = ["m1", "m2", "m3"];
+    for (const name of names) {
+      const [member, directory] = [cluster.member(name), cluster.dataDirectoryOf(name)];
+      await cluster.put(`before the copy of ${name}`, "1", name);
+      await member.terminate();
+      await cp(directory, `${directory}.copy`, { recursive: true });
+      await member.restart();
+    }
+    await cluster.put("after all copies", "1", "m1");
+    await Promise.all(cluster.running.map((member) => member.kill()));
+    for (const directory of names.map((name) => cluster.dataDirectoryOf(name))) {
+      await rm(directory, { recursive: true });
+      await rename(`${directory}.copy`, directory);
+    }
+    for (const name of names) cluster.member(name).start();
+    expect(await cluster.member("m1").ended()).not.toBe(0);
+    const log = await readFile(cluster.member("m1").settings.logFile, "utf8");
+    expect(log).toMatch(/an old copy.*`conclave recover`/);
+    await Promise.all(cluster.running.map((member) => member.kill()));
+    const revisions = await Promise.all(
+      names.map(async (name) => {
+        const directory = cluster.dataDirectoryOf(name);
+        const { stdout } = await conclave("inspect", "--data-dir", directory, "-w", "json");
+        return JSON.parse(stdout).revision;
+      }),
+    );
+    expect(revisions).toEqual([2, 3, 4]);
+    expect(await conclave("recover", "--data-dir", cluster.dataDirectoryOf("m3"))).toMatchObject({
+      code: 0,
+    });
+    await cluster.member("m3").restart();
+    for (const name of names) {
+      expect(await cluster.get(`before the copy of ${name}`, "m3")).toBe("1");
+    }
+    await cluster.grow("m4", "m3");
+    expect(await cluster.get("before the copy of m3", "m4")).toBe("1");
+  },
+  TIMEOUT_MS,
+);
+
+/** The ctime of each file and directory. */
+async function changeTimesIn(directory: string): Promise<Record<string, number>> {
+  const times: Record<string, number> = {};
+  for (const name of [".", ...(await readdir(directory, { recursive: true }))]) {
+    times[name] = (await stat(join(directory, name))).ctimeMs;
+  }
+  return times;
+}
+
+test.skipIf(missing.length > 0)(
+  `\`conclave inspect\` refuses a directory in use, and changes no file of a stopped member${reason}`,
+  async () => {
+    await using cluster = await GrowingCluster.formed(1);
+    await cluster.put("kept", "here", "m1");
+    const directory = cluster.dataDirectoryOf("m1");
+    const refused = await conclave("inspect", "--data-dir", directory);
+    expect(refused.stderr).toContain(`${directory} is in use by another process`);
+    await cluster.member("m1").kill();
+    const expectUnchanged = async (): Promise<void> => {
+      const before = await changeTimesIn(directory);
+      const { stdout } = await conclave("inspect", "--data-dir", directory, "-w", "json");
+      expect(JSON.parse(stdout)).toMatchObject({ name: "m1", keys: 1 });
+      expect(await changeTimesIn(directory)).toEqual(before);
+    };
+    await expectUnchanged();
+    await rm(join(directory, "member", "lock"), { recursive: true });
+    await expectUnchanged();
+  },
+  TIMEOUT_MS,
+);
+
+describe.skipIf(missing.length > 0)(`one of three members survives${reason}`, () => {
+  test(
+    "`conclave recover` makes it a single-member cluster, unless another member is still running",
+    async () => {
+      await using cluster = await withMajorityLost();
+      const directory = cluster.dataDirectoryOf("m1");
+      const inspected = await conclave("inspect", "--data-dir", directory, "-w", "json");
+      expect(JSON.parse(inspected.stdout)).toMatchObject({ name: "m1", revision: 2, keys: 1 });
+      const other = cluster.member("m2");
+      other.start();
+      await cluster.untilPeerPortAnswers("m2");
+      const refused = await conclave("recover", "--data-dir", directory);
+      expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining("m2 at http://") });
+      await other.kill();
+      expect(await conclave("recover", "--data-dir", directory)).toMatchObject({
+        code: 0,
+        stdout: expect.stringMatching(/1 keys up to revision 2[\s\S]*Removed: m[23] .*; m[23] /),
+      });
+      const left = cluster.member("m1");
+      left.start();
+      await expectRecovered(cluster, left);
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
+    "`--force-new-cluster` does the same only once, so members added later remain",
+    async () => {
+      await using cluster = await withMajorityLost();
+      const { settings } = cluster.member("m1");
+      const left = new MemberProcess({ ...settings, flags: ["--force-new-cluster"] });
+      try {
+        left.start();
+        await expectRecovered(cluster, left);
+      } finally {
+        await left.kill();
+      }
+    },
+    TIMEOUT_MS,
+  );
+});

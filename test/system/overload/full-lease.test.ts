@@ -1,0 +1,59 @@
+import * as current from "@conclave/client";
+import { expect, test } from "vitest";
+import { recordedSdks } from "../../compat/golden/releases.ts";
+import { Deployment } from "../../support/server-process.ts";
+
+const JOBS = 400;
+const released = recordedSdks().find(({ commit }) => commit === "7c6e8af")!;
+
+test("queues of the current and the released SDK remember more ids than one lease may hold", {
+  timeout: 180_000,
+}, async () => {
+  await using deployment = await Deployment.start({
+    kind: "conclave",
+    flags: ["--max-request-keys=100"],
+  });
+  const options = { timeout: "120s" } as const;
+  await using observer = await current.connect(deployment.endpoints, options);
+  for (const [name, sdk] of [
+    ["current", current],
+    ["released", released.sdk],
+  ] as const) {
+    await using client = await sdk.connect(deployment.endpoints, options);
+    const queue = client.queue<number>(name, { remember: "1h" });
+    await Promise.all(Array.from({ length: JOBS }, (_, job) => queue.add(job, { id: `${job}` })));
+    {
+      await using _ = queue.work(() => {}, { concurrency: 16 });
+      await expect
+        .poll(
+          async () => {
+            const { items } = await observer.kv.getAll(`conclave.queue/${name}/id/`);
+            return items.filter(({ leaseId }) => leaseId !== 0n).length;
+          },
+          { timeout: 120_000 },
+        )
+        .toBe(JOBS);
+    }
+    expect(await queue.add(0, { id: "0" })).toBe(false);
+  }
+  expect(await observer.queue("current").delete()).toBe(true);
+  expect((await observer.kv.getAll("conclave.queue/current/")).count).toBe(0);
+});
+
+test("a latch with more names than one request may delete is removed", {
+  timeout: 180_000,
+}, async () => {
+  const flags = ["--max-request-keys=1000"];
+  await using deployment = await Deployment.start({ kind: "conclave", flags });
+  await using client = await current.connect(deployment.endpoints, { timeout: "120s" });
+  const keyCount = async () =>
+    (await client.kv.getAll("conclave.transact/latch/", { countOnly: true })).count;
+  const latch = client.latch("import", { count: 2_000 });
+  for (let round = 0; round < 30; round += 1) {
+    const names = Array.from({ length: 40 }, (_, at) => `${round}-${at}`);
+    await Promise.all(names.map((by) => latch.countDown({ by })));
+  }
+  expect(await keyCount()).toBeGreaterThan(1_000);
+  await latch.remove();
+  expect(await keyCount()).toBe(0);
+});

@@ -1,0 +1,241 @@
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { op } from "@conclave/client";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { isAlive, missing, Started, TEST_MS, until } from "../../contract/cli/processes.ts";
+import { freePorts } from "../../support/free-ports.ts";
+import { conclaveServer } from "../../support/tools.ts";
+import { serve, startRegistry, statusOf } from "./support.ts";
+
+const ADDR = "127.0.0.1:8080";
+const KEY = `web/${ADDR}`;
+/** Prints its pid, reports SIGHUP, and exits with 7 on SIGTERM. */
+const PROGRAM = [
+  "--",
+  "sh",
+  "-c",
+  'trap "exit 7" TERM; trap "echo reloaded" HUP; echo "pid $$"; while :; do sleep 0.1; done 2>/dev/null',
+];
+
+async function setUp() {
+  const registry = await startRegistry();
+  const conclave = (...args: readonly string[]): Started =>
+    new Started([conclaveServer.path, ...args], { env: { ETCDCTL_ENDPOINTS: registry.url } });
+  const run = async (...args: readonly string[]) => {
+    await using started = conclave(...args);
+    return { status: await started.status, output: started.output, errors: started.errors };
+  };
+  const register = (...args: readonly string[]): Started =>
+    conclave("register", "--ttl", "10m", "web", ...args);
+  const untilStatus = (status: string | undefined, key = KEY) =>
+    until(async () => expect(await statusOf(registry.client, key)).toBe(status));
+  return { ...registry, conclave, run, register, untilStatus };
+}
+
+async function newFile(): Promise<string> {
+  const directory = await mkdtemp(join(tmpdir(), "conclave-register-"));
+  onTestFinished(() => rm(directory, { recursive: true, force: true }));
+  return join(directory, "file");
+}
+
+describe.skipIf(missing !== "")(`conclave register${missing}`, { timeout: TEST_MS }, () => {
+  test("drains on SIGTERM, and only then signals the command", async () => {
+    const { client, register } = await setUp();
+    const events = client.watch(KEY, { from: 1 });
+    const report = `trap '${conclaveServer.path} services web --json; exit 7' TERM; echo ready; while :; do sleep 0.1; done`;
+    await using instance = register(ADDR, "--drain", "4s", "--", "sh", "-c", report);
+    await instance.printed(/ready/);
+    instance.child.kill("SIGTERM");
+    expect([await instance.status, instance.output]).toEqual([7, "ready\n[]\n"]);
+    const seen: string[] = [];
+    for await (const { type, kv } of events) {
+      if (type !== "put") break;
+      seen.push(JSON.parse(kv.text).Metadata.status);
+    }
+    expect(seen).toEqual(["up", "draining"]);
+  });
+
+  test("forwards SIGHUP at once, and a second SIGTERM ends the drain", async () => {
+    const { client, register, untilStatus } = await setUp();
+    await using instance = register(ADDR, "--drain", "1h", ...PROGRAM);
+    const [, pid] = await instance.printed(/pid (\d+)/);
+    instance.child.kill("SIGHUP");
+    await instance.printed(/reloaded/);
+    expect(await statusOf(client, KEY)).toBe("up");
+    instance.child.kill("SIGTERM");
+    await untilStatus("draining");
+    expect(isAlive(Number(pid))).toBe(true);
+    instance.child.kill("SIGTERM");
+    expect([await instance.status, await statusOf(client, KEY)]).toEqual([7, undefined]);
+  });
+
+  test("removes the instance at once when the command exits or cannot start", async () => {
+    const { client, register } = await setUp();
+    for (const [command, status] of [
+      [["sh", "-c", "exit 3"], 3],
+      [["/no/such/program"], 127],
+    ] as const) {
+      await using instance = register(ADDR, "--drain", "1h", "--traefik", "--", ...command);
+      expect([await instance.status, await client.kv.count({ prefix: "" })]).toEqual([status, 0]);
+    }
+  });
+
+  test("keeps the command running through a lost lease, and ends it when it is killed itself", async () => {
+    const { client, conclave, untilStatus } = await setUp();
+    await using instance = conclave("register", "web", ADDR, "--ttl", "3", ...PROGRAM);
+    const [, pid] = await instance.printed(/pid (\d+)/);
+    await until(async () => client.leases.revoke((await client.kv.get(KEY))!.leaseId));
+    await untilStatus("up");
+    expect(isAlive(Number(pid))).toBe(true);
+    instance.signalGroup("SIGKILL");
+    await until(() => expect(isAlive(Number(pid))).toBe(false));
+  });
+
+  test("does not start the command if the address is taken", async () => {
+    const { client, register } = await setUp();
+    await client.services.register("web", { addr: ADDR });
+    await using instance = register(ADDR, "--timeout", "3s", ...PROGRAM);
+    expect([await instance.status, instance.output]).toEqual([1, ""]);
+  });
+
+  test("does not start a command that has a check if a key may not be written", async () => {
+    const { client, run } = await setUp();
+    for (const name of ["root", "web"]) {
+      await client.users.add(name, "secret");
+      await client.users.addRole(name);
+      await client.users.grantRole(name, name);
+    }
+    await client.users.grantPermission("web", "readwrite", "web/");
+    await client.users.enableAuth();
+    const args = ["--user", "web:secret", "register", "web", ADDR, "--check-command", "false"];
+    expect(await run(...args, "--traefik", "--", "echo", "started")).toEqual({
+      status: 1,
+      output: "",
+      errors: expect.stringContaining("permission denied"),
+    });
+    expect(await run(...args, "--", "echo", "started")).toMatchObject({
+      status: 0,
+      output: "started\n",
+    });
+  });
+
+  test("lists the instance only while its HTTP and command checks pass, and logs why not", async () => {
+    const { register, untilStatus } = await setUp();
+    let status = 503;
+    const addr = await serve((request, response) =>
+      response.writeHead(request.url === "/ok" ? status : 404).end(),
+    );
+    const file = await newFile();
+    const checks = ["--check-tcp", "--check-http", "/ok", "--check-command", `test -e '${file}'`];
+    await using instance = register(
+      addr,
+      ...checks,
+      "--check-interval",
+      "50ms",
+      "--when-unhealthy",
+      "mark",
+    );
+    const untilLogged = (text: string) => until(() => expect(instance.errors).toContain(text));
+    await untilLogged(`web at ${addr} is unhealthy: GET http://${addr}/ok returned 503`);
+    status = 200;
+    await untilLogged("is unhealthy: the check command ended with exit code 1");
+    await untilStatus("unhealthy", `web/${addr}`);
+    await writeFile(file, "");
+    await untilStatus("up", `web/${addr}`);
+    status = 500;
+    await untilStatus("unhealthy", `web/${addr}`);
+  });
+
+  test("fails a TCP check of a closed port, and kills a check command that hangs", async () => {
+    const { client, register } = await setUp();
+    const [port] = await freePorts(1);
+    await using closed = register(`127.0.0.1:${port}`, "--check-tcp", "--check-timeout", "1m");
+    const file = await newFile();
+    const hang = `sleep 600 & echo $! > '${file}.new'; mv -n '${file}.new' '${file}'; wait`;
+    await using hanging = register(ADDR, "--check-command", hang, "--check-timeout", "500ms");
+    await until(() => expect(closed.errors).toContain("ECONNREFUSED"));
+    await until(() => expect(hanging.errors).toContain("the health check took longer than 500 ms"));
+    await until(async () => expect(isAlive(Number(await readFile(file, "utf8")))).toBe(false));
+    expect(await client.kv.count("web/")).toBe(0);
+    await hanging.printed(/web/);
+    hanging.child.kill("SIGTERM");
+    expect(await hanging.status).toBe(0);
+  });
+
+  test("refuses invalid arguments with exit code 2, before it starts the command", async () => {
+    const { run } = await setUp();
+    for (const [args, message] of [
+      [[], "an address is missing"],
+      [["a b"], "ADDRESS must be HOST:PORT"],
+      [["8080"], "ADDRESS must be HOST:PORT"],
+      [[ADDR, "--meta", "version"], "--meta must be NAME=VALUE"],
+      [[ADDR, "--weight", "heavy"], "--weight must be a number"],
+      [[ADDR, "--weight", "0.5", "--traefik"], "must be an integer"],
+      [[ADDR, "--coredns", "a/b"], "the DNS zone"],
+      [[ADDR, "--coredns-ttl", "5"], "--coredns-ttl requires --coredns"],
+      [[ADDR, "--check-http", "health"], "--check-http must be a path"],
+      [[ADDR, "--check-command", ""], "--check-command is empty"],
+    ] as const) {
+      const result = await run("register", "web", ...args, "--", "echo", "started");
+      expect(result).toEqual({ status: 2, output: "", errors: expect.stringContaining(message) });
+    }
+  });
+});
+
+describe.skipIf(missing !== "")(`the list commands${missing}`, { timeout: TEST_MS }, () => {
+  test("services prints the instances among many keys, with control characters escaped", async () => {
+    const { client, run, register } = await setUp();
+    for (let page = 0; page < 11; page += 1) {
+      const puts = Array.from({ length: 100 }, (_, at) => op.put(`web/-${page}-${at}`, "{}"));
+      await client
+        .txn()
+        .then(...puts)
+        .commit();
+    }
+    await client.services.register("web/v2", { addr: "http://b:1", zone: "\u001b[2J\n" });
+    await using instance = register(
+      ADDR,
+      "--zone",
+      "a",
+      "--weight",
+      "2",
+      "--meta",
+      "v=1=2",
+      "--meta",
+      "w=",
+    );
+    await instance.printed(/web/);
+    expect((await run("services")).output.split("\n")).toEqual([
+      "SERVICE  ADDRESS         STATUS  WEIGHT  ZONE             METADATA",
+      'web      127.0.0.1:8080  up      2       a                {"v":"1=2","w":""}',
+      "web/v2   http://b:1      up      1       \\u001b[2J\\u000a  -",
+      "",
+    ]);
+    const lease = (await client.kv.get(KEY))!.leaseId.toString(16);
+    const meta = { v: "1=2", w: "" };
+    expect(JSON.parse((await run("services", "web", "--json")).output)).toEqual([
+      { service: "web", addr: ADDR, status: "up", weight: 2, zone: "a", meta, key: KEY, lease },
+    ]);
+  });
+
+  test("locks prints holders and waiters, and no registrations", async () => {
+    const { client, newClient, run } = await setUp();
+    await client.services.register("job", { addr: ADDR });
+    await client.locks.acquire("gpu", { permits: 2, of: 8 });
+    const { key, fence } = await client.locks.acquire("job", { label: "nightly" });
+    (await newClient()).locks.acquire("job").catch(() => {});
+    await until(async () => expect((await client.locks.query("job")).pending).toHaveLength(1));
+    expect((await run("locks")).output.split("\n")).toEqual([
+      expect.stringMatching(/^NAME +MODE +HOLDER +REQUESTED +FENCE +WAITERS$/),
+      expect.stringMatching(/^gpu +2 of 8 .* 0$/),
+      expect.stringMatching(
+        `^job +exclusive +nightly@.* \\(pid ${process.pid}\\) +\\S+Z +${fence.revision} +1$`,
+      ),
+      "",
+    ]);
+    expect(JSON.parse((await run("locks", "j", "--json")).output)).toMatchObject([
+      { name: "job", holders: [{ key, fence: fence.revision }], waiters: [{ mode: "exclusive" }] },
+    ]);
+  });
+});
