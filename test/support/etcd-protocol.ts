@@ -9,7 +9,11 @@ import protobuf from "protobufjs";
  */
 const protoDirectory = fileURLToPath(new URL("../../proto/", import.meta.url));
 
-const packageOf: Record<string, string> = { Lock: "v3lockpb", Election: "v3electionpb" };
+const packageOf: Record<string, string> = {
+  Lock: "v3lockpb",
+  Election: "v3electionpb",
+  Limits: "conclavepb",
+};
 
 function loadProtocol(): protobuf.Root {
   const root = new protobuf.Root();
@@ -19,6 +23,7 @@ function loadProtocol(): protobuf.Root {
       "etcdserverpb/rpc.proto",
       "v3lockpb/lock.proto",
       "v3electionpb/election.proto",
+      "conclavepb/limits.proto",
       "grpc/health/v1/health.proto",
     ],
     { keepCase: true },

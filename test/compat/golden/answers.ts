@@ -33,6 +33,8 @@ export interface Answers {
   /** The details of each user and role, by name. Omitted if there are none. */
   readonly users?: Readonly<Record<string, unknown>>;
   readonly roles?: Readonly<Record<string, unknown>>;
+  /** The limits of the users that have any. Omitted if none has. */
+  readonly limits?: Readonly<Record<string, unknown>>;
   /** Omitted unless it is lower than the members' version. */
   readonly clusterVersion?: string;
 }
@@ -47,6 +49,7 @@ export async function answersOf(client: RawClient): Promise<Answers> {
   const { compact_revision: compactRevision } = await client.call("Maintenance.HashKV", {});
   const { version, storageVersion } = await client.call("Maintenance.Status", {});
   const [users, roles] = [await namedOf(client, "User"), await namedOf(client, "Role")];
+  const limits = await limitsOf(client, Object.keys(users ?? {}));
   const isLower = !version.startsWith(storageVersion.replace(/0$/, ""));
   return {
     revision,
@@ -59,6 +62,7 @@ export async function answersOf(client: RawClient): Promise<Answers> {
     alarms: await alarmsOf(client),
     ...(users && { users }),
     ...(roles && { roles }),
+    ...(limits && { limits }),
     ...(isLower && { clusterVersion: storageVersion }),
   };
 }
@@ -147,4 +151,17 @@ async function namedOf(
     told[name] = roles ?? perm;
   }
   return told;
+}
+
+async function limitsOf(
+  client: RawClient,
+  users: readonly string[],
+): Promise<Readonly<Record<string, unknown>> | null> {
+  const { path, encode, decode } = methodOf("Limits.GetLimits");
+  const found: Record<string, unknown> = {};
+  for (const user of users) {
+    const { limits } = decode(await client.callPath(path, encode({ user }))) as { limits: unknown };
+    if (limits !== null) found[user] = limits;
+  }
+  return Object.keys(found).length === 0 ? null : found;
 }

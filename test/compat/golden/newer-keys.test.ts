@@ -1,4 +1,4 @@
-/** Stored formats that are newer than the last recorded release. Keys and values are literal, and later SDKs must keep reading them. */
+/** Stored formats that the recorded recipes do not reach. Keys and values are literal, and later SDKs must keep reading them. */
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { Client } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";

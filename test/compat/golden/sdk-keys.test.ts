@@ -1,18 +1,11 @@
 import { connect } from "@conclave/client";
-import { startTestServer, type TestServer } from "@conclave/testing";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { recordedSdks } from "./releases.ts";
 import { keysStoredFor, type StoredKey } from "./sdk-keys.ts";
 
 const REMEDY =
   "The released SDK, the console and programs in other languages read these keys. " +
   "Keep writing them; new keys and new JSON fields may be added.";
-
-let server: TestServer;
-beforeAll(async () => {
-  server = await startTestServer({ logLevel: "fatal" });
-});
-afterAll(() => server.close());
 
 function isSubset(recorded: StoredKey, stored: StoredKey): boolean {
   try {
@@ -23,10 +16,9 @@ function isSubset(recorded: StoredKey, stored: StoredKey): boolean {
   }
 }
 
-describe.each(recordedSdks())("the current SDK stores what $commit stored", ({ commit, keys }) => {
+describe.each(recordedSdks())("the current SDK stores what $commit stored", ({ keys }) => {
   test.each(Object.entries(keys))("for %s", async (recipe, recorded) => {
-    const namespace = `${commit}/${recipe}/`;
-    const stored = await keysStoredFor(recipe, () => connect(server.endpoint, { namespace }));
+    const stored = await keysStoredFor(recipe, { connect });
     const missing = recorded.filter((key) => !stored.some((each) => isSubset(key, each)));
     expect(missing, `${REMEDY}\nStored now: ${JSON.stringify(stored)}\nMissing`).toEqual([]);
   });

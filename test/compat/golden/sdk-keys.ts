@@ -1,6 +1,8 @@
 import { hostname } from "node:os";
 import type { Client, KeyValue } from "@conclave/client";
+import { startServer } from "@conclave/server";
 import { eventually } from "../../support/eventually.ts";
+import type { Sdk } from "./released-sdk.ts";
 
 /** A key with its value. Parts that differ between runs are placeholders, such as `<time>`. */
 export interface StoredKey {
@@ -114,13 +116,51 @@ export const RECIPES: Readonly<Record<string, (client: Client, open: Open) => Pr
     const instance = { addr: "10.0.0.2:80", zone: "a", weight: 2, meta: { version: 1 } };
     await client.services.register("api", instance);
   },
+  async published(client) {
+    const publish = { traefik: true, coredns: { zone: "svc.internal" } };
+    await client.services.register(
+      "api",
+      { addr: "10.0.0.2:80", weight: 2 },
+      { publish, drain: 0 },
+    );
+  },
+  async priorities(client) {
+    await client.election("billing", { priority: 42 }).campaign({ value: "10.0.0.1:80" });
+  },
+  async shards(client) {
+    const options = {
+      name: "w/0",
+      weight: 2,
+      capacity: 5,
+      rejoinDelay: "30s",
+      meta: { port: 80 },
+    } as const;
+    for (const shards of [
+      client.shards("counted", { count: 2 }),
+      client.shards("eu/feeds", { ids: ["a/1", "b"] }),
+    ]) {
+      leaveWaiting(shards.run((shard) => aborted(shard.signal), options));
+      await until(async () => (await shards.status()).workers[0]?.shards.length === 2);
+    }
+  },
 };
 
-/** What an SDK stores for a recipe. */
-export async function keysStoredFor(recipe: string, connect: Open): Promise<readonly StoredKey[]> {
+/** What an SDK stores for a recipe on an empty server. */
+export async function keysStoredFor(
+  recipe: string,
+  { connect }: Sdk,
+): Promise<readonly StoredKey[]> {
+  await using server = await startServer({
+    dataDirectory: { inMemory: true },
+    listenClientUrls: ["http://127.0.0.1:0"],
+    listenPeerUrls: ["http://127.0.0.1:0"],
+    logLevel: "fatal",
+  });
+  // The keys for CoreDNS are outside the namespace.
+  const namespace = recipe === "published" ? "" : `${recipe}/`;
   const clients: Client[] = [];
   const open: Open = async () => {
-    clients.push(await connect());
+    clients.push(await connect(server.clientUrls, { namespace }));
     return clients.at(-1)!;
   };
   try {

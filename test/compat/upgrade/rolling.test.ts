@@ -8,6 +8,7 @@ import { builtRelease, RELEASES, temporaryDirectory } from "./releases.ts";
 
 /** Releases that lack some of the current log commands. */
 const WITHOUT_COMMANDS: readonly string[] = ["4fce948"];
+const WITHOUT_USER_LIMITS: readonly string[] = ["4fce948", "7c6e8af"];
 const TIMEOUT_MS = 300_000;
 
 /** Writes one key after another. A write with an unknown outcome is not counted. */
@@ -49,7 +50,7 @@ async function downgrade({ endpoint }: MemberProcess): Promise<string> {
   return await client.admin.downgrade("enable", "3.5.0");
 }
 
-/** Sends a member a command that no release knows. */
+/** Sends a member a command that the first two releases do not know. */
 async function limitUser({ endpoint }: MemberProcess): Promise<void> {
   await using client = await connect(endpoint);
   await client.users.setLimits("nobody", { leases: 1 });
@@ -147,7 +148,7 @@ for (const { commit, title } of RELEASES) {
         if (isLacking && at > 0) {
           await expect(downgrade(members[0]!)).rejects.toThrow("runs an earlier release");
         }
-        if (at > 0) {
+        if (WITHOUT_USER_LIMITS.includes(commit) && at > 0) {
           const limiting = () => limitUser(members[0]!);
           await eventually(() => expect(limiting()).rejects.toThrow("runs an earlier release"));
         }

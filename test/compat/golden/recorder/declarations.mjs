@@ -109,18 +109,22 @@ class DeclarationWriter {
       .sort((a, b) => (a.name < b.name ? -1 : 1));
     const checks = [];
     const own = new Set();
+    let renamed = "";
     for (const { name, symbol } of exported.map((each) => ({
       name: each.name,
       symbol: this.#original(each),
     }))) {
       const before = this.#public.get(symbol);
       if (before === undefined) own.add(symbol);
+      // The bundler adds a suffix to a name that two modules declare.
+      if (before === undefined && symbol.name !== name)
+        renamed += `export { ${symbol.name} as ${name} };\n`;
       this.#public.set(symbol, before ?? `${entry}.${name}`);
       checks.push(
         ...this.#checksOf(symbol, before ?? `before_${entry}.${name}`, `${entry}.${name}`),
       );
     }
-    return { text: this.#declarationsOf(own), checks };
+    return { text: this.#declarationsOf(own) + renamed, checks };
   }
 
   /** @param {ts.Symbol} symbol */

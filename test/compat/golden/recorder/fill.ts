@@ -126,7 +126,7 @@ async function queues(client: RawClient): Promise<void> {
 async function users(client: RawClient): Promise<void> {
   let token = "";
   const ask = async (name: string, request: object): Promise<unknown> => {
-    const { path, encode, decode } = methodOf(`Auth.${name}`);
+    const { path, encode, decode } = methodOf(name.includes(".") ? name : `Auth.${name}`);
     const metadata: Record<string, string> = token === "" ? {} : { token };
     return decode(await client.callPath(path, encode(request), { metadata }));
   };
@@ -151,6 +151,9 @@ async function users(client: RawClient): Promise<void> {
   token = (signedIn as { readonly token: string }).token;
   await client.call("KV.Put", { key: "shop/by root", value: "1" }, { metadata: { token } });
   await ask("UserChangePassword", { name: "shop", password: "another" });
+  const limits = { stored_bytes: 5_000_000, leases: 20, watches: 30, requests_per_second: 400 };
+  for (const user of ["shop", "deleted"]) await ask("Limits.SetLimits", { user, limits });
+  await ask("Limits.SetLimits", { user: "shop", limits: { leases: 25, watches: -1 } });
   await ask("UserDelete", { name: "deleted" });
   await ask("RoleDelete", { role: "deleted" });
   await ask("AuthDisable", {});
@@ -190,6 +193,8 @@ export async function fillBeyondState(client: RawClient): Promise<void> {
     client.call("Lease.LeaseGrant", { ID: 0x50n, TTL: 600 }),
   ]);
   await client.call("KV.Put", { key: "beyond/leased", value: "1", lease: 0x50n });
+  const { path, encode } = methodOf("Limits.SetLimits");
+  await client.callPath(path, encode({ user: "by certificate", limits: { watches: 7 } }));
   await compact(client, 30);
   await client.call("Maintenance.Alarm", { action: "ACTIVATE", alarm: "NOSPACE", memberID });
   await client.call("KV.DeleteRange", { key: "beyond/a" });
