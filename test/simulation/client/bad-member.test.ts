@@ -8,6 +8,8 @@ vi.setConfig({ testTimeout: 120_000 });
 
 /** The bound stated in docs/guides/connect.md. ms */
 const STALL_MS_MAX = 1_500;
+/** A plain write waits for its member until the default timeout, which is enforced with some delay. ms */
+const TIMEOUT_MS = 5_100;
 /** Longer than the 10 s after which a silent connection is closed, and than a session's TTL. ms */
 const FAULT_MS = 11_000;
 /** Time for a client to connect to the members that it could not reach. ms */
@@ -180,7 +182,8 @@ async function checkStalls(seed: number, fault: Fault, role: "follower" | "leade
       console.log(seed, fault, role, electionMs, JSON.stringify(workload.longestMs));
     const longest = Object.entries(workload.longestMs);
     expect(longest).toHaveLength(7);
-    expect(longest.filter(([, ms]) => ms > STALL_MS_MAX + electionMs)).toEqual([]);
+    const limitMs = (work: string) => (work === "put" ? TIMEOUT_MS : STALL_MS_MAX + electionMs);
+    expect(longest.filter(([work, ms]) => ms > limitMs(work))).toEqual([]);
     expect(workload.clients.filter(({ session }) => session.state !== "held")).toEqual([]);
     sim.history.check(mutualExclusion("shared"));
   });
@@ -188,7 +191,7 @@ async function checkStalls(seed: number, fault: Fault, role: "follower" | "leade
 
 describe.each(testSeeds(1, 1))("one bad member out of three, seed %i", (seed) => {
   test.each(Object.keys(FAULTS) as Fault[])(
-    "no work stalls for 1.5 s when a follower is %s",
+    "no repeatable work stalls for 1.5 s when a follower is %s",
     (fault) => checkStalls(seed, fault, "follower"),
   );
 
@@ -199,8 +202,9 @@ describe.each(testSeeds(1, 1))("one bad member out of three, seed %i", (seed) =>
     "behind a slow network",
     "writing to a slow disk",
     "starved of CPU",
-  ] as const)("no work stalls for 1.5 s plus the election when the leader is %s", (fault) =>
-    checkStalls(seed, fault, "leader"),
+  ] as const)(
+    "no repeatable work stalls for 1.5 s plus the election when the leader is %s",
+    (fault) => checkStalls(seed, fault, "leader"),
   );
 });
 
@@ -292,14 +296,14 @@ describe("no write fails", () => {
     }),
   );
 
-  test("when it has a timeout of its own and its member is back before that", () =>
+  test("when its member is back before its timeout", () =>
     simulate({ seed: 1 }, async (sim) => {
       const client = sim.client();
       await client.kv.get("any");
       await sim.sleep(100);
       sim.member(followerOf(sim)).pause(3_000);
       const sinceMs = sim.nowMs;
-      await Promise.all(MEMBERS.map(() => client.kv.put("key", "x", { timeout: "5s" })));
+      await Promise.all(MEMBERS.map(() => client.kv.put("key", "x")));
       expect(sim.nowMs - sinceMs).toBeGreaterThanOrEqual(3_000);
     }));
 });

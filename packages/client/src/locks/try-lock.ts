@@ -23,6 +23,7 @@ import {
 } from "../ownership/order.ts";
 import { Backoff, isUncertain } from "../retry.ts";
 import { assertHadSpace } from "../session/full-store.ts";
+import type { CallLimits } from "../transport/transport.ts";
 
 /** Attempts on a queue that keeps changing, before the lock counts as taken. */
 const ATTEMPTS_MAX = 50;
@@ -116,7 +117,8 @@ async function enterIf(
     abandon(context, creation, [...keys, ...companionKeys], signal, error);
   local?.send(keys[0]!, context.runtime.clock.nowMs());
   try {
-    const done = await sendCreation(creation, (options) => txn.commit(options), signal);
+    const send = (limits: CallLimits) => txn.commitAs("once", { ...limits, isMovable: true });
+    const done = await sendCreation(creation, send, signal);
     if (done.succeeded) return entryOf(done.revision, false);
     context.shared(EntryNonces).giveBack(session, nonce);
     return done.results.some(({ items }) => items.some(isContenderKey)) ? "taken" : "unclear";

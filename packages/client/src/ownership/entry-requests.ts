@@ -98,7 +98,7 @@ export class EntryRequests {
     const isBatched = puts.length === 1 && value.length <= BATCHED_VALUE_BYTES_MAX;
     const response = await (isBatched
       ? this.#creations.send(request, queuePrefix(names[0]!), signal)
-      : transport.call(KV.Txn, request, "once", { signal }));
+      : transport.call(KV.Txn, request, "once", { signal, isMovable: true }));
     return this.#resultOf(response, isExclusive, reads.length);
   }
 
@@ -132,7 +132,10 @@ export class EntryRequests {
     const success = keys.map((key): RequestOpInit => ({ requestDeleteRange: { key } }));
     if (keys.length === 1) return this.#deletions.send({ compare, success }, null, signal);
     // If one of several keys is gone, the others must still be deleted.
-    return transport.call(KV.Txn, { compare, success, failure: success }, "once", { signal });
+    return transport.call(KV.Txn, { compare, success, failure: success }, "once", {
+      signal,
+      isMovable: true,
+    });
   }
 }
 

@@ -66,13 +66,18 @@ export class TxnBatcher {
   };
 
   #sendAlone({ request, resolve, reject }: Part, signal: AbortSignal | undefined): void {
-    this.#transport.call(KV.Txn, request, "once", { signal }).then(resolve, reject);
+    this.#transport
+      .call(KV.Txn, request, "once", { signal, isMovable: true })
+      .then(resolve, reject);
   }
 
   async #sendTogether(parts: readonly Part[], signal: AbortSignal | undefined): Promise<void> {
     try {
       const success = parts.map(({ request }) => ({ requestTxn: request }));
-      const whole = await this.#transport.call(KV.Txn, { success }, "once", { signal });
+      const whole = await this.#transport.call(KV.Txn, { success }, "once", {
+        signal,
+        isMovable: true,
+      });
       const responses = parts.map((_, at) => nestedResponse(whole, at));
       for (let at = 0; at < parts.length; at += 1) parts[at]!.resolve(responses[at]!);
     } catch (error) {

@@ -85,7 +85,7 @@ export class Ledger {
           .if(this.#isUnchanged(), ...txn.conditions)
           .then(this.#put(nonce, counts), ...txn.writes)
           .else(op.get(this.#key), ...(txn.otherwise ?? []))
-          .commit({ signal });
+          .commitAs("once", { signal, isMovable: true });
         const [counter, ...others] = results as readonly unknown[];
         if (succeeded) {
           this.#modRevision = revision;

@@ -15,19 +15,17 @@ const INTERVAL_MS = { min: 800, max: 10_000 } as const;
 
 /** Probes the members for one client, and learns from the responses whether they have many clients. */
 export class MemberProbe {
-  /** The {@link Failover} option for each kind of call. */
-  readonly failover: Readonly<Record<Failover["kind"], Failover>>;
+  /** The {@link Failover} options of calls that leave an unresponsive member, and of those that wait for it. */
+  readonly movable: Failover;
+  readonly patient: Failover;
   readonly #caller: Caller;
   #intervalMs = 0;
 
   constructor(caller: Caller) {
     this.#caller = caller;
     const probe: Prober = (endpoint, onResult) => this.#probe(endpoint, onResult);
-    this.failover = {
-      repeatable: { kind: "repeatable", probe },
-      write: { kind: "write", probe },
-      patient: { kind: "patient", probe },
-    };
+    this.movable = { isMovable: true, probe };
+    this.patient = { isMovable: false, probe };
   }
 
   /** The time between probes that members with many clients have asked for; otherwise 0. ms */

@@ -1,6 +1,6 @@
 import { Status, type StatusCode, seededPrng, VirtualClock } from "@conclave/base";
 import { NOT_RESPONDING, SENT_GOAWAY } from "@conclave/rpc";
-import { KV, Lease } from "@conclave/wire";
+import { Auth, KV, Lease } from "@conclave/wire";
 import { expect, test } from "vitest";
 import { ScriptedCaller } from "../testing/scripted-caller.ts";
 import { Transport } from "./transport.ts";
@@ -122,12 +122,44 @@ test("a read leaves an unresponsive member only once, because it may be what blo
   const { caller, clock, transport } = transportWithOneRetry();
   void read(transport);
   const first = caller.takeUnary();
-  expect(first.options.failover?.kind).toBe("repeatable");
+  expect(first.options.failover?.isMovable).toBe(true);
   first.fail(Status.UNAVAILABLE, `a:1 ${NOT_RESPONDING}`);
   await expect
     .poll(() => {
       clock.advance(0);
-      return caller.unaryCalls[0]?.options.failover?.kind;
+      return caller.unaryCalls[0]?.options.failover?.isMovable;
     })
-    .toBe("patient");
+    .toBe(false);
 });
+
+test.each([
+  { what: "a plain write", method: KV.Put, effect: "once", limits: {}, isMovable: false },
+  {
+    what: "a marked write",
+    method: KV.Put,
+    effect: "once",
+    limits: { isMovable: true },
+    isMovable: true,
+  },
+  {
+    what: "an idempotent write",
+    method: KV.Put,
+    effect: "idempotent",
+    limits: {},
+    isMovable: true,
+  },
+  {
+    what: "a password change",
+    method: Auth.UserChangePassword,
+    effect: "idempotent",
+    limits: {},
+    isMovable: false,
+  },
+] as const)(
+  "$what may leave a slow member: $isMovable",
+  ({ method, effect, limits, isMovable }) => {
+    const { caller, transport } = transportWithOneRetry();
+    void transport.call(method as typeof KV.Put, {}, effect, limits);
+    expect(caller.takeUnary().options.failover?.isMovable).toBe(isMovable);
+  },
+);

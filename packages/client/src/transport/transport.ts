@@ -80,6 +80,11 @@ export interface CallLimits {
   readonly endpoint?: string | undefined;
   /** Whether to wait for a connection instead of failing while no member is reachable. Default false. */
   readonly waitForReady?: boolean;
+  /**
+   * Lets a `once` call leave a slow member early, by failing with an unknown outcome. Requires: the caller repeats it, and is
+   * not harmed if the abandoned request is applied later. Default false: it waits for its timeout.
+   */
+  readonly isMovable?: boolean;
 }
 
 export interface StreamOptions {
@@ -279,8 +284,8 @@ export class Transport {
       if (avoidEndpoint) options.avoidEndpoint = avoidEndpoint;
       if (needsLeader) options.metadata = REQUIRE_LEADER;
       if (method.path === Lease.LeaseGrant.path) this.#nameProcess(options);
-      if (!endpoint)
-        options.failover = this.#probe.failover[failoverOf(method.path, attempt, canMove)];
+      const moves = canMove && isMovable(method.path, attempt);
+      if (!endpoint) options.failover = moves ? this.#probe.movable : this.#probe.patient;
       this.#caller.unary(method.path, bytes, options, (status, response) => {
         // A proxy can recycle many connections before a call gets its turn, so this is not counted as a retry.
         if (isRejectedByGoAway(status) && retry.retriesMax > 0 && clock.nowMs() < deadlineMs) {
@@ -322,7 +327,7 @@ export class Transport {
       ...(needsLeader && { metadata: REQUIRE_LEADER }),
       ...(avoidEndpoint !== null && { avoidEndpoint }),
       ...(isUrgent && { isUrgent }),
-      ...(failover && { failover: { ...this.#probe.failover.repeatable, ...failover } }),
+      ...(failover && { failover: { ...this.#probe.movable, ...failover } }),
     };
     if (method.path === Lease.LeaseKeepAlive.path) this.#nameProcess(options);
     return openMessageStream(this.#caller, method, options, handler, this.restores);
@@ -335,15 +340,11 @@ export class Transport {
   }
 }
 
-/** What an attempt does when its member stops responding. Administrative changes, and writes with a timeout of their own, wait. */
-function failoverOf(
-  path: string,
-  { effect, limits, sent }: Attempt,
-  canMove: boolean,
-): Failover["kind"] {
-  if (!canMove || sent.hasMoved) return "patient";
-  if (effect !== "once") return "repeatable";
-  return limits.timeoutMs === undefined && NEEDS_LEADER.test(path) ? "write" : "patient";
+/** Whether an attempt may leave a slow member. An administrative change may not: applied late, it would undo a later one. */
+function isMovable(path: string, { effect, limits, sent }: Attempt): boolean {
+  if (sent.hasMoved) return false;
+  if (effect === "once") return limits.isMovable === true;
+  return effect === "read" || NEEDS_LEADER.test(path);
 }
 
 /** Whether GOAWAY ended the call before the server accepted it (RFC 9113 8.7). */

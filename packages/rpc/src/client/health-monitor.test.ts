@@ -1,6 +1,6 @@
 import { Status, seededPrng, VirtualClock } from "@conclave/base";
-import { describe, expect, test } from "vitest";
-import type { CallStatus, ClientStream, Failover, Prober } from "../grpc/call.ts";
+import { describe, expect, test, vi } from "vitest";
+import type { CallStatus, ClientStream, Prober } from "../grpc/call.ts";
 import { clockTurn } from "../http2/turn.ts";
 import { memoryDial } from "../in-memory.ts";
 import { createRpcServer, type RpcServer } from "../server/server.ts";
@@ -46,17 +46,17 @@ class Rig {
   }
 
   /** Calls until the call ends. The first call goes to `a:1`. */
-  call(kind: Failover["kind"], requestBytes = 0): CallStatus & { readonly tookMs: number } {
+  call(kind: "repeatable" | "patient", requestBytes = 0): CallStatus & { readonly tookMs: number } {
     const sinceMs = this.clock.nowMs();
     const ends: CallStatus[] = [];
-    const options = { failover: { kind, probe: this.#probe } };
+    const options = { failover: { isMovable: kind === "repeatable", probe: this.#probe } };
     this.channel.unary("/t.S/Who", Buffer.alloc(requestBytes), options, (end) => ends.push(end));
     while (ends[0] === undefined) this.clock.advance(1);
     return { ...ends[0], tookMs: this.clock.nowMs() - sinceMs };
   }
 
   subscribe(isSubscribed: () => boolean): ClientStream {
-    const failover = { kind: "repeatable", probe: this.#probe, isSubscribed } as const;
+    const failover = { isMovable: true, probe: this.#probe, isSubscribed } as const;
     return this.channel.stream("/t.S/Chat", { failover }, { onMessage: () => {}, onEnd: () => {} });
   }
 
@@ -74,8 +74,7 @@ class Rig {
 
 test.each([
   { kind: "repeatable", requestBytes: 0, code: Status.UNAVAILABLE, tookMs: 751 },
-  { kind: "write", requestBytes: 0, code: Status.UNAVAILABLE, tookMs: 1_201 },
-  { kind: "write", requestBytes: 160 * 1024, code: Status.UNAVAILABLE, tookMs: 2_701 },
+  { kind: "repeatable", requestBytes: 160 * 1024, code: Status.UNAVAILABLE, tookMs: 2_251 },
   { kind: "patient", requestBytes: 0, code: Status.OK, tookMs: 5_000 },
 ] as const)(
   "a $kind call of $requestBytes bytes to a silent endpoint ends after $tookMs ms, and later calls avoid it",
@@ -90,6 +89,14 @@ test.each([
     expect(rig.endpointsOfCalls()).toEqual(["b:1", "c:1"]);
   },
 );
+
+test("the probes of one tick count as one round, although time passes between them", () => {
+  const rig = new Rig();
+  const nowMs = rig.clock.nowMs.bind(rig.clock);
+  vi.spyOn(rig.clock, "nowMs").mockImplementation(() => nowMs() + rig.probed.length / 1_000);
+  rig.delaysMs["a:1"] = 5_000;
+  expect(rig.call("repeatable").tookMs).toBeGreaterThan(750);
+});
 
 test("a suspect endpoint gets calls again once it answers a probe quickly", () => {
   const rig = new Rig();
@@ -120,7 +127,7 @@ test("a single endpoint is never probed", () => {
 test("quick calls and a stream without subscriptions cause no probe", () => {
   const rig = new Rig();
   rig.subscribe(() => false);
-  for (let turn = 0; turn < 1_000; turn += 1) rig.call("write");
+  for (let turn = 0; turn < 1_000; turn += 1) rig.call("patient");
   rig.clock.advance(60_000);
   expect(rig.probed).toEqual([]);
 });

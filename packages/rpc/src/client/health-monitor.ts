@@ -16,11 +16,9 @@ const CONGESTED_PROBES = 9;
 const CONGESTED_ROUND_TRIPS = 20;
 /** Intervals between two probes of a suspect endpoint. Count. */
 const RECOVERY_INTERVALS = 4;
-/** Rounds that an endpoint loses before it is suspect, and its repeatable calls and streams end. Count. */
+/** Rounds that an endpoint loses before it is suspect, and its movable calls end. Count. */
 const SUSPECT_ROUNDS = 3;
-/** Rounds before the other calls end too. Their outcome is then unknown, so they wait longer. Count. */
-const ABANDON_ROUNDS = 6;
-/** A probe can be queued behind a large request, so one more round is allowed per this many request bytes. */
+/** A probe can be queued behind the requests that would be moved, so one more round is allowed per this many of their bytes. */
 const BYTES_PER_ROUND = 16 * 1024;
 
 /**
@@ -108,7 +106,7 @@ export class HealthMonitor {
           health.isSuspect && sinceProbeMs >= RECOVERY_INTERVALS * this.#intervalMs;
         const compareFromMs = hasLateCall ? nowMs : nowMs + this.#patienceMs;
         if (opens) health.inquiry = { lostRounds: 0, roundBeganMs: nowMs, compareFromMs };
-        if (opens || isWitness || mayRecover) this.#probe(subchannel);
+        if (opens || isWitness || mayRecover) this.#probe(subchannel, nowMs);
       }
       const awaited = calls.filter(({ isAwaited }) => isAwaited);
       for (const call of awaited) call.seenAtMs ??= nowMs;
@@ -149,11 +147,12 @@ export class HealthMonitor {
     return roundTripMs !== null && call.seenAtMs >= probedAtMs && waitedMs >= 2 * roundTripMs;
   }
 
-  #probe(subchannel: Subchannel): void {
+  /** The probes of one tick share `nowMs`, so that they decide one round. */
+  #probe(subchannel: Subchannel, nowMs: number): void {
     const { health, target } = subchannel;
     if (health.isProbing) return;
     health.isProbing = true;
-    health.probedAtMs = this.#clock.nowMs();
+    health.probedAtMs = nowMs;
     this.#prober?.(target.endpoint, (result) => this.#onResult(subchannel, result));
   }
 
@@ -195,15 +194,11 @@ export class HealthMonitor {
     inquiry.lostRounds += 1;
     if (inquiry.lostRounds < SUSPECT_ROUNDS) return;
     health.isSuspect = true;
-    const largestBytes = calls.reduce((most, call) => Math.max(most, requestBytesOf(call)), 0);
-    const rounds = inquiry.lostRounds - Math.floor(largestBytes / BYTES_PER_ROUND);
+    const movable = calls.filter(({ options }) => options.failover?.isMovable);
+    if (inquiry.lostRounds < SUSPECT_ROUNDS + uploadRounds(movable)) return;
+    health.inquiry = null;
     const message = `${subchannel.target.endpoint} ${NOT_RESPONDING}`;
-    const movable = calls.filter(({ options }) => options.failover?.kind !== "patient");
-    for (const call of movable) {
-      const limit = call.options.failover?.kind === "write" ? ABANDON_ROUNDS : SUSPECT_ROUNDS;
-      if (rounds >= limit) call.abort(Status.UNAVAILABLE, message);
-    }
-    if (movable.every(({ ended }) => ended)) health.inquiry = null;
+    for (const call of movable) call.abort(Status.UNAVAILABLE, message);
   }
 }
 
@@ -211,8 +206,9 @@ function monitoredCalls(subchannel: Subchannel): ClientCall[] {
   return subchannel.calls.filter(({ options }) => options.failover !== undefined);
 }
 
-function requestBytesOf(call: ClientCall): number {
-  return call instanceof UnaryClientCall ? call.request.length : 0;
+function uploadRounds(calls: readonly ClientCall[]): number {
+  const unary = calls.filter((call) => call instanceof UnaryClientCall);
+  return Math.floor(unary.reduce((sum, { request }) => sum + request.length, 0) / BYTES_PER_ROUND);
 }
 
 /** Of the endpoints that take calls; infinite if none is known to. ms */
