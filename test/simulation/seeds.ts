@@ -28,7 +28,7 @@ export function testHalf(first: number): void {
   const seeds = testSeeds(first, isQuick ? QUICK_SEEDS : SEEDS);
   const timeoutMs = 120_000 + seeds.length * SEED_TIMEOUT_MS;
   test(
-    `every promise is kept over ${seeds.length} seeds, and they reach what they are to reach`,
+    `${seeds.length} seeds violate no invariant, and reach the required faults and states`,
     async () => {
       const range = ["--from", String(seeds[0]), "--count", String(seeds.length)];
       const args = [...range, "--quiet", "--demanding"];

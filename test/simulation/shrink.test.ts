@@ -8,7 +8,7 @@ const faults: ScriptedFault[] = Array.from({ length: 40 }, (_, at) => ({
   details: at % 3 === 0 ? `m${at}` : "",
 }));
 
-test("what is left of a fault script are the faults that it needs, and no other", async () => {
+test("shrinking keeps only the faults that the failure needs", async () => {
   const needed = [faults[3], faults[17], faults[38]];
   let runs = 0;
   const left = await shrink(faults, async (candidate) => {
@@ -19,17 +19,17 @@ test("what is left of a fault script are the faults that it needs, and no other"
   expect(runs).toBeLessThan(100);
 });
 
-test("a run that fails without any fault needs none", async () => {
+test("a run that fails without faults shrinks to an empty script", async () => {
   expect(await shrink(faults, async () => true)).toEqual([]);
 });
 
-test("a fault script is read back as it was written", () => {
+test("a fault script round-trips through its text form", () => {
   expect(parseScript(formatScript(41, faults))).toEqual({ seed: 41, faults });
   expect(() => parseScript("12 crashes m1")).toThrow("begins with its seed");
   expect(() => parseScript("seed 1\ncrashes")).toThrow("not a fault: crashes");
 });
 
-test("with a script only its faults happen, and those that happen are recorded", () => {
+test("a run with a script injects and records only the script's faults", () => {
   const script = new FaultScript(faults.slice(0, 1));
   expect(script.admits(0, "crashes", "m0")).toBe(true);
   expect(script.admits(0, "crashes", "m1")).toBe(false);

@@ -8,15 +8,15 @@ import { runSimulations } from "./seeds.ts";
 /** Runs take a part of a second on a machine of their own. Milliseconds. */
 const TIMEOUT_MS = 180_000;
 
-describe("a cluster in one process", { timeout: TIMEOUT_MS }, () => {
-  test("the same seed replays the same run, and so does the script of its faults", async () => {
+describe("a simulated cluster", { timeout: TIMEOUT_MS }, () => {
+  test("a run is reproduced by its seed, and by its fault script", async () => {
     const from = String(testSeed(20_001));
     const { code, stdout } = await runSimulations(["--from", from, "--count", "6", "--twice"]);
     expect(code, stdout).toBe(0);
     expect(stdout).toMatch(/^6 seeds, .*; 0 failed/m);
   });
 
-  test("without its faults the same seed is a calm run", async () => {
+  test("the same seed with an empty fault script injects no faults", async () => {
     const seed = testSeed(3);
     const directory = mkdtempSync(join(tmpdir(), "conclave-script-"));
     try {

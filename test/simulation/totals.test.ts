@@ -36,11 +36,11 @@ function totalsOf(changes: Partial<RunReport>): Totals {
   return totals;
 }
 
-test("nothing is missing when every fault, state and failpoint was reached", () => {
+test("coverage is complete when every fault, state and failpoint was reached", () => {
   expect(totalsOf({}).missing(SEEDS)).toEqual([]);
 });
 
-test("too few pairs of failpoint and action are missing; one that nobody took is listed as the rarest", () => {
+test("reports too few pairs of failpoint and action, and lists an unused pair as the rarest", () => {
   const [first = "", ...others] = FAILPOINT_ACTIONS;
   const totals = totalsOf({ failpoints: everywhere(others, 1) });
   expect(totals.missing(SEEDS)).toEqual([]);
@@ -49,7 +49,7 @@ test("too few pairs of failpoint and action are missing; one that nobody took is
   expect(few.missing(SEEDS)).toEqual([expect.stringContaining("failpoints: 100 pairs")]);
 });
 
-test("a kind of fault, or an interesting state, that did not come about is missing", () => {
+test("reports a kind of fault or a probed state that never occurred", () => {
   const faults = { ...(everywhere(FAULT_KINDS, 1) as FaultCounts), bridge: 0 };
   expect(totalsOf({ faults }).missing(SEEDS)).toEqual([expect.stringContaining("bridge: 0")]);
   const [first = "", ...others] = Object.keys(PROBES) as ProbeName[];

@@ -52,7 +52,7 @@ const requests: [Operation["method"], Uint8Array][] = [
 ];
 
 test.each(requests)(
-  "what a member answers to %s is what the model answers, whoever it is",
+  "the response to %s matches the model's, regardless of the member",
   (...request) => {
     const [method, body] = request;
     const model = new ReferenceModel();
@@ -63,7 +63,7 @@ test.each(requests)(
   },
 );
 
-test.each(requests)("another value in the answer to %s is another answer", (method, body) => {
+test.each(requests)("a different value in the response to %s is a mismatch", (method, body) => {
   const model = new ReferenceModel();
   modelAnswer(model, "put", put("1"));
   expect(Buffer.from(modelAnswer(model, method, body))).not.toEqual(
@@ -71,20 +71,20 @@ test.each(requests)("another value in the answer to %s is another answer", (meth
   );
 });
 
-test("a previous pair that was not asked for is another answer", () => {
+test("a previous key-value pair that was not requested is a mismatch", () => {
   const model = new ReferenceModel();
   modelAnswer(model, "put", put("1"));
   const answer = PutResponse.decode(modelAnswer(model, "put", put("2")));
   expect(answer.prevKv).toBeNull();
 });
 
-test("a request that is to be refused has no answer", () => {
+test("the model has no response to a request that must be refused", () => {
   expect(() => modelAnswer(new ReferenceModel(), "put", put("1", { lease: 7n }))).toThrow(
     ModelRefusal,
   );
 });
 
-test("what one request writes the next one reads", () => {
+test("the model's reads see its earlier writes", () => {
   const model = new ReferenceModel();
   const txn = TxnRequest.encode({ success: [{ requestPut: { key, value: bytesOfText("3") } }] });
   expect(TxnResponse.decode(modelAnswer(model, "txn", txn)).succeeded).toBe(true);

@@ -40,7 +40,7 @@ class Looked {
   }
 }
 
-test("a cluster at rest has had one leader and goes through the same few shapes", async () => {
+test("an idle cluster has one leader and repeats a few states", async () => {
   const looked = new Looked();
   await looked.advance();
   const { hashes } = looked.shapes;
@@ -51,7 +51,7 @@ test("a cluster at rest has had one leader and goes through the same few shapes"
   expect(looked.reached).not.toContain("a second member leads");
 });
 
-test("how many are down is seen: one, a quorum, all", async () => {
+test("records whether one member, a quorum or all members are down", async () => {
   const looked = new Looked();
   await looked.advance();
   const begun = new Set(looked.reached);
@@ -66,7 +66,7 @@ test("how many are down is seen: one, a quorum, all", async () => {
   expect(looked.reached).toContain("every member is down");
 });
 
-test("a leader that ends is followed by a second one", async () => {
+test("records the second leader after the first one crashes", async () => {
   const looked = new Looked();
   await looked.advance();
   looked.leader.crash();
@@ -75,7 +75,7 @@ test("a leader that ends is followed by a second one", async () => {
   expect(looked.reached).toContain("a second member leads");
 });
 
-test("a hand-over is seen while it is under way, and the leader that it deposes", async () => {
+test("records a leadership transfer in progress, and the deposed leader", async () => {
   const looked = new Looked();
   await looked.advance();
   void looked.leader.node?.consensus.handOver();
@@ -84,7 +84,7 @@ test("a hand-over is seen while it is under way, and the leader that it deposes"
   expect(looked.reached).toContain("a leader is deposed by its hand-over");
 });
 
-test("a leader that nobody hears believes that it leads when another does", async () => {
+test("records an isolated leader that coexists with its successor", async () => {
   const looked = new Looked();
   await looked.advance();
   const { leader, cluster } = looked;
@@ -94,7 +94,7 @@ test("a leader that nobody hears believes that it leads when another does", asyn
   expect(cluster.running).toHaveLength(3);
 });
 
-test("whoever ends before the kept log of the last leader begins is behind it", async () => {
+test("records a member whose log ends before the leader's retained log begins", async () => {
   const looked = new Looked();
   await looked.advance();
   const raft = looked.leader.node?.consensus.raft;

@@ -17,8 +17,8 @@ function live(options: SoloOptions): { readonly disk: DurableLog; readonly raft:
   return { disk, raft };
 }
 
-describe("what was reported durable", () => {
-  test("is known: term, vote, entries", () => {
+describe("the record of durable state", () => {
+  test("contains the term, the vote and the entries", () => {
     const { disk, raft } = live({ log: [1] });
     raft.step(append(2, [1, 1], [2, 2]));
     drain(raft);
@@ -27,7 +27,7 @@ describe("what was reported durable", () => {
     expect(disk.termAt(4)).toBeNull();
   });
 
-  test("is what the disk said, not what it was given", () => {
+  test("contains completed writes, not pending ones", () => {
     const { disk, raft } = live({ log: [1] });
     raft.step(append(2, [1, 1], [2, 2]));
     raft.takeReady();
@@ -35,14 +35,14 @@ describe("what was reported durable", () => {
     expect(() => disk.follow(solo({ log: [1] }), null)).not.toThrow();
   });
 
-  test("is overwritten by what a later leader sends, and the end of the log that it had stays known", () => {
+  test("is overwritten by a later leader's entries, and retains the previous end of the log", () => {
     const { disk, raft } = live({ log: [1, 1, 1] });
     raft.step(append(2, [1, 1], [2]));
     drain(raft);
     expect([disk.lastIndex, disk.lastIndexMax, disk.termAt(2)]).toEqual([2, 3, 2]);
   });
 
-  test("is there in the next life", () => {
+  test("survives a restart", () => {
     const { disk, raft } = live({});
     raft.step(append(1, [0, 0], [1, 1]));
     drain(raft);
@@ -50,38 +50,38 @@ describe("what was reported durable", () => {
   });
 });
 
-describe("a life that begins with less than was durable is found out", () => {
+describe("a member that restarts without part of its durable state", () => {
   const lost = (before: SoloOptions, after: SoloOptions, lostTail: LogPosition | null = null) => {
     const { disk } = live(before);
     return () => disk.follow(solo(after), lostTail);
   };
 
-  test("R11: without its term", () => {
+  test("R11: is detected if it lost its term", () => {
     expect(lost({ term: 3 }, { term: 2 })).toThrow("R11: m1 forgot term 3, has 2");
   });
 
-  test("R11: without its vote, or with another, as long as the term is the same", () => {
+  test("R11: is detected if its vote in the same term is missing or different", () => {
     const forgot = "R11: m1 forgot its vote of term 3 for 2";
     expect(lost({ term: 3, vote: 2n }, { term: 3 })).toThrow(forgot);
     expect(lost({ term: 3, vote: 2n }, { term: 3, vote: 3n })).toThrow(forgot);
     expect(lost({ term: 3, vote: 2n }, { term: 4 })).not.toThrow();
   });
 
-  test("R11: without a vote that was given in the life before", () => {
+  test("R11: is detected if it lost a vote from before the previous restart", () => {
     const { disk, raft } = live({});
     raft.step(voteRequest(1));
     drain(raft);
     expect(() => disk.follow(solo({ term: 1 }), null)).toThrow("R11: m1 forgot its vote");
   });
 
-  test("R18: without an entry, or with one of an earlier term in its place", () => {
+  test("R18: is detected if an entry is missing or replaced by one of an earlier term", () => {
     expect(lost({ log: [1, 2] }, { log: [1], term: 2 })).toThrow(
       "R18: m1 lost durable entry 2 of term 2, has null",
     );
     expect(lost({ log: [1, 2] }, { log: [1, 1], term: 2 })).toThrow("R18: m1 lost durable entry 2");
   });
 
-  test("but what a later leader put in its place may have reached the disk without a word, even if it is older", () => {
+  test("is accepted if a later leader's unacknowledged entries replaced it, even with an older term", () => {
     const overwritten = () => {
       const { disk, raft } = live({ log: [1, 2] });
       raft.step(append(3, [1, 1], [1, 3]));
@@ -93,7 +93,7 @@ describe("a life that begins with less than was durable is found out", () => {
     expect(() => overwritten().follow(solo({ log: [1, 3] }), null)).toThrow("R18");
   });
 
-  test("but whoever knows what it may have lost has not forgotten it", () => {
+  test("is accepted if it records what it may have lost", () => {
     const after = { log: [1], term: 2 };
     expect(lost({ log: [1, 2] }, after, { index: 2, term: 2 })).not.toThrow();
     expect(lost({ log: [1, 2] }, after, { index: 1, term: 2 })).toThrow("R18");

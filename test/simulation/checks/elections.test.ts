@@ -43,31 +43,43 @@ function leader(key: string, revision: number): Observed["leaders"][number] {
 const observed = (...leaders: Observed["leaders"]) => ({ client: "c2", leaders });
 
 describe("terms", () => {
-  test("that begin first in line and end by resignation are as promised", () => {
+  test("are accepted if they start at the head of the queue and end by resignation", () => {
     const terms = [term(A, 2, 3, { resignedAt: 6 }), term(B, 3, 7, { isEndAsked: false })];
     expect(() => checkElections({ ...none, terms }, model, noEnds)).not.toThrow();
   });
 
-  test("end unasked with their lease", () => {
+  test("may end without a resignation when their lease ends", () => {
     const ends = new Map([[7n, { index: 9, isExpired: true }]]);
     const terms = [term(A, 2, 3, { isEndAsked: false })];
     expect(() => checkElections({ ...none, terms }, model, ends)).not.toThrow();
   });
 
   test.each<[problem: string, why: string, terms: ElectedTerm[]]>([
-    ["K1: c1 leads by election/b", "two lead", [term(B, 3, 4)]],
-    ["K1: c1 leads by election/a of 2 at 6", "one leads who is gone", [term(A, 2, 6)]],
-    ["K1: c1 leads by election/a of 7", "one leads by an older key", [term(A, 7, 4)]],
-    ["ended at 6, unasked", "somebody else ended it", [term(A, 2, 3, { isEndAsked: false })]],
-    ["K5: c1 resigned election/a of 2 by 5", "it goes on", [term(A, 2, 3, { resignedAt: 5 })]],
-    ["K5: c1 resigned election/b of 3 by 7", "it never ended", [term(B, 3, 6, { resignedAt: 7 })]],
+    ["K1: c1 leads by election/b", "two leaders", [term(B, 3, 4)]],
+    ["K1: c1 leads by election/a of 2 at 6", "a leader whose key was deleted", [term(A, 2, 6)]],
+    ["K1: c1 leads by election/a of 7", "a leader with an outdated key", [term(A, 7, 4)]],
+    [
+      "ended at 6, unasked",
+      "a term ended by another client",
+      [term(A, 2, 3, { isEndAsked: false })],
+    ],
+    [
+      "K5: c1 resigned election/a of 2 by 5",
+      "a term that continues after resignation",
+      [term(A, 2, 3, { resignedAt: 5 })],
+    ],
+    [
+      "K5: c1 resigned election/b of 3 by 7",
+      "a term that never ends",
+      [term(B, 3, 6, { resignedAt: 7 })],
+    ],
   ])("%s: %s", (problem, _why, terms) => {
     expect(() => checkElections({ ...none, terms }, model, noEnds)).toThrow(problem);
   });
 });
 
 describe("proclamations", () => {
-  test("in force where they were answered, or nowhere, are as promised", () => {
+  test("are accepted if they take effect at the acknowledged revision, or not at all", () => {
     const proclamations = [
       proclaimed("a2", 2, { revision: 4 }),
       proclaimed("a3", 2),
@@ -77,26 +89,34 @@ describe("proclamations", () => {
   });
 
   test.each<[problem: string, why: string, proclamations: Proclamation[]]>([
-    ["K5: c1 proclaimed for election/a of 2", "another term's", [proclaimed("a4", 2)]],
-    ["K5: refused to c1", "in force all the same", [proclaimed("a2", 2, { isRefused: true })]],
-    ["K5: answered to c1 at 4", "in force later", [proclaimed("a3", 2, { revision: 4 })]],
-    ["K5: answered to c1 at 4", "never in force", [proclaimed("a9", 2, { revision: 4 })]],
+    [
+      "K5: c1 proclaimed for election/a of 2",
+      "a proclamation for another term",
+      [proclaimed("a4", 2)],
+    ],
+    ["K5: refused to c1", "refused but applied", [proclaimed("a2", 2, { isRefused: true })]],
+    [
+      "K5: answered to c1 at 4",
+      "applied at a later revision",
+      [proclaimed("a3", 2, { revision: 4 })],
+    ],
+    ["K5: answered to c1 at 4", "never applied", [proclaimed("a9", 2, { revision: 4 })]],
   ])("%s: %s", (problem, _why, proclamations) => {
     expect(() => checkElections({ ...none, proclamations }, model, noEnds)).toThrow(problem);
   });
 });
 
 describe("observers", () => {
-  test("that are told of each leader, or of the latest, and of all that it proclaims, are as promised", () => {
+  test("are accepted if they see every leader or the latest one, and all of its proclamations", () => {
     const all = observed(leader(A, 3), leader(A, 4), leader(A, 5), leader(B, 6));
     const late = observed(leader(A, 5), leader(B, 7));
     expect(() => checkElections({ ...none, observed: [all, late] }, model, noEnds)).not.toThrow();
   });
 
   test.each<[problem: string, why: string, observed: Observed]>([
-    ["K5: c2 saw election/b", "the second in line", observed(leader(B, 4))],
+    ["K5: c2 saw election/b", "a candidate that is not the leader", observed(leader(B, 4))],
     ["K5: c2 saw election/a", "an old value", observed({ ...leader(A, 3), revision: 4 })],
-    ["K5: c2 saw 4 after 5", "an order of their own", observed(leader(A, 5), leader(A, 4))],
+    ["K5: c2 saw 4 after 5", "revisions out of order", observed(leader(A, 5), leader(A, 4))],
     ["not told what election/a proclaimed at 4", "a gap", observed(leader(A, 3), leader(A, 5))],
     ["not told what election/a proclaimed at 5", "a gap", observed(leader(A, 4), leader(B, 6))],
   ])("%s: %s", (problem, _why, each) => {

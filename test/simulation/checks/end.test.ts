@@ -44,8 +44,8 @@ function ledgerOf(commands: readonly Command[]): AppliedCommands[] {
 const long = 60;
 const common = [grant(7n, long), put("a", 7n), put("b"), put("b"), compact(3)];
 
-describe("what the members have come to", () => {
-  test("is as promised if the log makes the same of it", () => {
+describe("the final state of the members", () => {
+  test("is accepted if replaying the log yields the same state", () => {
     expect(() => check(common, common)).not.toThrow();
   });
 
@@ -64,7 +64,7 @@ describe("what the members have come to", () => {
     expect(() => check(ofMember, ofModel)).toThrow(problem);
   });
 
-  test("leases that ask for more than a run lasts need not have ended", () => {
+  test("may contain leases whose TTL exceeds the length of the run", () => {
     expect(isShort(2)).toBe(true);
     expect(isShort(3)).toBe(false);
   });

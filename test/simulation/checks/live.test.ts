@@ -38,7 +38,7 @@ function put({ node }: SimulatedMember, value: string): void {
   node?.consensus.propose(CommandKind.PUT, body, { onResult: () => {}, onRefused: () => {} });
 }
 
-test("a cluster that does what it should keeps every promise, also over an end of each of its members", async () => {
+test("a correct cluster violates no invariant, even when each member crashes", async () => {
   const run = watched();
   await advance(run);
   for (const member of run.cluster.members) {
@@ -55,7 +55,7 @@ test("a cluster that does what it should keeps every promise, also over an end o
   expect(run.live.probes.reached).toContain("a second member leads");
 });
 
-test("R5: a member that applies another command than the log has is found at once", async () => {
+test("R5: immediately detects a member that applies a command that differs from the log", async () => {
   const run = watched((member, { state: { machine } }) => {
     if (member.name !== "m2") return;
     const { apply } = machine;
@@ -67,7 +67,7 @@ test("R5: a member that applies another command than the log has is found at onc
   await expect(advance(run)).rejects.toThrow(/^R5: m\d applied another entry at \d+/);
 });
 
-test("R19: a member whose state is another than that of the others is found when it comes up", async () => {
+test("R19: detects a member with a divergent state when it starts", async () => {
   const run = watched();
   const { members } = run.cluster;
   await advance(run);
@@ -82,7 +82,7 @@ test("R19: a member whose state is another than that of the others is found when
   await expect(advance(run)).rejects.toThrow(/^R19: the state of m\d at index \d+ differs/);
 });
 
-test("R11: a member that comes up without what its disk had is found before it takes part", async () => {
+test("R11: detects a member that lost durable state before it participates", async () => {
   const run = watched();
   await advance(run);
   const member = first(run.cluster);
@@ -92,7 +92,7 @@ test("R11: a member that comes up without what its disk had is found before it t
   await expect(advance(run)).rejects.toThrow(/^R11: m1 forgot term/);
 });
 
-test("R10: a member whose consensus goes back is found with the next event", async () => {
+test("R10: detects a member whose consensus state regresses at the next event", async () => {
   const run = watched();
   await advance(run);
   const raft = first(run.cluster).node?.consensus.raft;

@@ -17,19 +17,15 @@ const hold = (key: string, revision: number): Hold => ({
   grantedMs: revision,
 });
 
-describe("locks of the server's service", () => {
-  test("that go from the first in the queue to the next, in any order of their answers, are as promised", () => {
+describe("locks of the server's lock service", () => {
+  test("are accepted if granted in queue order, regardless of the order of the responses", () => {
     expect(() => checkLocks([hold("lock/b", 4), hold("lock/a", 3)], model)).not.toThrow();
   });
 
   test.each<[problem: string, why: string, holds: Hold[]]>([
     ["K1: c of lock/b holds lock/b at 3", "granted to the second", [hold("lock/b", 3)]],
-    ["K1: c of lock/a holds lock/a at 4", "granted to one whose key is gone", [hold("lock/a", 4)]],
-    [
-      "K1: c of lock/a holds lock/a at 1",
-      "granted before anybody stood in line",
-      [hold("lock/a", 1)],
-    ],
+    ["K1: c of lock/a holds lock/a at 4", "granted to a deleted key", [hold("lock/a", 4)]],
+    ["K1: c of lock/a holds lock/a at 1", "granted while the queue was empty", [hold("lock/a", 1)]],
     ["K2", "granted to the same key again", [hold("lock/a", 2), hold("lock/a", 3)]],
   ])("%s: %s", (problem, _why, holds) => {
     expect(() => checkLocks(holds, model)).toThrow(problem);
@@ -45,27 +41,31 @@ const sdkHold = (fence: number, fromMs: number, toMs: number, name = "job"): Sdk
 });
 
 describe("locks of the SDK", () => {
-  test("whose fences grow and that are held one after the other are as promised", () => {
+  test("are accepted if their fences increase and their holders do not overlap", () => {
     const holds = [sdkHold(2, 0, 10), sdkHold(3, 10, 20)];
     expect(() => checkSdkHolds(holds, model, true)).not.toThrow();
   });
 
-  test("of different names have nothing to do with each other", () => {
+  test("are independent if their names differ", () => {
     const holds = [sdkHold(3, 0, 10), sdkHold(2, 5, 20, "other")];
     expect(() => checkSdkHolds(holds, model, true)).not.toThrow();
   });
 
-  test("may overlap where clocks drift: there the fence keeps them apart", () => {
+  test("may overlap under clock drift, where the fence separates the holders", () => {
     const holds = [sdkHold(2, 0, 10), sdkHold(3, 5, 20)];
     expect(() => checkSdkHolds(holds, model, false)).not.toThrow();
   });
 
   test.each<[problem: string, why: string, holds: SdkHold[]]>([
     ["K2: no key was made at 4", "a fence that is a deletion", [sdkHold(4, 0, 10)]],
-    ["K2: no key was made at 9", "a fence from nowhere", [sdkHold(9, 0, 10)]],
+    ["K2: no key was made at 9", "an unknown fence", [sdkHold(9, 0, 10)]],
     ["K2: job: the fence of c2 is 2", "an older fence", [sdkHold(3, 0, 10), sdkHold(2, 10, 20)]],
     ["K2: job: the fence of c2 is 2", "the same fence", [sdkHold(2, 0, 10), sdkHold(2, 10, 20)]],
-    ["K6: job: c3 holds from 5 on", "two at a time", [sdkHold(2, 0, 10), sdkHold(3, 5, 20)]],
+    [
+      "K6: job: c3 holds from 5 on",
+      "two concurrent holders",
+      [sdkHold(2, 0, 10), sdkHold(3, 5, 20)],
+    ],
   ])("%s: %s", (problem, _why, holds) => {
     expect(() => checkSdkHolds(holds, model, true)).toThrow(problem);
   });

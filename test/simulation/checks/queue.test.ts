@@ -12,16 +12,16 @@ put("lock/a");
 put("lock/b");
 model.delete(DeleteRangeRequest.create({ key: bytesOfText("lock/b") }));
 
-test("first in a queue is who came first, not whose key is the least or was written first", () => {
+test("the head of a queue is the earliest arrival, regardless of key order and later updates", () => {
   expect(firstInQueue(model, "lock/", 2)?.key).toBe("lock/b");
   expect(firstInQueue(model, "lock/", 4)?.key).toBe("lock/b");
 });
 
-test("who left a queue is no longer first in it", () => {
+test("a deleted key is no longer the head of its queue", () => {
   expect(firstInQueue(model, "lock/", 5)?.key).toBe("lock/a");
 });
 
-test("nobody is first in a queue where nobody stands, or before anybody did", () => {
+test("a queue has no head when it is empty, or before its first key", () => {
   expect(firstInQueue(model, "lock/", 1)).toBeNull();
   expect(firstInQueue(model, "other/", 5)).toBeNull();
 });

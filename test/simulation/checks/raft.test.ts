@@ -40,8 +40,8 @@ const acknowledged = (from: MemberId, to: MemberId, term: number, index: number)
   ...{ rejected: false, hintIndex: 0, hintTerm: 0 },
 });
 
-describe("what a member says of its disk", () => {
-  test("R10: a term that is not there", () => {
+describe("a member's claims about its durable state", () => {
+  test("R10: detects a term that is not durable", () => {
     const { boot } = checked();
     const receiver = boot(1n);
     boot(2n, { term: 3 });
@@ -49,7 +49,7 @@ describe("what a member says of its disk", () => {
     expect(() => receiver.step(append(4, [0, 0]))).toThrow("R10: m2 sent term 4, its disk knows 3");
   });
 
-  test("but a pre-vote promises nothing, and may name a term to come", () => {
+  test("accepts a pre-vote for a future term, which claims nothing", () => {
     const { boot } = checked();
     const receiver = boot(1n);
     boot(2n, { term: 3 });
@@ -65,7 +65,7 @@ describe("what a member says of its disk", () => {
     expect(() => receiver.step(ask)).not.toThrow();
   });
 
-  test("R11: an entry that is not there", () => {
+  test("R11: detects an acknowledged entry that is not durable", () => {
     const { boot } = checked();
     const leader = boot(1n, { log: [1, 1] });
     boot(2n, { log: [1] });
@@ -75,14 +75,14 @@ describe("what a member says of its disk", () => {
     );
   });
 
-  test("but what was overwritten before it was written is excused by the later term", () => {
+  test("accepts an entry that a later term overwrote before it was written", () => {
     const { boot } = checked();
     const leader = boot(1n, { log: [1, 1] });
     boot(2n, { log: [1], term: 2 });
     expect(() => leader.step(acknowledged(2n, 1n, 1, 2))).not.toThrow();
   });
 
-  test("R11: anything at all, by one whose directory is not the one that it had", () => {
+  test("R11: detects any message from a member whose data directory was replaced", () => {
     const { boot, forget } = checked();
     forget(1n, "starts");
     const raft = boot(1n);
@@ -91,7 +91,7 @@ describe("what a member says of its disk", () => {
     expect(() => drain(raft)).toThrow("R11: m1 says append-response, and forgot what it promised");
   });
 
-  test("R11: any promise, by one whose disk lost some; it may refuse", () => {
+  test("R11: detects an acknowledgement from a member that lost data, and accepts a refusal", () => {
     const { boot, forget } = checked();
     forget(1n, "entries");
     const raft = boot(1n);
@@ -101,7 +101,7 @@ describe("what a member says of its disk", () => {
     expect(() => drain(raft)).toThrow("R11: m1 says append-response, and forgot what it promised");
   });
 
-  test("R11: two votes in one term, to whomever they are said", () => {
+  test("R11: detects two votes in one term, regardless of their recipients", () => {
     const { boot } = checked();
     const [first, second] = [boot(1n, { term: 1 }), boot(3n, { term: 1 })];
     boot(2n, { term: 1 });
@@ -110,8 +110,8 @@ describe("what a member says of its disk", () => {
   });
 });
 
-describe("the cluster as a whole", () => {
-  test("is looked at when a member has moved, and only then", () => {
+describe("cluster-wide invariants", () => {
+  test("are checked only when a member's state has changed", () => {
     const { boot, look } = checked();
     const raft = boot(1n);
     expect([look(1n, raft), look(1n, raft)]).toEqual([true, false]);
@@ -121,7 +121,7 @@ describe("the cluster as a whole", () => {
     expect(look(1n, raft)).toBe(true);
   });
 
-  test("R1: a leader for whom no quorum voted", () => {
+  test("R1: detects a leader without a quorum of votes", () => {
     const { checks, boot, look } = checked();
     const raft = boot(1n);
     const { step } = Object.getPrototypeOf(raft) as Raft;
@@ -132,14 +132,14 @@ describe("the cluster as a whole", () => {
     expect(() => look(1n, raft)).toThrow("R1: 1 of 3 voted for the leader of term 1");
   });
 
-  test("R3: two logs with the same position and different histories", () => {
+  test("R3: detects two logs with the same position and different histories", () => {
     const { boot, look } = checked();
     const [one, other] = [boot(1n, { log: [1, 2] }), boot(2n, { log: [2, 2] })];
     look(1n, one);
     expect(() => look(2n, other)).toThrow("R3: logs differ below 2/2");
   });
 
-  test("R8: what is committed though no quorum has it", () => {
+  test("R8: detects a committed entry that no quorum holds", () => {
     const { boot, look } = checked();
     const raft = boot(1n, { log: [1] });
     boot(2n, { term: 1 });

@@ -29,11 +29,11 @@ const watch = (compactRevision: number): Watched => ({
   responses: [{ revision: 5, kind: "canceled", isFragment: false, compactRevision, events: [] }],
 });
 
-test("a run in which everything went well reached nothing of this", () => {
+test("a run without problems reaches no probe", () => {
   expect(reached({ operations: [operation({})], watches: [watch(0)] })).toEqual([]);
 });
 
-test("what was refused for certain was answered", () => {
+test("a definite refusal counts as a response", () => {
   expect(reached({ operations: [operation({ answer: null, isRefused: true })] })).toEqual([]);
 });
 
@@ -54,7 +54,7 @@ test.each<[probe: string, at: readonly string[]]>([
   expect(at).toEqual([probe]);
 });
 
-test("an install that is only late, or an end elsewhere, is no end during an install", () => {
+test("a late snapshot install, or a crash elsewhere, does not count as a crash during an install", () => {
   const taken = { "install flush: after: delay": 1, "segment append: before: crash": 1 };
   expect(reached({}, {}, taken)).toEqual([]);
 });

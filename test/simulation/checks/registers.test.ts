@@ -11,7 +11,7 @@ const read = (value: string, at: number) => operation({ kind: "read" }, value, a
 const swap = (expected: string, value: string, output: string, at: number) =>
   operation({ kind: "swap", expected, value }, output, at);
 
-test("registers that are written, swapped and read one by one are linearizable", () => {
+test("sequential writes, swaps and reads of a register are linearizable", () => {
   const history = [
     read("", 0),
     swap("", "a", "written", 2),
@@ -25,6 +25,6 @@ test.each<[why: string, history: RegisterOperation[]]>([
   ["a stale read", [write("a", 0), write("b", 2), read("a", 4)]],
   ["a lost update", [write("a", 0), swap("a", "b", "written", 2), swap("a", "c", "written", 4)]],
   ["a refusal for no reason", [write("a", 0), swap("a", "b", "refused", 2)]],
-])("M6 finds %s", (_why, history) => {
+])("M6: detects %s", (_why, history) => {
   expect(() => checkRegisters(history)).toThrow("M6: r/0 is not linearizable");
 });

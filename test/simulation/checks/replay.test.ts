@@ -42,7 +42,7 @@ function ledgerOf(...entries: readonly (readonly Command[])[]): AppliedCommands[
   return ledger;
 }
 
-test("each revision is told with the command that made it, what is refused or changes nothing with none", () => {
+test("each revision is attributed to its command, and refused or ineffective commands have none", () => {
   const told: (readonly [revision: number, value: string | null])[] = [];
   const ledger = ledgerOf([put("a", "1"), put("b", "x", 9n)], [compact(2)], [put("a", "2")]);
   new Replay(ledger, (revision, _model, written) => {
@@ -55,7 +55,7 @@ test("each revision is told with the command that made it, what is refused or ch
   ]);
 });
 
-test("how often a command was applied is counted, whatever came of it", () => {
+test("counts every application of a command, regardless of its result", () => {
   const ledger = ledgerOf([put("a", "1")], [put("a", "1"), put("b", "x", 9n)]);
   const { applied } = new Replay(ledger, () => {});
   const times = (key: string, value: string, lease = 0n): number | undefined =>
@@ -63,7 +63,7 @@ test("how often a command was applied is counted, whatever came of it", () => {
   expect([times("a", "1"), times("b", "x", 9n), times("c", "")]).toEqual([2, 1, undefined]);
 });
 
-test("a lease ends where the log says so, by its time or by a wish, and its keys go with one revision", () => {
+test("a lease ends at its expiry or revocation in the log, and its keys are deleted in one revision", () => {
   const expired = new Replay(ledgerOf([grant], [put("a", "1", 7n)], [expire(1)]), () => {});
   expect(expired.leaseEnds.get(7n)).toEqual({ index: 3, isExpired: true });
   expect(expired.model.revision).toBe(3);
@@ -72,13 +72,13 @@ test("a lease ends where the log says so, by its time or by a wish, and its keys
   expect(revoked.model.revision).toBe(1);
 });
 
-test("L6: what a leader of an earlier term says of a lease is void", () => {
+test("L6: an expiry from the leader of an earlier term is ignored", () => {
   const { leaseEnds, model } = new Replay(ledgerOf([grant], [expire(0)]), () => {});
   expect(leaseEnds.size).toBe(0);
   expect(model.leases.size).toBe(1);
 });
 
-test("L3: a lease whose end takes its keys one by one is noticed", () => {
+test("L3: detects a lease whose keys are deleted in separate revisions", () => {
   const revokeOnce = ReferenceModel.prototype.revoke;
   const spy = vi.spyOn(ReferenceModel.prototype, "revoke").mockImplementation(function (
     this: ReferenceModel,

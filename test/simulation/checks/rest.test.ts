@@ -14,28 +14,28 @@ function member({ leader = 1n, last = 248, committed = 248, applied = 248 }: Pos
   return { raft, machine: { appliedIndex: applied } };
 }
 
-test("members that have the same, committed and applied, are at rest there", () => {
+test("members are settled when they have committed and applied the same log", () => {
   expect(restIndex([member({}), member({}), member({})])).toBe(248);
 });
 
-test("members are not at rest while the leader has applied what the others only hold (seed 436)", () => {
+test("members are not settled while the leader has applied entries that the others have only stored (seed 436)", () => {
   const leader = member({ last: 249, committed: 249, applied: 249 });
   const follower = member({ last: 249 });
   expect(restIndex([follower, leader, follower])).toBeNull();
 });
 
-test("members are not at rest while one of them holds, or has committed, more than it has applied", () => {
+test("members are not settled while one has stored or committed more than it has applied", () => {
   expect(restIndex([member({}), member({ last: 249 })])).toBeNull();
   expect(restIndex([member({}), member({ last: 249, committed: 249 })])).toBeNull();
 });
 
-test("members are not at rest while one of them is behind the others", () => {
+test("members are not settled while one is behind the others", () => {
   const behind = member({ last: 247, committed: 247, applied: 247 });
   expect(restIndex([member({}), behind])).toBeNull();
   expect(restIndex([behind, member({})])).toBeNull();
 });
 
-test("members are not at rest while one of them is down, or knows no leader", () => {
+test("members are not settled while one is down or has no leader", () => {
   expect(restIndex([member({}), null])).toBeNull();
   expect(restIndex([null, member({})])).toBeNull();
   expect(restIndex([member({}), member({ leader: 0n })])).toBeNull();

@@ -66,7 +66,7 @@ const writes = [
 ];
 
 describe("strict serializability by revisions", () => {
-  test("holds for a history as the log has it", () => {
+  test("holds for a history that matches the log", () => {
     const read = operation("range", get("a"), [4, 5], 3, found("2", 3));
     const old = operation("range", get("a"), [4, 5], 2, found("1", 2), { isSerializable: true });
     const { model } = checkSerial([...writes, read, old], ledger);
@@ -115,12 +115,12 @@ describe("strict serializability by revisions", () => {
     expect(() => checkSerial(operations, ledger)).toThrow(problem);
   });
 
-  test("R16: what was applied twice is found, though nobody was answered twice", () => {
+  test("R16: detects a request that was applied twice but acknowledged once", () => {
     const twice = ledgerOf([CommandKind.PUT, put("a", "1")], [CommandKind.PUT, put("a", "1")]);
     expect(() => checkSerial(writes.slice(0, 1), twice)).toThrow("R16: applied 2 times");
   });
 
-  test("L6: a lease that a leader of another term calls over lives on", () => {
+  test("L6: a lease survives an expiry from the leader of another term", () => {
     const grant: Command = [CommandKind.LEASE_GRANT, LeaseGrantRequest.encode({ ID: 7n, TTL: 2 })];
     const key: Command = [CommandKind.PUT, put("a", "1", 7n)];
     const end = (term: number): Command => [

@@ -37,7 +37,7 @@ function watched() {
   };
 }
 
-test("what members apply is kept, with the time of the first of them", () => {
+test("records applied entries with the time of their first application", () => {
   const { checks, boot, at } = watched();
   const [first, second] = [boot("m1"), boot("m2")];
   at(5);
@@ -49,26 +49,26 @@ test("what members apply is kept, with the time of the first of them", () => {
   expect([checks.appliedMs(1), checks.appliedMs(2)]).toEqual([5, Number.POSITIVE_INFINITY]);
 });
 
-test("R5: another command at an index than was applied there before", () => {
+test("R5: detects different commands applied at one index", () => {
   const { boot } = watched();
   const [first, second] = [boot("m1"), boot("m2")];
   first.apply("1");
   expect(() => second.apply("2")).toThrow("R5: m2 applied another entry at 1");
 });
 
-test("R5: the same command under another term", () => {
+test("R5: detects the same command applied under different terms", () => {
   const { boot } = watched();
   const [first, second] = [boot("m1"), boot("m2")];
   first.apply("1");
   expect(() => second.apply("1", 2)).toThrow("R5: m2 applied another entry at 1");
 });
 
-test("R5: an entry before those that precede it", () => {
+test("R5: detects an entry applied before its predecessors", () => {
   const { boot } = watched();
   expect(() => boot("m1").apply("1", 1, 1)).toThrow("R5: m1 applied 2 before what precedes it");
 });
 
-test("R19: another revision after the same entry", () => {
+test("R19: detects different revisions after the same entry", () => {
   const { boot } = watched();
   const ahead = new Member();
   ahead.put("b");
@@ -79,7 +79,7 @@ test("R19: another revision after the same entry", () => {
   expect(() => second.apply("1")).toThrow("R19: m2 is at revision 7 at index 1, another was at 2");
 });
 
-test("R19: another state at the same index", () => {
+test("R19: detects different states at the same index", () => {
   const { checks, boot } = watched();
   const [first, second] = [new Member(), new Member()];
   first.put("a", "1");
@@ -90,7 +90,7 @@ test("R19: another state at the same index", () => {
   );
 });
 
-test("states are compared while members go on, not only when they come up", () => {
+test("states are compared while members run, not only when they start", () => {
   const { boot } = watched();
   const [first, second] = [boot("m1"), boot("m2")];
   second.member.store.put("kx", Uint8Array.of(1));
@@ -119,7 +119,7 @@ test.each([
   expect(() => member.machine.apply(entry, observer)).toThrow(problem);
 });
 
-test("a new life may begin behind the end of the one before it, and applies again what it lost", () => {
+test("a restarted member may resume from an earlier index, and reapplies the lost entries", () => {
   const { boot } = watched();
   const { apply } = boot("m1");
   apply("1");

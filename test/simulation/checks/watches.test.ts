@@ -42,13 +42,13 @@ const at = (place: number): WatchedEvent => {
   return event;
 };
 
-test("a watch that got every event, and progress behind the last, is as promised", () => {
+test("accepts a watch that received every event, followed by a progress notification", () => {
   const all = watched([created, response("events", 5, events), response("progress", 5)]);
   expect(() => checkWatches([all], model)).not.toThrow();
   expect(() => checkWatchedTo(all, model, 5)).not.toThrow();
 });
 
-test("W10: a watch that got less than there was is behind", () => {
+test("W10: detects a watch that has not received all events", () => {
   const less = watched([created, response("events", 5, [at(0)])]);
   expect(() => checkWatches([less], model)).not.toThrow();
   expect(() => checkWatchedTo(less, model, 5)).toThrow("W10");
@@ -58,7 +58,7 @@ test.each<[invariant: string, why: string, watch: Watched]>([
   ["W5", "a gap", watched([created, response("events", 5, [at(1)])])],
   [
     "W4",
-    "an event twice",
+    "a duplicate event",
     watched([created, response("events", 5, [at(0)]), response("events", 5, [at(0)])]),
   ],
   [
@@ -68,22 +68,22 @@ test.each<[invariant: string, why: string, watch: Watched]>([
   ],
   [
     "W5",
-    "what a filter keeps out",
+    "a filtered event",
     watched([created, response("events", 5, [at(0)])], { wantsPuts: false }),
   ],
   [
     "W5",
-    "another value",
+    "a wrong value",
     watched([created, response("events", 5, [{ ...at(0), pair: at(1).pair }])]),
   ],
   [
     "W7",
-    "progress past what is still to come",
+    "progress ahead of pending events",
     watched([created, response("progress", 5), response("events", 5, events)]),
   ],
   [
     "W7",
-    "progress behind what was delivered",
+    "progress behind delivered events",
     watched([created, response("events", 5, events), response("progress", 2)]),
   ],
   ["W9", "an event before the creation", watched([response("events", 5, events)])],
@@ -94,12 +94,12 @@ test.each<[invariant: string, why: string, watch: Watched]>([
   ],
   [
     "W6",
-    "an end for compaction without one",
+    "a cancellation for a compaction that did not happen",
     watched([created, { ...response("canceled", 5), compactRevision: 3 }]),
   ],
   [
     "W8",
-    "a previous pair that nobody asked for",
+    "a previous pair that was not requested",
     watched([created, response("events", 5, [{ ...at(0), before: at(1).pair }])]),
   ],
   ["M1", "a header behind its events", watched([created, response("events", 2, events)])],

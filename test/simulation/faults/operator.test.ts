@@ -20,8 +20,8 @@ function operated() {
   return { cluster, operator, ruined, done, first, second, third, until };
 }
 
-describe("whom a cluster can do without", () => {
-  test("of three voters one disk, and no voter then but the one with that disk", () => {
+describe("the members that a cluster can lose", () => {
+  test("three voters can lose one disk, and then only the voter with that disk", () => {
     const { operator, ruined, first, second, third } = operated();
     expect(operator.canSpare(first, false)).toBe(true);
     ruined.add(first);
@@ -30,7 +30,7 @@ describe("whom a cluster can do without", () => {
     expect(operator.canSpare(first, true)).toBe(true);
   });
 
-  test("nobody, once those are asked to leave that it would need", async () => {
+  test("no further voter can be lost once the pending removals leave none to spare", async () => {
     const { cluster, operator, first, second, third, until } = operated();
     for (const member of cluster.members) member.start();
     await until(() => cluster.running.some(({ node }) => node?.consensus.raft.role === "leader"));
@@ -41,7 +41,7 @@ describe("whom a cluster can do without", () => {
   });
 });
 
-test("who is added is started and gets its vote; who is removed is gone, and nothing is left under way", async () => {
+test("an added member starts and becomes a voter, a removed member leaves, and no change stays pending", async () => {
   const { cluster, operator, done, first, until } = operated();
   for (const member of cluster.members) member.start();
   await until(() => cluster.running.some(({ node }) => node?.consensus.raft.role === "leader"));

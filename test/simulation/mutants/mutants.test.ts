@@ -9,7 +9,7 @@ import { mutantsNamed, sampleOf } from "./choice.ts";
 const root = join(import.meta.dirname, "../../..");
 
 test.each(MUTANTS.map(({ id, edits }) => [id, edits] as const))(
-  "%s changes what is in the sources now, into what is code still",
+  "the edits of %s apply to the current sources, and yield valid code",
   (_, edits) => {
     const files = new Map<string, string>();
     for (const edit of edits) {
@@ -19,18 +19,18 @@ test.each(MUTANTS.map(({ id, edits }) => [id, edits] as const))(
       files.set(edit.file, after);
     }
     expect(files.size).toBeGreaterThan(0);
-    // A change that is no code any more says nothing, and would end the hunt for the others.
+    // A syntax error would abort the run for all mutants.
     for (const after of files.values()) transformSync(after, { loader: "ts" });
   },
 );
 
-test("each mutant has a name of its own", () => {
+test("mutant ids are unique", () => {
   const ids = MUTANTS.map(({ id }) => id);
   expect(new Set(ids).size).toBe(ids.length);
 });
 
 test.each(HELD.map(({ id, heldBy = "" }) => [id, heldBy] as const))(
-  "%s is held by %s",
+  "%s is detected by %s, which exists",
   (_, heldBy) => {
     expect(existsSync(join(root, heldBy))).toBe(true);
   },
@@ -44,6 +44,6 @@ test("the sample has all mutants of consensus and a third of the others", () => 
   expect(new Set(sample).size).toBe(ofConsensus.length + Math.ceil(others / 3));
 });
 
-test("a mutant that does not exist is not hunted in silence", () => {
+test("an unknown mutant id is rejected", () => {
   expect(() => mutantsNamed(MUTANTS, ["no-such-bug"])).toThrow("there is no mutant no-such-bug");
 });
