@@ -23,12 +23,9 @@ const PROGRAMS = {
     files: {
       main: "test/bench/main.ts",
       worker: "test/bench/sdk/worker.ts",
-      "bare-server": "test/bench/pairs/bare-server.ts",
       "floor-server": "test/bench/locks/floor-server.ts",
       "fleet-clients": "test/bench/fleet/clients.ts",
       "takeover-holder": "test/bench/takeover/holder.ts",
-      probe: "test/bench/cost/probe.ts",
-      "hand-over-worker": "test/bench/cost/hand-over-worker.ts",
     },
     built: ["client", "server"],
   },

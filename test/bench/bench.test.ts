@@ -9,8 +9,8 @@ import { selectRows } from "./selection.ts";
 
 const program = fileURLToPath(new URL("../../scripts/run.mjs", import.meta.url));
 const TIMEOUT_MS = 600_000;
-/** A median followed by its range, or a point of a growth series. */
-const FIGURE = /\| \*\*[\d.,]+\*\* \(|, Conclave \| [\d.,]+ \||Not measured: \w+ is not installed/;
+/** A median followed by its range. */
+const FIGURE = /\| \*\*[\d.,]+\*\* \(|Not measured: \w+ is not installed/;
 const missing = [conclaveServer, goWithEtcd].filter((tool) => !tool.present);
 const reason = missing.map(({ name }) => ` (${name}: not installed)`).join("");
 

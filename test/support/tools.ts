@@ -140,8 +140,6 @@ export const script = tool("script", "script", () =>
 /** Runs a command under resource limits; part of util-linux. */
 export const prlimit = tool("prlimit", "prlimit", () => answers("prlimit", ["--version"]));
 
-export const strace = tool("strace", "strace", () => answers("strace", ["-V"]));
-
 const bunPath = process.env.BUN_BINARY ?? "bun";
 const denoPath = process.env.DENO_BINARY ?? "deno";
 

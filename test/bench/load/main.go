@@ -33,9 +33,6 @@ var workloads = map[string]func(settings){
 	"txn":              txn,
 	"get":              get,
 	"get-serializable": getSerializable,
-	"page":             page,
-	"leave-queue":      leaveQueue,
-	"oldest":           oldest,
 	"keep-alive":       keepAlive,
 	"keep-alive-once":  keepAliveOnce,
 	"session":          session,
@@ -70,7 +67,7 @@ func main() {
 	flags.IntVar(&s.watchers, "watchers", 0, "watchers")
 	flags.IntVar(&s.leases, "leases", 0, "leases")
 	flags.Float64Var(&s.rate, "rate", 10000, "scheduled calls per second, for steady-put")
-	flags.IntVar(&s.count, "count", 1000, "number of puts for fan-out; first key for fill and leave-queue")
+	flags.IntVar(&s.count, "count", 1000, "number of puts for fan-out; first key for fill")
 	flags.BoolVar(&s.isFilled, "filled", false, "whether the keys already exist")
 	check(flags.Parse(os.Args[2:]))
 	s.endpoints = strings.Split(*endpoints, ",")

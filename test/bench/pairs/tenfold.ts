@@ -1,14 +1,11 @@
 import type { Effort } from "../section.ts";
-import { residentMiB } from "../servers/cost.ts";
 import { LoadProcess, type LoadSettings } from "../servers/load-process.ts";
-import { fillQuickly, measureLoad, quantileMs } from "../servers/measure-load.ts";
+import { fillQuickly } from "../servers/measure-load.ts";
 import { start } from "../servers/runner.ts";
 import { loadRun } from "./load-run.ts";
 import { type Keep, type PairRow, pairSection, type Run } from "./section.ts";
 
 const MANY_CALLERS = { connections: 16, callers: 256 } as const;
-/** The measurement must be long enough to include a full garbage collection. */
-const STEADY_TIMES_LONGER = 5;
 
 function row(
   name: string,
@@ -48,49 +45,5 @@ export const tenfoldSection = pairSection({
     row("txn", "Transaction on 1 member", "txn", 1),
     row("get-3", "Get on 3 members", "get", 3),
     row("fan-out", "Events for 1,000 watchers", "fan-out", 1, { callers: 64, watchers: 1_000 }),
-  ],
-});
-
-async function largeStore(millions: number, effort: Effort, keep: Keep): Promise<Run> {
-  const keys = millions * (effort.isQuick ? 200 : 1_000_000);
-  const member = keep(await start({ members: 1 }, "conclave"));
-  await fillQuickly(member, keys);
-  const puts = await loadRun(member, "put", { ...MANY_CALLERS, keys }, effort);
-  const seconds = (effort.durationMs / 1000) * STEADY_TIMES_LONGER;
-  const rate = effort.isQuick ? 500 : 10_000;
-  return async () => {
-    const saturated = await puts();
-    const steady = await measureLoad(member, "steady-put", {
-      ...MANY_CALLERS,
-      keys,
-      rate,
-      seconds,
-    });
-    return {
-      "puts/s": saturated["per second"]!,
-      "steady puts, p99, ms": quantileMs(steady, 0.99),
-      "maximum, ms": quantileMs(steady, 1),
-      "RSS, MiB": residentMiB(member),
-    };
-  };
-}
-
-export const tenMillionSection = pairSection({
-  name: "ten-million-keys",
-  title: "Ten million keys",
-  notes: [
-    "256 callers put as fast as they can. Then 10,000 puts are scheduled per second, for five times as long. Latency is measured from the scheduled time.",
-    "Ten million keys of this size need a `--quota-backend-bytes` above the default.",
-  ],
-  contestants: ["ten million", "one million"],
-  rows: [
-    {
-      name: "ten-million",
-      title: "16-byte keys, 256-byte values",
-      open: async (effort, keep) => [
-        await largeStore(10, effort, keep),
-        await largeStore(1, effort, keep),
-      ],
-    },
   ],
 });

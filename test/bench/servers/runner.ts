@@ -15,7 +15,7 @@ export interface RowResult {
 /** Raises the quota from the default of 2 GiB on both servers, to fit what the rows write. */
 export const FLAGS = ["--quota-backend-bytes", `${8 * 2 ** 30}`];
 
-export function installedServers(): ServerKind[] {
+function installedServers(): ServerKind[] {
   const tools = { conclave: conclaveServer, etcd: etcdServer };
   return (["conclave", "etcd"] as const).filter((kind) => tools[kind].present);
 }
@@ -66,9 +66,7 @@ export function start(
 }
 
 /** Starts a deployment of each installed server. If one fails, stops the others. */
-export async function startAll(
-  shape: Pick<ServerRow, "members">,
-): Promise<Map<ServerKind, Deployment>> {
+async function startAll(shape: Pick<ServerRow, "members">): Promise<Map<ServerKind, Deployment>> {
   const kinds = installedServers();
   const starts = await Promise.allSettled(kinds.map((kind) => start(shape, kind)));
   const running = new Map<ServerKind, Deployment>();

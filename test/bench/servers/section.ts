@@ -79,7 +79,7 @@ function drawingsOf(name: string, title: string, results: readonly RowResult[]) 
 }
 
 /** The Markdown that embeds a chart, if it exists. */
-export function pictureOf(drawings: ReadonlyMap<string, string>, file: string): string {
+function pictureOf(drawings: ReadonlyMap<string, string>, file: string): string {
   return drawings.has(file) ? `\n![${file}](benchmarks/${file})\n` : "";
 }
 
