@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { isQuick } from "../test/support/quick-contract.ts";
+import { isQuick } from "../test/support/quick.ts";
 import { runCommand } from "../test/support/run-command.ts";
 import { Deployment } from "../test/support/server-process.ts";
 import {

@@ -16,8 +16,7 @@ import { install } from "./install.mjs";
 /** @type {Record<string, Program>} */
 const PROGRAMS = {
   sim: { files: { main: "test/simulation/main.ts" }, isSimulation: true },
-  mutants: { files: { main: "test/simulation/mutants/main.ts" } },
-  "without-answers": { files: { main: "test/contract/client/failure-modes/without-answers.ts" } },
+  mutants: { files: { main: "test/simulation/mutants/main.ts" }, built: ["client", "server"] },
   chaos: { files: { main: "test/chaos/main.ts" }, built: ["server"] },
   bench: {
     files: {

@@ -1,22 +1,33 @@
 // @ts-check
 /**
  * `npm run test:all [-- SUITE …]`: runs all suites in sequence. A suite that exceeds its time limit is killed, and counts as a failure.
- * The last line is `N passed, N failed, N skipped`, summed over all suites.
+ * Unused time carries over to the next suite. The last line is `N passed, N failed, N skipped`, summed over all suites.
  */
 import { spawn } from "node:child_process";
-import { CommandFailed, main, root } from "./commands.mjs";
+import { existsSync, rmSync } from "node:fs";
+import { CommandFailed, main, readJson, root } from "./commands.mjs";
+import { recordOf, SUITES } from "./suites.mjs";
 
-const vitest = (/** @type {string[]} */ ...args) => ["npx", "vitest", "run", ...args];
-const program = (/** @type {string} */ name) => ["node", "scripts/run.mjs", name];
+/** The length of the list of slowest files. */
+const SLOWEST_FILES = 12;
 
-/** Name, time limit on two cores, command. The limits add up to less than an hour. Unused time carries over to the next suite. */
-/** @type {readonly (readonly [name: string, minutes: number, command: readonly string[]])[]} */
-const SUITES = [
-  ["quick", 8, ["npm", "test", "--silent"]],
-  ["without-answers", 7, program("without-answers")],
-  ["mutants", 7, program("mutants")],
-  ["slow", 37, vitest("--mode", "slow")],
-];
+/** @param {string} suite */
+const commandOf = (suite) =>
+  suite === "quick" ? ["npm", "test", "--silent"] : ["npx", "vitest", "run", "--mode", suite];
+
+/** @param {string} suite @returns {import("./suites.mjs").FileRecord[]} empty if the suite did not finish */
+const filesOf = (suite) => (existsSync(recordOf(suite)) ? readJson(recordOf(suite)) : []);
+
+/** @param {readonly string[]} suites */
+function printSlowest(suites) {
+  const files = suites.flatMap((suite) => filesOf(suite).map((file) => ({ suite, ...file })));
+  files.sort((a, b) => b.seconds - a.seconds);
+  console.log("\nslowest files (.cache/test-runs has the times of all files and tests):");
+  for (const { suite, file, seconds, cpuSeconds } of files.slice(0, SLOWEST_FILES)) {
+    const [wall, cpu] = [seconds, cpuSeconds].map((time) => time.toFixed(0).padStart(4));
+    console.log(`${wall} s, ${cpu} s of CPU  ${file} (${suite})`);
+  }
+}
 
 /** @param {readonly string[]} command @param {number} minutes @returns {Promise<string>} its output, which is also shown */
 function runFor([command = "", ...args], minutes) {
@@ -46,7 +57,7 @@ function runFor([command = "", ...args], minutes) {
 
 await main(async () => {
   const named = process.argv.slice(2);
-  const names = SUITES.map(([name]) => name);
+  const names = SUITES.map(({ name }) => name);
   const unknown = named.filter((name) => !names.includes(name));
   if (unknown.length > 0) {
     throw new CommandFailed(`unknown suite ${unknown.join(", ")}; expected ${names.join(", ")}`);
@@ -55,12 +66,13 @@ await main(async () => {
   /** @type {string[]} */
   const times = [];
   let minutes = 0;
-  for (const [name, ownMinutes, command] of SUITES) {
-    if (named.length > 0 && !named.includes(name)) continue;
-    minutes += ownMinutes;
+  const chosen = SUITES.filter(({ name }) => named.length === 0 || named.includes(name));
+  for (const { name, minutesMax } of chosen) {
+    minutes += minutesMax;
+    rmSync(recordOf(name), { force: true });
     console.log(`\n== ${name}, at most ${minutes} minutes`);
     const startedMs = performance.now();
-    const output = await runFor(command, minutes);
+    const output = await runFor(commandOf(name), minutes);
     const found = [...output.matchAll(/^(\d+) passed, (\d+) failed, (\d+) skipped$/gm)].at(-1);
     const [passed = 0, failed = 0, skipped = 0] = (found ?? []).slice(1).map(Number);
     sum.passed += passed;
@@ -68,11 +80,15 @@ await main(async () => {
     // A suite can fail without a failed test, for example because of a formatting error or a timeout.
     sum.failed += failed === 0 && /\nexit code \S+$/.test(output) ? 1 : failed;
     const seconds = Math.round((performance.now() - startedMs) / 1000);
-    times.push(`${name}: ${seconds} s of ${minutes * 60}, ${failed} failed`);
+    const cpuSeconds = filesOf(name).reduce((all, file) => all + file.cpuSeconds, 0);
+    times.push(
+      `${name}: ${seconds} s, ${cpuSeconds.toFixed(0)} s of CPU in tests, ${failed} failed`,
+    );
     minutes = Math.max(0, minutes - Math.ceil(seconds / 60));
     // Repeat the failures, because often only the end of a long log is read.
     times.push(...(output.match(/^(failed: |timed out after \d+ minutes$).*/gm) ?? []));
   }
+  printSlowest(chosen.map(({ name }) => name));
   console.log(`\n${times.join("\n")}`);
   console.log(`${sum.passed} passed, ${sum.failed} failed, ${sum.skipped} skipped`);
   if (sum.failed > 0) process.exitCode = 1;

@@ -3,14 +3,35 @@
  * A Vitest reporter that lists skipped and failed tests with their reasons, and ends with `N passed, N failed, N skipped`. A test that did not run
  * because its file or suite failed counts as one failure.
  */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 
 export default class TestSummary {
+  /** @type {string | undefined} */
+  #record;
+  /** @type {RegExp | undefined} */
+  #namePattern;
+
+  /** @param {{ record?: string }} options record: the file that receives the results and times of the run */
+  constructor({ record }) {
+    this.#record = record;
+  }
+
+  /** @param {import("vitest/node").Vitest} vitest */
+  onInit(vitest) {
+    this.#namePattern = vitest.config.testNamePattern;
+  }
+
   /**
    * @param {readonly import("vitest/node").TestModule[]} modules
    * @param {readonly { message: string }[]} unhandledErrors
    */
   onTestRunEnd(modules, unhandledErrors) {
-    const count = { passed: 0, skipped: 0 };
+    if (this.#record !== undefined) {
+      mkdirSync(dirname(this.#record), { recursive: true });
+      writeFileSync(this.#record, JSON.stringify(modules.map(fileRecordOf)));
+    }
+    const count = { passed: 0, skipped: 0, unselected: 0 };
     const failures = unhandledErrors.map((error) => failureOf("outside of any test", error));
     /** @type {string[]} */
     const lines = [];
@@ -25,7 +46,8 @@ export default class TestSummary {
           lines.push(`passed on retry: ${name} (${test.meta().retryReason})`);
           lines.push(...errors.map(textOf));
         }
-        if (state === "skipped") {
+        if (this.#namePattern?.test(nameOf(test)) === false) count.unselected += 1;
+        else if (state === "skipped") {
           count.skipped += 1;
           lines.push(`skipped: ${name}${noteOf(test)}`);
         } else if (state === "passed") count.passed += 1;
@@ -34,7 +56,10 @@ export default class TestSummary {
     }
     const failed = failures.length;
     if (failed > 0) process.exitCode = 1;
-    const { passed, skipped } = count;
+    const { passed, skipped, unselected } = count;
+    if (unselected > 0) {
+      lines.push(`${unselected} tests were filtered out, or had passed in the quick suite`);
+    }
     // Printed at exit, so that the summary is the last line.
     process.once("exit", () => {
       console.log(
@@ -44,6 +69,26 @@ export default class TestSummary {
       );
     });
   }
+}
+
+/** The name that Vitest matches against `testNamePattern`. @param {import("vitest/node").TestCase | import("vitest/node").TestSuite} task @returns {string} */
+function nameOf({ parent, name }) {
+  return parent.type === "module" ? name : `${nameOf(parent)} ${name}`;
+}
+
+/** @param {import("vitest/node").TestModule} module @returns {import("./suites.mjs").FileRecord} */
+function fileRecordOf(module) {
+  const { setupDuration, collectDuration, duration } = module.diagnostic();
+  return {
+    file: module.relativeModuleId,
+    seconds: Math.round(setupDuration + collectDuration + duration) / 1000,
+    cpuSeconds: module.meta().cpuSeconds ?? 0,
+    tests: [...module.children.allTests()].map((test) => ({
+      name: nameOf(test),
+      state: test.result().state,
+      ms: Math.round(test.diagnostic()?.duration ?? 0),
+    })),
+  };
 }
 
 /** One line, which test-all.mjs repeats at its end. @param {string} name @param {{ message: string } | undefined} error */

@@ -73,7 +73,7 @@ describe.skipIf(missing !== null)(`member processes on an unreliable network${be
       // A seed reproduces the cluster and the faults, but not the timing.
       const failures = failed.map(
         ({ seed, reason }) =>
-          `seed ${seed}: CONCLAVE_SEED=${seed} CONCLAVE_CHAOS_FAULTS=${faults} CONCLAVE_CHAOS_HOLD_MS=${holdMsMax} npx vitest run test/chaos\n${reason}`,
+          `seed ${seed}: npm run chaos -- --seed ${seed} --runs 1 --faults ${faults} --hold ${holdMsMax} --trials ${trials}\n${reason}`,
       );
       expect(failures).toEqual([]);
       if (seeds.length < DEFAULT_RUNS) return;

@@ -17,18 +17,15 @@ const { values } = parseArgs({
   },
 });
 
+const { faults, hold, trials, remark } = values;
 const { status } = spawnSync("node_modules/.bin/vitest", ["run", "test/chaos"], {
   stdio: "inherit",
   env: {
     ...process.env,
     CONCLAVE_SEEDS: values.runs,
-    CONCLAVE_CHAOS_FAULTS: values.faults,
-    CONCLAVE_CHAOS_HOLD_MS: values.hold,
-    CONCLAVE_CHAOS_TRIALS: values.trials,
     CONCLAVE_SEED: values.seed,
-    CONCLAVE_CHAOS_REMARK: values.remark,
-    CONCLAVE_CHAOS_PRINT: "1",
-    ...(values.report ? { CONCLAVE_CHAOS_REPORT: "1" } : {}),
+    CONCLAVE_CHAOS_OPTIONS: String(new URLSearchParams({ faults, hold, trials, remark })),
+    ...(values.report ? { CONCLAVE_REPORT: "1" } : {}),
   },
 });
 if (status !== 0) {

@@ -1,21 +1,23 @@
-/** Environment variables select longer runs. `npm run chaos` sets them from its options. */
+/** `npm run chaos` passes its options in `CONCLAVE_CHAOS_OPTIONS`, as in `faults=8&hold=10000`. */
+const options = new URLSearchParams(process.env.CONCLAVE_CHAOS_OPTIONS);
+
 export const settings = {
   /** Faults in each run. */
-  faults: setting("CONCLAVE_CHAOS_FAULTS", 5),
+  faults: setting("faults", 5),
   /** The maximum duration of a fault. */
-  holdMsMax: setting("CONCLAVE_CHAOS_HOLD_MS", 2_500),
+  holdMsMax: setting("hold", 2_500),
   /** Trials of each measurement. */
-  trials: setting("CONCLAVE_CHAOS_TRIALS", 6),
+  trials: setting("trials", 6),
   /** Whether to print the result of each run. */
-  isPrinting: process.env.CONCLAVE_CHAOS_PRINT !== undefined,
+  isPrinting: options.size > 0,
   /** Whether to print a summary at the end. */
-  isReporting: process.env.CONCLAVE_CHAOS_REPORT !== undefined,
+  isReporting: process.env.CONCLAVE_REPORT !== undefined,
   /** A note about the machine for the summary, such as "shared with other work". */
-  remark: process.env.CONCLAVE_CHAOS_REMARK ?? "",
+  remark: options.get("remark") ?? "",
 };
 
 function setting(name: string, defaultValue: number): number {
-  const text = process.env[name] ?? `${defaultValue}`;
+  const text = options.get(name) ?? `${defaultValue}`;
   if (!/^\d+$/.test(text))
     throw new Error(`${name} must be a non-negative integer; received "${text}"`);
   return Number(text);

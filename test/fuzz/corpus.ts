@@ -3,7 +3,7 @@ import { type FuzzResult, hexOf } from "./fuzzer.ts";
 
 /** Each line holds a target name, a tab and an input in hex. */
 const CORPUS = new URL("corpus/inputs.txt", import.meta.url);
-/** `CONCLAVE_KEEP=1` saves this many inputs per target: the shortest of those with distinct outcomes. */
+/** `CONCLAVE_REWRITE=1` saves this many inputs per target: the shortest of those with distinct outcomes. */
 const KEPT_PER_TARGET = 8;
 const KEPT_BYTES_MAX = 160;
 

@@ -1,6 +1,7 @@
 import { seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import { afterAll, expect, test } from "vitest";
+import { scaled } from "../support/scale.ts";
 import { keepFinds, keptInputs } from "./corpus.ts";
 import { Fuzzer, type FuzzResult } from "./fuzzer.ts";
 import { HangGuard } from "./hang-guard.ts";
@@ -15,10 +16,8 @@ import { sdkTargets } from "./targets/sdk.ts";
 import { diskTargets } from "./targets/storage.ts";
 import { textTargets } from "./targets/text.ts";
 
-/** Iterations per target. `CONCLAVE_KNOCKS` is an alias of the variable. */
-const iterations = Number(
-  process.env.CONCLAVE_FUZZ_ITERATIONS ?? process.env.CONCLAVE_KNOCKS ?? 10_000,
-);
+/** Iterations per target. */
+const iterations = scaled(10_000);
 
 const targets = [
   ...transportTargets,
@@ -52,7 +51,7 @@ afterAll(async () => {
   if (results.length === targets.length) {
     report(results, performance.now() - beganMs, (user + system) / 1_000);
   }
-  if (process.env.CONCLAVE_KEEP !== undefined) keepFinds(results);
+  if (process.env.CONCLAVE_REWRITE === "1") keepFinds(results);
 });
 
 test("every corpus entry belongs to an existing target", () => {

@@ -1,3 +1,3 @@
-import { testHalf } from "./seeds.ts";
+import { testSeedRange } from "./seeds.ts";
 
-testHalf(1);
+testSeedRange(1, 250);

@@ -1,3 +1,3 @@
-import { testHalf } from "./seeds.ts";
+import { testSeedRange } from "./seeds.ts";
 
-testHalf(1_001);
+testSeedRange(1_001, 250);

@@ -15,17 +15,9 @@ export function runSimulations(
   return runCommand(process.execPath, [program, "sim", "--jobs", "1", ...args], { timeoutMs });
 }
 
-/** Of each half. `npm run soak` runs fresh ones. Count. */
-const SEEDS = 250;
-const QUICK_SEEDS = 25;
-
-/**
- * Runs seeds outside of the test runner, whose modules run at half the speed. Each of two files has a half of them, for two
- * cores; quick runs take only the first. `CONCLAVE_SEEDS` is how many seeds a half has.
- */
-export function testHalf(first: number): void {
-  const isQuick = process.env.CONCLAVE_QUICK !== undefined;
-  const seeds = testSeeds(first, isQuick ? QUICK_SEEDS : SEEDS);
+/** Defines a test of consecutive seeds. They run outside the test runner, whose modules run at half the speed. */
+export function testSeedRange(first: number, count: number): void {
+  const seeds = testSeeds(first, count);
   const timeoutMs = 120_000 + seeds.length * SEED_TIMEOUT_MS;
   test(
     `${seeds.length} seeds violate no invariant, and reach the required faults and states`,

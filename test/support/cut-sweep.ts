@@ -1,7 +1,7 @@
 import { nextBelow, seededPrng } from "@conclave/base";
 import { testSeed } from "@conclave/base/testing";
 import type { Cut, CutKind, Direction } from "./cutting-proxy.ts";
-import { isQuick } from "./quick-contract.ts";
+import { scaled } from "./scale.ts";
 
 /** The bytes in each direction of an uninterrupted exchange. */
 export type ExchangeSize = Readonly<Record<Direction, number>>;
@@ -13,21 +13,16 @@ const SIZE_VARIES_BY_BYTES = 4;
 /** Runs mostly wait, so several run concurrently. */
 const CONCURRENCY = 10;
 
-/** `CONCLAVE_CUT=full` cuts at every byte. By default the positions are sampled. */
-const isFull = process.env.CONCLAVE_CUT === "full";
-/** Quick tests make fewer cuts, by this factor. */
-const STEP_FACTOR = isQuick ? 8 : 1;
-
 /**
  * The cuts to make in an exchange, of every kind and in both directions. Positions are evenly spaced from a random offset, with at most
- * `runsMax` per kind and direction.
+ * `runsMax` per kind and direction. A large `CONCLAVE_SCALE` cuts at every byte.
  */
 export function cutsOf(size: ExchangeSize, runsMax: Readonly<Record<CutKind, number>>): Cut[] {
   const prng = seededPrng(testSeed());
   return KINDS.flatMap((kind) =>
     DIRECTIONS.flatMap((direction) => {
       const boundaries = size[direction] + 1 + SIZE_VARIES_BY_BYTES;
-      const step = isFull ? 1 : STEP_FACTOR * Math.max(1, Math.ceil(boundaries / runsMax[kind]));
+      const step = Math.max(1, Math.ceil(boundaries / scaled(runsMax[kind])));
       const cuts: Cut[] = [];
       const first = nextBelow(prng, step);
       for (let afterBytes = first; afterBytes < boundaries; afterBytes += step) {

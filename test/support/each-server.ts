@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe } from "vitest";
-import { isQuick } from "./quick-contract.ts";
+import { isQuick } from "./quick.ts";
 import { quickServer } from "./quick-servers.ts";
 import { Deployment, type DeploymentOptions, type ServerKind } from "./server-process.ts";
 import { conclaveServer, etcdServer, missingOf, type Tool } from "./tools.ts";

@@ -1,13 +1,24 @@
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
-/** Files that take long for their size. They start first, so that no run ends with one busy worker. */
-const LONG_FILES =
-  /\/(seeds-\w+-half|random|bank|session|payments|examples|stopped-holder|grpc-no-quorum|election-faults\.outage|rolling|million|patroni|kubernetes|bench)\.test\.ts$/;
+/** Parts of the paths of files that take long for their size. They start first, in this order, so that no suite ends with one busy worker. */
+const FIRST = [
+  ...["chaos/chaos.", "published/install.", "bench/bench.", "/million.", "fuzz/fuzz."],
+  ...["/differential.", "/deploy.slow.", "/rolling.", "/kubernetes.", "/patroni.", "/cut."],
+  ...["dns-bootstrap/", "/durability.", "/payments.", "/election-faults.outage."],
+  ...["/seeds", "-model.", "/random.", "/session.", "/examples.", "/grpc-no-quorum."],
+];
+/** These measure latency under load, so they start when the chaos tests have ended. */
+const LAST = "system/overload/";
+
+function rankOf({ moduleId }: TestSpecification): number {
+  const rank = FIRST.findIndex((part) => moduleId.includes(part));
+  if (rank !== -1) return rank;
+  return FIRST.length + (moduleId.includes(LAST) ? 1 : 0);
+}
 
 /** The long files, then the others from the largest to the smallest. */
 export class LongFirstSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification): number => (LONG_FILES.test(moduleId) ? 0 : 1);
-    return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b));
+    return (await super.sort(files)).toSorted((a, b) => rankOf(a) - rankOf(b));
   }
 }

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { isQuick } from "./quick-contract.ts";
+import { isQuick } from "./quick.ts";
 
 /** An external program that tests need. Tests are skipped, and name the program, if it is missing. */
 export interface Tool {

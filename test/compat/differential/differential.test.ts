@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { describeEachServer, type ServerUnderTest } from "../../support/each-server.ts";
 import type { WatchCreateRequest, WatchEvent } from "../../support/etcd-messages.ts";
 import { RawClient } from "../../support/raw-client.ts";
+import { scaled } from "../../support/scale.ts";
 import { WatchStream } from "../../support/watch-stream.ts";
 import { Pipeline } from "./pipeline.ts";
 import { RandomRequests, type Step } from "./random-requests.ts";
@@ -12,12 +13,12 @@ import { Refused } from "./reference-checks.ts";
 import { type Answer, type ReferenceEvent, ReferenceStore } from "./reference-store.ts";
 
 /**
- * `CONCLAVE_STEPS` sets the number of steps. Conclave applies a connection's requests in order, so its writes can be pipelined. etcd handles
+ * Conclave applies a connection's requests in order, so its writes can be pipelined. etcd handles
  * each request in its own goroutine, so it gets one write at a time.
  */
 const LOADS = {
-  conclave: { steps: Number(process.env.CONCLAVE_STEPS ?? 200_000), writesAtOnce: 300 },
-  etcd: { steps: Number(process.env.CONCLAVE_STEPS ?? 40_000), writesAtOnce: 1 },
+  conclave: { steps: scaled(200_000), writesAtOnce: 300 },
+  etcd: { steps: scaled(40_000), writesAtOnce: 1 },
 } as const;
 const READS_AT_ONCE = 150;
 const WATCHES = 6;

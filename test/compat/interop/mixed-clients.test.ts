@@ -5,6 +5,7 @@ import { type Client, connect } from "@conclave/client";
 import { beforeAll, expect, test } from "vitest";
 import { describeEachServer } from "../../support/each-server.ts";
 import { buildGoProgram, goWithEtcd } from "../../support/go-program.ts";
+import { scaled } from "../../support/scale.ts";
 import { sourceProgram } from "../../support/source-program.ts";
 import { etcdctl, pythonEtcd3 } from "../../support/tools.ts";
 import { type Contender, ContenderProcess } from "./contender-process.ts";
@@ -13,8 +14,8 @@ import { EtcdctlContender } from "./etcdctl-contender.ts";
 import { type Change, overlaps, type QueueHistory, readHistory } from "./history.ts";
 import type { QueueSettings, Recipe } from "./queue-settings.ts";
 
-/** The duration of the run after every contender has had two turns. `CONCLAVE_INTEROP_MS` overrides it. */
-const DURATION_MS = Number(process.env.CONCLAVE_INTEROP_MS ?? 10_000);
+/** The duration of the run after every contender has had two turns. */
+const DURATION_MS = scaled(10_000);
 const SEED = chooseSeed(1);
 const START_TIMEOUT_MS = 120_000;
 /** Killing a holder blocks the others for its TTL. */

@@ -1,11 +1,13 @@
-/** A fleet in the simulator. Each client has a default session, a registration and a campaign. `CONCLAVE_FLEET` sets its size. */
+/** A fleet in the simulator. Each client has a default session, a registration and a campaign. */
+
 import { testSeed } from "@conclave/base/testing";
 import { mutualExclusion, type Simulation, simulate } from "@conclave/testing";
 import { Watch } from "@conclave/wire";
 import { describe, expect, test } from "vitest";
 import { aborted } from "../../support/client-support.ts";
+import { scaled } from "../../support/scale.ts";
 
-const SIZE = Number(process.env.CONCLAVE_FLEET ?? 100);
+const SIZE = scaled(100);
 const TIMEOUT_MS = 3_000 * SIZE;
 const JOIN_MS = 5_000;
 /** The longest backoffs of a connection and of a recipe, and the spread after them. */

@@ -26,7 +26,7 @@ export const MUTANTS: readonly Mutant[] = [
 /** Those that the simulators find. */
 export const HUNTED: readonly Mutant[] = MUTANTS.filter(({ heldBy }) => heldBy === undefined);
 
-/** Those from which `npm run test:all` takes its sample. */
+/** Those from which `npm run mutants` takes its sample. */
 export const QUICKLY_HUNTED: readonly Mutant[] = HUNTED.filter(({ isRare }) => isRare !== true);
 
 /** Those that they have not found so far. */

@@ -1,6 +1,6 @@
 import type { Mutant } from "./mutant.ts";
 
-/** The mutants of every test run: all of consensus, which take a second each, and every third of the others. */
+/** The default sample: all of consensus, which take a second each, and every third of the others. */
 export function sampleOf(mutants: readonly Mutant[]): readonly Mutant[] {
   return [
     ...mutants.filter(({ simulator }) => simulator === "cluster").filter((_, at) => at % 3 === 0),

@@ -1,10 +1,12 @@
 /**
- * `npm run mutants [-- ID…] [--all] [--held] [--seeds N] [--report]`: hunts the named mutants, or all, or those that only
- * tests detect so far. By default it hunts a fixed sample. `CONCLAVE_SEED` is the first seed.
+ * `npm run mutants [-- ID…] [--all] [--held] [--seeds N] [--report]`: checks that the simulators find known bugs: the named
+ * ones, all, those that only other tests detect so far, or by default a fixed sample. Without IDs or --held, it then checks that the tests of
+ * the failure modes fail without their defenses. `CONCLAVE_SEED` is the first seed.
  */
 import { parseArgs } from "node:util";
 import { HELD, HUNTED, MUTANTS, QUICKLY_HUNTED } from "./all.ts";
 import { mutantsNamed, sampleOf } from "./choice.ts";
+import { removeEachDefense } from "./defenses.ts";
 import { type HuntOptions, huntAll, type Verdict } from "./hunter.ts";
 import { mutantsSection } from "./table.ts";
 
@@ -37,7 +39,6 @@ function chosen(): readonly (typeof MUTANTS)[number][] {
 
 function lineOf({ mutant, outcome, seeds, reason, elapsedMs }: Verdict): string {
   const seconds = (elapsedMs / 1000).toFixed(1);
-  // test-all.mjs repeats the lines that begin with "failed: " at its end.
   const start = outcome === "killed" ? "   " : "failed: ";
   return `${start}${outcome} ${mutant.id} (${mutant.bug}): ${seeds} seeds, ${seconds} s. ${reason}\n`;
 }
@@ -55,5 +56,8 @@ if (values.report) {
   process.stdout.write(mutantsSection(inOrder, options));
 }
 const killed = verdicts.filter(({ outcome }) => outcome === "killed").length;
-process.stdout.write(`${killed} passed, ${verdicts.length - killed} failed, 0 skipped\n`);
-if (killed < verdicts.length) process.exitCode = 1;
+const isComplete = positionals.length === 0 && !values.held;
+const removals = isComplete ? await removeEachDefense() : { passed: 0, failed: 0 };
+const failed = verdicts.length - killed + removals.failed;
+process.stdout.write(`${killed + removals.passed} passed, ${failed} failed, 0 skipped\n`);
+if (failed > 0) process.exitCode = 1;

@@ -1,10 +1,11 @@
 import { connect, op } from "@conclave/client";
 import { startServer } from "@conclave/server";
 import { expect, onTestFinished, test } from "vitest";
+import { scaled } from "../../support/scale.ts";
 
 /** The most CPU time, over all threads, that one event loop turn may take during a scrape. */
 const TURN_MS_MAX = 50;
-const KEYS = Number(process.env.CONCLAVE_SCRAPED_KEYS ?? 100_000);
+const KEYS = scaled(100_000);
 const LOCKS = 10_000;
 const BATCH = 100;
 

@@ -44,7 +44,7 @@ const count = (value: number): string => value.toLocaleString("en");
 
 describe.skipIf(!conclaveServer.present)("overload", () => {
   afterAll(() =>
-    report(`${isFull ? "CONCLAVE_OVERLOAD=full " : ""}npx vitest run test/system/overload`),
+    report(`${isFull ? "CONCLAVE_SCALE=10 " : ""}npx vitest run test/system/overload`),
   );
 
   test(

@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
+import { scaled } from "../../support/scale.ts";
 
-/** `CONCLAVE_OVERLOAD=full` runs the loads at full size. By default they are small enough for every test run. */
-export const isFull = process.env.CONCLAVE_OVERLOAD === "full";
+/** Any `CONCLAVE_SCALE` above 1 runs the loads at full size. By default they are small enough for every test run. */
+export const isFull = scaled(1) > 1;
 
 const size = (usual: number, full: number): number => (isFull ? full : usual);
 

@@ -29,9 +29,9 @@ test("a non-numeric seed is rejected", () => {
 
 test("the replay command includes the file and the other settings", () => {
   vi.stubEnv("CONCLAVE_SEEDS", "9");
-  vi.stubEnv("CONCLAVE_STEPS", "50");
+  vi.stubEnv("CONCLAVE_SCALE", "50");
   const command = replayCommand(41);
-  expect(command).toMatch(/^CONCLAVE_SEED=41 .*CONCLAVE_STEPS=50 .*npx vitest run /);
+  expect(command).toMatch(/^CONCLAVE_SEED=41 .*CONCLAVE_SCALE=50 .*npx vitest run /);
   expect(command).toMatch(/packages\/base\/src\/testing\/seed\.test\.ts$/);
   expect(command).not.toContain("CONCLAVE_SEEDS");
 });

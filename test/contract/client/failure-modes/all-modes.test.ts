@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { removalsOf } from "./without-answer.ts";
+import { removalsOf } from "./removals.ts";
 
 const MODES = 28;
 

@@ -1,5 +1,5 @@
 /**
- * The process that `recovery-kill.test.ts` kills. It opens the given data directory and appends entries forever. When an entry is durable,
+ * The process that `recovery-kill.slow.test.ts` kills. It opens the given data directory and appends entries forever. When an entry is durable,
  * it prints its index and applies it.
  */
 import { writeSync } from "node:fs";

@@ -1,11 +1,11 @@
 import { fileURLToPath } from "node:url";
 import { simulate } from "@conclave/testing";
 import { expect, type RunnerTestCase, test } from "vitest";
-import { checkRetry, retryOn } from "../retry.ts";
-import { runCommand } from "../run-command.ts";
+import { checkRetry, retryOn } from "../../support/retry.ts";
+import { runCommand } from "../../support/run-command.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
-const PLANTED = "test/support/runner/bugs.planted.ts";
+const PLANTED = "test/system/test-runner/bugs.planted.ts";
 const TIMEOUT_MS = 120_000;
 
 function runPlanted(command: string, ...args: readonly string[]) {
@@ -17,7 +17,7 @@ function runPlanted(command: string, ...args: readonly string[]) {
 test(
   "a test that fails once fails the run, and so does a safety test with a retry",
   async () => {
-    const { code, stdout } = await runPlanted("npx", "vitest", "run", "--mode", "slow", PLANTED);
+    const { code, stdout } = await runPlanted("npx", "vitest", "run", "--mode", "system", PLANTED);
     expect(stdout).toMatch(/^failed: .* a bug strikes the first attempt only/m);
     expect(stdout).toMatch(/^failed: .* a safety test asks for a retry: .* cannot be retried/m);
     expect(stdout).toMatch(/^1 passed, 2 failed, 0 skipped$/m);

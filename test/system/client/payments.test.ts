@@ -4,15 +4,14 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
-import { isQuick } from "../../support/quick-contract.ts";
 import { RunningCommand } from "../../support/run-command.ts";
 import { sourceProgram } from "../../support/source-program.ts";
 import { PaymentService } from "./payment-service.ts";
 
-const ORDERS = isQuick ? 8 : 45;
-const WORKERS = isQuick ? 2 : 3;
+const ORDERS = 45;
+const WORKERS = 3;
 /** The number of workers that are stopped during a payment. */
-const ENDED = isQuick ? 1 : 3;
+const ENDED = 3;
 
 /** How many payments a worker has begun. */
 const paysOf = (stdout: string): number => stdout.split("pays").length - 1;
@@ -80,19 +79,15 @@ describeEachServer(
       expect(payments.charges).toEqual(onceEach);
     }, 120_000);
 
-    test.skipIf(isQuick)(
-      "each order is charged once although workers are killed and the server restarts",
-      async () => {
-        const [member] = server.deployment.members;
-        await payWhile("SIGKILL", async () => {
-          await member!.kill();
-          await sleep(300);
-          await member!.restart();
-        });
-        expect(payments.charges).toEqual(onceEach);
-      },
-      120_000,
-    );
+    test("each order is charged once although workers are killed and the server restarts", async () => {
+      const [member] = server.deployment.members;
+      await payWhile("SIGKILL", async () => {
+        await member!.kill();
+        await sleep(300);
+        await member!.restart();
+      });
+      expect(payments.charges).toEqual(onceEach);
+    }, 120_000);
   },
   { sizes: [1], hasOwnServer: true },
 );

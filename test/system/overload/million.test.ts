@@ -1,10 +1,10 @@
 import { expect, onTestFailed, test } from "vitest";
 import { RawClient } from "../../support/raw-client.ts";
+import { scaled } from "../../support/scale.ts";
 import { Deployment } from "../../support/server-process.ts";
 import { conclaveServer, missingOf } from "../../support/tools.ts";
 
-/** CONCLAVE_MILLION sets a smaller number, for a quicker run. */
-const KEYS = Number(process.env.CONCLAVE_MILLION ?? 1_000_000);
+const KEYS = scaled(1_000_000);
 const PUTS_PER_TXN = 128; // the most that etcd's limit allows
 const CONNECTIONS = 4;
 const TXNS_IN_FLIGHT_PER_CONNECTION = 4;

@@ -4,7 +4,6 @@ import { testSeeds } from "@conclave/base/testing";
 import { type Client, compare, type Job, op, type Queue } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
 import { expect, test } from "vitest";
-import { isQuick } from "../../support/quick-contract.ts";
 
 interface Task {
   readonly name: string;
@@ -133,7 +132,7 @@ class Trial {
   }
 }
 
-for (const seed of testSeeds(1, isQuick ? 1 : 6)) {
+for (const seed of testSeeds(1, 6)) {
   test(`a queue runs every job, each effect once, whatever happens to its workers, seed ${seed}`, async () => {
     await simulate({ members: 1, seed, limit: "30m" }, async (sim) => {
       const trial = new Trial(sim, seed);
@@ -352,11 +351,11 @@ class Month {
   }
 }
 
-for (const seed of testSeeds(1, isQuick ? 1 : 2)) {
+for (const seed of testSeeds(1, 2)) {
   test(`a queue matches its model and stays small for a month of restarts, seed ${seed}`, async () => {
     await simulate({ members: 1, seed, limit: "1h" }, async (sim) => {
       const month = new Month(sim, seed);
-      for (let day = 0; day < (isQuick ? 4 : 30); day += 1) {
+      for (let day = 0; day < 30; day += 1) {
         await month.startDay();
         for (let count = 0; count < PRODUCERS_PER_DAY; count += 1) {
           await month.withQueue(async (queue, client) => {

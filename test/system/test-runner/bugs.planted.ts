@@ -1,7 +1,7 @@
 /** Tests that must fail. `runner.test.ts` runs them to check that the test commands report them. */
 import { testSeed } from "@conclave/base/testing";
 import { expect, test } from "vitest";
-import { retryOn } from "../retry.ts";
+import { retryOn } from "../../support/retry.ts";
 
 test("a bug strikes one seed in five", () => {
   expect(testSeed(1) % 5).not.toBe(0);

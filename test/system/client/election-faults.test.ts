@@ -2,12 +2,12 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { fileURLToPath } from "node:url";
 import { ConclaveError } from "@conclave/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { HeldCaller } from "../../contract/client/failure-modes/held-caller.ts";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RunningCommand } from "../../support/run-command.ts";
 import { sourceProgram } from "../../support/source-program.ts";
-import { HeldCaller } from "./failure-modes/held-caller.ts";
 
 const TXN = "/etcdserverpb.KV/Txn";
 

@@ -8,7 +8,6 @@ import { handlesOpen } from "../../support/cut-sweep.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 import { FaultyCaller } from "../../support/faulty-caller.ts";
-import { isQuick } from "../../support/quick-contract.ts";
 
 /** Operations with a timeout and a signal, which they must honour regardless of the underlying calls. */
 interface Limits {
@@ -56,7 +55,7 @@ const calls: readonly (readonly [string, Call])[] = [
   ["a hopeless campaign", (client, _, limits) => client.election("led").campaign(limits)],
 ];
 
-const ROUNDS = isQuick ? 6 : 24;
+const ROUNDS = 24;
 const TIMEOUT_MS = 200;
 /** An allowance for a busy test machine. */
 const SLACK_MS = 1_200;

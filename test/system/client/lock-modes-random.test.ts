@@ -6,12 +6,11 @@ import { expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
-import { isQuick } from "../../support/quick-contract.ts";
 import { playFaults } from "./play-faults.ts";
 
 const CLIENTS = 4;
 const TASKS_PER_CLIENT = 3;
-const DURATION_MS = isQuick ? 500 : 3_000;
+const DURATION_MS = 3_000;
 /** The test runs until each kind of claim has been granted this many times. */
 const GRANTS_MIN = 5;
 const TEST_TIMEOUT_MS = 60_000;

@@ -49,19 +49,21 @@ async function runWithout(removal: string): Promise<Outcome> {
   }
 }
 
-const waiting = allRemovals();
-const count = { passed: 0, failed: 0 };
-/** Two at a time: most of each run is waiting. */
-async function work(): Promise<void> {
-  for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-    const outcome = await runWithout(next);
-    if (outcome === "noticed") count.passed += 1;
-    else {
-      count.failed += 1;
-      console.log(`failed: CONCLAVE_WITHOUT=${next}: ${outcome}`);
+/** Runs the test of each failure mode without each of its defenses, and prints the removals that no test detects. */
+export async function removeEachDefense(): Promise<{ passed: number; failed: number }> {
+  const waiting = allRemovals();
+  console.log(`   ${waiting.length} removed defenses`);
+  const count = { passed: 0, failed: 0 };
+  const work = async (): Promise<void> => {
+    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+      const outcome = await runWithout(next);
+      if (outcome === "noticed") count.passed += 1;
+      else {
+        count.failed += 1;
+        console.log(`failed: CONCLAVE_WITHOUT=${next}: ${outcome}`);
+      }
     }
-  }
+  };
+  await Promise.all([work(), work()]);
+  return count;
 }
-await Promise.all([work(), work()]);
-console.log(`${count.passed} passed, ${count.failed} failed, 0 skipped`);
-if (count.failed > 0) process.exitCode = 1;

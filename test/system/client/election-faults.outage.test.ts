@@ -4,7 +4,6 @@ import { expect, test } from "vitest";
 import { aborted, clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
-import { isQuick } from "../../support/quick-contract.ts";
 
 /** A single call, with all its retries, gives up after this. */
 const CALL = "500ms";
@@ -80,43 +79,39 @@ describeEachServer(
     }, 60_000);
 
     // A restarted server resets each lease to its full TTL: 20 s here, of which a session relies on 7 s.
-    test.skipIf(isQuick)(
-      "after an outage, leaderships and locks are acquired immediately, long before the old entries would expire",
-      async () => {
-        const session = { ttl: "20s", margin: "13s" } as const;
-        const workers = await Promise.all([1, 2, 3].map(() => clients.connect({ session })));
-        const stop = new AbortController();
-        const fences: number[] = [];
-        const locked: number[] = [];
-        const lock = async (client: Client): Promise<void> => {
-          while (!stop.signal.aborted) {
-            const holding = client.locks.request("l", async ({ fence, lost }) => {
-              locked.push(fence.revision);
-              await aborted(AbortSignal.any([lost, stop.signal]));
-            });
-            await holding.catch(() => {});
-          }
-        };
-        const lead = (client: Client) =>
-          client.election("e").lead(
-            async (term) => {
-              fences.push(term.fence.revision);
-              await term.until();
-            },
-            { signal: stop.signal },
-          );
-        const working = workers.flatMap((client) => [lead(client), lock(client)]);
-        await eventually(() => expect([fences.length, locked.length]).toEqual([1, 1]));
-        const [member] = server.deployment.members;
-        await member!.kill();
-        await Promise.all(workers.map(({ session: { signal } }) => aborted(signal)));
-        await member!.restart();
-        await eventually(() => expect([fences.length, locked.length]).toEqual([2, 2]), 8_000);
-        stop.abort();
-        await Promise.all(working);
-      },
-      60_000,
-    );
+    test("after an outage, leaderships and locks are acquired immediately, long before the old entries would expire", async () => {
+      const session = { ttl: "20s", margin: "13s" } as const;
+      const workers = await Promise.all([1, 2, 3].map(() => clients.connect({ session })));
+      const stop = new AbortController();
+      const fences: number[] = [];
+      const locked: number[] = [];
+      const lock = async (client: Client): Promise<void> => {
+        while (!stop.signal.aborted) {
+          const holding = client.locks.request("l", async ({ fence, lost }) => {
+            locked.push(fence.revision);
+            await aborted(AbortSignal.any([lost, stop.signal]));
+          });
+          await holding.catch(() => {});
+        }
+      };
+      const lead = (client: Client) =>
+        client.election("e").lead(
+          async (term) => {
+            fences.push(term.fence.revision);
+            await term.until();
+          },
+          { signal: stop.signal },
+        );
+      const working = workers.flatMap((client) => [lead(client), lock(client)]);
+      await eventually(() => expect([fences.length, locked.length]).toEqual([1, 1]));
+      const [member] = server.deployment.members;
+      await member!.kill();
+      await Promise.all(workers.map(({ session: { signal } }) => aborted(signal)));
+      await member!.restart();
+      await eventually(() => expect([fences.length, locked.length]).toEqual([2, 2]), 8_000);
+      stop.abort();
+      await Promise.all(working);
+    }, 60_000);
   },
   { sizes: [1], hasOwnServer: true },
 );

@@ -1,0 +1,39 @@
+// @ts-check
+/**
+ * `npm test`: checks formatting, types and import rules, then runs the quick suite.
+ * `npm test -- FOLDER …`: runs only the tests in these folders or files. Other arguments are passed to Vitest.
+ */
+import { relative } from "node:path";
+import { build } from "./build.mjs";
+import { CommandFailed, main, root, run } from "./commands.mjs";
+import { PUBLISHED } from "./entries.mjs";
+import { install } from "./install.mjs";
+import { QUICK_FOLDERS } from "./suites.mjs";
+
+/** @param {string} script of package.json */
+async function check(script) {
+  const { code, output } = await run("npm", ["run", "--silent", script], { isQuiet: true });
+  if (code !== 0) throw new CommandFailed(`failed: npm run ${script}`, output);
+  console.log(`passed: npm run ${script}`);
+}
+
+/** Whether an argument names tests that the quick suite does not contain. @param {string} argument */
+function isSlowPath(argument) {
+  const path = relative(root, argument);
+  const isQuick = QUICK_FOLDERS.some((folder) => path.startsWith(folder));
+  return path.includes(".slow.") || (path.startsWith("test/") && !isQuick);
+}
+
+await main(async () => {
+  const args = process.argv.slice(2);
+  const isSlow = args.some(isSlowPath);
+  await install();
+  // Declarations take most of the build's time, and no quick test needs them.
+  const built = build(PUBLISHED, { hasTypes: isSlow });
+  const checks =
+    args.length > 0 ? [] : [check("lint"), check("types"), built.then(() => check("imports"))];
+  await Promise.all([built, ...checks]);
+  const mode = isSlow ? [] : ["--mode", "quick"];
+  const { code } = await run("node_modules/.bin/vitest", ["run", ...mode, ...args]);
+  process.exitCode = code;
+});

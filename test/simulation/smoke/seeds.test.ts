@@ -1,0 +1,3 @@
+import { testSeedRange } from "../seeds.ts";
+
+testSeedRange(1, 25);
