@@ -13,7 +13,7 @@ export const requestsSection = serverSection({
       "of its latencies.",
     ].join("\n"),
     [
-      "The Go client shares the machine's cores, which limits the ratios: see [the baseline](#baseline-a-minimal-server).",
+      "The Go client shares the machine's cores, which limits the ratios: see [the baseline](inside/decisions.md#where-the-time-goes).",
       "`h2load` repeats one request and uses almost no CPU, so its rows show the servers alone.",
     ].join("\n"),
   ],
