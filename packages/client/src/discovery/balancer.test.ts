@@ -1,4 +1,6 @@
-import { seededPrng, VirtualClock } from "@conclave/base";
+import { Heap, seededPrng, VirtualClock } from "@conclave/base";
+import { testSeed } from "@conclave/base/testing";
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Balancer } from "./balancer.ts";
 import type { Endpoint } from "./endpoint.ts";
@@ -61,23 +63,116 @@ test("random picks by weight", () => {
   expect(a! / b!).toBeLessThan(3.4);
 });
 
-test("p2c avoids the endpoint with more calls in flight relative to its weight", () => {
-  const endpoints = [endpoint("a"), endpoint("b", { weight: 2 })];
-  const { balancer } = newBalancer(endpoints, { balance: "p2c" });
-  const ends = [1, 2, 3].map(() => balancer.begin(endpoints[1]!));
-  expect(shares(balancer, 20)).toEqual({ a: 20 });
-  for (const end of ends) end();
-  expect(shares(balancer, 20)).toEqual({ b: 20 });
+test.each([
+  { weight: 1, calls: 1 },
+  { weight: 2, calls: 7 },
+])(
+  "p2c avoids an endpoint of weight $weight with $calls calls in flight, until they end",
+  ({ weight, calls }) => {
+    const endpoints = [endpoint("a"), endpoint("b", { weight })];
+    const { balancer } = newBalancer(endpoints, { balance: "p2c" });
+    const ends = Array.from({ length: calls }, () => balancer.begin(endpoints[1]!));
+    expect(shares(balancer, 20)).toEqual({ a: 20 });
+    for (const end of ends) end();
+    expect(shares(balancer, 100).b).toBeGreaterThan(30);
+  },
+);
+
+/** Callers that each start a call when their last one ends. Durations are exponential. @returns the calls of each endpoint */
+function runCallers(
+  balancer: Balancer,
+  concurrency: number,
+  calls: number,
+  meanOf: (each: Endpoint) => number = () => 1,
+): Map<string, number> {
+  const prng = seededPrng(testSeed(1));
+  const counts = new Map<string, number>();
+  const running = new Heap<{ at: number; end: () => void; of: Endpoint }>((a, b) => a.at < b.at);
+  const endNext = (): number => {
+    const { at, end, of } = running.pop()!;
+    end();
+    balancer.onSuccess(of);
+    return at;
+  };
+  for (let n = 0; n < calls; n += 1) {
+    const now = running.size === concurrency ? endNext() : 0;
+    const of = balancer.pick()!;
+    counts.set(of.key, (counts.get(of.key) ?? 0) + 1);
+    const duration = -Math.log(1 - prng.nextUint32() / 2 ** 32) * meanOf(of);
+    running.push({ at: now + duration, end: balancer.begin(of), of });
+  }
+  while (running.size > 0) endNext();
+  return counts;
+}
+
+/** The lightest endpoint expects this many calls, so that chance explains a deviation of about 2 %. */
+const CALLS_MIN = 2_500;
+
+function expectShares(
+  balancer: Balancer,
+  endpoints: readonly Endpoint[],
+  concurrency: number,
+): void {
+  const weights = endpoints.map(({ weight }) => weight);
+  const perWeight = CALLS_MIN / Math.min(...weights);
+  const counts = runCallers(balancer, concurrency, perWeight * weights.reduce((a, b) => a + b));
+  for (const { key, weight } of endpoints) {
+    expect(Math.abs((counts.get(key) ?? 0) / (weight * perWeight) - 1), key).toBeLessThan(0.1);
+  }
+}
+
+const weighted = (weights: readonly number[]) =>
+  weights.map((weight, at) => endpoint(`e${at}`, { weight }));
+const anyWeights = fc.array(fc.integer({ min: 1, max: 10 }), { minLength: 2, maxLength: 6 });
+
+test.each(balances)(
+  "%s gives each endpoint its weight's share within 10 percent, at any concurrency",
+  (balance) => {
+    const examples = [
+      [5, 5, 1],
+      [50, 1],
+    ].flatMap((weights) => [1, 4, 100].map((each): [number[], number] => [weights, each]));
+    fc.assert(
+      fc.property(anyWeights, fc.integer({ min: 1, max: 100 }), (weights, concurrency) => {
+        const endpoints = weighted(weights);
+        expectShares(newBalancer(endpoints, { balance }).balancer, endpoints, concurrency);
+      }),
+      { seed: testSeed(1), numRuns: 14, examples },
+    );
+  },
+);
+
+test.each(balances)("%s gives an endpoint its share back when its ejection ends", (balance) => {
+  const anyFailures = fc.array(fc.nat(), { minLength: 1, maxLength: 12 });
+  fc.assert(
+    fc.property(
+      anyWeights,
+      anyFailures,
+      fc.constantFrom(1, 2, 100),
+      (weights, failures, concurrency) => {
+        const endpoints = weighted(weights);
+        const { balancer, clock } = newBalancer(endpoints, { balance });
+        for (const at of failures) {
+          balancer.onFailure(endpoints[at % endpoints.length]!);
+          balancer.pick();
+          clock.advance(1_000);
+        }
+        while (endpoints.some((each) => balancer.isEjected(each))) clock.advance(1_000);
+        expectShares(balancer, endpoints, concurrency);
+      },
+    ),
+    { seed: testSeed(1), numRuns: 8 },
+  );
 });
 
-test("p2c prefers the endpoint with fewer recent failures, once both are readmitted", () => {
-  const [a, b] = [endpoint("a"), endpoint("b")];
-  const { balancer, clock } = newBalancer([a, b], { balance: "p2c" });
-  balancer.onFailure(a);
-  clock.advance(1_000);
-  expect(balancer.isEjected(a)).toBe(false);
-  expect(shares(balancer, 20)).toEqual({ b: 20 });
-});
+test.each([[[1, 1, 1]], [[3, 2, 1]]])(
+  "p2c sends few calls to a slow endpoint among the weights %j",
+  (weights) => {
+    const { balancer } = newBalancer(weighted(weights));
+    const counts = runCallers(balancer, 100, 10_000, ({ key }) => (key === "e0" ? 100 : 1));
+    expect(counts.get("e0")).toBeLessThan(1_000);
+  },
+);
 
 test.each(balances)(
   "%s skips endpoints that are draining, ejected, unhealthy or have weight 0",

@@ -7,17 +7,13 @@ import type { BalancerOptions } from "./options.ts";
 /** How long a failing endpoint is ejected, ms. The time doubles with each ejection, up to the maximum. */
 const EJECT_MIN_MS = 1_000;
 const EJECT_MAX_MS = 30_000;
-/** The weight of one result in the moving average of failures. */
-const FAILURE_EWMA_WEIGHT = 0.2;
-/** For p2c, an endpoint that always fails counts as having about this many times its calls in flight. */
-const FAILURE_COST = 10;
+/** For p2c: how many times its share of the calls in flight an endpoint may have, compared with an endpoint of another weight. */
+const LOAD_RATIO_MAX = 2;
 
 /** This process's statistics of one endpoint. */
 interface EndpointState {
   endpoint: Endpoint;
   inFlight: number;
-  /** The moving average of failures, from 0 to 1. */
-  failures: number;
   /** Consecutive ejections. */
   ejections: number;
   /** Monotonic ms. */
@@ -28,10 +24,7 @@ interface EndpointState {
   at: number;
 }
 
-/**
- * Endpoints that are equally preferable. The cost of a pick depends on the number of groups, not of endpoints. p2c needs only a few
- * groups, because it applies weights when it compares two endpoints; the other policies need a group for each distinct weight.
- */
+/** Endpoints that are equally preferable and have the same weight. The cost of a pick depends on the number of groups, not of endpoints. */
 interface Group {
   readonly id: string;
   /** 0 is best. */
@@ -112,7 +105,6 @@ export class Balancer {
   onSuccess({ key }: Endpoint): void {
     const track = this.#tracks.get(key);
     if (track === undefined) return;
-    track.failures *= 1 - FAILURE_EWMA_WEIGHT;
     track.ejections = 0;
     track.ejectedUntilMs = Number.NEGATIVE_INFINITY;
     this.#regroup(track);
@@ -122,7 +114,6 @@ export class Balancer {
   onFailure({ key }: Endpoint): void {
     const track = this.#tracks.get(key);
     if (track === undefined) return;
-    track.failures += (1 - track.failures) * FAILURE_EWMA_WEIGHT;
     const nowMs = this.#runtime.clock.nowMs();
     // Concurrent calls fail together, and count as one ejection.
     if (nowMs < track.ejectedUntilMs) return;
@@ -151,7 +142,7 @@ export class Balancer {
   /** Moves an endpoint to the group that matches its current state. */
   #regroup(track: EndpointState): void {
     const { zone } = track.endpoint;
-    const weight = this.#terms.balance === "p2c" ? 1 : weightOf(track.endpoint);
+    const weight = weightOf(track.endpoint);
     const isNear = zone !== null && zone === this.#terms.zone;
     const rank = this.#rank(track);
     const id = `${rank} ${isNear} ${weight}`;
@@ -209,7 +200,7 @@ export class Balancer {
       case "round-robin":
         return this.#nextInTurn(choices, avoid);
       case "random":
-        return this.#atRandom(choices, avoid, ({ weight }) => weight);
+        return this.#atRandom(choices, avoid);
       case "p2c":
         return this.#betterOfTwo(choices, avoid);
     }
@@ -231,17 +222,12 @@ export class Balancer {
     return track;
   }
 
-  /** Picks at random. `shareOf` gives the relative probability of each endpoint in a group. */
-  #atRandom(
-    choices: readonly Choice[],
-    avoid: ReadonlySet<string>,
-    shareOf: (group: Group) => number,
-  ): EndpointState {
+  #atRandom(choices: readonly Choice[], avoid: ReadonlySet<string>): EndpointState {
     const { prng } = this.#runtime;
-    const total = choices.reduce((sum, { group, count }) => sum + shareOf(group) * count, 0);
+    const total = choices.reduce((sum, { group, count }) => sum + group.weight * count, 0);
     let left = (prng.nextUint32() / 2 ** 32) * total;
     const chosen = choices.find(({ group, count }) => {
-      left -= shareOf(group) * count;
+      left -= group.weight * count;
       return left < 0;
     });
     const { group } = chosen ?? choices.at(-1)!;
@@ -249,13 +235,13 @@ export class Balancer {
   }
 
   #betterOfTwo(choices: readonly Choice[], avoid: ReadonlySet<string>): EndpointState {
-    const one = this.#atRandom(choices, avoid, () => 1);
+    const one = this.#atRandom(choices, avoid);
     const others = choices
       .map(({ group, count }) => ({ group, count: group === one.group ? count - 1 : count }))
       .filter(({ count }) => count > 0);
     if (others.length === 0) return one;
-    const other = this.#atRandom(others, new Set(avoid).add(one.endpoint.key), () => 1);
-    return costOf(other) < costOf(one) ? other : one;
+    const other = this.#atRandom(others, new Set(avoid).add(one.endpoint.key));
+    return isBusier(one, other) ? other : one;
   }
 }
 
@@ -263,7 +249,6 @@ function newEndpointState(endpoint: Endpoint): EndpointState {
   return {
     endpoint,
     inFlight: 0,
-    failures: 0,
     ejections: 0,
     ejectedUntilMs: Number.NEGATIVE_INFINITY,
     group: null,
@@ -286,8 +271,14 @@ function countOf(choices: readonly Choice[]): number {
   return choices.reduce((sum, { count }) => sum + count, 0);
 }
 
-function costOf({ endpoint, inFlight, failures }: EndpointState): number {
-  return ((inFlight + 1) * (1 + FAILURE_COST * failures)) / weightOf(endpoint);
+/**
+ * Moving calls between endpoints of equal weight keeps their shares equal. Between different weights, a plain comparison would favor
+ * one of them whenever few calls are in flight, so only a load that chance does not explain moves a call.
+ */
+function isBusier(one: EndpointState, other: EndpointState): boolean {
+  const ratio = weightOf(one.endpoint) / weightOf(other.endpoint);
+  if (ratio === 1) return one.inFlight > other.inFlight;
+  return one.inFlight > LOAD_RATIO_MAX * (ratio * (other.inFlight + 1) + 1);
 }
 
 /** Among endpoints that all have weight 0, each counts as 1. */
