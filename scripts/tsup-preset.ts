@@ -29,8 +29,17 @@ const CONNECTED_TO_SYSTEMD = [
 /** Node resets an ignored SIGHUP, so the shell checks for `nohup`: it cannot trap a signal that was ignored when it started. */
 const DETECT_NOHUP =
   'h=1; trap h= HUP; kill -HUP $$; trap - HUP; test "$h" && export CONCLAVE_NOHUP=1;';
+/**
+ * The first process of a container has to collect orphans, which Node cannot do. For `conclave register`, the shell stays in that role and
+ * forwards signals. A trap interrupts `wait`, and a background command loses its standard input unless that is passed explicitly.
+ */
+const STAY_AS_INIT = [
+  'case "$$ $* " in "1 register "* | "1 "*" register "*) exec 3<&0; node "$0" "$@" <&3 3<&- & p=$!;',
+  'for s in HUP INT QUIT TERM USR1 USR2; do trap "w=1; kill -$s $p" $s; done;',
+  'w=1; while test "$w"; do w=; wait $p; c=$?; done; exit $c;; esac;',
+].join(" ");
 const PROGRAM_START = `#!/usr/bin/env sh
-":" /*; ${DETECT_NOHUP} test "$NOTIFY_SOCKET" && command -v perl >/dev/null && exec perl -e '${CONNECTED_TO_SYSTEMD}' node "$0" "$@"; exec node "$0" "$@" # */;`;
+":" /*; ${DETECT_NOHUP} ${STAY_AS_INIT} test "$NOTIFY_SOCKET" && command -v perl >/dev/null && exec perl -e '${CONNECTED_TO_SYSTEMD}' node "$0" "$@"; exec node "$0" "$@" # */;`;
 
 /** Replaces the shebang line of a program. The number of lines must not change, or the source map would be wrong. */
 const programStart: NonNullable<Options["plugins"]>[number] = {

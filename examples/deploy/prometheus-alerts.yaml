@@ -118,6 +118,29 @@ groups:
         annotations:
           summary: "{{ $value }} leases have missed a renewal. Their locks will be lost if they expire."
 
+      # Registered services. A member without a leader may have an outdated list.
+      - alert: ConclaveServiceUnavailable
+        expr: |
+          max by (job, service_name) (
+            conclave_service_instances{job=~".*(conclave|etcd).*", status="up"}
+              and on (job, instance) etcd_server_has_leader == 1
+          ) == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Every instance of {{ $labels.service_name }} is unhealthy or drained.
+      - alert: ConclaveServiceGone
+        expr: |
+          group by (job, service_name) (max_over_time(conclave_service_instances{job=~".*(conclave|etcd).*"}[1h]))
+            unless on (job, service_name) (conclave_service_instances and on (job, instance) etcd_server_has_leader == 1)
+            and on (job) etcd_server_has_leader == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: All instances of {{ $labels.service_name }} have stopped within the last hour.
+
       # Data integrity and security.
       - alert: ConclaveQuarantined
         expr: conclave_quarantined{job=~".*(conclave|etcd).*"} == 1

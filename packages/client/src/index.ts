@@ -23,9 +23,11 @@ export type { CountDownOptions, Latch, LatchOptions } from "./barriers/latch.ts"
 export { Client, type CloseOptions, connect } from "./client.ts";
 export type { Endpoint, EndpointStatus, Instance, Json } from "./discovery/endpoint.ts";
 export type { FetchOptions } from "./discovery/fetch.ts";
-export type { Balance, HealthCheck, RegisterOptions, UseOptions } from "./discovery/options.ts";
+export type { HealthCheck } from "./discovery/health.ts";
+export type { Balance, RegisterOptions, UseOptions } from "./discovery/options.ts";
 export type { PublishOptions } from "./discovery/publish.ts";
-export type { Registration, RegistrationState } from "./discovery/registration.ts";
+export type { Registration } from "./discovery/registration.ts";
+export type { RegistrationState } from "./discovery/registration-machine.ts";
 export type { Service } from "./discovery/service.ts";
 export type { Services } from "./discovery/services.ts";
 export { Election, type ElectionOptions } from "./elections/election.ts";

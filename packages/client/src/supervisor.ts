@@ -55,6 +55,8 @@ export interface Supervision {
   readonly isFatal?: (error: unknown) => boolean;
   /** Default: {@link BACKGROUND_DELAY}. */
   readonly delay?: DelayRange;
+  /** Returns a signal that ends the delay before the next step, because the work has changed. Default: none. */
+  readonly changed?: () => AbortSignal;
 }
 
 /**
@@ -64,7 +66,7 @@ export interface Supervision {
  */
 export async function supervise(
   { runtime: { clock, prng }, closed }: { readonly runtime: Runtime; readonly closed: AbortSignal },
-  { signal, reporter, isFatal, delay = BACKGROUND_DELAY }: Supervision,
+  { signal, reporter, isFatal, changed, delay = BACKGROUND_DELAY }: Supervision,
   step: () => Promise<NextStep>,
 ): Promise<void> {
   using stop = new JointSignal(signal, closed);
@@ -86,6 +88,8 @@ export async function supervise(
       if (clock.nowMs() - startedMs > 2 * delay.maxMs) backoff.reset(); // It had worked for a while.
       delayMs = backoff.nextDelayMs();
     }
-    if (delayMs > 0) await pause(clock, delayMs, stop.signal).catch(() => {});
+    if (delayMs <= 0) continue;
+    using woken = new JointSignal(stop.signal, ...(changed ? [changed()] : []));
+    await pause(clock, delayMs, woken.signal).catch(() => {});
   }
 }

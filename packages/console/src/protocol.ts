@@ -4,7 +4,8 @@
  */
 
 /** Matches the prefix of a key or lock name that the SDK keeps for its own use, in any namespace. */
-export const INTERNAL_PREFIX: RegExp = /conclave\.(?:jobs|limits|queue|shards|transact|transfer)\//;
+export const INTERNAL_PREFIX: RegExp =
+  /conclave\.(?:health|jobs|limits|queue|shards|transact|transfer)\//;
 
 /** The views that a page can follow, by their names in `/ui/api/live?view=…`. */
 export interface Views {
@@ -292,12 +293,15 @@ export interface ShardRow {
 export interface Instance {
   readonly service: string;
   readonly key: KeyName;
-  readonly createRevision: number;
+  /** Null if the key does not exist, because the instance was removed while it is unhealthy. */
+  readonly createRevision: number | null;
   readonly address: string;
   readonly status: "up" | "draining" | "unhealthy";
   readonly weight: number;
   readonly zone: string | null;
   readonly lease: LeaseTime;
+  /** Why it is unhealthy, if that is known. */
+  readonly problem: { readonly reason: string; readonly sinceMs: number | null } | null;
 }
 
 /**

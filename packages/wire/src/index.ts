@@ -32,5 +32,6 @@ export {
 export { PROBE_INTERVAL_TRAILER } from "./probe-interval.ts";
 export { PROCESS_HEADER } from "./process-header.ts";
 export { quarantined } from "./quarantine-error.ts";
+export * from "./registration.ts";
 export { WatchCancelReasons } from "./watch-cancel-reasons.ts";
 export { watchIdOf } from "./watch-id.ts";

@@ -334,6 +334,28 @@ describe.each(directions)("$title", ({ connectA, connectB }) => {
   });
 
   describe("registrations", () => {
+    test("b does not see a's unhealthy instance", async () => {
+      const registration = await a.services.register(
+        "api",
+        { addr: "10.0.0.1:80" },
+        { health: () => false },
+      );
+      await poll(() => b.kv.count({ prefix: "" })).toBe(connectA === connect ? 1 : 0);
+      const service = await b.services.use("api");
+      expect([registration.state, service.endpoints, service.invalid.size]).toEqual([
+        "unhealthy",
+        [],
+        0,
+      ]);
+    });
+
+    test("b sees a's instance of a service named traefik", async () => {
+      await a.services.register("traefik", { addr: "http://10.0.0.1:80" }, { drain: 0 });
+      expect((await b.services.use("traefik")).endpoints).toMatchObject([
+        { addr: "http://10.0.0.1:80" },
+      ]);
+    });
+
     test("b follows a's instance, and does not take its address", async () => {
       const instance = { addr: "10.0.0.1:80", zone: "west", weight: 2, meta: { version: 1 } };
       const registration = await a.services.register("api", instance);

@@ -49,6 +49,22 @@ describeEachServer(
       ]);
       expect(catalog.invalid.size).toBe(0);
     });
+
+    test("Go does not see an unhealthy instance, even under a prefix that includes its health record", async () => {
+      const client = await clients.connect();
+      await using _up = await client.services.register("catalog", { addr: "up:1" }, { drain: 0 });
+      await using _sick = await client.services.register(
+        "catalog",
+        { addr: "sick:1" },
+        { health: () => false },
+      );
+      await expect.poll(() => client.kv.count("conclave.health/")).toBe(1);
+      for (const target of [`${clients.namespace}catalog`, clients.namespace.slice(0, -1)]) {
+        expect(Object.keys(JSON.parse(await go("list", target)))).toEqual([
+          `${clients.namespace}catalog/up:1`,
+        ]);
+      }
+    });
   },
   { sizes: [1], needs: [goWithEtcd] },
 );

@@ -1,6 +1,6 @@
 import { assert, Status, VirtualClock } from "@conclave/base";
 import type { CallStatus } from "@conclave/rpc";
-import { claimOf } from "@conclave/wire";
+import { claimOf, listingOf } from "@conclave/wire";
 import { decodeEndpoint, holderOf } from "../../../packages/client/src/discovery/endpoint.ts";
 import { ConclaveError } from "../../../packages/client/src/errors.ts";
 import { KeyValue } from "../../../packages/client/src/kv/key-value.ts";
@@ -89,10 +89,13 @@ export const sdkTargets: readonly FuzzTarget[] = [
     corpus: textInputs(
       '{"Op":0,"Addr":"10.0.0.1:80","Metadata":{"instance":"i","weight":2,"status":"up"}}',
       '{"Addr":"h:1","Metadata":null}',
+      '{"Op":"unhealthy","reason":"r","since":"s","registration":{"Op":0,"Addr":"h:1"}}',
     ),
     run: (input) => {
       const pair = pairOf("s/1", input);
       holderOf(pair);
+      const reason = listingOf("conclave.health/s/h:1/i", pair.text)?.problem?.reason ?? "";
+      assert(typeof reason === "string", "the reason in a health record is text");
       const { addr, weight } = decodeEndpoint(pair);
       assert(typeof addr === "string", "an endpoint has an address");
       assert(weight >= 0 && Number.isFinite(weight), "a weight is finite and not negative");

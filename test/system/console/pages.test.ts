@@ -95,6 +95,19 @@ describe.skipIf(!chromium.present)(`pages of the console${missingOf([chromium])}
       await health.getByRole("button", { name: "Undrain" }).click();
       await page.getByRole("dialog").getByRole("button", { name: "Undrain" }).click();
       await expect.poll(statuses).toEqual(["up", "up"]);
+      await client.services.register(
+        "catalog",
+        { addr: "10.0.3.13:8080" },
+        { health: () => false },
+      );
+      await page.getByRole("link", { name: "catalog", exact: true }).click();
+      const sick = page.getByRole("row", { name: /10.0.3.13:8080 unhealthy .*returned false/ });
+      await sick.waitFor();
+      await takeScreenshots(page, "service-unhealthy");
+      await sick.getByRole("link").click();
+      await health.getByText("the health check returned false").waitFor();
+      await takeScreenshots(page, "instance-unhealthy");
+      expect(await accessibilityProblems(page)).toEqual([]);
     },
     TIMEOUT_MS,
   );

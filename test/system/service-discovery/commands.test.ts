@@ -1,9 +1,14 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { createServer } from "node:https";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { op } from "@conclave/client";
+import { connect, op } from "@conclave/client";
+import { startServer } from "@conclave/server";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { isAlive, missing, Started, TEST_MS, until } from "../../contract/cli/processes.ts";
+import { isAlive, missing, quoted, Started, TEST_MS, until } from "../../contract/cli/processes.ts";
 import { freePorts } from "../../support/free-ports.ts";
 import { conclaveServer } from "../../support/tools.ts";
 import { serve, startRegistry, statusOf } from "./support.ts";
@@ -68,6 +73,146 @@ describe.skipIf(missing !== "")(`conclave register${missing}`, { timeout: TEST_M
     expect(isAlive(Number(pid))).toBe(true);
     instance.child.kill("SIGTERM");
     expect([await instance.status, await statusOf(client, KEY)]).toEqual([7, undefined]);
+  });
+
+  test("sends a reload signal only to the main process, and kills the command after --grace", async () => {
+    const { register } = await setUp();
+    const program = `sleep 600 & echo "worker $!"; trap "" TERM; trap "echo reloaded" HUP; echo ready; while :; do sleep 0.1; done`;
+    await using instance = register(
+      ADDR,
+      "--drain",
+      "0",
+      "--grace",
+      "300ms",
+      "--",
+      "sh",
+      "-c",
+      program,
+    );
+    const [, worker] = await instance.printed(/worker (\d+)\nready/);
+    instance.child.kill("SIGHUP");
+    await instance.printed(/reloaded/);
+    expect(isAlive(Number(worker))).toBe(true);
+    instance.child.kill("SIGTERM");
+    expect(await instance.status).toBe(137);
+  });
+
+  test("drains and stops when the shell that npm started it with has exited", async () => {
+    const { url, client } = await setUp();
+    const line = quoted([conclaveServer.path, "register", "web", ADDR, "--drain", "0", ...PROGRAM]);
+    const env = { ETCDCTL_ENDPOINTS: url, npm_lifecycle_script: "conclave" };
+    await using shell = new Started(["sh", "-c", `${line}; true`], { env });
+    const [, pid] = await shell.printed(/pid (\d+)/);
+    shell.child.kill("SIGTERM");
+    await shell.status; // Its output is closed when the last process has exited.
+    expect([isAlive(Number(pid)), await statusOf(client, KEY)]).toEqual([false, undefined]);
+  });
+
+  test("with --no-wait, starts the command while the cluster is down, and registers it later", async () => {
+    const [port] = await freePorts(1);
+    const url = `http://127.0.0.1:${port}`;
+    const args = [
+      "register",
+      "--endpoints",
+      url,
+      "--no-wait",
+      "--check-command",
+      "true",
+      "web",
+      ADDR,
+    ];
+    await using instance = new Started([conclaveServer.path, ...args, "--drain", "0", ...PROGRAM]);
+    await instance.printed(/pid/);
+    await until(() =>
+      expect(instance.errors).toContain("is not registered yet: no server answers"),
+    );
+    await using _server = await startServer({
+      dataDirectory: { inMemory: true },
+      listenClientUrls: [url],
+      listenPeerUrls: ["http://127.0.0.1:0"],
+      logLevel: "error",
+    });
+    await using client = await connect(url);
+    await until(async () => expect(await statusOf(client, KEY)).toBe("up"));
+    instance.child.kill("SIGTERM");
+    expect([await instance.status, await statusOf(client, KEY)]).toEqual([7, undefined]);
+  });
+
+  test.for([
+    { by: "its executable", start: [], program: "(sleep 0.1 &); " },
+    { by: "node", start: [process.execPath], program: "" },
+  ])(
+    "started by $by as a container's first process, leaves no zombies and forwards signals",
+    async ({ start, program }, { skip }) => {
+      const container = ["unshare", "--pid", "--fork", "--mount-proc", "--kill-child"];
+      if (spawnSync(container[0]!, [...container.slice(1), "true"]).status !== 0)
+        skip("needs PID namespaces");
+      const { url } = await setUp();
+      const file = await newFile();
+      const check = [
+        "--check-command",
+        `echo >> '${file}'; sleep 600 | cat`,
+        "--check-timeout",
+        "200ms",
+        "--check-interval",
+        "10ms",
+      ];
+      const script = `${program}read line; echo "read $line"; ${PROGRAM[3]}`;
+      const args = [
+        "register",
+        "--endpoints",
+        url,
+        "web",
+        ADDR,
+        ...check,
+        "--",
+        "sh",
+        "-c",
+        script,
+      ];
+      await using outer = new Started([...container, ...start, conclaveServer.path, ...args]);
+      outer.child.stdin!.write("input\n");
+      await outer.printed(/read input\npid/);
+      await until(async () => expect((await readFile(file)).length).toBeGreaterThan(4));
+      const childrenOf = async (pid: unknown) =>
+        (await readFile(`/proc/${pid}/task/${pid}/children`, "utf8")).trim().split(" ").map(Number);
+      const [first] = await childrenOf(outer.child.pid);
+      await until(async () =>
+        expect((await childrenOf(first)).filter((pid) => !isAlive(pid))).toEqual([]),
+      );
+      process.kill(first!, "SIGTERM");
+      expect(await outer.status).toBe(7);
+    },
+  );
+
+  test("checks HTTPS with a CA and a server name, or without verification", async () => {
+    const { register, untilStatus } = await setUp();
+    const [certFile, keyFile] = [await newFile(), await newFile()];
+    const subject = ["-subj", "/CN=web.internal", "-addext", "subjectAltName=DNS:web.internal"];
+    const request = ["req", "-x509", "-newkey", "ed25519", "-nodes", ...subject];
+    execFileSync("openssl", [...request, "-out", certFile, "-keyout", keyFile], {
+      stdio: "ignore",
+    });
+    const server = createServer(
+      { cert: await readFile(certFile), key: await readFile(keyFile) },
+      (_, response) => response.end(),
+    );
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => server.close().closeAllConnections());
+    const check = ["--check-http", `https://127.0.0.1:${(server.address() as AddressInfo).port}/`];
+    await using _named = register(
+      "a:1",
+      ...check,
+      "--check-cacert",
+      certFile,
+      "--check-server-name",
+      "web.internal",
+    );
+    await using _insecure = register("b:1", ...check, "--check-insecure");
+    await using unnamed = register("c:1", ...check, "--check-cacert", certFile);
+    await untilStatus("up", "web/a:1");
+    await untilStatus("up", "web/b:1");
+    await until(() => expect(unnamed.errors).toMatch(/is unhealthy: .*does not match/));
   });
 
   test("removes the instance at once when the command exits or cannot start", async () => {
@@ -176,6 +321,9 @@ describe.skipIf(missing !== "")(`conclave register${missing}`, { timeout: TEST_M
       [[ADDR, "--coredns-ttl", "5"], "--coredns-ttl requires --coredns"],
       [[ADDR, "--check-http", "health"], "--check-http must be a path"],
       [[ADDR, "--check-command", ""], "--check-command is empty"],
+      [[ADDR, "--check-tcp", "--check-failures", "0"], "--check-failures must be a whole number"],
+      [[ADDR, "--check-http", "/", "--check-cacert", "/no/such/file"], "PEM certificates"],
+      [[ADDR, "--no-wait", "--coredns", "a/b"], "the DNS zone"],
     ] as const) {
       const result = await run("register", "web", ...args, "--", "echo", "started");
       expect(result).toEqual({ status: 2, output: "", errors: expect.stringContaining(message) });
@@ -217,6 +365,34 @@ describe.skipIf(missing !== "")(`the list commands${missing}`, { timeout: TEST_M
     expect(JSON.parse((await run("services", "web", "--json")).output)).toEqual([
       { service: "web", addr: ADDR, status: "up", weight: 2, zone: "a", meta, key: KEY, lease },
     ]);
+  });
+
+  test("services shows why an instance is unhealthy, and drains and undrains another", async () => {
+    const { client, run, untilStatus } = await setUp();
+    await client.services.register("web", { addr: ADDR }, { publish: { traefik: true } });
+    await client.services.register("web", { addr: "sick:1" }, { health: () => false });
+    await until(async () => expect(await client.kv.count("conclave.health/")).toBe(1));
+    for (const args of [[], ["web"]]) {
+      expect((await run("services", ...args)).output.split("\n")).toEqual([
+        expect.stringMatching(/METADATA +SINCE +REASON$/),
+        expect.stringMatching(/^web +127.0.0.1:8080 +up +1 +- +- +- +-$/),
+        expect.stringMatching(/^web +sick:1 +unhealthy .* \S+Z +the health check returned false$/),
+        "",
+      ]);
+    }
+    for (const [action, status, published] of [
+      ["drain", "draining", 0],
+      ["undrain", "up", 1],
+    ] as const) {
+      expect(await run("services", action, "web", ADDR)).toMatchObject({ status: 0 });
+      await untilStatus(status);
+      await until(async () => expect(await client.kv.count("traefik/")).toBe(published));
+    }
+    expect(await run("services", "drain", "web", "sick:1")).toMatchObject({
+      status: 1,
+      errors: expect.stringContaining("is removed while it is unhealthy"),
+    });
+    expect(await run("services", "web", "other")).toMatchObject({ status: 2 });
   });
 
   test("locks prints holders and waiters, and no registrations", async () => {

@@ -40,6 +40,46 @@ test("the instances of a service are target groups, and metadata sets only label
   expect(await targetsOf(await get(url, "service=none"))).toEqual([]);
 });
 
+test.each(["remove", "mark"] as const)(
+  "an unhealthy instance (%s) is a target, with the reason and the time",
+  async (whenUnhealthy) => {
+    const { url, client } = await startRegistry();
+    await client.services.register("web", { addr: "a:1" }, { health: () => false, whenUnhealthy });
+    await client.services.register("web/v2", { addr: "b:1" }, { health: () => false });
+    await expect.poll(() => client.kv.count("conclave.health/")).toBe(2);
+    expect(await (await get(url, "service=web")).json()).toMatchObject([
+      {
+        targets: ["a:1"],
+        labels: {
+          __meta_conclave_status: "unhealthy",
+          __meta_conclave_health_reason: "the health check returned false",
+          __meta_conclave_health_since: expect.stringMatching(/^\d{4}-.*Z$/),
+        },
+      },
+    ]);
+  },
+);
+
+test("large values under a service are neither buffered nor listed, and health records are held only up to a limit", async () => {
+  const { url, client } = await startRegistry();
+  const meta = "x".repeat(1_000_000);
+  const registration = (Addr: string) => ({ Op: 0, Addr, Metadata: meta });
+  for (let at = 0; at < 6; at += 1) {
+    const record = {
+      Op: "unhealthy",
+      reason: "",
+      since: "",
+      registration: registration(`b:${at + 1}`),
+    };
+    await client.kv.put(`web/report-${at}`, meta);
+    await client.kv.put(`web/a:${at + 1}`, JSON.stringify(registration(`a:${at + 1}`)));
+    await client.kv.put(`conclave.health/web/b:${at + 1}/id`, JSON.stringify(record));
+  }
+  const response = await get(url, "service=web");
+  expect(response.headers.get("transfer-encoding")).toBe("chunked");
+  expect((await targetsOf(response)).join(" ")).toBe("a:1 a:2 a:3 a:4 a:5 a:6 b:1 b:2 b:3 b:4");
+});
+
 test("a service with more instances than one page is listed completely", async () => {
   const { url, client } = await startRegistry();
   const addresses = Array.from({ length: 1_100 }, (_, at) => `10.0.0.1:${10_000 + at}`);

@@ -48,7 +48,6 @@ describe("published keys", { timeout: 120_000 }, () => {
       expect.stringMatching(
         /^prod\/traefik\/http\/services\/Web-2\/.*\/url https:\/\/\[::1\]:443$/,
       ),
-      expect.stringMatching(/\/weight 1$/),
       expect.stringMatching(/^prod\/web\/v2\//),
     ]);
   });
@@ -70,9 +69,14 @@ describe("published keys", { timeout: 120_000 }, () => {
         { publish, ...health, drain: "1h" },
       );
       isHealthy = false;
-      await untilCount(client, whenUnhealthy === "mark" ? 1 : 0);
+      await until(async () =>
+        expect((await allPairs(client)).map(({ keyText }) => keyText)).toEqual([
+          expect.stringMatching(`^conclave.health/${KEY}/`),
+          ...(whenUnhealthy === "mark" ? [KEY] : []),
+        ]),
+      );
       isHealthy = true;
-      await untilCount(client, 4);
+      await untilCount(client, 3);
       await me.update({ weight: 0 });
       expect(await count(client)).toBe(1);
       await expect(me.update({ weight: 0.5 })).rejects.toThrow(RangeError);
@@ -88,14 +92,14 @@ describe("published keys", { timeout: 120_000 }, () => {
     const { client, newClient } = await startRegistry();
     await (await newClient()).services.register("web", { addr }, { ...options, ttl: "5s" });
     await client.kv.deleteAll("traefik/");
-    await untilCount(client, 4);
+    await untilCount(client, 3);
     await client.leases.revoke((await client.kv.get(KEY))!.leaseId);
-    await untilCount(client, 4);
+    await untilCount(client, 3);
   });
 
   test.each([
     { session: {}, left: 0 },
-    { session: { fastFailover: false }, left: 4 },
+    { session: { fastFailover: false }, left: 3 },
   ])(
     "of a process that dies go in one revision, unless $session turns that off",
     ({ session, left }) =>
@@ -226,7 +230,7 @@ describe("workers that share a port", { timeout: 120_000 }, () => {
       void leaving.close();
       await until(async () => {
         expect((await client.kv.get(KEY))?.version).toBeGreaterThanOrEqual(version);
-        expect([await statusOf(client, KEY), await count(client)]).toEqual(["up", 4]);
+        expect([await statusOf(client, KEY), await count(client)]).toEqual(["up", 3]);
       });
     }
     // Three registrations, and for each holder that left, its drain and the takeover.
@@ -259,7 +263,7 @@ describe("a drain from the console", { timeout: 120_000 }, () => {
     await me.update({ weight: 2 });
     expect([await statusOf(client, KEY), await count(client)]).toEqual(["draining", 1]);
     isHealthy = false;
-    await untilCount(client, 0);
+    await until(async () => expect(await statusOf(client, KEY)).toBeUndefined());
     isHealthy = true;
     await until(async () => expect(await statusOf(client, KEY)).toBe("draining"));
     await setStatus(url, client, KEY, "up");

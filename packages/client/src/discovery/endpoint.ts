@@ -1,3 +1,4 @@
+import { endpointOf, fieldsOf } from "@conclave/wire";
 import { jsonText, must, mustCount } from "../arguments.ts";
 import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
@@ -60,29 +61,6 @@ export interface Endpoint {
   readonly meta: Json;
 }
 
-/** The Metadata that this SDK writes. `instance` distinguishes it from other clients' entries, and from earlier registrations. */
-interface OwnMetadata {
-  readonly instance: string;
-  readonly status: EndpointStatus;
-  readonly weight: number;
-  readonly zone?: string;
-  readonly meta?: Json;
-  /** Set while an operator has drained the instance. Without it, `draining` means that the registration is closing. */
-  readonly drained?: true;
-}
-
-/**
- * The JSON of Go's `clientv3/naming/endpoints` (`internal.Update`), the same since etcd 3.1: Op 0 adds. Go's resolver and
- * gRPC's balancers see Addr, and find the rest in Metadata.
- */
-interface GoUpdate {
-  readonly Op: 0;
-  readonly Addr: string;
-  readonly Metadata: Json;
-}
-
-const STATUSES: ReadonlySet<unknown> = new Set(["up", "draining", "unhealthy"]);
-
 /** @throws TypeError, RangeError */
 export function checkedInstance(instance: Instance): Instance {
   must(
@@ -106,23 +84,6 @@ export function servicePrefix(service: string): string {
   return `${service}/`;
 }
 
-/**
- * Whether a registration under the prefix of `service` belongs to it, and not to a service such as `orders/v2` below `orders`.
- * A key is `<service>/<addr>`, and both parts may contain slashes. Go programs may also choose a key that does not end with
- * the address; it counts for every service above it, as it does in Go.
- */
-export function isInstanceOf(service: string, { key, addr }: Endpoint): boolean {
-  if (!key.endsWith(`/${addr}`)) return true;
-  const named = key.slice(0, -addr.length - 1);
-  return named === service || named.endsWith("/"); // The latter is not a service name: `orders/http://host`.
-}
-
-/** The service that a registration belongs to. */
-export function serviceOf({ key, addr }: Endpoint): string {
-  const end = key.endsWith(`/${addr}`) ? key.length - addr.length - 1 : key.lastIndexOf("/");
-  return key.slice(0, Math.max(0, end));
-}
-
 export function noEndpointError(service: string, cause?: unknown): ConclaveError {
   const message = `no instance of ${JSON.stringify(service)} is registered`;
   return new ConclaveError("NO_ENDPOINT", "not-applied", message, { cause });
@@ -142,10 +103,10 @@ export function encodeEndpoint(
     weight,
     ...(zone !== undefined && { zone }),
     ...(meta !== undefined && { meta }),
+    // Without it, `draining` means that the registration is closing.
     ...(isDrained && { drained: true }),
   };
-  const update: GoUpdate = { Op: 0, Addr: addr, Metadata: metadata };
-  return JSON.stringify(update);
+  return JSON.stringify({ Op: 0, Addr: addr, Metadata: metadata });
 }
 
 /**
@@ -153,30 +114,7 @@ export function encodeEndpoint(
  * @throws TypeError or SyntaxError if the value is not a registration
  */
 export function decodeEndpoint(pair: KeyValue): Endpoint {
-  const { Addr: addr, Metadata: metadata = null } = updateOf(pair);
-  const fields: Partial<OwnMetadata> = isRecord(metadata) ? metadata : {};
-  const isOwn = typeof fields.instance === "string";
-  const { weight, zone, status } = fields;
-  return Object.freeze({
-    key: pair.keyText,
-    addr,
-    weight: typeof weight === "number" && Number.isFinite(weight) && weight >= 0 ? weight : 1,
-    zone: typeof zone === "string" ? zone : null,
-    status: STATUSES.has(status) ? (status as EndpointStatus) : "up",
-    meta: isOwn ? (fields.meta ?? null) : metadata,
-  });
-}
-
-/** The instance that a key registers, of `service` or of any service. Null for every other key. */
-export function instanceIn(pair: KeyValue, service?: string): Endpoint | null {
-  try {
-    const endpoint = decodeEndpoint(pair);
-    const isListed =
-      service === undefined ? serviceOf(endpoint) !== "" : isInstanceOf(service, endpoint);
-    return isListed ? endpoint : null;
-  } catch {
-    return null;
-  }
+  return Object.freeze(endpointOf(pair.keyText, pair.json()));
 }
 
 /** The registration that currently holds a key. */
@@ -193,23 +131,10 @@ export interface Holder {
 export function holderOf(pair: KeyValue): Holder | null {
   try {
     const { addr, status } = decodeEndpoint(pair);
-    const { Metadata: metadata } = updateOf(pair);
-    const { instance, drained }: Partial<OwnMetadata> = isRecord(metadata) ? metadata : {};
+    const { instance, drained } = fieldsOf(fieldsOf(pair.json()).Metadata);
     const instanceId = typeof instance === "string" ? instance : null;
     return { instanceId, addr, status, isDrained: drained === true && status !== "up" };
   } catch {
     return null;
   }
-}
-
-function updateOf(pair: KeyValue): GoUpdate {
-  const update = pair.json() as Partial<GoUpdate> | null;
-  if (typeof update !== "object" || typeof update?.Addr !== "string" || update.Addr === "") {
-    throw new TypeError('a registration must have the form {"Op":0,"Addr":"…","Metadata":…}');
-  }
-  return update as GoUpdate;
-}
-
-function isRecord(value: unknown): value is { readonly [name: string]: Json } {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -1,49 +1,8 @@
-import type { Clock } from "@conclave/base";
-import { OperationLimit, orAborted, pause } from "../abort.ts";
 import { checkOptions, must, mustCount, type Rules } from "../arguments.ts";
 import { type Duration, durationMs, leaseTtlMs, timeoutMsOf } from "../limits.ts";
 import type { Session } from "../session/session.ts";
+import type { HealthCheck, HealthCheckOptions } from "./health.ts";
 import { type PublishOptions, publishedDrainMs } from "./publish.ts";
-
-/** Returns whether the instance can accept calls. `signal` aborts when the result is no longer needed. */
-export type HealthCheck = (signal: AbortSignal) => boolean | Promise<boolean>;
-
-/** The timing of a health check, in milliseconds. */
-interface HealthCheckOptions {
-  readonly check: HealthCheck;
-  readonly intervalMs: number;
-  readonly timeoutMs: number;
-}
-
-/**
- * Runs a health check repeatedly, one call at a time, until `signal` aborts. False, an error and a timeout all mean unhealthy. `onVerdict`
- * receives null if the instance is healthy, and otherwise the reason.
- */
-export async function watchHealth(
-  clock: Clock,
-  terms: HealthCheckOptions,
-  signal: AbortSignal,
-  onVerdict: (problem: unknown) => void,
-): Promise<void> {
-  while (!signal.aborted) {
-    const problem = await ask(clock, terms, signal);
-    if (signal.aborted) return;
-    onVerdict(problem);
-    await pause(clock, terms.intervalMs, signal).catch(() => {}); // The loop checks the signal.
-  }
-}
-
-async function ask(clock: Clock, terms: HealthCheckOptions, signal: AbortSignal): Promise<unknown> {
-  const { check, timeoutMs } = terms;
-  using limit = new OperationLimit(clock, "the health check", { timeoutMs, signal });
-  const checking = Promise.resolve().then(() => check(limit.signal));
-  try {
-    const isHealthy = await orAborted(checking, limit.signal);
-    return isHealthy ? null : new Error("the health check returned false");
-  } catch (error) {
-    return error ?? new Error("the health check failed");
-  }
-}
 
 /**
  * Options of {@link Services.register}.
@@ -58,6 +17,8 @@ async function ask(clock: Clock, terms: HealthCheckOptions, signal: AbortSignal)
  *     health: () => process.memoryUsage().rss < 2 ** 33,
  *     healthInterval: "10s",
  *     healthTimeout: "1s",
+ *     healthFailures: 3,
+ *     healthSuccesses: 2,
  *     whenUnhealthy: "mark", // stays listed, but callers prefer other instances
  *     ttl: "15s", // removed this long after a crash
  *     replace: true, // we listen on this address: another holder has crashed or shares the port
@@ -79,14 +40,18 @@ async function ask(clock: Clock, terms: HealthCheckOptions, signal: AbortSignal)
 export interface RegisterOptions {
   /**
    * A health check that runs before the first registration and then every `healthInterval`. Only a healthy instance is listed as `up`.
-   * Returning `false`, throwing, or exceeding `healthTimeout` makes the instance unhealthy until the check returns `true` again.
+   * The check fails if it returns `false`, throws, or exceeds `healthTimeout`. Operators see the message of its error as the reason.
    */
   readonly health?: HealthCheck;
   /** The interval between health checks. Default `"5s"`. */
   readonly healthInterval?: Duration;
   /** The time limit for one health check. Default `"2s"`. */
   readonly healthTimeout?: Duration;
-  /** Whether an unhealthy instance is removed, or stays listed with the status `unhealthy`. Default `"remove"`. */
+  /** Consecutive failed checks after which a healthy instance becomes unhealthy. The first check always decides alone. Default 1. */
+  readonly healthFailures?: number;
+  /** Consecutive successful checks after which an unhealthy instance becomes healthy. Default 1. */
+  readonly healthSuccesses?: number;
+  /** Whether callers stop seeing an unhealthy instance, or see it with the status `unhealthy`. Default `"remove"`. */
   readonly whenUnhealthy?: "remove" | "mark";
   /**
    * How long the instance is shown as `draining` before it is deleted, when it is closed or the client shuts down. 0 deletes
@@ -113,8 +78,8 @@ export interface RegisterOptions {
   /** Cancels the initial registration. After that, aborting the signal closes the registration. */
   readonly signal?: AbortSignal;
   /**
-   * Receives errors that keep the instance from being registered, such as denied credentials. The registration keeps
-   * retrying. Outages are not reported; see `state`. Default: one process warning for each error code.
+   * Receives errors that keep the instance from being registered, such as denied credentials or a health check that throws.
+   * The registration keeps retrying. Outages are not reported; see `state`. Default: one process warning for each error code.
    */
   readonly onError?: (error: unknown) => void;
 }
@@ -137,6 +102,8 @@ const REGISTER_RULES: Rules<RegisterOptions> = {
   health: "function",
   healthInterval: 0,
   healthTimeout: 0,
+  healthFailures: 0,
+  healthSuccesses: 0,
   whenUnhealthy: ["remove", "mark"],
   drain: 0,
   publish: { name: 0, traefik: 0, coredns: { zone: 0, path: 0, ttl: 0 } },
@@ -159,9 +126,17 @@ export function resolveRegisterOptions(options: RegisterOptions): ResolvedRegist
   const intervalMs = durationMs(options.healthInterval ?? "5s", "healthInterval");
   mustCount(intervalMs >= 1, "healthInterval", "at least 1 ms", intervalMs);
   const timeoutMs = durationMs(options.healthTimeout ?? "2s", "healthTimeout");
+  const { healthFailures: failures = 1, healthSuccesses: successes = 1 } = options;
+  for (const [name, count] of Object.entries({
+    healthFailures: failures,
+    healthSuccesses: successes,
+  })) {
+    mustCount(Number.isSafeInteger(count) && count >= 1, name, "an integer of at least 1", count);
+  }
   if (ttl !== null) leaseTtlMs(ttl, "ttl");
   return {
-    health: health === undefined ? null : { check: health, intervalMs, timeoutMs },
+    health:
+      health === undefined ? null : { check: health, intervalMs, timeoutMs, failures, successes },
     whenUnhealthy,
     drainMs: durationMs(options.drain ?? Math.max(1_000, publishedDrainMs(publish)), "drain"),
     publish,
@@ -177,8 +152,7 @@ export function resolveRegisterOptions(options: RegisterOptions): ResolvedRegist
  * The load-balancing policy.
  * - `round-robin`: weighted round-robin.
  * - `random`: weighted random choice.
- * - `p2c` (power of two choices): picks two endpoints at random, and uses the one with fewer in-flight calls and recent failures relative to
- *   its weight.
+ * - `p2c` (power of two choices): weighted random choice, but a second choice is used if the first has too many calls in flight.
  */
 export type Balance = "round-robin" | "random" | "p2c";
 

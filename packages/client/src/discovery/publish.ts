@@ -4,6 +4,8 @@ import { must, mustCount } from "../arguments.ts";
 import type { Namespace } from "../kv/keys.ts";
 import { type Duration, durationMs } from "../limits.ts";
 import { type Address, parseAddress } from "./address.ts";
+import { servicePrefix } from "./endpoint.ts";
+import { TRAEFIK_SECTION, warn } from "./warnings.ts";
 
 /**
  * Where an instance is published, in addition to its registration. The published keys have the registration's lease, and
@@ -41,14 +43,20 @@ export interface PublishOptions {
 }
 
 /** The keys for one program. They are written and deleted together. */
-export type Publication = readonly {
-  /** The whole key: other programs know nothing about namespaces. */
-  readonly key: Uint8Array;
-  value(weight: number): string;
-}[];
+export interface Publication {
+  readonly pairs: readonly {
+    /** The whole key: other programs know nothing about namespaces. */
+    readonly key: Uint8Array;
+    /** Null if the key must not exist. */
+    value(weight: number): string | null;
+  }[];
+  /** For Traefik, which merges services whose names differ only in case: the name, and the prefix of all services. */
+  readonly caseless?: { readonly prefix: Uint8Array; readonly name: string };
+}
 
 /** Traefik applies at most one change in 2 s, unless its `providersThrottleDuration` says otherwise. */
 const TRAEFIK_DRAIN_MS = 5_000;
+export const TRAEFIK_SERVERS = "/loadbalancer/servers/";
 const TRAEFIK_SCHEMES: readonly string[] = ["http", "https", "h2c"];
 /** RFC 2782: the weight of an SRV record has 16 bits. */
 const WEIGHT_MAX = 65_535;
@@ -67,8 +75,20 @@ export function publishedDrainMs({ traefik, coredns }: PublishOptions): number {
   );
 }
 
+/**
+ * `<service>/<addr>`. Traefik would take a key such as `traefik/http://…` for configuration and stop applying changes, so that key gets a
+ * second slash, which callers accept.
+ * @throws TypeError
+ */
+export function registrationKeyOf(service: string, addr: string): string {
+  const prefix = servicePrefix(service);
+  const isMisread = TRAEFIK_SECTION.test(prefix + addr) && service.endsWith("traefik");
+  return `${prefix}${isMisread ? "/" : ""}${addr}`;
+}
+
 /** A weight that is not an integer would make Traefik ignore all further changes of its configuration. @throws RangeError */
-export function checkPublishedWeight(weight = 1): void {
+export function checkPublishedWeight({ traefik, coredns }: PublishOptions, weight = 1): void {
+  if (!traefik && !coredns) return;
   const isValid = Number.isInteger(weight) && weight <= WEIGHT_MAX;
   mustCount(
     isValid,
@@ -95,7 +115,7 @@ export function publicationsOf(
   const id = `${readable.slice(0, ID_ADDRESS_MAX)}-${hash.digest("hex").slice(0, 10)}`;
   const target = { name, id, address };
   return [
-    ...(traefik ? [forTraefik(namespace, target, traefik === true ? {} : traefik)] : []),
+    ...(traefik ? forTraefik(namespace, target, traefik === true ? {} : traefik) : []),
     ...(coredns ? [forCoreDns(target, coredns)] : []),
   ];
 }
@@ -111,7 +131,7 @@ function forTraefik(
   namespace: Namespace,
   { name, id, address: { scheme, authority } }: Target,
   { root }: { readonly root?: string },
-): Publication {
+): readonly Publication[] {
   // Traefik reads a part of a key that has only digits as an index.
   mustMatch(
     name,
@@ -127,17 +147,21 @@ function forTraefik(
   );
   if (root !== undefined)
     mustMatch(root, KEY_PATH, "Traefik's root key", 'a path such as "prod/traefik"');
-  const keyOf = (field: string): Uint8Array => {
-    const path = `/http/services/${name}/loadbalancer/servers/${id}/${field}`;
-    return Buffer.concat([
-      root === undefined ? namespace.keyOf("traefik") : Buffer.from(root),
-      Buffer.from(path),
-    ]);
-  };
-  return [
+  const rootKey = Buffer.from(root ?? namespace.keyOf("traefik"));
+  if (rootKey.toString().startsWith("/")) {
+    const problem = `Traefik cannot read keys that start with a slash, such as "${rootKey}"`;
+    warn(`${authority} is not published to Traefik: ${problem}; set another root key`);
+    return [];
+  }
+  const prefix = Buffer.concat([rootKey, Buffer.from("/http/services/")]);
+  const keyOf = (field: string): Uint8Array =>
+    Buffer.concat([prefix, Buffer.from(`${name}${TRAEFIK_SERVERS}${id}/${field}`)]);
+  const pairs = [
     { key: keyOf("url"), value: () => `${scheme}://${authority}` },
-    { key: keyOf("weight"), value: String },
+    // 1 is the default, and Traefik 2 rejects its whole configuration if it finds this key.
+    { key: keyOf("weight"), value: (weight: number) => (weight === 1 ? null : String(weight)) },
   ];
+  return [{ pairs, caseless: { prefix, name } }];
 }
 
 function forCoreDns(
@@ -171,7 +195,8 @@ function forCoreDns(
   mustMatch(root, KEY_PATH, "CoreDNS's path", 'a path such as "/skydns"');
   const seconds = ttlSecondsOf(ttl);
   const key = Buffer.from(`/${root}/${domain.split(".").reverse().join("/")}`);
-  return [{ key, value: (weight) => JSON.stringify({ host, port, weight, ttl: seconds }) }];
+  const value = (weight: number): string => JSON.stringify({ host, port, weight, ttl: seconds });
+  return { pairs: [{ key, value }] };
 }
 
 /** Without a positive TTL, CoreDNS would use the lease ID as the TTL. */

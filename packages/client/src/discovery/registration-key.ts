@@ -18,22 +18,26 @@ import type { Publication } from "./publish.ts";
 
 /** What a registration writes, and how it treats what it finds in its key. */
 export interface Claim {
-  /** Called before every attempt. A `publishedWeight` of 0 deletes the published keys. */
-  desired(): { readonly value: string; readonly publishedWeight: number };
+  /** Called before every attempt. The keys of the publications that are not in `published` are deleted. */
+  desired(): {
+    readonly value: string;
+    readonly weight: number;
+    readonly published: readonly Publication[];
+  };
   /** Receives a value that this registration has not written or seen yet. @returns whether to overwrite it */
   onFound(holder: Holder | null): boolean;
 }
 
 /** The result of a write. Changes are watched from the revision after `revision`. */
 type PutOutcome = { readonly revision: number } & (
-  | { readonly isOurs: true; readonly isPublished: boolean }
+  | { readonly isOurs: true }
   | { readonly isOurs: false; readonly holder: Holder | null }
 );
 
 type Removed = Pick<DeleteResult, "revision" | "deleted">;
 
 /** Published keys may be outside the client's namespace, so transactions here use whole keys. */
-const NO_NAMESPACE = new Namespace("");
+export const NO_NAMESPACE = new Namespace("");
 
 /**
  * The key of one registration, and the keys that are published with it in the same transaction. Every write is conditional on
@@ -76,7 +80,7 @@ export class RegistrationKey {
 
   /** The registration's key and the published ones, with their namespaces. */
   get fullKeys(): readonly Uint8Array[] {
-    return [this.#fullKey, ...this.#publications.flat().map(({ key }) => key)];
+    return [this.#fullKey, ...this.#publishedKeys];
   }
 
   /** Writes nothing: a server also checks the permissions of the branch that it does not take. @throws ConclaveError PERMISSION_DENIED */
@@ -92,11 +96,10 @@ export class RegistrationKey {
     this.#mayExist = true;
     this.#leaseId = leaseId;
     for (;;) {
-      const desired = claim.desired();
-      const { succeeded, revision, results } = await this.#putOver(desired, signal);
+      const { succeeded, revision, results } = await this.#putOver(claim.desired(), signal);
       if (succeeded) {
         this.#knownModRevision = revision;
-        return { revision, isOurs: true, isPublished: desired.publishedWeight > 0 };
+        return { revision, isOurs: true };
       }
       const [found] = results as [KeyValue | null];
       const holder = found && holderOf(found);
@@ -154,9 +157,13 @@ export class RegistrationKey {
     onFailed: (error: ConclaveError) => void,
   ): Subscription[] {
     const store = { hub: this.#context.hub, namespace: NO_NAMESPACE };
-    return this.#publications
-      .flat()
-      .map(({ key }) => onFirst(store, "delete", key, revision + 1, callback, onFailed));
+    return this.#publishedKeys.map((key) =>
+      onFirst(store, "delete", key, revision + 1, callback, onFailed),
+    );
+  }
+
+  get #publishedKeys(): readonly Uint8Array[] {
+    return this.#publications.flatMap(({ pairs }) => pairs.map(({ key }) => key));
   }
 
   get #fullKey(): Uint8Array {
@@ -169,16 +176,17 @@ export class RegistrationKey {
     return txn.if(compare({ key: this.#fullKey }).modRevision.eq(modRevision));
   }
 
-  async #putOver({ value, publishedWeight }: ReturnType<Claim["desired"]>, signal: AbortSignal) {
+  async #putOver({ value, weight, published }: ReturnType<Claim["desired"]>, signal: AbortSignal) {
     const lease = { leaseId: this.#leaseId };
-    const published = this.#publications
-      .flat()
-      .map(({ key, value }) =>
-        publishedWeight > 0 ? op.put(key, value(publishedWeight), lease) : op.delete(key),
-      );
+    const writes = this.#publications.flatMap((publication) =>
+      publication.pairs.map((pair) => {
+        const text = published.includes(publication) ? pair.value(weight) : null;
+        return text === null ? op.delete(pair.key) : op.put(pair.key, text, lease);
+      }),
+    );
     try {
       return await this.#ifAt(this.#knownModRevision)
-        .then(op.put(this.#fullKey, value, lease), ...published)
+        .then(op.put(this.#fullKey, value, lease), ...writes)
         .else(op.get(this.#fullKey))
         .commit({ signal });
     } catch (error) {
@@ -189,7 +197,7 @@ export class RegistrationKey {
 
   /** @returns null if the key has changed since it was read */
   async #delete(found: KeyValue, signal: AbortSignal): Promise<Removed | null> {
-    const published = this.#publications.flat().map(({ key }) => op.delete(key));
+    const published = this.#publishedKeys.map((key) => op.delete(key));
     const { succeeded, revision } = await this.#ifAt(found.modRevision)
       .then(op.delete(this.#fullKey), ...published)
       .commit({ signal });
@@ -204,10 +212,10 @@ export class RegistrationKey {
   async #deleteLeftovers(found: KeyValue | null, signal: AbortSignal): Promise<void> {
     const leaseId = this.#leaseId;
     if (found?.leaseId === leaseId) return; // The holder shares our session, so its keys look like ours.
-    for (const publication of this.#publications) {
+    for (const { pairs } of this.#publications) {
       await new Txn(this.#context.transport, NO_NAMESPACE)
-        .if(...publication.map(({ key }) => compare({ key }).leaseId.eq(leaseId)))
-        .then(...publication.map(({ key }) => op.delete(key)))
+        .if(compare({ key: pairs[0]!.key }).leaseId.eq(leaseId))
+        .then(...pairs.map(({ key }) => op.delete(key)))
         .commit({ signal });
     }
   }
@@ -256,6 +264,16 @@ export class SessionSource {
       ...(endsAtExit && { fastFailover: true }),
     });
     return this.#own;
+  }
+
+  /** Returns a new session with the registration's TTL, which ends with the process if registrations do. */
+  fork(): Session {
+    const { ttl } = this.#terms;
+    const parent = this.#given ?? this.#sessions.shared;
+    return parent.fork({
+      ...(ttl !== null && { ttl }),
+      fastFailover: parent.releasesRegistrations,
+    });
   }
 
   /** Closes the registration's own session, if it has one, which deletes the keys on its lease. */

@@ -1,3 +1,4 @@
+import { isInstanceOf } from "@conclave/wire";
 import { inDoubt, OperationLimit, orAborted } from "../abort.ts";
 import { Latest } from "../async-reader.ts";
 import type { ClientContext } from "../context.ts";
@@ -8,13 +9,7 @@ import { Mirror } from "../mirror/mirror.ts";
 import type { MirrorBatch } from "../mirror/mirror-state.ts";
 import { printed } from "../printed.ts";
 import { Balancer } from "./balancer.ts";
-import {
-  decodeEndpoint,
-  type Endpoint,
-  isInstanceOf,
-  noEndpointError,
-  servicePrefix,
-} from "./endpoint.ts";
+import { decodeEndpoint, type Endpoint, noEndpointError, servicePrefix } from "./endpoint.ts";
 import { EndpointList } from "./endpoint-list.ts";
 import { type FetchOptions, fetchFrom, isTimeout } from "./fetch.ts";
 import {

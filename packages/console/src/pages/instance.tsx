@@ -1,6 +1,6 @@
 import { isSilent, LeaseLeft, LeaseLink } from "../lease-left.tsx";
 import { useLive } from "../live.ts";
-import { Act, Badge, Empty, Fact, Page, Section, Waiting } from "../parts.tsx";
+import { Act, Badge, Empty, Fact, Page, Section, Since, Waiting } from "../parts.tsx";
 import type { Instance } from "../protocol.ts";
 import { addressOf, Link } from "../route.tsx";
 import { shownAs } from "../value.ts";
@@ -32,7 +32,7 @@ export function InstancePage({ base64 }: { readonly base64: string }) {
     );
   }
   const { instance, meta } = view;
-  const { service, address, status, zone, weight, lease, key } = instance;
+  const { service, address, status, zone, weight, lease, key, createRevision, problem } = instance;
   return (
     <Page
       title={address}
@@ -48,6 +48,16 @@ export function InstancePage({ base64 }: { readonly base64: string }) {
           <DrainInstance instance={instance} />
         </div>
         <dl class="facts">
+          {problem !== null && (
+            <Fact name="Reason" isWide>
+              {problem.reason}
+            </Fact>
+          )}
+          {problem?.sinceMs != null && (
+            <Fact name="Unhealthy for">
+              <Since ms={problem.sinceMs} />
+            </Fact>
+          )}
           <Fact name="Zone">{zone ?? "none"}</Fact>
           <Fact name="Weight">{weight}</Fact>
           <Fact name="Lease">
@@ -57,9 +67,13 @@ export function InstancePage({ base64 }: { readonly base64: string }) {
             <LeaseLink id={lease.id} />
           </Fact>
           <Fact name="Key" isWide>
-            <Link class="mono" to={addressOf("keys", { key: key.base64 })}>
-              {key.text}
-            </Link>
+            {createRevision === null ? (
+              "Removed until the check passes"
+            ) : (
+              <Link class="mono" to={addressOf("keys", { key: key.base64 })}>
+                {key.text}
+              </Link>
+            )}
           </Fact>
         </dl>
       </section>
@@ -87,6 +101,7 @@ export function InstanceState({ instance: { status } }: InstanceProps) {
 
 export function DrainInstance({ instance }: InstanceProps) {
   const { service, address, key, createRevision } = instance;
+  if (createRevision === null) return null;
   const isDraining = instance.status === "draining";
   const label = isDraining ? "Undrain" : "Drain";
   const status = isDraining ? "up" : "draining";

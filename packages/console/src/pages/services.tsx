@@ -3,7 +3,7 @@ import { plural } from "../format.ts";
 import { LeaseLeft } from "../lease-left.tsx";
 import { useLive } from "../live.ts";
 import { LongTable } from "../long-table.tsx";
-import { ActionsHead, CountCell, Empty, Page, Waiting } from "../parts.tsx";
+import { ActionsHead, CountCell, Empty, Page, Since, Waiting } from "../parts.tsx";
 import type { Instance, ServiceRow } from "../protocol.ts";
 import { addressOf, Link, usePlace } from "../route.tsx";
 import { Search } from "../search.tsx";
@@ -100,12 +100,13 @@ function Instances({ name }: { readonly name: string }) {
         <LongTable
           list={list}
           onFrom={setFrom}
-          columns={6}
+          columns={7}
           keyOf={({ key }) => key.base64}
           head={
             <tr>
               <th class="wide">Address</th>
               <th>State</th>
+              <th>Reason</th>
               <th>Zone</th>
               <th class="number">Weight</th>
               <th>Lease</th>
@@ -121,14 +122,18 @@ function Instances({ name }: { readonly name: string }) {
 }
 
 function Row({ instance }: { readonly instance: Instance }) {
-  const { address, zone, weight, lease, key } = instance;
+  const { address, zone, weight, lease, key, problem } = instance;
   return (
     <>
       <td class="name mono">
         <Link to={addressOf("services", { key: key.base64 })}>{address}</Link>
       </td>
       <td>
-        <InstanceState instance={instance} />
+        <InstanceState instance={instance} />{" "}
+        {problem?.sinceMs != null && <Since ms={problem.sinceMs} isShort />}
+      </td>
+      <td class="some extra" title={problem?.reason}>
+        {problem?.reason}
       </td>
       <td data-name="zone">{zone ?? <span class="muted">none</span>}</td>
       <td class="number" data-name="weight">

@@ -159,15 +159,20 @@ export const clientCommands = {
       ...(Object.keys(REGISTER_OPTIONS) as (keyof GivenRegisterOptions)[]),
       "ttl",
       "timeout",
+      "no-wait",
+      "grace",
     ],
     words: [2, 2],
   },
   services: {
-    usage: "services [--json] [NAME]",
-    summary: "List the instances of all services, or of one",
-    rows: [["--json, --write-out json", "print JSON"]],
+    usage: "services [--json] [NAME] | drain NAME ADDRESS | undrain NAME ADDRESS",
+    summary: "List the instances of all services or of one, or drain an instance",
+    rows: [
+      ["drain, undrain", "stop or resume sending requests to an instance"],
+      ["--json, --write-out json", "print JSON"],
+    ],
     options: ["json", "write-out"],
-    words: [0, 1],
+    words: [0, 3],
   },
   status: {
     usage: "status [--cluster] [-w json]",
@@ -316,7 +321,7 @@ export function parseClientArguments(
   if (isNoWait && given.timeout !== undefined) refuse("use --timeout or --no-wait, not both");
   const waitMs = isNoWait ? 0 : timeOf("timeout");
   const graceMs = timeOf("grace");
-  const session = sessionFor(ttlMs, graceMs);
+  const session = sessionFor(ttlMs, name === "register" ? null : graceMs);
   if (session === null) refuse("--grace must be less than two thirds of --ttl");
   // This is what `-- $COMMAND` gives if the variable is empty. The lock would be held forever.
   const isHolder = name === "lock" || name === "elect" || name === "register";

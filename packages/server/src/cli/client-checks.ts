@@ -1,21 +1,77 @@
 /** The health checks of `conclave register`. Each rejects with the reason why the instance is unhealthy. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { existsSync, readFileSync } from "node:fs";
 import { get as getHttp, type IncomingMessage } from "node:http";
 import { get as getHttps } from "node:https";
 import { connect } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ConnectionOptions } from "node:tls";
+import { parseAddress } from "@conclave/client/internal";
+import type { RegisterArguments } from "./client-register-options.ts";
+import { childlessInSession, send } from "./command-processes.ts";
+import { UsageError } from "./usage.ts";
 
 export type Check = (signal: AbortSignal) => Promise<void>;
 
+/** How often, and at which interval, the first process of a container lets the processes of a check collect their children. */
+const COLLECT_ROUNDS_MAX = 50;
+const COLLECT_MS = 10;
+
+/** @throws UsageError */
+export function checksOf(given: RegisterArguments["checks"], addr: string): readonly Check[] {
+  const { "check-http": http, "check-tcp": tcp, "check-command": command } = given;
+  const address = parseAddress(addr);
+  if (address === null) {
+    throw new UsageError(
+      `ADDRESS must be HOST:PORT or a URL, such as 10.0.0.5:8080; received ${JSON.stringify(addr)}`,
+    );
+  }
+  const checks: Check[] = [];
+  const tls = tlsOf(given);
+  if (tcp) checks.push(tcpCheck(address.host, address.port));
+  if (http !== undefined) {
+    const scheme = address.scheme === "https" || tls !== null ? "https" : "http";
+    const url = http.startsWith("/") ? `${scheme}://${address.authority}${http}` : http;
+    if (!/^https?:\/\//.test(url) || !URL.canParse(url)) {
+      throw new UsageError(
+        `--check-http must be a path such as /health, or an HTTP URL; received ${JSON.stringify(http)}`,
+      );
+    }
+    checks.push(httpCheck(new URL(url), tls));
+  }
+  if (command !== undefined) checks.push(commandCheck(command));
+  return checks;
+}
+
+/** Null if no option asks for TLS. @throws UsageError */
+function tlsOf(given: RegisterArguments["checks"]): ConnectionOptions | null {
+  const {
+    "check-cacert": path,
+    "check-server-name": servername,
+    "check-insecure": isInsecure,
+  } = given;
+  if (path === undefined && servername === undefined && !isInsecure) return null;
+  const ca = path !== undefined && existsSync(path) ? readFileSync(path, "utf8") : "";
+  if (path !== undefined && !ca.includes("CERTIFICATE-----")) {
+    throw new UsageError(
+      `--check-cacert must be a file with PEM certificates; received ${JSON.stringify(path)}`,
+    );
+  }
+  return { rejectUnauthorized: !isInsecure, ...(ca && { ca }), ...(servername && { servername }) };
+}
+
 /** Passes on a status from 200 to 399, like a Kubernetes probe. Redirects are not followed. */
-export function httpCheck(url: URL): Check {
+function httpCheck(url: URL, tls: ConnectionOptions | null): Check {
   const get = url.protocol === "https:" ? getHttps : getHttp;
   const what = `GET ${url.origin}${url.pathname}`; // without credentials
   return async (signal) => {
     // A connection that is kept alive would pass while the server accepts no new ones.
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      get(url, { signal, agent: false }, resolve).on("error", (error: NodeJS.ErrnoException) =>
-        reject(new Error(`${what} failed: ${error.message || error.code}`)),
+      get(url, { ...tls, signal, agent: false }, resolve).on(
+        "error",
+        (error: NodeJS.ErrnoException) =>
+          reject(new Error(`${what} failed: ${error.message || error.code}`)),
       );
     });
     response.destroy();
@@ -25,7 +81,7 @@ export function httpCheck(url: URL): Check {
 }
 
 /** Passes if a connection is accepted. */
-export function tcpCheck(host: string, port: number): Check {
+function tcpCheck(host: string, port: number): Check {
   return async (signal) => {
     const socket = connect({ host, port });
     try {
@@ -40,14 +96,10 @@ export function tcpCheck(host: string, port: number): Check {
 }
 
 /** Passes if a shell command exits with 0. If it runs too long, it is killed with the processes that it started. */
-export function commandCheck(command: string): Check {
+function commandCheck(command: string): Check {
   return async (signal) => {
     const child = spawn(command, { shell: true, stdio: "ignore", detached: true });
-    const kill = (): void => {
-      try {
-        process.kill(-child.pid!, "SIGKILL");
-      } catch {} // It has exited, or never started.
-    };
+    const kill = (): void => void (child.pid === undefined || killSession(child.pid));
     signal.addEventListener("abort", kill, { once: true });
     try {
       const [code, name] = await once(child, "exit");
@@ -57,4 +109,14 @@ export function commandCheck(command: string): Check {
       signal.removeEventListener("abort", kill);
     }
   };
+}
+
+/** The first process of a container inherits all orphans, and Node cannot collect them. There, children are killed before their parents. */
+async function killSession(leader: number): Promise<void> {
+  const isHeir = process.pid === 1 && existsSync("/proc/self/stat");
+  for (let round = 0; isHeir && round < COLLECT_ROUNDS_MAX && send(-leader, 0); round += 1) {
+    for (const pid of childlessInSession(leader)) send(pid, "SIGKILL");
+    await sleep(COLLECT_MS);
+  }
+  send(-leader, "SIGKILL");
 }

@@ -23,7 +23,7 @@ import {
   runOnce,
 } from "./client-hold.ts";
 import { limitUser } from "./client-limits.ts";
-import { listLocks, listServices } from "./client-lists.ts";
+import { drainInstance, listLocks, listServices } from "./client-lists.ts";
 import { runRegistered } from "./client-register.ts";
 import { runExitCodes } from "./client-run.ts";
 import { addUser, deleteUser, renewPassword } from "./client-user.ts";
@@ -82,6 +82,7 @@ export async function runClientCommand(
       await print(...lines);
       return isHealthy ? exitCodes.stopped : exitCodes.failed;
     }
+    if (name === "register") return await runRegistered(typed, host, print);
     const connected = await connectInTime(typed, host, stop.signal);
     await using client = connected.client;
     return await COMMANDS[name]({ client, args: connected.args, stop: stop.signal, host, print });
@@ -103,7 +104,10 @@ export async function runClientCommand(
 }
 
 const COMMANDS: Readonly<
-  Record<Exclude<ClientCommandName, "status">, (work: CommandContext) => Promise<number>>
+  Record<
+    Exclude<ClientCommandName, "status" | "register">,
+    (work: CommandContext) => Promise<number>
+  >
 > = {
   async put({ client, args, print }) {
     const [key = "", value = await readValue()] = args.words;
@@ -228,10 +232,9 @@ const COMMANDS: Readonly<
     return exitCodes.stopped;
   },
 
-  register: ({ client, args, host, print }) => runRegistered(client, args, host, print),
-
   async services({ client, args, print }) {
-    await print((await listServices(client, args)).join("\n"));
+    const run = args.words.length > 1 ? drainInstance : listServices;
+    await print((await run(client, args)).join("\n"));
     return exitCodes.stopped;
   },
 

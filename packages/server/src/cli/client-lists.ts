@@ -1,15 +1,25 @@
 /** `conclave services` and `conclave locks`. */
-import { type Client, ConclaveError, type KeyValue, type QueuedLock } from "@conclave/client";
 import {
-  instanceIn,
-  lockQueryOf,
-  Namespace,
+  type Client,
+  ConclaveError,
+  compare,
+  type KeyValue,
+  op,
+  type QueuedLock,
+} from "@conclave/client";
+import { lockQueryOf, Namespace, servicePrefix } from "@conclave/client/internal";
+import {
+  combinedListings,
+  drainedValue,
+  HEALTH_PREFIX,
+  isInstanceOf,
+  type Listing,
+  listingOf,
+  queueOf,
   serviceOf,
-  servicePrefix,
-} from "@conclave/client/internal";
-import { queueOf } from "@conclave/wire";
+} from "@conclave/wire";
 import type { ClientArguments } from "./client-arguments.ts";
-import { tableLines } from "./usage.ts";
+import { tableLines, UsageError } from "./usage.ts";
 
 /** Keys that are read at once. Count. */
 const PAGE_KEYS = 1_000;
@@ -19,26 +29,101 @@ export async function listServices(
   client: Client,
   { words: [name], isJson }: ClientArguments,
 ): Promise<readonly string[]> {
-  const prefix = name === undefined ? "" : servicePrefix(name);
-  const instances = await collect(client, prefix, (pair) => {
-    const endpoint = instanceIn(pair, name);
-    if (endpoint === null) return null;
+  const instances = (await instancesOf(client, name)).map(({ endpoint, problem, leaseId }) => {
     const { addr, status, weight, zone, meta, key } = endpoint;
     const service = name ?? serviceOf(endpoint);
-    return { service, addr, status, weight, zone, meta, key, lease: leaseText(pair.leaseId) };
+    return {
+      service,
+      addr,
+      status,
+      weight,
+      zone,
+      meta,
+      key,
+      lease: leaseText(leaseId),
+      ...problem,
+    };
   });
   if (isJson) return [JSON.stringify(instances)];
+  const hasProblem = instances.some(({ reason }) => reason !== undefined);
   return table(
-    ["SERVICE", "ADDRESS", "STATUS", "WEIGHT", "ZONE", "METADATA"],
-    instances.map(({ service, addr, status, weight, zone, meta }) => [
+    [
+      "SERVICE",
+      "ADDRESS",
+      "STATUS",
+      "WEIGHT",
+      "ZONE",
+      "METADATA",
+      ...(hasProblem ? ["SINCE", "REASON"] : []),
+    ],
+    instances.map(({ service, addr, status, weight, zone, meta, since = null, reason = null }) => [
       service,
       addr,
       status,
       String(weight),
       zone,
       meta === null ? null : JSON.stringify(meta),
+      ...(hasProblem ? [since, reason] : []),
     ]),
   );
+}
+
+/** `services drain` and `services undrain`. @throws UsageError; ConclaveError KEY_NOT_FOUND */
+export async function drainInstance(
+  client: Client,
+  { words: [action, name = "", addr] }: ClientArguments,
+): Promise<readonly string[]> {
+  if (action !== "drain" && action !== "undrain") {
+    throw new UsageError(
+      `unexpected argument ${JSON.stringify(name)}; use conclave services [NAME], or services drain|undrain NAME ADDRESS`,
+    );
+  }
+  if (addr === undefined)
+    throw new UsageError(`an address is missing; use conclave services ${action} NAME ADDRESS`);
+  for (;;) {
+    const found = (await instancesOf(client, name)).find(({ endpoint }) => endpoint.addr === addr);
+    const pair = found?.isRegistered ? await client.kv.get(found.endpoint.key) : null;
+    if (pair === null) {
+      const problem = found?.problem ? "is removed while it is unhealthy" : "is not registered";
+      throw new ConclaveError(
+        "KEY_NOT_FOUND",
+        "not-applied",
+        `${name} at ${addr} ${problem}; see conclave services ${name}`,
+      );
+    }
+    const { key, modRevision, text } = pair;
+    const { succeeded } = await client
+      .txn()
+      .if(compare({ key }).modRevision.eq(modRevision))
+      .then(op.put(key, drainedValue(text, action === "drain"), { keepLease: true }))
+      .commit();
+    if (succeeded) return [`${name} at ${addr} is ${action}ed`];
+  }
+}
+
+/** Includes the unhealthy instances that callers cannot see, if the user may read their health records. */
+async function instancesOf(
+  client: Client,
+  name: string | undefined,
+): Promise<(Listing & { readonly leaseId: bigint })[]> {
+  const select = ({ keyText, text, leaseId }: KeyValue) => {
+    const listing = listingOf(keyText, text);
+    if (listing === null) return null;
+    const isListed =
+      name === undefined
+        ? serviceOf(listing.endpoint) !== ""
+        : isInstanceOf(name, listing.endpoint);
+    return isListed ? { ...listing, leaseId } : null;
+  };
+  if (name === undefined) return combinedListings(await collect(client, "", select));
+  const registered = await collect(client, servicePrefix(name), select);
+  const records = await collect(client, HEALTH_PREFIX + servicePrefix(name), select).catch(
+    (error) => {
+      if (error instanceof ConclaveError && error.code === "PERMISSION_DENIED") return [];
+      throw error;
+    },
+  );
+  return combinedListings([...registered.filter(({ isRegistered }) => isRegistered), ...records]);
 }
 
 /** Lists the holders and waiters of the locks and elections whose names start with a prefix. */

@@ -8,6 +8,11 @@ export const REGISTER_OPTIONS = {
   "check-command": { type: "string" },
   "check-interval": { type: "string" },
   "check-timeout": { type: "string" },
+  "check-failures": { type: "string" },
+  "check-successes": { type: "string" },
+  "check-cacert": { type: "string" },
+  "check-server-name": { type: "string" },
+  "check-insecure": { type: "boolean" },
   "when-unhealthy": { type: "string" },
   meta: { type: "string", multiple: true },
   zone: { type: "string" },
@@ -29,6 +34,11 @@ export const REGISTER_ROWS: NonNullable<Usage["rows"]> = [
   ["--check-command TEXT", "healthy if this shell command exits with 0"],
   ["--check-interval TIME", "time between checks (default 2s)"],
   ["--check-timeout TIME", "time limit of the checks (default 2s)"],
+  ["--check-failures N", "failures in a row that make it unhealthy (default 1)"],
+  ["--check-successes N", "successes in a row that make it healthy (default 1)"],
+  ["--check-cacert FILE", "check with HTTPS, and trust this CA"],
+  ["--check-server-name NAME", "check with HTTPS, and expect this name in the certificate"],
+  ["--check-insecure", "check with HTTPS, and accept any certificate"],
   ["--when-unhealthy ACTION", "remove (default) or mark an unhealthy instance"],
   ["--meta NAME=VALUE", "metadata; can be repeated"],
   ["--zone ZONE", "where the instance runs"],
@@ -43,6 +53,8 @@ export const REGISTER_ROWS: NonNullable<Usage["rows"]> = [
   ["--ttl TIME", "maximum time after a crash until it is removed (default 10s)"],
   ["--replace", "take over ADDRESS if it is already registered"],
   ["--timeout TIME", "maximum wait for the server and for ADDRESS (default 30s for ADDRESS)"],
+  ["--no-wait", "start the command at once, and register it when that is possible"],
+  ["--grace TIME", "time between a forwarded SIGTERM and SIGKILL"],
 ];
 
 export type GivenRegisterOptions = {
@@ -53,13 +65,17 @@ export type GivenRegisterOptions = {
       : boolean;
 };
 
-export type RegisterTime = "check-interval" | "check-timeout" | "drain" | "coredns-ttl";
+export type RegisterTime = "check-interval" | "check-timeout" | "drain" | "coredns-ttl" | "grace";
 
 /** What the options of `conclave register` ask for. */
 export interface RegisterArguments {
   readonly instance: Omit<Instance, "addr">;
   readonly options: RegisterOptions;
-  readonly checks: Pick<GivenRegisterOptions, "check-http" | "check-tcp" | "check-command">;
+  readonly checks: Pick<GivenRegisterOptions, keyof GivenRegisterOptions & `check-${string}`>;
+  /** Whether the command starts before the instance is registered. */
+  readonly isStartedFirst: boolean;
+  /** Null if `--grace` was not given. */
+  readonly graceMs: number | null;
 }
 
 /** Shorter than the SDK's default, because a command that has just started waits for its first successful check. */
@@ -69,6 +85,11 @@ const CHECK_INTERVAL_DEFAULT_MS = 2_000;
 const REQUIRES: Readonly<Record<string, readonly string[]>> = {
   "check-interval": ["check-http", "check-tcp", "check-command"],
   "check-timeout": ["check-http", "check-tcp", "check-command"],
+  "check-failures": ["check-http", "check-tcp", "check-command"],
+  "check-successes": ["check-http", "check-tcp", "check-command"],
+  "check-cacert": ["check-http"],
+  "check-server-name": ["check-http"],
+  "check-insecure": ["check-http"],
   "when-unhealthy": ["check-http", "check-tcp", "check-command"],
   "traefik-root": ["traefik"],
   "coredns-path": ["coredns"],
@@ -78,7 +99,7 @@ const REQUIRES: Readonly<Record<string, readonly string[]>> = {
 
 /** The SDK validates the names and the address. @param refuse throws a UsageError */
 export function registerArgumentsOf(
-  given: GivenRegisterOptions,
+  given: GivenRegisterOptions & { readonly "no-wait"?: boolean },
   timeOf: (option: RegisterTime) => number | null,
   refuse: (problem: string) => never,
 ): RegisterArguments {
@@ -99,6 +120,13 @@ export function registerArgumentsOf(
   if (given["check-command"]?.trim() === "") refuse("--check-command is empty");
   const positiveTimeOf = (option: RegisterTime): number | null =>
     timeOf(option) === 0 ? refuse(`--${option} must be more than 0`) : timeOf(option);
+  const countOf = (option: "check-failures" | "check-successes"): number => {
+    const text = given[option] ?? "1";
+    if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
+    return refuse(
+      `--${option} must be a whole number of 1 or more; received ${JSON.stringify(text)}`,
+    );
+  };
   const entries = meta?.map((text) => {
     const [, name, value] =
       /^([^=]+)=(.*)$/s.exec(text) ??
@@ -122,6 +150,8 @@ export function registerArgumentsOf(
       replace: given.replace === true,
       healthInterval: positiveTimeOf("check-interval") ?? CHECK_INTERVAL_DEFAULT_MS,
       ...(healthTimeout !== null && { healthTimeout }),
+      healthFailures: countOf("check-failures"),
+      healthSuccesses: countOf("check-successes"),
       ...(drain !== null && { drain }),
       publish: {
         ...(name !== undefined && { name }),
@@ -136,5 +166,7 @@ export function registerArgumentsOf(
       },
     },
     checks: given,
+    isStartedFirst: given["no-wait"] === true,
+    graceMs: timeOf("grace"),
   };
 }

@@ -1,20 +1,27 @@
 /** `conclave register`: keeps an instance registered while a command runs, or until a signal arrives. */
 import { once } from "node:events";
-import type { Client, Registration } from "@conclave/client";
-import { parseAddress } from "@conclave/client/internal";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Client, ConclaveError, type Registration } from "@conclave/client";
+import { checkRegistration } from "@conclave/client/internal";
 import type { ClientArguments } from "./client-arguments.ts";
-import { type Check, commandCheck, httpCheck, tcpCheck } from "./client-checks.ts";
-import type { RegisterArguments } from "./client-register-options.ts";
+import { type Check, checksOf } from "./client-checks.ts";
+import { connectInTime } from "./client-connect.ts";
 import { ForwardedSignals, runSupervised, TERMINATING } from "./client-run.ts";
 import { exitCodes } from "./exit.ts";
 import type { ProcessHost } from "./process-host.ts";
 import { inCommands } from "./texts.ts";
-import { UsageError } from "./usage.ts";
 
-/** How long the children of a command that was signalled may outlive it. */
+/** Without `--grace`, how long the children of a command that was signalled may outlive it. */
 const GRACE_MS = 10_000;
 /** A lost lease does not end the command, because the registration recovers. About thirty years. */
 const NEVER_MS = 1e12;
+/** The pause between two attempts to register with `--no-wait`. */
+const RETRY_MS = 1_000;
+/** How often the parent process is checked under npm. */
+const PARENT_CHECK_MS = 250;
+
+/** A failed check, which has been logged already. */
+class CheckError extends Error {}
 
 /** Holds back the first terminating signal until the instance has drained. A second one is forwarded at once, instead of it. */
 class DrainingSignals extends ForwardedSignals {
@@ -36,92 +43,172 @@ class DrainingSignals extends ForwardedSignals {
   }
 }
 
-/** @returns the exit code. The caller closes the client, which removes the instance at once if it has not drained. */
-export async function runRegistered(
-  client: Client,
-  { words: [service = "", addr = ""], command, waitMs, register }: ClientArguments,
-  host: ProcessHost,
-  print: (line: string) => Promise<void>,
-): Promise<number> {
-  const checks = checksOf(register.checks, addr);
-  const log = (text: string): void => host.printError(`conclave: ${service} at ${addr} ${text}\n`);
-  using signals = new DrainingSignals(host);
-  // Until the command runs, a check could only reach its predecessor.
-  let hasStarted = command.length === 0;
-  let lastProblem = "";
-  const health = async (signal: AbortSignal): Promise<boolean> => {
-    if (!hasStarted) return false;
+/** The connection and the registration. Disposing of it removes the instance at once, unless it has drained. */
+class RegisteredInstance implements AsyncDisposable {
+  /** Until the command runs, a check could only reach its predecessor. */
+  hasStarted: boolean;
+  readonly #args: ClientArguments;
+  readonly #host: ProcessHost;
+  readonly #checks: readonly Check[];
+  readonly #leave = new AbortController();
+  #client: Client | null = null;
+  #registration: Registration | null = null;
+  #lastProblem = "";
+
+  /** @throws UsageError, TypeError, RangeError */
+  constructor(args: ClientArguments, host: ProcessHost) {
+    const {
+      words: [service = "", addr = ""],
+      command,
+      register,
+    } = args;
+    this.#args = args;
+    this.#host = host;
+    this.#checks = checksOf(register.checks, addr);
+    checkRegistration(service, { ...register.instance, addr }, register.options);
+    this.hasStarted = command.length === 0 || register.isStartedFirst;
+  }
+
+  /** Connects and registers within `--timeout`. @returns the key */
+  async open(): Promise<string> {
+    const { signal } = this.#leave;
+    const { client, args } = await connectInTime(this.#args, this.#host, signal);
+    this.#client = client;
+    const {
+      words: [service = "", addr = ""],
+      register,
+      waitMs,
+    } = args;
+    const deadlineMs = this.#host.nowMs() + (waitMs ?? 0);
+    const registration = await client.services.register(
+      service,
+      { ...register.instance, addr },
+      {
+        ...register.options,
+        ...(this.#checks.length > 0 && { health: (limit) => this.#check(limit) }),
+        ...(waitMs && { timeout: waitMs }),
+        signal,
+        onError: (error) => {
+          // Other timeouts are outages, which are not reported.
+          const isCheck =
+            error instanceof CheckError || (error as ConclaveError).code === "TIMEOUT";
+          if (!isCheck) this.#log(`cannot be registered; retrying: ${messageOf(error)}`);
+        },
+      },
+    );
+    // An unhealthy instance has not written its key yet. With `--no-wait`, a missing permission no longer prevents anything.
+    if (registration.state === "unhealthy" && !register.isStartedFirst) {
+      await registration.checkAccess(deadlineMs - this.#host.nowMs(), signal);
+    }
+    this.#registration = registration;
+    void logStates(registration, (text) => this.#log(text));
+    return registration.key;
+  }
+
+  /** Repeats {@link open} after any error. @returns the key, or null if the instance is closed first */
+  async openEventually(): Promise<string | null> {
+    const { signal } = this.#leave;
+    let logged = "";
+    while (!signal.aborted) {
+      try {
+        return await this.open();
+      } catch (error) {
+        const kind = error instanceof ConclaveError ? error.code : messageOf(error);
+        if (kind !== logged && !signal.aborted)
+          this.#log(`is not registered yet: ${messageOf(error)}`);
+        logged = kind;
+        await this.#client?.close();
+      }
+      await sleep(RETRY_MS, undefined, { signal }).catch(() => {});
+    }
+    return null;
+  }
+
+  async drain(): Promise<void> {
+    if (this.#registration?.state === "registered") this.#log("is draining");
+    this.#leave.abort();
+    await this.#registration?.close();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const closing = this.#client?.close();
+    this.#leave.abort();
+    await closing;
+  }
+
+  async #check(signal: AbortSignal): Promise<true> {
+    if (!this.hasStarted) throw new CheckError("the command has not started yet");
     try {
-      for (const check of checks) await check(signal);
-      lastProblem = "";
+      for (const check of this.#checks) await check(signal);
+      this.#lastProblem = "";
       return true;
     } catch (error) {
       const problem = messageOf(signal.aborted ? signal.reason : error);
       const isEnding = signal.aborted && signal.reason.code !== "TIMEOUT";
-      if (problem !== lastProblem && !isEnding) log(`is unhealthy: ${problem}`);
-      lastProblem = problem;
-      return false;
+      const isTolerated =
+        this.#registration?.state === "registered" &&
+        this.#args.register.options.healthFailures !== 1;
+      const line = `${isTolerated ? "failed a check" : "is unhealthy"}: ${problem}`;
+      if (line !== this.#lastProblem && !isEnding) this.#log(line);
+      this.#lastProblem = line;
+      throw new CheckError(problem);
     }
-  };
-  const registering = client.services.register(
-    service,
-    { ...register.instance, addr },
-    {
-      ...register.options,
-      ...(checks.length > 0 && { health }),
-      ...(waitMs && { timeout: waitMs }),
-      onError: (error) => log(`cannot be registered; retrying: ${messageOf(error)}`),
-    },
-  );
-  const signalled = once(signals.signal, "abort");
-  const permitted = registering.then(async (registration) => {
-    if (registration.state === "unhealthy") await registration.checkAccess();
-    return registration;
-  });
-  const registration = await Promise.race([permitted, signalled.then(() => null)]);
-  if (registration === null || signals.first !== null) return signals.exitCode;
-  if (command.length === 0) await print(registration.key);
-  void logStates(registration, log);
-  signals.drain = () => {
-    if (registration.state === "registered") log("is draining");
-    return registration.close();
-  };
+  }
+
+  #log(text: string): void {
+    const [service, addr] = this.#args.words;
+    this.#host.printError(`conclave: ${service} at ${addr} ${text}\n`);
+  }
+}
+
+/** @returns the exit code */
+export async function runRegistered(
+  args: ClientArguments,
+  host: ProcessHost,
+  print: (line: string) => Promise<void>,
+): Promise<number> {
+  const { command, register } = args;
+  using signals = new DrainingSignals(host);
+  await using instance = new RegisteredInstance(args, host);
+  process.removeAllListeners("warning"); // Node's own listener adds advice for programmers.
+  process.on("warning", (warning) => host.printError(`conclave: warning: ${messageOf(warning)}\n`));
+  endWithNpm(host);
+  const signalled = once(signals.signal, "abort").then(() => null);
+  const opening = register.isStartedFirst ? instance.openEventually() : instance.open();
+  signals.drain = () => instance.drain();
+  if (!register.isStartedFirst || command.length === 0) {
+    const key = await Promise.race([opening, signalled]);
+    if (key === null || signals.first !== null) return signals.exitCode;
+    if (command.length === 0) await print(key);
+  }
   if (command.length === 0) {
     await signalled;
     const again = new Promise((resolve) => host.onStopSignal(resolve));
-    await Promise.race([signals.drain(), again]);
+    await Promise.race([instance.drain(), again]);
     return exitCodes.stopped;
   }
-  hasStarted = true;
+  instance.hasStarted = true;
   const hold = { lost: new AbortController().signal, remaining: () => NEVER_MS };
   const marker = ["CONCLAVE_REGISTER_PID", String(process.pid)] as const;
-  const { code } = await runSupervised(command, hold, marker, { host, signals, graceMs: GRACE_MS });
+  const { code } = await runSupervised(command, hold, marker, {
+    host,
+    signals,
+    graceMs: register.graceMs ?? GRACE_MS,
+    isGraceAfterSignal: register.graceMs !== null,
+    isReloadable: true,
+  });
   return code;
 }
 
-/** @throws UsageError */
-function checksOf(given: RegisterArguments["checks"], addr: string): readonly Check[] {
-  const { "check-http": http, "check-tcp": tcp, "check-command": command } = given;
-  const address = parseAddress(addr);
-  if (address === null) {
-    throw new UsageError(
-      `ADDRESS must be HOST:PORT or a URL, such as 10.0.0.5:8080; received ${JSON.stringify(addr)}`,
-    );
-  }
-  const checks: Check[] = [];
-  if (tcp) checks.push(tcpCheck(address.host, address.port));
-  if (http !== undefined) {
-    const scheme = address.scheme === "https" ? "https" : "http";
-    const url = http.startsWith("/") ? `${scheme}://${address.authority}${http}` : http;
-    if (!/^https?:\/\//.test(url) || !URL.canParse(url)) {
-      throw new UsageError(
-        `--check-http must be a path such as /health, or an HTTP URL; received ${JSON.stringify(http)}`,
-      );
-    }
-    checks.push(httpCheck(new URL(url)));
-  }
-  if (command !== undefined) checks.push(commandCheck(command));
-  return checks;
+/** npm and npx forward SIGTERM only to the shell between them and this process, which exits. That exit is taken as the signal. */
+function endWithNpm({ environment }: ProcessHost): void {
+  if (!/^"?conclave"?( [^&]*)?$/.test(environment.npm_lifecycle_script ?? "")) return;
+  const parent = process.ppid;
+  const timer = setInterval(() => {
+    if (process.ppid === parent) return;
+    clearInterval(timer);
+    process.kill(process.pid, "SIGTERM");
+  }, PARENT_CHECK_MS).unref();
 }
 
 async function logStates(registration: Registration, log: (text: string) => void): Promise<void> {

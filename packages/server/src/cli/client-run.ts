@@ -88,6 +88,10 @@ export interface RunOptions {
   readonly signals: ForwardedSignals;
   /** Time between SIGTERM and SIGKILL after the lock is lost. */
   readonly graceMs: number;
+  /** Whether `graceMs` also starts when a terminating signal is forwarded. Otherwise only a command that has exited is followed by SIGKILL. */
+  readonly isGraceAfterSignal?: boolean;
+  /** Whether signals that are not terminating go only to the command's main process. */
+  readonly isReloadable?: boolean;
   /** Sent by the watchdog if this process is killed, once the command has ended. */
   readonly release?: Release | null;
   /** Additional variables for the command. */
@@ -153,7 +157,8 @@ export async function runSupervised(
     // The signal may end a parent and leave its children, so the watchdog first learns which processes exist.
     signalProcesses(command, 0);
     watchdog.watch(command, () => hold.remaining(), graceMs);
-    signalProcesses(command, signal);
+    if (options.isReloadable && !TERMINATING.includes(signal)) child.kill(signal);
+    else signalProcesses(command, signal);
   };
   return await supervise(child, command, send, hold, options);
 }
@@ -164,7 +169,7 @@ async function supervise(
   command: CommandProcesses,
   send: (signal: NodeJS.Signals) => void,
   hold: Hold,
-  { signals, graceMs }: RunOptions,
+  { signals, graceMs, isGraceAfterSignal }: RunOptions,
 ): Promise<CommandEnd> {
   let isTerminating = false;
   let giveUpAtMs = Number.POSITIVE_INFINITY;
@@ -182,6 +187,7 @@ async function supervise(
   };
   signals.forwardTo((signal) => {
     isTerminating ||= TERMINATING.includes(signal);
+    if (isTerminating && isGraceAfterSignal) killAfterGrace();
     // The terminal sends these to the command too, and many programs treat a second one as "abort".
     const isFromKeyboard = !command.isDetached && isatty(0) && /^SIG(INT|QUIT)$/.test(signal);
     if (!isFromKeyboard) send(signal);

@@ -45,10 +45,7 @@ export function signalProcesses(command: CommandProcesses, signal: NodeJS.Signal
 
 /** Finds the running processes of a command, and records them in `command.known`. */
 function scan(command: CommandProcesses): readonly ProcessStatus[] {
-  const all = readdirSync("/proc")
-    .filter((name) => /^\d+$/.test(name))
-    .flatMap((name) => statusOf(name) ?? [])
-    .filter((each) => !each.isZombie);
+  const all = allProcesses().filter((each) => !each.isZombie);
   const found = new Set(all.filter((each) => belongsTo(command, each)));
   // Children may have a cleared environment. The loop also visits the entries that it adds.
   for (const { pid, session } of found) {
@@ -56,6 +53,12 @@ function scan(command: CommandProcesses): readonly ProcessStatus[] {
   }
   command.known = [...found].map(({ identity }) => identity);
   return [...found];
+}
+
+function allProcesses(): readonly ProcessStatus[] {
+  return readdirSync("/proc")
+    .filter((name) => /^\d+$/.test(name))
+    .flatMap((name) => statusOf(name) ?? []);
 }
 
 function belongsTo(command: CommandProcesses, { pid, identity, session }: ProcessStatus): boolean {
@@ -96,12 +99,19 @@ function procFile(pid: number | string, file: string): string {
   }
 }
 
-function send(target: number, signal: NodeJS.Signals | 0): boolean {
+export function send(target: number, signal: NodeJS.Signals | 0): boolean {
   try {
     return process.kill(target, signal);
   } catch {
     return false;
   }
+}
+
+/** Of the processes in the session of `leader`, those without children. Killing only these leaves no orphans. */
+export function childlessInSession(leader: number): readonly number[] {
+  const all = allProcesses().filter(({ session }) => session === leader);
+  const parents = new Set(all.map(({ parent }) => parent));
+  return all.filter(({ pid, isZombie }) => !isZombie && !parents.has(pid)).map(({ pid }) => pid);
 }
 
 /** A process may fork between a scan and its signal, so the scan is repeated up to this often. */

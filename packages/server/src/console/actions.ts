@@ -5,6 +5,7 @@ import {
   type CompareInit,
   CompareResult,
   CompareTarget,
+  drainedValue,
   KV,
   Lease,
   Maintenance,
@@ -50,7 +51,7 @@ const ACTIONS: Actions = {
       createdAt(key, createRevision),
       isAt(key, CompareTarget.MOD, "modRevision", kvs[0].modRevision),
     ];
-    const value = withStatus(kvs[0].value, status === "draining" ? "draining" : "up");
+    const value = withStatus(kvs[0].value, status === "draining");
     const requestPut = { key, value, ignoreLease: true };
     const { succeeded } = await ask(KV.Txn, { compare, success: [{ requestPut }] });
     if (!succeeded) throw GONE;
@@ -91,15 +92,10 @@ function isAt(
   return { key, target, result: CompareResult.EQUAL, [field]: Number(revision) };
 }
 
-/**
- * Changes the status in a registration. The SDK that registered it adopts the status, and writes it again after a lost lease.
- * @throws CallFailed
- */
-function withStatus(value: Uint8Array, status: string): Uint8Array {
+/** @throws CallFailed */
+function withStatus(value: Uint8Array, isDrained: boolean): Uint8Array {
   try {
-    const update = JSON.parse(Buffer.from(value).toString());
-    const metadata = { ...update.Metadata, status, drained: status === "draining" || undefined };
-    return Buffer.from(JSON.stringify({ ...update, Metadata: metadata }));
+    return Buffer.from(drainedValue(Buffer.from(value).toString(), isDrained));
   } catch {
     throw invalid("the key is not a service registration");
   }

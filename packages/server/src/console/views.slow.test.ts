@@ -249,6 +249,19 @@ describe("services", { timeout: TIMEOUT_MS }, () => {
     }
   });
 
+  test("an instance that callers cannot see is listed with its reason", async () => {
+    const { client, read } = await startConsole();
+    await client.services.register("orders", { addr: "a:1" }, { health: () => false });
+    const { rows } = await read("services", {}, ({ total }) => total > 0);
+    expect(rows).toMatchObject([{ name: "orders", up: 0, unhealthy: 1 }]);
+    expect((await read("instance", { key: btoa("orders/a:1") })).instance).toMatchObject({
+      address: "a:1",
+      status: "unhealthy",
+      createRevision: null,
+      problem: { reason: "the health check returned false", sinceMs: expect.any(Number) },
+    });
+  });
+
   test("services with unhealthy instances come first, and a user sees only what it may read", async () => {
     const { client, read, signInToRead } = await startConsole();
     const { leaseId } = await client.leases.grant("10m");

@@ -1,15 +1,15 @@
 /** `GET /discovery/prometheus`: the instances of services in the format of Prometheus's HTTP service discovery. */
 import { Status } from "@conclave/base";
+import { KeyValue, Namespace, parseAddress, servicePrefix } from "@conclave/client/internal";
 import {
-  type Endpoint,
-  instanceIn,
-  KeyValue,
-  Namespace,
-  parseAddress,
-  servicePrefix,
-} from "@conclave/client/internal";
-import { KV } from "@conclave/wire";
-import { ask } from "../gateway/direct-client.ts";
+  combinedListing,
+  HEALTH_PREFIX,
+  isInstanceOf,
+  KV,
+  type Listing,
+  listingOf,
+} from "@conclave/wire";
+import { ask, streamPairs } from "../gateway/direct-client.ts";
 import { CallFailed, JSON_HEADERS } from "../gateway/errors.ts";
 import { checkNames, respond, respondAsync, type TextRequest } from "../gateway/text-request.ts";
 
@@ -18,15 +18,18 @@ interface TargetGroup {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** Keys that are read at once. Count. */
-const PAGE_KEYS = 1_000;
+/** The health records of one service that are held while its instances are read. Further ones are omitted. Bytes. */
+const RECORDS_BYTES_MAX = 4 * 1024 ** 2;
 /** Services in one request. Count. */
 const SERVICES_MAX = 100;
 const LABEL = "__meta_conclave";
 
-/** Reads with the caller's credentials, so the caller needs read access to the prefix of every service that it names. */
+/**
+ * Reads with the caller's credentials, so the caller needs read access to the prefix of every service that it names. The response is
+ * streamed, because any amount of data may be stored under a prefix.
+ */
 export function answerPrometheus(text: TextRequest): void {
-  const { request, query, cors } = text;
+  const { request, open, query, cors } = text;
   if (request.method !== "GET" && request.method !== "HEAD") {
     respond(text, 405, "Method Not Allowed\n", [["allow", "GET, HEAD"]]);
     return;
@@ -39,43 +42,87 @@ export function answerPrometheus(text: TextRequest): void {
       throw invalid(`a request may name at most ${SERVICES_MAX} services`);
     const [namespace = "", ...others] = query.getAll("namespace");
     if (others.length > 0) throw invalid("a request may name only one namespace");
-    const groups: TargetGroup[] = [];
+    // The status has to be known first. These reads are linearizable, so the later ones need not be.
     for (const service of services) {
-      for await (const endpoint of instancesOf(text, namespace, service)) {
-        const group = targetGroupOf(namespace, service, endpoint);
-        if (group !== null) groups.push(group);
-      }
+      const range = new Namespace(namespace).rangeOf({ prefix: prefixOf(service) });
+      await ask(request, open, KV.Range, { ...range, countOnly: true });
     }
-    const headers = [...JSON_HEADERS, ...cors, ["cache-control", "no-store"] as const];
-    request.answer({ status: 200, headers, body: `${JSON.stringify(groups)}\n` });
+    request.begin({
+      status: 200,
+      headers: [...JSON_HEADERS, ...cors, ["cache-control", "no-store"]],
+    });
+    try {
+      await writeGroups(text, namespace, services);
+      request.end();
+    } catch (error) {
+      request.abort();
+      if (!(error instanceof CallFailed)) throw error;
+    }
   });
 }
 
-async function* instancesOf(
-  { request, open }: TextRequest,
-  prefix: string,
-  service: string,
-): AsyncGenerator<Endpoint> {
-  const namespace = new Namespace(prefix);
-  let range = {
-    ...namespace.rangeOf({ prefix: prefixOf(service) }),
-    limit: PAGE_KEYS,
-    revision: 0,
-  };
-  for (;;) {
-    const { header, kvs, more } = await ask(request, open, KV.Range, range);
-    for (const kv of kvs) {
-      const endpoint = instanceIn(new KeyValue(namespace, kv), service);
-      if (endpoint !== null) yield endpoint;
-    }
-    if (!more) return;
-    const key = Buffer.concat([kvs.at(-1)!.key, Buffer.of(0)]);
-    range = { ...range, key, revision: range.revision || header!.revision };
+async function writeGroups(
+  text: TextRequest,
+  namespace: string,
+  services: ReadonlySet<string>,
+): Promise<void> {
+  let separator = "";
+  text.request.write(Buffer.from("["));
+  for (const service of services) {
+    await readInstances(text, new Namespace(namespace), service, (listings) => {
+      const groups = listings.flatMap(
+        (listing) => targetGroupOf(namespace, service, listing) ?? [],
+      );
+      if (groups.length === 0) return true;
+      const piece = separator + JSON.stringify(groups).slice(1, -1);
+      separator = ",";
+      return text.request.write(Buffer.from(piece));
+    });
   }
+  text.request.write(Buffer.from("]\n"));
+}
+
+/** @param onListings returns false to pause until the response has drained */
+async function readInstances(
+  { request, open }: TextRequest,
+  namespace: Namespace,
+  service: string,
+  onListings: (listings: readonly Listing[]) => boolean,
+): Promise<void> {
+  const read = (prefix: string, onPiece: (listings: Listing[]) => boolean): Promise<void> =>
+    streamPairs(request, open, { ...namespace.rangeOf({ prefix }), serializable: true }, (kvs) => {
+      const pairs = kvs.map((kv) => new KeyValue(namespace, kv));
+      const listings = pairs.flatMap(({ keyText, text }) => listingOf(keyText, text) ?? []);
+      return onPiece(listings.filter(({ endpoint }) => isInstanceOf(service, endpoint)));
+    });
+  const records = new Map<string, Listing>();
+  let recordsBytes = 0;
+  await read(HEALTH_PREFIX + prefixOf(service), (listings) => {
+    for (const listing of listings.filter(({ isRegistered }) => !isRegistered)) {
+      recordsBytes += JSON.stringify(listing).length;
+      if (recordsBytes <= RECORDS_BYTES_MAX) records.set(listing.endpoint.key, listing);
+    }
+    return true;
+  }).catch((error: CallFailed) => {
+    if (error.code !== Status.PERMISSION_DENIED) throw error; // Access to the records is optional.
+  });
+  const withRecord = (listing: Listing): Listing => {
+    const record = records.get(listing.endpoint.key);
+    records.delete(listing.endpoint.key);
+    return combinedListing(listing, record);
+  };
+  await read(prefixOf(service), (listings) =>
+    onListings(listings.filter(({ isRegistered }) => isRegistered).map(withRecord)),
+  );
+  onListings([...records.values()]);
 }
 
 /** @returns null if the address has no host and port to scrape */
-function targetGroupOf(namespace: string, service: string, endpoint: Endpoint): TargetGroup | null {
+function targetGroupOf(
+  namespace: string,
+  service: string,
+  { endpoint, problem }: Listing,
+): TargetGroup | null {
   const address = parseAddress(endpoint.addr);
   if (address === null) return null;
   const labels = {
@@ -85,13 +132,17 @@ function targetGroupOf(namespace: string, service: string, endpoint: Endpoint): 
     [`${LABEL}_status`]: endpoint.status,
     [`${LABEL}_weight`]: String(endpoint.weight),
     [`${LABEL}_zone`]: endpoint.zone ?? "",
+    ...(problem && {
+      [`${LABEL}_health_reason`]: problem.reason,
+      [`${LABEL}_health_since`]: problem.since,
+    }),
     ...Object.fromEntries(metadataLabels(endpoint.meta)),
   };
   return { targets: [address.authority], labels };
 }
 
 /** One invalid label name would make Prometheus reject the whole response. The prefix keeps metadata from setting any other label. */
-function metadataLabels(meta: Endpoint["meta"]): Map<string, string> {
+function metadataLabels(meta: Listing["endpoint"]["meta"]): Map<string, string> {
   const textOf = (value: unknown): string =>
     typeof value === "string" ? value : JSON.stringify(value);
   if (meta === null) return new Map();

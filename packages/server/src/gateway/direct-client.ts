@@ -1,7 +1,10 @@
 import { Status } from "@conclave/base";
 import type { DirectCall, DirectCaller, WebRequest } from "@conclave/rpc";
 import {
+  type KeyValue,
+  KV,
   type MethodDescriptor,
+  type RangeRequestInit,
   Watch,
   type WatchCreateRequestInit,
   WatchRequest,
@@ -42,6 +45,35 @@ export function ask<Request, Response, RequestInit>(
     };
     call.request(method.request.encode(message));
     call.requestsEnd();
+  });
+}
+
+/**
+ * Reads a range in pieces, no faster than the response is sent. Rejects with CallFailed.
+ * @param onPairs returns false to pause until the response has drained
+ */
+export function streamPairs(
+  request: Pick<WebRequest, "onCancel" | "onDrain">,
+  open: OpenCall,
+  range: RangeRequestInit,
+  onPairs: (kvs: readonly KeyValue[]) => boolean,
+): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const call = open(KV.RangeStream.path, {
+      writable: true,
+      onMessage: (message) =>
+        onPairs(KV.RangeStream.response.decode(message).rangeResponse?.kvs ?? []),
+      onPiece: () => true,
+      onEnd: (code, text) => (code === Status.OK ? resolve() : reject(new CallFailed(code, text))),
+      pause() {},
+      resume() {},
+    });
+    request.onDrain = () => call.drained();
+    request.onCancel = () => {
+      call.cancel();
+      reject(clientDisconnected());
+    };
+    call.request(KV.RangeStream.request.encode(range));
   });
 }
 

@@ -1,6 +1,6 @@
 import { Status } from "@conclave/base";
 import { type CompareInit, CompareResult, CompareTarget, type KeyValue, KV } from "@conclave/wire";
-import { ask, openWatch, refusalOf } from "./direct-client.ts";
+import { ask, openWatch, refusalOf, streamPairs } from "./direct-client.ts";
 import { CallFailed, clientDisconnected, TEXT_HEADERS } from "./errors.ts";
 import { aheadText, newestRevision } from "./newest-revision.ts";
 import { readWholeBody } from "./read-body.ts";
@@ -109,21 +109,13 @@ async function list(text: TextRequest, prefix: Buffer): Promise<void> {
   const { header } = await ask(request, open, KV.Range, { key, rangeEnd, countOnly: true });
   const { revision } = header!;
   request.begin({ status: 200, headers: [...TEXT_HEADERS, ...cors, etag(revision)] });
-  const call = open(KV.RangeStream.path, {
-    writable: true,
-    onMessage(message) {
-      const { kvs } = KV.RangeStream.response.decode(message).rangeResponse!;
-      const lines = kvs.map((kv) => `${inLine(kv.key)}\t${inLine(kv.value)}\n`);
-      return request.write(Buffer.from(lines.join("")));
-    },
-    onPiece: () => true,
-    onEnd: (code) => (code === Status.OK ? request.end() : request.abort()),
-    pause() {},
-    resume() {},
-  });
-  request.onDrain = () => call.drained();
-  request.onCancel = () => call.cancel();
-  call.request(KV.RangeStream.request.encode({ key, rangeEnd, revision }));
+  await streamPairs(request, open, { key, rangeEnd, revision }, (kvs) => {
+    const lines = kvs.map((kv) => `${inLine(kv.key)}\t${inLine(kv.value)}\n`);
+    return request.write(Buffer.from(lines.join("")));
+  }).then(
+    () => request.end(),
+    () => request.abort(),
+  );
 }
 
 const ESCAPES: Readonly<Record<string, string>> = {

@@ -3,7 +3,8 @@ import type { ByteString } from "@conclave/base";
 import { KeyValueView } from "@conclave/state-machine";
 import { claimOf, isDelayValue, queueOf, whichWait } from "@conclave/wire";
 import type { Member } from "../member/member.ts";
-import type { MetricsRegistry } from "../observe/metrics.ts";
+import type { LabelledReading, MetricsRegistry } from "../observe/metrics.ts";
+import { ServiceTally } from "./service-tally.ts";
 
 /** How long the survey may block the event loop at a time. */
 const SLICE_MS = 2;
@@ -21,13 +22,20 @@ interface Ownership {
   readonly waitingMax: number;
   /** Null unless this member is the leader. */
   readonly leasesNearEnd: number | null;
+  readonly instances: readonly LabelledReading[];
 }
 
 const ALONE = { held: 1, waiting: 0 };
-const NOTHING: Ownership = { held: 0, waiting: 0, waitingMax: 0, leasesNearEnd: null };
+const NOTHING: Ownership = {
+  held: 0,
+  waiting: 0,
+  waitingMax: 0,
+  leasesNearEnd: null,
+  instances: [],
+};
 
 /**
- * Counts locks, elections and leases close to expiry by scanning all leases. Maintaining counters would slow every put, whereas a scan costs
+ * Counts locks, elections, service instances and leases close to expiry by scanning all leases. Maintaining counters would slow every put, whereas a scan costs
  * only when metrics are scraped. It runs in slices with pauses, so that it never occupies the event loop for long.
  */
 export class OwnershipSurvey {
@@ -60,6 +68,7 @@ export class OwnershipSurvey {
   async #survey(): Promise<Ownership> {
     const { leases, state } = this.#member;
     const queues = new Map<string, ByteString[]>();
+    const services = new ServiceTally();
     let entries = 0;
     let leasesNearEnd: number | null = null;
     for (const id of state.machine.eachLease()) {
@@ -68,7 +77,10 @@ export class OwnershipSurvey {
       for (const key of state.machine.keysOnLease(id)) {
         if (performance.now() > this.#sliceEndMs) await this.#pause();
         const queue = entries < ENTRIES_MAX ? queueOf(key, id) : null;
-        if (queue === null) continue;
+        if (queue === null) {
+          services.add(key, () => this.#valueOf(key));
+          continue;
+        }
         entries += 1;
         const known = queues.get(queue);
         if (known === undefined) queues.set(queue, [key]);
@@ -84,7 +96,13 @@ export class OwnershipSurvey {
       found.waiting += waiting;
       found.waitingMax = Math.max(found.waitingMax, waiting);
     }
-    return { ...found, leasesNearEnd: isLeading ? (leasesNearEnd ?? 0) : null };
+    const instances = services.readings();
+    return { ...found, instances, leasesNearEnd: isLeading ? (leasesNearEnd ?? 0) : null };
+  }
+
+  #valueOf(key: ByteString): Uint8Array | null {
+    const pair = this.#member.state.machine.pairOf(key);
+    return pair && this.#view.read(pair).value();
   }
 
   /** Counts the holders and waiters of a queue. Each entry's value holds its claim. */
@@ -132,13 +150,22 @@ export class OwnershipSurvey {
   }
 }
 
-/** Registers the metrics of locks and leases. */
+/** Registers the metrics of locks, services and leases. */
 export function registerOwnershipMetrics(registry: MetricsRegistry, member: Member): void {
   const survey = new OwnershipSurvey(member);
   registry.beforeScrape(() => survey.refresh());
   const gauge = (name: string, help: string, read: (found: Ownership) => number | null): void => {
     registry.add({ name, type: "gauge", help }, () => read(survey.ownership));
   };
+  registry.addFamily(
+    {
+      name: "conclave_service_instances",
+      type: "gauge",
+      help: "Instances of a service. The name includes the namespace.",
+      labels: ["service_name", "status"],
+    },
+    () => survey.ownership.instances,
+  );
   gauge("conclave_locks_held", "Holders of locks and elections.", ({ held }) => held);
   gauge("conclave_locks_waiting", "Waiters for locks and elections.", ({ waiting }) => waiting);
   gauge(

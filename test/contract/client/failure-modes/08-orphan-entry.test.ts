@@ -20,6 +20,7 @@ const USES: Readonly<Record<string, (client: Client) => Promise<unknown>>> = {
     const registration = await client.services.register("job", { addr: "10.0.0.1:80" }, options);
     isHealthy = false;
     await eventually(() => expect(registration.state).toBe("unhealthy"));
+    await eventually(async () => expect(await client.kv.count("conclave.health/")).toBe(1));
   },
 };
 

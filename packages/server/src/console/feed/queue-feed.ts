@@ -82,7 +82,7 @@ export class QueueFeed {
   readonly queues = new OrderedMap<Queue>();
   /** The queues with more than one entry. */
   readonly shared = new Set<Queue>();
-  /** Leased keys that are service instances. */
+  /** Leased keys that are registrations or health records of service instances. */
   readonly registrations = new Map<ByteString, KeyValue>();
   isComplete = false;
   #changes = 0;
@@ -256,7 +256,7 @@ export class QueueFeed {
   }
 }
 
-/** How a registration begins, both in Go's `naming/endpoints` and in the SDK. */
+/** How a registration or a health record begins, both in Go's `naming/endpoints` and in the SDK. */
 const REGISTRATION = Buffer.from('{"Op":');
 
 function isRegistration(value: Uint8Array): boolean {

@@ -1,6 +1,7 @@
 import type { ByteString } from "@conclave/base";
-import { decodeEndpoint, type Endpoint, type KeyValue, serviceOf } from "@conclave/client/internal";
+import type { KeyValue } from "@conclave/client/internal";
 import type { Instance, InstanceDetail, Rows, ServiceRow } from "@conclave/console";
+import { combinedListings, type Listing, listingOf, serviceOf } from "@conclave/wire";
 import type { ViewContext } from "../feed/view-context.ts";
 import { nameOfKey } from "./key-name.ts";
 import { rowsOf, searchedIn } from "./rows.ts";
@@ -8,9 +9,9 @@ import { rowsOf, searchedIn } from "./rows.ts";
 /** Zones in the row of a service. Count. */
 const ZONES_MAX = 8;
 
-interface Registered {
+interface Registered extends Listing {
   readonly service: string;
-  readonly endpoint: Endpoint;
+  /** The registration or, if there is none, the health record. */
   readonly kv: KeyValue;
 }
 
@@ -36,10 +37,10 @@ export function readInstances(context: ViewContext, query: URLSearchParams): Row
 
 export function readInstance(context: ViewContext, query: URLSearchParams): InstanceDetail | null {
   if (!context.feed.isComplete) return null;
-  const key = Buffer.from(query.get("key") ?? "", "base64").toString("latin1") as ByteString;
-  const kv = context.feed.registrations.get(key);
-  const registered = kv !== undefined && context.mayRead(one(key)) ? registeredIn(kv) : null;
-  if (registered === null) return { instance: null, meta: null };
+  const key = Buffer.from(query.get("key") ?? "", "base64");
+  const all = [...servicesOf(context).values()].flat();
+  const registered = all.find(({ endpoint }) => endpoint.key === key.toString());
+  if (registered === undefined) return { instance: null, meta: null };
   const { meta } = registered.endpoint;
   const instance = instanceOf(context, registered);
   return { instance, meta: meta === null ? null : JSON.stringify(meta) };
@@ -61,9 +62,11 @@ function matcherOf(query: URLSearchParams): (registered: Registered) => boolean 
 function servicesOf({ feed, rights, mayRead }: ViewContext): ReadonlyMap<string, Registered[]> {
   return feed.cached(`services ${rights}`, () => {
     const services = new Map<string, Registered[]>();
-    for (const key of [...feed.registrations.keys()].sort()) {
-      const registered = mayRead(one(key)) ? decoded(feed.registrations.get(key)!) : null;
-      if (registered === null || registered.service === "") continue;
+    const readable = [...feed.registrations].flatMap(
+      ([key, kv]) => (mayRead(one(key)) && decoded(kv)) || [],
+    );
+    for (const registered of combinedListings(readable)) {
+      if (registered.service === "") continue;
       const instances = services.get(registered.service) ?? [];
       instances.push(registered);
       services.set(registered.service, instances);
@@ -80,21 +83,27 @@ function decoded(kv: KeyValue): Registered | null {
   return known.get(kv) ?? null;
 }
 
-function instanceOf({ leaseTimes }: ViewContext, { service, endpoint, kv }: Registered): Instance {
+function instanceOf({ leaseTimes }: ViewContext, registered: Registered): Instance {
+  const { service, endpoint, kv, isRegistered, problem } = registered;
   const { addr: address, status, weight, zone } = endpoint;
-  const { key, createRevision, leaseId } = kv;
-  const lease = leaseTimes.of(leaseId);
-  return { service, key: nameOfKey(key), createRevision, address, status, weight, zone, lease };
+  const sinceMs = Date.parse(problem?.since ?? "");
+  return {
+    service,
+    key: nameOfKey(isRegistered ? kv.key : Buffer.from(endpoint.key)),
+    createRevision: isRegistered ? kv.createRevision : null,
+    address,
+    status,
+    weight,
+    zone,
+    lease: leaseTimes.of(kv.leaseId),
+    problem: problem && { reason: problem.reason, sinceMs: Number.isNaN(sinceMs) ? null : sinceMs },
+  };
 }
 
 const one = (key: ByteString) => ({ key, isSingle: true, end: null });
 
-/** Null if the value is not a valid registration. */
+/** Null if the value is neither a registration nor a health record. */
 function registeredIn(kv: KeyValue): Registered | null {
-  try {
-    const endpoint = decodeEndpoint(kv);
-    return { service: serviceOf(endpoint), endpoint, kv };
-  } catch {
-    return null;
-  }
+  const listing = listingOf(kv.keyText, kv.text);
+  return listing && { ...listing, service: serviceOf(listing.endpoint), kv };
 }
