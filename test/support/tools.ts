@@ -110,6 +110,8 @@ export const nginxStream = tool(
   () => nginx.present && existsSync(nginxStreamPath),
 );
 
+export const haproxy = foreign("haproxy", "/usr/sbin/haproxy", ["-v"]);
+
 export const python = foreign("python3", "python3", ["--version"]);
 
 export const prometheus = foreign("prometheus", "prometheus", ["--version"]);
