@@ -120,7 +120,7 @@ export const SERVER_LIMITS: ServerLimits = {
   resets: { burst: 10_000, perSecond: 1_000 },
   faults: { burst: 200, perSecond: 50 },
   controlFrames: { burst: 1_000, perSecond: 100 },
-  outputBytesMax: 256 * MIB,
+  outputBytesMax: 512 * MIB,
   outputHighWaterBytes: 256 * KIB,
   outputFullBytes: 1 * MIB,
   outputStallTimeoutMs: 60_000,
@@ -141,7 +141,6 @@ export const SERVER_LIMITS: ServerLimits = {
 export const CLIENT_LIMITS: ConnectionLimits = {
   ...SERVER_LIMITS,
   messageBytesMax: 2 ** 31 - 1,
-  outputBytesMax: 512 * MIB,
   faults: { burst: 2_000, perSecond: 500 },
   controlFrames: { burst: 10_000, perSecond: 1_000 },
   streamWindowBytes: 4 * MIB,

@@ -87,7 +87,9 @@ export class KvReads {
   #costlyTxn(call: UnaryCall, request: TxnRequestView): Unsent | null {
     const { costs, users } = this.#state.machine;
     const { requestKeysMax } = this.#limits;
-    if (costs.ofTxn(request, requestKeysMax) <= requestKeysMax) return this.#txn(call, request);
+    const isAllowed =
+      requestKeysMax === Infinity || costs.ofTxn(request, requestKeysMax) <= requestKeysMax;
+    if (isAllowed) return this.#txn(call, request);
     const denied = users.refusal(call.user, (rights) => rights.mayRunTxn(request, () => []));
     answerIfRefused(call, denied ?? tooManyKeys(requestKeysMax));
     return null;

@@ -2,7 +2,7 @@ import { byteStringOf, Status } from "@conclave/base";
 import type { EtcdError, PutRequest } from "@conclave/wire";
 import { leaseNotFound } from "@conclave/wire/etcd-errors";
 
-/** Limits on what a request causes, as opposed to its own size. They may differ between members. */
+/** Limits on what a request causes, as opposed to its own size. They may differ between members. Infinity: no limit. */
 export interface SizeLimits {
   /** `--max-response-bytes` */
   readonly responseBytesMax: number;

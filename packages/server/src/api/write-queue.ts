@@ -81,8 +81,8 @@ export interface WriteQueueOptions {
 
 /**
  * Proposes cheap writes at once, and those that touch many keys a few at a time. Every member applies a command in one go and
- * cannot refuse it for its cost. So the member that receives the request refuses one that is too large, and keeps many large ones
- * from filling a single log entry.
+ * cannot refuse it for its cost. So the member that receives the request refuses one above `--max-request-keys`, and keeps
+ * many large ones from filling a single log entry.
  */
 export class WriteQueue {
   readonly #o: WriteQueueOptions;
@@ -145,7 +145,9 @@ export class WriteQueue {
   #proposeCostly({ type, call, body, waiter }: WaitingWrite): void {
     const { machine, consensus, costMax, defer } = this.#o;
     const request = type.codec.decode(body);
-    const cost = Math.ceil(type.costOf(machine.costs, request, costMax));
+    // Without a limit, it is enough to know whether other writes must wait.
+    const countedMax = costMax === Infinity ? IN_PROGRESS_COST_MAX : costMax;
+    const cost = Math.ceil(type.costOf(machine.costs, request, countedMax));
     this.#costInProgress += cost;
     // A refused write also counts until the end of the turn, because its estimate took time.
     const release = (): void =>

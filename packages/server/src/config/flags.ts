@@ -350,7 +350,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Limits", "max-request-keys", "maxRequestKeys", integer, [
     String(d.maxRequestKeys),
-    "Maximum number of keys that one request deletes, and of keys on one lease; also limits range comparisons.",
+    "Maximum number of keys that one request deletes, and of keys on one lease; also limits range comparisons. 0: no limit.",
   ]),
   flag("Limits", "max-response-bytes", "maxResponseBytes", integer, [
     String(d.maxResponseBytes),
@@ -358,7 +358,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Limits", "max-buffer-bytes", "maxBufferBytes", integer, [
     String(d.maxBufferBytes),
-    "Maximum size of a range sorted by value, and of one revision's watch events, in bytes.",
+    "Maximum size of a range sorted by value, and of one revision's watch events, in bytes. 0: no limit.",
   ]),
   flag("Limits", "max-concurrent-streams", "maxConcurrentStreams", integer, [
     String(d.maxConcurrentStreams),

@@ -129,11 +129,11 @@ export interface ServerOptions {
   readonly maxTxnOps?: number | undefined;
   /** Maximum size of a request as written to the log, in bytes. Default 1.5 MiB. */
   readonly maxRequestBytes?: number | undefined;
-  /** Maximum number of keys that one request deletes, and of keys on one lease. Default 200,000. */
+  /** Maximum number of keys that one request deletes, and of keys on one lease. Default 0: no limit. */
   readonly maxRequestKeys?: number | undefined;
   /** Maximum size of the response to a range, put, delete or transaction, in bytes. Default 2^31 - 1, as in etcd. */
   readonly maxResponseBytes?: number | undefined;
-  /** Maximum size of a range that is sorted by value, and of one revision's events for a watcher, in bytes. Default 128 MiB. */
+  /** Maximum size of a range that is sorted by value, and of one revision's events for a watcher, in bytes. Default 0: no limit. */
   readonly maxBufferBytes?: number | undefined;
   /** Maximum number of concurrent calls on a client connection. Default 2^32 - 1, as in etcd. */
   readonly maxConcurrentStreams?: number | undefined;
@@ -336,9 +336,9 @@ export const serverDefaults = {
   snapshotKeep: 7,
   quotaBackendBytes: 2 * 1024 ** 3,
   maxTxnOps: 128,
-  maxRequestKeys: 200_000,
+  maxRequestKeys: 0,
   maxResponseBytes: 2 ** 31 - 1,
-  maxBufferBytes: 128 * 1024 * 1024,
+  maxBufferBytes: 0,
   maxRequestBytes: 1_572_864,
   maxConcurrentStreams: 2 ** 32 - 1,
   grpcKeepaliveMinTimeMs: 5_000,

@@ -339,15 +339,17 @@ const RESPONSE_BYTES = { min: 4 * 1024 * 1024, max: 2 ** 31 - 1 };
 
 function limitsOf(options: ServerOptions): Limits {
   const quota = integerOf(options, "quotaBackendBytes", { min: Number.MIN_SAFE_INTEGER });
+  const optional = (setting: IntegerSetting, range: { readonly min: number }): number =>
+    (options[setting] ?? 0) === 0 ? Infinity : integerOf(options, setting, range);
   return {
     quotaBackendBytes:
       quota === 0 ? serverDefaults.quotaBackendBytes : quota < 0 ? Infinity : quota,
     historyRetention: historyRetentionOf(options),
     maxTxnOps: integerOf(options, "maxTxnOps", { min: 1, max: 2 ** 31 - 1 }),
     maxRequestBytes: integerOf(options, "maxRequestBytes", { min: 1, max: REQUEST_BYTES_MAX }),
-    maxRequestKeys: integerOf(options, "maxRequestKeys", { min: 100 }),
+    maxRequestKeys: optional("maxRequestKeys", { min: 100 }),
     maxResponseBytes: integerOf(options, "maxResponseBytes", RESPONSE_BYTES),
-    maxBufferBytes: integerOf(options, "maxBufferBytes", RESPONSE_BYTES),
+    maxBufferBytes: optional("maxBufferBytes", RESPONSE_BYTES),
     maxConcurrentStreams: integerOf(options, "maxConcurrentStreams", { min: 1, max: 2 ** 32 - 1 }),
     grpcKeepaliveMinTimeMs: integerOf(options, "grpcKeepaliveMinTimeMs", { min: 0 }),
     grpcKeepaliveIntervalMs: zeroIsNever(integerOf(options, "grpcKeepaliveIntervalMs", { min: 0 })),

@@ -154,6 +154,15 @@ test("above the memory limit, the newest reads restart, and then stalled ones ar
   expect([first.isDone, second.isDone]).toEqual([true, true]);
 });
 
+test("one read above the memory limit does not cause others to be refused", () => {
+  const { reads, turn } = fixture();
+  const [large, small] = [new Read(9), new Read(9)];
+  large.gatheredBytes = 10 * LIMITS.gatheredBytesMax;
+  for (const read of [large, small]) reads.submit(read);
+  while (reads.pending > 0) turn();
+  expect([large.isDone, small.isDone]).toEqual([true, true]);
+});
+
 test("an abandoned read is rejected, and so are all reads when the member stops", () => {
   const { reads, turn } = fixture();
   const [unwanted, blocked, waiting] = [new Read(9), new Read(9), new Read(9)];

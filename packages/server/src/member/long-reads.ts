@@ -109,8 +109,9 @@ export class LongReads {
 
   submit(read: LongRead): void {
     const { pendingMax, gatheredBytesMax } = this.#limits;
-    // Requests and the results of writes hold memory that a restart does not free.
-    if (this.pending >= pendingMax || this.#gatheredBytes > 1.5 * gatheredBytesMax) {
+    // Requests and the results of writes hold memory that a restart does not free. The oldest read may have any size.
+    const heldBytes = this.#gatheredBytes - (this.#ready[0]?.gatheredBytes ?? 0);
+    if (this.pending >= pendingMax || heldBytes > 1.5 * gatheredBytesMax) {
       read.refuse(EtcdErrors.tooManyRequests);
       return;
     }

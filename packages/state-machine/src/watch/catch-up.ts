@@ -13,7 +13,7 @@ export const CATCH_UP_BYTES_MAX = 128 * 1024;
 /** Number of recent batches cached for other watchers that missed the same events. */
 const SHARED_BATCHES_MAX = 32;
 /** Larger batches, which a single large revision can produce, are not cached. */
-const SHARED_BYTES_MAX = 2 * CATCH_UP_BYTES_MAX;
+export const SHARED_BYTES_MAX = 2 * CATCH_UP_BYTES_MAX;
 /** Revisions per plan. Doubled while the plan is being built, and exceeded only to complete a revision. */
 const PLAN_SLOTS_MAX = 16_384;
 

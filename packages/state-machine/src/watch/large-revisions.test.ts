@@ -1,4 +1,4 @@
-import { WatchCreateRequest } from "@conclave/wire";
+import { WatchCreateRequest, type WatchCreateRequestInit } from "@conclave/wire";
 import { expect, test, vi } from "vitest";
 import { bytes, Member, type TestStream } from "../testing/member.ts";
 import { TurnBudget } from "../turn-budget.ts";
@@ -40,8 +40,71 @@ test("watchers whose events exceed the budget of a turn receive them in later tu
     return stream;
   });
   member.delete("k", "l");
-  expect(streams.filter(({ received }) => received.length > 0)).toHaveLength(2);
+  expect(streams.filter(({ received }) => received.length > 0)).toHaveLength(3);
   for (const stream of streams) expect(eventCounts(stream)).toEqual([100]);
+});
+
+/** Opens a stream for each watcher of `k` to `l`. @returns the encoded events that each has received */
+function watchAll(member: Member, count: number, request: WatchCreateRequestInit): Uint8Array[][] {
+  return Array.from({ length: count }, () => {
+    const received: Uint8Array[] = [];
+    const send = (_head: Uint8Array, events: Uint8Array): boolean => {
+      if (events.length > 0) received.push(events);
+      return true;
+    };
+    member.machine.watchHub
+      .openStream({ send })
+      .create(WatchCreateRequest.create({ key: bytes("k"), rangeEnd: bytes("l"), ...request }));
+    return received;
+  });
+}
+
+function expectOneEncoding(watchers: readonly Uint8Array[][], bytesMin: number): void {
+  expect(watchers.map(({ length }) => length)).toEqual(watchers.map(() => 1));
+  expect(new Set(watchers.flat()).size).toBe(1);
+  expect(watchers[0]![0]!.length).toBeGreaterThan(bytesMin);
+}
+
+test("a revision that is larger than the budget is encoded once, and sent before it can be compacted", () => {
+  const member = new Member({ watch: { budget: new TurnBudget(250_000, () => {}) } });
+  fill(member, 100, 5_000);
+  const watchers = watchAll(member, 12, { prevKv: true });
+  member.delete("k", "l");
+  expectOneEncoding(watchers, 500_000);
+});
+
+test.each([
+  { how: "from the recent changes", isRestarted: false },
+  { how: "from a scan of the range", isRestarted: true },
+])("watchers that catch up $how share the encoding of a large revision", ({ isRestarted }) => {
+  const keys = 100;
+  const member = new Member();
+  fill(member, keys, 5_000);
+  member.delete("k", "l");
+  const hub = member.machine.watchHub;
+  if (isRestarted) hub.afterLoad();
+  const startRevision = hub.revision;
+  const withValues = watchAll(member, 12, { prevKv: true, startRevision });
+  const plain = member.openStream();
+  plain.create("k", "l", { startRevision });
+  const earlier = member.openStream();
+  earlier.create("k", "l", { prevKv: true, startRevision: startRevision - 1 });
+  const full = member.openStream(1);
+  full.create("k", "l", { prevKv: true, startRevision });
+  while (hub.catchUp(30));
+  expectOneEncoding(withValues, 500_000);
+  expect(
+    plain
+      .take()
+      .at(-1)
+      ?.events.map(({ prevKv }) => prevKv),
+  ).toEqual(Array(keys).fill(null));
+  expect(eventCounts(earlier)).toEqual([1 + keys]);
+  expect(eventCounts(full)).toEqual([]);
+  full.drain();
+  expect(eventCounts(full)).toEqual([keys]);
+  member.put("k0", "later");
+  expect(withValues.map(({ length }) => length)).toEqual(Array(12).fill(2));
 });
 
 test("streams that convert shared events are each charged to the budget", () => {
@@ -58,9 +121,9 @@ test("streams that convert shared events are each charged to the budget", () => 
       .create(WatchCreateRequest.create({ key: bytes("k") }));
   }
   member.put("k", "v".repeat(100_000));
-  expect(delivered).toBe(2);
-  hub.catchUp(10);
   expect(delivered).toBe(3);
+  hub.catchUp(10);
+  expect(delivered).toBe(4);
   while (hub.catchUp(10));
   expect(delivered).toBe(5);
 });

@@ -2,7 +2,7 @@ import { assert } from "@conclave/base";
 import type { HeaderFacts } from "../header-encoder.ts";
 import type { Change, MvccStore } from "../mvcc/store.ts";
 import type { TurnBudget } from "../turn-budget.ts";
-import { HistoryReader } from "./catch-up.ts";
+import { HistoryReader, SHARED_BYTES_MAX } from "./catch-up.ts";
 import { type EventBatch, WatchResponseEncoder } from "./event-codec.ts";
 import { eventBytesOf, HeldChanges } from "./held-changes.ts";
 import { IntervalIndex } from "./interval-index.ts";
@@ -37,7 +37,7 @@ export interface WatchHubOptions {
   readonly onGroupNotified?: (watchers: number) => boolean;
   /** Default {@link FRAGMENT_BYTES_MAX}. */
   readonly fragmentBytesMax?: number;
-  /** Bytes of events that are encoded in one turn. Watchers whose events do not fit catch up later. Default: no limit. */
+  /** Bytes of events that are encoded in one turn. Once it is used up, the remaining watchers catch up later. Default: no limit. */
   readonly budget?: TurnBudget;
   /** A watcher is cancelled if its events of one revision exceed this size. Default: no limit. */
   readonly responseBytesMax?: number;
@@ -328,12 +328,14 @@ export class WatchHub implements WatchRegistry {
     if (watchers >= GROUP_WATCHERS_MIN) this.#isHolding = this.#onGroupNotified(watchers);
   }
 
-  /** Charges the encoding of events to the budget. @returns false if they have to wait for a later turn */
+  /**
+   * Charges the encoding of events to the budget. The last batch may exceed it, because a revision is encoded in one step in any turn.
+   * @returns false if they have to wait for a later turn
+   */
   #maybeAfford(stream: WatcherStream, events: EventBatch): boolean {
     const { sizeBytes } = events;
     if (sizeBytes <= SMALL_RESPONSE_BYTES || isFree(stream, events)) return true;
-    if (sizeBytes > Math.min(this.#bytesMaxFor(stream), this.#budget?.left ?? sizeBytes))
-      return false;
+    if (sizeBytes > this.#bytesMaxFor(stream) || (this.#budget?.left ?? 1) <= 0) return false;
     this.#budget?.spend(sizeBytes);
     return true;
   }
@@ -415,10 +417,29 @@ export class WatchHub implements WatchRegistry {
       watcher.stream.onCaughtUp();
       return false;
     }
+    // The reader does not cache a batch of this size, so it is sent now to every watcher that waits for it.
+    const others = events.sizeBytes > SHARED_BYTES_MAX ? this.#waitingWith(watcher) : [];
     watcher.cursor = throughRevision + 1;
-    if (events.count === 0) return true;
-    this.#send(watcher, throughRevision, events);
+    if (events.count > 0) this.#send(watcher, throughRevision, events);
+    for (const other of others) {
+      if (!other.stream.isWritable || other.stream.isClosed) continue;
+      other.cursor = watcher.cursor;
+      other.plan = null;
+      this.#planned.delete(other);
+      this.#send(other, throughRevision, events);
+    }
     return true;
+  }
+
+  /** The other lagging watchers that need the same events next, and can share their encoding. */
+  #waitingWith(watcher: Watcher): Watcher[] {
+    const others: Watcher[] = [];
+    for (let other = this.#index.firstOf(watcher); other !== null; other = other.nextOfRange) {
+      if (other === watcher || !other.isLagging || other.stream.convertsMessages) continue;
+      if (other.cursor === watcher.cursor && other.eventForm === watcher.eventForm)
+        others.push(other);
+    }
+    return others;
   }
 
   #limitPlans(watcher: Watcher): void {
