@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { ExecutionError, Redlock, RedlockV4 } from "@conclave/client/redlock";
+import { ExecutionError, Lock, Redlock, RedlockV4 } from "@conclave/client/redlock";
 import { simulate } from "@conclave/testing";
 import { Redis } from "ioredis";
 import RedisRedlock from "redlock";
@@ -168,6 +168,16 @@ describeEachServer(
         await earlier.locks.acquire("redlock/=a");
       },
     );
+
+    test("the value of a lock is the text of its fence, and identifies it to another instance", async () => {
+      const lock = await new Redlock([await clients.connect()]).acquire(["a"], 60_000);
+      expect(lock.value).toMatch(/^0\d{15}$/);
+      const other = new Redlock([await clients.connect()], { retryCount: 0 });
+      const extended = await new Lock(other, ["a"], lock.value, [], lock.expiration).extend(60_000);
+      expect(extended.value).toBe(lock.value);
+      await extended.release();
+      expect((await other.acquire(["a"], 60_000)).value > lock.value).toBe(true);
+    });
 
     test("a lock that was lost can neither be extended nor released", async () => {
       const [client, other] = [await clients.connect(), await clients.connect()];

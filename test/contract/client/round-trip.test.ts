@@ -1,5 +1,5 @@
 import { runInNewContext } from "node:vm";
-import type { Client } from "@conclave/client";
+import { type Client, compare, op } from "@conclave/client";
 import { simulate } from "@conclave/testing";
 import { expect, test } from "vitest";
 import { z } from "zod";
@@ -16,15 +16,14 @@ test("a leading U+FEFF stays in keys and text, and parsers ignore it", () =>
     expect(await client.counter("\uFEFFa").add()).toBe(6);
   }));
 
-test("a lone surrogate is refused wherever text becomes bytes", () =>
+test("a lone surrogate is refused in keys and names", () =>
   withClient(async (client) => {
     const cut = "a😀".slice(0, 2);
     const calls: (() => unknown)[] = [
       () => client.kv.put(cut, "v"),
-      () => client.kv.put("k", cut),
       () => client.kv.getAll({ prefix: cut }),
       () => client.watch(cut),
-      () => client.transact((tx) => tx.put("k", cut)),
+      () => client.transact((tx) => tx.put(cut, "v")),
       () => client.counter(cut).add(),
       () => client.locks.acquire(cut),
       () => client.election(cut).campaign(),
@@ -36,6 +35,18 @@ test("a lone surrogate is refused wherever text becomes bytes", () =>
     }
     await client.kv.put("😀", "😀");
     expect((await client.kv.getAll({ prefix: "" })).items).toMatchObject([{ text: "😀" }]);
+  }));
+
+test("a lone surrogate in a text value is stored as U+FFFD", () =>
+  withClient(async (client) => {
+    const cut = "a😀".slice(0, 2);
+    await client.kv.put("v/put", cut);
+    await client.transact((tx) => tx.put("v/transact", cut));
+    await client.txn().if(compare("v/put").value.eq(cut)).then(op.put("v/txn", cut)).commit();
+    await client.locks.request("lock", ({ kv }) => kv.put("v/guarded", cut));
+    await client.election("v/election").campaign({ value: cut });
+    const { items } = await client.kv.getAll("v/");
+    expect(items.map(({ text }) => text)).toEqual(Array(5).fill("a\uFFFD"));
   }));
 
 test("bytes of another realm are accepted as keys, values and targets", () =>

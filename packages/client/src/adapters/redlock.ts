@@ -3,6 +3,7 @@ import type { Timer } from "@conclave/base";
 import { JointSignal, pause } from "../abort.ts";
 import type { Client } from "../client.ts";
 import { LockLostError } from "../errors.ts";
+import { fenceText } from "../fencing/fence-token.ts";
 import { OwnershipSignal } from "../ownership-signal.ts";
 import { isKind } from "../retry.ts";
 import { namesOf, RedlockStore } from "./redlock-store.ts";
@@ -99,14 +100,14 @@ export class Lock {
   readonly redlock: Redlock;
   /** The locked resources. */
   readonly resources: string[];
-  /** The fencing token: a number that grows with every holder, which the protected resource can check. */
+  /** The fencing token: 16 digits that grow with every holder and sort as text. The protected resource can check it. */
   readonly value: string;
   /** The result of each attempt. */
   readonly attempts: Attempts;
   /** The expiry time, comparable with `Date.now()`. 0 after the lock was released or extended. */
   expiration: number;
 
-  /** @internal */
+  /** Recreates a lock from its fields, for example to release it in another process. */
   constructor(
     redlock: Redlock,
     resources: string[],
@@ -210,7 +211,7 @@ export class Redlock extends EventEmitter {
       expiration = Date.now() + duration;
       return this.#store.createFor(names, duration, isFirst);
     });
-    return new Lock(this, resources, `${fence}`, attempts, expiration);
+    return new Lock(this, resources, fenceText(fence), attempts, expiration);
   }
 
   /**

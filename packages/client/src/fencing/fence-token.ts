@@ -47,7 +47,7 @@ function numberOf(token: number | string): number {
 
 /**
  * A resource has seen a higher fence, so the sender is a previous holder. Nothing was written. `sqlFence` also throws this
- * error if the row does not exist.
+ * error if the row does not exist. It is not a `ConclaveError`, because this entry point does not depend on the client.
  *
  * @example
  * ```ts

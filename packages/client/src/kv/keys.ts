@@ -33,14 +33,23 @@ const ON_HEAP_BYTES_MAX = 64;
 /** A key or value may keep a buffer alive that is this large, or twice its own size. Bytes. */
 const RETAINED_BYTES_MAX = 8_192;
 
-/** @throws TypeError if the value is neither a string nor bytes; the message refers to it as `name` */
-export function bytesFrom(value: Bytes, name = "value"): Uint8Array {
-  return typeof value === "string" ? encoder.encode(wellFormed(value, name)) : bytesIn(value, name);
+/** What the bytes are for. Error messages use this name. */
+type Role = "value" | "key" | "prefix" | "from" | "to" | "namespace";
+
+/** In a value, a lone surrogate becomes U+FFFD, as in `Buffer.from`. Keys that differ only there would collide. @throws TypeError */
+const checkedText = (text: string, name: Role): string =>
+  name === "value" ? text : wellFormed(text, name);
+
+/** @throws TypeError if the value is neither a string nor bytes */
+export function bytesFrom(value: Bytes, name: Role = "value"): Uint8Array {
+  return typeof value === "string"
+    ? encoder.encode(checkedText(value, name))
+    : bytesIn(value, name);
 }
 
 /** Like {@link bytesFrom} and four times as fast, for a request. Do not keep the result: it may be in Node's buffer pool. */
-export function bytesToSend(value: Bytes, name = "value"): Uint8Array {
-  return typeof value === "string" ? Buffer.from(wellFormed(value, name)) : bytesIn(value, name);
+export function bytesToSend(value: Bytes, name: Role = "value"): Uint8Array {
+  return typeof value === "string" ? Buffer.from(checkedText(value, name)) : bytesIn(value, name);
 }
 
 /**
@@ -67,8 +76,8 @@ function bytesIn(value: unknown, name: string): Uint8Array {
 const isRange = (value: object): boolean => "prefix" in value || "from" in value;
 
 /** The check of {@link bytesToSend}, so that the caller gets the error even if the value is sent later. @throws TypeError */
-export function checkBytes(value: unknown, name: string): void {
-  if (typeof value === "string") wellFormed(value, name);
+export function checkBytes(value: unknown, name: Role): void {
+  if (typeof value === "string") checkedText(value, name);
   else bytesIn(value, name);
 }
 
@@ -120,7 +129,7 @@ export class Namespace {
   readonly #prefix: Uint8Array;
 
   constructor(prefix: Bytes) {
-    this.#prefix = bytesFrom(prefix);
+    this.#prefix = bytesFrom(prefix, "namespace");
   }
 
   /** Returns the prefixed key for a request. @throws TypeError for an empty key, which the protocol does not allow */
