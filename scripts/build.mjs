@@ -8,7 +8,7 @@ import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { CommandFailed, main, root, run } from "./commands.mjs";
-import { PUBLISHED, ROOT_KIT, withRelativeImports } from "./entries.mjs";
+import { builtEntries, PUBLISHED, ROOT_KIT, withRelativeImports } from "./entries.mjs";
 import { fingerprintOf, isStamped, writeStamp } from "./fingerprint.mjs";
 import { install } from "./install.mjs";
 import { writeLicenses } from "./licenses.mjs";
@@ -73,6 +73,21 @@ async function writeDeclarations() {
     isQuiet: true,
   });
   if (code !== 0) throw new CommandFailed("writing declarations failed", output);
+  (await declarationEditor()).hideInternalMembers(join(root, ".cache/declarations"));
+}
+
+/** Loaded on demand, because it imports TypeScript, which may not be installed yet. */
+const declarationEditor = () => import("./published-declarations.mjs");
+
+/** @param {string} name */
+async function finishDeclarations(name) {
+  const { restoreTypeExports } = await declarationEditor();
+  for (const [file, source] of Object.entries(builtEntries(name))) {
+    for (const extension of ["d.ts", "d.cts"]) {
+      const bundled = join(root, "packages", name, "dist", `${file}.${extension}`);
+      restoreTypeExports(join(root, "packages", source), bundled);
+    }
+  }
 }
 
 /** @param {string} name @param {boolean} hasTypes @param {string} fingerprint */
@@ -86,6 +101,7 @@ async function bundle(name, hasTypes, fingerprint) {
     env: { ...process.env, CONCLAVE_BUILD_TYPES: hasTypes ? "1" : "0" },
   });
   if (code !== 0) throw new CommandFailed(`building ${name} failed`, output);
+  if (hasTypes) await finishDeclarations(name);
   await finish(name, join(cwd, "dist"));
   const { code: codeStamp, types } = stampsOf(name);
   writeStamp(codeStamp, fingerprint);

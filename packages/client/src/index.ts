@@ -1,11 +1,11 @@
-export type { Admin, Alarm, ClusterMember, MemberStatus } from "./admin/admin.ts";
-export type {
-  AuthState,
-  Permission,
-  PermissionKind,
-  UserLimits,
+export { Admin, type Alarm, type ClusterMember, type MemberStatus } from "./admin/admin.ts";
+export {
+  type AuthState,
+  type Permission,
+  type PermissionKind,
+  type UserLimits,
   Users,
-  UserUsage,
+  type UserUsage,
 } from "./admin/users.ts";
 export type { Asked } from "./async-facade.ts";
 export type {
@@ -26,14 +26,19 @@ export type { FetchOptions } from "./discovery/fetch.ts";
 export type { HealthCheck } from "./discovery/health.ts";
 export type { Balance, RegisterOptions, UseOptions } from "./discovery/options.ts";
 export type { PublishOptions } from "./discovery/publish.ts";
-export type { Registration } from "./discovery/registration.ts";
+export { Registration } from "./discovery/registration.ts";
 export type { RegistrationState } from "./discovery/registration-machine.ts";
-export type { Service } from "./discovery/service.ts";
-export type { Services } from "./discovery/services.ts";
+export { Service } from "./discovery/service.ts";
+export { Services } from "./discovery/services.ts";
 export { Election, type ElectionOptions } from "./elections/election.ts";
 export type { AfterError, LeadOptions } from "./elections/lead.ts";
-export type { CampaignOptions, ElectionValue, Leader, ResumeOptions } from "./elections/leader.ts";
-export type { Term } from "./elections/term.ts";
+export {
+  type CampaignOptions,
+  type ElectionValue,
+  Leader,
+  type ResumeOptions,
+} from "./elections/leader.ts";
+export { Term } from "./elections/term.ts";
 export {
   CompactedError,
   ConclaveError,
@@ -49,12 +54,12 @@ export {
 export type { RunReport, RunState } from "./jobs/format.ts";
 export type { JobRun, ScheduledRun } from "./jobs/job-run.ts";
 export type { OnceOptions } from "./jobs/once.ts";
-export type { RunsOptions, Schedule } from "./jobs/schedule.ts";
+export { type RunsOptions, Schedule } from "./jobs/schedule.ts";
 export type { Missed, ScheduleOptions } from "./jobs/schedule-options.ts";
 export { type Comparable, type Comparison, compare, type Relations } from "./kv/compare.ts";
-export type { KeyValue } from "./kv/key-value.ts";
+export { KeyValue } from "./kv/key-value.ts";
 export type { Bytes, Target } from "./kv/keys.ts";
-export type { Kv } from "./kv/kv.ts";
+export { Kv } from "./kv/kv.ts";
 export {
   type DeleteOptions,
   type DeleteResult,
@@ -66,7 +71,7 @@ export {
   type RangeResult,
   type ReadOptions,
 } from "./kv/op.ts";
-export type { Results, Txn, TxnResult } from "./kv/txn.ts";
+export { type Results, Txn, type TxnResult } from "./kv/txn.ts";
 export type {
   KeyCodec,
   KeyTemplate,
@@ -76,7 +81,7 @@ export type {
 } from "./kv/typed-key.ts";
 export type { StandardResult, StandardSchema, ValueCodec } from "./kv/value-codec.ts";
 export { type CallOptions, type Duration, FOREVER } from "./limits.ts";
-export type { Lock, LockName, Locks } from "./locks/locks.ts";
+export { type Lock, type LockName, Locks } from "./locks/locks.ts";
 export type { LockOptions, RequestOptions } from "./locks/options.ts";
 export type {
   LockOwner,
@@ -85,21 +90,21 @@ export type {
   PendingLock,
   QueuedLock,
 } from "./locks/query.ts";
-export type { Live, LiveOptions, LiveValue } from "./mirror/live.ts";
-export type { Mirror, MirrorOptions } from "./mirror/mirror.ts";
+export { Live, type LiveOptions, type LiveValue } from "./mirror/live.ts";
+export { Mirror, type MirrorOptions } from "./mirror/mirror.ts";
 export type { MirrorBatch } from "./mirror/mirror-state.ts";
 export type { ConnectOptions, RetryOptions } from "./options.ts";
 export type { ReleaseResult } from "./ownership/entry.ts";
 export { Fence } from "./ownership/fence.ts";
-export type { GuardedKv } from "./ownership/guarded-kv.ts";
-export type { Hold } from "./ownership/hold.ts";
-export type { Disposes, HoldScope } from "./ownership/hold-scope.ts";
-export type { DeadLetter, DeadLetterOptions, DeadLetters } from "./queue/dead-letters.ts";
+export { GuardedKv } from "./ownership/guarded-kv.ts";
+export { Hold } from "./ownership/hold.ts";
+export { type Disposes, HoldScope } from "./ownership/hold-scope.ts";
+export { type DeadLetter, type DeadLetterOptions, DeadLetters } from "./queue/dead-letters.ts";
 export type { QueueCounts, RunningJob } from "./queue/format.ts";
-export type { Job } from "./queue/job.ts";
+export { Job } from "./queue/job.ts";
 export type { AddOptions } from "./queue/job-factory.ts";
 export type { QueueOptions, WorkOptions } from "./queue/options.ts";
-export type { Queue } from "./queue/queue.ts";
+export { Queue } from "./queue/queue.ts";
 export type { Worker } from "./queue/worker.ts";
 export type {
   Limiter,
@@ -108,20 +113,20 @@ export type {
   TakeOptions,
 } from "./rate-limits/limiter.ts";
 export type { FailoverStatus } from "./session/bindings.ts";
-export type { GrantedLease, Leases, LeaseTime } from "./session/leases.ts";
+export { type GrantedLease, Leases, type LeaseTime } from "./session/leases.ts";
 export type { SessionTiming } from "./session/renewal-times.ts";
-export type { Session, SessionState } from "./session/session.ts";
+export { Session, type SessionState } from "./session/session.ts";
 export type { SessionOptions } from "./session/session-options.ts";
 export { shardOf } from "./shards/format.ts";
 export type { ShardOwner, ShardsStatus, ShardWorkerStatus } from "./shards/group.ts";
 export type { ShardRunOptions, ShardsOptions } from "./shards/options.ts";
-export type { ShardOwners } from "./shards/owners.ts";
-export type { Shard } from "./shards/shard.ts";
-export type { Shards } from "./shards/shards.ts";
+export { ShardOwners } from "./shards/owners.ts";
+export { Shard } from "./shards/shard.ts";
+export { Shards } from "./shards/shards.ts";
 export type { Counter, NumberBlock } from "./transact/counter.ts";
 export type { Isolation, TransactOptions, TransactRetryOptions } from "./transact/options.ts";
 export type { TransactBody, Transacted } from "./transact/transact.ts";
-export type { Requirable, Transaction, TransactionPair } from "./transact/transaction.ts";
+export { type Requirable, Transaction, type TransactionPair } from "./transact/transaction.ts";
 export type { OpenTransport, TlsOptions } from "./transport/h2.ts";
 export type { AuthOptions, PasswordAuth, TokenAuth } from "./transport/tokens.ts";
-export type { Watch, WatchEvent, WatchOptions } from "./watch/watch.ts";
+export { Watch, WatchEvent, type WatchOptions } from "./watch/watch.ts";

@@ -1,0 +1,94 @@
+// @ts-check
+/** Edits declaration files, so that the published types offer what exists at run time and is meant for users. */
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import ts from "typescript";
+
+/** @typedef {{ start: number, end: number, text: string }} Edit */
+
+/** A symbol that users cannot name, and therefore cannot supply. */
+const OPAQUE = "opaque";
+
+/**
+ * Removes the members marked `@internal` from the declarations in a folder. TypeScript's `stripInternal` would give such a class a public
+ * constructor without parameters, and let any object pass for an interface that has only internal members.
+ * @param {string} folder
+ */
+export function hideInternalMembers(folder) {
+  for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" })) {
+    const file = join(folder, name);
+    if (!name.endsWith(".d.ts") || !readFileSync(file, "utf8").includes("@internal")) continue;
+    const source = parse(file);
+    const text = edited(source, internalMembersOf(source));
+    writeFileSync(file, `${text}declare const ${OPAQUE}: unique symbol;\nexport {};\n`);
+  }
+}
+
+/** @param {ts.Node} node @returns {Edit[]} */
+function internalMembersOf(node) {
+  if (!isInternal(node) && !isUnmetClause(node))
+    return node.getChildren().flatMap(internalMembersOf);
+  return [{ start: node.getFullStart(), end: node.end, text: substituteFor(node) }];
+}
+
+/** Whether it is the `implements` clause of a class that loses members, which the clause may require. @param {ts.Node} node */
+function isUnmetClause(node) {
+  if (!ts.isHeritageClause(node) || node.token !== ts.SyntaxKind.ImplementsKeyword) return false;
+  return node.parent.members.some(isInternal);
+}
+
+/** @param {ts.Node} node */
+function isInternal(node) {
+  if (!ts.isClassElement(node) && !ts.isTypeElement(node)) return false;
+  return ts.getJSDocTags(node).some(({ tagName }) => tagName.text === "internal");
+}
+
+/** @param {ts.Node} member */
+function substituteFor(member) {
+  // A private constructor would break `InstanceType` and the class tokens of dependency injection.
+  if (ts.isConstructorDeclaration(member))
+    return `\n    /** Not public: the library creates the instances. */\n    constructor(notPublic: typeof ${OPAQUE});`;
+  const { parent } = member;
+  if (!ts.isInterfaceDeclaration(parent)) return "";
+  if (member !== parent.members.find((each) => isInternal(each) && !each.questionToken)) return "";
+  const parameters = parent.typeParameters?.map(({ name }) => name.text) ?? [];
+  return `\n    readonly [${OPAQUE}]: readonly [${parameters.join(", ")}];`;
+}
+
+/**
+ * Restores the `type` modifiers that the bundler drops from exports. Without its modifier, a class is declared as a value too.
+ * @param {string} entry the source of an entry point
+ * @param {string} bundle its bundled declarations
+ */
+export function restoreTypeExports(entry, bundle) {
+  const types = exportsOf(parse(entry))
+    .filter(ts.isTypeOnlyExportDeclaration)
+    .map(({ name }) => name.text);
+  const source = parse(bundle);
+  const edits = exportsOf(source)
+    .filter((each) => !ts.isTypeOnlyExportDeclaration(each) && types.includes(each.name.text))
+    .map((each) => ({ start: each.getStart(), end: each.getStart(), text: "type " }));
+  writeFileSync(bundle, edited(source, edits));
+}
+
+/** @param {ts.SourceFile} source */
+function exportsOf({ statements }) {
+  return statements
+    .filter(ts.isExportDeclaration)
+    .flatMap(({ exportClause }) =>
+      exportClause !== undefined && ts.isNamedExports(exportClause) ? exportClause.elements : [],
+    );
+}
+
+/** @param {string} file */
+function parse(file) {
+  return ts.createSourceFile(file, readFileSync(file, "utf8"), ts.ScriptTarget.Latest, true);
+}
+
+/** @param {ts.SourceFile} source @param {readonly Edit[]} edits in the order of the text */
+function edited(source, edits) {
+  return edits.reduceRight(
+    (whole, { start, end, text }) => whole.slice(0, start) + text + whole.slice(end),
+    source.text,
+  );
+}
