@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import type * as client from "@conclave/client";
 
 /** Typed as the current SDK. Tests call only what the release had. */
-export type Sdk = Pick<typeof client, "connect">;
+export type Sdk = Pick<typeof client, "connect" | "op">;
 
 /** Loads the SDK that `recorder/sdk.mjs` bundled. It shares no code with the current one. */
 export function loadSdk(file: string): Sdk {

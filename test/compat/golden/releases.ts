@@ -58,19 +58,33 @@ export function recordedOffers(): readonly RecordedOffer[] {
     .map(({ commit, file }) => ({ commit, offered: JSON.parse(readFileSync(file, "utf8")) }));
 }
 
-/** The SDK of a release, and what it stores for each recipe. */
-export interface RecordedSdk {
+export interface ReleasedSdk {
   readonly commit: string;
   readonly sdk: Sdk;
+}
+
+/** The SDKs of all releases. The first has no queues, jobs or rate limits. */
+export function releasedSdks(): readonly ReleasedSdk[] {
+  return commitsWith("sdk.cjs.gz").map(sdkOf);
+}
+
+/** The SDK of a release, and what it stores for each recipe. */
+export interface RecordedSdk extends ReleasedSdk {
   readonly keys: Readonly<Record<string, readonly StoredKey[]>>;
 }
 
+/** The SDKs since 0.2.0. */
 export function recordedSdks(): readonly RecordedSdk[] {
-  return readdirSync(releases)
-    .filter((commit) => existsSync(join(releases, commit, "sdk.cjs.gz")))
-    .map((commit) => ({
-      commit,
-      sdk: loadSdk(join(releases, commit, "sdk.cjs.gz")),
-      keys: JSON.parse(readFileSync(join(releases, commit, "sdk-keys.json"), "utf8")),
-    }));
+  return commitsWith("sdk-keys.json").map((commit) => ({
+    ...sdkOf(commit),
+    keys: JSON.parse(readFileSync(join(releases, commit, "sdk-keys.json"), "utf8")),
+  }));
+}
+
+function sdkOf(commit: string): ReleasedSdk {
+  return { commit, sdk: loadSdk(join(releases, commit, "sdk.cjs.gz")) };
+}
+
+function commitsWith(file: string): readonly string[] {
+  return readdirSync(releases).filter((commit) => existsSync(join(releases, commit, file)));
 }

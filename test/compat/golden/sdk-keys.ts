@@ -148,7 +148,7 @@ export const RECIPES: Readonly<Record<string, (client: Client, open: Open) => Pr
 /** What an SDK stores for a recipe on an empty server. */
 export async function keysStoredFor(
   recipe: string,
-  { connect }: Sdk,
+  { connect }: Pick<Sdk, "connect">,
 ): Promise<readonly StoredKey[]> {
   await using server = await startServer({
     dataDirectory: { inMemory: true },
