@@ -21,7 +21,7 @@ const QUICK_CONTRACT = ["test/contract/client", "test/contract/etcd", "test/cont
 export const QUICK_FOLDERS = [
   ...["packages", "scripts", "examples"],
   ...QUICK_CONTRACT,
-  ...["test/compat/golden", "test/simulation/smoke", "test/support"],
+  ...["test/compat/golden", "test/simulation/smoke"],
 ];
 
 /** Tests next to the code that take more than a few seconds. */
@@ -29,7 +29,7 @@ const SLOW = ["{packages,examples}/**/*.slow.test.ts"];
 
 /** Tests that keep one core or more busy. With more workers, they would starve tests that depend on real time. */
 const HEAVY = testsIn([
-  ...["test/bench", "test/chaos", "test/fuzz"],
+  ...["test/bench", "test/docs", "test/fuzz"],
   ...["test/compat/differential", "test/compat/published", "test/system/overload"],
 ]);
 
@@ -60,11 +60,11 @@ export const SUITES = [
     minutesMax: 13,
   },
   {
-    // Takes every other folder, so that a new one is never left out.
+    // These tests mostly wait. The suite takes every other folder, so that a new one is never left out.
     name: "system",
     include: testsIn(["test"]),
     exclude: [...testsIn([...QUICK_FOLDERS, "test/contract", "test/simulation"]), ...HEAVY],
-    workers: 3,
+    workers: 4,
     isIsolated: true,
     minutesMax: 20,
   },

@@ -30,8 +30,8 @@ await main(async () => {
   await install();
   // Declarations take most of the build's time, and no quick test needs them.
   const built = build(PUBLISHED, { hasTypes: isSlow });
-  const checks =
-    args.length > 0 ? [] : [check("lint"), check("types"), built.then(() => check("imports"))];
+  const afterBuild = (/** @type {string} */ script) => built.then(() => check(script));
+  const checks = args.length > 0 ? [] : [check("lint"), afterBuild("types"), afterBuild("imports")];
   await Promise.all([built, ...checks]);
   const mode = isSlow ? [] : ["--mode", "quick"];
   const { code } = await run("node_modules/.bin/vitest", ["run", ...mode, ...args]);

@@ -3,17 +3,22 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 /** Parts of the paths of files that take long for their size. They start first, in this order, so that no suite ends with one busy worker. */
 const FIRST = [
   ...["chaos/chaos.", "published/install.", "bench/bench.", "/million.", "fuzz/fuzz."],
-  ...["/differential.", "/deploy.slow.", "/rolling.", "/kubernetes.", "/patroni.", "/cut."],
-  ...["dns-bootstrap/", "/durability.", "/payments.", "/election-faults.outage."],
+  ...[
+    "/differential.",
+    "/deploy.slow.",
+    "docs/api-reference.",
+    "/rolling.",
+    "/kubernetes.",
+    "/patroni.",
+    "/cut.",
+  ],
+  ...["dns-bootstrap/", "/durability.", "/log-repeats.", "/payments.", "/election-faults.outage."],
   ...["/seeds", "-model.", "/random.", "/session.", "/examples.", "/grpc-no-quorum."],
 ];
-/** These measure latency under load, so they start when the chaos tests have ended. */
-const LAST = "system/overload/";
 
 function rankOf({ moduleId }: TestSpecification): number {
   const rank = FIRST.findIndex((part) => moduleId.includes(part));
-  if (rank !== -1) return rank;
-  return FIRST.length + (moduleId.includes(LAST) ? 1 : 0);
+  return rank === -1 ? FIRST.length : rank;
 }
 
 /** The long files, then the others from the largest to the smallest. */
