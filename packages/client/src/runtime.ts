@@ -15,6 +15,8 @@ export interface BegunHold {
 /** Where fast failover connects. Requires: the links of `dial` announce every close. */
 export type BindingNetwork = Pick<ChannelOptions, "endpoints" | "atTurnEnd"> & {
   readonly dial: Dial;
+  /** Lets a member recognize a client in its own process. */
+  readonly processId?: string;
 };
 
 /** The source of time and randomness. Tests supply a virtual clock and a seeded generator. */

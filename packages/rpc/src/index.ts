@@ -12,6 +12,7 @@ export {
   type Target,
   type TlsClientOptions,
 } from "./client/dial.ts";
+export { type Resolve, systemResolve } from "./client/names.ts";
 export type { BackoffOptions } from "./client/subchannel.ts";
 export { type Abortable, AbortRegistry, keepListening } from "./grpc/abort-registry.ts";
 export type * from "./grpc/call.ts";

@@ -11,5 +11,11 @@ if (isV8 && !isHeapGrowthSet(process.execArgv, process.env.NODE_OPTIONS)) {
   giveHeapRoom(processHeap(), systemClock({ keepsProcessAlive: false }));
 }
 const exitCode = await runCommandLine(processHost(), startServer, findStartProblems);
+// Node waits for a name lookup even in process.exit, and a name server may take seconds to time out. Node 22.15 can skip that.
+if (process.getActiveResourcesInfo?.().includes("GetAddrInfoReqWrap")) {
+  const { execve } = process as { execve?: (file: string, args: string[], env: object) => void };
+  const args = [process.execPath, "-e", `process.exit(${exitCode})`];
+  process.once("exit", () => execve?.(process.execPath, args, {}));
+}
 // Not process.exitCode: handles that are still open must not keep the process alive.
 process.exit(exitCode);

@@ -10,6 +10,7 @@ import {
 } from "@conclave/client/simulation";
 import { Channel, clockTurn, type Dial } from "@conclave/rpc";
 import { encodeRestartEntry } from "@conclave/server/simulation";
+import { FRONT_ENDPOINT, type Front, memberBehind, resolverOf } from "./cluster/front.ts";
 import {
   Cluster,
   type ClusterOptions,
@@ -145,6 +146,11 @@ export class Simulation implements AsyncDisposable {
   /** Creates a client in its own simulated process and machine. It connects on its first call. */
   client(options: SimulatedClientOptions = {}): Client {
     return this.#newClient(`client ${this.#processes.size + 1}`, options);
+  }
+
+  /** @internal Creates a client whose only endpoint is a load balancer, or a name with several addresses. */
+  clientBehind(front: Front, options: SimulatedClientOptions = {}): Client {
+    return this.#newClient(`client ${this.#processes.size + 1}`, options, front);
   }
 
   /**
@@ -590,16 +596,18 @@ export class Simulation implements AsyncDisposable {
     for (const member of this.#cluster.members) if (member.isUp) member.crash();
   }
 
-  #newClient(name: string, options: SimulatedClientOptions): Client {
+  #newClient(name: string, options: SimulatedClientOptions, front?: Front): Client {
     const { network, clock, members } = this.#cluster;
     const process = new SimulatedProcess(name, clock, network);
     const prng = forkPrng(this.#prng);
-    const endpoints = members.map((member) => `${member.name}:2379`);
+    const endpoints = front ? [FRONT_ENDPOINT] : members.map((member) => `${member.name}:2379`);
     const atTurnEnd = clockTurn(process);
     const dialer =
       (announcesClose: boolean): Dial =>
       (target, result) => {
-        const to = target.endpoint.split(":")[0] ?? "";
+        const to = front
+          ? members[memberBehind(front, target)]!.name
+          : target.endpoint.split(":")[0]!;
         return network.dialer(name, name, to, `${to}/client`, announcesClose)(target, result);
       };
     const bindingNetwork = { endpoints, atTurnEnd, dial: dialer(true) };
@@ -610,13 +618,18 @@ export class Simulation implements AsyncDisposable {
       prng: forkPrng(prng),
       dial: dialer(false),
       limits: { keepaliveTimeMs: 7_000, keepaliveTimeoutMs: 3_000 },
-      connectTimeoutMs: 1_000,
+      ...(front ? { resolve: resolverOf(front) } : { connectTimeoutMs: 1_000 }),
     });
     const { beforeContinuations } = process;
     const onHold = (hold: BegunHold) => recordHold(this.history, name, hold);
     const wallMs = () => process.wallMs;
     const runtime = { clock: process, wallMs, prng, beforeContinuations, onHold, bindingNetwork };
-    const parts = [channel, clientTerms(options), runtime, options.signal] as const;
+    const parts = [
+      channel,
+      clientTerms(options, null, front && endpoints),
+      runtime,
+      options.signal,
+    ] as const;
     const client = new RecordedClient(name, this.history, [...parts]);
     this.#processes.set(client, process);
     return client;

@@ -31,6 +31,14 @@ export const notDirect: EtcdError = {
   message: "conclave: the connection passes through a proxy or an address translation",
 };
 
+/** Request metadata of a binding: the pid of the client's process and its `performance.timeOrigin`, separated by a space. */
+export const PROCESS_ID_HEADER = "conclave-process-id";
+
+export const sameProcess: EtcdError = {
+  code: Status.UNIMPLEMENTED,
+  message: "conclave: a member cannot report the exit of its own process",
+};
+
 export const tooManyBindings: EtcdError = {
   code: Status.RESOURCE_EXHAUSTED,
   message: "conclave: the member has reached its limit of fast failover bindings",

@@ -201,6 +201,18 @@ describe("a living holder", () => {
     }),
   );
 
+  test("is bound at another member within 1.5 s when its member hangs", () =>
+    simulate({}, async (sim) => {
+      const clients = Array.from({ length: 9 }, () => sim.client(FAST));
+      await Promise.all(clients.map((client, at) => client.locks.acquire(`job-${at}`)));
+      sim.member((sim.leader! + 1) % 3).pause(30_000);
+      await sim.advance("1500ms");
+      for (const client of clients) sim.crash(client);
+      await sim.advance("100ms");
+      const successor = sim.client();
+      expect(await successor.kv.count("job-")).toBe(0);
+    }));
+
   test("keeps its lease until it expires when the SDK closes the connection", () =>
     simulate({}, async (sim) => {
       let isHung = false;

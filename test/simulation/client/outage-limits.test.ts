@@ -16,11 +16,22 @@ const [ANY_MOMENT_MS, AFTER_RENEWAL_MS] = [Number(anyMoment) * 1_000, Number(aft
 /** Moments of the renewal cycle at which an outage begins. Count. */
 const PHASES = 24;
 
-const OUTAGES = {
+type Outage = (sim: Simulation, clients: Client[], durationMs: number) => Promise<void>;
+
+const OUTAGES: Record<string, Outage> = {
   "drops all packets": async (sim, clients, durationMs) => {
     for (const client of clients) sim.partition(client, "all");
     await sim.sleep(durationMs);
     sim.heal();
+  },
+  // The worst case of TCP's backoff: the next retransmission comes too late.
+  "drops all packets, and those of the old connections for good": async (
+    sim,
+    clients,
+    durationMs,
+  ) => {
+    await OUTAGES["drops all packets"]!(sim, clients, durationMs);
+    sim.network.silence(sim.member(0).name);
   },
   "drops the responses and then resets the connections": async (sim, clients, durationMs) => {
     for (const client of clients) sim.dropAcks(client);
@@ -36,7 +47,7 @@ const OUTAGES = {
     sim.member(0).pause(durationMs);
     await sim.sleep(durationMs);
   },
-} satisfies Record<string, (sim: Simulation, clients: Client[], ms: number) => Promise<void>>;
+};
 
 /** Locks whose renewals are spread evenly over `spreadMs`. Each has been renewed; the last one just now. */
 async function holders(sim: Simulation, spreadMs: number, open: (at: number) => Client) {

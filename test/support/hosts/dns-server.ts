@@ -15,12 +15,15 @@ export class DnsServer implements Disposable {
   readonly services = new Map<string, readonly Target[]>();
   /** Names that were queried before they had records. */
   readonly askedInVain = new Set<string>();
+  /** Names whose queries get no response. */
+  readonly ignored = new Set<string>();
   readonly #socket: Socket;
 
   /** Takes ownership of a bound socket. */
   constructor(socket: Socket) {
     this.#socket = socket;
     socket.on("message", (query, from) => {
+      if (this.ignored.has(nameAt(query, 12).name)) return;
       socket.send(this.#answer(query), from.port, from.address, () => {}); // the host may be gone
     });
   }

@@ -7,9 +7,11 @@ import {
   routeText,
   socketDial,
 } from "@conclave/rpc";
-import { FailoverBind } from "@conclave/wire";
+import { FailoverBind, Lease, PROCESS_ID_HEADER } from "@conclave/wire";
 import { onAbort } from "../abort.ts";
+import { isOutage } from "../retry.ts";
 import type { BindingNetwork, Runtime } from "../runtime.ts";
+import type { Transport } from "../transport/transport.ts";
 import type { WorkerConnection } from "./shared-cells.ts";
 
 /** Returns the network of this process, or the reason why a closed socket would not prove that the process has exited. */
@@ -23,7 +25,11 @@ export function systemNetwork(
   const { bun, deno } = process.versions;
   if (process.platform === "win32" || bun !== undefined || deno !== undefined) return "platform";
   const dial = socketDial(connection.tls, { announcesClose: true });
-  return { endpoints: [...new Set(connection.endpoints)], dial };
+  return {
+    endpoints: [...new Set(connection.endpoints)],
+    dial,
+    processId: `${process.pid} ${performance.timeOrigin}`,
+  };
 }
 
 /** What is released when the process exits: a lease, or only one of its keys. */
@@ -35,17 +41,26 @@ export interface BindingTarget {
 
 /**
  * The connection that carries a client's bindings, to one member. It is silent, and sends no pings: the kernel resets a
- * connection that has unread data when its process dies, and a reset proves nothing.
+ * connection that has unread data when its process dies, and a reset proves nothing. An idle stream on the client's ordinary
+ * connection to that member has it probed instead, and this connection closes when that stream ends.
  */
 export class BindingConnection {
   readonly endpoint: string;
   readonly #channel: Channel;
+  readonly #processId: string | undefined;
+  readonly #monitored: { cancel(): void };
   /** One request per binding, waiting for the route, which is known once the socket is connected. */
   readonly #waiting: ((route: Route | null) => void)[] = [];
   #route: Route | null | undefined;
 
-  constructor(network: BindingNetwork, endpoint: string, { clock, prng }: Runtime) {
+  constructor(
+    network: BindingNetwork,
+    endpoint: string,
+    { clock, prng }: Runtime,
+    transport: Transport,
+  ) {
     this.endpoint = endpoint;
+    this.#processId = network.processId;
     const dial: Dial = (target, result) =>
       network.dial(target, {
         onFailed: (...failure) => result.onFailed(...failure),
@@ -57,6 +72,12 @@ export class BindingConnection {
       });
     const limits = { keepaliveTimeMs: Number.POSITIVE_INFINITY };
     this.#channel = new Channel({ ...network, endpoints: [endpoint], dial, clock, prng, limits });
+    const onEnd = (error: unknown) => isOutage(error) && this.close();
+    this.#monitored = transport.stream(
+      Lease.LeaseKeepAlive,
+      { onMessage: () => {}, onNewToken: () => {}, onEnd },
+      { endpoint, needsLeader: false, failover: { isSubscribed: () => true } },
+    );
   }
 
   /** Keeps `target` bound until `signal` aborts or the binding fails. Resolves with how it ended. */
@@ -68,7 +89,11 @@ export class BindingConnection {
   ): Promise<CallStatus> {
     return new Promise((resolve) => {
       // A member that has lost its leader could not release anything, so it ends the stream.
-      const metadata = { hasleader: "true", ...(token !== "" && { token }) };
+      const metadata = {
+        hasleader: "true",
+        ...(token !== "" && { token }),
+        ...(this.#processId && { [PROCESS_ID_HEADER]: this.#processId }),
+      };
       const onEnd = (status: CallStatus): void => {
         stopListening();
         resolve(status);
@@ -86,6 +111,7 @@ export class BindingConnection {
   }
 
   close(): void {
+    this.#monitored.cancel();
     this.#channel.close();
   }
 }

@@ -52,7 +52,7 @@ const MESSAGES: Readonly<Record<Reason, string>> = {
   "no-lease": "the session has not been opened, or is lost",
   connecting: "no member has confirmed the binding yet",
   proxy: "the endpoint is a proxy, a translated address or a unix socket; list members' addresses",
-  unsupported: "the server is etcd, or an earlier release of Conclave",
+  unsupported: "the server is etcd, an earlier release of Conclave, or part of this process",
   limit: "the member has reached its limit of bindings",
   denied: "the user is not permitted to revoke the lease",
   "custom-transport": "the client has a custom transport",
@@ -75,8 +75,6 @@ export interface Binding {
   settled(): Promise<void>;
 }
 
-type FleetSpread = Pick<Transport, "fleetSpreadMs">;
-
 interface Attempts {
   readonly target: BindingTarget;
   readonly signal: AbortSignal;
@@ -88,7 +86,7 @@ interface Attempts {
 /** The bindings of one client. They share one connection, which is open only while there are any. */
 export class Bindings {
   readonly #runtime: Runtime;
-  readonly #transport: FleetSpread;
+  readonly #transport: Transport;
   readonly #connectionOptions: WorkerConnection | null;
   readonly #reporter = new ErrorReporter("fast failover", "CONCLAVE_FAILOVER");
   #connection: BindingConnection | null = null;
@@ -99,7 +97,7 @@ export class Bindings {
   #count = 0;
   #boundCount = 0;
 
-  constructor(runtime: Runtime, connection: WorkerConnection | null, transport: FleetSpread) {
+  constructor(runtime: Runtime, connection: WorkerConnection | null, transport: Transport) {
     this.#transport = transport;
     this.#runtime = runtime;
     this.#connectionOptions = connection;
@@ -147,7 +145,7 @@ export class Bindings {
 
   async #attempt(network: BindingNetwork, attempts: Attempts): Promise<NextStep | "next-endpoint"> {
     const { target, signal, failed, report } = attempts;
-    const { endpoints } = network;
+    const endpoints = this.#transport.members ?? network.endpoints;
     if (endpoints.every((each) => this.#proxies.has(each))) {
       report("proxy");
       return REFUSED_RETRY_MS;
@@ -157,7 +155,7 @@ export class Bindings {
     this.#turn ??= this.#runtime.prng.nextUint32();
     while (this.#proxies.has(endpoints[this.#turn % endpoints.length]!)) this.#turn += 1;
     const endpoint = endpoints[this.#turn % endpoints.length]!;
-    this.#connection ??= new BindingConnection(network, endpoint, this.#runtime);
+    this.#connection ??= new BindingConnection(network, endpoint, this.#runtime, this.#transport);
     const connection = this.#connection;
     let wasBound = false;
     const status = await connection.bind(target, token, signal, () => {

@@ -17,12 +17,12 @@ const RENEW_AFTER_TTL_PART = 1 / 3;
 /** A renewal without a response after this fraction of the margin is late, and is resent on another stream. */
 const LATE_AFTER_MARGIN_PART = 1 / 2;
 /**
- * Until a renewal is late, it is resent on the same stream at intervals of this fraction of that time. `etcd grpc-proxy` renews on its
- * own schedule, every third of the TTL, and then answers all pending requests; the most recent one extends the deadline furthest.
+ * A renewal is resent at intervals of this fraction of that time: on a new stream once it is late, and before that on the same one.
+ * `etcd grpc-proxy` renews on its own schedule, and then answers all pending requests; the most recent one extends the deadline furthest.
  */
 const RESEND_AFTER_LATE_PART = 1 / 4;
 /** The maximum number of streams with an outstanding renewal. At the limit, the oldest is closed. */
-const STREAMS_MAX = 3;
+const STREAMS_MAX = 8;
 /**
  * Delays between attempts to open a stream: from this many ms up to this fraction of the margin. After an outage one attempt
  * reconnects and the next renews, so the longest delay decides how close to the deadline an outage may end.
@@ -30,10 +30,10 @@ const STREAMS_MAX = 3;
 const REOPEN_MIN_MS = 20;
 const REOPEN_MAX_MARGIN_PART = 1 / 12;
 /**
- * Within this fraction of the TTL before the deadline, each attempt dials without waiting for the connection backoff. Doing so
- * earlier saves no session, and a fleet would slow down the member that it waits for.
+ * Within this fraction of the TTL before the deadline, each attempt dials again, without waiting for the connection backoff.
+ * Doing so earlier saves no session, and a fleet would slow down the member that it waits for.
  */
-const URGENT_TTL_PART = 0.15;
+const URGENT_TTL_PART = 0.2;
 
 /**
  * Keeps one lease alive by renewing it every third of its TTL on one stream. A late renewal is resent on a second stream,
@@ -144,8 +144,8 @@ export class Renewer implements KeepAlive, KeepAliveStreamListener {
     this.#nextRound = null;
     this.#roundBeganMs = this.#runtime.clock.nowMs();
     this.#send();
-    this.#resendUntilAnswered();
-    this.#watchForLateness();
+    this.#resendUntilLate();
+    this.#watchForLateness(this.#lateAfterMs);
   }
 
   #endRound(answering: KeepAliveStream): void {
@@ -158,23 +158,23 @@ export class Renewer implements KeepAlive, KeepAliveStreamListener {
     }
   }
 
-  #resendUntilAnswered(): void {
-    this.#resend?.cancel();
+  #resendUntilLate(): void {
     const afterMs = this.#lateAfterMs * RESEND_AFTER_LATE_PART;
     this.#resend = this.#runtime.clock.setTimer(afterMs, () => {
-      this.#resendUntilAnswered();
+      this.#resendUntilLate();
       // Only a member itself reports a large fleet, so there is no proxy, and repeating the request would add to its load.
       if (this.#transport.fleetSpreadMs > 0 || !this.#mayRenew()) return;
       for (const stream of this.#streams) stream.renew(this.#runtime.clock.nowMs());
     });
   }
 
-  #watchForLateness(): void {
-    this.#late = this.#runtime.clock.setTimer(this.#lateAfterMs, () => {
-      this.#watchForLateness();
+  #watchForLateness(afterMs: number): void {
+    this.#late = this.#runtime.clock.setTimer(afterMs, () => {
+      this.#resend?.cancel();
+      const isFleet = this.#transport.fleetSpreadMs > 0;
+      this.#watchForLateness(this.#lateAfterMs * (isFleet ? 1 : RESEND_AFTER_LATE_PART));
       this.#failedEndpoint = this.#streams.at(-1)?.endpoint ?? null;
       this.#send();
-      this.#resendUntilAnswered();
       this.#listener.onLate();
     });
   }

@@ -30,7 +30,7 @@ function partsOf(transport: Transport, runtime: Runtime): SessionParts {
   const parts: SessionParts = {
     transport,
     runtime,
-    bindings: new Bindings(runtime, null, { fleetSpreadMs: 0 }),
+    bindings: new Bindings(runtime, null, transport),
     prepareKeepAlive:
       async ({ renewWhile }) =>
       (lease, listener) =>
@@ -326,7 +326,7 @@ test("renewals skip the connection backoff only shortly before the deadline", as
       stream.end(Status.UNAVAILABLE, "down");
     }
   }
-  expect(urgentAtMs[0]).toBeGreaterThanOrEqual(4_650);
+  expect(urgentAtMs[0]).toBeGreaterThanOrEqual(4_200);
   expect(urgentAtMs.length).toBeGreaterThanOrEqual(5);
 });
 

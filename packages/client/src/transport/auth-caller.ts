@@ -1,6 +1,6 @@
 import type { Clock } from "@conclave/base";
 import { Status } from "@conclave/base";
-import type { CallOptions, CallStatus, ClientStream, UnaryCallback } from "@conclave/rpc";
+import type { CallOptions, CallStatus, ClientStream, Members, UnaryCallback } from "@conclave/rpc";
 import { Auth, Lease } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { OperationLimit, orAborted } from "../abort.ts";
@@ -134,6 +134,10 @@ export class AuthCaller implements ClosableCaller {
     this.#inner = inner;
     this.#tokens = tokens;
     this.#clock = clock;
+  }
+
+  get members(): Members | undefined {
+    return this.#inner.members;
   }
 
   /** Requires: `request` is not modified until the callback runs. */

@@ -1,4 +1,4 @@
-import { createChannel, type TlsClientOptions } from "@conclave/rpc";
+import { createChannel, systemResolve, type TlsClientOptions } from "@conclave/rpc";
 import type { ClosableCaller } from "./transport.ts";
 
 /** The trusted certificate authorities and the client certificate for `https:` endpoints. */
@@ -24,5 +24,5 @@ export function openChannel(
   endpoints: readonly string[],
   tls: TlsOptions | undefined,
 ): ClosableCaller {
-  return createChannel({ endpoints, limits: LIMITS, ...(tls && { tls }) });
+  return createChannel({ endpoints, limits: LIMITS, resolve: systemResolve, ...(tls && { tls }) });
 }

@@ -10,7 +10,7 @@ import {
 import { KV, Lease, type MethodDescriptor, PROCESS_HEADER } from "@conclave/wire";
 import { endedBy } from "../abort.ts";
 import { ConclaveError } from "../errors.ts";
-import { isOutage, type RetryPlan, retryAfter } from "../retry.ts";
+import { BACKGROUND_DELAY, Backoff, isOutage, type RetryPlan, retryAfter } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import { explained, type FailedCall } from "./explain.ts";
 import { FailedAttempts } from "./failed-attempts.ts";
@@ -88,11 +88,13 @@ export interface CallLimits {
 }
 
 export interface StreamOptions {
+  /** Only this endpoint may serve it, and the stream waits for a connection. Default: any. */
+  readonly endpoint?: string;
   /** The stream is opened on another endpoint, if there is one. */
   readonly avoidEndpoint?: string | null;
   /** Whether a member without a leader rejects or ends the stream. Default true. */
   readonly needsLeader?: boolean;
-  /** Whether to reconnect without waiting for the connection backoff. Default false. */
+  /** Whether to dial again, without waiting for the connection backoff. Default false. */
   readonly isUrgent?: boolean;
   /** Ends the stream when its member stops responding, so that its owner can reopen it. Default: it stays open. */
   readonly failover?: Pick<Failover, "isSubscribed">;
@@ -157,12 +159,16 @@ export class Transport {
   #closed = false;
   /** The member that last reported that it has no leader. */
   #leaderless: { readonly endpoint: string; readonly untilMs: number } | null = null;
+  /** Spaces the connections that are opened because a single endpoint has no leader. */
+  readonly #redials: Backoff;
+  #redialFromMs = Number.NEGATIVE_INFINITY;
 
   constructor(caller: Caller, runtime: Runtime, defaults: TransportDefaults) {
     this.#caller = caller;
     this.#runtime = runtime;
     this.#defaults = defaults;
     this.#probe = new MemberProbe(caller);
+    this.#redials = new Backoff(runtime.prng, BACKGROUND_DELAY.minMs, BACKGROUND_DELAY.maxMs);
   }
 
   /** The default timeout of a call, ms. */
@@ -173,6 +179,11 @@ export class Transport {
   /** The endpoints, for error messages. */
   get where(): string {
     return this.#defaults.endpoints?.join(", ") ?? "the cluster";
+  }
+
+  /** The current endpoints, with one for each address of a name; undefined for a custom transport. */
+  get members(): readonly string[] | undefined {
+    return this.#caller.members?.endpoints;
   }
 
   /** If the members have many clients, the time over which those spread work that can wait; otherwise 0. ms */
@@ -268,8 +279,11 @@ export class Transport {
       const nowMs = clock.nowMs();
       const remainingMs = Math.max(1, deadlineMs - nowMs);
       const { retry, endpoints } = this.#defaults;
-      const canMove = retry.retriesMax > 0 && endpoints?.length !== 1;
-      const isOnly = effect === "once" || !canMove;
+      const { members } = this;
+      const isSingle = endpoints?.length === 1 && (members ?? endpoints).length === 1;
+      // A channel can reach another member even through a single endpoint, by dialling again.
+      const canMove = retry.retriesMax > 0 && (!isSingle || members !== undefined);
+      const isOnly = effect === "once" || isSingle || !canMove;
       // A member that is cut off from its peers refuses the first attempt, so the second goes to another member. That one
       // does not ask for a leader: during an election it waits at the server, and is served as soon as there is one.
       const needsLeader =
@@ -296,12 +310,7 @@ export class Transport {
         if (response === null) {
           sent.hasMoved ||= status.message.endsWith(NOT_RESPONDING);
           const error = errorOfStatus(status, effect, method.path, bytes.length);
-          if (error.code === "NO_LEADER" && status.endpoint !== null) {
-            this.#leaderless = {
-              endpoint: status.endpoint,
-              untilMs: clock.nowMs() + AVOID_LEADERLESS_MS,
-            };
-          }
+          this.#noteLeaderless(error, status.endpoint);
           reject(signal?.aborted ? endedBy(signal, error.outcome) : error);
           return;
         }
@@ -317,20 +326,49 @@ export class Transport {
     });
   }
 
+  /** Steers the next calls away from a member that has no leader: to another endpoint, or else to a new connection. */
+  #noteLeaderless({ code }: ConclaveError, endpoint: string | null): void {
+    if (code !== "NO_LEADER" || endpoint === null) return;
+    const nowMs = this.#runtime.clock.nowMs();
+    this.#leaderless = { endpoint, untilMs: nowMs + AVOID_LEADERLESS_MS };
+    if (this.members?.length !== 1 || nowMs < this.#redialFromMs) return;
+    if (nowMs > this.#redialFromMs + BACKGROUND_DELAY.maxMs) this.#redials.reset();
+    this.#redialFromMs = nowMs + this.#redials.nextDelayMs();
+    this.#caller.members?.redial(endpoint);
+  }
+
   stream<Request, Response, RequestInit, ResponseInit>(
     method: MethodDescriptor<Request, Response, RequestInit, ResponseInit>,
     handler: MessageHandler<Response>,
-    { avoidEndpoint = null, needsLeader = true, isUrgent = false, failover }: StreamOptions = {},
+    {
+      endpoint,
+      avoidEndpoint = null,
+      needsLeader = true,
+      isUrgent = false,
+      failover,
+    }: StreamOptions = {},
   ): MessageStream<RequestInit> {
     if (this.#closed) return refusedStream(handler, closedError());
     const options = {
+      ...(endpoint && { endpoint, waitForReady: true }),
       ...(needsLeader && { metadata: REQUIRE_LEADER }),
       ...(avoidEndpoint !== null && { avoidEndpoint }),
       ...(isUrgent && { isUrgent }),
       ...(failover && { failover: { ...this.#probe.movable, ...failover } }),
     };
     if (method.path === Lease.LeaseKeepAlive.path) this.#nameProcess(options);
-    return openMessageStream(this.#caller, method, options, handler, this.restores);
+    const onEnd = (error: ConclaveError): void => {
+      this.#noteLeaderless(error, stream.endpoint);
+      handler.onEnd(error);
+    };
+    const stream = openMessageStream(
+      this.#caller,
+      method,
+      options,
+      { ...handler, onEnd },
+      this.restores,
+    );
+    return stream;
   }
 
   /** Lets the console show the process behind a lease. etcd ignores the header. */

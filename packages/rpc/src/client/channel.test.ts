@@ -89,16 +89,6 @@ describe("balancing", () => {
     expect(cluster.who({ endpoint: "x:1" }).status?.message).toBe("no endpoint x:1");
   });
 
-  test("callerFor pins all calls of a caller", () => {
-    const cluster = new Cluster(["a", "b", "c"]);
-    const caller = cluster.channel.callerFor("c:1");
-    const endpoints: (string | null)[] = [];
-    caller.unary("/t.S/Who", Buffer.alloc(0), {}, (status) => endpoints.push(status.endpoint));
-    const stream = caller.stream("/t.S/Chat", {}, { onMessage: () => {}, onEnd: () => {} });
-    cluster.clock.advance(0);
-    expect([...endpoints, stream.endpoint]).toEqual(["c:1", "c:1"]);
-  });
-
   test("setEndpoints keeps the connections to remaining endpoints, and drains the others", () => {
     const cluster = new Cluster(["a", "b", "c"], { endpoints: ["a:1"] });
     const seen: string[] = [];
@@ -178,6 +168,39 @@ describe("connecting", () => {
     expect(cluster.names(2, { isUrgent: true })).toBe("-a");
   });
 
+  test.each([
+    { endpoints: ["a:1"], accepted: 5 },
+    { endpoints: ["a:1", "b:1"], accepted: 1 },
+  ])(
+    "a hung server of $endpoints gets at most $accepted concurrent connections",
+    ({ endpoints, accepted }) => {
+      let dials = 0;
+      const { channel, clock } = new Cluster([], {
+        endpoints,
+        dial: ({ endpoint }, result) => {
+          if (endpoint === "a:1") dials += 1;
+          clock.setTimer(0, () => result.onReached?.());
+          return () => {};
+        },
+      });
+      channel.connect();
+      for (let ms = 0; ms < 4_000; ms += 10) {
+        channel.members.redial("a:1");
+        clock.advance(10);
+      }
+      expect(dials).toBe(accepted);
+    },
+  );
+
+  test("a connection keeps serving if its replacement is refused", () => {
+    const cluster = new Cluster(["a"], { endpoints: ["a:1"] });
+    cluster.who();
+    cluster.up.clear();
+    cluster.clock.advance(1_000);
+    cluster.channel.members.redial("a:1");
+    expect([cluster.names(2), cluster.dials.length]).toEqual(["aa", 2]);
+  });
+
   test("the backoff grows by its factor, with jitter in both directions", () => {
     const none = { ...CONNECT_BACKOFF, jitter: 0 };
     const prng = seededPrng(1);
@@ -220,9 +243,9 @@ describe("connecting", () => {
   test("calls in progress finish on a draining server, and new ones go elsewhere", async () => {
     const cluster = new Cluster(["a", "b"], { endpoints: ["a:1", "b:1"] });
     const seen: string[] = [];
-    const stream = cluster.channel.callerFor("a:1").stream(
+    const stream = cluster.channel.stream(
       "/t.S/Chat",
-      {},
+      { endpoint: "a:1" },
       {
         onMessage: (text) => seen.push(Buffer.from(text).toString()),
         onEnd: ({ code }) => seen.push(`end ${code}`),

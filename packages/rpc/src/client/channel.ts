@@ -1,3 +1,4 @@
+import { isIP } from "node:net";
 import { type Clock, type Prng, Status, seededPrng, systemClock } from "@conclave/base";
 import { AbortRegistry } from "../grpc/abort-registry.ts";
 import type {
@@ -5,6 +6,7 @@ import type {
   CallOptions,
   ClientStream,
   ClientStreamHandler,
+  Members,
   UnaryCallback,
 } from "../grpc/call.ts";
 import { DeadlineWheel } from "../grpc/deadlines.ts";
@@ -21,6 +23,7 @@ import {
 import type { ClientConnection } from "./client-connection.ts";
 import { type Dial, parseTarget, socketDial, type TlsClientOptions } from "./dial.ts";
 import { HealthMonitor } from "./health-monitor.ts";
+import { FollowedName, type Resolve } from "./names.ts";
 import {
   type BackoffOptions,
   CONNECT_BACKOFF,
@@ -46,6 +49,8 @@ export interface ChannelOptions {
   readonly atTurnEnd?: AtTurnEnd;
   /** How to connect. Default: TCP, TLS and unix sockets. */
   readonly dial?: Dial;
+  /** Makes each address of a host name an endpoint of its own, and follows changes. Default: a name is one endpoint. */
+  readonly resolve?: Resolve;
 }
 
 export interface EndpointState {
@@ -62,6 +67,11 @@ export interface EndpointState {
 export class Channel implements Caller, CallOwner {
   readonly deadlines: DeadlineWheel;
   readonly aborts = new AbortRegistry();
+  readonly members: Members & { endpoints: readonly string[] } = {
+    endpoints: [],
+    redial: (endpoint) => this.#balancer.find(endpoint)?.redial(true),
+  };
+  readonly #names = new Map<string, FollowedName>();
   readonly #context: SubchannelContext;
   readonly #balancer = new Balancer();
   readonly #monitor: HealthMonitor;
@@ -94,6 +104,22 @@ export class Channel implements Caller, CallOwner {
     );
     this.#pendingCallsMax = options.pendingCallsMax ?? 10_000;
     this.setEndpoints(options.endpoints);
+    if (options.resolve) this.#followNames(this.members.endpoints, options.resolve);
+  }
+
+  #followNames(endpoints: readonly string[], resolve: Resolve): void {
+    const update = () =>
+      this.setEndpoints(endpoints.flatMap((each) => this.#names.get(each)?.endpoints ?? each));
+    for (const { endpoint, address } of endpoints.map(parseTarget)) {
+      if (address.kind !== "tcp" || isIP(address.host)) continue;
+      const name = new FollowedName(
+        endpoint,
+        () => resolve(address.host),
+        this.#context.clock,
+        update,
+      );
+      this.#names.set(endpoint, name);
+    }
   }
 
   // ---- endpoints ------------------------------------------------------------------------------------------------
@@ -110,6 +136,7 @@ export class Channel implements Caller, CallOwner {
   setEndpoints(endpoints: readonly string[]): void {
     if (endpoints.length === 0) throw new TypeError("a channel requires at least one endpoint");
     const targets = [...new Set(endpoints)].map(parseTarget);
+    this.members.endpoints = targets.map(({ endpoint }) => endpoint);
     const before = new Map(this.#balancer.subchannels.map((sub) => [sub.target.endpoint, sub]));
     this.#balancer.subchannels = targets.map((target) => {
       const kept = before.get(target.endpoint);
@@ -117,14 +144,18 @@ export class Channel implements Caller, CallOwner {
       return kept ?? new Subchannel(target, this.#context, this.#subchannelOwner);
     });
     for (const dropped of before.values()) dropped.retire();
-    if (this.#connected) this.connect();
+    if (this.#connected) for (const subchannel of this.#balancer.subchannels) subchannel.connect();
+    this.#failWaiting();
   }
 
   readonly #subchannelOwner = {
     onRoom: () => this.#dispatch(),
     // All clients lose a server at the same moment. Those that have another one return to it gradually.
     postponementMs: () => (this.#balancer.isServing ? this.#monitor.busyIntervalMs : 0),
-    onDisconnected: () => {
+    isOnly: () => this.#balancer.subchannels.length === 1,
+    onDisconnected: (endpoint: string) => {
+      for (const name of this.#names.values())
+        if (name.endpoints.includes(endpoint)) name.refresh();
       if (!this.#balancer.isServing) this.#balancer.hasten();
       this.#dispatch(); // a call may have waited for a better endpoint than the ones left
       this.#failWaiting();
@@ -134,16 +165,8 @@ export class Channel implements Caller, CallOwner {
   /** Starts to connect to every endpoint; the first call does so too. */
   connect(): void {
     this.#connected = true;
+    for (const name of this.#names.values()) name.refresh();
     for (const subchannel of this.#balancer.subchannels) subchannel.connect();
-  }
-
-  /** Returns a caller that is pinned to one endpoint of this channel. */
-  callerFor(endpoint: string): Caller {
-    return {
-      unary: (path, request, options, callback) =>
-        this.unary(path, request, { ...options, endpoint }, callback),
-      stream: (path, options, handler) => this.stream(path, { ...options, endpoint }, handler),
-    };
   }
 
   // ---- calls ----------------------------------------------------------------------------------------------------
@@ -160,6 +183,7 @@ export class Channel implements Caller, CallOwner {
     const highWaterBytes = this.#context.limits.streamHighWaterBytes;
     const call = new StreamClientCall(path, options, handler, this, highWaterBytes);
     if (!this.#admit(call)) return call;
+    if (options.isUrgent) this.#monitor.onUrgent(this.#balancer.find(options.avoidEndpoint));
     const connection = this.#balancer.pick(options);
     if (connection !== null) connection.openStream(call);
     else this.#wait(call);
@@ -193,7 +217,7 @@ export class Channel implements Caller, CallOwner {
 
   #wait(call: ClientCall): boolean {
     if (call.options.isUrgent === true) {
-      for (const subchannel of this.#balancer.subchannels) subchannel.skipBackoff();
+      for (const subchannel of this.#balancer.subchannels) subchannel.redial(false);
     }
     if (call.options.waitForReady !== true) {
       const failure = this.#balancer.failureOf(call.options);
@@ -261,6 +285,7 @@ export class Channel implements Caller, CallOwner {
     if (this.#closed) return;
     this.#closed = true;
     this.#monitor.stop();
+    for (const name of this.#names.values()) name.stop();
     for (const call of this.#pending) this.#refuse(call, Status.CANCELLED, "channel closed");
     this.defer(() => {
       for (const subchannel of this.#balancer.subchannels) subchannel.close("channel closed");
@@ -296,7 +321,7 @@ class Balancer {
   /** @returns null if no endpoint that may serve the call can take it now. */
   pick(options: CallOptions): ClientConnection | null {
     if (options.endpoint !== undefined) {
-      const subchannel = this.#find(options.endpoint);
+      const subchannel = this.find(options.endpoint);
       subchannel?.hasten();
       const connection = subchannel?.connection ?? null;
       return connection?.hasRoom === true ? connection : null;
@@ -333,7 +358,7 @@ class Balancer {
     for (const { connection } of this.subchannels) connection?.probeIfStale();
   }
 
-  #find(endpoint: string): Subchannel | undefined {
+  find(endpoint: string | undefined): Subchannel | undefined {
     return this.subchannels.find(({ target }) => target.endpoint === endpoint);
   }
 

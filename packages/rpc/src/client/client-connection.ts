@@ -24,6 +24,7 @@ import type { CallConnection, ClientCall, UnaryClientCall } from "./client-call.
 const USER_AGENT = "conclave-rpc/0.1";
 /** The GOAWAY debug data for a client that pings too often (gRPC proposal A8). */
 const TOO_MANY_PINGS = "too_many_pings";
+const CHALLENGE_PING = new Uint8Array(8);
 /** The number of paths whose encoded header prefix is cached, per connection. */
 const CACHED_PATHS_MAX = 64;
 
@@ -58,6 +59,9 @@ export class ClientConnection extends Connection implements CallConnection {
   #draining = false;
   /** Whether a call is waiting for the response to a PING. */
   #isAwaited = false;
+  /** When {@link challenge} last sent a PING, and when it may send the next. Monotonic ms. */
+  #challengedAtMs = Number.NEGATIVE_INFINITY;
+  #mayChallengeFromMs = Number.NEGATIVE_INFINITY;
   /** The reason in the peer's GOAWAY, reported to the calls that fail afterwards. */
   #goAwayReason: string | null = null;
 
@@ -114,6 +118,24 @@ export class ClientConnection extends Connection implements CallConnection {
     if (this.phase !== "open" || !this.#isStale) return;
     this.#isAwaited = true;
     this.probe();
+  }
+
+  /**
+   * Sends a PING to tell a slow server from a dead connection. Unlike a keepalive it never closes the connection, on which
+   * a write may be waiting. Servers penalize frequent PINGs unless they have responded to a call in between.
+   */
+  challenge(): void {
+    const nowMs = this.clock.nowMs();
+    if (nowMs < this.#mayChallengeFromMs || this.unansweredMs !== null) return;
+    this.#challengedAtMs = nowMs;
+    this.#mayChallengeFromMs = nowMs + this.limits.keepaliveTimeMs;
+    this.writer.ping(false, CHALLENGE_PING);
+    this.askFlush();
+  }
+
+  /** The time since the last {@link challenge}; null if anything has been received since. ms */
+  get unansweredMs(): number | null {
+    return this.heardAtMs < this.#challengedAtMs ? this.clock.nowMs() - this.#challengedAtMs : null;
   }
 
   // ---- requests -------------------------------------------------------------------------------------------------
@@ -230,6 +252,7 @@ export class ClientConnection extends Connection implements CallConnection {
       return;
     }
     this.controlBudget.earn(1);
+    this.#mayChallengeFromMs = Number.NEGATIVE_INFINITY;
     const call = stream as ClientCall;
     if (head === null) {
       const text = "response headers larger than the limit";

@@ -1,7 +1,8 @@
-import { connect as connectTcp, type Socket } from "node:net";
+import { connect as connectTcp, isIP, type LookupFunction, type Socket } from "node:net";
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
 import { type ByteLink, SocketLink } from "../http2/link.ts";
 import { announceClose } from "../http2/peer-exit.ts";
+import { systemResolve } from "./names.ts";
 
 /** A parsed endpoint. */
 export interface Target {
@@ -10,6 +11,8 @@ export interface Target {
   readonly address:
     | { readonly kind: "tcp"; readonly host: string; readonly port: number }
     | { readonly kind: "unix"; readonly path: string };
+  /** The addresses to connect to instead of looking the host up. TLS still verifies the host's name. */
+  readonly resolved?: readonly string[];
   /** Whether the scheme requires TLS (`https`, `unixs`); null if the channel's options decide. */
   readonly tls: boolean | null;
   /** Value of `:authority`. */
@@ -20,7 +23,7 @@ const SCHEME_PORTS: Readonly<Record<string, number>> = { "http:": 80, "https:": 
 
 /**
  * Parses `host:port`, `[v6]:port`, `http://host:port`, `https://host:port`, `dns:///host:port`, `unix:path` and
- * `unixs:path`. Throws TypeError for anything else.
+ * `unixs:path`, and the results of `endpointsAt`. Throws TypeError for anything else.
  */
 export function parseTarget(endpoint: string): Target {
   const unix = /^unix(s?):(?:\/\/)?(.+)$/.exec(endpoint);
@@ -28,6 +31,9 @@ export function parseTarget(endpoint: string): Target {
     const address = { kind: "unix", path: unix[2]! } as const;
     return { endpoint, address, tls: unix[1] === "s" ? true : null, authority: "localhost" };
   }
+  const [, addresses, named] = /^(\S+) of (\S+)$/.exec(endpoint) ?? [];
+  const resolved = addresses?.split("/");
+  if (named && resolved?.every(isIP)) return { ...parseTarget(named), endpoint, resolved };
   const plain = endpoint.replace(/^dns:\/{0,3}/, "");
   const hasScheme = /^https?:\/\//.test(plain);
   let url: URL;
@@ -58,8 +64,10 @@ function notAnEndpoint(endpoint: string, cause?: unknown): TypeError {
   return new TypeError(`not an endpoint: ${JSON.stringify(shown)}; ${form}`, { cause });
 }
 
-/** The result of a connection attempt. Exactly one of the two is called, once and asynchronously. */
+/** The result of a connection attempt. Either `onLink` or `onFailed` is called, once and asynchronously. */
 export interface DialResult {
+  /** The host has accepted the connection, and the TLS handshake begins. */
+  onReached?(): void;
   onLink(link: ByteLink): void;
   /** `isRefused`: the host is reachable, but nothing listens on the port. */
   onFailed(reason: string, isRefused?: boolean): void;
@@ -106,6 +114,7 @@ export function socketDial(
       if (failure === null) result.onFailed("connection closed before it was established");
       else result.onFailed(textOf(failure), isRefusal(failure));
     });
+    if (encrypted) socket.once("connect", () => result.onReached?.());
     socket.once(encrypted ? "secureConnect" : "connect", () => {
       if (over) return;
       if (encrypted && (socket as TLSSocket).alpnProtocol !== "h2") {
@@ -124,12 +133,17 @@ export function socketDial(
   };
 }
 
-function openPlain({ address }: Target): Socket {
+function openPlain({ address, resolved }: Target): Socket {
   if (address.kind === "unix") return connectTcp({ path: address.path });
-  return connectTcp({ host: address.host, port: address.port, noDelay: true });
+  return connectTcp({
+    host: address.host,
+    port: address.port,
+    noDelay: true,
+    lookup: lookupOf(resolved),
+  });
 }
 
-function openTls({ address }: Target, tls: TlsClientOptions): TLSSocket {
+function openTls({ address, resolved }: Target, tls: TlsClientOptions): TLSSocket {
   const options: ConnectionOptions = {
     minVersion: "TLSv1.2",
     // As in Go, an intermediate CA in `ca` is trusted without its root. Requires Node 20.18 or 22.9.
@@ -138,13 +152,21 @@ function openTls({ address }: Target, tls: TlsClientOptions): TLSSocket {
     ALPNProtocols: ["h2"],
   };
   if (address.kind === "unix") return connectTls({ ...options, path: address.path });
-  const servername = tls.servername ?? (isIp(address.host) ? "" : address.host);
-  return connectTls({ ...options, host: address.host, port: address.port, servername });
+  const { host, port } = address;
+  // SNI does not permit IP addresses (RFC 6066 3).
+  const servername = tls.servername ?? (isIP(host) ? "" : host);
+  return connectTls({ ...options, host, port, servername, lookup: lookupOf(resolved) });
 }
 
-/** SNI does not permit IP addresses (RFC 6066 3). */
-function isIp(host: string): boolean {
-  return host.includes(":") || /^\d+\.\d+\.\d+\.\d+$/.test(host);
+function lookupOf(resolved: Target["resolved"]): LookupFunction {
+  return (host, { all }, callback) => {
+    const known = resolved?.map((address) => ({ address, family: isIP(address) }));
+    (known ? Promise.resolve(known) : systemResolve(host)).then(
+      (found) =>
+        all ? callback(null, found) : callback(null, found[0]!.address, found[0]!.family),
+      (error: Error) => callback(error, []),
+    );
+  };
 }
 
 /** If several addresses were tried, all of them must have refused. */

@@ -20,6 +20,8 @@ const RECOVERY_INTERVALS = 4;
 const SUSPECT_ROUNDS = 3;
 /** A probe can be queued behind the requests that would be moved, so one more round is allowed per this many of their bytes. */
 const BYTES_PER_ROUND = 16 * 1024;
+/** A connection is challenged when a call has waited for this long, and nothing has been received meanwhile. ms */
+const SILENT_MS = 900;
 
 /**
  * Finds endpoints that keep their connection open but do not serve, and moves calls away from them.
@@ -28,6 +30,9 @@ const BYTES_PER_ROUND = 16 * 1024;
  * unanswered, the other endpoints are probed once per tick, and each success is a round that the endpoint has lost. The verdict
  * counts rounds, not time. So there is none if the whole cluster is distant, overloaded or electing a leader, if this process
  * was blocked, or if there is only one endpoint.
+ *
+ * Without a verdict, a silent connection is compared with a new one to the same endpoint: it is replaced if that is established
+ * before it answers a PING. This leaves a dead server behind a load balancer, and does not wait for TCP's retransmissions.
  *
  * One timer serves all calls, and it runs only while there are calls.
  */
@@ -61,9 +66,17 @@ export class HealthMonitor {
 
   /** A call has sent a request, or a stream was opened. */
   onRequest({ options: { failover } }: ClientCall): void {
-    if (this.#isTicking || failover === undefined || this.#subchannels().length < 2) return;
+    if (this.#isTicking || failover === undefined) return;
     this.#prober = failover.probe;
     this.#wakeAfter(TICK_MS);
+  }
+
+  /** A call is about to miss its deadline after it failed on `subchannel`, which may lead to another server next time. */
+  onUrgent(subchannel: Subchannel | undefined): void {
+    if (!subchannel?.connection) return;
+    if (this.busyIntervalMs === 0) subchannel.redial(true);
+    // A single endpoint is not probed otherwise, so this is how it reports that it has many clients.
+    if (this.#subchannels().length === 1) this.#probe(subchannel, this.#clock.nowMs());
   }
 
   stop(): void {
@@ -87,6 +100,7 @@ export class HealthMonitor {
     }
     // The last connection may be hung. Detecting that requires another one, so reconnections are no longer postponed.
     if (!canCompare && this.#isAnyCallSlow()) for (const each of subchannels) each.hasten();
+    this.#replaceSilentConnections(nowMs);
     // Before new inquiries begin: most of them end with their first probe, and need no comparison.
     const needsRound = subchannels.some((subchannel) => this.#needsRound(subchannel, nowMs));
     let delayMs = Number.POSITIVE_INFINITY;
@@ -115,6 +129,23 @@ export class HealthMonitor {
         delayMs = Math.min(delayMs, this.#intervalMs - (isDue ? 0 : sinceProbeMs));
     }
     this.#wakeAfter(delayMs);
+  }
+
+  #replaceSilentConnections(nowMs: number): void {
+    const isServing = ({ connection, health }: Subchannel) => connection && !health.isSuspect;
+    const serving = this.#subchannels().filter(isServing);
+    const trusted = serving.length > 0 ? serving : this.#subchannels();
+    const calls = trusted.flatMap(({ connection }) => connection?.calls ?? []);
+    const sinceMs = nowMs - SILENT_MS - this.#patienceMs;
+    if (!calls.some(({ seenAtMs }) => seenAtMs !== null && seenAtMs <= sinceMs)) return;
+    for (const subchannel of trusted) {
+      const { connection } = subchannel;
+      if (connection === null || connection.heardAtMs > sinceMs) continue;
+      connection.challenge();
+      const movable = connection.calls.filter(({ options }) => options.failover?.isMovable);
+      const allowedMs = (1 + uploadRounds(movable)) * TICK_MS;
+      if ((connection.unansweredMs ?? 0) >= allowedMs) subchannel.redial(false);
+    }
   }
 
   /** How long a renewal or a routine probe may take. A busy server must not get more probes whenever it is slow. ms */

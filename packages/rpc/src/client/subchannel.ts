@@ -1,4 +1,5 @@
-import { nextBelow, type Prng, type Timer } from "@conclave/base";
+import { nextBelow, type Prng, Status, type Timer } from "@conclave/base";
+import { NOT_RESPONDING } from "../grpc/call.ts";
 import type { ConnectionContext } from "../http2/connection.ts";
 import type { ConnectionLimits } from "../http2/limits.ts";
 import type { ByteLink } from "../http2/link.ts";
@@ -45,9 +46,27 @@ interface SubchannelOwner {
   /** A pending call may be sendable now. */
   onRoom(): void;
   /** An attempt to connect failed, or a connection was lost. */
-  onDisconnected(): void;
+  onDisconnected(endpoint: string): void;
   /** The average time by which an attempt to reconnect is postponed; 0 if the connection is needed now. ms */
   postponementMs(): number;
+  /** Whether the channel has no other endpoint. */
+  isOnly(): boolean;
+}
+
+/** Time between two concurrent attempts to connect. TCP repeats a lost SYN only after a second. ms */
+const REDIAL_MS = 250;
+/**
+ * Concurrent attempts that a host has accepted, if the channel has one endpoint: a load balancer may have chosen a hung server.
+ * Otherwise the limit is one, because more would only add to the load of a slow server. Count.
+ */
+const REACHED_ATTEMPTS_MAX = 5;
+
+/** An attempt to connect, until the server's SETTINGS arrive. */
+interface Attempt {
+  /** Whether it replaces even a connection that responds. */
+  readonly isForced: boolean;
+  isReached: boolean;
+  stop(): void;
 }
 
 type State = "idle" | "connecting" | "ready" | "waiting" | "closed";
@@ -69,7 +88,9 @@ export class Subchannel {
   /** When the backoff ends, if the next attempt is postponed beyond that. Valid only while waiting. Monotonic ms. */
   #postponedFromMs: number | null = null;
   #timer: Timer | null = null;
-  #stopDialling: (() => void) | null = null;
+  /** The first one that succeeds stops the others. Bounded by the connect timeout divided by {@link REDIAL_MS}. */
+  readonly #attempts = new Set<Attempt>();
+  #dialledAtMs = 0;
   #limits: ConnectionLimits;
 
   constructor(target: Target, context: SubchannelContext, owner: SubchannelOwner) {
@@ -100,15 +121,21 @@ export class Subchannel {
 
   /** Starts connecting, unless it has already started. */
   connect(): void {
-    if (this.#state === "idle") this.#attempt();
+    if (this.#state === "idle") this.#reconnect();
   }
 
-  /** Ends the wait for the next attempt, if the shortest backoff has passed since the last one failed. */
-  skipBackoff(): void {
+  /**
+   * Dials now, without waiting for the backoff or for earlier attempts. The current connection serves until the new one is
+   * ready. It is kept if it responds by then, unless `isForced`.
+   */
+  redial(isForced: boolean): void {
     const { clock, backoff } = this.#context;
-    if (this.#state !== "waiting" || clock.nowMs() - this.#failedAtMs < backoff.initialMs) return;
-    this.#stopTimers();
-    this.#attempt();
+    if (this.#state === "waiting" && clock.nowMs() - this.#failedAtMs >= backoff.initialMs)
+      this.#reconnect();
+    if (this.#state !== "connecting" && this.#state !== "ready") return;
+    const reached = [...this.#attempts].filter(({ isReached }) => isReached).length;
+    if (reached >= (this.#owner.isOnly() ? REACHED_ATTEMPTS_MAX : 1)) return;
+    if (clock.nowMs() - this.#dialledAtMs >= REDIAL_MS) this.#dial(isForced);
   }
 
   /** Moves a postponed attempt back to the end of its backoff. */
@@ -118,22 +145,42 @@ export class Subchannel {
     this.#postponedFromMs = null;
   }
 
-  #attempt(): void {
-    const { clock, connectTimeoutMs, dial } = this.#context;
+  #reconnect(): void {
+    this.#stopConnecting();
     this.#state = "connecting";
-    this.#timer = clock.setTimer(connectTimeoutMs, () => {
-      this.#stopDialling?.();
-      this.#onFailed(`not connected within ${connectTimeoutMs} ms`);
-    });
-    this.#stopDialling = dial(this.target, {
-      onLink: (link) => this.#onLink(link),
-      onFailed: (reason) => this.#onFailed(reason),
-    });
+    this.#dial(true);
   }
 
-  #onLink(link: ByteLink): void {
-    this.#stopTimers();
+  #dial(isForced: boolean): void {
+    const { clock, connectTimeoutMs, dial } = this.#context;
+    this.#dialledAtMs = clock.nowMs();
+    const attempt: Attempt = { isForced, isReached: false, stop: () => {} };
+    this.#attempts.add(attempt);
+    const timer = clock.setTimer(connectTimeoutMs, () => {
+      this.#onAttemptFailed(attempt, `not connected within ${connectTimeoutMs} ms`);
+    });
+    const stopDialling = dial(this.target, {
+      onReached: () => {
+        attempt.isReached = true;
+      },
+      onLink: (link) => {
+        timer.cancel();
+        this.#onLink(attempt, link);
+      },
+      onFailed: (reason) => this.#onAttemptFailed(attempt, reason),
+    });
+    attempt.stop = () => {
+      timer.cancel();
+      stopDialling();
+    };
+  }
+
+  #onLink(attempt: Attempt, link: ByteLink): void {
     const { endpoint, authority } = this.target;
+    const onGone = (reason: string): void => {
+      if (this.#connection === connection) this.#onGone(connection, reason);
+      else this.#onAttemptFailed(attempt, reason);
+    };
     const connection: ClientConnection = new ClientConnection(
       link,
       endpoint,
@@ -141,17 +188,18 @@ export class Subchannel {
       this.#limits,
       this.#context,
       {
-        onReady: () => this.#onReady(connection),
+        onReady: () => this.#onReady(attempt, connection),
         onRoom: () => this.#owner.onRoom(),
-        onDraining: (reason) => this.#onGone(connection, reason),
+        onDraining: onGone,
         onGone: (reason) => {
           this.#connections.delete(connection);
-          this.#onGone(connection, reason);
+          onGone(reason);
         },
         onTooManyPings: () => this.#pingLessOften(),
       },
     );
-    this.#connection = connection;
+    attempt.isReached = true;
+    attempt.stop = () => connection.destroy("connection not needed");
     this.#connections.add(connection);
     link.start(connection);
   }
@@ -161,37 +209,63 @@ export class Subchannel {
     this.#limits = { ...this.#limits, keepaliveTimeMs: this.#limits.keepaliveTimeMs * 2 };
   }
 
-  #onReady(connection: ClientConnection): void {
-    if (this.#connection !== connection || this.#state !== "connecting") return;
+  #onReady(attempt: Attempt, connection: ClientConnection): void {
+    if (!this.#attempts.delete(attempt)) return;
+    this.#stopConnecting();
+    const previous = this.#connection;
+    if (previous?.unansweredMs === null && !attempt.isForced) {
+      connection.retire();
+      return;
+    }
+    this.#connection = connection;
     this.#state = "ready";
     this.#failure = null;
     this.#readyAtMs = this.#context.clock.nowMs();
+    if (previous !== null) this.#leave(previous);
     this.#owner.onRoom();
+  }
+
+  /** Drains a connection. If its server responds, only the movable calls that await a response stay. */
+  #leave(connection: ClientConnection): void {
+    const isDead = connection.unansweredMs !== null;
+    const message = `${this.target.endpoint} ${isDead ? NOT_RESPONDING : "has been replaced"}`;
+    for (const call of connection.calls) {
+      const { failover, isProbe } = call.options;
+      const stays = !isDead && call.isAwaited && !failover?.isSubscribed;
+      if ((failover?.isMovable || isProbe) && !stays) call.abort(Status.UNAVAILABLE, message);
+    }
+    this.health.inquiry = null;
+    connection.retire();
+  }
+
+  #onAttemptFailed(attempt: Attempt, reason: string): void {
+    if (!this.#attempts.delete(attempt)) return;
+    attempt.stop();
+    if (this.#state === "connecting") this.#onFailed(reason);
   }
 
   /** The connection accepts no more calls. It is replaced immediately if it served for a while, and after a backoff otherwise. */
   #onGone(connection: ClientConnection, reason: string): void {
-    if (this.#connection !== connection || this.#state === "closed") return;
+    if (this.#state === "closed") return;
     this.#connection = null;
     const servedMs = this.#context.clock.nowMs() - this.#readyAtMs;
     const hasServed = connection.wasRecycled || servedMs >= this.#context.backoff.initialMs;
-    if (this.#state !== "ready" || !hasServed) {
+    if (!hasServed) {
       this.#onFailed(reason);
       return;
     }
     this.#failuresInRow = 0;
     this.#attemptAfter(0);
-    this.#owner.onDisconnected();
+    this.#owner.onDisconnected(this.target.endpoint);
   }
 
   #onFailed(reason: string): void {
-    if (this.#state === "closed") return;
     const { backoff, clock, prng } = this.#context;
     this.#failure = reason;
     this.#failedAtMs = clock.nowMs();
     this.#failuresInRow += 1;
     this.#attemptAfter(backoffMs(backoff, this.#failuresInRow, prng));
-    this.#owner.onDisconnected();
+    this.#owner.onDisconnected(this.target.endpoint);
   }
 
   #attemptAfter(delayMs: number): void {
@@ -200,26 +274,27 @@ export class Subchannel {
     const postponedMs = averageMs > 0 ? averageMs / 2 + nextBelow(prng, averageMs) : 0;
     this.#postponedFromMs = postponedMs > delayMs ? clock.nowMs() + delayMs : null;
     const waitMs = Math.max(delayMs, postponedMs);
-    if (waitMs === 0) this.#attempt();
+    if (waitMs === 0) this.#reconnect();
     else this.#wait(waitMs);
   }
 
   #wait(waitMs: number): void {
-    this.#stopTimers();
+    this.#stopConnecting();
     this.#state = "waiting";
-    this.#timer = this.#context.clock.setTimer(waitMs, () => this.#attempt());
+    this.#timer = this.#context.clock.setTimer(waitMs, () => this.#reconnect());
   }
 
-  #stopTimers(): void {
+  #stopConnecting(): void {
     this.#timer?.cancel();
-    this.#timer = null;
-    this.#stopDialling = null;
+    const attempts = [...this.#attempts];
+    this.#attempts.clear();
+    for (const attempt of attempts) attempt.stop();
   }
 
-  /** Stops accepting calls, and lets those in progress finish. */
+  /** Stops accepting calls, and drains the connections. */
   retire(): void {
     this.#stop();
-    for (const connection of [...this.#connections]) connection.retire();
+    for (const connection of [...this.#connections]) this.#leave(connection);
   }
 
   /** Closes all connections immediately. */
@@ -230,7 +305,6 @@ export class Subchannel {
 
   #stop(): void {
     this.#state = "closed";
-    this.#stopDialling?.();
-    this.#stopTimers();
+    this.#stopConnecting();
   }
 }

@@ -125,8 +125,8 @@ export interface CallOptions {
    */
   readonly waitForReady?: boolean;
   /**
-   * If no endpoint is connected, dials those that are in backoff immediately. This call still fails, but its retry finds a connection. For
-   * calls with a hard deadline, such as lease renewals. Default false.
+   * For a call whose deadline is near after earlier attempts have failed, such as a lease renewal: dials immediately, so that its retry
+   * finds a new connection. This applies to `avoidEndpoint`, and to all endpoints if none is connected. Default false.
    */
   readonly isUrgent?: boolean;
   /** Only this endpoint, as the channel lists it, may serve the call. */
@@ -190,8 +190,18 @@ export interface ClientStreamHandler {
   onDrain?(): void;
 }
 
+/** The servers behind a channel. */
+export interface Members {
+  /** The current endpoints. A name with several addresses counts once for each. */
+  readonly endpoints: readonly string[];
+  /** Replaces the connection to an endpoint, because a load balancer may choose another server. */
+  redial(endpoint: string): void;
+}
+
 /** Anything that can make calls, such as a {@link Channel}. */
 export interface Caller {
+  /** @internal Present if the caller is a {@link Channel}, or wraps one. */
+  readonly members?: Members | undefined;
   unary(path: string, request: Uint8Array, options: CallOptions, callback: UnaryCallback): void;
   stream(path: string, options: CallOptions, handler: ClientStreamHandler): ClientStream;
 }

@@ -87,6 +87,17 @@ describe("one port", () => {
     expect(posted).toBe("POST /v3 {}");
   });
 
+  test("a client that connects to one address of a name verifies the name", async () => {
+    const port = await listenLocally(
+      bothProtocols({ tls: { key: TEST_KEY, cert: TEST_CERTIFICATE } }),
+    );
+    const tls = { ca: TEST_CERTIFICATE };
+    const at = (name: string) =>
+      createChannel({ endpoints: [`127.0.0.1 of https://${name}:${port}`], tls });
+    expect(await echo(at("localhost"), "h2")).toBe("h2");
+    expect(await echo(at("other.invalid"), "h2")).toContain("other.invalid. is not in the cert");
+  });
+
   test("distinguishes them over TLS by ALPN, and otherwise by the first bytes", async () => {
     const port = await listenLocally(
       bothProtocols({ tls: { key: TEST_KEY, cert: TEST_CERTIFICATE } }),

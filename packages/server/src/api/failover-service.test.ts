@@ -1,7 +1,13 @@
 import { VirtualClock } from "@conclave/base";
 import { type ExitWatch, routeText, type ServerStream, type StreamOpener } from "@conclave/rpc";
 import type { LeaseEnd } from "@conclave/state-machine";
-import { FailoverBind, notDirect, tooManyBindings } from "@conclave/wire";
+import {
+  FailoverBind,
+  notDirect,
+  PROCESS_ID_HEADER,
+  sameProcess,
+  tooManyBindings,
+} from "@conclave/wire";
 import { expect, test } from "vitest";
 import { LeaseEnds } from "../member/lease-ends.ts";
 import { type LogFields, silentLogger } from "../observe/logger.ts";
@@ -20,9 +26,10 @@ test("a member refuses bindings beyond its limit until one ends, and those from 
   };
   const guard = { guardStream: (opener: StreamOpener) => opener };
   new FailoverService(member as never, silentLogger, 1).register(server as never, guard as never);
-  const bind = (client = route.remote) => {
+  const bind = (client = route.remote, processId = `${process.pid} 1`) => {
     let outcome = "";
     const stream: Partial<ServerStream> = {
+      metadata: new Map([[PROCESS_ID_HEADER, processId]]) as never,
       send() {
         outcome = "bound";
         return true;
@@ -37,6 +44,8 @@ test("a member refuses bindings beyond its limit until one ends, and those from 
     return { outcome, handler };
   };
   expect(bind("10.0.0.2:50001").outcome).toBe(notDirect.message);
+  const own = `${process.pid} ${performance.timeOrigin}`;
+  expect(bind(route.remote, own).outcome).toBe(sameProcess.message);
   const first = bind();
   expect([first.outcome, bind().outcome]).toEqual(["bound", tooManyBindings.message]);
   first.handler.onCancel();

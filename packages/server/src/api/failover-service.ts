@@ -17,6 +17,8 @@ import {
   FailoverBind,
   type KeyValue,
   notDirect,
+  PROCESS_ID_HEADER,
+  sameProcess,
   TxnRequest,
   tooManyBindings,
 } from "@conclave/wire";
@@ -33,6 +35,7 @@ const OPEN_FILES_PART_MAX = 1 / 4;
 const KEY_BYTES_MAX = 4_096;
 /** A proposal is lost when the leader changes. After this many, the lease is left to expire. Count. */
 const RELEASE_ATTEMPTS_MAX = 3;
+const PROCESS_ID = `${process.pid} ${performance.timeOrigin}`;
 
 function bindingsLimit(): number {
   try {
@@ -92,6 +95,7 @@ export class FailoverService {
         const request = binding === null ? decoded(message) : null;
         if (request === null) return end(MALFORMED);
         if (watch === null) return end(notDirect);
+        if (stream.metadata.get(PROCESS_ID_HEADER) === PROCESS_ID) return end(sameProcess);
         const refusal = this.#refusal(request, stream.user, watch);
         if (refusal !== null) return end(refusal);
         const key = Uint8Array.from(request.key);

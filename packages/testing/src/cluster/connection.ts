@@ -24,6 +24,8 @@ export interface Place {
 
 export class Connection {
   readonly ends: readonly [Socket, Socket];
+  /** Nothing arrives any more, in either direction. */
+  isSilenced = false;
   readonly #network: Wires;
 
   constructor(network: Wires, here: Place, there: Place) {
@@ -185,7 +187,7 @@ class Socket implements ByteLink {
     const from = this.other.place.machine;
     const to = this.place.machine;
     const nowMs = this.#network.clock.nowMs();
-    if (this.#network.isStopped(to)) return;
+    if (this.#network.isStopped(to) || this.#connection.isSilenced) return;
     while (!this.isClosed && this.#receiver !== null && !this.#network.isCut(from, to)) {
       const next = this.#arriving[0];
       if (next === undefined || next.dueMs > nowMs) return;

@@ -122,6 +122,14 @@ export class Network implements Wires {
     return count;
   }
 
+  /** Silences the open connections of one machine for good, as a firewall does that has lost its state. New connections work. */
+  silence(machine: string): void {
+    for (const connection of this.#connections) {
+      if (connection.ends.some(({ place }) => place.machine === machine))
+        connection.isSilenced = true;
+    }
+  }
+
   /** Breaks every connection of one process. */
   resetOf(process: string): void {
     for (const connection of [...this.#connections]) {
