@@ -37,6 +37,7 @@ export {
   type DirectCaller,
   type DirectRequest,
 } from "./server/direct-call.ts";
+export type { ArrivingRequest, InputBudget } from "./server/input-budget.ts";
 export type { MethodCounts } from "./server/method-counts.ts";
 export { createRpcServer, RpcServer, type RpcServerOptions } from "./server/server.ts";
 export type { ExitWatch } from "./server/server-connection.ts";

@@ -4,6 +4,7 @@ import {
   createRpcServer,
   type RpcServer,
   type RpcServerOptions,
+  SERVER_LIMITS,
   type WebRequest,
 } from "@conclave/rpc";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
@@ -14,12 +15,14 @@ import { StartupGate } from "./api/startup-gate.ts";
 import type { AuditLog } from "./auth/audit-log.ts";
 import type { ServerConfig } from "./config/options.ts";
 import { clusterVersionOf } from "./config/values.ts";
+import type { ConnectionSlots } from "./connection-slots.ts";
 import { ConsoleRouter } from "./console/router.ts";
 import { Gateway } from "./gateway/gateway.ts";
 import { registerCallMetrics } from "./http/call-metrics.ts";
-import { healthSourceOf } from "./http/health.ts";
+import { registerCapacityMetrics } from "./http/capacity-metrics.ts";
+import { healthSourceOf, textAnswer } from "./http/health.ts";
 import { HttpCounts } from "./http/http-counts.ts";
-import { HttpService } from "./http/http-service.ts";
+import { defaultHttpLimits, HttpService } from "./http/http-service.ts";
 import { registerMemberMetrics } from "./http/member-metrics.ts";
 import { registerUserMetrics } from "./http/user-metrics.ts";
 import type { Listener } from "./listener.ts";
@@ -39,13 +42,14 @@ const DRAINED_CONNECTIONS_MAX = 1_000;
 /** etcd's receive limit is its request limit plus half a MiB. Sizes in between get "request is too large". */
 const RECEIVE_OVERHEAD_BYTES = 512 * 1024;
 
-const REFUSALS_LOGGED_EVERY_MS = 10_000;
+const FULL = "this member has too many connections; try another member\n";
 
 export interface ClientListenersOptions {
   readonly config: ServerConfig;
   /** The advertised client URLs. */
   readonly clientUrls: readonly string[];
   readonly member: Member;
+  readonly slots: ConnectionSlots;
   readonly catchUp: CatchUp;
   readonly metrics: MetricsRegistry;
   readonly clock: Clock;
@@ -66,12 +70,26 @@ export class ClientListeners {
   /** Includes the gateway, unlike `#probes`. */
   readonly #http: HttpService;
   readonly #probes: HttpService;
+  /** Serves the connections beyond the limit. */
+  readonly #overflow: HttpService;
   readonly #console: ConsoleRouter;
 
   constructor(options: ClientListenersOptions) {
     const { config, clientUrls, member, catchUp, metrics, clock, atTurnEnd, logger } = options;
-    const onRefused = refusalLog(logger, clock);
-    this.#api = createRpcServer({ clock, atTurnEnd, limits: limitsOf(config), onRefused });
+    const { capacity } = member;
+    const outputBytesMax = capacity.bufferBytes(SERVER_LIMITS.outputBytesMax);
+    const serverWith = (limits = {}): RpcServer =>
+      createRpcServer({
+        clock,
+        atTurnEnd,
+        limits: { ...limits, outputBytesMax },
+        overload: {
+          text: EtcdErrors.tooManyRequests.message,
+          admitCalls: (total, own) => capacity.admit("calls", total, own),
+          admitInput: (totalBytes) => capacity.admit("request_bytes", totalBytes),
+        },
+      });
+    this.#api = serverWith(limitsOf(config));
     this.#guard = registerServices(this.#api, member, config, logger, options.auditLog);
     const isRefusing = (): boolean => member.health.refusal !== null;
     this.#gate = new StartupGate({ catchUp, isRefusing, clock, holdMsMax: member.peers.timeoutMs });
@@ -94,6 +112,10 @@ export class ClientListeners {
     const settings = { version: emulatedVersion, clusterVersion, quotaBytes };
     registerMemberMetrics(metrics, member, settings);
     registerUserMetrics(metrics, member.limits);
+    registerCapacityMetrics(metrics, capacity, {
+      connections: () => options.slots.clientCount,
+      indexBytes: () => member.state.machine.indexBytes,
+    });
     const httpOptions = {
       health: healthSourceOf(member, catchUp),
       version: emulatedVersion,
@@ -102,7 +124,10 @@ export class ClientListeners {
       counts,
       logger: rateLimited(logger, clock),
       hostNames,
-      onRefused,
+      limits: {
+        ...defaultHttpLimits,
+        outputBytesMax: capacity.bufferBytes(defaultHttpLimits.outputBytesMax),
+      },
       isLimitedToHosts,
     };
     const gateway = new Gateway({
@@ -130,9 +155,11 @@ export class ClientListeners {
     this.#console = page;
     this.#http = new HttpService({ ...httpOptions, ...(enableGrpcGateway && { gateway: web }) });
     this.#probes = new HttpService(httpOptions);
-    this.#metrics = createRpcServer({ clock, atTurnEnd, onRefused });
+    const otherwise = textAnswer(503, FULL, { Connection: "close" });
+    this.#overflow = new HttpService({ ...httpOptions, otherwise });
+    this.#metrics = serverWith();
     redirectClients(this.#metrics, "health and metrics", clientUrls);
-    this.#web = createRpcServer({ clock, atTurnEnd, onRefused });
+    this.#web = serverWith();
     redirectClients(this.#web, "HTTP", clientUrls);
     this.#web.onWebRequest = this.#http.onWebRequest;
     if (config.listenClientHttpUrls.length === 0) this.#api.onWebRequest = this.#http.onWebRequest;
@@ -149,6 +176,7 @@ export class ClientListeners {
     web: readonly Listener[] = [],
   ): void {
     const serve = (http: HttpService) => (socket: Socket) => http.accept(socket);
+    const onProbe = serve(this.#overflow);
     const webUrls = web.map(({ urlText }) => urlText);
     for (const [listeners, server, onHttp1] of [
       [client, this.#api, web.length === 0 ? serve(this.#http) : redirectHttp1(webUrls)],
@@ -156,7 +184,7 @@ export class ClientListeners {
       [web, this.#web, serve(this.#http)],
     ] as const) {
       const onHttp2 = server.acceptSocket.bind(server);
-      for (const listener of listeners) listener.serve({ onHttp2, onHttp1 });
+      for (const listener of listeners) listener.serve({ onHttp2, onHttp1, onProbe });
     }
   }
 
@@ -178,6 +206,7 @@ export class ClientListeners {
     this.#web.close();
     this.#http.close();
     this.#probes.close();
+    this.#overflow.close();
   }
 }
 
@@ -210,19 +239,6 @@ function limitsOf(config: ServerConfig) {
     pingIntervalMinMs: config.grpcKeepaliveMinTimeMs,
     keepaliveTimeMs: config.grpcKeepaliveIntervalMs,
     keepaliveTimeoutMs: config.grpcKeepaliveTimeoutMs,
-  };
-}
-
-/** Logs rejected connections at intervals, because their clients receive no reason. */
-function refusalLog(logger: Logger, clock: Clock): () => void {
-  let loggedMs = Number.NEGATIVE_INFINITY;
-  let count = 0;
-  return () => {
-    count += 1;
-    if (clock.nowMs() - loggedMs < REFUSALS_LOGGED_EVERY_MS) return;
-    loggedMs = clock.nowMs();
-    logger.warn("rejected new connections: the limit of open connections is reached", { count });
-    count = 0;
   };
 }
 

@@ -4,6 +4,7 @@ import { TLSSocket, type TlsOptions, Server as TlsServer } from "node:tls";
 import type { Clock } from "@conclave/base";
 import { createPort } from "@conclave/rpc";
 import { type EndpointUrl, isUnixSocket } from "./config/values.ts";
+import type { Admission } from "./connection-slots.ts";
 import { errorCode } from "./storage/disk/errors.ts";
 import type { TlsCertificate } from "./tls/tls-certificate.ts";
 
@@ -17,10 +18,12 @@ const BACKLOG_MAX = 65_535;
 export interface ConnectionHandlers {
   readonly onHttp2: (socket: Socket, firstBytes: Buffer) => void;
   readonly onHttp1: (socket: Socket) => void;
+  /** Receives the HTTP/1 connections beyond the limit. Default: they are closed, like those of gRPC. */
+  readonly onProbe?: (socket: Socket) => void;
 }
 
-/** Maximum number of connections held until the member is ready to serve them. */
-const EARLY_CONNECTIONS_MAX = 10_000;
+/** Decides about a connection when it is accepted. */
+export type Admit = (socket: Socket) => Admission;
 
 /** TCP keep-alive detects clients that disappear without closing, as after a power loss. */
 const SOCKET_OPTIONS = {
@@ -38,18 +41,24 @@ export class Listener {
   readonly #certificate: TlsCertificate | null;
   /** The TLS options currently in use. */
   #tls: TlsOptions | null = null;
-  /** Detects the protocol of each connection. Does not listen itself. */
-  #port: Server | null = null;
-  #early: Socket[] = [];
+  /** They detect the protocol of each connection, and do not listen themselves. */
+  #ports: Readonly<Record<Admission, Server>> | null = null;
+  readonly #early = new Set<Socket>();
 
-  private constructor(url: EndpointUrl, clock: Clock, certificate: TlsCertificate | null) {
+  private constructor(
+    url: EndpointUrl,
+    clock: Clock,
+    certificate: TlsCertificate | null,
+    admit: Admit,
+  ) {
     this.#certificate = certificate;
     this.#url = url;
     this.#clock = clock;
     this.#server = createServer(SOCKET_OPTIONS, (socket) => {
       socket.on("error", () => {}); // 'close' follows, and is handled
-      if (this.#port !== null) void this.#dispatch(socket, this.#port);
-      else if (this.#early.length < EARLY_CONNECTIONS_MAX) this.#early.push(socket);
+      const admission = admit(socket);
+      if (this.#ports !== null) void this.#dispatch(socket, this.#ports[admission]);
+      else if (admission === "everything") this.#early.add(socket);
       else socket.destroy();
     });
   }
@@ -62,8 +71,9 @@ export class Listener {
     url: EndpointUrl,
     clock: Clock,
     certificate: TlsCertificate | null = null,
+    admit: Admit = () => "everything",
   ): Promise<Listener> {
-    const listener = new Listener(url, clock, certificate);
+    const listener = new Listener(url, clock, certificate, admit);
     if (certificate !== null) listener.#tls = await certificate.latest();
     await listener.#listen().catch(async (error: unknown) => {
       if (!isUnixSocket(url) || !(await isLeftOver(socketFileOf(url)))) throw error;
@@ -99,7 +109,7 @@ export class Listener {
   }
 
   serve(handlers: ConnectionHandlers): void {
-    const port = createPort({
+    const everything = createPort({
       clock: this.#clock,
       onHttp1: (socket) => {
         if (this.#admits(socket)) handlers.onHttp1(socket);
@@ -113,10 +123,19 @@ export class Listener {
         if (reason !== null) this.#certificate?.onRefused(remoteOf(socket), reason);
       },
     });
-    this.#port = port;
-    const early = this.#early;
-    this.#early = [];
-    for (const socket of early) void this.#dispatch(socket, port);
+    // A gRPC client must see a failed handshake, so that it backs off and uses another member.
+    const probes = createPort({
+      clock: this.#clock,
+      onHttp1: (socket) => {
+        if (handlers.onProbe === undefined) socket.destroy();
+        else if (this.#admits(socket)) handlers.onProbe(socket);
+      },
+      onHttp2: (socket) => socket.destroy(),
+      ...(this.#tls && { tls: { ...this.#tls, ALPNProtocols: ["http/1.1"] } }),
+    });
+    this.#ports = { everything, probes };
+    for (const socket of this.#early) void this.#dispatch(socket, everything);
+    this.#early.clear();
   }
 
   #admits(socket: Socket): boolean {
@@ -135,16 +154,18 @@ export class Listener {
   async #dispatch(socket: Socket, port: Server): Promise<void> {
     if (this.#certificate !== null) {
       REMOTES.set(socket, socket.remoteAddress ?? "");
-      this.#serveTls(port, await this.#certificate.latest());
+      this.#serveTls(await this.#certificate.latest());
     }
     if (socket.destroyed) return;
     port.emit("connection", socket);
     socket.resume();
   }
 
-  #serveTls(port: Server, tls: TlsOptions): void {
-    if (tls === this.#tls || !(port instanceof TlsServer)) return;
-    port.setSecureContext(tls);
+  #serveTls(tls: TlsOptions): void {
+    if (tls === this.#tls) return;
+    for (const port of Object.values(this.#ports!)) {
+      if (port instanceof TlsServer) port.setSecureContext(tls);
+    }
     this.#tls = tls;
   }
 
@@ -152,7 +173,7 @@ export class Listener {
   close(): void {
     this.#server.close();
     for (const socket of this.#early) socket.destroy();
-    this.#early = [];
+    this.#early.clear();
   }
 }
 

@@ -1,7 +1,10 @@
 import type { Clock } from "@conclave/base";
 import type { ServerConfig } from "./config/options.ts";
 import { type EndpointUrl, isEncrypted } from "./config/values.ts";
+import { ConnectionSlots } from "./connection-slots.ts";
 import { Listener } from "./listener.ts";
+import { Capacity } from "./member/capacity.ts";
+import { hostResources } from "./observe/host-resources.ts";
 import type { Logger } from "./observe/logger.ts";
 import { rateLimited } from "./observe/rate-limited.ts";
 import { TlsCertificate } from "./tls/tls-certificate.ts";
@@ -17,12 +20,17 @@ export class Listeners {
   readonly peerCertificate: TlsCertificate | null;
   /** Presented on outgoing peer connections. */
   readonly dialCertificate: TlsCertificate | null;
+  readonly capacity: Capacity;
+  readonly slots: ConnectionSlots;
 
   private constructor(
+    capacity: Capacity,
     client: TlsCertificate | null,
     peer: TlsCertificate | null,
     dial: TlsCertificate | null,
   ) {
+    this.capacity = capacity;
+    this.slots = new ConnectionSlots(capacity);
     this.clientCertificate = client;
     this.peerCertificate = peer;
     this.dialCertificate = dial ?? peer;
@@ -33,24 +41,31 @@ export class Listeners {
     const { clientTls, peerTls, peerClientTls } = config;
     const log = rateLimited(logger, clock);
     const listeners = new Listeners(
+      new Capacity(hostResources(), clock, logger),
       clientTls && (await TlsCertificate.open(clientTls, log)),
       peerTls && (await TlsCertificate.open(peerTls, log)),
       peerClientTls && (await TlsCertificate.open(peerClientTls, log)),
     );
-    const { clientCertificate, peerCertificate } = listeners;
+    const { clientCertificate, peerCertificate, slots } = listeners;
     const listenAll = async (
       urls: readonly EndpointUrl[],
       certificate: TlsCertificate | null,
       opened: Listener[],
+      admit = slots.admitClient.bind(slots),
     ): Promise<void> => {
       for (const url of urls) {
         const tls = isEncrypted(url) ? certificate : null;
-        opened.push(await Listener.listen(url, clock, tls));
+        opened.push(await Listener.listen(url, clock, tls, admit));
       }
     };
     try {
       await listenAll(config.listenClientUrls, clientCertificate, listeners.client);
-      await listenAll(config.listenPeerUrls, peerCertificate, listeners.peer);
+      await listenAll(
+        config.listenPeerUrls,
+        peerCertificate,
+        listeners.peer,
+        slots.admitPeer.bind(slots),
+      );
       await listenAll(config.listenMetricsUrls, clientCertificate, listeners.metrics);
       await listenAll(config.listenClientHttpUrls, clientCertificate, listeners.http);
       return listeners;

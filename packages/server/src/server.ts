@@ -16,6 +16,7 @@ import { identityFor } from "./identity-for.ts";
 import { withPort } from "./listener.ts";
 import { Listeners } from "./listeners.ts";
 import { CatchUp } from "./member/catch-up.ts";
+import { DEFAULT_LOG_LIMITS } from "./member/log-truncator.ts";
 import { Member } from "./member/member.ts";
 import { type Logger, silentLogger } from "./observe/logger.ts";
 import { MetricsRegistry } from "./observe/metrics.ts";
@@ -172,6 +173,11 @@ async function startListening(
       electionTimeoutMs: config.electionTimeoutMs,
       preVote: config.preVote,
       snapshotCount: config.snapshotCount,
+      capacity: listeners.capacity,
+      logLimits: {
+        ...DEFAULT_LOG_LIMITS,
+        neededBytesMax: listeners.capacity.bufferBytes(DEFAULT_LOG_LIMITS.neededBytesMax),
+      },
       quotaBytes: config.quotaBackendBytes,
       historyRetention: config.historyRetention,
       ...(location.kind === "directory" && {
@@ -221,6 +227,7 @@ async function startListening(
       config,
       clientUrls,
       member,
+      slots: listeners.slots,
       catchUp,
       metrics,
       clock,

@@ -165,6 +165,11 @@ export class StateMachine {
     return this.#state.mvcc.index.liveCount;
   }
 
+  /** An estimate of the memory that keys and revisions take. Values are not kept in memory. */
+  get indexBytes(): number {
+    return this.#state.mvcc.index.memoryBytes;
+  }
+
   /** Number of stored revisions, including those of deleted keys. */
   get revisionCount(): number {
     return this.#state.mvcc.index.revisions.count;

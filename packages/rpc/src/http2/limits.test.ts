@@ -11,7 +11,6 @@ import {
   message,
   type RawClient,
   rawClient,
-  rawPeer,
   requestFields,
   settings,
   uint32,
@@ -428,23 +427,42 @@ describe("connections", () => {
     client.clock.advance(1);
     expectCut(client, ErrorCode.SETTINGS_TIMEOUT, "timed out waiting for SETTINGS");
   });
+});
 
-  test("connectionsMax: further connections are closed until one ends", () => {
-    let refused = 0;
-    const onRefused = (): void => {
-      refused += 1;
-    };
-    const client = greetedClient({ limits: { connectionsMax: 1 }, onRefused });
-    const another = (): { closed: boolean } => {
-      const { peer, link } = rawPeer(client.clock, { isServer: false });
-      client.server.acceptLink(link);
-      client.say();
-      return peer;
-    };
-    expect(another().closed).toBe(true);
-    expect(refused).toBe(1);
-    client.peer.disconnect();
-    client.say();
-    expect(another().closed).toBe(false);
+describe("overload", () => {
+  const overload = { text: "busy", admitCalls: () => true, admitInput: () => true };
+  const BUSY = "grpc-message: busy";
+
+  test("a call beyond the limit of all connections is refused until another ends", () => {
+    const client = greetedClient({ overload: { ...overload, admitCalls: (total) => total <= 1 } });
+    ask(client, 1, NEVER);
+    ask(client, 3, "/t.S/Echo");
+    expect(client.peer.fieldsOf(3)).toContain(BUSY);
+    client.say(frame(FrameType.RST_STREAM, 0, 1, uint32(ErrorCode.CANCEL)));
+    ask(client, 5, "/t.S/Echo");
+    expect(client.peer.fieldsOf(5)).toContain("grpc-status: 0");
+    expect(client.server.callCount).toBe(0);
+  });
+
+  test("an arriving request has priority over later ones, until it stalls or ends", () => {
+    const admitInput = (bytes: number) => bytes <= 1_500_000;
+    const client = greetedClient({ overload: { ...overload, admitInput } });
+    const announce = (id: number): void =>
+      client.say(
+        client.peer.headers(id, END_HEADERS, requestFields(NEVER)),
+        frame(FrameType.DATA, 0, id, Buffer.concat([Buffer.alloc(1), uint32(1_000_000)])),
+      );
+    const refused = () => [1, 3, 7, 9].filter((id) => client.peer.fieldsOf(id).includes(BUSY));
+    announce(1);
+    announce(3);
+    ask(client, 5, "/t.S/Echo");
+    expect(client.peer.fieldsOf(5)).toContain("grpc-status: 0");
+    expect(refused()).toEqual([3]);
+    client.clock.advance(10_000);
+    announce(7);
+    expect(refused()).toEqual([1, 3]);
+    client.say(frame(FrameType.RST_STREAM, 0, 7, uint32(ErrorCode.CANCEL)));
+    announce(9);
+    expect(refused()).toEqual([1, 3]);
   });
 });

@@ -93,8 +93,6 @@ export interface ConnectionLimits extends HeaderLimits {
 
 /** Additional limits of a server. */
 export interface ServerLimits extends ConnectionLimits {
-  /** Concurrent connections. Further ones are closed on accept. The default exceeds the open file limit of most machines. */
-  readonly connectionsMax: number;
   /** Open streams per connection. Further ones get RST_STREAM REFUSED_STREAM. */
   readonly concurrentStreamsMax: number;
   /**
@@ -130,7 +128,6 @@ export const SERVER_LIMITS: ServerLimits = {
   handshakeTimeoutMs: 10_000,
   keepaliveTimeMs: 2 * 60 * 60 * 1000,
   keepaliveTimeoutMs: 20_000,
-  connectionsMax: 100_000,
   concurrentStreamsMax: 1_000,
   turnIntakeBytesMax: 128 * KIB,
   pingIntervalMinMs: 5_000,

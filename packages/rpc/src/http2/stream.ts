@@ -41,6 +41,17 @@ export class MessageReader {
     return this.#prefixBytes > 0;
   }
 
+  /** The announced length of the message that is being buffered, or 0. */
+  get arrivingBytes(): number {
+    return this.#body === null ? 0 : this.#length;
+  }
+
+  /** Discards the buffered part of a message, and all further input. */
+  stop(): void {
+    this.stopped = true;
+    this.#body = null;
+  }
+
   read(bytes: Buffer, start: number, end: number, sink: MessageSink): void {
     let at = start;
     while (at < end && !this.stopped) {

@@ -7,6 +7,7 @@ import { NO_METADATA, requireValidField } from "../http2/header-field.ts";
 import type { PeerAddress } from "../http2/link.ts";
 import type { ResponseBacklog, WaitingCall } from "../http2/response-backlog.ts";
 import { Stream, type StreamLoss } from "../http2/stream.ts";
+import type { InputBudget } from "./input-budget.ts";
 import type { MethodCounts } from "./method-counts.ts";
 
 type Fields = (readonly [string, string])[];
@@ -22,6 +23,8 @@ export interface ServerCallConnection {
   /** Sends or queues a message. If it returns false, wait for `onSendable`. */
   sendOn(call: ServerCall, message: Uint8Array, rest?: Uint8Array): boolean;
   isWritable(call: ServerCall): boolean;
+  readonly inputBudget: InputBudget;
+  readonly overloadText: string;
   /** Limits the queued unary responses. */
   readonly backlog: ResponseBacklog;
   /** Writes the response headers and the prefix of a message that follows in pieces. */
@@ -82,6 +85,24 @@ export abstract class ServerCall extends Stream implements Expiring {
     this.connection?.fail(ErrorCode.INTERNAL_ERROR, reason);
   }
 
+  override onBody(bytes: Buffer, start: number, end: number): void {
+    const { reader, connection } = this;
+    const before = reader.arrivingBytes;
+    reader.read(bytes, start, end, this);
+    if (reader.arrivingBytes === before) return;
+    connection?.inputBudget.release(this);
+    connection?.inputBudget.reserve(this, reader.arrivingBytes);
+  }
+
+  shed(): void {
+    this.finishWith(Status.RESOURCE_EXHAUSTED, this.connection!.overloadText);
+  }
+
+  protected stopReading(): void {
+    this.connection!.inputBudget.release(this);
+    this.reader.stop();
+  }
+
   onBadMessage(code: StatusCode, text: string): void {
     this.finishWith(code, text);
   }
@@ -100,7 +121,7 @@ export abstract class ServerCall extends Stream implements Expiring {
     this.endCode = code;
     this.endMessage = message;
     this.endQueued = true;
-    this.reader.stopped = true;
+    this.stopReading();
     this.connection!.countEnd(this, code);
     this.connection!.forgetDeadline(this);
     if (this.queuedBytes === 0) this.writeEnd();
@@ -256,7 +277,7 @@ export class UnaryServerCall extends ServerCall implements UnaryCall, WaitingCal
       this.waitingBytes = 0;
     }
     this.id = 0;
-    this.reader.stopped = true;
+    this.stopReading();
     this.connection = null;
     this.#recycleIfDone();
   }
@@ -356,7 +377,7 @@ export class StreamServerCall extends ServerCall implements ServerStream {
     this.#over = true;
     this.connection!.forgetDeadline(this);
     this.id = 0;
-    this.reader.stopped = true;
+    this.stopReading();
     this.connection = null;
   }
 }

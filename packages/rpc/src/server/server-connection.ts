@@ -26,6 +26,7 @@ import type { Route } from "../http2/route.ts";
 import type { Stream } from "../http2/stream.ts";
 import { MESSAGE_PREFIX_BYTES } from "../http2/stream.ts";
 import { DeferredPings, PING_MEASURED_BYTES } from "./deferred-pings.ts";
+import type { InputBudget } from "./input-budget.ts";
 import {
   type ServerCall,
   type ServerCallConnection,
@@ -48,6 +49,8 @@ export interface ExitWatch {
 /** The server's end of a connection. */
 export class ServerConnection extends Connection implements ServerCallConnection, WebConnection {
   readonly backlog = new ResponseBacklog();
+  readonly inputBudget: InputBudget;
+  readonly overloadText: string;
   readonly #core: ServerCore;
   readonly #onGone: (connection: ServerConnection) => void;
   readonly #limits: ServerLimits;
@@ -80,6 +83,8 @@ export class ServerConnection extends Connection implements ServerCallConnection
     super(link, core.limits, context);
     this.#deferredPings = new DeferredPings(context.clock, (payload) => this.answerPing(payload));
     this.#core = core;
+    this.inputBudget = core.inputBudget;
+    this.overloadText = core.overload.text;
     this.#onGone = onGone;
     this.#heads = new HeaderCache(this.decoder, readRequestHead);
     this.#limits = core.limits;
@@ -163,6 +168,11 @@ export class ServerConnection extends Connection implements ServerCallConnection
       this.#reject(id, endStream, "200", Status.RESOURCE_EXHAUSTED, text);
       return;
     }
+    if (!this.#core.overload.admitCalls(this.#core.callCount + 1, this.streams.size)) {
+      const httpStatus = head.verdict === "call" ? "200" : "429";
+      this.#reject(id, endStream, httpStatus, Status.RESOURCE_EXHAUSTED, this.overloadText);
+      return;
+    }
     const method = head.verdict === "call" ? this.#core.methods.get(head.path) : undefined;
     if (method === undefined) {
       this.#rejectHead(id, endStream, head);
@@ -221,6 +231,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
     call.reader.reset(this.#limits.messageBytesMax);
     call.reader.encoding = head.encoding;
     this.streams.add(id, call);
+    this.#core.callCount += 1;
     if (head.timeoutMs === null) {
       call.deadlineMs = Number.POSITIVE_INFINITY;
     } else {
@@ -288,6 +299,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
     call.bodyBytesLeft = head.contentLength;
     call.remoteClosed = endStream;
     this.streams.add(id, call);
+    this.#core.callCount += 1;
     onWebRequest(call);
     if (endStream && call.id === id) this.endRemote(call);
   }
@@ -519,7 +531,7 @@ export class ServerConnection extends Connection implements ServerCallConnection
     this.#draining = "final";
     this.writer.goAway(this.lastPeerStreamId, ErrorCode.NO_ERROR, "");
     this.askFlush();
-    this.onStreamGone();
+    this.#closeIfDrained();
   }
 
   /**
@@ -555,6 +567,11 @@ export class ServerConnection extends Connection implements ServerCallConnection
   }
 
   protected override onStreamGone(): void {
+    this.#core.callCount -= 1;
+    this.#closeIfDrained();
+  }
+
+  #closeIfDrained(): void {
     if (this.#draining === "final" && this.streams.size === 0) this.shutDown("server stopped");
   }
 

@@ -3,6 +3,7 @@ import type { StreamOpener, UnaryHandler } from "../grpc/call.ts";
 import type { DeadlineWheel } from "../grpc/deadlines.ts";
 import type { ServerLimits } from "../http2/limits.ts";
 import type { EarlyFlush } from "./early-flush.ts";
+import type { InputBudget } from "./input-budget.ts";
 import type { InputScheduler } from "./input-scheduler.ts";
 import type { MethodCounts } from "./method-counts.ts";
 import type { UnaryServerCall } from "./server-call.ts";
@@ -16,6 +17,16 @@ export type Method =
 /** Returns the status for a call to an unregistered method. */
 export type Fallback = (path: string) => { readonly code: StatusCode; readonly message: string };
 
+/** Limits on what all connections use together. */
+export interface Overload {
+  /** The message of the RESOURCE_EXHAUSTED status that a refused call receives. */
+  readonly text: string;
+  /** @param own the calls that are open on the connection of the new one */
+  admitCalls(total: number, own: number): boolean;
+  /** @param totalBytes the announced size of the requests that are still arriving */
+  admitInput(totalBytes: number): boolean;
+}
+
 /** The state shared by all connections of a server. */
 export interface ServerCore {
   readonly limits: ServerLimits;
@@ -24,6 +35,10 @@ export interface ServerCore {
   readonly deadlines: DeadlineWheel;
   readonly input: InputScheduler;
   readonly earlyFlush: EarlyFlush;
+  readonly inputBudget: InputBudget;
+  readonly overload: Overload;
+  /** Calls in progress on all connections. */
+  callCount: number;
   fallback: Fallback;
   onWebRequest: ((request: WebRequest) => void) | null;
   /** Returns a call object from the pool. */

@@ -7,11 +7,12 @@ import { type ByteLink, type PeerAddress, SocketLink } from "../http2/link.ts";
 import { OutputBudget } from "../http2/output-budget.ts";
 import { type AtTurnEnd, eventLoopTurn } from "../http2/turn.ts";
 import { EarlyFlush } from "./early-flush.ts";
+import { InputBudget } from "./input-budget.ts";
 import { InputScheduler } from "./input-scheduler.ts";
 import { MethodCounts } from "./method-counts.ts";
 import { UnaryServerCall } from "./server-call.ts";
 import { type ExitWatch, ServerConnection } from "./server-connection.ts";
-import type { Fallback, Method, ServerCore } from "./server-core.ts";
+import type { Fallback, Method, Overload, ServerCore } from "./server-core.ts";
 import type { WebRequest } from "./web-call.ts";
 
 export interface RpcServerOptions {
@@ -21,9 +22,11 @@ export interface RpcServerOptions {
   readonly clock?: Clock;
   /** Schedules the flush of buffered output. Default: at the end of each event loop turn. */
   readonly atTurnEnd?: AtTurnEnd;
-  /** Called for each connection that is refused because of `connectionsMax`. */
-  readonly onRefused?: () => void;
+  /** Default: nothing is refused. */
+  readonly overload?: Overload;
 }
+
+const UNLIMITED: Overload = { text: "", admitCalls: () => true, admitInput: () => true };
 
 /**
  * A gRPC server for sockets that the caller accepts. Handlers run synchronously in the socket's event. An exception from a handler is a
@@ -37,13 +40,15 @@ export class RpcServer implements ServerCore {
   readonly input: InputScheduler;
   readonly earlyFlush = new EarlyFlush();
   readonly outputBudget: OutputBudget;
+  readonly inputBudget: InputBudget;
+  readonly overload: Overload;
+  callCount = 0;
   /** Called for unregistered paths. Default: UNIMPLEMENTED, naming the service or method as grpc-go does. */
   fallback: Fallback = (path) => this.#unimplemented(path);
   /** Handles requests that are not gRPC calls. By default they are refused with HTTP status 405 or 415. */
   onWebRequest: ((request: WebRequest) => void) | null = null;
 
   readonly #atTurnEnd: AtTurnEnd;
-  readonly #onRefused: () => void;
   readonly #services = new Set<string>();
   readonly #connections = new Set<ServerConnection>();
   readonly #connectionsByPeer = new WeakMap<PeerAddress, ServerConnection>();
@@ -55,7 +60,8 @@ export class RpcServer implements ServerCore {
     this.limits = { ...SERVER_LIMITS, ...options.limits };
     this.clock = options.clock ?? systemClock();
     this.#atTurnEnd = options.atTurnEnd ?? eventLoopTurn();
-    this.#onRefused = options.onRefused ?? (() => {});
+    this.overload = options.overload ?? UNLIMITED;
+    this.inputBudget = new InputBudget(this.clock, (bytes) => this.overload.admitInput(bytes));
     this.deadlines = new DeadlineWheel(this.clock);
     this.input = new InputScheduler(this.limits.turnIntakeBytesMax, this.#atTurnEnd);
     const { outputBytesMax } = this.limits;
@@ -96,17 +102,15 @@ export class RpcServer implements ServerCore {
 
   /**
    * Serves HTTP/2 on an accepted socket. `firstBytes` is the input that was already read from it. The socket is destroyed if
-   * `connectionsMax` is reached or the server is draining.
+   * the server is draining.
    */
   acceptSocket(socket: Socket, firstBytes?: Uint8Array): void {
     this.acceptLink(new SocketLink(socket), firstBytes);
   }
 
   acceptLink(link: ByteLink, firstBytes?: Uint8Array): void {
-    const isFull = this.#connections.size >= this.limits.connectionsMax;
-    if (this.#phase !== "serving" || isFull) {
+    if (this.#phase !== "serving") {
       link.destroy();
-      if (isFull) this.#onRefused();
       return;
     }
     const { outputBudget } = this;
@@ -127,13 +131,6 @@ export class RpcServer implements ServerCore {
 
   get connectionCount(): number {
     return this.#connections.size;
-  }
-
-  /** Calls in progress on all connections. */
-  get callCount(): number {
-    let count = 0;
-    for (const connection of this.#connections) count += connection.streamCount;
-    return count;
   }
 
   /**

@@ -153,18 +153,6 @@ describe("one port", () => {
     await gone;
   });
 
-  test("undecidedMax: further silent sockets are closed immediately", async () => {
-    const port = await listenLocally(bothProtocols({ undecidedMax: 1 }));
-    const silent = connect(port, "127.0.0.1");
-    await new Promise((resolve) => silent.once("connect", resolve));
-    await closed(connect(port, "127.0.0.1"));
-    const freed = new Promise((resolve) => silent.once("close", resolve));
-    silent.end("GET /x HTTP/1.0\r\n\r\n");
-    silent.resume();
-    await freed; // decided and served: there is room again
-    expect(await textOf((seen) => get(`http://127.0.0.1:${port}/y`, seen))).toBe("GET /y ");
-  });
-
   test("garbage in a TLS handshake does not affect other clients", async () => {
     const port = await listenLocally(
       bothProtocols({ tls: { key: TEST_KEY, cert: TEST_CERTIFICATE } }),

@@ -26,15 +26,13 @@ export interface PortOptions extends SniffOptions {
   readonly tls?: TlsOptions;
   /** Called when a handshake fails, for example because of an untrusted certificate. The socket is destroyed. */
   readonly onTlsFailed?: (error: Error, socket: TLSSocket) => void;
-  /** Maximum number of sockets whose protocol is not known yet. Further ones are destroyed. Default 10,000. */
-  readonly undecidedMax?: number;
 }
 
 /**
  * Reads enough from a socket to distinguish HTTP/2 with prior knowledge (RFC 9113 3.3) from HTTP/1. No HTTP/1 request starts with the
  * preface, so the first differing byte decides.
  */
-export function sniff(socket: Socket, options: SniffOptions, onDecided?: () => void): void {
+export function sniff(socket: Socket, options: SniffOptions): void {
   let seen: Buffer = Buffer.alloc(0);
   const timeoutMs = options.handshakeTimeoutMs ?? SERVER_LIMITS.handshakeTimeoutMs;
   const timer: Timer = options.clock.setTimer(timeoutMs, () => socket.destroy());
@@ -42,7 +40,6 @@ export function sniff(socket: Socket, options: SniffOptions, onDecided?: () => v
     timer.cancel();
     socket.off("data", onData);
     socket.off("close", stop);
-    onDecided?.();
   };
   const onData = (chunk: Buffer): void => {
     seen = seen.length === 0 ? chunk : Buffer.concat([seen, chunk]);
@@ -67,22 +64,10 @@ const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelay: 60_000 } as const;
 
 /** Creates a server, not yet listening, for HTTP/2 and HTTP/1 on one port. The protocol is chosen by ALPN, or else by sniffing. */
 export function createPort(options: PortOptions): Server {
-  const undecidedMax = options.undecidedMax ?? 10_000;
-  let undecided = 0;
-  const decide = (socket: Socket): void => {
-    if (undecided >= undecidedMax) {
-      socket.destroy();
-      return;
-    }
-    undecided += 1;
-    sniff(socket, options, () => {
-      undecided -= 1;
-    });
-  };
   if (options.tls === undefined) {
     return createServer({ noDelay: true, ...KEEP_ALIVE }, (socket) => {
       socket.on("error", ignore);
-      decide(socket);
+      sniff(socket, options);
     });
   }
   const handshakeTimeout = options.handshakeTimeoutMs ?? SERVER_LIMITS.handshakeTimeoutMs;
@@ -90,8 +75,8 @@ export function createPort(options: PortOptions): Server {
     minVersion: "TLSv1.2",
     handshakeTimeout,
     ...KEEP_ALIVE,
-    ...options.tls,
     ALPNProtocols: ["h2", "http/1.1"],
+    ...options.tls,
   });
   server.on("connection", (socket: Socket) => socket.on("error", ignore));
   server.on("tlsClientError", (error: Error, socket: TLSSocket) => {
@@ -103,7 +88,7 @@ export function createPort(options: PortOptions): Server {
     socket.setNoDelay(true);
     if (socket.alpnProtocol === "h2") options.onHttp2(socket, Buffer.alloc(0));
     else if (socket.alpnProtocol === "http/1.1") options.onHttp1(socket);
-    else decide(socket);
+    else sniff(socket, options);
   });
   return server;
 }

@@ -9,6 +9,7 @@ import {
 import {
   DecodeError,
   type EtcdError,
+  LIMIT_EXCEEDED,
   Watch,
   WatchCreateRequest,
   WatchRequest,
@@ -17,6 +18,11 @@ import {
 import type { Caller, Callers } from "../auth/callers.ts";
 import type { Member } from "../member/member.ts";
 import type { CallGuard } from "./call-guard.ts";
+
+const NO_MEMORY: EtcdError = {
+  code: Status.FAILED_PRECONDITION,
+  message: `${LIMIT_EXCEEDED.watches}: this member is short of memory; close other watches first`,
+};
 
 /** The Watch service. Each call opens one stream of the watch hub, which delivers the events. */
 export function registerWatchService(
@@ -105,7 +111,12 @@ class WatchCall implements ServerStreamHandler {
   /** As in etcd, a denied watch is reported in a response, and the stream's other watches continue. */
   #createFor(request: WatchCreateRequest, id: number | bigint): void {
     if (this.#watches.isClosed) return;
-    const { users } = this.#member.state.machine;
+    const { users, watchHub } = this.#member.state.machine;
+    const total = watchHub.watcherCount + 1;
+    if (!this.#member.capacity.admit("watches", total, this.#watches.watcherCount)) {
+      this.#watches.refuse(goTextOf(NO_MEMORY));
+      return;
+    }
     if (!users.isEnabled) {
       this.#watches.create(request, id);
       return;

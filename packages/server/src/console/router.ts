@@ -49,7 +49,8 @@ export class ConsoleRouter implements HttpGateway {
     } else if (method === "GET" || method === "HEAD") this.#forward(request, null);
     else {
       const onTooLarge = () => request.answer({ status: 413, headers: [], body: "" });
-      readWholeBody(request, BODY_BYTES_MAX, (body) => this.#forward(request, body), onTooLarge);
+      const limits = { bytesMax: BODY_BYTES_MAX, budget: this.#o.server.inputBudget };
+      readWholeBody(request, limits, (body) => this.#forward(request, body), onTooLarge);
     }
     return true;
   }

@@ -1,5 +1,5 @@
 import { Status } from "@conclave/base";
-import type { DirectCall, DirectCaller, WebRequest } from "@conclave/rpc";
+import type { DirectCall, DirectCaller, InputBudget, WebRequest } from "@conclave/rpc";
 import { bytesOfJson, JsonError, parseJson, ValueSplitter } from "@conclave/wire/json";
 import { CallFailed, type Headers } from "./errors.ts";
 import type { Route } from "./routes.ts";
@@ -12,6 +12,7 @@ export interface ExchangeOptions {
   readonly headers: Headers;
   /** Maximum size of the body, or of one value in a stream. */
   readonly jsonBytesMax: number;
+  readonly budget: InputBudget;
   readonly call: (caller: DirectCaller) => DirectCall;
 }
 

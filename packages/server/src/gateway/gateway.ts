@@ -104,8 +104,10 @@ export class Gateway {
       else if (path === DISCOVERY) {
         const refuse = () => refuseText(request, 503, NOT_LOADED, cors);
         void this.#o.loadDiscovery().then((answer) => answer(text), refuse);
-      } else
-        answerKey(text, bytesOfPath(path.slice(TEXT_KEYS.length)), server.limits.messageBytesMax);
+      } else {
+        const limits = { bytesMax: server.limits.messageBytesMax, budget: server.inputBudget };
+        answerKey(text, bytesOfPath(path.slice(TEXT_KEYS.length)), limits);
+      }
     } catch (error) {
       if (!(error instanceof CallFailed)) throw error;
       refuseText(request, httpStatusOf(error.code), `${error.message}\n`, cors);
@@ -127,6 +129,7 @@ export class Gateway {
       headers,
       // Base64 adds a third. The rest allows for field names and whitespace.
       jsonBytesMax: 2 * this.#o.server.limits.messageBytesMax,
+      budget: this.#o.server.inputBudget,
       call: (caller) => open(route.path, caller),
     };
     if (route.answers === "many") new StreamExchange(options);

@@ -1,44 +1,74 @@
-import type { BodyReader, WebRequest } from "@conclave/rpc";
+import type { ArrivingRequest, BodyReader, InputBudget, WebRequest } from "@conclave/rpc";
+import * as EtcdErrors from "@conclave/wire/etcd-errors";
+import { JSON_HEADERS, refuse } from "./errors.ts";
 
-/** Reads a whole body, or discards it if it is too large. Calls exactly one of the callbacks. */
+export interface BodyLimits {
+  readonly bytesMax: number;
+  readonly budget: InputBudget;
+}
+
+/** Reads a whole body, or discards it if it is too large. Calls one of the callbacks, or responds with 429 if memory is short. */
 export function readWholeBody(
   request: WebRequest,
-  bytesMax: number,
+  limits: BodyLimits,
   onWhole: (body: Buffer) => void,
   onTooLarge: () => void,
 ): void {
-  request.readBody(new WholeBody(bytesMax, onWhole, onTooLarge));
+  const body = new WholeBody(request, limits, onWhole, onTooLarge);
+  const { onCancel } = request;
+  request.onCancel = () => {
+    limits.budget.release(body);
+    onCancel?.();
+  };
+  request.readBody(body);
 }
 
-class WholeBody implements BodyReader {
-  readonly #bytesMax: number;
+class WholeBody implements BodyReader, ArrivingRequest {
+  readonly #request: WebRequest;
+  readonly #limits: BodyLimits;
   readonly #onWhole: (body: Buffer) => void;
   readonly #onTooLarge: () => void;
-  #chunks: Buffer[] = [];
+  /** Null once the request is refused. */
+  #chunks: Buffer[] | null = [];
   #bytes = 0;
 
-  constructor(bytesMax: number, onWhole: (body: Buffer) => void, onTooLarge: () => void) {
-    this.#bytesMax = bytesMax;
+  constructor(
+    request: WebRequest,
+    limits: BodyLimits,
+    onWhole: (body: Buffer) => void,
+    onTooLarge: () => void,
+  ) {
+    this.#request = request;
+    this.#limits = limits;
     this.#onWhole = onWhole;
     this.#onTooLarge = onTooLarge;
   }
 
-  get #isTooLarge(): boolean {
-    return this.#bytes > this.#bytesMax;
-  }
-
   onBody(chunk: Buffer): void {
-    if (this.#isTooLarge) return;
+    if (this.#chunks === null) return;
+    const { bytesMax, budget } = this.#limits;
     this.#chunks.push(chunk);
     this.#bytes += chunk.length;
-    if (!this.#isTooLarge) return;
-    this.#chunks = [];
+    if (this.#bytes <= bytesMax) {
+      const announced = Number(this.#request.headers.get("content-length")) || this.#bytes;
+      budget.reserve(this, Math.min(announced, bytesMax));
+      return;
+    }
+    budget.release(this);
+    this.#chunks = null;
     this.#onTooLarge();
   }
 
+  shed(): void {
+    this.#chunks = null;
+    const { code, message } = EtcdErrors.tooManyRequests;
+    refuse(this.#request, code, message, JSON_HEADERS);
+  }
+
   onBodyEnd(): void {
-    if (this.#isTooLarge) return;
-    const [first] = this.#chunks;
-    this.#onWhole(this.#chunks.length === 1 ? first! : Buffer.concat(this.#chunks));
+    const chunks = this.#chunks;
+    if (chunks === null) return;
+    this.#limits.budget.release(this);
+    this.#onWhole(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks));
   }
 }

@@ -3,7 +3,7 @@ import { type CompareInit, CompareResult, CompareTarget, type KeyValue, KV } fro
 import { ask, openWatch, refusalOf, streamPairs } from "./direct-client.ts";
 import { CallFailed, clientDisconnected, TEXT_HEADERS } from "./errors.ts";
 import { aheadText, newestRevision } from "./newest-revision.ts";
-import { readWholeBody } from "./read-body.ts";
+import { type BodyLimits, readWholeBody } from "./read-body.ts";
 import {
   checkNames,
   isOn,
@@ -16,9 +16,9 @@ import {
 
 /**
  * `/v3/text/keys/<key>`: the body is the raw value, and the ETag is its revision.
- * @param bytesMax the maximum size of a value
+ * @param limits apply to a value
  */
-export function answerKey(text: TextRequest, key: Buffer, bytesMax: number): void {
+export function answerKey(text: TextRequest, key: Buffer, limits: BodyLimits): void {
   const { request, query } = text;
   switch (request.method) {
     case "HEAD":
@@ -29,8 +29,9 @@ export function answerKey(text: TextRequest, key: Buffer, bytesMax: number): voi
     case "PUT": {
       checkNames(query, ["lease"]);
       const onWhole = (value: Buffer) => respondAsync(text, () => put(text, key, value));
-      const onTooLarge = () => respond(text, 413, `value larger than max (${bytesMax} bytes)\n`);
-      readWholeBody(request, bytesMax, onWhole, onTooLarge);
+      const onTooLarge = () =>
+        respond(text, 413, `value larger than max (${limits.bytesMax} bytes)\n`);
+      readWholeBody(request, limits, onWhole, onTooLarge);
       return;
     }
     case "DELETE":

@@ -16,10 +16,10 @@ export class UnaryExchange implements DirectCaller {
 
   constructor(options: ExchangeOptions) {
     this.#o = options;
-    const { request, jsonBytesMax } = options;
+    const { request, jsonBytesMax: bytesMax, budget } = options;
     request.onCancel = () => this.#call?.cancel();
     const onWhole = (body: Buffer) => this.#sendRequest(body.toString("utf8"));
-    readWholeBody(request, jsonBytesMax, onWhole, () => this.#refuse(tooLarge(jsonBytesMax)));
+    readWholeBody(request, { bytesMax, budget }, onWhole, () => this.#refuse(tooLarge(bytesMax)));
   }
 
   #sendRequest(text: string): void {

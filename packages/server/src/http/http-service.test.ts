@@ -354,19 +354,6 @@ describe("limits", () => {
     );
     expect(answer).toMatch(/^HTTP\/1\.1 431 /);
   });
-
-  test("connections beyond the limit are closed on arrival", async () => {
-    const limits = { ...defaultHttpLimits, connectionsMax: 1 };
-    const { port } = await serve({ limits });
-    const first = connect(port, "127.0.0.1");
-    first.write("GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n");
-    await once(first, "data");
-    const second = connect(port, "127.0.0.1");
-    second.on("error", () => {});
-    second.write("GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n");
-    await once(second, "close");
-    first.destroy();
-  });
 });
 
 test.each(["/health", "/readyz", "/version", "/metrics"])(

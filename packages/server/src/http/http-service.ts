@@ -30,8 +30,8 @@ interface HttpLimits {
   readonly idleTimeoutMs: number;
   /** Bytes of all headers of a request. */
   readonly headerBytesMax: number;
-  /** Maximum number of connections. Further ones are closed immediately. */
-  readonly connectionsMax: number;
+  /** Output that waits for HTTP/1 and WebSocket clients, over all connections. HTTP/2 has a budget of its own. */
+  readonly outputBytesMax: number;
 }
 
 export const defaultHttpLimits: HttpLimits = {
@@ -40,7 +40,7 @@ export const defaultHttpLimits: HttpLimits = {
   answerTimeoutMs: 7_000, // etcd's request timeout: 5 s and two election timeouts
   idleTimeoutMs: 60_000,
   headerBytesMax: 16 * 1024,
-  connectionsMax: 10_000,
+  outputBytesMax: 128 * 1024 * 1024,
 };
 
 export interface HttpServiceOptions {
@@ -59,8 +59,8 @@ export interface HttpServiceOptions {
   readonly limits?: HttpLimits;
   /** Receives each request first. Default: none. */
   readonly gateway?: HttpGateway;
-  /** Called for each connection that is closed because of `connectionsMax`. */
-  readonly onRefused?: () => void;
+  /** The response for all other paths. Default: 404. */
+  readonly otherwise?: HttpAnswer;
 }
 
 /** A handler for additional paths. */
@@ -83,15 +83,15 @@ const UNKNOWN_PEER: PeerAddress = { remoteAddress: "", remotePort: 0, certificat
  */
 export class HttpService {
   readonly #server: Server;
-  readonly #unread = new UnreadOutput();
+  readonly #unread: UnreadOutput;
   readonly #limits: HttpLimits;
   readonly #hostCheck: HostCheck;
   readonly #isLimitedToHosts: boolean;
   readonly #endpoints: ReadonlyMap<string, Endpoint>;
   readonly #gateway: HttpGateway | null;
+  readonly #otherwise: HttpAnswer;
   readonly #counts: HttpCounts;
   readonly #logger: Logger;
-  readonly #onRefused: () => void;
   readonly #sockets = new Map<Socket, PeerAddress>();
   readonly #arriving: ArrivingBodies;
   #isClosed = false;
@@ -103,8 +103,9 @@ export class HttpService {
     this.#counts = options.counts ?? new HttpCounts();
     this.#endpoints = endpointsOf(options, this.#counts);
     this.#gateway = options.gateway ?? null;
+    this.#otherwise = options.otherwise ?? textAnswer(404, "404 page not found\n");
     this.#logger = options.logger;
-    this.#onRefused = options.onRefused ?? (() => {});
+    this.#unread = new UnreadOutput(this.#limits.outputBytesMax);
     this.#arriving = new ArrivingBodies(this.#limits.requestTimeoutMs);
     this.#server = createServer({
       headersTimeout: this.#limits.headersTimeoutMs,
@@ -146,10 +147,8 @@ export class HttpService {
 
   /** Takes over a connection. `received` are bytes already read from it. */
   accept(socket: Socket, received?: Uint8Array): void {
-    const isFull = this.#sockets.size >= this.#limits.connectionsMax;
-    if (this.#isClosed || isFull) {
+    if (this.#isClosed) {
       socket.destroy();
-      if (isFull) this.#onRefused();
       return;
     }
     this.#sockets.set(socket, peerOf(socket));
@@ -191,7 +190,7 @@ export class HttpService {
     const { status, contentType, headers, body } = await this.#findAnswer(request, waiting.signal);
     waiting.end();
     this.#counts.onAnswer(request.method, status, performance.now() - startedMs);
-    if (status === 503) {
+    if (status === 503 && body !== this.#otherwise.body) {
       this.#logger.warn("health check failed", { path: request.path, reason: body });
     }
     const fields = Object.entries({ "content-type": contentType, ...headers });
@@ -216,7 +215,7 @@ export class HttpService {
       );
       return textAnswer(421, misdirectedText(host ?? ""));
     }
-    if (endpoint === undefined) return textAnswer(404, "404 page not found\n");
+    if (endpoint === undefined) return this.#otherwise;
     if (method !== "GET" && endpoint.takesAnyMethod !== true) {
       return textAnswer(405, "Method Not Allowed\n", { Allow: "GET" });
     }

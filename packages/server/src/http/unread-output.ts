@@ -1,5 +1,3 @@
-/** Output that waits for HTTP/1 and WebSocket clients, over all connections. HTTP/2 has a budget of its own. Bytes. */
-const BYTES_MAX = 128 * 1024 * 1024;
 /** Less than this per connection is not counted. Bytes. */
 const COUNTED_BYTES_MIN = 64 * 1024;
 
@@ -20,7 +18,7 @@ export class UnreadOutput {
   readonly #waiting = new Map<Output, { readonly connection: Connection; bytes: number }>();
   #bytes = 0;
 
-  constructor(bytesMax = BYTES_MAX) {
+  constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
   }
 

@@ -1,10 +1,10 @@
 import { CommandBatch, CommandKind, MemoryStateStore, StateMachine } from "@conclave/state-machine";
-import { PutRequest } from "@conclave/wire";
+import { DeleteRangeRequest, PutRequest } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { describe, expect, test } from "vitest";
 import type { HistoryRetention } from "../config/options.ts";
 import { createLogger } from "../observe/logger.ts";
-import { AutoCompaction, type LimitedRetention, RevisionAges } from "./auto-compaction.ts";
+import { AutoCompaction, RevisionAges } from "./auto-compaction.ts";
 
 const SECOND = 1_000;
 const MINUTE = 60 * SECOND;
@@ -22,6 +22,7 @@ class Compacted {
   readonly #compaction: AutoCompaction;
   isLeading = true;
   roomBytes = Number.POSITIVE_INFINITY;
+  indexBytesMax = Number.POSITIVE_INFINITY;
   /** Commands are refused: there is no quorum. */
   isCutOff = false;
   nowMs = 0;
@@ -31,7 +32,8 @@ class Compacted {
     this.machine.finishLoad();
     const options = {
       machine: this.machine,
-      retention: retention as LimitedRetention,
+      retention,
+      hasMemoryFor: (bytes) => bytes <= this.indexBytesMax,
       roomBytes: () => this.roomBytes,
       isLeading: () => this.isLeading,
       propose: (kind, body, waiter) => {
@@ -252,4 +254,61 @@ test("replacing the state with an earlier one discards the samples of later revi
   for (let nowMs = 0; nowMs <= 100; nowMs += 10) ages.note(nowMs, nowMs + 1);
   ages.note(110, 45);
   expect(ages.newestOf(0, 110)).toBe(41);
+});
+
+describe("when memory is short", () => {
+  /** Creates and deletes 20 keys per second, as locks with unique names do. */
+  function churn(member: Compacted, seconds: number): number {
+    let largest = 0;
+    for (let n = 0; n < 20 * seconds; n += 1) {
+      const key = `${"lock/".repeat(40)}${n}`;
+      member.put(key, 0);
+      member.apply(CommandKind.DELETE_RANGE, DeleteRangeRequest.encode({ key: Buffer.from(key) }));
+      if (n % 20 === 0) member.pass(SECOND);
+      largest = Math.max(largest, member.machine.indexBytes);
+    }
+    return largest;
+  }
+
+  test.each<HistoryRetention>([{ kind: "room" }, { kind: "time", ms: 8 * HOUR }])(
+    "a follower compacts early and says so, with the retention $kind",
+    (retention) => {
+      const member = new Compacted(retention);
+      member.isLeading = false;
+      member.indexBytesMax = 400_000;
+      expect(churn(member, 200)).toBeLessThan(420_000);
+      expect(member.machine.revision - member.machine.compactRevision).toBeGreaterThan(800);
+      expect(member.lines[0]).toMatchObject({
+        level: "warn",
+        msg: expect.stringContaining("early"),
+      });
+    },
+  );
+
+  test("the last ten seconds are kept", () => {
+    const member = new Compacted({ kind: "room" });
+    member.indexBytesMax = 0;
+    churn(member, 30);
+    expect(member.machine.compactRevision).toBeGreaterThan(0);
+    expect(member.machine.revision - member.machine.compactRevision).toBeGreaterThanOrEqual(400);
+  });
+
+  test("a member that must keep all history only warns, once", () => {
+    const member = new Compacted({ kind: "everything" });
+    member.indexBytesMax = 100_000;
+    churn(member, 60);
+    expect(member.machine.compactRevision).toBe(-1);
+    expect(member.lines.map(({ msg }) => msg)).toEqual([
+      expect.stringContaining("compact the history"),
+    ]);
+  });
+
+  test("a member whose current keys fill the memory warns, and keeps its history", () => {
+    const member = new Compacted({ kind: "room" });
+    member.indexBytesMax = 1_000;
+    for (let n = 0; n < 100; n += 1) member.put(`k${n}`);
+    member.pass(MINUTE);
+    expect(member.machine.compactRevision).toBe(-1);
+    expect(member.lines.map(({ msg }) => msg)).toEqual([expect.stringContaining("delete keys")]);
+  });
 });

@@ -34,8 +34,9 @@ const RETRY_PART = 1 / 10;
 /** Maximum number of samples within a retention period. */
 const SAMPLES_MAX = 1_000;
 
-/** A retention that compacts. */
-export type LimitedRetention = Exclude<HistoryRetention, { readonly kind: "everything" }>;
+/** When memory is short, history is compacted only if it is at least this fraction of all revisions. */
+const HISTORY_PART_MIN = 1 / 8;
+const WARNED_EVERY_MS = 10 * MINUTE_MS;
 
 /** A compaction that is due. */
 interface Plan {
@@ -44,25 +45,30 @@ interface Plan {
   readonly reason: string;
   /** Minimum time between compactions. Milliseconds. */
   readonly intervalMs: number;
+  readonly isForMemory?: true;
 }
 
 export interface AutoCompactionOptions {
   readonly machine: StateMachine;
-  readonly retention: LimitedRetention;
+  readonly retention: HistoryRetention;
   /** The space quota. Bytes; Infinity if unlimited. */
   readonly roomBytes: () => number;
+  readonly hasMemoryFor: (indexBytes: number) => boolean;
   readonly isLeading: () => boolean;
   readonly propose: (kind: CommandKind, body: Uint8Array, waiter: ProposalWaiter) => void;
   readonly logger: Logger;
 }
 
 /**
- * Compacts history automatically on the leader. All members track the age of revisions, so a new leader can continue. After a restart all
- * revisions count as new.
+ * Compacts history automatically on the leader, and on any member whose memory is short. All members track the age of revisions, so a
+ * new leader can continue. After a restart all revisions count as new.
  */
 export class AutoCompaction {
   readonly #o: AutoCompactionOptions;
   readonly #ages: RevisionAges;
+  /** Finer than `#ages` if the retention is long. */
+  readonly #recentAges = new RevisionAges(SECOND_MS, WATCH_AGE_MS);
+  #warnedMs = Number.NEGATIVE_INFINITY;
   #isUnderWay = false;
   #lastMs: number;
   #notBeforeMs = 0;
@@ -78,10 +84,11 @@ export class AutoCompaction {
   onTick(nowMs: number): void {
     const { machine, isLeading } = this.#o;
     this.#ages.note(nowMs, machine.revision);
-    if (this.#isUnderWay || nowMs < this.#notBeforeMs || !isLeading()) return;
+    this.#recentAges.note(nowMs, machine.revision);
+    if (this.#isUnderWay || nowMs < this.#notBeforeMs) return;
     // The previous compaction is still being swept.
     if (machine.needsCompaction) return;
-    const plan = this.#plan(nowMs);
+    const plan = this.#planByMemory(nowMs) ?? (isLeading() ? this.#plan(nowMs) : null);
     if (plan === null || plan.revision <= machine.compactRevision) return;
     if (nowMs >= this.#lastMs + plan.intervalMs) this.#compact(plan, nowMs);
   }
@@ -97,7 +104,32 @@ export class AutoCompaction {
         return this.#planByCount(retention.count, nowMs);
       case "room":
         return this.#planByQuota(nowMs);
+      case "everything":
+        return null;
     }
+  }
+
+  /** Compacts the older half of the history. */
+  #planByMemory(nowMs: number): Plan | null {
+    const { machine, retention, hasMemoryFor, logger } = this.#o;
+    const { indexBytes, revisionCount, keyCount } = machine;
+    if (!machine.isLoaded || hasMemoryFor(indexBytes)) return null;
+    const hasHistory = revisionCount - keyCount >= HISTORY_PART_MIN * revisionCount;
+    if (hasHistory && retention.kind !== "everything") {
+      const middle = Math.ceil((machine.compactRevision + machine.revision) / 2);
+      const revision = Math.min(middle, this.#recentAges.newestOf(WATCH_AGE_MS, nowMs) ?? -1);
+      return { revision, reason: "memory is short", intervalMs: SECOND_MS, isForMemory: true };
+    }
+    if (nowMs - this.#warnedMs >= WARNED_EVERY_MS) {
+      this.#warnedMs = nowMs;
+      const remedy = hasHistory ? "compact the history" : "delete keys";
+      const fields = { keyCount, revisionCount, indexBytes };
+      logger.warn(
+        `memory is short and this member may run out of it; ${remedy}, or add memory`,
+        fields,
+      );
+    }
+    return null;
   }
 
   #planByAge(ageMs: number, intervalMs: number, nowMs: number): Plan | null {
@@ -132,7 +164,7 @@ export class AutoCompaction {
     );
   }
 
-  #compact({ revision, reason, intervalMs }: Plan, nowMs: number): void {
+  #compact({ revision, reason, intervalMs, isForMemory }: Plan, nowMs: number): void {
     const { machine, propose, logger } = this.#o;
     const revisions = revision - Math.max(machine.compactRevision, 0);
     this.#isUnderWay = true;
@@ -152,14 +184,19 @@ export class AutoCompaction {
         }
         this.#isUnderWay = false;
         this.#lastMs = nowMs;
-        if (!isRefused) logger.info("automatic compaction done", { revision, revisions, reason });
+        if (isRefused) return;
+        if (isForMemory) {
+          const message =
+            "compacted history early, because memory is short; add memory to keep more";
+          logger.warn(message, { revision, revisions });
+        } else logger.info("automatic compaction done", { revision, revisions, reason });
       },
       onRefused: ({ message }) => onFailed(message),
     });
   }
 }
 
-function agesFor(retention: LimitedRetention): RevisionAges {
+function agesFor(retention: HistoryRetention): RevisionAges {
   if (retention.kind !== "time") {
     return new RevisionAges(WATCH_AGE_MS / 2, retention.kind === "room" ? HOUR_MS : WATCH_AGE_MS);
   }

@@ -31,8 +31,7 @@ export class Health implements ConsensusListener, StateListener {
   readonly #leader: LeaderWatch;
   /** Null if free space is not monitored. */
   readonly #diskSpace: DiskSpaceWatch | null;
-  /** Null: all history is kept. */
-  readonly #compaction: AutoCompaction | null;
+  readonly #compaction: AutoCompaction;
   /** Members whose NOSPACE alarm has already been logged. */
   #full: ReadonlySet<MemberId> = new Set();
   readonly #onRefusing: ((error: EtcdError) => void)[] = [];
@@ -83,7 +82,7 @@ export class Health implements ConsensusListener, StateListener {
     if (!isLate) this.#disk.onTick();
     this.#leader.onTick(nowMs, this.#consensus.raft.leader !== 0n);
     this.#diskSpace?.onTick(nowMs);
-    this.#compaction?.onTick(nowMs);
+    this.#compaction.onTick(nowMs);
     this.stateCheck.onTick(nowMs);
   }
 
@@ -163,15 +162,15 @@ export class Health implements ConsensusListener, StateListener {
     });
   }
 
-  #makeAutoCompaction(): AutoCompaction | null {
+  #makeAutoCompaction(): AutoCompaction {
     const { historyRetention: retention = { kind: "room" }, quotaBytes, clock, logger } = this.#o;
-    if (retention.kind === "everything") return null;
     const consensus = this.#consensus;
     return new AutoCompaction(
       {
         machine: this.#state.machine,
         retention,
         roomBytes: () => quotaBytes,
+        hasMemoryFor: (bytes) => this.#o.capacity?.hasMemoryFor("index_bytes", bytes) ?? true,
         isLeading: () => consensus.isLeading,
         propose: (kind, body, waiter) => consensus.propose(kind, body, waiter, true),
         logger,

@@ -5,6 +5,7 @@ import type { Logger } from "../observe/logger.ts";
 import type { Dial } from "../peer/peer-transport.ts";
 import type { KnownMember } from "../storage/identity.ts";
 import type { MemberStorage } from "../storage/recovery.ts";
+import type { Capacity } from "./capacity.ts";
 import type { AlarmMark, BallastController, DiskSpace } from "./disk-space.ts";
 import type { LogLimits } from "./log-truncator.ts";
 
@@ -41,6 +42,8 @@ export interface MemberOptions {
   readonly snapshotCount: number;
   /** Further limits on the retained log. Default: {@link DEFAULT_LOG_LIMITS}. */
   readonly logLimits?: LogLimits;
+  /** Default: memory is never short. */
+  readonly capacity?: Capacity;
   readonly quotaBytes: number;
   /** The history that automatic compaction keeps. Default: as much as the quota allows. */
   readonly historyRetention?: HistoryRetention;

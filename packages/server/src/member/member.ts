@@ -4,6 +4,7 @@ import type { RpcServer } from "@conclave/rpc";
 import { rateLimited } from "../observe/rate-limited.ts";
 import { registerPeerService } from "../peer/peer-service.ts";
 import type { KnownBoots } from "../storage/boot-record.ts";
+import { Capacity, UNLIMITED_HOST } from "./capacity.ts";
 import { Consensus, restoreRaft } from "./consensus.ts";
 import { Health } from "./health.ts";
 import { LeaseEnds } from "./lease-ends.ts";
@@ -23,6 +24,7 @@ export class Member {
   readonly id: MemberId;
   readonly clusterId: bigint;
   readonly clock: Clock;
+  readonly capacity: Capacity;
   readonly peers: Peers;
   readonly state: MemberState;
   readonly consensus: Consensus;
@@ -60,6 +62,7 @@ export class Member {
     this.id = options.id;
     this.clusterId = options.clusterId;
     this.clock = clock;
+    this.capacity = options.capacity ?? new Capacity(UNLIMITED_HOST, clock, logger);
     this.peers = peers;
     this.state = state;
     this.consensus = consensus;

@@ -12,7 +12,7 @@ import type { StateInstall } from "../storage/state/state-install.ts";
 import type { DurableStateStore } from "../storage/state/state-store.ts";
 import { CompactionSweeper } from "./compaction-sweeper.ts";
 import { defragment } from "./defragment.ts";
-import { LongReads } from "./long-reads.ts";
+import { LONG_READ_LIMITS, LongReads } from "./long-reads.ts";
 import type { MemberOptions } from "./member-options.ts";
 import type { SlowRequests } from "./slow-requests.ts";
 import { StateLoading } from "./state-loading.ts";
@@ -36,6 +36,7 @@ export type MemberStateOptions = Pick<
   | "founders"
   | "storage"
   | "clock"
+  | "capacity"
   | "defer"
   | "logger"
   | "valueCacheBytesMax"
@@ -101,7 +102,11 @@ export class MemberState {
     });
     this.#watchThrottle = new WatchThrottle(clock, () => this.machine.watchHub.releaseGroups());
     this.sweeper = new CompactionSweeper({ machine: this.machine, store, defer });
+    const { gatheredBytesMax: bytesMax } = LONG_READ_LIMITS;
+    // Twice the usual share, because one sorted range may take half of the default.
+    const gatheredBytesMax = 2 * (options.capacity?.bufferBytes(bytesMax / 2) ?? bytesMax / 2);
     this.longReads = new LongReads({
+      limits: { ...LONG_READ_LIMITS, gatheredBytesMax },
       slowRequests,
       clock,
       defer,

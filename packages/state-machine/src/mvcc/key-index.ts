@@ -1,7 +1,11 @@
 import type { ByteString } from "@conclave/base";
 import { KeyTree } from "../store/key-tree.ts";
 import { type Created, CreationOrders, type CreationQuery } from "./creation-order.ts";
-import { NO_SLOT, RevisionTable } from "./revision.ts";
+import { NO_SLOT, RevisionTable, ROW_BYTES } from "./revision.ts";
+
+/** See `PackedKeys`: each key has a row and a length, and buffers have spare capacity. */
+const KEY_OVERHEAD_BYTES = 13;
+const SPARE_FACTOR = 1.5;
 
 /**
  * The in-memory index of each key's revisions, in key order. The values are in the store. A deleted key stays in the index until its
@@ -13,6 +17,7 @@ export class KeyIndex {
   readonly #newest = new KeyTree();
   readonly #creationOrders = new CreationOrders();
   #latest = 0;
+  #keyBytes = 0;
 
   /** Number of live keys. */
   get liveCount(): number {
@@ -22,6 +27,12 @@ export class KeyIndex {
   /** Number of keys, including deleted ones. */
   get size(): number {
     return this.#newest.size;
+  }
+
+  /** An estimate of the memory that the index uses. */
+  get memoryBytes(): number {
+    const packedBytes = this.#keyBytes + this.size * KEY_OVERHEAD_BYTES;
+    return this.revisions.count * ROW_BYTES + Math.ceil(packedBytes * SPARE_FACTOR);
   }
 
   /** Newest revision of a key, tombstones included, or {@link NO_SLOT}. */
@@ -56,6 +67,7 @@ export class KeyIndex {
     const slot = this.revisions.add(main, sub, create, version, bytes, newest);
     if (newest === NO_SLOT) this.#newest.insertFound(key, slot, version !== 0);
     else this.#newest.setFound(slot, version !== 0);
+    if (newest === NO_SLOT) this.#keyBytes += key.length;
     if (main > this.#latest) this.#latest = main;
     return slot;
   }
@@ -87,7 +99,7 @@ export class KeyIndex {
 
   /** Removes a key whose last revision was compacted. Requires: the key is deleted. */
   forget(key: ByteString): void {
-    this.#newest.delete(key);
+    if (this.#newest.delete(key)) this.#keyBytes -= key.length;
   }
 
   /** Visits the keys of [start, end) that existed at `at`, in order, until `visit` returns false. */
@@ -141,6 +153,7 @@ export class KeyIndex {
     this.#creationOrders.clear();
     this.revisions.clear();
     this.#latest = 0;
+    this.#keyBytes = 0;
   }
 
   /** The newest revision in a key's chain at or before `at` if the key existed then, or {@link NO_SLOT}. */
