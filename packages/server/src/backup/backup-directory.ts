@@ -49,14 +49,19 @@ export class BackupDirectory {
     return [...this.#labels.keys()].filter((name) => this.#isOwn(name));
   }
 
-  /** Keeps this member's newest `count` full backups and their increments, and removes its older backups. */
-  async keepNewest(count: number): Promise<void> {
+  /**
+   * Keeps this member's newest `count` full backups and their increments, and removes its older backups. Backups that are dated after the
+   * newest one were written before the clock was set back, and count as the oldest.
+   */
+  async keepNewest(count: number, newest: Date): Promise<void> {
     const own = await this.own();
-    const fulls = own.filter((name) => name.endsWith(FULL));
+    const isFuture = (name: string): boolean => timeOf(name) > newest.getTime();
+    const ordered = [...own.filter(isFuture), ...own.filter((name) => !isFuture(name))];
+    const fulls = ordered.filter((name) => name.endsWith(FULL));
     const oldest = fulls.at(-count) ?? fulls[0];
     if (oldest === undefined) return;
-    for (const name of own) {
-      if (timeOf(name) < timeOf(oldest)) await rm(join(this.#directory, name), { force: true });
+    for (const name of ordered.slice(0, ordered.indexOf(oldest))) {
+      await rm(join(this.#directory, name), { force: true });
     }
   }
 

@@ -3,7 +3,7 @@ import { get } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { KV } from "@conclave/wire";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { resolveServerConfig } from "../config/resolve.ts";
 import { temporaryDirectory } from "../storage/testing/directory-run.ts";
 import { runConclave } from "../testing/run-conclave.ts";
@@ -86,6 +86,37 @@ test(
     expect(kvs.map(({ value }) => Buffer.from(value).toString())).toEqual(["2"]);
   },
   2 * PATIENCE_MS,
+);
+
+test.each([
+  { wrong: "ahead", days: 1 },
+  { wrong: "behind", days: -1 },
+])(
+  "backups continue and are kept, during and after a clock that is a day $wrong",
+  async ({ days }) => {
+    const [snapshotDirectory, dataDirectory] = [
+      await temporaryDirectory(),
+      await temporaryDirectory(),
+    ];
+    const options = { snapshotScheduleMs: 300, snapshotDirectory, snapshotKeep: 1, dataDirectory };
+    vi.useFakeTimers({ toFake: ["Date"], shouldAdvanceTime: true });
+    onTestFinished(() => void vi.useRealTimers());
+    /** Sets the clock, and waits until the only backup has its date. */
+    const backedUpOn = async (day: number): Promise<void> => {
+      vi.setSystemTime(Date.UTC(2040, 0, day, 12));
+      const dates = async () =>
+        (await readdir(snapshotDirectory)).filter(isBackup).map((name) => name.slice(8, 18));
+      await expect.poll(dates, { timeout: PATIENCE_MS }).toEqual([`2040-01-${day}`]);
+    };
+    const first = await runningMember(options);
+    await backedUpOn(20);
+    await backedUpOn(20 + days);
+    await first.server.close();
+    vi.setSystemTime(Date.UTC(2040, 0, 20, 12));
+    await runningMember(options);
+    await backedUpOn(20);
+  },
+  4 * PATIENCE_MS,
 );
 
 test("an unusable directory prevents the start, with the reason", async () => {

@@ -20,6 +20,9 @@ const RETRY_MS_MAX = 10 * 60_000;
 const CATCH_UP_WAIT_MS = 30_000;
 const CATCH_UP_POLL_MS = 100;
 
+/** If the wall clock has moved this far against the monotonic clock, it was set. Milliseconds. */
+const CLOCK_STEP_MS = 60_000;
+
 export interface ScheduledBackupsOptions {
   readonly schedule: BackupSchedule;
   /** The member's name. Other members may write to the same directory. */
@@ -41,6 +44,7 @@ export interface ScheduledBackupsOptions {
 /** A verified backup in the directory. */
 interface MadeBackup {
   readonly path: string;
+  /** Monotonic, like all times that are not in a file name. */
   readonly madeMs: number;
   /** Null until the file has been read. */
   readonly end: BackupEnd | null;
@@ -62,17 +66,21 @@ export class ScheduledBackups {
   private constructor(
     options: ScheduledBackupsOptions,
     backups: BackupDirectory,
-    made: readonly string[],
+    own: readonly string[],
   ) {
     this.#o = options;
     this.#now = options.now ?? (() => new Date());
     this.#backups = backups;
-    this.#startedMs = this.#now().getTime();
+    this.#startedMs = options.clock.nowMs();
+    const wallMs = this.#now().getTime();
+    const madeMsOf = (name: string): number => this.#startedMs - (wallMs - timeOf(name));
+    // The age of a backup that is dated in the future is unknown.
+    const made = own.filter((name) => timeOf(name) <= wallMs);
     const full = made.findLast((name) => name.endsWith(FULL));
     const last = full === undefined ? undefined : made.at(-1);
-    this.#lastFullMs = full === undefined ? Number.NEGATIVE_INFINITY : timeOf(full);
+    this.#lastFullMs = full === undefined ? Number.NEGATIVE_INFINITY : madeMsOf(full);
     const path = join(options.schedule.directory, last ?? "");
-    this.#last = last === undefined ? null : { path, madeMs: timeOf(last), end: null };
+    this.#last = last === undefined ? null : { path, madeMs: madeMsOf(last), end: null };
     this.#waitForNext();
   }
 
@@ -97,7 +105,7 @@ export class ScheduledBackups {
   /** Time since the last successful backup, or since startup if there is none. */
   get ageSeconds(): number {
     const lastMs = this.#last?.madeMs ?? this.#startedMs;
-    return Math.max(0, (this.#now().getTime() - lastMs) / 1_000);
+    return (this.#o.clock.nowMs() - lastMs) / 1_000;
   }
 
   /** Resolves when the member's state is no longer being read. */
@@ -111,7 +119,7 @@ export class ScheduledBackups {
     const { everyMs, incrementsEveryMs } = this.#o.schedule;
     const lastMs = this.#last?.madeMs ?? Number.NEGATIVE_INFINITY;
     const dueMs = Math.min(this.#lastFullMs + everyMs, lastMs + incrementsEveryMs);
-    this.#wait(Math.max(0, dueMs - this.#now().getTime()));
+    this.#wait(Math.max(0, dueMs - this.#o.clock.nowMs()));
   }
 
   #wait(delayMs: number): void {
@@ -126,13 +134,14 @@ export class ScheduledBackups {
   get #isCatchingUp(): boolean {
     const { isDone, hasState } = this.#o.catchUp;
     if (isDone) return false;
-    return !hasState || this.#now().getTime() - this.#startedMs < CATCH_UP_WAIT_MS;
+    return !hasState || this.#o.clock.nowMs() - this.#startedMs < CATCH_UP_WAIT_MS;
   }
 
   async #run(): Promise<void> {
     const { schedule, logger, save } = this.#o;
     const { directory, everyMs, incrementsEveryMs } = schedule;
     const madeAt = this.#now();
+    const madeMs = this.#o.clock.nowMs();
     const path = this.#backups.pathFor(madeAt);
     const unfinishedPath = path + this.#backups.unfinished;
     const options: SaveOptions = {
@@ -140,7 +149,7 @@ export class ScheduledBackups {
       onProgress: (progress) => logger.info("writing a backup", { path, ...progress }),
     };
     try {
-      const isFullDue = madeAt.getTime() >= this.#lastFullMs + everyMs;
+      const isFullDue = madeMs >= this.#lastFullMs + everyMs || this.#wasClockSet(madeAt, madeMs);
       const since = isFullDue ? null : await this.#endOfLast(options);
       const { end, isIncrement, whyFull } = await save(since, unfinishedPath, options);
       const madePath = path + (isIncrement ? INCREMENT : FULL);
@@ -148,8 +157,8 @@ export class ScheduledBackups {
         throw new Error("another member has written a file with the same name");
       await rename(unfinishedPath, madePath);
       await nodeDisk.syncDirectory(directory);
-      this.#last = { path: madePath, madeMs: madeAt.getTime(), end };
-      if (!isIncrement) this.#lastFullMs = madeAt.getTime();
+      this.#last = { path: madePath, madeMs, end };
+      if (!isIncrement) this.#lastFullMs = madeMs;
       const why = whyFull === null ? {} : { fullBecause: whyFull };
       logger.info("backup written and checked", {
         path: madePath,
@@ -158,7 +167,7 @@ export class ScheduledBackups {
       });
       if (!isIncrement) {
         await this.#warnOfOthers(end.revision);
-        await this.#backups.keepNewest(schedule.keep);
+        await this.#backups.keepNewest(schedule.keep, madeAt);
       }
       this.#waitForNext();
     } catch (error) {
@@ -168,6 +177,13 @@ export class ScheduledBackups {
       logger.warn("backup failed; trying again later", { path: path + FULL, reason });
       this.#wait(Math.min(everyMs, incrementsEveryMs, RETRY_MS_MAX));
     }
+  }
+
+  /** Rotation goes by names, so the names of a full backup and its increments must be in order, without other backups between them. */
+  #wasClockSet(now: Date, nowMs: number): boolean {
+    const { path, madeMs } = this.#last!;
+    const byNamesMs = now.getTime() - timeOf(path);
+    return byNamesMs <= 0 || Math.abs(byNamesMs - (nowMs - madeMs)) > CLOCK_STEP_MS;
   }
 
   /** @returns null if there is no usable previous backup */

@@ -9,7 +9,13 @@ export function registerProcessMetrics(registry: MetricsRegistry): void {
     openCount = (await readdir("/proc/self/fd").catch(() => null))?.length ?? null;
   });
   const openCountMax = () => procNumber("limits", /^Max open files\s+(\d+)/m);
-  const startSeconds = Date.now() / 1_000 - process.uptime();
+  let startSeconds = 0;
+  const startSecondsNow = (): number => {
+    // Follows a clock that was corrected. Any smaller change would look like a restart.
+    const byClock = Date.now() / 1_000 - process.uptime();
+    if (Math.abs(byClock - startSeconds) > 60) startSeconds = byClock;
+    return startSeconds;
+  };
   const gauge = (name: string, help: string, read: () => number | null): void => {
     registry.add({ name, type: "gauge", help }, read);
   };
@@ -23,7 +29,7 @@ export function registerProcessMetrics(registry: MetricsRegistry): void {
   gauge(
     "process_start_time_seconds",
     "Start time of the process, in seconds since the Unix epoch.",
-    () => startSeconds,
+    startSecondsNow,
   );
   const openFiles = "Number of open file descriptors.";
   const openFilesMax = "Maximum number of open file descriptors.";

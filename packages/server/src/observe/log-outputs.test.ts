@@ -82,3 +82,12 @@ test("a rotated file may be deleted while it is being compressed", async () => {
     expect(gunzipSync(await readFile(`${rotated}.gz`)).toString()).toBe("the first line\n");
   }, 10_000);
 });
+
+test("files from a clock that was ahead do not displace newer ones", async () => {
+  const path = await temporaryFile();
+  const ahead = new LogFile(path, LIMITS, () => new Date(Date.UTC(2040, 0)));
+  for (let nth = 1; nth <= 2; nth += 1) ahead.write(`line ${nth} ...\n`);
+  const corrected = new LogFile(path, LIMITS, ticking());
+  for (let nth = 3; nth <= 6; nth += 1) corrected.write(`line ${nth} ...\n`);
+  expect((await readdir(join(path, ".."))).filter((name) => name.includes("2026"))).toHaveLength(2);
+});

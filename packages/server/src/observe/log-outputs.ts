@@ -103,6 +103,9 @@ export class LogFile {
       })
       .sort()
       .reverse();
+    // Names that are further ahead than daylight saving time explains come from a wrong clock, and count as the oldest.
+    const horizon = basename(this.#nameAt(new Date(this.#now().getTime() + 2 * 3_600_000)));
+    old.sort((a, b) => Number(a > horizon) - Number(b > horizon));
     for (const [nth, name] of old.entries()) {
       const path = join(directory, name);
       const ageMs = this.#now().getTime() - statSync(path).mtimeMs;

@@ -127,10 +127,10 @@ export class TlsCertificate {
   }
 
   #checkCrlExpiry(): void {
-    if (this.#isCrlExpiryLogged) return;
     const expired = this.#files.revocationLists.find((list) => list.nextUpdateMs < Date.now());
-    if (expired === undefined) return;
-    this.#isCrlExpiryLogged = true;
+    const wasLogged = this.#isCrlExpiryLogged;
+    this.#isCrlExpiryLogged = expired !== undefined;
+    if (expired === undefined || wasLogged) return;
     this.#logger.warn(
       "the revocation list has expired; it is still enforced, but may lack recent revocations; replace its file",
       { file: this.#settings.crlFile, nextUpdate: new Date(expired.nextUpdateMs).toISOString() },
