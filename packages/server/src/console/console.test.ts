@@ -277,3 +277,27 @@ describe("the console of a cluster with users", () => {
     expect(await readView(url, "frame", {}, as("root"))).toBeNull();
   });
 });
+
+test.each(["signs out", "gets a new password"])(
+  "the event stream ends when its user %s",
+  async (how) => {
+    await using server = await startServer({ ...IN_MEMORY, bcryptCost: 4 });
+    const url = server.clientUrls[0]!;
+    await using root = await connect(url, { auth: { username: "root", password: "old" } });
+    for (const name of ["root", "shop"]) {
+      await root.users.add(name, "old");
+      await root.users.grantRole(name, "root");
+    }
+    await root.users.enableAuth();
+    const signedIn = await post(url, "session", { name: "shop", password: "old" });
+    const headers = { cookie: signedIn.headers.get("set-cookie")!.split(";")[0]! };
+    const events = await fetch(`${url}/ui/api/events?prefix=k`, { headers });
+    await root.kv.put("k", "earlier");
+    if (how === "signs out") await fetch(`${url}/ui/api/session`, { method: "DELETE", headers });
+    else await root.users.changePassword("shop", "new");
+    await root.kv.put("k", "later");
+    const text = await events.text();
+    expect(text).toMatch(/earlier.*event: ended.*sign in again/s);
+    expect(text).not.toContain("later");
+  },
+);

@@ -196,8 +196,11 @@ export class Console {
   /** Streams every change below a prefix, for the Events page. */
   #followEvents(request: WebRequest, query: URLSearchParams): void {
     try {
-      const open = this.#openFor(request, this.#userOf(request));
-      answerEvents({ request, open, query, cors: [] }, this.#o.clock);
+      const viewer = this.#userOf(request);
+      const open = this.#openFor(request, viewer);
+      const isSignedIn = () =>
+        !viewer.hasSession || this.#sessions.userOf(request.headers) !== null;
+      answerEvents({ request, open, query, cors: [] }, this.#o.clock, isSignedIn);
     } catch (error) {
       if (!(error instanceof SignInNeeded)) throw error;
       answerError(request, 401, "Sign in first.");

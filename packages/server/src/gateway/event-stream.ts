@@ -15,16 +15,24 @@ import {
 
 /** Proxies close idle connections after 60 seconds, some after 30. */
 const HEARTBEAT_MS = 15_000;
+const SIGNED_OUT = "the session has ended; sign in again";
 const COMPACTED = "older changes were compacted; read the keys again";
 
-/** `/v3/text/watch?prefix=…`, or `?key=…`. */
-export function answerEvents(text: TextRequest, clock: Clock): void {
+/**
+ * `/v3/text/watch?prefix=…`, or `?key=…`.
+ * @param isSignedIn is asked before anything is sent. The stream ends once it returns false.
+ */
+export function answerEvents(
+  text: TextRequest,
+  clock: Clock,
+  isSignedIn = (): boolean => true,
+): void {
   if (text.request.method !== "GET") {
     respond(text, 405, "Method Not Allowed\n", [["allow", "GET"]]);
     return;
   }
   try {
-    new EventStream(text, clock);
+    new EventStream(text, clock, isSignedIn);
   } catch (error) {
     if (!(error instanceof CallFailed)) throw error;
     respondWithError(text, error);
@@ -42,6 +50,7 @@ class EventStream implements Watcher {
   readonly #range: { readonly key: Uint8Array; readonly rangeEnd?: Uint8Array };
   readonly #watch: OpenWatch;
   readonly #clock: Clock;
+  readonly #isSignedIn: () => boolean;
   /** The revision that the client has seen. */
   readonly #after: number;
   #heartbeat: Timer | null = null;
@@ -50,8 +59,9 @@ class EventStream implements Watcher {
   /** Whether the watch starts in the past. The revision of its creation response is then ahead of the events sent. */
   #isBehind = false;
 
-  constructor(text: TextRequest, clock: Clock) {
+  constructor(text: TextRequest, clock: Clock, isSignedIn: () => boolean) {
     this.#text = text;
+    this.#isSignedIn = isSignedIn;
     this.#clock = clock;
     const { request, query, open } = text;
     this.#range = rangeOf(query);
@@ -91,8 +101,12 @@ class EventStream implements Watcher {
   }
 
   onResponse(response: WatchResponse): boolean {
-    if (response.canceled && response.compactRevision === 0) {
-      this.onEnd(refusalOf(response));
+    if (this.#isOver) return true;
+    const isRefused = response.canceled && response.compactRevision === 0;
+    if (isRefused || !this.#isSignedIn()) {
+      this.onEnd(
+        isRefused ? refusalOf(response) : new CallFailed(Status.UNAUTHENTICATED, SIGNED_OUT),
+      );
       queueMicrotask(() => this.#watch.cancel()); // not from within the watch's own callback
       return true;
     }
