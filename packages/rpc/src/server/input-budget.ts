@@ -32,7 +32,7 @@ export class InputBudget {
     this.#bytes += bytes - entry.bytes;
     entry.bytes = bytes;
     this.#arriving.set(request, entry);
-    while (this.#arriving.has(request) && !this.#admit(this.#bytes)) {
+    while (this.#arriving.size > 1 && this.#arriving.has(request) && !this.#admit(this.#bytes)) {
       const [oldest, { sinceMs }] = this.#arriving.entries().next().value!;
       const refused = this.#clock.nowMs() - sinceMs >= STALLED_MS ? oldest : request;
       this.release(refused);

@@ -20,8 +20,12 @@ const BLOCKED_MS_MAX = 5 * 60_000;
 export function registerSnapshotCall(server: RpcServer, member: Member, guard: CallGuard): void {
   let running = 0;
   const opener = (stream: ServerStream): ServerStreamHandler => {
-    if (running === SNAPSHOTS_MAX) {
-      const message = `this member is already sending ${SNAPSHOTS_MAX} snapshots; try again later`;
+    if (
+      running === SNAPSHOTS_MAX ||
+      (running > 0 && !member.capacity.admit("snapshots", running + 1))
+    ) {
+      const sending = running === 1 ? "a snapshot" : `${running} snapshots`;
+      const message = `this member is already sending ${sending}; try again later`;
       stream.end(Status.RESOURCE_EXHAUSTED, message);
       return IGNORING;
     }

@@ -1,3 +1,4 @@
+import { Status } from "@conclave/base";
 import type { ArrivingRequest, BodyReader, InputBudget, WebRequest } from "@conclave/rpc";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { JSON_HEADERS, refuse } from "./errors.ts";
@@ -28,7 +29,7 @@ class WholeBody implements BodyReader, ArrivingRequest {
   readonly #limits: BodyLimits;
   readonly #onWhole: (body: Buffer) => void;
   readonly #onTooLarge: () => void;
-  /** Null once the request is refused. */
+  /** Null once the request is complete or refused. */
   #chunks: Buffer[] | null = [];
   #bytes = 0;
 
@@ -61,13 +62,14 @@ class WholeBody implements BodyReader, ArrivingRequest {
 
   shed(): void {
     this.#chunks = null;
-    const { code, message } = EtcdErrors.tooManyRequests;
-    refuse(this.#request, code, message, JSON_HEADERS);
+    const { message } = EtcdErrors.tooManyRequests;
+    refuse(this.#request, Status.RESOURCE_EXHAUSTED, message, JSON_HEADERS);
   }
 
   onBodyEnd(): void {
     const chunks = this.#chunks;
     if (chunks === null) return;
+    this.#chunks = null;
     this.#limits.budget.release(this);
     this.#onWhole(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks));
   }

@@ -257,14 +257,14 @@ test("replacing the state with an earlier one discards the samples of later revi
 });
 
 describe("when memory is short", () => {
-  /** Creates and deletes 20 keys per second, as locks with unique names do. */
+  /** Creates and deletes 2 keys per second, as locks with unique names do. */
   function churn(member: Compacted, seconds: number): number {
     let largest = 0;
-    for (let n = 0; n < 20 * seconds; n += 1) {
-      const key = `${"lock/".repeat(40)}${n}`;
+    for (let n = 0; n < 2 * seconds; n += 1) {
+      const key = `${"lock/".repeat(400)}${n}`;
       member.put(key, 0);
       member.apply(CommandKind.DELETE_RANGE, DeleteRangeRequest.encode({ key: Buffer.from(key) }));
-      if (n % 20 === 0) member.pass(SECOND);
+      if (n % 2 === 0) member.pass(SECOND);
       largest = Math.max(largest, member.machine.indexBytes);
     }
     return largest;
@@ -275,9 +275,9 @@ describe("when memory is short", () => {
     (retention) => {
       const member = new Compacted(retention);
       member.isLeading = false;
-      member.indexBytesMax = 400_000;
-      expect(churn(member, 200)).toBeLessThan(420_000);
-      expect(member.machine.revision - member.machine.compactRevision).toBeGreaterThan(800);
+      member.indexBytesMax = 300_000;
+      expect(churn(member, 200)).toBeLessThan(320_000);
+      expect(member.machine.revision - member.machine.compactRevision).toBeGreaterThan(80);
       expect(member.lines[0]).toMatchObject({
         level: "warn",
         msg: expect.stringContaining("early"),
@@ -290,7 +290,7 @@ describe("when memory is short", () => {
     member.indexBytesMax = 0;
     churn(member, 30);
     expect(member.machine.compactRevision).toBeGreaterThan(0);
-    expect(member.machine.revision - member.machine.compactRevision).toBeGreaterThanOrEqual(400);
+    expect(member.machine.revision - member.machine.compactRevision).toBeGreaterThanOrEqual(40);
   });
 
   test("a member that must keep all history only warns, once", () => {

@@ -43,6 +43,6 @@ test.each([
 
 test("announced requests count before they take memory", () => {
   const { capacity } = inContainer({ usedMiB: 100 });
-  expect(capacity.admit("request_bytes", 100 * MIB)).toBe(true);
-  expect(capacity.admit("request_bytes", 200 * MIB)).toBe(false);
+  expect(capacity.admit("request_bytes", 30 * MIB)).toBe(true);
+  expect(capacity.admit("request_bytes", 40 * MIB)).toBe(false);
 });

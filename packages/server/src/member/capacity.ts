@@ -12,7 +12,9 @@ const UNIT_BYTES = {
   connections: 64 * KIB,
   calls: 4 * KIB,
   watches: KIB,
-  request_bytes: 2,
+  /** A write is copied on its way through the log into the store. */
+  request_bytes: 6,
+  snapshots: 64 * KIB * KIB,
   index_bytes: 1,
 } as const;
 type Measured = keyof typeof UNIT_BYTES;
@@ -51,6 +53,7 @@ export class Capacity {
     calls: 0,
     watches: 0,
     request_bytes: 0,
+    snapshots: 0,
   };
   readonly #host: HostResources;
   readonly #clock: Clock;
@@ -80,11 +83,11 @@ export class Capacity {
   hasMemoryFor(resource: Measured, total: number, own = FEW): boolean {
     const { memoryBytes, heapBytesMax } = this.#host;
     const bytes = total * UNIT_BYTES[resource];
-    const isOnHeap = !resource.endsWith("_bytes");
+    const isOnHeap = resource === "connections" || resource === "calls" || resource === "watches";
     const sharedBytes = isOnHeap ? Math.min(memoryBytes, 2 * heapBytesMax) : memoryBytes;
     if (bytes <= GUARANTEED_PART * sharedBytes) return true;
-    // Requests are admitted when they are announced, before they take memory.
-    const comingBytes = resource === "request_bytes" ? bytes : 0;
+    // These are admitted some time before they take their memory.
+    const comingBytes = resource === "request_bytes" || resource === "snapshots" ? bytes : 0;
     const part = own < FEW ? CRITICAL_PART : SHORT_PART;
     const { usedBytes, heapBytes } = this.#measure();
     if (isOnHeap && heapBytes >= part * heapBytesMax) return false;

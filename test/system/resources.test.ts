@@ -1,0 +1,155 @@
+import { once } from "node:events";
+import { accessSync, constants, existsSync, readFileSync } from "node:fs";
+import { mkdir, rmdir, writeFile } from "node:fs/promises";
+import { connect as connectHttp2 } from "node:http2";
+import { connect, type Socket } from "node:net";
+import { tmpdir } from "node:os";
+import { text } from "node:stream/consumers";
+import { connect as connectTls } from "node:tls";
+import * as sdk from "@conclave/client";
+import { Watch, WatchRequest } from "@conclave/wire";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { freePorts } from "../support/free-ports.ts";
+import { Deployment } from "../support/server-process.ts";
+import { conclaveServer } from "../support/tools.ts";
+import { RawConnection } from "./overload/raw-connection.ts";
+
+const PATIENT = { timeout: "60s" } as const;
+const LONG = { timeout: 180_000 };
+
+/** Starts a member after a shell command that limits its process. */
+function startAfter(limit: string, flags: readonly string[] = []): Promise<Deployment> {
+  const command = [
+    "sh",
+    "-c",
+    `${limit} && exec "$@"`,
+    "sh",
+    process.execPath,
+    conclaveServer.path,
+    "serve",
+  ];
+  // Files in memory would count toward a memory limit.
+  return Deployment.start({ kind: "conclave", command, flags, dataPlace: tmpdir() });
+}
+
+async function leak(port: number, count: number): Promise<Socket[]> {
+  const sockets: Socket[] = [];
+  onTestFinished(() => {
+    for (const socket of sockets) socket.destroy();
+  });
+  while (sockets.length < count) {
+    const socket = connect(port, "127.0.0.1").on("error", () => {});
+    sockets.push(socket.resume());
+    await once(socket, "connect");
+  }
+  return sockets;
+}
+
+function get(socket: Socket, path: string): Promise<string> {
+  socket.write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n`);
+  return text(socket);
+}
+
+test.skipIf(!existsSync("/proc/self/limits"))(
+  "with 256 open files and more clients than that, a member serves its storage, peers and health checks",
+  LONG,
+  async () => {
+    const [tlsPort = 0] = await freePorts(1);
+    const tls = ["--auto-tls", `--listen-metrics-urls=https://127.0.0.1:${tlsPort}`];
+    await using deployment = await startAfter("ulimit -n 256", tls);
+    const member = deployment.members[0]!;
+    const { clientPort, peerPort } = member.settings;
+    await using client = await sdk.connect(deployment.endpoints, PATIENT);
+    const leaked = await leak(clientPort, 400);
+
+    expect(await get(connect(clientPort), "/readyz")).toMatch(/^HTTP\S+ 200/);
+    expect(await get(connect(clientPort), "/v3/text/keys/k")).toMatch(
+      / 503 .*too many connections/s,
+    );
+    expect(await get(connect(clientPort), "/metrics")).toMatch(
+      /refusals_total\{resource="connections"\} 27\d/,
+    );
+    expect(member.logTail()).toContain("the limit of open files is reached");
+    await expect(sdk.connect(deployment.endpoints, { timeout: "300ms" })).rejects.toThrow();
+    const offering = (...ALPNProtocols: string[]) =>
+      connectTls({ port: tlsPort, host: "127.0.0.1", rejectUnauthorized: false, ALPNProtocols });
+    expect(await get(offering("h2", "http/1.1"), "/readyz")).toMatch(/^HTTP\S+ 200/);
+    await expect(once(offering("h2"), "secureConnect")).rejects.toThrow("application protocol");
+    const peer = connectHttp2(`http://127.0.0.1:${peerPort}`);
+    await once(peer, "remoteSettings");
+    peer.close();
+    // Enough for new files in the log and the store.
+    for (let n = 0; n < 40; n += 1) await client.kv.put("k", Buffer.alloc(1_000_000, n));
+
+    for (const socket of leaked) socket.destroy();
+    await using _ = await vi.waitFor(() => sdk.connect(deployment.endpoints), 30_000);
+  },
+);
+
+/** This process's memory cgroup, if it may create others below it. Version 2 forbids that for a cgroup that contains processes. */
+function ownCgroup(): string | null {
+  try {
+    const path = /^\d+:memory:(.*)$/m.exec(readFileSync("/proc/self/cgroup", "utf8"))![1];
+    accessSync(`/sys/fs/cgroup/memory${path}`, constants.W_OK);
+    return `/sys/fs/cgroup/memory${path}`;
+  } catch {
+    return null;
+  }
+}
+
+test.skipIf(ownCgroup() === null)(
+  "a member with 512 MiB survives 600 concurrent uploads of 1 MB",
+  LONG,
+  async () => {
+    const cgroup = `${ownCgroup()}/conclave-test-${process.pid}`;
+    await mkdir(cgroup);
+    onTestFinished(() => rmdir(cgroup));
+    await writeFile(`${cgroup}/memory.limit_in_bytes`, String(512 * 2 ** 20));
+    await using deployment = await startAfter(`echo $$ > ${cgroup}/cgroup.procs`);
+    const { clientPort } = deployment.members[0]!.settings;
+    const body = Buffer.alloc(1_000_000);
+    const sockets = await leak(clientPort, 600);
+    const head = `PUT /v3/text/keys/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${body.length + 1}\r\n\r\n`;
+    const statuses = sockets.map(
+      (socket) =>
+        new Promise<string>((resolve) => {
+          socket.once("data", (response) => resolve(String(response).slice(9, 12)));
+          socket.once("close", () => resolve("closed"));
+        }),
+    );
+    // No request is complete until all have sent their megabyte.
+    for (const socket of sockets) socket.write(head);
+    await Promise.all(sockets.map((socket) => new Promise((sent) => socket.write(body, sent))));
+    for (const socket of sockets) socket.write("x");
+    expect(await Promise.all(statuses)).toContain("200");
+    const metrics = await get(connect(clientPort), "/metrics");
+    expect(metrics).toContain(`conclave_memory_limit_bytes ${512 * 2 ** 20}`);
+    expect(metrics).toMatch(/refusals_total\{resource="request_bytes"\} [1-9]/);
+  },
+);
+
+test(
+  "a client that leaks watch streams is refused before the heap is full, and others are served",
+  LONG,
+  async () => {
+    await using deployment = await startAfter(
+      'export NODE_OPTIONS="--max-old-space-size=64 --max-semi-space-size=1"',
+    );
+    const { clientPort } = deployment.members[0]!.settings;
+    const refusals = new Set<string>();
+    const onEnd = (_id: number, _status: number, message: string) => void refusals.add(message);
+    const create = WatchRequest.encode({ createRequest: { key: Buffer.from("k") } });
+    for (let count = 0; count < 80; count += 1) {
+      const connection = await RawConnection.open(clientPort, { onEnd });
+      onTestFinished(() => connection[Symbol.dispose]());
+      connection.socket.cork();
+      for (let n = 0; n < 1_000; n += 1) connection.send(connection.open(Watch.Watch.path), create);
+      connection.socket.uncork();
+    }
+    await expect
+      .poll(() => [...refusals], { timeout: 60_000 })
+      .toContain("etcdserver: too many requests");
+    await using client = await sdk.connect(deployment.endpoints, PATIENT);
+    await client.kv.put("other", "served");
+  },
+);
