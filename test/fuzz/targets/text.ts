@@ -5,10 +5,15 @@ import { parseCommandLine } from "../../../packages/server/src/config/command-li
 import { parseInitialCluster } from "../../../packages/server/src/config/initial-cluster.ts";
 import { resolveServerConfig } from "../../../packages/server/src/config/resolve.ts";
 import {
+  addressProblemOf,
+  parseCount,
+  parseDuration,
+  parseSize,
+} from "../../../packages/server/src/config/typed-values.ts";
+import {
   ConfigError,
   parseEndpointUrl,
   parseEtcdVersion,
-  parseGoDuration,
 } from "../../../packages/server/src/config/values.ts";
 import { HostCheck } from "../../../packages/server/src/http/http-service.ts";
 import type { FuzzTarget } from "../fuzzer.ts";
@@ -54,7 +59,18 @@ export const textTargets: readonly FuzzTarget[] = [
   {
     name: "duration flag",
     corpus: textInputs("1h30m", "100ms", "1.5s", "0"),
-    run: (input) => void parseGoDuration(textOf(input)),
+    run: (input) => void parseDuration(textOf(input)),
+    refusals: [],
+  },
+  {
+    name: "count, size and address",
+    corpus: textInputs("1e3", "1_000", "1.5GiB", "http://010.0.0.5:2379"),
+    run: (input) => {
+      addressProblemOf(textOf(input));
+      for (const parse of [parseCount, parseSize]) {
+        assert(Number.isSafeInteger(parse(textOf(input)) ?? 0), "the result is a safe integer");
+      }
+    },
     refusals: [],
   },
   {

@@ -12,6 +12,15 @@ test.each([
     },
     told: 'for "a";',
   },
+  {
+    why: "a key of each prefix of a large transaction",
+    request: {
+      success: ["shop/a/1", "shop/a/2", "shop/a/3", "shop/b", "/skydns/a"].map((key) => ({
+        requestPut: { key: Buffer.from(key) },
+      })),
+    },
+    told: 'for "shop/a/1", "shop/b", "/skydns/a" and others;',
+  },
 ])("a permission error names $why", ({ request, told }) => {
   const error = new ConclaveError("PERMISSION_DENIED", "not-applied", "permission denied");
   const call = {

@@ -68,7 +68,13 @@ const KEYS_SHOWN_MAX = 3;
 /** Names the user and the keys: ` to user "shop" for "bank/1"`. */
 function deniedText({ user, request }: FailedCall): string {
   const keys = [...new Set(keysIn(request as KeyedRequest).map(nameOf))];
-  const shown = keys.slice(0, KEYS_SHOWN_MAX).join(", ");
+  // The server does not say which key it refused. Permissions usually cover prefixes, so the keys that differ earliest come first.
+  const sorted = keys.toSorted();
+  const sharedLength = (key: string, at: number): number =>
+    key.split("").findIndex((character, place) => character !== sorted[at - 1]?.[place]);
+  const lengths = new Map(sorted.map((key, at) => [key, sharedLength(key, at)]));
+  const chosen = sorted.sort((a, b) => lengths.get(a)! - lengths.get(b)!).slice(0, KEYS_SHOWN_MAX);
+  const shown = keys.filter((key) => chosen.includes(key)).join(", ");
   const more = keys.length > KEYS_SHOWN_MAX ? " and others" : "";
   const who = user === null ? "" : ` to user ${JSON.stringify(user)}`;
   return `${who}${shown === "" ? "" : ` for ${shown}${more}`}`;
@@ -83,14 +89,20 @@ function nameOf(key: Uint8Array): string {
 /** A KV request: it has either a key or nested operations. */
 interface KeyedRequest {
   readonly key?: unknown;
+  readonly compare?: readonly KeyedRequest[];
   readonly success?: readonly object[];
   readonly failure?: readonly object[];
 }
 
-function keysIn({ key, success = [], failure = [] }: KeyedRequest): readonly Uint8Array[] {
+function keysIn({
+  key,
+  compare = [],
+  success = [],
+  failure = [],
+}: KeyedRequest): readonly Uint8Array[] {
   if (key instanceof Uint8Array) return [key];
   const requests = [...success, ...failure].flatMap((op) => Object.values(op));
-  return requests.flatMap((request) => keysIn((request ?? {}) as KeyedRequest));
+  return [...requests, ...compare].flatMap((request) => keysIn((request ?? {}) as KeyedRequest));
 }
 
 function missingRight({ method, hasNamespace }: FailedCall): string {

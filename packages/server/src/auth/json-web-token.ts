@@ -127,7 +127,11 @@ export class TokenVerifier {
     } catch (error) {
       if (error instanceof errors.JWTExpired) return { kind: "rejected", reason: "it has expired" };
       if (!(error instanceof errors.JWTClaimValidationFailed)) return { kind: "malformed" };
-      return { kind: "rejected", reason: error.message };
+      const { message, claim, payload } = error;
+      const expected = { aud: this.#options.audience, iss: this.#options.issuer }[claim];
+      if (expected === undefined) return { kind: "rejected", reason: message };
+      const values = `expected ${JSON.stringify(expected)}, received ${JSON.stringify(payload[claim]) ?? "none"}`;
+      return { kind: "rejected", reason: `${message}: ${values}` };
     }
   }
 }

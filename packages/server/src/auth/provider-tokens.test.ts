@@ -93,7 +93,7 @@ test.each([
   [{ sub: "nobody" }, "there is no user nobody"],
   [{ sub: 7 }, '"sub" claim is not a string'],
   [{ iss: "https://other.example" }, '"iss" claim'],
-  [{ aud: "other" }, '"aud" claim'],
+  [{ aud: "other" }, 'expected "conclave", received "other"'],
   [{ aud: undefined }, '"aud" claim'],
   [{ exp: 1 }, "it has expired"],
   [{ exp: undefined }, '"exp" claim'],
@@ -102,6 +102,21 @@ test.each([
   expect(await tokens.userOf(token())).toBe("shop");
   expect(await tokens.userOf(token(changes))).toBeNull();
   expect(warnings).toEqual([expect.stringContaining(reason)]);
+});
+
+test.each([',audience="conclave"', ",audience=conclave\n", ", audience = conclave"])(
+  "the option %j is understood",
+  async (option) => {
+    const { tokens } = open(`${await fileOf(KEY_SET)}${option}`);
+    expect(await tokens.userOf(token())).toBe("shop");
+    expect(await tokens.userOf(token({ aud: "other" }))).toBeNull();
+  },
+);
+
+test("an empty audience accepts no token, and the log warns at startup", async () => {
+  const { tokens, warnings } = open(`${await fileOf(KEY_SET)},audience=`);
+  expect(warnings).toEqual([expect.stringContaining("has an empty audience")]);
+  expect(await tokens.userOf(token())).toBeNull();
 });
 
 test("without an audience, any token is accepted and the log warns at startup", async () => {

@@ -46,6 +46,12 @@ export class ProviderTokens {
         "--auth-jwks has no audience, so tokens that the provider issued for any other application are accepted; add audience=NAME",
       );
     }
+    for (const option of ["audience", "issuer", "claim"] as const) {
+      if (settings[option] !== "") continue;
+      logger.warn(
+        `--auth-jwks has an empty ${option}, so all tokens are refused; set ${option}=NAME`,
+      );
+    }
     void this.#refresh();
   }
 

@@ -1,6 +1,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { parseList } from "../config/typed-values.ts";
 import { errorCode } from "../storage/disk/errors.ts";
 import {
   createAuthority,
@@ -49,7 +50,7 @@ export async function runCertsCommand(host: ProcessHost, args: readonly string[]
     for (const argument of names) {
       if (stop.signal.aborted) return codeOfSignal(stop.signal.reason);
       const [name = "", hosts = ""] = argument.split("=");
-      const all = [...hosts.split(",").filter(Boolean), ...LOOPBACK];
+      const all = [...parseList(hosts), ...LOOPBACK];
       const issued = await issueCertificate(authority, {
         commonName: name,
         hosts: [...new Set(all)],

@@ -1,6 +1,14 @@
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import type { ConnectOptions, UserLimits } from "@conclave/client";
+import {
+  addressProblemOf,
+  type Environment,
+  parseDuration,
+  parseList,
+  unquoted,
+  variableOf,
+} from "../config/typed-values.ts";
 import { LIMIT_OPTIONS, parseLimits } from "./client-limits.ts";
 import {
   type GivenRegisterOptions,
@@ -22,7 +30,7 @@ interface ClientCommand extends Usage {
 }
 
 const OPTIONS = {
-  endpoints: { type: "string" },
+  endpoints: { type: "string", multiple: true },
   user: { type: "string" },
   namespace: { type: "string" },
   cacert: { type: "string" },
@@ -30,6 +38,8 @@ const OPTIONS = {
   key: { type: "string" },
   "insecure-skip-tls-verify": { type: "boolean" },
   prefix: { type: "boolean" },
+  "read-prefix": { type: "string", multiple: true },
+  "with-role": { type: "boolean" },
   "no-password": { type: "boolean" },
   "max-bytes": { type: "string" },
   "max-leases": { type: "string" },
@@ -45,7 +55,7 @@ const OPTIONS = {
   force: { type: "boolean" },
   forget: { type: "boolean" },
   since: { type: "string" },
-  "peer-urls": { type: "string" },
+  "peer-urls": { type: "string", multiple: true },
   learner: { type: "boolean" },
   cluster: { type: "boolean" },
   "write-out": { type: "string", short: "w" },
@@ -57,7 +67,11 @@ type Given = GivenRegisterOptions & {
   readonly [Name in Exclude<
     keyof typeof OPTIONS,
     keyof GivenRegisterOptions
-  >]?: (typeof OPTIONS)[Name]["type"] extends "string" ? string : boolean;
+  >]?: (typeof OPTIONS)[Name] extends { multiple: true }
+    ? readonly string[]
+    : (typeof OPTIONS)[Name]["type"] extends "string"
+      ? string
+      : boolean;
 };
 
 const CONNECTION = [
@@ -206,17 +220,20 @@ export const clientCommands = {
     usage: "user add NAME --prefix PREFIX | limit NAME | delete NAME | passwd NAME",
     summary: "Add, limit or delete a user, or replace its password",
     rows: [
-      ["add", "add a user with access to the keys below PREFIX, and print its password"],
+      ["add", "add a user with a role of the same name, and print its password"],
       ["limit", "set limits (the value none removes one), and print limits and usage"],
       ["delete", "delete a user and the role that add created for it"],
       ["passwd", "generate and print a new password"],
+      ["--prefix PREFIX", "add: may read and write the keys below PREFIX; can be repeated"],
+      ["--read-prefix PREFIX", "add: may only read the keys below PREFIX; can be repeated"],
+      ["--with-role", "delete: delete its role even if that has other permissions"],
       ["--no-password", "add: the user signs in with a certificate or a provider's token"],
       ["--max-bytes SIZE", "add, limit: stored bytes, such as 500MB"],
       ["--max-leases N", "add, limit: leases in the cluster"],
       ["--max-watches N", "add, limit: watches on each member"],
       ["--max-rate N", "add, limit: requests per second to each member"],
     ],
-    options: ["prefix", "no-password", ...LIMIT_OPTIONS],
+    options: ["prefix", "read-prefix", "with-role", "no-password", ...LIMIT_OPTIONS],
     words: [2, 2],
     actions: ["add", "limit", "delete", "passwd"],
   },
@@ -244,8 +261,10 @@ export interface ClientArguments {
   readonly connection: ConnectOptions;
   readonly words: readonly string[];
   readonly isPrefix: boolean;
-  /** The prefix of a user's keys; empty if none was given. */
-  readonly prefix: string;
+  /** The prefixes that a new user may read and write, and those that it may only read. */
+  readonly prefixes: readonly string[];
+  readonly readPrefixes: readonly string[];
+  readonly isWithRole: boolean;
   readonly hasNoPassword: boolean;
   /** The limits of a user that are to change. */
   readonly limits: Partial<UserLimits>;
@@ -273,7 +292,7 @@ export interface ClientArguments {
 export function parseClientArguments(
   name: ClientCommandName,
   args: readonly string[],
-  environment: Readonly<Record<string, string | undefined>>,
+  environment: Environment,
 ): ClientArguments {
   const command: ClientCommand = clientCommands[name];
   const refuse = (problem: string): never => {
@@ -282,7 +301,7 @@ export function parseClientArguments(
   const names = [...CONNECTION, ...command.options];
   const options = Object.fromEntries(names.map((option) => [option, OPTIONS[option]]));
   // For `user`, --prefix takes a value. For the key commands it is a switch, as in etcdctl.
-  if (name === "user") options.prefix = { type: "string" };
+  if (name === "user") options.prefix = { type: "string", multiple: true };
   const { ownArgs, command: toRun } = splitOffCommand(name, args, options);
   const { values, positionals: words } = parseOptions(ownArgs, options, command);
   const given = values as Given;
@@ -331,12 +350,17 @@ export function parseClientArguments(
     if (given.forget === true && toRun.length > 0) refuse("--forget takes no command");
     if (given.forget !== true && toRun.length === 0) refuse("a command is missing");
   }
-  const endpoints = listOf(given.endpoints || environment.ETCDCTL_ENDPOINTS || "127.0.0.1:2379");
+  const variable = (name: string) => variableOf(environment, `ETCDCTL_${name}`);
+  const lists = given.endpoints ?? [variable("ENDPOINTS") ?? "127.0.0.1:2379"];
+  const endpoints = [...new Set(lists.flatMap(parseList))];
   if (endpoints.length === 0) refuse("--endpoints contains no address");
+  for (const problem of endpoints.map(addressProblemOf)) {
+    if (problem !== null) refuse(`--endpoints ${problem}`);
+  }
   const tls = tlsOf({
-    ca: given.cacert ?? environment.ETCDCTL_CACERT,
-    cert: given.cert ?? environment.ETCDCTL_CERT,
-    key: given.key ?? environment.ETCDCTL_KEY,
+    ca: given.cacert ?? variable("CACERT"),
+    cert: given.cert ?? variable("CERT"),
+    key: given.key ?? variable("KEY"),
   });
   const skipsVerification = given["insecure-skip-tls-verify"] === true;
   // As in etcdctl, certificates imply TLS for addresses without a scheme.
@@ -352,13 +376,15 @@ export function parseClientArguments(
       ...(session !== null && session.ttl !== undefined && { session }),
       ...(isBound && { session: { ...session, fastFailover: true } }),
       ...(given.namespace !== undefined && { namespace: given.namespace }),
-      ...authOf(given.user ?? environment.ETCDCTL_USER, environment.ETCDCTL_PASSWORD),
+      ...authOf(given.user, environment),
       ...tls,
       ...(skipsVerification && { tls: { ...tls.tls, rejectUnauthorized: false } }),
     },
     words,
     isPrefix: given.prefix === true,
-    prefix: String(given.prefix ?? ""),
+    prefixes: Array.isArray(given.prefix) ? given.prefix : [],
+    readPrefixes: given["read-prefix"] ?? [],
+    isWithRole: given["with-role"] === true,
     hasNoPassword: given["no-password"] === true,
     limits: parseLimits(given),
     isValueOnly: given["print-value-only"] === true,
@@ -370,19 +396,13 @@ export function parseClientArguments(
     isFastFailover,
     isForced: given.force === true,
     isForgetting: given.forget === true,
-    peerUrls: listOf(given["peer-urls"] ?? ""),
+    peerUrls: given["peer-urls"]?.flatMap(parseList) ?? [],
     isLearner: given.learner === true,
     isWholeCluster: given.cluster === true,
     isJson: format === "json" || given.json === true,
     register: registerArgumentsOf(given, timeOf, refuse),
   };
 }
-
-const listOf = (text: string): string[] =>
-  text
-    .split(",")
-    .map((part) => part.trim())
-    .filter((part) => part !== "");
 
 /** What is wrong with the arguments of `conclave member`, or null. */
 function problemOfMember([action, name = ""]: readonly string[], given: Given): string | null {
@@ -393,7 +413,7 @@ function problemOfMember([action, name = ""]: readonly string[], given: Given): 
     if (option in given && !actions.includes(action!))
       return `member ${action} takes no --${option}`;
   }
-  const urls = listOf(given["peer-urls"] ?? "");
+  const urls = given["peer-urls"]?.flatMap(parseList) ?? [];
   const areUrls = urls.length > 0 && urls.every((url) => /^\w+:\/\/./.test(url));
   const needsUrls = owners["peer-urls"].includes(action!);
   return needsUrls && !areUrls
@@ -423,19 +443,10 @@ function sessionFor(
     : null;
 }
 
-const MS_PER_UNIT: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
-
-/** Parses a duration with a unit, or seconds as `flock` and `timeout` do. NaN if it is neither. */
+/** A plain number means seconds, as for `flock` and `timeout`. NaN if the text is invalid. */
 function parseTimeMs(text: string): number {
-  const [, number = "", unit = "s"] = /^(\S+?)(ms|s|m|h|d)?$/.exec(text.trim()) ?? [];
-  const ms = Math.ceil(Number((Number(number) * MS_PER_UNIT[unit]!).toFixed(3)));
-  return number !== "" && Number.isSafeInteger(ms) ? ms : Number.NaN;
+  const ms = parseDuration(text, "s") ?? Number.NaN;
+  return Number.isSafeInteger(ms) ? ms : Number.NaN;
 }
 
 /**
@@ -465,11 +476,18 @@ function splitOffCommand(
   return { ownArgs: args.slice(0, start.index), command: args.slice(start.index) };
 }
 
-/** @throws UsageError without a password */
-function authOf(user = "", separatePassword?: string): Pick<ConnectOptions, "auth"> {
+/** A password may contain quotes and spaces, so they are removed only around the whole of `ETCDCTL_USER`. @throws UsageError */
+function authOf(
+  option: string | undefined,
+  environment: Environment,
+): Pick<ConnectOptions, "auth"> {
+  const { ETCDCTL_USER: variable = "", ETCDCTL_PASSWORD: separate } = environment;
+  const user = option ?? (/^["']/.test(variable) ? unquoted(variable) : variable);
   if (user === "") return {};
   const [username = "", ...rest] = user.split(":");
-  const password = separatePassword ?? (rest.length > 0 ? rest.join(":") : undefined);
+  const inline = rest.length > 0 ? rest.join(":") : undefined;
+  const [first, second] = option === undefined ? [separate, inline] : [inline, separate];
+  const password = first || (second ?? first);
   if (password !== undefined) return { auth: { username, password } };
   throw new UsageError("--user requires a password: write NAME:PASSWORD, or set ETCDCTL_PASSWORD");
 }

@@ -139,7 +139,10 @@ describe("client commands", () => {
 
     await users.remove("cart");
     const other = await conclave(["user", "add", "cart", "--prefix", "carts/"]);
-    expect([other.code, other.errors]).toEqual([1, expect.stringContaining("role delete cart")]);
+    expect([other.code, other.errors]).toEqual([
+      1,
+      expect.stringContaining("user delete cart --with-role"),
+    ]);
     expect(await users.list()).not.toContain("cart");
     const { errors } = await conclave(["user", "delete", "cart"]);
     expect(errors).toMatch(/user name not found: "cart"\n$/);
@@ -442,4 +445,61 @@ test("certificates imply TLS for an address without a scheme, and an unreadable 
   expect(endpoints).toEqual(["https://10.0.0.1:2379", "http://10.0.0.2:2379"]);
   const missing = () => parseClientArguments("get", ["--cacert", "/none/ca.crt", "a"], {});
   expect(missing).toThrow("'/none/ca.crt'");
+});
+
+describe("typed values", () => {
+  const parse = (args: string[], environment = {}) =>
+    parseClientArguments("lock", ["a", ...args], environment);
+
+  test("lists accumulate, and an option may be repeated with the same value", () => {
+    const args = ["--endpoints=a:1", "--endpoints=b:1, c:1", "--timeout=1m30s", "--timeout=1m30s"];
+    expect(parse(args)).toMatchObject({ endpoints: ["a:1", "b:1", "c:1"], waitMs: 90_000 });
+  });
+
+  test.each([
+    [["--ttl=5", "--ttl=6"], "--ttl is given twice"],
+    [["--endpoints="], "contains no address"],
+    [["--endpoints=010.0.0.5:2379"], "leading zeros"],
+  ])("%j is refused", (args, problem) => expect(() => parse(args)).toThrow(problem));
+
+  test.each([
+    [[], { ETCDCTL_USER: "root:secret", ETCDCTL_PASSWORD: "" }, "secret"],
+    [[], { ETCDCTL_USER: '"root:secret"' }, "secret"],
+    [[], { ETCDCTL_USER: "root:old", ETCDCTL_PASSWORD: "secret" }, "secret"],
+    [["--user=root:secret"], { ETCDCTL_USER: "shop", ETCDCTL_PASSWORD: "other" }, "secret"],
+    [["--user=root:"], { ETCDCTL_PASSWORD: "secret" }, "secret"],
+    [["--user=root"], { ETCDCTL_PASSWORD: '"in quotes" ' }, '"in quotes" '],
+  ])("%j with %j signs in with %j", (args, environment, password) => {
+    expect(parse(args, environment).connection.auth).toEqual({ username: "root", password });
+  });
+
+  test("user add grants several prefixes and read-only access, and user delete removes the role on request", async () => {
+    await using client = await connect(server.clientUrls);
+    const add = ["user", "add", "many", "--prefix=a/", "--prefix=b/", "--read-prefix=c/"];
+    expect((await conclave(add)).output).toContain(
+      "keys      a/\nkeys      b/\nkeys      c/ (read only)\n",
+    );
+    const granted = await client.users.permissionsOf("many");
+    expect(granted.map(({ kind, key }) => `${kind} ${Buffer.from(key)}`)).toEqual([
+      "readwrite a/",
+      "readwrite b/",
+      "read c/",
+    ]);
+    expect((await conclave(["user", "delete", "many"])).output).toContain("is kept");
+    expect((await conclave(add.slice(0, -1))).errors).toContain(
+      "conclave user delete many --with-role",
+    );
+    expect((await conclave(add)).code).toBe(0);
+    await conclave(["user", "delete", "many"]);
+    expect((await conclave(["user", "delete", "many", "--with-role"])).code).toBe(0);
+    expect(await client.users.listRoles()).not.toContain("many");
+  });
+
+  test.each([
+    ["--prefix=x/*", "omit the *"],
+    ["--max-rate=1.000", "without separators"],
+  ])("user add %s is refused", async (option, problem) => {
+    const outcome = await conclave(["user", "add", "x", "--prefix=y/", option]);
+    expect(outcome).toMatchObject({ code: 2, errors: expect.stringContaining(problem) });
+  });
 });

@@ -4,6 +4,7 @@ import { type Client, ConclaveError, type KeyValue } from "@conclave/client";
 import { backupEndMessage } from "../backup/backup-end.ts";
 import type { BackupEnd } from "../backup/snapshot-survey.ts";
 import { checkFile, isIncrement } from "../backup/write-file.ts";
+import { unquoted } from "../config/typed-values.ts";
 import { errorCode } from "../storage/disk/errors.ts";
 import {
   type ClientArguments,
@@ -98,9 +99,20 @@ export async function runClientCommand(
     const isRefused = [UsageError, TypeError, RangeError].some((type) => error instanceof type);
     const isExpected = error instanceof ConclaveError || errorCode(error) !== undefined;
     if (!isRefused && !isExpected) throw error;
-    host.printError(`conclave: ${inCommands((error as Error).message)}\n`);
+    const { message } = error as Error;
+    host.printError(`conclave: ${inCommands(message)}${passwordHint(message, host)}\n`);
     return isRefused ? exitCodes.refused : exitCodes.failed;
   }
+}
+
+/** `docker --env-file` keeps quotes and carriage returns. They are not removed, because they may be part of the password. */
+function passwordHint(message: string, { environment }: ProcessHost): string {
+  if (!message.includes("authentication failed")) return "";
+  const name = ["ETCDCTL_PASSWORD", "ETCDCTL_USER"].find((each) => {
+    const value = environment[each] ?? "";
+    return value !== unquoted(value);
+  });
+  return name === undefined ? "" : `; check the quotes or spaces around the value of ${name}`;
 }
 
 const COMMANDS: Readonly<
@@ -194,24 +206,30 @@ const COMMANDS: Readonly<
 
   async user({ client, args, host, print }) {
     const [action = "", name = ""] = args.words;
-    const { prefix } = args;
+    const prefixes = [...args.prefixes, ...args.readPrefixes];
+    if (args.isWithRole && action !== "delete")
+      throw new UsageError(`user ${action} takes no --with-role`);
     if (action === "add") {
       await print(...(await addUser(client, args, name)));
-      if (/[\p{L}\p{N}]$/u.test(prefix)) {
+      const remove = `conclave user delete ${name}${prefixes.length > 1 ? " --with-role" : ""}`;
+      for (const prefix of prefixes.filter((each) => /[\p{L}\p{N}]$/u.test(each))) {
+        const option = args.prefixes.includes(prefix) ? "--prefix" : "--read-prefix";
         host.printError(
           `conclave: warning: the prefix ${prefix} also covers ${prefix}2/…; to end it at a slash, ` +
-            `run conclave user delete ${name}, then conclave user add ${name} --prefix ${prefix}/\n`,
+            `run ${remove}, then conclave user add ${name} ${option} ${prefix}/\n`,
         );
       }
       return exitCodes.stopped;
     }
-    if (prefix !== "") throw new UsageError(`user ${action} takes no --prefix`);
+    if (prefixes.some((prefix) => prefix !== ""))
+      throw new UsageError(`user ${action} takes no --prefix`);
     if (args.hasNoPassword) throw new UsageError(`user ${action} takes no --no-password`);
     if (action !== "limit" && Object.keys(args.limits).length > 0) {
       throw new UsageError(`user ${action} sets no limits; use conclave user limit ${name}`);
     }
-    const act = { limit: limitUser, delete: deleteUser }[action] ?? renewPassword;
-    await print(...(await act(client, name, args.limits)));
+    if (action === "limit") await print(...(await limitUser(client, name, args.limits)));
+    else if (action === "delete") await print(...(await deleteUser(client, name, args.isWithRole)));
+    else await print(...(await renewPassword(client, name)));
     return exitCodes.stopped;
   },
 

@@ -1,4 +1,5 @@
 import type { Client, UserLimits } from "@conclave/client";
+import { parseCount, parseSize } from "../config/typed-values.ts";
 import { sizeText } from "./texts.ts";
 import { UsageError } from "./usage.ts";
 
@@ -21,21 +22,16 @@ export function parseLimits(
     if (text === undefined) return [];
     if (text === "none") return [[limit, null]];
     const isSize = limit === "storedBytes";
-    const value = isSize ? parseSize(text) : Number(text);
-    if (Number.isSafeInteger(value) && value > 0) return [[limit, value]];
-    const expected = isSize ? "a size such as 500MB or 1GiB" : "a positive integer";
+    const value = (isSize ? parseSize(text) : parseCount(text)) ?? 0;
+    if (value > 0) return [[limit, value]];
+    const expected = isSize
+      ? "a size such as 500MB or 1GiB"
+      : "a positive integer without separators";
     throw new UsageError(
       `--${option} must be ${expected}, or none; received ${JSON.stringify(text)}`,
     );
   });
   return Object.fromEntries(entries);
-}
-
-/** Bytes, with an optional decimal or binary prefix, as in `500M`, `500MB` or `1.5GiB`. NaN for anything else. */
-function parseSize(text: string): number {
-  const [, number, prefix = "", binary] = /^([\d.]+) ?(?:([kmgt])(i)?)?b?$/i.exec(text) ?? [];
-  const power = prefix === "" ? 0 : "kmgt".indexOf(prefix.toLowerCase()) + 1;
-  return Math.round(Number(number) * (binary ? 1024 : 1000) ** power);
 }
 
 /** Changes the given limits of a user, if any. @returns a table of its limits and usage */

@@ -13,33 +13,55 @@ const SAVE_IT = "Save the password now: the cluster keeps only a hash of it.";
 
 const newPassword = (): string => randomBytes(18).toString("base64url");
 
+/** The access to each prefix. */
+type Grants = ReadonlyMap<string, Permission["kind"]>;
+
+/** @throws UsageError */
+function grantsOf({ prefixes, readPrefixes }: ClientArguments, name: string): Grants {
+  const grants = new Map(
+    prefixes.map((prefix): [string, Permission["kind"]] => [prefix, "readwrite"]),
+  );
+  for (const prefix of readPrefixes) if (!grants.has(prefix)) grants.set(prefix, "read");
+  const all = [...grants.keys()];
+  if (name === ROOT) {
+    if (all.join("") !== "") throw new UsageError("root has access to all keys: omit --prefix");
+  } else if (all.length === 0 || all.includes("")) {
+    throw new UsageError(
+      `--prefix is required: the keys that ${name} may access, such as --prefix ${name}/`,
+    );
+  }
+  const pattern = all.find((prefix) => prefix.endsWith("*"));
+  if (pattern === undefined) return grants;
+  throw new UsageError(
+    `a prefix covers all keys that start with it: omit the * in ${JSON.stringify(pattern)}`,
+  );
+}
+
 /**
- * Adds a user, and a role of the same name that may read and write the keys below a prefix.
+ * Adds a user, and a role of the same name with access to the keys below some prefixes.
  * @returns the lines to print, with the credentials
  */
 export async function addUser(
   client: Client,
-  { endpoints, connection, prefix, limits, hasNoPassword }: ClientArguments,
+  args: ClientArguments,
   name: string,
 ): Promise<readonly string[]> {
+  const { endpoints, connection, limits, hasNoPassword } = args;
   const isRoot = name === ROOT;
   const { users } = client;
   const isLimited = Object.values(limits).some((limit) => limit !== null);
   if (isRoot && isLimited) throw new UsageError("no limit applies to root: omit the --max options");
-  if (isRoot !== (prefix === "")) {
-    throw new UsageError(
-      isRoot
-        ? "root has access to all keys: omit --prefix"
-        : `--prefix is required: the keys that ${name} may access, such as --prefix ${name}/`,
-    );
-  }
-  const keys = `${connection.namespace ?? ""}${prefix}`;
+  const grants = grantsOf(args, name);
+  const namespace = String(connection.namespace ?? "");
+  const keys = [...grants].map(
+    ([prefix, kind]) => `${namespace}${prefix}${kind === "read" ? " (read only)" : ""}`,
+  );
   // A colon ends the name in --user and in Basic authentication. Such names come from providers: system:serviceaccount:shop:api.
   const password = hasNoPassword || name.includes(":") ? null : newPassword();
   await users.add(name, password);
   try {
     if (isLimited) await users.setLimits(name, limits);
-    if (!isRoot) await provideRole(users, name, prefix, keys);
+    if (!isRoot) await provideRole(users, name, grants, namespace);
     await users.grantRole(name, name);
   } catch (error) {
     await users.remove(name);
@@ -50,17 +72,19 @@ export async function addUser(
   const facts = [
     `user      ${name}`,
     `password  ${password ?? "none: the user signs in with a certificate or a provider's token"}`,
-    `keys      ${isRoot ? "all" : keys}`,
+    ...(isRoot ? ["all"] : keys).map((line) => `keys      ${line}`),
     ...(table.length > 0 ? ["", ...table] : []),
   ];
   if (password === null) return facts;
   const address = JSON.stringify(endpoints.length === 1 ? endpoints[0] : endpoints);
-  const namespace = isRoot ? "" : `namespace: ${JSON.stringify(keys)}, `;
+  const [only] = grants.size === 1 && !isRoot ? grants.keys() : [];
+  const scope = namespace + (only ?? "");
+  const option = scope === "" || isRoot ? "" : `namespace: ${JSON.stringify(scope)}, `;
   const auth = `auth: { username: ${JSON.stringify(name)}, password: ${JSON.stringify(password)} }`;
   return [
     ...facts,
     "",
-    `TypeScript       connect(${address}, { ${namespace}${auth} })`,
+    `TypeScript       connect(${address}, { ${option}${auth} })`,
     `Command line     --user ${name}:${password}`,
     "",
     SAVE_IT,
@@ -68,39 +92,48 @@ export async function addUser(
 }
 
 /** Reuses the role of an earlier user of that name if it covers the same keys. */
-async function provideRole(users: Users, name: string, prefix: string, keys: string) {
+async function provideRole(users: Users, name: string, grants: Grants, namespace: string) {
   if ((await users.listRoles()).includes(name)) {
-    if (prefixOf(await users.permissionsOf(name)) === keys) return;
+    const held = (await users.permissionsOf(name)).map((each) => `${each.kind} ${prefixOf(each)}`);
+    const wanted = [...grants].map(([prefix, kind]) => `${kind} ${namespace}${prefix}`);
+    if (held.length === wanted.length && wanted.every((each) => held.includes(each))) return;
     const problem = `role ${JSON.stringify(name)} already exists, with different permissions`;
-    const remedy = `choose another name, or delete the role: etcdctl role delete ${name}`;
+    const remedy = `choose another name, or delete the role: conclave user delete ${name} --with-role`;
     throw new ConclaveError("FAILED_PRECONDITION", "not-applied", `${problem}; ${remedy}`);
   }
   await users.addRole(name);
   try {
-    await users.grantPermission(name, "readwrite", { prefix });
+    for (const [prefix, kind] of grants) await users.grantPermission(name, kind, { prefix });
   } catch (error) {
     await users.removeRole(name);
     throw error;
   }
 }
 
-/** The prefix, if the role's only permission is read and write access to one prefix; otherwise null. */
-function prefixOf([permission, ...others]: readonly Permission[]): string | null {
-  if (permission?.kind !== "readwrite" || others.length > 0) return null;
-  const { key, rangeEnd } = permission;
+/** Null if the permission's keys are not those of a prefix. */
+function prefixOf({ key, rangeEnd }: Permission): string | null {
   const end = Buffer.from(key);
   end[end.length - 1]! += 1; // No text in UTF-8 ends with 0xff.
   return end.equals(rangeEnd) ? Buffer.from(key).toString() : null;
 }
 
-/** Deletes a user, and the role that {@link addUser} created for it unless another user has that role. */
-export async function deleteUser({ users }: Client, name: string): Promise<readonly string[]> {
-  const hadRole = (await users.rolesOf(name)).includes(name);
-  await users.remove(name);
+/**
+ * Deletes a user, and the role of the same name unless another user has it.
+ * @param isWithRole whether to delete a role that someone may have extended, even after its user is gone
+ */
+export async function deleteUser(
+  { users }: Client,
+  name: string,
+  isWithRole: boolean,
+): Promise<readonly string[]> {
+  const isGone = isWithRole && name !== ROOT && !(await users.list()).includes(name);
+  const hadRole = isGone || (await users.rolesOf(name)).includes(name);
+  if (!isGone) await users.remove(name);
   const deleted = `User ${name} deleted`;
   if (!hadRole || name === ROOT) return [deleted];
-  const isOwn = prefixOf(await users.permissionsOf(name)) !== null;
-  if (!isOwn || (await isGrantedToAnyUser(users, name))) {
+  const [only, ...others] = await users.permissionsOf(name);
+  const isPlain = only?.kind === "readwrite" && others.length === 0 && prefixOf(only) !== null;
+  if (!(isPlain || isWithRole) || (await isGrantedToAnyUser(users, name))) {
     return [`${deleted}; role ${name} is kept: it has other permissions or other users`];
   }
   await users.removeRole(name);

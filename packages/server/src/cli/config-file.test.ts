@@ -183,3 +183,23 @@ test("a plausible number of nanoseconds is accepted, and an implausible one for 
   expect([options.snapshotScheduleMs, problems]).toEqual([86_400_000, []]);
   expect(warnings).toEqual([expect.stringMatching(/^grpc-keepalive-timeout .* is 20 nanoseconds/)]);
 });
+
+test.each([
+  ["client-transport-security:\n  trusted-ca-file:/x\n", "a space after the colon"],
+  ["client-transport-security: {trusted-ca-file:/x}\n", "a colon and a space"],
+  ["data-dir: {{ dir }}\n", "a template that was not filled in"],
+  ["data-dir: /var/{{ dir }}\n", "a template that was not filled in"],
+  ["log-outputs:\n- {{ file }}\n", "a template that was not filled in"],
+  ["max-txn-ops: 1.000\n", 'received "1.000"'],
+])("%j is refused", async (content, problem) => {
+  const { problems } = await readConfigFile(await fileWith(content));
+  expect(problems.map(({ message }) => message)).toEqual([expect.stringContaining(problem)]);
+});
+
+test.each([
+  ["name: a\nname: b\n", "more than once"],
+  ["data-dir: ~/etcd\n", "used literally"],
+])("%j causes a warning", async (content, warning) => {
+  const { warnings } = await readConfigFile(await fileWith(content));
+  expect(warnings).toEqual([expect.stringContaining(warning)]);
+});

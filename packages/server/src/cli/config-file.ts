@@ -1,12 +1,15 @@
 import { readFile } from "node:fs/promises";
-import { parse } from "yaml";
+import { isScalar, parseDocument, visit } from "yaml";
 import {
   type Assignment,
   isSetting,
   type ReadSettings,
   readAssignments,
+  repeatedText,
+  UNFILLED,
 } from "../config/command-line.ts";
 import { flagsByName } from "../config/flags.ts";
+import { isAmbiguousNumber } from "../config/typed-values.ts";
 import { ConfigError } from "../config/values.ts";
 
 /** Sections of etcd's file, and the flags for their keys. A key that is not listed gets the section's prefix. */
@@ -51,6 +54,11 @@ export async function readConfigFile(path: string): Promise<ReadSettings> {
   const problems: ConfigError[] = [];
   const add = (name: string, value: unknown, place: string): void => {
     const label = `${place} in ${path}`;
+    const problem = shapeProblemOf(name, value);
+    if (problem !== null) {
+      problems.push(new ConfigError(label, problem));
+      return;
+    }
     const text = textOf(name, value);
     if (text === null) return;
     if (typeof value === "number" && text.endsWith("ns") && value > 0) {
@@ -66,12 +74,27 @@ export async function readConfigFile(path: string): Promise<ReadSettings> {
     if (isSetting(name)) assignments.push({ name, value: text, label });
     else warnings.push(`${label} is ignored: no setting has that name`);
   };
-  for (const [key, value] of Object.entries(await settingsIn(path))) {
+  for (const [key, value] of Object.entries(await settingsIn(path, warnings))) {
     const section = SECTIONS[key];
     if (section === undefined) add(RENAMED[key] ?? key, value, key);
-    else addSection(section, value, (name, part, own) => add(name, own, `${key}.${part}`));
+    else if (typeof value === "string" && value !== "") {
+      problems.push(new ConfigError(`${key} in ${path}`, `must contain ${LINES}`));
+    } else addSection(section, value, (name, part, own) => add(name, own, `${key}.${part}`));
   }
   return readAssignments(assignments, { warnings, problems });
+}
+
+const LINES = "lines of the form name: value, with a space after the colon";
+
+/** YAML reads `name:value` in braces as a key, and `{{ name }}` as a map. */
+function shapeProblemOf(name: string, value: unknown): string | null {
+  if (isSetting(/^[\w-]+(?=[:=])/.exec(name)?.[0] ?? ""))
+    return "needs a colon and a space before its value";
+  if (!flagsByName.has(name) || name.endsWith("-json")) return null;
+  const map = [value].flat().find((each) => each !== null && typeof each === "object");
+  const [key] = Object.keys(map ?? {});
+  if (key === undefined) return null;
+  return key.startsWith("{") ? UNFILLED : "must be a single value or a list, not name: value pairs";
 }
 
 /** Nested sections are flattened. Only `discovery-config` has them. */
@@ -88,7 +111,7 @@ function addSection(
   }
 }
 
-async function settingsIn(path: string): Promise<object> {
+async function settingsIn(path: string, warnings: string[]): Promise<object> {
   const refuse = (problem: string): never => {
     throw new ConfigError(path, problem);
   };
@@ -99,14 +122,38 @@ async function settingsIn(path: string): Promise<object> {
     decoded(bytes) ?? refuse("cannot be read: it is not UTF-8; save it in that encoding");
   let settings: unknown;
   try {
-    settings = parse(text, { uniqueKeys: false }); // as in etcd, the last duplicate wins
+    settings = parseYaml(text, (key) => warnings.push(repeatedText(`${key} in ${path}`)));
   } catch (error) {
     return refuse(`cannot be read: ${String((error as Error).message).split("\n")[0]}`);
   }
   if (typeof settings !== "object" || Array.isArray(settings)) {
-    return refuse("must contain lines of the form name: value");
+    return refuse(`must contain ${LINES}`);
   }
   return settings ?? {};
+}
+
+/** As in etcd, the last of several equal keys wins. */
+function parseYaml(text: string, onRepeated: (key: string) => void): unknown {
+  const document = parseDocument(text, { uniqueKeys: false, logLevel: "error" });
+  if (document.errors.length > 0) throw document.errors[0];
+  visit(document, {
+    Map(_, { items }) {
+      const seen = new Set<unknown>();
+      for (const { key } of items) {
+        if (!isScalar(key)) continue;
+        if (seen.has(key.value)) onRepeated(String(key.value));
+        seen.add(key.value);
+      }
+    },
+    Pair(_, { key, value }) {
+      // As text, it is refused instead of being read as 1. A name keeps its meaning, because data depends on it.
+      const isName =
+        isScalar(key) && /^(name|initial-cluster-token)$|-dir$/.test(String(key.value));
+      if (!isName && isScalar(value) && isAmbiguousNumber(value.source ?? ""))
+        value.value = value.source;
+    },
+  });
+  return document.toJS();
 }
 
 /** Decodes UTF-8, or UTF-16 with a byte order mark, as YAML specifies. Returns null for other encodings. */

@@ -1,5 +1,6 @@
 import { connect } from "node:net";
 import { idText } from "../config/initial-cluster.ts";
+import { variableOf } from "../config/typed-values.ts";
 import { ConfigError } from "../config/values.ts";
 import { silentLogger } from "../observe/logger.ts";
 import { type DirectoryReport, inspectDirectory, reportOf } from "../offline/inspect.ts";
@@ -73,7 +74,7 @@ function argumentsOf(
   if (positionals.length > 0) {
     throw new UsageError(`unexpected argument ${JSON.stringify(positionals[0])}`, command);
   }
-  const directory = values["data-dir"] ?? environment.ETCD_DATA_DIR ?? "";
+  const directory = values["data-dir"] ?? variableOf(environment, "ETCD_DATA_DIR") ?? "";
   if (directory === "")
     throw new ConfigError("dataDirectory", `is required: conclave ${command.usage}`);
   return { directory, isJson: values["write-out"] === "json" };

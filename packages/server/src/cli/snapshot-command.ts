@@ -4,6 +4,7 @@ import { SnapshotDamage } from "../backup/snapshot-damage.ts";
 import { type SnapshotSurvey, surveySnapshot } from "../backup/snapshot-survey.ts";
 import { checkOwnPlace, idText } from "../config/initial-cluster.ts";
 import { resolveServerConfig } from "../config/resolve.ts";
+import { parseCount, parseList } from "../config/typed-values.ts";
 import { ConfigError } from "../config/values.ts";
 import { errorCode } from "../storage/disk/errors.ts";
 import { type ExitCode, exitCodes, refusalOf } from "./exit.ts";
@@ -121,7 +122,7 @@ async function restore(host: ProcessHost, args: readonly string[]): Promise<stri
     name: { type: "string" },
     "initial-cluster": { type: "string" },
     "initial-cluster-token": { type: "string" },
-    "initial-advertise-peer-urls": { type: "string" },
+    "initial-advertise-peer-urls": { type: "string", multiple: true },
     revision: { type: "string" },
     "bump-revision": { type: "string" },
     "mark-compacted": { type: "boolean" },
@@ -143,7 +144,7 @@ async function restore(host: ProcessHost, args: readonly string[]): Promise<stri
     walDirectory: values["wal-dir"] || undefined,
     initialCluster: values["initial-cluster"],
     initialClusterToken: values["initial-cluster-token"],
-    initialAdvertisePeerUrls: values["initial-advertise-peer-urls"]?.split(","),
+    initialAdvertisePeerUrls: values["initial-advertise-peer-urls"]?.flatMap(parseList),
   });
   checkOwnPlace(config);
   const { storage } = config;
@@ -206,8 +207,8 @@ function checkHas({ revision, compactRevision }: SnapshotSurvey, wanted: number)
 
 function countIn(text: string | undefined, rule: string): number | null {
   if (text === undefined) return null;
-  const count = Number(text);
-  if (/^\d+$/.test(text) && count <= 2 ** 50) return count;
+  const count = parseCount(text);
+  if (count !== undefined && count <= 2 ** 50) return count;
   throw new UsageError(`${rule}; received ${JSON.stringify(text)}`);
 }
 

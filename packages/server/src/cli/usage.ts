@@ -21,14 +21,27 @@ export class UsageError extends Error {
 
 export type Options = NonNullable<ParseArgsConfig["options"]>;
 
-/** Parses options and positional arguments. @throws UsageError */
+/** Parses options and positional arguments. Only an option that is `multiple` may have several values. @throws UsageError */
 export function parseOptions<const Known extends Options>(
   args: readonly string[],
   options: Known,
   command: Usage,
 ): ReturnType<typeof parseArgs<{ options: Known; allowPositionals: true }>> {
+  const { values, positionals, tokens } = parseKnownOptions(args, options, command);
+  const seen = new Map<string, string | undefined>();
+  for (const token of tokens) {
+    if (token.kind !== "option" || options[token.name]?.multiple === true) continue;
+    if ((seen.get(token.name) ?? token.value) !== token.value) {
+      throw new UsageError(`--${token.name} is given twice, with different values`, command);
+    }
+    seen.set(token.name, token.value);
+  }
+  return { values, positionals } as ReturnType<typeof parseOptions<Known>>;
+}
+
+function parseKnownOptions(args: readonly string[], options: Options, command: Usage) {
   try {
-    return parseArgs({ args: [...args], options, allowPositionals: true });
+    return parseArgs({ args: [...args], options, allowPositionals: true, tokens: true });
   } catch (error) {
     // From its second sentence on, Node's message is advice for programmers.
     const [problem = ""] = (error as Error).message.split(/\.\s|\n/);

@@ -1,4 +1,5 @@
-import { checkSetting, parseGoDuration } from "./values.ts";
+import { parseDuration, unquoted } from "./typed-values.ts";
+import { checkSetting } from "./values.ts";
 
 /** Settings for signed tokens, which can be verified with the key alone. */
 export interface SignedTokenSettings {
@@ -25,7 +26,7 @@ const METHOD = /^((HS|RS|PS|ES)(256|384|512)|EdDSA)$/;
  * @throws ConfigError
  */
 export function parseTokenSettings(text: string, simpleTtlMs: number): TokenSettings {
-  const [kind, ...parts] = text.split(",");
+  const [kind, ...parts] = text.split(",").map(unquoted);
   if (kind === "simple") return { kind, ttlMs: simpleTtlMs };
   checkSetting(
     kind === "jwt",
@@ -45,7 +46,7 @@ export function parseTokenSettings(text: string, simpleTtlMs: number): TokenSett
     `has an unknown sign-method, ${JSON.stringify(method)}; use HS, RS, PS or ES with 256, 384 or 512, or EdDSA`,
   );
   const ttl = options.get("ttl");
-  const ttlMs = ttl === undefined ? SIGNED_TTL_MS_DEFAULT : parseGoDuration(ttl);
+  const ttlMs = ttl === undefined ? SIGNED_TTL_MS_DEFAULT : parseDuration(ttl);
   checkSetting(
     ttlMs !== undefined && ttlMs > 0,
     "authToken",
@@ -92,7 +93,7 @@ const PROVIDER_OPTIONS = [
 
 /** Parses `FILE_OR_URL,claim=email,issuer=…,audience=…`. @throws ConfigError */
 export function parseProviderSettings(text: string): ProviderSettings {
-  const [source = "", ...parts] = text.split(",");
+  const [source = "", ...parts] = text.split(",").map(unquoted);
   checkSetting(source !== "", "authJwks", "must begin with a file or a URL");
   const isSafe = !source.startsWith("http:") || isSafeKeyUrl(source);
   checkSetting(isSafe, "authJwks", `must be an https URL or a loopback URL: ${source}`);
@@ -123,14 +124,14 @@ export function optionsOf(
   const options = new Map<string, string>();
   for (const part of parts) {
     const at = part.indexOf("=");
-    const name = part.slice(0, at);
+    const name = part.slice(0, at).trim();
     checkSetting(
       at > 0 && names.includes(name),
       setting,
       `has an unknown option: ${JSON.stringify(part)}`,
     );
     checkSetting(!options.has(name), setting, `has the option ${name} twice`);
-    options.set(name, part.slice(at + 1));
+    options.set(name, unquoted(part.slice(at + 1)));
   }
   return options;
 }

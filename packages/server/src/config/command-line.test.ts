@@ -27,7 +27,7 @@ describe("flags", () => {
     { args: "-name a", options: { name: "a" } },
     { args: "-name=a=b", options: { name: "a=b" } },
     { args: "--name=", options: { name: "" } },
-    { args: "--name a --name b", options: { name: "b" } },
+    { args: "--name b --name b", options: { name: "b" } },
     { args: "--data-dir /x/y", options: { dataDirectory: "/x/y" } },
     { args: "--heartbeat-interval 50", options: { heartbeatIntervalMs: 50 } },
     { args: "--election-timeout=500", options: { electionTimeoutMs: 500 } },

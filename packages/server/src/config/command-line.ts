@@ -7,6 +7,7 @@ import {
   isForeignSwitch,
 } from "./foreign-flags.ts";
 import type { ServerOptions } from "./options.ts";
+import { type Environment, unquoted, variableOf } from "./typed-values.ts";
 import { ConfigError } from "./values.ts";
 
 /** The settings from flags and environment variables. */
@@ -17,8 +18,6 @@ export interface CommandLine {
   /** One line for each setting that is ignored or deprecated. */
   readonly warnings: readonly string[];
 }
-
-export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** One setting as it was spelled, by a flag, a variable or a line of a configuration file. */
 export interface Assignment {
@@ -56,7 +55,7 @@ export function readCommandLine(args: readonly string[], environment: Environmen
   return readAssignments(assignments, { warnings, problems });
 }
 
-/** Converts assignments from any source to options. Later ones take precedence. */
+/** Converts assignments from any source to options. As in etcd, later ones take precedence: wrappers rely on it. */
 export function readAssignments(
   assignments: readonly Assignment[],
   known: { readonly warnings: readonly string[]; readonly problems: readonly ConfigError[] },
@@ -65,10 +64,15 @@ export function readAssignments(
   const problems: ConfigError[] = [];
   const labels = new Map<string, string>();
   let options: ServerOptions = {};
+  const values = new Map<string, string>();
   for (const assignment of assignments) {
+    const { name, value, label } = assignment;
+    if ((values.get(name) ?? value) !== value) warnings.push(repeatedText(label));
+    values.set(name, value);
     try {
+      checkFilledIn(assignment, warnings);
       const read = readAssignment(assignment, warnings);
-      for (const setting of Object.keys(read)) labels.set(setting, assignment.label);
+      for (const setting of Object.keys(read)) labels.set(setting, label);
       options = { ...options, ...read };
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
@@ -83,11 +87,26 @@ export function readAssignments(
   return { options: withoutUnusedCertificates(options, warnings), labels, warnings, problems };
 }
 
+export const repeatedText = (label: string): string =>
+  `${label} is given more than once, and only its last value is used; separate the values of a list with commas`;
+
+/** A template that was not filled in would become the name of a directory or a member. */
+function checkFilledIn({ value, label }: Assignment, warnings: string[]): void {
+  if (/\{\{.*\}\}/.test(value)) throw new ConfigError(label, UNFILLED);
+  const [shell] = /\$[{(]\w+[})]|^~(?=\/)/.exec(value) ?? [];
+  if (shell !== undefined)
+    warnings.push(`${label} contains ${shell}, which is used literally, not expanded`);
+}
+
+export const UNFILLED = "contains {{ }}, which looks like a template that was not filled in";
+
 /** The file that `--config-file` or `ETCD_CONFIG_FILE` names; null if neither does. */
 export function configFileOf(args: readonly string[], environment: Environment): string | null {
   const at = args.findIndex((arg) => /^--?config-file(=|$)/.test(arg));
   const path =
-    at < 0 ? environment.ETCD_CONFIG_FILE : (/=(.*)$/s.exec(args[at]!)?.[1] ?? args[at + 1]);
+    at < 0
+      ? variableOf(environment, "ETCD_CONFIG_FILE")
+      : (/=(.*)$/s.exec(args[at]!)?.[1] ?? args[at + 1]);
   return path || null;
 }
 
@@ -198,12 +217,6 @@ export function isSetting(name: string): boolean {
  */
 const ROOT_PASSWORD = /^ETCD_ROOT_PASSWORD(_FILE)?$/;
 const BITNAMI_SCRIPTS = "BITNAMI_ROOT_DIR";
-
-/** `docker --env-file` keeps quotes, trailing spaces, and the carriage returns of files saved on Windows. */
-function unquoted(value: string): string {
-  const [, , inner] = /^(["'])(.*)\1$/s.exec(value.trim()) ?? [];
-  return inner ?? value.trim();
-}
 
 function readAssignment({ name, value, label }: Assignment, warnings: string[]): ServerOptions {
   if (ROOT_PASSWORD.test(label)) {

@@ -1,6 +1,7 @@
 import { isLogFormat, isLogLevel, logFormats, logLevels } from "../observe/logger.ts";
 import { type ServerOptions, serverDefaults } from "./options.ts";
-import { ConfigError, parseGoDuration, parseGoInteger } from "./values.ts";
+import { parseList as list, parseDuration, parseGoInteger, parseSize } from "./typed-values.ts";
+import { ConfigError } from "./values.ts";
 
 /** One flag of `conclave serve`: etcd's name, and the setting it fills. */
 export interface Flag {
@@ -44,20 +45,23 @@ function text(value: string): string {
   return value;
 }
 
-/** A comma-separated list, which may be empty. */
-function list(value: string): string[] {
-  const parts = value.split(",").map((part) => part.trim());
-  return parts.filter((part) => part !== "");
-}
-
 function integer(value: string, setting: string): number {
   const number = parseGoInteger(value);
   if (number !== undefined) return number;
   throw new ConfigError(setting, `must be an integer; received ${JSON.stringify(value)}`);
 }
 
+function size(value: string, setting: string): number {
+  const bytes = parseGoInteger(value) ?? (/[a-z]$/i.test(value) ? parseSize(value) : undefined);
+  if (bytes !== undefined) return bytes;
+  throw new ConfigError(
+    setting,
+    `must be an integer, or a size such as 8GiB; received ${JSON.stringify(value)}`,
+  );
+}
+
 function duration(value: string, setting: string): number {
-  const durationMs = parseGoDuration(value);
+  const durationMs = parseDuration(value);
   if (durationMs !== undefined) return durationMs;
   throw new ConfigError(
     setting,
@@ -67,7 +71,7 @@ function duration(value: string, setting: string): number {
 
 /** For a flag that earlier releases ignored: an invalid value is still ignored. */
 function durationOnceIgnored(value: string): number | undefined {
-  return parseGoDuration(value);
+  return parseDuration(value);
 }
 
 /** The spellings that Go's strconv.ParseBool takes. */
@@ -328,7 +332,7 @@ export const flags: readonly Flag[] = [
     String(d.snapshotKeep),
     "Number of full backups to keep, each with its incremental backups.",
   ]),
-  flag("Limits", "quota-backend-bytes", "quotaBackendBytes", integer, [
+  flag("Limits", "quota-backend-bytes", "quotaBackendBytes", size, [
     "0",
     "Size limit of the key space in bytes; 0 is 2 GiB, a negative number is no limit.",
   ]),
@@ -344,7 +348,7 @@ export const flags: readonly Flag[] = [
     String(d.maxTxnOps),
     "Maximum number of operations in a transaction.",
   ]),
-  flag("Limits", "max-request-bytes", "maxRequestBytes", integer, [
+  flag("Limits", "max-request-bytes", "maxRequestBytes", size, [
     String(d.maxRequestBytes),
     "Maximum size of a request in bytes.",
   ]),
@@ -352,11 +356,11 @@ export const flags: readonly Flag[] = [
     String(d.maxRequestKeys),
     "Maximum number of keys that one request deletes, and of keys on one lease; also limits range comparisons. 0: no limit.",
   ]),
-  flag("Limits", "max-response-bytes", "maxResponseBytes", integer, [
+  flag("Limits", "max-response-bytes", "maxResponseBytes", size, [
     String(d.maxResponseBytes),
     "Maximum size of the response to a range, put, delete or transaction, in bytes.",
   ]),
-  flag("Limits", "max-buffer-bytes", "maxBufferBytes", integer, [
+  flag("Limits", "max-buffer-bytes", "maxBufferBytes", size, [
     String(d.maxBufferBytes),
     "Maximum size of a range sorted by value, and of one revision's watch events, in bytes. 0: no limit.",
   ]),

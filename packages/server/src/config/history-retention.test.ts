@@ -41,7 +41,7 @@ describe("--auto-compaction-retention", () => {
     expect(retention("--auto-compaction-retention=")).toEqual({ kind: "room" });
   });
 
-  test.each(["-1", "-1h", "1d", "soon", "1.5", "99999999999999999999"])("%s is refused", (text) => {
+  test.each(["-1", "-1h", "1w", "soon", "1.5", "99999999999999999999"])("%s is refused", (text) => {
     expect(() => historyRetentionOf({ autoCompactionRetention: text })).toThrow(
       `autoCompactionRetention must be a number or a duration such as 8h or 30m; received "${text}"`,
     );

@@ -1,5 +1,6 @@
 import type { HistoryRetention, ServerOptions } from "./options.ts";
-import { checkSetting, parseGoDuration } from "./values.ts";
+import { parseDuration } from "./typed-values.ts";
+import { checkSetting } from "./values.ts";
 
 const HOUR_MS = 3_600_000;
 const NANOSECONDS_PER_MS = 1e6;
@@ -24,13 +25,13 @@ export function historyRetentionOf(options: ServerOptions): HistoryRetention {
 }
 
 function millisecondsIn(text: string): number | undefined {
-  return isCount(text) ? Number(text) * HOUR_MS : parseGoDuration(text);
+  return isCount(text) ? Number(text) * HOUR_MS : parseDuration(text);
 }
 
 /** etcd also accepts a duration here, and uses its nanoseconds as the count. In effect it compacts nothing. */
 function revisionsIn(text: string): number | undefined {
   if (isCount(text)) return Number(text);
-  const ms = parseGoDuration(text);
+  const ms = parseDuration(text);
   return ms === undefined ? undefined : ms * NANOSECONDS_PER_MS;
 }
 

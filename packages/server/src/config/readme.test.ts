@@ -16,6 +16,8 @@ const FLAGS_OF_OTHERS = [
   "etcd-keyfile",
   "etcd-compaction-interval",
   "no-password",
+  "prefix",
+  "with-role",
   "max-bytes",
   "max-leases",
   "max-rate",

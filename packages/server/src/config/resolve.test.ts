@@ -3,7 +3,8 @@ import { describe, expect, test } from "vitest";
 import { checkOwnPlace } from "./initial-cluster.ts";
 import type { ServerOptions } from "./options.ts";
 import { resolveServerConfig } from "./resolve.ts";
-import { ConfigError, parseGoDuration } from "./values.ts";
+import { parseDuration } from "./typed-values.ts";
+import { ConfigError } from "./values.ts";
 
 /** Options from a JavaScript caller. */
 const untyped = (options: object): ServerOptions => options;
@@ -320,7 +321,7 @@ test.each([
   ["5 s", undefined],
   ["", undefined],
 ])("the duration %j is %j ms, as Go reads it", (text, durationMs) => {
-  expect(parseGoDuration(text)).toBe(durationMs);
+  expect(parseDuration(text)).toBe(durationMs);
 });
 
 test("a URL that a start script names twice counts once", () => {

@@ -1,4 +1,5 @@
 import { isIP } from "node:net";
+import { addressProblemOf } from "./typed-values.ts";
 
 /**
  * A setting is invalid. Thrown before the server opens any port or reads or writes any data. `setting` is the option's name in
@@ -75,6 +76,8 @@ export function parseEndpointUrl(text: string, setting: string): EndpointUrl {
     `must have the form ${scheme}://host:port; received ${JSON.stringify(text)}`,
   );
   checkSetting(path === "", setting, `must not contain a path; received ${JSON.stringify(text)}`);
+  const problem = addressProblemOf(text);
+  checkSetting(problem === null, setting, problem ?? "");
   return { scheme, host, port, text };
 }
 
@@ -123,44 +126,6 @@ export function defaultAdvertisedUrl(listening: EndpointUrl): EndpointUrl {
   const host = isIP(listening.host) === 6 ? "::1" : "127.0.0.1";
   const authority = isIP(host) === 6 ? `[${host}]` : host;
   return { ...listening, host, text: `${listening.scheme}://${authority}:${listening.port}` };
-}
-
-const MS_PER_UNIT: Readonly<Record<string, number>> = {
-  ns: 1e-6,
-  us: 1e-3,
-  µs: 1e-3, // the micro sign
-  μs: 1e-3, // the Greek letter
-  ms: 1,
-  s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
-};
-
-/**
- * Parses a duration in Go's syntax, which etcd's flags use: "5s", "1h30m", "1.5s", "0".
- * @returns milliseconds, rounded up; undefined if the text is invalid
- */
-export function parseGoDuration(text: string): number | undefined {
-  if (/^[+-]?0$/.test(text)) return 0;
-  if (!/^\+?((\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h))+$/.test(text)) return undefined;
-  let totalMs = 0;
-  for (const [, amount, unit] of text.matchAll(/(\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h)/g)) {
-    totalMs += Number(amount) * MS_PER_UNIT[unit!]!;
-  }
-  return Math.ceil(totalMs);
-}
-
-/**
- * Parses an integer as Go's flags do: decimal, or with a prefix as in 0x10, 0b10, 0o10 and 010, with optional _ between digits.
- * @returns undefined if the text is invalid
- */
-export function parseGoInteger(text: string): number | undefined {
-  const plain = text.replace(/(?<=[\da-fxbo])_(?=[\da-f])/gi, "");
-  const [, sign, number = ""] =
-    /^([+-]?)(0x[\da-f]+|0b[01]+|0o?[0-7]+|[1-9]\d*|0)$/i.exec(plain) ?? [];
-  if (number === "") return undefined;
-  const value = Number(number.replace(/^0(?=\d)/, "0o"));
-  return sign === "-" ? 0 - value : value;
 }
 
 /**
