@@ -4,14 +4,18 @@ import { join } from "node:path";
 import { Channel } from "@conclave/rpc";
 import { Maintenance, type StatusResponse } from "@conclave/wire";
 import { eventually } from "../support/eventually.ts";
-import { MemberProcess } from "../support/member-process.ts";
+import type { Network } from "../support/hosts/network.ts";
+import type { MemberProcess, MemberSettings } from "../support/member-process.ts";
+import { CLIENT_PORT, PEER_PORT, ProcessCluster } from "../support/process-cluster.ts";
 import { callUnary } from "./call-unary.ts";
 import { ClockShift, findFaketime } from "./clock-shift.ts";
-import { Namespaces } from "./network/namespaces.ts";
 import { runTool } from "./run-tool.ts";
 
-const CLIENT_PORT = 2379;
-const PEER_PORT = 2380;
+/** The host of all clients, which is this process. */
+export const CLIENTS = "clients";
+/** One virtual address in front of all hosts, whether or not their members work. */
+export const SERVICE = "service";
+
 const STATUS_TIMEOUT_MS = 500;
 /** Allows for other runs that start at the same time. */
 const START_TIMEOUT_MS = 60_000;
@@ -37,7 +41,7 @@ export interface ClusterOptions {
 export class ChaosMember {
   readonly process: MemberProcess;
   readonly clock: ClockShift | null;
-  /** Connects to this member only. */
+  /** Connects to this member only. Network faults do not apply to it. */
   readonly channel: Channel;
   isStopped = false;
 
@@ -79,21 +83,21 @@ export class ChaosMember {
   }
 }
 
-/** Member processes on an unreliable network. Each member has its own host, and is named after it. */
+/** The members of a run as they are replaced, on separate hosts. Requires: this process runs in a sandbox (`sandbox.ts`). */
 export class ChaosCluster implements AsyncDisposable {
   readonly options: ClusterOptions;
-  readonly network: Namespaces;
+  readonly network: Network;
+  readonly #processes: ProcessCluster;
   readonly #members: ChaosMember[];
   readonly #retired = new Map<string, ChaosMember>();
   #spare: string | null;
 
-  private constructor(options: ClusterOptions, network: Namespaces) {
+  private constructor(options: ClusterOptions, processes: ProcessCluster) {
     this.options = options;
-    this.network = network;
-    const names = hostsOf({ size: options.size });
-    const initialCluster = names.map((name) => `${name}=${this.peerUrlOf(name)}`).join(",");
-    this.#members = names.map((name) => this.#makeMember(name, initialCluster, "new"));
-    this.#spare = hostsOf(options).find((host) => !names.includes(host)) ?? null;
+    this.network = processes.network;
+    this.#processes = processes;
+    this.#members = processes.names.slice(0, options.size).map((name) => this.#makeMember(name));
+    this.#spare = processes.names[options.size] ?? null;
   }
 
   /** The current members. */
@@ -109,54 +113,50 @@ export class ChaosCluster implements AsyncDisposable {
   /** Starts every member, and waits until all of them are healthy. */
   static async start(options: ClusterOptions): Promise<ChaosCluster> {
     mkdirSync(options.directory, { recursive: true });
-    const cluster = new ChaosCluster(options, await Namespaces.create(hostsOf(options)));
+    const { server, directory } = options;
+    const processes = await ProcessCluster.create({
+      members: options.size,
+      hasHosts: true,
+      dataPlace: directory,
+      command: [process.execPath, server, "serve"],
+      flags: [
+        `--heartbeat-interval=${options.heartbeatIntervalMs}`,
+        `--election-timeout=${options.electionTimeoutMs}`,
+        `--snapshot-count=${options.snapshotCount}`,
+        `--strict-reconfig-check=${options.isStrict ?? true}`,
+      ],
+      // Outside the cluster's own directory, so that a failed run keeps them.
+      each: ({ name }) => ({ dataDir: directory, logFile: join(directory, `${name}.log`) }),
+    });
+    if (options.hasSpare) await processes.add(`m${options.size + 1}`);
+    await processes.network.addThisProcess(CLIENTS);
+    await processes.network.balance(SERVICE, processes.names);
+    const cluster = new ChaosCluster(options, processes);
     for (const { process } of cluster.members) process.start();
     await cluster.healthy(START_TIMEOUT_MS);
     return cluster;
   }
 
-  #makeMember(
-    name: string,
-    initialCluster: string,
-    initialClusterState: "new" | "existing",
-  ): ChaosMember {
-    const { server, directory, hasClocks } = this.options;
+  #makeMember(name: string, changes: Partial<MemberSettings> = {}): ChaosMember {
+    const { directory, hasClocks } = this.options;
     const preload = hasClocks ? findFaketime() : null;
     const clock =
       preload === null ? null : new ClockShift(preload, join(directory, `${name}.time`));
-    const process_ = new MemberProcess({
-      kind: "conclave",
-      name,
-      dataDir: directory,
-      logFile: join(directory, `${name}.log`),
-      clientPort: CLIENT_PORT,
-      peerPort: PEER_PORT,
-      initialCluster,
-      initialClusterState,
-      host: this.network.addressOf(name),
-      command: [...this.network.commandAt(name), process.execPath, server, "serve"],
-      env: clock?.env ?? {},
-      flags: [
-        ["--heartbeat-interval", `${this.options.heartbeatIntervalMs}`],
-        ["--election-timeout", `${this.options.electionTimeoutMs}`],
-        ["--snapshot-count", `${this.options.snapshotCount}`],
-        [`--strict-reconfig-check=${this.options.isStrict ?? true}`],
-      ].flat(),
-    });
-    return new ChaosMember(process_, clock);
+    const env = clock?.env ?? {};
+    return new ChaosMember(this.#processes.reconfigure(name, { ...changes, env }), clock);
   }
 
   /** The endpoints of all hosts, including the spare. */
   get endpoints(): readonly string[] {
-    return hostsOf(this.options).map((host) => `${this.network.addressOf(host)}:${CLIENT_PORT}`);
+    return this.#processes.names.map((host) => `${host}:${CLIENT_PORT}`);
   }
 
   peerUrlOf(host: string): string {
-    return `http://${this.network.addressOf(host)}:${PEER_PORT}`;
+    return `http://${host}:${PEER_PORT}`;
   }
 
   hostOf(peerUrl: string): string {
-    const host = hostsOf(this.options).find((each) => this.peerUrlOf(each) === peerUrl);
+    const host = this.#processes.names.find((each) => this.peerUrlOf(each) === peerUrl);
     if (host === undefined) throw new Error(`no host has the peer URL ${peerUrl}`);
     return host;
   }
@@ -196,7 +196,7 @@ export class ChaosCluster implements AsyncDisposable {
   /** Replaces `old` in the list by a new member on `host`, which has an empty directory and is not started. */
   replaceMember(old: ChaosMember, host: string, initialCluster: string): ChaosMember {
     old.channel.close();
-    const newMember = this.#makeMember(host, initialCluster, "existing");
+    const newMember = this.#makeMember(host, { initialCluster, initialClusterState: "existing" });
     this.#members[this.#members.indexOf(old)] = newMember;
     return newMember;
   }
@@ -251,10 +251,6 @@ export class ChaosCluster implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const { channel } of this.members) channel.close();
-    await Promise.all([...this.members, ...this.retired].map(({ process }) => process.kill()));
+    await this.#processes[Symbol.asyncDispose]();
   }
-}
-
-function hostsOf({ size, hasSpare = false }: Pick<ClusterOptions, "size" | "hasSpare">): string[] {
-  return Array.from({ length: hasSpare ? size + 1 : size }, (_, at) => `m${at + 1}`);
 }

@@ -1,7 +1,23 @@
-import { afterAll } from "vitest";
+import { afterAll, onTestFinished } from "vitest";
 import type { ServerUnderTest } from "./each-server.ts";
 import type { UnaryCalls } from "./etcd-messages.ts";
+import type { MemberProcess } from "./member-process.ts";
 import { type CallOptions, RawClient } from "./raw-client.ts";
+
+const clientsOfTests = new WeakMap<MemberProcess, RawClient>();
+
+/** The raw client of a member, which is closed when the current test ends. */
+export function rawClientOf(member: MemberProcess): RawClient {
+  const known = clientsOfTests.get(member);
+  if (known !== undefined) return known;
+  const client = new RawClient(member.endpoint);
+  clientsOfTests.set(member, client);
+  onTestFinished(() => {
+    clientsOfTests.delete(member);
+    client[Symbol.dispose]();
+  });
+  return client;
+}
 
 /** One raw client per member of the server under test, closed when its suite ends. */
 export class MemberClients {

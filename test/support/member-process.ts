@@ -25,7 +25,7 @@ export interface MemberSettings {
   /** The listen address. Default: 127.0.0.1. */
   readonly host?: string;
   /** The command that precedes the flags. Default: the server of this kind. */
-  readonly command?: readonly string[];
+  readonly command?: readonly string[] | undefined;
   /** Additional environment variables. */
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -60,6 +60,11 @@ export class MemberProcess {
   /** `host:port`, as gRPC channels and etcdctl expect it. */
   get endpoint(): string {
     return `${hostOf(this.settings)}:${this.settings.clientPort}`;
+  }
+
+  /** The value of `--data-dir`. */
+  get dataDirectory(): string {
+    return join(this.settings.dataDir, this.name);
   }
 
   get pid(): number {
@@ -149,10 +154,14 @@ export class MemberProcess {
     return residentBytesOf(this.pid);
   }
 
-  logTail(lines = 15): string {
+  /** The output of all runs so far. */
+  log(): string {
     const { logFile } = this.settings;
-    const text = existsSync(logFile) ? readFileSync(logFile, "utf8") : "(never started)";
-    const log = text.trimEnd().split("\n");
+    return existsSync(logFile) ? readFileSync(logFile, "utf8") : "";
+  }
+
+  logTail(lines = 15): string {
+    const log = (this.log().trimEnd() || "(no output)").split("\n");
     const last = log.slice(-lines).map((line) => line.slice(0, 300));
     return `--- ${this.settings.kind} ${this.name} ---\n${last.join("\n")}`;
   }

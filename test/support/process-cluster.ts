@@ -58,7 +58,7 @@ export interface ClusterOptions {
   /** Additional flags, with etcd's names. */
   readonly flags?: readonly string[];
   /** The command that precedes the flags. Default: the server of this kind. */
-  readonly command?: readonly string[];
+  readonly command?: readonly string[] | undefined;
   /** Additional environment variables. */
   readonly env?: Readonly<Record<string, string>>;
   /** Returns the settings in which one member differs. */
@@ -107,13 +107,21 @@ export class ProcessCluster implements AsyncDisposable {
       typeof members === "number"
         ? Array.from({ length: members }, (_, at) => `m${at + 1}`)
         : members;
-    const network = options.hasHosts ? await Network.create() : null;
-    const parent = options.dataPlace ?? network?.directory ?? (await dataPlace());
+    const place = options.dataPlace ?? (await dataPlace());
+    const network = options.hasHosts ? await Network.createIn(place) : null;
+    const parent = network?.directory ?? place;
     const cluster = new ProcessCluster(options, await mkdtemp(join(parent, "cluster-")), network);
     const places = new Map<string, Ports>();
     for (const name of names) places.set(name, await cluster.#reserve(name));
     const initialCluster = [...places].map((place) => cluster.#entryOf(...place)).join();
     for (const [name, ports] of places) cluster.#define(name, ports, { initialCluster });
+    return cluster;
+  }
+
+  /** Wraps a member that another process has started and will stop. Do not dispose of the result. */
+  static around(member: MemberProcess): ProcessCluster {
+    const cluster = new ProcessCluster(member.settings, member.settings.dataDir, null);
+    cluster.#members.set(member.name, member);
     return cluster;
   }
 

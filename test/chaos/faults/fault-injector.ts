@@ -2,14 +2,24 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { ChaosCluster, ChaosMember } from "../cluster.ts";
 import { type ActiveFault, type FaultContext, itemAt, type StartFault } from "./active-fault.ts";
 import { clockStep } from "./clock-faults.ts";
-import { bridge, isolate, loss, oneWayCut, reset, slow, split } from "./network-faults.ts";
+import { bridge, forget, isolate, loss, oneWayCut, reset, slow, split } from "./network-faults.ts";
 import type { FaultKind, PlannedFault } from "./plan.ts";
-import { kill, killAll, rollingRestart, stop, terminate } from "./process-faults.ts";
+import {
+  kill,
+  killAll,
+  newAddress,
+  rollingRestart,
+  stop,
+  terminate,
+  vanish,
+} from "./process-faults.ts";
 import { replace } from "./replacement.ts";
 
 const STARTERS: Readonly<Record<FaultKind, StartFault>> = {
   kill,
   "kill-all": killAll,
+  vanish,
+  "new-address": newAddress,
   stop,
   terminate,
   "rolling-restart": rollingRestart,
@@ -20,6 +30,7 @@ const STARTERS: Readonly<Record<FaultKind, StartFault>> = {
   split,
   loss,
   reset,
+  forget,
   slow,
   "clock-step": clockStep,
 };

@@ -1,5 +1,5 @@
-import type { ChaosCluster } from "../cluster.ts";
-import { CLIENTS, type Host, type Impairment } from "../network/packet-rules.ts";
+import type { Impairment } from "../../support/hosts/router-rules.ts";
+import { type ChaosCluster, CLIENTS } from "../cluster.ts";
 import { type ActiveFault, itemAt, othersOf, type StartFault } from "./active-fault.ts";
 
 const LOSS_MAX = 0.3;
@@ -72,13 +72,20 @@ export const reset: StartFault = ({ cluster, plan, member }) => {
   return imposed(cluster, `reset ${member.name} - ${far.join(" ")}`, impairments);
 };
 
+/** A firewall forgets the connections of one member, or all connections. They stay silent after the fault has ended. */
+export const forget: StartFault = async ({ cluster, plan, member }) => {
+  const isAll = plan.other < 0.5;
+  await cluster.network.forgetConnections(isAll ? {} : { host: member.name });
+  return { text: `forget connections of ${isAll ? "all" : member.name}`, end: async () => {} };
+};
+
 export const slow: StartFault = async ({ cluster, plan, member }) => {
   const { network } = cluster;
   const rate = Math.round(KILOBITS_MIN * (KILOBITS_MAX / KILOBITS_MIN) ** plan.strength);
   await network.limitBandwidth(member.name, rate);
   return {
     text: `slow ${member.name}, ${rate} kbit/s`,
-    end: () => network.restoreBandwidth(member.name),
+    end: () => network.limitBandwidth(member.name, null),
   };
 };
 
@@ -91,7 +98,7 @@ async function imposed(
   return { text, end: () => network.lift(...impairments) };
 }
 
-function cutsBetween(some: readonly Host[], others: readonly Host[]): Impairment[] {
+function cutsBetween(some: readonly string[], others: readonly string[]): Impairment[] {
   return some.flatMap((a) =>
     others.flatMap((b): Impairment[] => [
       { kind: "cut", from: a, to: b },

@@ -4,6 +4,8 @@ import { nextBelow, nextChance, type Prng } from "@conclave/base";
 const KINDS = {
   kill: { weight: 4, holdMs: [100, 2_500] },
   "kill-all": { weight: 1, holdMs: [50, 500] },
+  vanish: { weight: 2, holdMs: [500, 3_000] },
+  "new-address": { weight: 2, holdMs: [100, 3_000] },
   stop: { weight: 4, holdMs: [100, 10_000] },
   terminate: { weight: 2, holdMs: [100, 1_000] },
   "rolling-restart": { weight: 1, holdMs: [0, 0] },
@@ -14,6 +16,7 @@ const KINDS = {
   split: { weight: 2, holdMs: [500, 3_000] },
   loss: { weight: 3, holdMs: [500, 2_500] },
   reset: { weight: 2, holdMs: [20, 200] },
+  forget: { weight: 2, holdMs: [500, 2_000] },
   slow: { weight: 2, holdMs: [500, 2_000] },
   "clock-step": { weight: 2, holdMs: [1_000, 2_000] },
 } as const satisfies Record<string, { weight: number; holdMs: readonly [number, number] }>;

@@ -20,6 +20,13 @@ export const killAll: StartFault = (context) =>
     end: async (member) => member.process.start(),
   });
 
+/** A member's host disappears without a packet, and returns under its old address. */
+export const vanish: StartFault = (context) =>
+  withoutHost(context, "vanish", context.cluster.network.addressOf(context.member.name));
+
+/** A member's host disappears without a packet, and returns under a new address, as a pod does. */
+export const newAddress: StartFault = (context) => withoutHost(context, "new address for");
+
 /** Suspends a member with SIGSTOP, and resumes it with SIGCONT. */
 export const stop: StartFault = (context) =>
   withProcesses(context, [context.member], "SIGSTOP", {
@@ -63,6 +70,24 @@ async function shutDown(member: ChaosMember): Promise<void> {
   await eventually(() => member.status(), UP_TIMEOUT_MS).catch(() => {});
   const code = await member.process.terminate();
   if (code !== 0) throw new Error(`${member.name} exited with code ${code} after SIGTERM`);
+}
+
+function withoutHost(
+  context: FaultContext,
+  what: string,
+  address?: string,
+): Promise<ActiveFault | null> {
+  const { network } = context.cluster;
+  return withProcesses(context, [context.member], what, {
+    begin: async ({ name, process }) => {
+      await network.unplug(name);
+      await process.kill();
+    },
+    end: async ({ name, process }) => {
+      await network.move(name, address);
+      process.start();
+    },
+  });
 }
 
 interface Steps {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Impairment } from "../../support/hosts/router-rules.ts";
 import { ChaosCluster, type ChaosMember } from "../cluster.ts";
-import type { Impairment } from "../network/packet-rules.ts";
 import { DEFAULT_CLUSTER, type MeasurementOptions } from "./failover.ts";
 import { Writers } from "./writers.ts";
 

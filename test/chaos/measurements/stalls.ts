@@ -4,9 +4,9 @@ import { deferred } from "@conclave/base";
 import { type Client, ConclaveError, connect } from "@conclave/client";
 import { check } from "../../simulation/checks/violation.ts";
 import { eventually } from "../../support/eventually.ts";
+import type { Impairment } from "../../support/hosts/router-rules.ts";
 import { ChaosCluster, type ChaosMember } from "../cluster.ts";
 import { Operator } from "../membership.ts";
-import type { Impairment } from "../network/packet-rules.ts";
 import { cutsOf } from "./disruption.ts";
 import { DEFAULT_CLUSTER, type MeasurementOptions } from "./failover.ts";
 
@@ -41,7 +41,7 @@ const FAULTS = {
   },
   "on a slow network": async ({ network }, { name }) => {
     await network.limitBandwidth(name, 16);
-    return () => network.restoreBandwidth(name);
+    return () => network.limitBandwidth(name, null);
   },
   "starved of CPU": async (_, member) => {
     let isOver = false;

@@ -41,6 +41,7 @@ export class RawWorker implements Worker {
         new Channel({
           endpoints: [endpoint],
           connectTimeoutMs: 500,
+          limits: { keepaliveTimeMs: 1_000, keepaliveTimeoutMs: 2_000 }, // replaces a silent connection
           backoff: { initialMs: 50, maxMs: 300 },
         }),
     );

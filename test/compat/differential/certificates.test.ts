@@ -1,12 +1,12 @@
 import { readFile } from "node:fs/promises";
-import { join } from "node:path";
 import { Status } from "@conclave/base";
 import { createChannel } from "@conclave/rpc";
 import { Auth, KV, type MethodDescriptor, PermissionType } from "@conclave/wire";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { CertificateAuthority, pemOf } from "../../support/certificates.ts";
 import { freePorts } from "../../support/free-ports.ts";
-import { MemberProcess, type ServerKind } from "../../support/member-process.ts";
+import type { ServerKind } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { conclaveServer, etcdServer, missingOf, openssl } from "../../support/tools.ts";
 
 const SERVER_NAME = "member.test";
@@ -21,25 +21,19 @@ async function outcomesOf(kind: ServerKind): Promise<Readonly<Record<string, str
   const pairs = new Map<string, Awaited<ReturnType<typeof authority.issue>>>();
   for (const name of names) pairs.set(name, await authority.issue(name));
   const revoked = await authority.revoke(pairs.get("revoked")!);
-  const [clientPort = 0, peerPort = 0, tlsPort = 0] = await freePorts(3);
+  const [tlsPort = 0] = await freePorts(1);
   const endpoint = `https://127.0.0.1:${tlsPort}`;
-  const member = new MemberProcess({
+  const cluster = await ProcessCluster.start({
     kind,
-    name: "m1",
-    dataDir: authority.directory,
-    logFile: join(authority.directory, "m1.log"),
-    clientPort,
-    peerPort,
-    initialCluster: `m1=http://127.0.0.1:${peerPort}`,
-    flags: [
-      ...["--listen-client-urls", `http://127.0.0.1:${clientPort},${endpoint}`],
-      ...["--cert-file", certFile, "--key-file", keyFile, "--client-crl-file", revoked],
-      ...["--client-cert-auth", "--trusted-ca-file", authority.ca.certFile],
-    ],
+    each: ({ clientPort }) => ({
+      flags: [
+        ...["--listen-client-urls", `http://127.0.0.1:${clientPort},${endpoint}`],
+        ...["--cert-file", certFile, "--key-file", keyFile, "--client-crl-file", revoked],
+        ...["--client-cert-auth", "--trusted-ca-file", authority.ca.certFile],
+      ],
+    }),
   });
-  onTestFinished(() => member.kill());
-  member.start();
-  await member.waitHealthy();
+  onTestFinished(() => cluster[Symbol.asyncDispose]());
   const ca = await readFile(authority.ca.certFile);
   const ask = async <Request, Init>(
     name: string,

@@ -9,7 +9,8 @@ import { issueCertificate } from "../../../packages/server/src/tls/issue-certifi
 import { TlsCertificate } from "../../../packages/server/src/tls/tls-certificate.ts";
 import { CertificateAuthority, type KeyPair, pemOf } from "../../support/certificates.ts";
 import { freePorts } from "../../support/free-ports.ts";
-import { MemberProcess, type ServerKind } from "../../support/member-process.ts";
+import type { ServerKind } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { runCommand } from "../../support/run-command.ts";
 import { conclaveServer, etcdServer, missingOf, openssl } from "../../support/tools.ts";
 
@@ -23,24 +24,18 @@ async function disposed(creating: Promise<CertificateAuthority>): Promise<Certif
 }
 
 /** Starts a member with a cleartext URL, and with a TLS URL if the flags have a certificate. */
-async function start(kind: ServerKind, directory: string, flags: readonly string[]) {
-  const [clientPort = 0, peerPort = 0, tlsPort = 0] = await freePorts(3);
-  const [url, tlsUrl] = [`http://127.0.0.1:${clientPort}`, `https://127.0.0.1:${tlsPort}`];
-  const urls = flags.includes("--cert-file") ? `${url},${tlsUrl}` : url;
-  const member = new MemberProcess({
+async function start(kind: ServerKind, flags: readonly string[]) {
+  const [tlsPort = 0] = await freePorts(1);
+  const tlsUrl = `https://127.0.0.1:${tlsPort}`;
+  const more = flags.includes("--cert-file") ? `,${tlsUrl}` : "";
+  const cluster = await ProcessCluster.start({
     kind,
-    name: "m1",
-    dataDir: join(directory, kind),
-    logFile: join(directory, `${kind}.log`),
-    clientPort,
-    peerPort,
-    initialCluster: `m1=http://127.0.0.1:${peerPort}`,
-    flags: ["--listen-client-urls", urls, ...flags],
+    each: ({ clientPort }) => ({
+      flags: ["--listen-client-urls", `http://127.0.0.1:${clientPort}${more}`, ...flags],
+    }),
   });
-  onTestFinished(() => member.kill());
-  member.start();
-  await member.waitHealthy();
-  return { url, tlsUrl };
+  onTestFinished(() => cluster[Symbol.asyncDispose]());
+  return { url: cluster.urls[0]!, tlsUrl };
 }
 
 const missing = missingOf([etcdServer, conclaveServer, openssl]);
@@ -59,7 +54,7 @@ describe.skipIf(missing !== "")(`credentials, compared with etcd${missing}`, { t
     const jwt = `jwt,sign-method=${method},priv-key=${keyFile},pub-key=${publicFile}`;
     const signedIn: { url: string; token: string }[] = [];
     for (const kind of KINDS) {
-      const { url } = await start(kind, directory, ["--auth-token", jwt, "--bcrypt-cost", "4"]);
+      const { url } = await start(kind, ["--auth-token", jwt, "--bcrypt-cost", "4"]);
       await using client = await connect(url);
       await client.users.add("root", "secret");
       await client.users.addRole("root");
@@ -91,7 +86,7 @@ describe.skipIf(missing !== "")(`credentials, compared with etcd${missing}`, { t
     const caFile = join(root.directory, "trusted.crt");
     await writeFile(caFile, Buffer.concat([ca.cert, serversCa.cert]));
     const { certFile, keyFile } = await trusted.issue("member.test", "127.0.0.1");
-    const { tlsUrl } = await start(kind, root.directory, [
+    const { tlsUrl } = await start(kind, [
       ...["--cert-file", certFile, "--key-file", keyFile],
       ...["--client-cert-auth", "--trusted-ca-file", caFile],
     ]);

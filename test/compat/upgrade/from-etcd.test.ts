@@ -5,8 +5,7 @@ import { mkdir, mkdtemp, rename, rm, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { dataPlace } from "../../support/data-place.ts";
-import { freePorts } from "../../support/free-ports.ts";
-import { MemberProcess, type MemberSettings } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RawClient } from "../../support/raw-client.ts";
 import { runCommand } from "../../support/run-command.ts";
 import { conclaveServer, etcdctl, etcdServer, missingOf } from "../../support/tools.ts";
@@ -26,30 +25,17 @@ const FLAGS = [
 
 describe.skipIf(missing !== "")(`docs/operate/from-etcd.md${missing}`, () => {
   test("Conclave replaces a running etcd, with the same program name, flags, directory and data", async () => {
-    const directory = await mkdtemp(join(await dataPlace(), "from-etcd-"));
-    onTestFinished(() => rm(directory, { recursive: true, force: true }));
-    const [clientPort = 0, peerPort = 0] = await freePorts(2);
-    const settings: MemberSettings = {
-      kind: "etcd",
-      name: "m1",
-      dataDir: directory,
-      logFile: join(directory, "m1.log"),
-      clientPort,
-      peerPort,
-      initialCluster: `m1=http://127.0.0.1:${peerPort}`,
-      flags: FLAGS,
-      env: { ETCD_MAX_TXN_OPS: "200" },
-    };
-    const before = new MemberProcess(settings);
-    onTestFinished(() => before.kill());
-    await before.restart();
+    const env = { ETCD_MAX_TXN_OPS: "200" };
+    await using cluster = await ProcessCluster.start({ kind: "etcd", flags: FLAGS, env });
+    const { directory } = cluster;
+    const before = cluster.member("m1");
     using client = new RawClient(before.endpoint);
     const { header } = await client.call("KV.Put", { key: "greeting", value: "hello" });
 
     const [data, backup] = [join(directory, "m1"), join(directory, "backup.db")];
     const save = ["--endpoints", before.endpoint, "snapshot", "save", backup];
-    const env = { ...process.env, ETCDCTL_API: "3" };
-    expect(await runCommand(etcdctl.path, save, { env })).toMatchObject({ code: 0 });
+    const options = { env: { ...process.env, ETCDCTL_API: "3" } };
+    expect(await runCommand(etcdctl.path, save, options)).toMatchObject({ code: 0 });
     await before.terminate();
     await rename(data, `${data}.before`);
     const restore = ["snapshot", "restore", backup, "--data-dir", data];
@@ -59,8 +45,7 @@ describe.skipIf(missing !== "")(`docs/operate/from-etcd.md${missing}`, () => {
 
     const program = join(directory, "etcd");
     await symlink(conclaveServer.path, program);
-    const after = new MemberProcess({ ...settings, command: [program] });
-    onTestFinished(() => after.kill());
+    const after = cluster.reconfigure("m1", { command: [program] });
     await after.restart();
     using again = new RawClient(after.endpoint);
     const { kvs } = await again.call("KV.Range", { key: "greeting" });
@@ -88,22 +73,12 @@ test.skipIf(!conclaveServer.present || !existsSync(perl))(
     await mkdir(programs);
     const needed = { node: process.execPath, perl, sh: "/bin/sh" };
     for (const [name, path] of Object.entries(needed)) await symlink(path, join(programs, name));
-    const [clientPort = 0, peerPort = 0] = await freePorts(2);
-    const member = new MemberProcess({
-      kind: "conclave",
-      name: "m1",
-      dataDir: directory,
-      logFile: join(directory, "m1.log"),
-      clientPort,
-      peerPort,
-      initialCluster: `m1=http://127.0.0.1:${peerPort}`,
-      flags: [],
+    await using cluster = await ProcessCluster.create({
       env: { PATH: programs, NOTIFY_SOCKET: socket },
       command: [conclaveServer.path, "serve"],
     });
-    onTestFinished(() => member.kill());
     const told = once(receiver.stdout, "data");
-    await member.restart();
+    await cluster.startAll();
     expect(String((await told)[0])).toBe("READY=1");
   },
   60_000,

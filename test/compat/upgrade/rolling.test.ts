@@ -1,10 +1,9 @@
-import { join } from "node:path";
 import { type Client, connect } from "@conclave/client";
-import { expect, onTestFailed, onTestFinished, test } from "vitest";
+import { expect, onTestFailed, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
-import { freePorts } from "../../support/free-ports.ts";
-import { MemberProcess, type MemberSettings } from "../../support/member-process.ts";
-import { builtRelease, RELEASES, temporaryDirectory } from "./releases.ts";
+import type { MemberProcess } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
+import { builtRelease, RELEASES } from "./releases.ts";
 
 /** Releases that lack some of the current log commands. */
 const WITHOUT_COMMANDS: readonly string[] = ["4fce948"];
@@ -62,9 +61,7 @@ async function clusterVersionAt({ endpoint }: MemberProcess): Promise<unknown> {
 }
 
 /** Starts a member that does not belong to its cluster, and expects it to exit with an explanation. */
-async function expectRefusal(settings: MemberSettings): Promise<void> {
-  const member = new MemberProcess(settings);
-  onTestFinished(() => member.kill());
+async function expectRefusal(member: MemberProcess): Promise<void> {
   member.start();
   expect(await member.ended(60_000)).not.toBe(0);
   expect(member.logTail(50)).toMatch(/runs an earlier release|unknown (version|record)/);
@@ -73,28 +70,18 @@ async function expectRefusal(settings: MemberSettings): Promise<void> {
 /** Members of the release can neither restart nor join once the log contains commands that they lack. */
 async function expectNoWayBack(
   command: readonly string[],
-  member: MemberProcess,
+  cluster: ProcessCluster,
   client: Client,
 ): Promise<void> {
-  const { settings } = member;
-  const [clientPort = 0, peerPort = 0] = await freePorts(2);
-  const peerUrl = `http://127.0.0.1:${peerPort}`;
+  const newcomer = await cluster.add("newcomer", { command });
+  const peerUrl = `http://127.0.0.1:${newcomer.settings.peerPort}`;
   // Refused until all members have been connected for a while.
   const { id } = await eventually(() => client.admin.addMember([peerUrl]), 60_000);
-  await expectRefusal({
-    ...settings,
-    command,
-    name: "newcomer",
-    logFile: `${settings.logFile}-newcomer`,
-    clientPort,
-    peerPort,
-    initialCluster: `${settings.initialCluster},newcomer=${peerUrl}`,
-    initialClusterState: "existing",
-  });
+  await expectRefusal(newcomer);
   await client.admin.removeMember(id);
-  await member.terminate();
-  await expectRefusal({ ...settings, command });
-  await member.restart();
+  await cluster.member("m1").terminate();
+  await expectRefusal(cluster.reconfigure("m1", { command }));
+  await cluster.reconfigure("m1", { command: undefined }).restart();
 }
 
 for (const { commit, title } of RELEASES) {
@@ -103,37 +90,12 @@ for (const { commit, title } of RELEASES) {
     async () => {
       const isLacking = WITHOUT_COMMANDS.includes(commit);
       const command = [process.execPath, await builtRelease(commit), "serve"];
-      const directory = await temporaryDirectory();
-      const names = ["m1", "m2", "m3"];
-      const ports = await freePorts(6);
-      const initialCluster = names
-        .map((name, at) => `${name}=http://127.0.0.1:${ports[3 + at]}`)
-        .join();
-      const members = names.map((name, at) => {
-        const place = { clientPort: ports[at] ?? 0, peerPort: ports[3 + at] ?? 0 };
-        const files = { dataDir: directory, logFile: join(directory, `${name}.log`) };
-        // Members that were down also catch up by snapshot.
-        const flags = ["--snapshot-count=200"];
-        return new MemberProcess({
-          kind: "conclave",
-          name,
-          ...files,
-          ...place,
-          initialCluster,
-          flags,
-          command,
-        });
-      });
-      onTestFailed(() => console.error(members.map((member) => member.logTail(20)).join("\n")));
-      onTestFinished(async () => {
-        await Promise.all(members.map((member) => member.kill()));
-      });
-      for (const member of members) member.start();
-      await Promise.all(members.map((member) => member.waitHealthy()));
-      await using client = await connect(
-        members.map(({ endpoint }) => endpoint),
-        { timeout: "20s" },
-      );
+      // Members that were down also catch up by snapshot.
+      const flags = ["--snapshot-count=200"];
+      await using cluster = await ProcessCluster.start({ members: 3, command, flags });
+      onTestFailed(() => console.error(cluster.logTail()));
+      const { names, endpoints } = cluster;
+      await using client = await connect(endpoints, { timeout: "20s" });
       await using lock = await client.locks.acquire("kept");
       await using writer = new Writer(client);
       const goOn = () => {
@@ -144,32 +106,31 @@ for (const { commit, title } of RELEASES) {
         );
       };
       await goOn();
-      for (const [at, member] of members.entries()) {
+      for (const [at, member] of cluster.members.entries()) {
         if (isLacking && at > 0) {
-          await expect(downgrade(members[0]!)).rejects.toThrow("runs an earlier release");
+          await expect(downgrade(cluster.member("m1"))).rejects.toThrow("runs an earlier release");
         }
         if (WITHOUT_USER_LIMITS.includes(commit) && at > 0) {
-          const limiting = () => limitUser(members[0]!);
+          const limiting = () => limitUser(cluster.member("m1"));
           await eventually(() => expect(limiting()).rejects.toThrow("runs an earlier release"));
         }
         await member.terminate();
         await goOn(); // more than the log retains for it
-        const { command: _, ...today } = member.settings;
-        const replaced = new MemberProcess(today);
-        members[at] = replaced;
-        replaced.start();
-        await replaced.waitHealthy();
+        await cluster.reconfigure(member.name, { command: undefined }).restart();
         await goOn();
       }
-      await eventually(async () => expect(await downgrade(members[0]!)).toBe("3.6"));
+      await eventually(async () => expect(await downgrade(cluster.member("m1"))).toBe("3.6"));
       // The command is in the log now, and every member has found that there is no such user.
-      await eventually(() => expect(limitUser(members[0]!)).rejects.toThrow("user name not found"));
+      await eventually(() =>
+        expect(limitUser(cluster.member("m1"))).rejects.toThrow("user name not found"),
+      );
       await goOn();
 
-      if (isLacking) await expectNoWayBack(command, members[0]!, client);
+      if (isLacking) await expectNoWayBack(command, cluster, client);
 
       await writer.stop();
       expect(lock.lost.aborted).toBe(false);
+      const members = names.map((name) => cluster.member(name));
       const hashes = new Set<number>();
       for (const { endpoint } of members) {
         await using one = await connect(endpoint);

@@ -1,14 +1,13 @@
-import { join } from "node:path";
 import { nextBelow, seededPrng } from "@conclave/base";
 import { printReplayOnFailure, testSeed } from "@conclave/base/testing";
 import { KV, Lease, Maintenance, type MethodDescriptor } from "@conclave/wire";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { LEASES, Script } from "../../../packages/state-machine/src/testing/request-script.ts";
 import { mutated } from "../../fuzz/inputs.ts";
 import { freePorts } from "../../support/free-ports.ts";
-import { MemberProcess } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RawClient, type RpcError } from "../../support/raw-client.ts";
-import { builtRelease, RELEASES, temporaryDirectory } from "./releases.ts";
+import { builtRelease, RELEASES } from "./releases.ts";
 
 const REQUESTS = 6_000;
 const TIMEOUT_MS = 300_000;
@@ -78,27 +77,16 @@ async function answersOf(
   [clientPort = 0, peerPort = 0]: readonly number[],
   requests: readonly Request[],
 ): Promise<string[]> {
-  const dataDir = await temporaryDirectory();
-  const member = new MemberProcess({
-    kind: "conclave",
-    name: "m",
-    dataDir,
-    logFile: join(dataDir, "log"),
-    clientPort,
-    peerPort,
-    initialCluster: `m=http://127.0.0.1:${peerPort}`,
-    flags: [],
-    ...(command && { command }),
+  const settings = { clientPort, peerPort, initialCluster: `m1=http://127.0.0.1:${peerPort}` };
+  await using cluster = await ProcessCluster.start({
+    each: () => ({ ...settings, command: command ?? undefined }),
   });
-  onTestFinished(() => member.kill());
-  await member.restart();
-  using client = new RawClient(member.endpoint);
+  using client = new RawClient(cluster.member("m1").endpoint);
   const answers: string[] = [];
   for (const { path, body } of requests) {
     const answer = client.callPath(path, Buffer.from(body)).then((bytes) => bytes.toString("hex"));
     answers.push(await answer.catch((error: RpcError) => error.message));
   }
-  await member.kill();
   return answers;
 }
 

@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
+import { ClusterAdmin } from "../../support/cluster-admin.ts";
 import { freePorts } from "../../support/free-ports.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { runCommand } from "../../support/run-command.ts";
 import { Deployment } from "../../support/server-process.ts";
 import { conclaveServer, etcdctl, etcdServer, missingOf } from "../../support/tools.ts";
-import { GrowingCluster } from "../../system/members/growing-cluster.ts";
 import { STEP_MS, TEST_MS, until } from "./processes.ts";
 
 function commandsOf({ endpoints }: Pick<Deployment, "endpoints">) {
@@ -96,9 +97,10 @@ const missingToGrow = missingOf([conclaveServer, etcdctl]);
 test.skipIf(missingToGrow !== "")(
   `member promote makes a learner a voter once it has caught up${missingToGrow}`,
   async () => {
-    await using cluster = await GrowingCluster.formed(1);
+    await using cluster = await ProcessCluster.start({ members: 1 });
+    const admin = new ClusterAdmin(cluster);
     const { conclave } = commandsOf({ endpoints: [cluster.member("m1").endpoint] });
-    (await cluster.add("m2", "m1", "--learner")).start();
+    (await admin.add("m2", "m1", "--learner")).start();
     await until(async () => expect((await conclave("member list")).stdout).toMatch(/, m2, .*true/));
     await until(async () =>
       expect(await conclave("member promote m2")).toMatchObject({
@@ -106,7 +108,7 @@ test.skipIf(missingToGrow !== "")(
         stdout: expect.stringMatching(/^Member \w+ promoted in cluster \w+\n$/),
       }),
     );
-    expect(await cluster.members("m1")).toMatchObject([{ isLearner: false }, { isLearner: false }]);
+    expect(await admin.members("m1")).toMatchObject([{ isLearner: false }, { isLearner: false }]);
   },
   TEST_MS,
 );

@@ -11,7 +11,8 @@ import { renewals } from "../../support/client-support.ts";
 import { CuttingProxy } from "../../support/cutting-proxy.ts";
 import { describeEachServer, serverKinds } from "../../support/each-server.ts";
 import { freePorts } from "../../support/free-ports.ts";
-import { MemberProcess, type ServerKind } from "../../support/member-process.ts";
+import type { ServerKind } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { runCommand } from "../../support/run-command.ts";
 import { conclaveServer, etcdctl, etcdServer, missingOf, openssl } from "../../support/tools.ts";
 
@@ -30,7 +31,7 @@ describe.each(serverKinds)("TLS with client certificates, against %s", (kind) =>
 function suite(kind: ServerKind): void {
   let authority: CertificateAuthority;
   let stranger: CertificateAuthority;
-  let member: MemberProcess;
+  let cluster: ProcessCluster;
   let endpoint = "";
   let tls: Required<Pick<TlsOptions, "ca" | "cert" | "key" | "servername">>;
 
@@ -40,28 +41,22 @@ function suite(kind: ServerKind): void {
     const ca = await readFile(authority.ca.certFile);
     const client = await pemOf(await authority.issue("alice"));
     tls = { ca, ...client, servername: SERVER_NAME };
-    const [clientPort = 0, peerPort = 0, tlsPort = 0] = await freePorts(3);
+    const [tlsPort = 0] = await freePorts(1);
     endpoint = `https://127.0.0.1:${tlsPort}`;
     const { certFile, keyFile } = await authority.issue(SERVER_NAME);
-    member = new MemberProcess({
+    cluster = await ProcessCluster.start({
       kind,
-      name: "m1",
-      dataDir: authority.directory,
-      logFile: join(authority.directory, "m1.log"),
-      clientPort,
-      peerPort,
-      initialCluster: `m1=http://127.0.0.1:${peerPort}`,
-      flags: [
-        ...["--listen-client-urls", `http://127.0.0.1:${clientPort},${endpoint}`],
-        ...["--cert-file", certFile, "--key-file", keyFile],
-        ...["--client-cert-auth", "--trusted-ca-file", authority.ca.certFile],
-      ],
+      each: ({ clientPort }) => ({
+        flags: [
+          ...["--listen-client-urls", `http://127.0.0.1:${clientPort},${endpoint}`],
+          ...["--cert-file", certFile, "--key-file", keyFile],
+          ...["--client-cert-auth", "--trusted-ca-file", authority.ca.certFile],
+        ],
+      }),
     });
-    member.start();
-    await member.waitHealthy();
   }, 60_000);
   afterAll(async () => {
-    await member.kill();
+    await cluster[Symbol.asyncDispose]();
     await authority[Symbol.asyncDispose]();
     await stranger[Symbol.asyncDispose]();
   });
@@ -87,7 +82,7 @@ function suite(kind: ServerKind): void {
         "the server closed the connection immediately; if it",
       ],
     ] as const)("%s is named in the error", async (_title, scheme, isTls, problem) => {
-      const address = `${scheme}://${(isTls ? endpoint : member.endpoint).replace(/^.*:\/\//, "")}`;
+      const address = `${scheme}://${(isTls ? endpoint : cluster.member("m1").endpoint).replace(/^.*:\/\//, "")}`;
       await expect(
         connect(address, { ...transport, tls, timeout: "2s", retry: { retries: 0 } }),
       ).rejects.toMatchObject({

@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { mkdtemp, writeFile } from "node:fs/promises";
+import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import { dataPlace } from "../data-place.ts";
 import { type CommandOptions, RunningCommand } from "../run-command.ts";
@@ -12,7 +13,8 @@ import { RouterSockets } from "./router-sockets.ts";
 
 /** These addresses exist only inside the namespaces, so every network can use the same ones. */
 const SUBNET = "10.99.0.0/16";
-const ROUTER = "10.99.255.1";
+/** Also the name server of the hosts. */
+export const ROUTER = "10.99.255.1";
 
 /** The token bucket of a link with limited bandwidth. */
 const BURST_BYTES = 3_000;
@@ -69,7 +71,12 @@ export class Network implements AsyncDisposable {
   }
 
   static async create(...hosts: readonly string[]): Promise<Network> {
-    const directory = await mkdtemp(join(await dataPlace(), "hosts-"));
+    return Network.createIn(await dataPlace(), ...hosts);
+  }
+
+  /** @param parent contains the network's directory */
+  static async createIn(parent: string, ...hosts: readonly string[]): Promise<Network> {
+    const directory = await mkdtemp(join(parent, "hosts-"));
     const router = await Namespace.create(directory);
     await writeFile(join(directory, "resolv.conf"), `nameserver ${ROUTER}\noptions timeout:1\n`);
     await router.run(`cd /proc/sys/net/ipv4; echo 1 > ip_forward
@@ -91,6 +98,21 @@ export class Network implements AsyncDisposable {
     for (const name of names) {
       if (!this.#hosts.has(name)) await this.#connect(name, await Namespace.create());
     }
+  }
+
+  /**
+   * Makes this process a host, so that impairments apply to its own clients. This changes its network and its resolver, so it must be the
+   * first process of a sandbox with private network, mount and process namespaces.
+   */
+  async addThisProcess(name: string): Promise<void> {
+    if (process.pid !== 1 || Object.keys(networkInterfaces()).some((each) => each !== "lo")) {
+      throw new Error("only the first process of a sandbox without a network can become a host");
+    }
+    const namespace = Namespace.current();
+    await namespace.run(
+      `mount -n --bind "${join(this.directory, "resolv.conf")}" /etc/resolv.conf`,
+    );
+    await this.#connect(name, namespace);
   }
 
   addressOf(host: string): string {
@@ -176,6 +198,7 @@ export class Network implements AsyncDisposable {
     if (!host.isPlugged) return;
     host.isPlugged = false;
     await this.#router.ip(`route delete ${host.address}/32`);
+    this.#sockets.disconnect(host.address);
     await host.namespace.ip("address flush dev eth0");
   }
 

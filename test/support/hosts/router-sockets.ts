@@ -22,6 +22,8 @@ export class RouterSockets implements Disposable {
   readonly #child: ChildProcess;
   readonly #waiting = new Map<number, (socket: Socket | undefined) => void>();
   readonly #servers: Server[] = [];
+  /** The relayed connections, with the address that each leads to. */
+  readonly #relayed = new Map<Socket, string>();
   #lastId = 0;
 
   private constructor(child: ChildProcess, names: UdpSocket) {
@@ -45,6 +47,8 @@ export class RouterSockets implements Disposable {
     const [local = 0] = await freePorts(1);
     const server = createServer({ pauseOnConnect: true, noDelay: true }, (near) => {
       near.on("error", () => {}); // the relay ends with either side
+      this.#relayed.set(near, address());
+      near.on("close", () => this.#relayed.delete(near));
       this.#lastId += 1;
       this.#waiting.set(this.#lastId, (far) => {
         if (far === undefined) near.destroy();
@@ -59,7 +63,13 @@ export class RouterSockets implements Disposable {
     return local;
   }
 
+  /** Closes the relayed connections to an address, which would otherwise hang when it disappears. */
+  disconnect(address: string): void {
+    for (const [socket, target] of this.#relayed) if (target === address) socket.destroy();
+  }
+
   [Symbol.dispose](): void {
+    for (const socket of this.#relayed.keys()) socket.destroy();
     for (const server of this.#servers) server.close();
   }
 }

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { type Client, connect } from "@conclave/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { dataPlace } from "../../support/data-place.ts";
-import { freePorts } from "../../support/free-ports.ts";
-import { MemberProcess, type ServerKind } from "../../support/member-process.ts";
+import type { MemberProcess, ServerKind } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { runCommand } from "../../support/run-command.ts";
 import { conclaveServer, etcdctl, etcdServer, missingOf } from "../../support/tools.ts";
 import { contentOf, fill } from "./content.ts";
@@ -16,32 +16,32 @@ const missing = missingOf([conclaveServer, etcdServer, etcdctl]);
 
 describe.skipIf(missing !== "")(`snapshots between Conclave and etcd${missing}`, () => {
   let directory: string;
-  const members: MemberProcess[] = [];
+  const clusters: ProcessCluster[] = [];
 
   beforeAll(async () => {
     directory = await mkdtemp(join(await dataPlace(), "backup-"));
   });
   afterAll(async () => {
-    await Promise.all(members.map((member) => member.kill()));
+    await Promise.all(clusters.map((cluster) => cluster[Symbol.asyncDispose]()));
     await rm(directory, { recursive: true, force: true });
   });
 
-  /** A single-member cluster, which may already have data. */
+  /** The members of a new cluster. Does not start them, so that their data can be restored first. */
+  async function membersOf(kind: ServerKind, ...members: string[]) {
+    const cluster = await ProcessCluster.create({ kind, members });
+    clusters.push(cluster);
+    return cluster.members;
+  }
+
   async function memberOf(kind: ServerKind, name: string): Promise<MemberProcess> {
-    const [clientPort = 0, peerPort = 0] = await freePorts(2);
-    const initialCluster = `${name}=http://127.0.0.1:${peerPort}`;
-    const logFile = join(directory, `${name}.log`);
-    const place = { name, dataDir: directory, logFile, clientPort, peerPort, initialCluster };
-    const member = new MemberProcess({ kind, ...place, flags: [] });
-    members.push(member);
-    return member;
+    return (await membersOf(kind, name))[0]!;
   }
 
   /** The flags that describe the new member to `snapshot restore` of either tool. */
-  function restoreFlags({ settings }: MemberProcess): string[] {
+  function restoreFlags({ settings, dataDirectory }: MemberProcess): string[] {
     const { name, initialCluster, peerPort } = settings;
     const urls = ["--initial-advertise-peer-urls", `http://127.0.0.1:${peerPort}`];
-    const place = ["--name", name, "--data-dir", join(directory, name)];
+    const place = ["--name", name, "--data-dir", dataDirectory];
     return [...place, ...urls, "--initial-cluster", initialCluster];
   }
 
@@ -158,25 +158,7 @@ describe.skipIf(missing !== "")(`snapshots between Conclave and etcd${missing}`,
       await client.kv.put("later", "x");
       await client.admin.saveSnapshot(other);
 
-      const ports = await freePorts(6);
-      const urls = ports.slice(3).map((port, at) => `r${at}=http://127.0.0.1:${port}`);
-      const cluster = ports.slice(0, 3).map((clientPort, at) => {
-        const place = {
-          name: `r${at}`,
-          dataDir: directory,
-          logFile: join(directory, `r${at}.log`),
-        };
-        const member = new MemberProcess({
-          ...place,
-          kind: "conclave",
-          clientPort,
-          peerPort: ports[3 + at]!,
-          initialCluster: urls.join(),
-          flags: [],
-        });
-        members.push(member);
-        return member;
-      });
+      const cluster = await membersOf("conclave", "r0", "r1", "r2");
       const [first, second, stranger] = cluster as [MemberProcess, MemberProcess, MemberProcess];
       await conclave("snapshot", "restore", file, ...restoreFlags(first));
       await conclave("snapshot", "restore", file, ...restoreFlags(second));
@@ -192,7 +174,7 @@ describe.skipIf(missing !== "")(`snapshots between Conclave and etcd${missing}`,
       await expect(stranger.waitHealthy(2_000)).rejects.toThrow();
 
       await stranger.kill();
-      await rm(join(directory, stranger.name), { recursive: true });
+      await rm(stranger.dataDirectory, { recursive: true });
       await conclave("snapshot", "restore", file, ...restoreFlags(stranger));
       await stranger.restart();
       await restored.kv.put("third", "x");
@@ -204,15 +186,7 @@ describe.skipIf(missing !== "")(`snapshots between Conclave and etcd${missing}`,
     "incremental backups come from any member, and the restored data can be moved to etcd",
     async () => {
       const files = ["full.db", "first.inc", "second.inc"].map((name) => join(directory, name));
-      const ports = await freePorts(6);
-      const initialCluster = [0, 1, 2].map((at) => `i${at}=http://127.0.0.1:${ports[at]}`).join();
-      const cluster = [0, 1, 2].map((at) => {
-        const [name, peerPort = 0, clientPort = 0] = [`i${at}`, ports[at], ports[at + 3]];
-        const logFile = join(directory, `${name}.log`);
-        const place = { name, dataDir: directory, logFile, clientPort, peerPort, initialCluster };
-        return new MemberProcess({ kind: "conclave", ...place, flags: [] });
-      });
-      members.push(...cluster);
+      const cluster = await membersOf("conclave", "i0", "i1", "i2");
       for (const member of cluster) member.start();
       await Promise.all(cluster.map((member) => member.waitHealthy()));
       await using client = await connect(cluster.map(({ endpoint }) => endpoint));

@@ -4,10 +4,10 @@ import { type Client, ConclaveError, connect, op } from "@conclave/client";
 import { createChannel } from "@conclave/rpc";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { connectOver } from "../../../packages/client/src/client.ts";
+import { FaultyCaller } from "../../../packages/client/src/testing/faulty-caller.ts";
 import { handlesOpen } from "../../support/cut-sweep.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
-import { FaultyCaller } from "../../support/faulty-caller.ts";
 
 /** Operations with a timeout and a signal, which they must honour regardless of the underlying calls. */
 interface Limits {
@@ -55,6 +55,12 @@ const calls: readonly (readonly [string, Call])[] = [
   ["a hopeless campaign", (client, _, limits) => client.election("led").campaign(limits)],
 ];
 
+const PASS = undefined;
+const FAULTS = [PASS, PASS, PASS, "refuse", "drop-answer", "hang", "hang-after"] as const;
+const STREAM_FAULTS = [PASS, PASS, "hang", "break"] as const;
+/** The maximum delay before a loss is reported. */
+const LOSS_DELAY_MAX_MS = 30;
+
 const ROUNDS = 24;
 const TIMEOUT_MS = 200;
 /** An allowance for a busy test machine. */
@@ -91,17 +97,18 @@ describeEachServer(
     );
 
     /** On a busy machine, the first request may take longer than the timeout under test. */
-    async function connectFaulty(prng: Prng) {
+    async function connectFaulty() {
       const channel = createChannel({ endpoints: server.deployment.endpoints });
-      const faulty = new FaultyCaller(channel, prng);
-      faulty.isHealthy = true;
+      const faulty = new FaultyCaller(channel);
       const options = { namespace, timeout: TIMEOUT_MS, session: { ttl: "60s" } } as const;
       return { client: await connectOver(() => faulty, options), faulty };
     }
 
     async function endsInTime(call: Call, round: number, prng: Prng): Promise<string | null> {
-      const { client, faulty } = await eventually(() => connectFaulty(prng));
-      faulty.isHealthy = false;
+      const { client, faulty } = await eventually(connectFaulty);
+      faulty.faultOf = () => FAULTS[nextBelow(prng, FAULTS.length)];
+      faulty.streamFaultOf = () => STREAM_FAULTS[nextBelow(prng, STREAM_FAULTS.length)];
+      faulty.delayMsOf = () => nextBelow(prng, LOSS_DELAY_MAX_MS);
       const isGivenUp = nextBelow(prng, 3) === 0;
       const limitMs = isGivenUp ? nextBelow(prng, TIMEOUT_MS) : TIMEOUT_MS;
       const controller = new AbortController();
@@ -111,7 +118,8 @@ describeEachServer(
       const error = await call(client, `name${round}`, limits).then(() => null, asIs);
       const tookMs = performance.now() - startedMs;
       clearTimeout(giveUp);
-      faulty.isHealthy = true;
+      faulty.faultOf = () => undefined;
+      faulty.streamFaultOf = () => undefined;
       await client.close();
       if (tookMs > limitMs + SLACK_MS) return `round ${round} took ${tookMs} of ${limitMs} ms`;
       if (error === null) return null;

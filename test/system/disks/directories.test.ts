@@ -2,28 +2,24 @@ import { cp, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
+import { rawClientOf } from "../../support/member-clients.ts";
 import type { MemberProcess } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { conclaveServer } from "../../support/tools.ts";
-import { DiskCluster } from "./disk-cluster.ts";
 
-async function put(cluster: DiskCluster, by: MemberProcess, count: number, round: string) {
+async function put(by: MemberProcess, count: number, round: string) {
   for (let nth = 0; nth < count; nth += 1) {
-    await cluster
-      .client(by)
-      .call("KV.Put", { key: `${round} ${nth}`, value: `${round}.`.repeat(40) });
+    await rawClientOf(by).call("KV.Put", { key: `${round} ${nth}`, value: `${round}.`.repeat(40) });
   }
 }
 
-const directoryOf = (cluster: DiskCluster, { name }: MemberProcess): string =>
-  join(cluster.directory, name);
-
 /** Starts a member, and expects it to exit with one log line that gives the reason. */
-async function expectRefusal(cluster: DiskCluster, member: MemberProcess, why: RegExp) {
-  const before = (await cluster.log(member)).length;
+async function expectRefusal(member: MemberProcess, why: RegExp) {
+  const before = member.log().length;
   member.start();
   await eventually(() => expect(member.running).toBe(false), 30_000);
   expect(await member.terminate()).not.toBe(0);
-  const lines = (await cluster.log(member)).slice(before).split("\n");
+  const lines = member.log().slice(before).split("\n");
   expect(
     lines.filter((line) => why.test(line)),
     lines.join("\n"),
@@ -31,19 +27,19 @@ async function expectRefusal(cluster: DiskCluster, member: MemberProcess, why: R
 }
 
 async function threeMembers() {
-  const cluster = await DiskCluster.start({ size: 3 });
+  const cluster = await ProcessCluster.start({ members: 3 });
   const leader = await cluster.leader();
   const [victim, other] = cluster.members.filter((member) => member !== leader);
   if (victim === undefined || other === undefined) throw new Error("three members");
-  await put(cluster, leader, 20, "before");
+  await put(leader, 20, "before");
   return { cluster, leader, victim, other };
 }
 
 /** Waits until all members respond with the same hash. */
-async function expectSame(cluster: DiskCluster): Promise<void> {
+async function expectSame(cluster: ProcessCluster): Promise<void> {
   await eventually(async () => {
     const hashes = await Promise.all(
-      cluster.members.map((member) => cluster.client(member).call("Maintenance.HashKV", {})),
+      cluster.members.map((member) => rawClientOf(member).call("Maintenance.HashKV", {})),
     );
     expect(new Set(hashes.map(({ hash, header }) => `${hash} at ${header.revision}`)).size).toBe(1);
   }, 30_000);
@@ -54,14 +50,10 @@ describe.skipIf(!conclaveServer.present)("a member with the wrong data directory
     const { cluster, leader, victim } = await threeMembers();
     await using _ = cluster;
     await victim.terminate();
-    const directory = directoryOf(cluster, victim);
+    const directory = victim.dataDirectory;
     await rename(directory, `${directory}.aside`);
-    await expectRefusal(
-      cluster,
-      victim,
-      /fatal error.*was replaced by another directory.*add it again/,
-    );
-    await put(cluster, leader, 5, "meanwhile");
+    await expectRefusal(victim, /fatal error.*was replaced by another directory.*add it again/);
+    await put(leader, 5, "meanwhile");
     await rm(directory, { recursive: true });
     await rename(`${directory}.aside`, directory);
     await victim.restart();
@@ -71,16 +63,15 @@ describe.skipIf(!conclaveServer.present)("a member with the wrong data directory
   test("exits with an error if the directory is an old copy, taken before or during its last run", async () => {
     const { cluster, leader, victim } = await threeMembers();
     await using _ = cluster;
-    const directory = directoryOf(cluster, victim);
+    const directory = victim.dataDirectory;
     await victim.kill();
     await cp(directory, `${directory}.copy`, { recursive: true });
     await victim.restart();
-    await put(cluster, leader, 20, "after the copy");
+    await put(leader, 20, "after the copy");
     await victim.terminate();
     await rename(directory, `${directory}.aside`);
     await cp(`${directory}.copy`, directory, { recursive: true });
     await expectRefusal(
-      cluster,
       victim,
       /fatal error.*an old copy: it reports start number 2, .* known start number 2/,
     );
@@ -92,37 +83,29 @@ describe.skipIf(!conclaveServer.present)("a member with the wrong data directory
     await rm(`${directory}.copy`, { recursive: true });
     await cp(directory, `${directory}.copy`, { recursive: true });
     await victim.signal("SIGCONT");
-    await put(cluster, leader, 20, "after the snapshot");
+    await put(leader, 20, "after the snapshot");
     await expectSame(cluster);
     await victim.kill();
     await rm(directory, { recursive: true });
     await rename(`${directory}.copy`, directory);
-    await expectRefusal(cluster, victim, /fatal error.*an old copy: its log ends at index/);
+    await expectRefusal(victim, /fatal error.*an old copy: its log ends at index/);
   }, 180_000);
 
   test("exits with an error if the directory belongs to another member or another cluster", async () => {
     const { cluster, leader, victim, other } = await threeMembers();
     await using _ = cluster;
     await Promise.all([victim.terminate(), other.terminate()]);
-    const [mine, theirs] = [directoryOf(cluster, victim), directoryOf(cluster, other)];
+    const [mine, theirs] = [victim.dataDirectory, other.dataDirectory];
     await rename(mine, `${mine}.aside`);
     await rename(theirs, mine);
     await rename(`${mine}.aside`, theirs);
-    await expectRefusal(
-      cluster,
-      victim,
-      /contains data of member [0-9a-f]+ \(m\d\), but the settings/,
-    );
-    await expectRefusal(
-      cluster,
-      other,
-      /contains data of member [0-9a-f]+ \(m\d\), but the settings/,
-    );
-    await using stranger = await DiskCluster.start({ size: 1 });
+    await expectRefusal(victim, /contains data of member [0-9a-f]+ \(m\d\), but the settings/);
+    await expectRefusal(other, /contains data of member [0-9a-f]+ \(m\d\), but the settings/);
+    await using stranger = await ProcessCluster.start();
     await stranger.members[0]?.terminate();
     await rename(mine, `${mine}.aside`);
-    await cp(directoryOf(stranger, stranger.members[0]!), mine, { recursive: true });
-    await expectRefusal(cluster, victim, /contains data of cluster [0-9a-f]+, but the settings/);
+    await cp(stranger.members[0]!.dataDirectory, mine, { recursive: true });
+    await expectRefusal(victim, /contains data of cluster [0-9a-f]+, but the settings/);
     await rm(mine, { recursive: true });
     await rename(theirs, mine);
     await rename(`${mine}.aside`, theirs);
@@ -165,18 +148,14 @@ describe.skipIf(!conclaveServer.present)(
         const { cluster, leader, victim } = await threeMembers();
         await using _ = cluster;
         await victim.terminate();
-        const logged = (await cluster.log(victim)).length;
-        const damaged = await flipIn(
-          join(directoryOf(cluster, victim), "member", folder),
-          file,
-          offset,
-        );
-        await put(cluster, leader, 20, "meanwhile");
+        const logged = victim.log().length;
+        const damaged = await flipIn(join(victim.dataDirectory, "member", folder), file, offset);
+        await put(leader, 20, "meanwhile");
         await victim.restart();
         await expectSame(cluster);
         expect(damaged).toBeGreaterThan(0);
-        expect((await cluster.log(victim)).slice(logged)).toMatch(expected);
-        const { kvs } = await cluster.client(victim).call("KV.Range", { key: "a", range_end: "z" });
+        expect(victim.log().slice(logged)).toMatch(expected);
+        const { kvs } = await rawClientOf(victim).call("KV.Range", { key: "a", range_end: "z" });
         expect(kvs).toHaveLength(40);
       },
       120_000,

@@ -1,8 +1,9 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
+import { rawClientOf } from "../../support/member-clients.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { conclaveServer } from "../../support/tools.ts";
-import { DiskCluster } from "./disk-cluster.ts";
 import { compileFaultyIo, FaultyIo } from "./faulty-io.ts";
 
 const library = process.platform === "linux" ? compileFaultyIo() : null;
@@ -11,12 +12,12 @@ const canRun = library !== null && conclaveServer.present;
 /** Creates members whose log writes can be made to fail. Does not start them. */
 async function faultyMembers(size: 1 | 3) {
   const disks = new Map<string, FaultyIo>();
-  const cluster = await DiskCluster.create({
-    size,
-    env: (directory, name) => {
-      const disk = new FaultyIo(library ?? "", join(directory, `${name}.fault`));
+  const cluster = await ProcessCluster.create({
+    members: size,
+    each: ({ dataDir, name }) => {
+      const disk = new FaultyIo(library ?? "", join(dataDir, `${name}.fault`));
       disks.set(name, disk);
-      return disk.env;
+      return { env: disk.env };
     },
   });
   return { cluster, diskOf: (name: string): FaultyIo => disks.get(name)! };
@@ -24,8 +25,7 @@ async function faultyMembers(size: 1 | 3) {
 
 async function faultyCluster() {
   const faulty = await faultyMembers(3);
-  for (const member of faulty.cluster.members) member.start();
-  await Promise.all(faulty.cluster.members.map((member) => member.waitHealthy(60_000)));
+  await faulty.cluster.startAll();
   return faulty;
 }
 
@@ -35,11 +35,10 @@ describe.skipIf(!canRun)("a leader with a faulty disk (a preloaded library; need
     await using _ = cluster;
     const leader = await cluster.leader();
     const others = cluster.members.filter((member) => member !== leader);
-    await cluster.client(leader).call("KV.Put", { key: "before", value: "1" });
+    await rawClientOf(leader).call("KV.Put", { key: "before", value: "1" });
     diskOf(leader.name).fail();
     // Either outcome is valid, because the entry may still reach a quorum of healthy disks.
-    const outcome = await cluster
-      .client(leader)
+    const outcome = await rawClientOf(leader)
       .call("KV.Put", { key: "doubtful", value: "2" })
       .then(
         () => "acknowledged",
@@ -47,16 +46,19 @@ describe.skipIf(!canRun)("a leader with a faulty disk (a preloaded library; need
       );
     await eventually(() => expect(leader.running).toBe(false), 20_000);
     expect(await leader.terminate()).toBe(1);
-    const fatal = (await cluster.log(leader)).split("\n").filter((line) => /fatal/i.test(line));
+    const fatal = leader
+      .log()
+      .split("\n")
+      .filter((line) => /fatal/i.test(line));
     expect(fatal).toHaveLength(1);
     expect(fatal[0]).toContain("the write-ahead log cannot be written");
     expect(fatal[0]).toContain("EIO");
     const successor = await cluster.leader(others);
-    await cluster.client(successor).call("KV.Put", { key: "after", value: "3" });
+    await rawClientOf(successor).call("KV.Put", { key: "after", value: "3" });
     diskOf(leader.name).heal();
     leader.start();
     await leader.waitHealthy(60_000);
-    const { kvs } = await cluster.client(leader).call("KV.Range", { key: "a", range_end: "z" });
+    const { kvs } = await rawClientOf(leader).call("KV.Range", { key: "a", range_end: "z" });
     const keys = kvs.map(({ key }) => key.toString());
     expect(keys).toEqual(expect.arrayContaining(["after", "before"]));
     if (outcome === "acknowledged") expect(keys).toContain("doubtful");
@@ -67,27 +69,26 @@ describe.skipIf(!canRun)("a leader with a faulty disk (a preloaded library; need
     await using _ = cluster;
     const leader = await cluster.leader();
     const others = cluster.members.filter((member) => member !== leader);
-    const { ID } = await cluster.client(leader).call("Lease.LeaseGrant", { TTL: 10 });
-    await cluster.client(leader).call("KV.Put", { key: "leased", lease: ID });
+    const { ID } = await rawClientOf(leader).call("Lease.LeaseGrant", { TTL: 10 });
+    await rawClientOf(leader).call("KV.Put", { key: "leased", lease: ID });
     // After a slow write, later writes use the thread pool, so the event loop and the heartbeats keep running.
     diskOf(leader.name).delay(100);
-    await cluster.client(leader).call("KV.Put", { key: "slow" });
+    await rawClientOf(leader).call("KV.Put", { key: "slow" });
     diskOf(leader.name).delay(8_000);
     const hungAt = performance.now();
     // These writes hang on the disk.
     const writes = ["a", "b", "c"].map((key) =>
-      cluster
-        .client(leader)
+      rawClientOf(leader)
         .call("KV.Put", { key }, { timeoutMs: 20_000 })
         .catch(() => null),
     );
     const successor = await cluster.leader(others);
     const successionMs = performance.now() - hungAt;
-    expect(await cluster.log(leader)).toContain("disk stalled");
+    expect(leader.log()).toContain("disk stalled");
     // Allows for the 1 s stall timeout, an election, and a busy machine.
     expect(successionMs).toBeLessThan(15_000);
-    await cluster.client(successor).call("KV.Put", { key: "served", value: "on" });
-    const renewal = cluster.client(successor).stream("Lease.LeaseKeepAlive");
+    await rawClientOf(successor).call("KV.Put", { key: "served", value: "on" });
+    const renewal = rawClientOf(successor).stream("Lease.LeaseKeepAlive");
     renewal.send({ ID });
     expect((await renewal.next(10_000)).TTL).toBe(10);
     renewal[Symbol.dispose]();
@@ -95,7 +96,7 @@ describe.skipIf(!canRun)("a leader with a faulty disk (a preloaded library; need
     await Promise.all(writes);
     await leader.waitHealthy(60_000);
     await eventually(async () => {
-      const { kvs } = await cluster.client(leader).call("KV.Range", { key: "leased" });
+      const { kvs } = await rawClientOf(leader).call("KV.Range", { key: "leased" });
       expect(kvs).toHaveLength(1);
     });
   }, 120_000);
@@ -110,11 +111,11 @@ test.skipIf(!canRun)(
     if (member === undefined) throw new Error("a cluster has members");
     await member.restart();
     diskOf(member.name).delay(150);
-    await cluster.client(member).call("KV.Put", { key: "waits", value: "secret" });
+    await rawClientOf(member).call("KV.Put", { key: "waits", value: "secret" });
     const expected =
       /"apply request took too long","tookMs":\d{3,},"slowestPart":"disk",.*"method":"Put","key":"waits"/;
-    await eventually(async () => expect(await cluster.log(member)).toMatch(expected));
-    expect(await cluster.log(member)).not.toContain("secret");
+    await eventually(async () => expect(member.log()).toMatch(expected));
+    expect(member.log()).not.toContain("secret");
   },
   60_000,
 );
@@ -128,24 +129,24 @@ describe.skipIf(!canRun)(
       const [member] = cluster.members;
       if (member === undefined) throw new Error("a cluster has members");
       const failsToStart = async (): Promise<void> => {
-        const before = (await cluster.log(member).catch(() => "")).length;
+        const before = member.log().length;
         diskOf(member.name).fail();
         member.start();
         // The member must exit, so that its supervisor notices the failure at once.
         expect(await member.ended(30_000)).toBe(1);
-        const lines = (await cluster.log(member)).slice(before).trim().split("\n");
+        const lines = member.log().slice(before).trim().split("\n");
         expect(lines.filter((line) => line.includes("EIO"))).toHaveLength(1);
         diskOf(member.name).heal();
       };
       await failsToStart();
       member.start();
       await member.waitHealthy(60_000);
-      await cluster.client(member).call("KV.Put", { key: "kept", value: "1" });
+      await rawClientOf(member).call("KV.Put", { key: "kept", value: "1" });
       await member.kill();
       await failsToStart();
       member.start();
       await member.waitHealthy(60_000);
-      const { kvs } = await cluster.client(member).call("KV.Range", { key: "kept" });
+      const { kvs } = await rawClientOf(member).call("KV.Range", { key: "kept" });
       expect(kvs.map(({ value }) => value)).toEqual(["1"]);
     }, 120_000);
   },

@@ -1,9 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { describe, expect, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
+import { rawClientOf } from "../../support/member-clients.ts";
 import type { MemberProcess } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { conclaveServer } from "../../support/tools.ts";
-import { DiskCluster } from "./disk-cluster.ts";
 import { SmallFileSystem } from "./small-file-system.ts";
 
 const NO_SPACE = "etcdserver: mvcc: database space exceeded";
@@ -12,29 +13,29 @@ const probe = process.platform === "linux" ? SmallFileSystem.mount(16) : null;
 probe?.[Symbol.dispose]();
 const canRun = probe !== null && conclaveServer.present;
 
-const put = (cluster: DiskCluster, member: MemberProcess, key: string) =>
-  cluster.client(member).call("KV.Put", { key, value: "v" });
+const put = (member: MemberProcess, key: string) =>
+  rawClientOf(member).call("KV.Put", { key, value: "v" });
 
 describe.skipIf(!canRun)("an almost full disk (a loop mount; needs root)", () => {
   test("raises NOSPACE early; reads, deletes and compaction still work, and freeing space clears the alarm", async () => {
     using disk = SmallFileSystem.mount(256)!;
-    await using cluster = await DiskCluster.start({ size: 1, dataDir: () => disk.path });
+    await using cluster = await ProcessCluster.start({ each: () => ({ dataDir: disk.path }) });
     const [member] = cluster.members as [MemberProcess];
-    const client = cluster.client(member);
-    await put(cluster, member, "kept");
-    const { header } = await put(cluster, member, "deleted");
+    const client = rawClientOf(member);
+    await put(member, "kept");
+    const { header } = await put(member, "deleted");
     disk.fill(12);
     await eventually(async () => {
-      await expect(put(cluster, member, "~")).rejects.toMatchObject({ text: NO_SPACE });
+      await expect(put(member, "~")).rejects.toMatchObject({ text: NO_SPACE });
     }, 20_000);
     const { alarms } = await client.call("Maintenance.Alarm", { action: "GET" });
     expect(alarms).toMatchObject([{ memberID: header.member_id, alarm: "NOSPACE" }]);
-    expect(await cluster.log(member)).toContain("disk almost full; raising the NOSPACE alarm");
+    expect(member.log()).toContain("disk almost full; raising the NOSPACE alarm");
     expect((await client.call("KV.Range", { key: "kept" })).kvs).toHaveLength(1);
     expect((await client.call("KV.DeleteRange", { key: "deleted" })).deleted).toBe(1);
     await client.call("KV.Compact", { revision: header.revision, physical: true });
     disk.freeSpace();
-    await eventually(() => put(cluster, member, "served again"), 20_000);
+    await eventually(() => put(member, "served again"), 20_000);
     await member.kill();
     await member.restart();
     const { kvs } = await client.call("KV.Range", { key: "a", range_end: "z" });
@@ -43,9 +44,9 @@ describe.skipIf(!canRun)("an almost full disk (a loop mount; needs root)", () =>
 
   test("stops fast writers in time, and refuses to defragment without enough space", async () => {
     using disk = SmallFileSystem.mount(512)!;
-    await using cluster = await DiskCluster.start({ size: 1, dataDir: () => disk.path });
+    await using cluster = await ProcessCluster.start({ each: () => ({ dataDir: disk.path }) });
     const [member] = cluster.members as [MemberProcess];
-    const client = cluster.client(member);
+    const client = rawClientOf(member);
     const value = randomBytes(512 * 1024).toString("hex");
     const write = async (writer: number): Promise<void> => {
       for (let at = 0; ; at += 1) await client.call("KV.Put", { key: `${writer}/${at}`, value });
@@ -63,9 +64,9 @@ describe.skipIf(!canRun)("an almost full disk (a loop mount; needs root)", () =>
 
   test("that fills completely still lets the member start, delete, free space and write again, without losing acknowledged writes", async () => {
     using disk = SmallFileSystem.mount(300)!;
-    await using cluster = await DiskCluster.start({ size: 1, dataDir: () => disk.path });
+    await using cluster = await ProcessCluster.start({ each: () => ({ dataDir: disk.path }) });
     const [member] = cluster.members as [MemberProcess];
-    const client = cluster.client(member);
+    const client = rawClientOf(member);
     const value = randomBytes(512 * 1024).toString("hex");
     const acknowledged: string[] = [];
     const write = async (writer: number): Promise<void> => {
@@ -83,7 +84,7 @@ describe.skipIf(!canRun)("an almost full disk (a loop mount; needs root)", () =>
     const kvs = await eventually(async () => (await client.call("KV.Range", all)).kvs, 60_000);
     const keys = kvs.map(({ key }) => key.toString());
     expect(keys).toEqual(expect.arrayContaining(acknowledged));
-    await expect(put(cluster, member, "~")).rejects.toMatchObject({ text: NO_SPACE });
+    await expect(put(member, "~")).rejects.toMatchObject({ text: NO_SPACE });
     // The remaining data, plus what the start wrote, must fit in the 27 MiB that the ballast frees.
     const { header } = await client.call("KV.DeleteRange", { key: "0", range_end: "3/7" });
     await client.call("KV.Compact", { revision: header.revision, physical: true });
@@ -91,7 +92,7 @@ describe.skipIf(!canRun)("an almost full disk (a loop mount; needs root)", () =>
     const defragment = () => client.call("Maintenance.Defragment", {}, { timeoutMs: 60_000 });
     await eventually(defragment, 30_000);
     disk.freeSpace();
-    await eventually(() => put(cluster, member, "served again"), 20_000);
+    await eventually(() => put(member, "served again"), 20_000);
     const left = (await client.call("KV.Range", all)).kvs.map(({ key }) => key.toString());
     expect(left).toEqual(keys.filter((key) => key >= "3/7"));
     expect(left).toContain("3/9");
@@ -99,39 +100,39 @@ describe.skipIf(!canRun)("an almost full disk (a loop mount; needs root)", () =>
 
   test("clears the alarm on the next start if space was freed while the member was stopped", async () => {
     using disk = SmallFileSystem.mount(256)!;
-    await using cluster = await DiskCluster.start({ size: 1, dataDir: () => disk.path });
+    await using cluster = await ProcessCluster.start({ each: () => ({ dataDir: disk.path }) });
     const [member] = cluster.members as [MemberProcess];
     disk.fill(12);
     await eventually(async () => {
-      await expect(put(cluster, member, "~")).rejects.toMatchObject({ text: NO_SPACE });
+      await expect(put(member, "~")).rejects.toMatchObject({ text: NO_SPACE });
     }, 20_000);
     await member.terminate();
     disk.freeSpace();
     await member.restart();
-    await eventually(() => put(cluster, member, "served again"), 20_000);
+    await eventually(() => put(member, "served again"), 20_000);
   }, 120_000);
 
   test("on one member raises an alarm that names it, and all members serve reads", async () => {
     using disk = SmallFileSystem.mount(256)!;
-    await using cluster = await DiskCluster.start({
-      size: 3,
-      dataDir: (name) => (name === "m2" ? disk.path : undefined),
+    await using cluster = await ProcessCluster.start({
+      members: 3,
+      each: ({ name }) => (name === "m2" ? { dataDir: disk.path } : {}),
     });
     const [first, second] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
-    const { header } = await put(cluster, second, "kept");
+    const { header } = await put(second, "kept");
     disk.fill(12);
     await eventually(async () => {
-      const { alarms } = await cluster.client(first).call("Maintenance.Alarm", { action: "GET" });
+      const { alarms } = await rawClientOf(first).call("Maintenance.Alarm", { action: "GET" });
       expect(alarms).toMatchObject([{ memberID: header.member_id, alarm: "NOSPACE" }]);
     }, 20_000);
     for (const member of cluster.members) {
-      expect((await cluster.client(member).call("KV.Range", { key: "kept" })).kvs).toHaveLength(1);
+      expect((await rawClientOf(member).call("KV.Range", { key: "kept" })).kvs).toHaveLength(1);
     }
     const expected = /another member raised the NOSPACE alarm.*m2/;
-    await eventually(async () => expect(await cluster.log(first)).toMatch(expected), 20_000);
-    await cluster.client(first).call("KV.DeleteRange", { key: "kept" });
+    await eventually(async () => expect(first.log()).toMatch(expected), 20_000);
+    await rawClientOf(first).call("KV.DeleteRange", { key: "kept" });
     disk.freeSpace();
-    await eventually(() => put(cluster, first, "served again"), 20_000);
+    await eventually(() => put(first, "served again"), 20_000);
   }, 120_000);
 });
 
@@ -139,21 +140,24 @@ test.skipIf(!canRun)(
   "the member exits at once when its file system becomes read-only, and serves again after a repair",
   async () => {
     using disk = SmallFileSystem.mount(256)!;
-    await using cluster = await DiskCluster.start({ size: 1, dataDir: () => disk.path });
+    await using cluster = await ProcessCluster.start({ each: () => ({ dataDir: disk.path }) });
     const [member] = cluster.members as [MemberProcess];
-    await put(cluster, member, "kept");
+    await put(member, "kept");
     expect(disk.turnReadOnly()).toBe(true);
     // The kernel aborts the journal and remounts a little later. Until then, a write may still succeed.
-    await eventually(() => expect(put(cluster, member, "lost")).rejects.toThrow(), 20_000);
+    await eventually(() => expect(put(member, "lost")).rejects.toThrow(), 20_000);
     await eventually(() => expect(member.running).toBe(false), 20_000);
     expect(await member.terminate()).toBe(1);
-    const fatal = (await cluster.log(member)).split("\n").filter((line) => /fatal/i.test(line));
+    const fatal = member
+      .log()
+      .split("\n")
+      .filter((line) => /fatal/i.test(line));
     expect(fatal).toHaveLength(1);
     // The first failed write is reported: the log gives the error code, and LevelDB the error message.
     expect(fatal[0]).toMatch(/EROFS|EIO|Read-only file system|Input\/output error/);
     expect(disk.repair()).toBe(true);
     await member.restart();
-    const { kvs } = await cluster.client(member).call("KV.Range", { key: "kept" });
+    const { kvs } = await rawClientOf(member).call("KV.Range", { key: "kept" });
     expect(kvs).toHaveLength(1);
   },
   120_000,

@@ -4,68 +4,60 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Namespaces } from "../../chaos/network/namespaces.ts";
-import { CLIENTS, type Host } from "../../chaos/network/packet-rules.ts";
 import { runTool } from "../../chaos/run-tool.ts";
-import { DnsServer } from "./dns-server.ts";
+import type { DnsServer } from "../../support/hosts/dns-server.ts";
+import { Network, ROUTER } from "../../support/hosts/network.ts";
 
 const LINE_TIMEOUT_MS = 60_000;
 
 /** As in a pod, short names are first looked up in the domain of their namespace. */
 export const DOMAIN = "default.svc.cluster.local";
 
-/** Named machines, each in its own network namespace. Requires: a sandbox, as for {@link Namespaces}. */
+/** Named machines, each in its own network namespace. They end with this process. */
 export class Machines {
   readonly dns: DnsServer;
-  readonly #network: Namespaces;
+  readonly #network: Network;
   /** Replaces the host's file for the processes on these machines. */
   readonly resolverFile: string;
   /** Every line that a process printed, prefixed with the time in seconds and its machine. */
   readonly lines: string[] = [];
-  #lastHost = 100;
 
-  private constructor(dns: DnsServer, network: Namespaces, directory: string) {
-    this.dns = dns;
+  private constructor(network: Network, directory: string) {
+    this.dns = network.dns;
     this.#network = network;
     this.resolverFile = join(directory, "resolv.conf");
     const options = "ndots:5 timeout:1 attempts:1";
     writeFileSync(
       this.resolverFile,
-      `nameserver ${network.addressOf(CLIENTS)}\nsearch ${DOMAIN}\noptions ${options}\n`,
+      `nameserver ${ROUTER}\nsearch ${DOMAIN}\noptions ${options}\n`,
     );
   }
 
-  static async create(places: readonly Host[], directory: string): Promise<Machines> {
-    const network = await Namespaces.create(places);
-    const dns = await DnsServer.listen(network.addressOf(CLIENTS));
-    return new Machines(dns, network, directory);
+  static async create(places: readonly string[], directory: string): Promise<Machines> {
+    return new Machines(await Network.createIn(directory, ...places), directory);
   }
 
-  /** A new address, which is not published in DNS. */
-  async move(place: Host, wanted?: string): Promise<string> {
-    this.#lastHost += 1;
-    const address = wanted ?? `10.99.0.${this.#lastHost}`;
-    const batch = `address flush dev eth0\naddress add ${address}/24 dev eth0\n`;
-    await this.tool(place, ["ip", "-batch", "-"], batch);
-    return address;
+  /** Gives a machine a new address. The names of its pods do not follow. */
+  move(place: string, wanted?: string): Promise<string> {
+    return this.#network.move(place, wanted);
   }
 
   /** Runs a program on a machine until it exits. @returns its output */
-  tool(place: Host, command: readonly string[], input = ""): Promise<string> {
-    const [file = "", ...args] = [...this.#network.commandAt(place), ...command];
+  tool(place: string, command: readonly string[], input = ""): Promise<string> {
+    const [file = "", ...args] = [...this.#network.commandOn(place), ...command];
     return runTool(file, args, input);
   }
 
   /** Runs Node on a machine, with a resolver file that only this process sees. */
-  start(place: Host, args: readonly string[], env: Readonly<Record<string, string>> = {}) {
+  start(place: string, args: readonly string[], env: Readonly<Record<string, string>> = {}) {
     const script = `mount --bind ${this.resolverFile} /etc/resolv.conf && exec "$@"`;
     const own = ["unshare", "--mount", "sh", "-c", script, "sh"];
     return this.run(place, [...own, process.execPath, ...args], { ...process.env, ...env });
   }
 
   /** Starts a program on a machine, and collects its output. */
-  run(place: Host, command: readonly string[], env: NodeJS.ProcessEnv): ChildProcess {
-    const [file = "", ...args] = [...this.#network.commandAt(place), ...command];
+  run(place: string, command: readonly string[], env: NodeJS.ProcessEnv): ChildProcess {
+    const [file = "", ...args] = [...this.#network.commandOn(place), ...command];
     const child = spawn(file, args, { stdio: "pipe", env: { PATH: process.env.PATH, ...env } });
     for (const stream of [child.stdout, child.stderr]) {
       createInterface(stream).on("line", (line) => {

@@ -4,7 +4,6 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseAllDocuments } from "yaml";
-import type { Host } from "../../chaos/network/packet-rules.ts";
 import { DOMAIN, type Machines } from "./machines.ts";
 
 interface Probe {
@@ -89,13 +88,13 @@ export function inContainer(
 /** One pod, run as the kubelet runs it. */
 export class Pod {
   readonly name: string;
-  readonly #place: Host;
+  readonly #place: string;
   readonly #machines: Machines;
   readonly #set: PodSet;
   #address = "";
   process: ChildProcess | null = null;
 
-  constructor(machines: Machines, place: Host, set: PodSet, name: string) {
+  constructor(machines: Machines, place: string, set: PodSet, name: string) {
     this.#machines = machines;
     this.#place = place;
     this.#set = set;
@@ -106,7 +105,7 @@ export class Pod {
   async start(image: Image, volumes: string): Promise<void> {
     const { container, user, serviceName, nodeAddress } = this.#set;
     this.#address = await this.#machines.move(this.#place, nodeAddress);
-    this.#machines.dns.addresses.set(`${this.name}.${serviceName}.${DOMAIN}`, this.#address);
+    this.#machines.dns.addresses.set(`${this.name}.${serviceName}.${DOMAIN}`, [this.#address]);
     const own = (container.env ?? []).map(({ name, value = this.name }) => [name, value] as const);
     const env = { ...image.env, ...Object.fromEntries(own) };
     const command = [

@@ -30,7 +30,7 @@ async function workers({ directory, program }: Told): Promise<void> {
     const [place, NAME] = [PLACES[at]!, names[at]!];
     const address = await machines.move(place);
     const worker = machines.start(place, [program], { NAME, CLUSTER, DATA: join(directory, data) });
-    return { worker, publish: () => addresses.set(hostOf(NAME), address) };
+    return { worker, publish: () => addresses.set(hostOf(NAME), [address]) };
   };
   const leads = /worker-(\d) leads/;
   const leaderSince = async (start: number) => Number((await machines.line(leads, start))[1]);
@@ -65,7 +65,7 @@ async function records({ directory, program }: Told): Promise<void> {
   machines.dns.services.set(service, targets.slice(0, 1));
   for (const [at, place] of PLACES.entries()) {
     const address = await machines.move(place);
-    machines.dns.addresses.set(host(at), address);
+    machines.dns.addresses.set(host(at), [address]);
     machines.start(place, [
       program,
       ...["serve", "--name", `member${at}`, "--data-dir", join(directory, place)],

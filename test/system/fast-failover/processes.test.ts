@@ -15,8 +15,9 @@ import { ALLOWED_PREFIX, AuthServer, PASSWORD, USER } from "../../support/auth-s
 import { CertificateAuthority } from "../../support/certificates.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freePorts } from "../../support/free-ports.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RunningCommand } from "../../support/run-command.ts";
-import { Deployment, MemberProcess } from "../../support/server-process.ts";
+import { Deployment } from "../../support/server-process.ts";
 import { sourceProgram } from "../../support/source-program.ts";
 import {
   conclaveServer,
@@ -57,25 +58,19 @@ async function clientOf(endpoints: readonly string[], options: ConnectOptions): 
 
 async function tlsMember(authority: CertificateAuthority, ...flags: string[]) {
   const { certFile, keyFile } = await authority.issue("member", "127.0.0.1");
-  const [clientPort = 0, peerPort = 0, tlsPort = 0] = await freePorts(3);
+  const [tlsPort = 0] = await freePorts(1);
   const endpoints = [`https://127.0.0.1:${tlsPort}`];
-  const member = new MemberProcess({
-    kind: "conclave",
-    name: "m1",
-    dataDir: authority.directory,
-    logFile: join(authority.directory, "m1.log"),
-    clientPort,
-    peerPort,
-    initialCluster: `m1=http://127.0.0.1:${peerPort}`,
-    flags: [
-      ...["--listen-client-urls", `http://127.0.0.1:${clientPort},${endpoints}`],
-      ...["--cert-file", certFile, "--key-file", keyFile, ...flags],
-    ],
+  const alone = await ProcessCluster.start({
+    each: ({ clientPort }) => ({
+      flags: [
+        ...["--listen-client-urls", `http://127.0.0.1:${clientPort},${endpoints}`],
+        ...["--cert-file", certFile, "--key-file", keyFile, ...flags],
+      ],
+    }),
   });
-  member.start();
-  onTestFinished(() => member.kill());
-  await member.waitHealthy();
-  return { endpoints, [Symbol.asyncDispose]: () => member.kill() };
+  const dispose = () => alone[Symbol.asyncDispose]();
+  onTestFinished(dispose);
+  return { endpoints, [Symbol.asyncDispose]: dispose };
 }
 
 interface Setup {

@@ -1,10 +1,11 @@
 import { connect } from "@conclave/client";
 import { describe, expect, onTestFailed, test } from "vitest";
+import { ClusterAdmin } from "../../support/cluster-admin.ts";
 import type { UnaryCalls } from "../../support/etcd-messages.ts";
 import { eventually } from "../../support/eventually.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RawClient, refusalOf } from "../../support/raw-client.ts";
 import { conclaveServer, etcdctl, etcdServer } from "../../support/tools.ts";
-import { GrowingCluster } from "./growing-cluster.ts";
 
 const TIMEOUT_MS = 120_000;
 const REFUSED = "etcdserver: rpc not supported for learner";
@@ -34,10 +35,11 @@ const REFUSED_CALLS: { readonly [Name in keyof UnaryCalls]?: UnaryCalls[Name]["r
 
 /** Starts a voter and a learner, and waits until the learner has caught up. */
 async function learning(kind: "conclave" | "etcd") {
-  const cluster = await GrowingCluster.formed(1, kind);
+  const cluster = await ProcessCluster.start({ kind, members: 1 });
+  const admin = new ClusterAdmin(cluster);
   onTestFailed(() => console.error(cluster.logTail()));
-  await cluster.put("a", "1", "m1");
-  const learner = await cluster.add("m2", "m1", "--learner");
+  await admin.put("a", "1", "m1");
+  const learner = await admin.add("m2", "m1", "--learner");
   learner.start();
   const client = new RawClient(learner.endpoint);
   await eventually(async () => {
@@ -45,7 +47,7 @@ async function learning(kind: "conclave" | "etcd") {
     expect(kvs.map(({ value }) => value)).toEqual(["1"]);
     expect(await client.call("Maintenance.Status", {})).toMatchObject({ isLearner: true });
   }, 30_000);
-  return { cluster, learner, client };
+  return { cluster, admin, learner, client };
 }
 
 for (const server of [conclaveServer, etcdServer]) {
@@ -57,7 +59,7 @@ for (const server of [conclaveServer, etcdServer]) {
     test(
       "serves serializable ranges and its status, and refuses everything else until it is promoted",
       async () => {
-        const { cluster, client } = await learning(kind);
+        const { cluster, admin, client } = await learning(kind);
         await using _ = cluster;
         using __ = client;
         for (const [name, request] of Object.entries(REFUSED_CALLS)) {
@@ -70,7 +72,7 @@ for (const server of [conclaveServer, etcdServer]) {
           using stream = client.stream(name);
           expect({ name, text: (await stream.ended).text }).toEqual({ name, text: REFUSED });
         }
-        await cluster.succeed("m1", "member", "promote", await cluster.idOf("m2", "m1"));
+        await admin.succeed("m1", "member", "promote", await admin.idOf("m2", "m1"));
         await eventually(async () => {
           const { kvs } = await client.call("KV.Range", { key: "a" });
           expect(kvs.map(({ value }) => value)).toEqual(["1"]);

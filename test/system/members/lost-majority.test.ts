@@ -1,10 +1,11 @@
 import { cp, readdir, readFile, rename, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, onTestFailed, test } from "vitest";
-import { MemberProcess } from "../../support/member-process.ts";
+import { ClusterAdmin } from "../../support/cluster-admin.ts";
+import type { MemberProcess } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { runCommand } from "../../support/run-command.ts";
 import { conclaveServer, etcdctl } from "../../support/tools.ts";
-import { GrowingCluster } from "./growing-cluster.ts";
 
 const missing = [conclaveServer, etcdctl].filter((tool) => !tool.present);
 const reason = missing.map(({ name }) => ` (${name}: not installed)`).join("");
@@ -15,46 +16,49 @@ function conclave(...args: readonly string[]) {
 }
 
 /** Creates three members with one key, and kills all of them. */
-async function withMajorityLost(): Promise<GrowingCluster> {
-  const cluster = await GrowingCluster.formed(3);
+async function withMajorityLost(): Promise<ProcessCluster> {
+  const cluster = await ProcessCluster.start({ members: 3 });
+  const admin = new ClusterAdmin(cluster);
   onTestFailed(() => console.error(cluster.logTail()));
-  await cluster.put("kept", "by all", "m1");
-  await Promise.all(cluster.running.map((member) => member.kill()));
+  await admin.put("kept", "by all", "m1");
+  await Promise.all(cluster.members.map((member) => member.kill()));
   return cluster;
 }
 
 /** Checks that the survivor serves its data and accepts new members, and that the old members exit. */
-async function expectRecovered(cluster: GrowingCluster, left: MemberProcess): Promise<void> {
+async function expectRecovered(cluster: ProcessCluster, left: MemberProcess): Promise<void> {
+  const admin = new ClusterAdmin(cluster);
   await left.waitHealthy();
-  expect(await cluster.get("kept", "m1")).toBe("by all");
-  expect(await cluster.members("m1")).toHaveLength(1);
+  expect(await admin.get("kept", "m1")).toBe("by all");
+  expect(await admin.members("m1")).toHaveLength(1);
   // Fences must be higher than any that the lost members may have issued.
-  const { header } = JSON.parse(await cluster.succeed("m1", "put", "next", "1", "-w", "json"));
+  const { header } = JSON.parse(await admin.succeed("m1", "put", "next", "1", "-w", "json"));
   expect(header.revision).toBeGreaterThan(1_000_000_003);
   for (const name of ["m2", "m3"]) cluster.member(name).start();
   for (const name of ["m2", "m3"]) expect(await cluster.member(name).ended()).toBe(0);
-  await cluster.grow("m4", "m1");
+  await admin.grow("m4", "m1");
   await left.terminate();
   await left.restart();
-  expect(await cluster.members("m4")).toHaveLength(2);
+  expect(await admin.members("m4")).toHaveLength(2);
 }
 
 test.skipIf(missing.length > 0)(
   `copies of members taken at different times reject each other, and the newest can be recovered with all of its data${reason}`,
   async () => {
-    await using cluster = await GrowingCluster.formed(3);
+    await using cluster = await ProcessCluster.start({ members: 3 });
+    const admin = new ClusterAdmin(cluster);
     onTestFailed(() => console.error(cluster.logTail()));
     const names = ["m1", "m2", "m3"];
     for (const name of names) {
-      const [member, directory] = [cluster.member(name), cluster.dataDirectoryOf(name)];
-      await cluster.put(`before the copy of ${name}`, "1", name);
+      const [member, directory] = [cluster.member(name), cluster.member(name).dataDirectory];
+      await admin.put(`before the copy of ${name}`, "1", name);
       await member.terminate();
       await cp(directory, `${directory}.copy`, { recursive: true });
       await member.restart();
     }
-    await cluster.put("after all copies", "1", "m1");
-    await Promise.all(cluster.running.map((member) => member.kill()));
-    for (const directory of names.map((name) => cluster.dataDirectoryOf(name))) {
+    await admin.put("after all copies", "1", "m1");
+    await Promise.all(cluster.members.map((member) => member.kill()));
+    for (const directory of names.map((name) => cluster.member(name).dataDirectory)) {
       await rm(directory, { recursive: true });
       await rename(`${directory}.copy`, directory);
     }
@@ -62,24 +66,26 @@ test.skipIf(missing.length > 0)(
     expect(await cluster.member("m1").ended()).not.toBe(0);
     const log = await readFile(cluster.member("m1").settings.logFile, "utf8");
     expect(log).toMatch(/an old copy.*`conclave recover`/);
-    await Promise.all(cluster.running.map((member) => member.kill()));
+    await Promise.all(cluster.members.map((member) => member.kill()));
     const revisions = await Promise.all(
       names.map(async (name) => {
-        const directory = cluster.dataDirectoryOf(name);
+        const directory = cluster.member(name).dataDirectory;
         const { stdout } = await conclave("inspect", "--data-dir", directory, "-w", "json");
         return JSON.parse(stdout).revision;
       }),
     );
     expect(revisions).toEqual([2, 3, 4]);
-    expect(await conclave("recover", "--data-dir", cluster.dataDirectoryOf("m3"))).toMatchObject({
+    expect(
+      await conclave("recover", "--data-dir", cluster.member("m3").dataDirectory),
+    ).toMatchObject({
       code: 0,
     });
     await cluster.member("m3").restart();
     for (const name of names) {
-      expect(await cluster.get(`before the copy of ${name}`, "m3")).toBe("1");
+      expect(await admin.get(`before the copy of ${name}`, "m3")).toBe("1");
     }
-    await cluster.grow("m4", "m3");
-    expect(await cluster.get("before the copy of m3", "m4")).toBe("1");
+    await admin.grow("m4", "m3");
+    expect(await admin.get("before the copy of m3", "m4")).toBe("1");
   },
   TIMEOUT_MS,
 );
@@ -96,9 +102,10 @@ async function changeTimesIn(directory: string): Promise<Record<string, number>>
 test.skipIf(missing.length > 0)(
   `\`conclave inspect\` refuses a directory in use, and changes no file of a stopped member${reason}`,
   async () => {
-    await using cluster = await GrowingCluster.formed(1);
-    await cluster.put("kept", "here", "m1");
-    const directory = cluster.dataDirectoryOf("m1");
+    await using cluster = await ProcessCluster.start({ members: 1 });
+    const admin = new ClusterAdmin(cluster);
+    await admin.put("kept", "here", "m1");
+    const directory = cluster.member("m1").dataDirectory;
     const refused = await conclave("inspect", "--data-dir", directory);
     expect(refused.stderr).toContain(`${directory} is in use by another process`);
     await cluster.member("m1").kill();
@@ -120,12 +127,13 @@ describe.skipIf(missing.length > 0)(`one of three members survives${reason}`, ()
     "`conclave recover` makes it a single-member cluster, unless another member is still running",
     async () => {
       await using cluster = await withMajorityLost();
-      const directory = cluster.dataDirectoryOf("m1");
+      const admin = new ClusterAdmin(cluster);
+      const directory = cluster.member("m1").dataDirectory;
       const inspected = await conclave("inspect", "--data-dir", directory, "-w", "json");
       expect(JSON.parse(inspected.stdout)).toMatchObject({ name: "m1", revision: 2, keys: 1 });
       const other = cluster.member("m2");
       other.start();
-      await cluster.untilPeerPortAnswers("m2");
+      await admin.untilPeerPortAnswers("m2");
       const refused = await conclave("recover", "--data-dir", directory);
       expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining("m2 at http://") });
       await other.kill();
@@ -144,14 +152,9 @@ describe.skipIf(missing.length > 0)(`one of three members survives${reason}`, ()
     "`--force-new-cluster` does the same only once, so members added later remain",
     async () => {
       await using cluster = await withMajorityLost();
-      const { settings } = cluster.member("m1");
-      const left = new MemberProcess({ ...settings, flags: ["--force-new-cluster"] });
-      try {
-        left.start();
-        await expectRecovered(cluster, left);
-      } finally {
-        await left.kill();
-      }
+      const left = cluster.reconfigure("m1", { flags: ["--force-new-cluster"] });
+      left.start();
+      await expectRecovered(cluster, left);
     },
     TIMEOUT_MS,
   );

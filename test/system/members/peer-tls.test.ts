@@ -1,10 +1,10 @@
 import { describe, expect, onTestFailed, test } from "vitest";
 import { CertificateAuthority, type KeyPair } from "../../support/certificates.ts";
+import { ClusterAdmin } from "../../support/cluster-admin.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freePorts } from "../../support/free-ports.ts";
-import { MemberProcess } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { conclaveServer, etcdctl, missingOf, openssl } from "../../support/tools.ts";
-import { GrowingCluster } from "./growing-cluster.ts";
 
 const missing = missingOf([conclaveServer, etcdctl, openssl]);
 const NAMES = ["m1", "m2", "m3"];
@@ -21,13 +21,13 @@ describe.skipIf(missing !== "")(`TLS between members${missing}`, () => {
     "a cluster switches to TLS one member at a time while clients write, and rejects a certificate from another CA",
     async () => {
       await using authority = await CertificateAuthority.create();
-      await using cluster = await GrowingCluster.formed(3);
+      await using cluster = await ProcessCluster.start({ members: 3 });
+      const admin = new ClusterAdmin(cluster);
       onTestFailed(() => console.error(cluster.logTail()));
       const restart = async (name: string, flags: readonly string[]): Promise<void> => {
-        const { settings } = cluster.member(name);
         await cluster.member(name).terminate();
-        await cluster.replace(new MemberProcess({ ...settings, flags })).restart();
-        await cluster.put(name, "restarted", NAMES.find((other) => other !== name)!);
+        await cluster.reconfigure(name, { flags }).restart();
+        await admin.put(name, "restarted", NAMES.find((other) => other !== name)!);
       };
       // First give every member a certificate, so that it can connect to those that have switched.
       const flagsOf = new Map<string, string[]>();
@@ -39,11 +39,11 @@ describe.skipIf(missing !== "")(`TLS between members${missing}`, () => {
         const by = NAMES.find((other) => other !== name)!;
         const [port] = await freePorts(1);
         const url = `https://127.0.0.1:${port}`;
-        await cluster.succeed(
+        await admin.succeed(
           by,
           "member",
           "update",
-          await cluster.idOf(name, by),
+          await admin.idOf(name, by),
           `--peer-urls=${url}`,
         );
         await restart(name, [
@@ -52,22 +52,20 @@ describe.skipIf(missing !== "")(`TLS between members${missing}`, () => {
           `--initial-advertise-peer-urls=${url}`,
         ]);
       }
-      const members = await cluster.members("m1");
+      const members = await admin.members("m1");
       expect(members.every(({ peerUrl }) => peerUrl.startsWith("https://"))).toBe(true);
       await using strangers = await CertificateAuthority.create();
       const stranger = filesOf(strangers, await strangers.issue("localhost", "127.0.0.1"));
       const { settings } = cluster.member("m3");
       await cluster.member("m3").kill();
       const others = settings.flags.slice(3);
-      const outside = cluster.replace(
-        new MemberProcess({ ...settings, flags: [...stranger, ...others] }),
-      );
+      const outside = cluster.reconfigure("m3", { flags: [...stranger, ...others] });
       outside.start();
-      await cluster.put("without", "m3", "m1");
+      await admin.put("without", "m3", "m1");
       await eventually(() => expect(outside.logTail(60)).toMatch(/waiting for a majority/), 20_000);
       await outside.kill();
-      await cluster.replace(new MemberProcess(settings)).restart();
-      expect(await cluster.get("without", "m3")).toBe("m3");
+      await cluster.reconfigure("m3", settings).restart();
+      expect(await admin.get("without", "m3")).toBe("m3");
     },
     TIMEOUT_MS,
   );

@@ -1,13 +1,11 @@
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { connect } from "node:net";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { CertificateAuthority } from "../../support/certificates.ts";
-import { dataPlace } from "../../support/data-place.ts";
 import { eventually } from "../../support/eventually.ts";
-import { freePorts } from "../../support/free-ports.ts";
-import { MemberProcess, type MemberSettings } from "../../support/member-process.ts";
+import type { MemberProcess, MemberSettings } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RawClient } from "../../support/raw-client.ts";
 import { conclaveServer, missingOf, openssl } from "../../support/tools.ts";
 import { SmallFileSystem } from "../disks/small-file-system.ts";
@@ -23,33 +21,12 @@ interface Line {
   readonly msg: string;
 }
 
-type Overrides = Partial<MemberSettings> & { readonly token?: string };
-
-/** Creates the members of one cluster with these settings. Does not start them. */
-async function members(...overrides: readonly Overrides[]): Promise<readonly MemberProcess[]> {
-  const directory = await mkdtemp(join(await dataPlace(), "log-repeats-"));
-  const ports = await freePorts(2 * overrides.length);
-  const peerPort = (at: number): number => ports[overrides.length + at]!;
-  const initialCluster = overrides.map((_, at) => `m${at + 1}=http://127.0.0.1:${peerPort(at)}`);
-  const made = overrides.map(
-    (override, at) =>
-      new MemberProcess({
-        kind: "conclave",
-        name: `m${at + 1}`,
-        dataDir: directory,
-        logFile: join(directory, `m${at + 1}.log`),
-        clientPort: ports[at]!,
-        peerPort: peerPort(at),
-        initialCluster: initialCluster.join(),
-        flags: [],
-        ...override,
-      }),
-  );
-  onTestFinished(async () => {
-    await Promise.all(made.map((member) => member.kill()));
-    await rm(directory, { recursive: true, force: true });
-  });
-  return made;
+/** Creates a cluster whose members have these settings. Does not start them. */
+async function clusterOf(...changes: readonly Partial<MemberSettings>[]): Promise<ProcessCluster> {
+  const cluster = await ProcessCluster.create({ members: changes.length });
+  onTestFinished(() => cluster[Symbol.asyncDispose]());
+  for (const [at, name] of cluster.names.entries()) cluster.reconfigure(name, changes[at]!);
+  return cluster;
 }
 
 /** Parses a member's JSON log. Fails if a message is repeated too often. */
@@ -88,7 +65,7 @@ const missing = missingOf([conclaveServer, openssl]);
 
 describe.skipIf(missing !== "")(`no log message repeats ten times per second${missing}`, () => {
   test("while a majority is missing; the log names the missing members and the reason", async () => {
-    const [first, second] = await members({}, {}, {}, {}, {});
+    const [first, second] = (await clusterOf({}, {}, {}, {}, {})).members;
     first!.start();
     second!.start();
     const absent = ["m3", "m4", "m5"].map((name) =>
@@ -108,20 +85,17 @@ describe.skipIf(missing !== "")(`no log message repeats ten times per second${mi
       const files = [`--peer-cert-file=${certFile}`, `--peer-key-file=${keyFile}`];
       return [...files, `--peer-trusted-ca-file=${from.ca.certFile}`];
     };
-    const both = await members(
+    const cluster = await clusterOf(
       { flags: await flagsOf(authority) },
       { flags: await flagsOf(strangers) },
     );
-    const { initialCluster } = both[0]!.settings;
-    const encrypted = both.map(({ settings }) => {
+    const { initialCluster } = cluster.member("m1").settings;
+    const encrypted = cluster.members.map(({ settings }) => {
       const url = `https://127.0.0.1:${settings.peerPort}`;
       const urls = [`--listen-peer-urls=${url}`, `--initial-advertise-peer-urls=${url}`];
-      const cluster = `--initial-cluster=${initialCluster.replaceAll("http:", "https:")}`;
-      const flags = [...settings.flags, ...urls, cluster];
-      return new MemberProcess({ ...settings, flags });
-    });
-    onTestFinished(async () => {
-      for (const member of encrypted) await member.kill();
+      const list = `--initial-cluster=${initialCluster.replaceAll("http:", "https:")}`;
+      const flags = [...settings.flags, ...urls, list];
+      return cluster.reconfigure(settings.name, { flags });
     });
     for (const member of encrypted) member.start();
     const reason = expect.stringMatching(/certificate|issuer|authority/i);
@@ -133,7 +107,7 @@ describe.skipIf(missing !== "")(`no log message repeats ten times per second${mi
   }, 90_000);
 
   test("while a peer from another cluster refuses connections", async () => {
-    const both = await members({}, { flags: ["--initial-cluster-token=other"] });
+    const both = (await clusterOf({}, { flags: ["--initial-cluster-token=other"] })).members;
     for (const member of both) member.start();
     for (const member of both) {
       const reason = expect.stringMatching(/^m\d at http:.*: .*cluster/);
@@ -144,7 +118,7 @@ describe.skipIf(missing !== "")(`no log message repeats ten times per second${mi
   }, 90_000);
 
   test("while clients send only malformed requests", async () => {
-    const [member] = await members({});
+    const [member] = (await clusterOf({})).members;
     await member!.restart();
     const { clientPort } = member!.settings;
     const endMs = performance.now() + TROUBLE_MS;
@@ -184,7 +158,7 @@ describe.skipIf(probe === null || missing !== "")(
   () => {
     test("no log message repeats ten times per second while clients keep writing", async () => {
       using disk = SmallFileSystem.mount(256)!;
-      const [member] = await members({ dataDir: disk.path });
+      const [member] = (await clusterOf({ dataDir: disk.path })).members;
       await member!.restart();
       const client = new RawClient(member!.endpoint);
       onTestFinished(() => client[Symbol.dispose]());

@@ -80,7 +80,7 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
           connections.push(...(await Promise.all(opening)));
         }
         await sleep(2_000);
-        expect(connections.filter(({ isClosed }) => isClosed)).toHaveLength(0);
+        expect(connections.filter(({ closed }) => closed)).toHaveLength(0);
       });
       for (const connection of connections) connection[Symbol.dispose]();
       record(`${count(CONNECTIONS)} connections`, figures, CONNECTIONS_REMARK);
@@ -128,7 +128,7 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
         for (let stream = 0; stream < streams; stream++) {
           const id = watchers.open(Watch.Watch.path);
           for (let at = 0; at < WATCHES / streams; at += 100) {
-            watchers.send(id, ...Array.from({ length: 100 }, () => create));
+            watchers.sendMessages(id, ...Array.from({ length: 100 }, () => create));
             await sleep(0);
           }
         }
@@ -190,13 +190,13 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
       const figures = await run.measure(async () => {
         for (let at = 0; at < 10; at++) {
           const connection = await RawConnection.open(run.port);
-          connection.socket.pause();
+          connection.stopReading();
           stalled.push(connection);
           // Each response is 40 MiB. A connection may leave at most one and a half of them unread.
           const asks = Array.from({ length: 50 }, () =>
             connection.call(KV.Range.path, rangeOf("large/")),
           );
-          connection.write(...asks.map(({ bytes }) => bytes));
+          connection.send(...asks.map(({ bytes }) => bytes));
         }
         await sleep(4_000);
       });
@@ -216,9 +216,9 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
         const stalled: RawConnection[] = [];
         for (let at = 0; at < 50; at++) {
           const connection = await RawConnection.open(run.port, {}, { windowBytes: 2 ** 20 });
-          connection.send(connection.open(Watch.Watch.path), watchOf("seen"));
+          connection.sendMessages(connection.open(Watch.Watch.path), watchOf("seen"));
           await sleep(5);
-          connection.socket.pause();
+          connection.stopReading();
           stalled.push(connection);
         }
         await callAll(
@@ -253,8 +253,8 @@ describe.skipIf(!conclaveServer.present)("overload", () => {
               }),
             ),
           );
-          while (attackers.some(({ isClosed }) => !isClosed)) {
-            for (const attacker of attackers.filter(({ isClosed }) => !isClosed)) {
+          while (attackers.some(({ closed }) => !closed)) {
+            for (const attacker of attackers.filter(({ closed }) => !closed)) {
               for (let at = 0; at < 400; at++) attacker.reset(attacker.open(Watch.Watch.path));
             }
             await setImmediate();

@@ -27,10 +27,10 @@ export class PutFlood implements Disposable {
       const body = PutRequest.encode({ key: Buffer.from(`flood/${at}`), value });
       let waiting = 0;
       const ask = (): void => {
-        if (flood.#isOver || connection.isClosed) return;
+        if (flood.#isOver || connection.closed) return;
         const calls: Buffer[] = [];
         for (; waiting < each; waiting++) calls.push(connection.call(KV.Put.path, body).bytes);
-        if (calls.length > 0) connection.write(...calls);
+        if (calls.length > 0) connection.send(...calls);
       };
       let isAsking = false;
       const connection = await RawConnection.open(port, {

@@ -14,9 +14,6 @@ export class RawCaller implements Disposable {
 
   private constructor(connection: RawConnection) {
     this.connection = connection;
-    void connection.closed.then(() => {
-      for (const [id] of this.#waiting) this.onEnd(id, -1, "connection closed");
-    });
   }
 
   static async open(port: number): Promise<RawCaller> {
@@ -24,6 +21,7 @@ export class RawCaller implements Disposable {
     const connection = await RawConnection.open(port, {
       onData: (id, payload) => caller?.onData(id, payload),
       onEnd: (id, status, text) => caller?.onEnd(id, status, text),
+      onClosed: () => caller?.onClosed(),
     });
     caller = new RawCaller(connection);
     return caller;
@@ -31,8 +29,12 @@ export class RawCaller implements Disposable {
 
   call(path: string, body: Uint8Array): Promise<RawAnswer> {
     const { id, bytes } = this.connection.call(path, body);
-    this.connection.write(bytes);
+    this.connection.send(bytes);
     return new Promise((resolve) => this.#waiting.set(id, { bytes: 0, resolve }));
+  }
+
+  onClosed(): void {
+    for (const [id] of this.#waiting) this.onEnd(id, -1, "connection closed");
   }
 
   onData(id: number, payload: Buffer): void {

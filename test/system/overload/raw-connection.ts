@@ -2,19 +2,18 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import {
   Flag,
-  FRAME_HEADER_BYTES,
   FrameType,
-  PREFACE,
   readUint32,
   Setting,
   WINDOW_BYTES_MAX,
 } from "../../../packages/rpc/src/http2/frame.ts";
 import { HpackDecoder, HpackEncoder } from "../../../packages/rpc/src/http2/hpack.ts";
+import { SocketLink } from "../../../packages/rpc/src/http2/link.ts";
 import {
   frame,
   message,
+  RawPeer,
   requestFields,
-  settings,
   uint32,
 } from "../../../packages/rpc/src/testing/raw-peer.ts";
 
@@ -27,18 +26,12 @@ export interface RawEvents {
   onEnd?(streamId: number, grpcStatus: number, text: string): void;
   onData?(streamId: number, payload: Buffer): void;
   onGoAway?(text: string): void;
+  onClosed?(): void;
 }
 
-/**
- * A minimal HTTP/2 client on a plain socket, which sends prebuilt frames and reads statuses. It enforces none of the rules for clients, so
- * tests can break them.
- */
-export class RawConnection implements Disposable {
-  readonly socket: Socket;
-  readonly closed: Promise<void>;
-  isClosed = false;
+/** A raw peer that floods a member over a socket. It acknowledges settings and pings, and reports statuses instead of recording frames. */
+export class RawConnection extends RawPeer implements Disposable {
   #nextId = 1;
-  #rest: Buffer = Buffer.alloc(0);
   #unreturnedBytes = 0;
   readonly #events: RawEvents;
   /** The server's dynamic table is disabled, so a header block always has the same meaning and can be cached. */
@@ -46,16 +39,8 @@ export class RawConnection implements Disposable {
   readonly #blocks = new Map<string, Buffer>();
 
   private constructor(socket: Socket, events: RawEvents) {
-    this.socket = socket;
+    super(new SocketLink(socket), { isServer: false });
     this.#events = events;
-    socket.on("error", () => {}); // 'close' follows
-    this.closed = new Promise((resolve) => {
-      socket.once("close", () => {
-        this.isClosed = true;
-        resolve();
-      });
-    });
-    socket.on("data", (chunk) => this.#read(chunk as Buffer));
   }
 
   static async open(
@@ -67,16 +52,17 @@ export class RawConnection implements Disposable {
     await once(socket, "connect");
     const connection = new RawConnection(socket, events);
     const windowBytes = options.windowBytes ?? WINDOW_BYTES_MAX;
-    connection.write(
-      PREFACE,
-      settings([Setting.HEADER_TABLE_SIZE, 0], [Setting.INITIAL_WINDOW_SIZE, windowBytes]),
-      frame(FrameType.WINDOW_UPDATE, 0, 0, uint32(WINDOW_BYTES_MAX - 65_535)),
+    connection.sendPreface(
+      [Setting.HEADER_TABLE_SIZE, 0],
+      [Setting.INITIAL_WINDOW_SIZE, windowBytes],
     );
+    connection.send(frame(FrameType.WINDOW_UPDATE, 0, 0, uint32(WINDOW_BYTES_MAX - 65_535)));
     return connection;
   }
 
-  write(...frames: readonly Uint8Array[]): boolean {
-    return !this.isClosed && this.socket.write(Buffer.concat(frames));
+  /** Sends the frames in one write. */
+  override send(...frames: readonly Uint8Array[]): void {
+    if (!this.closed) super.send(Buffer.concat(frames));
   }
 
   /** The frames of a unary call with its message. */
@@ -90,20 +76,25 @@ export class RawConnection implements Disposable {
   /** Opens a stream that stays open. */
   open(path: string): number {
     const id = this.#takeId();
-    this.write(frame(FrameType.HEADERS, Flag.END_HEADERS, id, this.#block(path)));
+    this.send(frame(FrameType.HEADERS, Flag.END_HEADERS, id, this.#block(path)));
     return id;
   }
 
-  send(id: number, ...bodies: readonly Uint8Array[]): boolean {
-    return this.write(...bodies.map((body) => frame(FrameType.DATA, 0, id, message(body))));
+  sendMessages(id: number, ...bodies: readonly Uint8Array[]): void {
+    this.send(...bodies.map((body) => frame(FrameType.DATA, 0, id, message(body))));
   }
 
-  reset(id: number): boolean {
-    return this.write(frame(FrameType.RST_STREAM, 0, id, uint32(8)));
+  reset(id: number): void {
+    this.send(frame(FrameType.RST_STREAM, 0, id, uint32(8)));
+  }
+
+  override onClosed(): void {
+    super.onClosed();
+    this.#events.onClosed?.();
   }
 
   [Symbol.dispose](): void {
-    this.socket.destroy();
+    this.disconnect();
   }
 
   #takeId(): number {
@@ -124,23 +115,7 @@ export class RawConnection implements Disposable {
     return block;
   }
 
-  #read(chunk: Buffer): void {
-    const bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
-    let at = 0;
-    while (bytes.length - at >= FRAME_HEADER_BYTES) {
-      const end = at + FRAME_HEADER_BYTES + bytes.readUIntBE(at, 3);
-      if (end > bytes.length) break;
-      this.#onFrame(bytes, at, end);
-      at = end;
-    }
-    this.#rest = Buffer.from(bytes.subarray(at));
-  }
-
-  #onFrame(bytes: Buffer, at: number, end: number): void {
-    const type = bytes[at + 3]!;
-    const flags = bytes[at + 4]!;
-    const id = readUint32(bytes, at + 5);
-    const payload = bytes.subarray(at + FRAME_HEADER_BYTES, end);
+  protected override onFrame(type: number, flags: number, id: number, payload: Buffer): void {
     switch (type) {
       case FrameType.HEADERS:
         if ((flags & Flag.END_STREAM) !== 0) this.#onTrailers(id, payload);
@@ -153,10 +128,10 @@ export class RawConnection implements Disposable {
         this.#events.onEnd?.(id, -1, `reset ${readUint32(payload, 0)}`);
         break;
       case FrameType.SETTINGS:
-        if ((flags & Flag.ACK) === 0) this.write(frame(FrameType.SETTINGS, Flag.ACK, 0, EMPTY));
+        if ((flags & Flag.ACK) === 0) this.send(frame(FrameType.SETTINGS, Flag.ACK, 0, EMPTY));
         break;
       case FrameType.PING:
-        if ((flags & Flag.ACK) === 0) this.write(frame(FrameType.PING, Flag.ACK, 0, payload));
+        if ((flags & Flag.ACK) === 0) this.send(frame(FrameType.PING, Flag.ACK, 0, payload));
         break;
       case FrameType.GOAWAY:
         this.#events.onGoAway?.(payload.toString("utf8", 8));
@@ -181,7 +156,7 @@ export class RawConnection implements Disposable {
   #replenishWindow(bytes: number): void {
     this.#unreturnedBytes += bytes;
     if (this.#unreturnedBytes < WINDOW_UPDATE_BYTES) return;
-    this.write(frame(FrameType.WINDOW_UPDATE, 0, 0, uint32(this.#unreturnedBytes)));
+    this.send(frame(FrameType.WINDOW_UPDATE, 0, 0, uint32(this.#unreturnedBytes)));
     this.#unreturnedBytes = 0;
   }
 }

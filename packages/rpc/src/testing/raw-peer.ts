@@ -80,7 +80,7 @@ export function settings(...pairs: readonly (readonly [number, number])[]): Buff
   return frame(FrameType.SETTINGS, 0, 0, payload);
 }
 
-/** A peer that sends arbitrary bytes over an in-memory link, and records the frames that it receives. */
+/** A peer that sends arbitrary bytes over a link, and records the frames that it receives. */
 export class RawPeer implements LinkReceiver {
   readonly frames: SeenFrame[] = [];
   closed = false;
@@ -147,22 +147,22 @@ export class RawPeer implements LinkReceiver {
     while (bytes.length >= FRAME_HEADER_BYTES) {
       const end = FRAME_HEADER_BYTES + bytes.readUIntBE(0, 3);
       if (bytes.length < end) break;
-      this.#onFrame(bytes.subarray(0, end));
+      const id = readUint32(bytes, 5) & 0x7fffffff;
+      this.onFrame(bytes[3]!, bytes[4]!, id, bytes.subarray(FRAME_HEADER_BYTES, end));
       bytes = bytes.subarray(end);
     }
     this.#rest = bytes;
   }
 
-  #onFrame(bytes: Buffer): void {
-    const type = bytes[3]!;
-    const payload = Buffer.from(bytes.subarray(FRAME_HEADER_BYTES));
+  /** Records a frame. A peer that receives too many to keep overrides this. */
+  protected onFrame(type: number, flags: number, id: number, bytes: Buffer): void {
+    const payload = Buffer.from(bytes);
     let fields: string[] = [];
     if (type === FrameType.HEADERS) {
       this.#decoder.decode(payload, 0, payload.length);
       fields = this.#decoder.fields.map(({ name, value }) => `${name}: ${value}`);
     }
-    const id = readUint32(bytes, 5) & 0x7fffffff;
-    this.frames.push({ type, flags: bytes[4]!, id, payload, fields });
+    this.frames.push({ type, flags, id, payload, fields });
   }
 
   onWritten(): void {}

@@ -1,8 +1,6 @@
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { dataPlace } from "../../../support/data-place.ts";
-import { freePorts } from "../../../support/free-ports.ts";
-import { MemberProcess } from "../../../support/member-process.ts";
+import { ProcessCluster } from "../../../support/process-cluster.ts";
 import { RawClient } from "../../../support/raw-client.ts";
 import { runCommand } from "../../../support/run-command.ts";
 import { answersOf } from "../answers.ts";
@@ -11,42 +9,28 @@ import { fill, fillAgain } from "./fill.ts";
 
 /** Records a full backup, two incremental backups based on it, and the member's responses at the time of each. */
 export async function recordBackups(serverPath: string, target: string): Promise<void> {
-  const directory = await mkdtemp(join(await dataPlace(), "golden-backups-"));
-  const saved = join(directory, "saved");
-  await mkdir(saved);
-  const [clientPort = 0, peerPort = 0] = await freePorts(2);
-  const member = new MemberProcess({
-    kind: "conclave",
-    name: "m1",
-    dataDir: directory,
-    logFile: join(directory, "m1.log"),
-    clientPort,
-    peerPort,
-    initialCluster: `m1=http://127.0.0.1:${peerPort}`,
-    flags: ["--auto-compaction-retention=0"],
+  await using cluster = await ProcessCluster.start({
     command: [process.execPath, serverPath, "serve"],
+    flags: ["--auto-compaction-retention=0"],
   });
-  try {
-    await member.restart();
-    using client = new RawClient(member.endpoint);
-    const answers: Record<string, unknown> = {};
-    const save = async (name: string, ...since: readonly string[]): Promise<void> => {
-      const flags = ["--endpoints", member.endpoint, "snapshot", "save", ...since];
-      const args = [serverPath, ...flags, join(saved, name)];
-      const { code, stdout, stderr } = await runCommand(process.execPath, args);
-      if (code !== 0 || stdout.includes("everything")) throw new Error(stdout + stderr);
-      answers[name] = await answersOf(client);
-    };
-    await fill(client);
-    await save("full.db");
-    await fillAgain(client);
-    await save("first.inc", "--since", join(saved, "full.db"));
-    await client.call("KV.Put", { key: "last", value: "change" });
-    await save("second.inc", "--since", join(saved, "first.inc"));
-    await pack(saved, join(target, "saved.backups.gz"));
-    await writeFile(join(target, "saved.json"), `${JSON.stringify(answers, null, 1)}\n`);
-  } finally {
-    await member.kill();
-    await rm(directory, { recursive: true, force: true });
-  }
+  const member = cluster.member("m1");
+  const saved = join(cluster.directory, "saved");
+  await mkdir(saved);
+  using client = new RawClient(member.endpoint);
+  const answers: Record<string, unknown> = {};
+  const save = async (name: string, ...since: readonly string[]): Promise<void> => {
+    const flags = ["--endpoints", member.endpoint, "snapshot", "save", ...since];
+    const args = [serverPath, ...flags, join(saved, name)];
+    const { code, stdout, stderr } = await runCommand(process.execPath, args);
+    if (code !== 0 || stdout.includes("everything")) throw new Error(stdout + stderr);
+    answers[name] = await answersOf(client);
+  };
+  await fill(client);
+  await save("full.db");
+  await fillAgain(client);
+  await save("first.inc", "--since", join(saved, "full.db"));
+  await client.call("KV.Put", { key: "last", value: "change" });
+  await save("second.inc", "--since", join(saved, "first.inc"));
+  await pack(saved, join(target, "saved.backups.gz"));
+  await writeFile(join(target, "saved.json"), `${JSON.stringify(answers, null, 1)}\n`);
 }

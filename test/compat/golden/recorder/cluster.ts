@@ -1,12 +1,11 @@
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { systemClock } from "@conclave/base";
 import { TABLE } from "@conclave/state-machine";
 import { LevelStore } from "../../../../packages/server/src/storage/state/level-store.ts";
-import { dataPlace } from "../../../support/data-place.ts";
 import { eventually } from "../../../support/eventually.ts";
-import { freePorts } from "../../../support/free-ports.ts";
-import { MemberProcess } from "../../../support/member-process.ts";
+import type { MemberProcess } from "../../../support/member-process.ts";
+import { ProcessCluster } from "../../../support/process-cluster.ts";
 import { RawClient, RpcError } from "../../../support/raw-client.ts";
 import { Conversations } from "./conversations.ts";
 import { addMember, changeMember, fill, fillAgain, fillBeyondState } from "./fill.ts";
@@ -20,10 +19,13 @@ const HEALTHY_WITHIN_MS = 30_000;
 
 /** Records the peer messages of three members and a fourth that joins, and a log that was repaired after corruption. */
 export async function recordCluster(serverPath: string, target: string): Promise<void> {
-  const directory = await mkdtemp(join(await dataPlace(), "golden-cluster-"));
-  await using cluster = new RecordedCluster(directory, serverPath);
+  await using processes = await ProcessCluster.create({
+    members: 3,
+    command: [process.execPath, serverPath, "serve"],
+  });
+  await using cluster = new Recording(processes);
   try {
-    await cluster.form(["m1", "m2", "m3"]);
+    await cluster.form();
     await requestThroughFollower(cluster);
     await cluster.restartAll();
     // Before any member receives a snapshot: a copy of the leader's state has no vote in the comparison.
@@ -37,18 +39,16 @@ export async function recordCluster(serverPath: string, target: string): Promise
     await fillAgain(client);
     await fillBeyondState(client);
     await cluster.member("m3").process.kill();
-    const dataDirectory = join(directory, "m3");
+    const dataDirectory = processes.member("m3").dataDirectory;
     await keep({ serverPath, dataDirectory, target, name: "last-of-three" });
   } catch (error) {
-    process.stderr.write(`${cluster.logTail()}\n`);
+    process.stderr.write(`${processes.logTail()}\n`);
     throw error;
-  } finally {
-    await rm(directory, { recursive: true, force: true });
   }
 }
 
 /** Triggers each request that a follower forwards to the leader. */
-async function requestThroughFollower(cluster: RecordedCluster): Promise<void> {
+async function requestThroughFollower(cluster: Recording): Promise<void> {
   const { client } = await cluster.follower();
   for (let count = 1; count <= 2 * SNAPSHOT_COUNT; count += 1) {
     await client.call("KV.Put", { key: `key ${count % 5}`, value: `value ${count}` });
@@ -64,11 +64,12 @@ async function requestThroughFollower(cluster: RecordedCluster): Promise<void> {
   }
 }
 
-async function joinAsLearner(cluster: RecordedCluster, name: string): Promise<void> {
+async function joinAsLearner(cluster: Recording, name: string): Promise<void> {
   const { client } = await cluster.follower();
-  const url = await cluster.reserve(name);
+  await cluster.processes.add(name);
+  const url = await cluster.addProxy(name);
   const id = await eventually(() => addMember(client, url, true), HEALTHY_WITHIN_MS);
-  await cluster.start(name, "existing");
+  await cluster.start(name);
   await client.call("KV.Put", { key: "after", value: "the newcomer" });
   await changeThroughFollower(client, id, url);
 }
@@ -82,7 +83,7 @@ async function changeThroughFollower(client: RawClient, ID: bigint, url: string)
 }
 
 /** Flips a bit in the middle of a follower's log. It keeps the intact entries and receives the rest from its peers. */
-async function damageLog(cluster: RecordedCluster, name: string): Promise<void> {
+async function damageLog(cluster: Recording, name: string): Promise<void> {
   const { process, directory } = cluster.member(name);
   await process.kill();
   const logDirectory = join(directory, "wal");
@@ -97,7 +98,7 @@ async function damageLog(cluster: RecordedCluster, name: string): Promise<void> 
 }
 
 /** Changes a value in a member's database. The members detect the mismatch, and it receives a new state. */
-async function damageState(cluster: RecordedCluster, name: string): Promise<void> {
+async function damageState(cluster: Recording, name: string): Promise<void> {
   const { process, directory } = cluster.member(name);
   await process.terminate();
   const stateDirectory = join(directory, "state");
@@ -140,60 +141,48 @@ interface RecordedMember {
   readonly directory: string;
 }
 
-/** Members whose peer traffic passes through recording proxies. */
-class RecordedCluster implements AsyncDisposable {
+/** Passes the peer traffic of a cluster through recording proxies. */
+class Recording implements AsyncDisposable {
   readonly conversations = new Conversations();
-  readonly #directory: string;
-  readonly #serverPath: string;
+  readonly processes: ProcessCluster;
   readonly #members = new Map<string, RecordedMember>();
   readonly #recorders: PeerRecorder[] = [];
   /** `name=url` for each member, with the URL of its proxy. */
   readonly #places: string[] = [];
-  readonly #peerPorts = new Map<string, number>();
 
-  constructor(directory: string, serverPath: string) {
-    this.#directory = directory;
-    this.#serverPath = serverPath;
+  constructor(processes: ProcessCluster) {
+    this.processes = processes;
   }
 
-  async form(names: readonly string[]): Promise<void> {
-    for (const name of names) await this.reserve(name);
-    await Promise.all(names.map((name) => this.start(name, "new")));
+  async form(): Promise<void> {
+    const { names } = this.processes;
+    for (const name of names) await this.addProxy(name);
+    await Promise.all(names.map((name) => this.start(name)));
   }
 
-  /** @returns the peer URL that the new member will advertise */
-  async reserve(name: string): Promise<string> {
-    const [peerPort = 0] = await freePorts(1);
+  /** @returns the peer URL that the member will advertise */
+  async addProxy(name: string): Promise<string> {
+    const { peerPort } = this.processes.member(name).settings;
     const url = `http://127.0.0.1:${peerPort}`;
     const recorder = await PeerRecorder.inFrontOf(url, (message) =>
       this.conversations.add(message),
     );
     this.#recorders.push(recorder);
-    this.#peerPorts.set(name, peerPort);
     this.#places.push(`${name}=${recorder.url}`);
     return recorder.url;
   }
 
-  async start(name: string, initialClusterState: "new" | "existing"): Promise<void> {
-    const [clientPort = 0] = await freePorts(1);
+  async start(name: string): Promise<void> {
     const place = this.#places.find((each) => each.startsWith(`${name}=`)) ?? "";
-    const member = new MemberProcess({
-      kind: "conclave",
-      name,
-      dataDir: this.#directory,
-      logFile: join(this.#directory, `${name}.log`),
-      clientPort,
-      peerPort: this.#peerPorts.get(name) ?? 0,
+    const member = this.processes.reconfigure(name, {
       initialCluster: this.#places.join(),
-      initialClusterState,
       flags: [
         ...["--initial-advertise-peer-urls", place.slice(name.length + 1)],
         ...["--snapshot-count", String(SNAPSHOT_COUNT)],
       ],
-      command: [process.execPath, this.#serverPath, "serve"],
     });
     const client = new RawClient(member.endpoint);
-    const directory = join(this.#directory, name, "member");
+    const directory = join(member.dataDirectory, "member");
     this.#members.set(name, { process: member, client, directory });
     await member.restart();
   }
@@ -227,10 +216,6 @@ class RecordedCluster implements AsyncDisposable {
       if (ID === header.member_id) continue;
       await eventually(() => client.call("Cluster.MemberRemove", { ID }), HEALTHY_WITHIN_MS);
     }
-  }
-
-  logTail(): string {
-    return [...this.#members.values()].map(({ process }) => process.logTail()).join("\n");
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

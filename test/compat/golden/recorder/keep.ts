@@ -1,8 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { eventually } from "../../../support/eventually.ts";
-import { freePorts } from "../../../support/free-ports.ts";
-import { MemberProcess } from "../../../support/member-process.ts";
+import { ProcessCluster } from "../../../support/process-cluster.ts";
 import { RawClient } from "../../../support/raw-client.ts";
 import { type Answers, answersOf } from "../answers.ts";
 import { pack, unpacked } from "../packed-directory.ts";
@@ -36,28 +35,15 @@ export async function keep({ serverPath, dataDirectory, target, name }: Kept): P
 }
 
 async function answersOfServer(serverPath: string, path: string): Promise<Answers> {
-  const [clientPort = 0, peerPort = 0] = await freePorts(2);
-  const name = basename(path);
-  const member = new MemberProcess({
-    kind: "conclave",
-    name,
-    dataDir: dirname(path),
-    logFile: join(path, "server.log"),
-    clientPort,
-    peerPort,
-    // Ignored, because an existing data directory identifies its cluster.
-    initialCluster: `${name}=http://127.0.0.1:${peerPort}`,
-    initialClusterState: "existing",
-    flags: [],
+  await using cluster = await ProcessCluster.create({
+    members: [basename(path)],
     command: [process.execPath, serverPath, "serve"],
+    each: () => ({ dataDir: dirname(path), initialClusterState: "existing" }),
   });
-  try {
-    member.start();
-    using client = new RawClient(member.endpoint);
-    // Do not wait for health: a member with an alarm never reports healthy.
-    await eventually(() => client.call("KV.Range", { key: "any" }));
-    return await answersOf(client);
-  } finally {
-    await member.kill();
-  }
+  const member = cluster.nextMember();
+  member.start();
+  using client = new RawClient(member.endpoint);
+  // Do not wait for health: a member with an alarm never reports healthy.
+  await eventually(() => client.call("KV.Range", { key: "any" }));
+  return await answersOf(client);
 }

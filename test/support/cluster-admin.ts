@@ -1,13 +1,10 @@
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
 import { connect } from "node:net";
-import { join } from "node:path";
-import { dataPlace } from "../../support/data-place.ts";
-import { eventually } from "../../support/eventually.ts";
-import { freePorts } from "../../support/free-ports.ts";
-import { MemberProcess, type ServerKind } from "../../support/member-process.ts";
-import { runCommand } from "../../support/run-command.ts";
-import { etcdctl } from "../../support/tools.ts";
+import { eventually } from "./eventually.ts";
+import type { MemberProcess } from "./member-process.ts";
+import type { ProcessCluster } from "./process-cluster.ts";
+import { runCommand } from "./run-command.ts";
+import { etcdctl } from "./tools.ts";
 
 /** A member that etcdctl lists. */
 export interface ListedMember {
@@ -27,78 +24,17 @@ export interface EtcdctlAnswer {
 /** A membership change is refused until the members have been connected for 5 s. */
 const HEALTHY_WITHIN_MS = 30_000;
 
-/** A cluster of processes whose membership is changed with the real etcdctl. */
-export class GrowingCluster implements AsyncDisposable {
-  readonly #directory: string;
-  readonly #kind: ServerKind;
-  readonly #members = new Map<string, MemberProcess>();
-  #logTail = "";
+/** Operates a cluster on loopback with the real etcdctl. `by` names the member that receives a command. */
+export class ClusterAdmin {
+  readonly #cluster: ProcessCluster;
 
-  private constructor(directory: string, kind: ServerKind) {
-    this.#directory = directory;
-    this.#kind = kind;
-  }
-
-  /** Forms a cluster of members m1, m2, …, and waits until they are healthy. */
-  static async formed(size: number, kind: ServerKind = "conclave"): Promise<GrowingCluster> {
-    const cluster = new GrowingCluster(await mkdtemp(join(await dataPlace(), "members-")), kind);
-    const ports = await freePorts(2 * size);
-    const names = Array.from({ length: size }, (_, at) => `m${at + 1}`);
-    const initialCluster = names
-      .map((name, at) => `${name}=http://127.0.0.1:${ports[size + at]}`)
-      .join(",");
-    for (const [at, name] of names.entries()) {
-      cluster.#make(name, ports[at] ?? 0, ports[size + at] ?? 0, initialCluster, "new").start();
-    }
-    await Promise.all([...cluster.#members.values()].map((member) => member.waitHealthy()));
-    return cluster;
-  }
-
-  #make(
-    name: string,
-    clientPort: number,
-    peerPort: number,
-    initialCluster: string,
-    initialClusterState: "new" | "existing",
-  ): MemberProcess {
-    const member = new MemberProcess({
-      kind: this.#kind,
-      name,
-      dataDir: this.#directory,
-      logFile: join(this.#directory, `${name}.log`),
-      clientPort,
-      peerPort,
-      initialCluster,
-      initialClusterState,
-      flags: [],
-    });
-    this.#members.set(name, member);
-    return member;
-  }
-
-  member(name: string): MemberProcess {
-    const member = this.#members.get(name);
-    if (member === undefined) throw new Error(`no member ${name}`);
-    return member;
-  }
-
-  /** Replaces the process of a member that has exited. */
-  replace(member: MemberProcess): MemberProcess {
-    this.#members.set(member.name, member);
-    return member;
-  }
-
-  dataDirectoryOf(name: string): string {
-    return join(this.#directory, name);
-  }
-
-  get running(): readonly MemberProcess[] {
-    return [...this.#members.values()].filter((member) => member.running);
+  constructor(cluster: ProcessCluster) {
+    this.#cluster = cluster;
   }
 
   /** Runs etcdctl once, against one member. */
   async etcdctl(by: string, ...args: readonly string[]): Promise<EtcdctlAnswer> {
-    const { endpoint } = this.member(by);
+    const { endpoint } = this.#cluster.member(by);
     const all = ["--endpoints", endpoint, "--command-timeout=20s", ...args];
     const env = Object.entries(process.env).filter(([name]) => !name.startsWith("ETCD"));
     const { code, stdout, stderr } = await runCommand(etcdctl.path, all, {
@@ -133,7 +69,7 @@ export class GrowingCluster implements AsyncDisposable {
   }
 
   async idOf(name: string, by: string): Promise<string> {
-    const { peerPort } = this.member(name).settings;
+    const { peerPort } = this.#cluster.member(name).settings;
     const found = (await this.members(by)).find(({ peerUrl }) => peerUrl.endsWith(`:${peerPort}`));
     if (found === undefined) throw new Error(`${by} does not list the member ${name}`);
     return found.id;
@@ -141,12 +77,12 @@ export class GrowingCluster implements AsyncDisposable {
 
   /** Runs `member add`, and returns a process with the settings that etcdctl printed. Does not start it. */
   async add(name: string, by: string, ...flags: readonly string[]): Promise<MemberProcess> {
-    const [clientPort = 0, peerPort = 0] = await freePorts(2);
+    const { peerPort } = (await this.#cluster.add(name)).settings;
     const url = `http://127.0.0.1:${peerPort}`;
     const output = await this.succeed(by, "member", "add", name, `--peer-urls=${url}`, ...flags);
     const initialCluster = /ETCD_INITIAL_CLUSTER="([^"]+)"/.exec(output)?.[1];
     if (initialCluster === undefined) throw new Error(`no ETCD_INITIAL_CLUSTER in ${output}`);
-    return this.#make(name, clientPort, peerPort, initialCluster, "existing");
+    return this.#cluster.reconfigure(name, { initialCluster });
   }
 
   /** Adds a member and waits until it serves. */
@@ -159,7 +95,7 @@ export class GrowingCluster implements AsyncDisposable {
 
   /** Use this without a majority, when the member never becomes healthy. */
   async untilPeerPortAnswers(name: string): Promise<void> {
-    const { peerPort } = this.member(name).settings;
+    const { peerPort } = this.#cluster.member(name).settings;
     await eventually(async () => {
       const socket = connect(peerPort, "127.0.0.1");
       await once(socket, "connect");
@@ -186,15 +122,5 @@ export class GrowingCluster implements AsyncDisposable {
       if (found === undefined) throw new Error(`${by} reports no leader: ${status}`);
       return found.name;
     });
-  }
-
-  logTail(): string {
-    return this.#logTail || [...this.#members.values()].map((one) => one.logTail(25)).join("\n");
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([...this.#members.values()].map((member) => member.kill()));
-    this.#logTail = this.logTail();
-    await rm(this.#directory, { recursive: true, force: true });
   }
 }
