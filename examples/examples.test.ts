@@ -1,9 +1,9 @@
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { ProcessCluster } from "../test/support/process-cluster.ts";
 import { isQuick } from "../test/support/quick.ts";
 import { runCommand } from "../test/support/run-command.ts";
-import { Deployment } from "../test/support/server-process.ts";
 import {
   builtClient,
   bun,
@@ -93,9 +93,9 @@ test("the guide to workers contains the example's program", async () => {
 
 const missingForEtcd = missingOf([builtClient, etcdServer]);
 describe.skipIf(missingForEtcd !== "")(`examples on etcd${missingForEtcd}`, () => {
-  let etcd: Deployment | undefined;
+  let etcd: ProcessCluster | undefined;
   beforeAll(async () => {
-    etcd = await Deployment.start({ kind: "etcd" });
+    etcd = await ProcessCluster.start({ kind: "etcd" });
   }, 60_000);
   afterAll(() => etcd?.[Symbol.asyncDispose]());
   suite(() => etcd!.endpoints);

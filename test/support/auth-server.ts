@@ -3,7 +3,8 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Client, connect } from "@conclave/client";
-import { Deployment, type ServerKind } from "./server-process.ts";
+import type { ServerKind } from "./member-process.ts";
+import { ProcessCluster } from "./process-cluster.ts";
 
 /** The test user, which has full access under `ALLOWED_PREFIX` and none elsewhere. */
 export const USER = "alice";
@@ -20,10 +21,10 @@ export interface AuthServerOptions {
 
 /** A server with authentication enabled. */
 export class AuthServer implements AsyncDisposable {
-  readonly deployment: Deployment;
+  readonly deployment: ProcessCluster;
   readonly #directory: string;
 
-  private constructor(deployment: Deployment, directory: string) {
+  private constructor(deployment: ProcessCluster, directory: string) {
     this.deployment = deployment;
     this.#directory = directory;
   }
@@ -32,7 +33,7 @@ export class AuthServer implements AsyncDisposable {
     const { tokens, jwtTtl = "5m", members = 1 } = options;
     const directory = await mkdtemp(join(tmpdir(), "auth-server-"));
     const flags = tokens === "jwt" ? ["--auth-token", await jwtProvider(directory, jwtTtl)] : [];
-    const deployment = await Deployment.start({ kind, members, flags });
+    const deployment = await ProcessCluster.start({ kind, members, flags });
     const server = new AuthServer(deployment, directory);
     await server.#setUp();
     return server;

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe } from "vitest";
+import type { ServerKind } from "./member-process.ts";
+import { type ClusterOptions, ProcessCluster } from "./process-cluster.ts";
 import { isQuick } from "./quick.ts";
 import { quickServer } from "./quick-servers.ts";
-import { Deployment, type DeploymentOptions, type ServerKind } from "./server-process.ts";
 import { conclaveServer, etcdServer, missingOf, type Tool } from "./tools.ts";
 
 export interface EachServerOptions {
@@ -13,7 +14,7 @@ export interface EachServerOptions {
   readonly sizes?: readonly (1 | 3)[];
   /** Gives the suite its own server even in a quick run, for example to stop members. Default: true if there are flags. */
   readonly hasOwnServer?: boolean;
-  readonly flags?: DeploymentOptions["flags"];
+  readonly flags?: ClusterOptions["flags"];
   /** Excludes a slow suite from quick runs. */
   readonly isLong?: boolean;
 }
@@ -23,7 +24,7 @@ export interface ServerUnderTest {
   readonly kind: ServerKind;
   readonly size: 1 | 3;
   /** The running deployment. Only valid inside tests and hooks. */
-  readonly deployment: Deployment;
+  readonly deployment: ProcessCluster;
   /** A key prefix that no other call of this function returned: `<word><n>/`. */
   prefix(word: string): string;
 }
@@ -51,11 +52,11 @@ export function describeEachServer(
       const hasOwnServer = !isQuick || size > 1 || (options.hasOwnServer ?? flags.length > 0);
       const title = `${area}, against ${kind} with ${size === 1 ? "one member" : "three members"}`;
       describe.skipIf(missing !== "")(`${title}${missing}`, () => {
-        let running: Deployment | undefined;
+        let running: ProcessCluster | undefined;
         let prefixes = 0;
         beforeAll(async () => {
           running = hasOwnServer
-            ? await Deployment.start({ kind, members: size, flags })
+            ? await ProcessCluster.start({ kind, members: size, flags })
             : await quickServer();
         }, START_TIMEOUT_MS);
         afterAll(async () => {

@@ -1,7 +1,7 @@
 import { inject } from "vitest";
 import type { TestProject } from "vitest/node";
 import { MemberProcess, type MemberSettings } from "./member-process.ts";
-import { Deployment } from "./server-process.ts";
+import { ProcessCluster } from "./process-cluster.ts";
 import { conclaveServer } from "./tools.ts";
 
 declare module "vitest" {
@@ -18,7 +18,7 @@ declare module "vitest" {
 export default async function setup(project: TestProject): Promise<() => Promise<void>> {
   const workers = conclaveServer.present ? project.vitest.config.maxWorkers : 0;
   const servers = await Promise.all(
-    Array.from({ length: workers }, () => Deployment.start({ kind: "conclave" })),
+    Array.from({ length: workers }, () => ProcessCluster.start({ kind: "conclave" })),
   );
   project.provide(
     "quickServers",
@@ -51,10 +51,10 @@ class SharedMember extends MemberProcess {
 }
 
 /** This worker's server, without the keys and leases of earlier suites. */
-export async function quickServer(): Promise<Deployment> {
+export async function quickServer(): Promise<ProcessCluster> {
   const settings = inject("quickServers")[Number(process.env.VITEST_POOL_ID) - 1];
   if (settings === undefined) throw new Error("a worker without a server");
-  const server = new Deployment("conclave", [new SharedMember(settings)], settings.dataDir);
+  const server = ProcessCluster.around(new SharedMember(settings));
   const { RawClient } = await import("./raw-client.ts"); // not loaded by the global setup
   using client = new RawClient(server.endpoints[0]!);
   const { leases = [] } = await client.call("Lease.LeaseLeases", {});

@@ -4,7 +4,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { connect } from "@conclave/client";
 import { eventually } from "../../support/eventually.ts";
-import type { Deployment, ServerKind } from "../../support/server-process.ts";
+import type { ServerKind } from "../../support/member-process.ts";
+import type { ProcessCluster } from "../../support/process-cluster.ts";
 import { etcdServer } from "../../support/tools.ts";
 import { type Figures, type PairRow, pairSection } from "../pairs/section.ts";
 import { cpuMicrosOf } from "../process-cost.ts";
@@ -63,7 +64,11 @@ async function cpuRates(durationMs: number, ...groups: readonly number[][]): Pro
 }
 
 /** Waits until every client is registered, and is a candidate exactly once. */
-async function untilComplete({ endpoints }: Deployment, fleet: Fleet, size: number): Promise<void> {
+async function untilComplete(
+  { endpoints }: ProcessCluster,
+  fleet: Fleet,
+  size: number,
+): Promise<void> {
   const check = async () => {
     const registered = await fleet.total("registered");
     if (registered < size) throw new Error(`${registered} of ${size} clients are registered`);
@@ -75,7 +80,7 @@ async function untilComplete({ endpoints }: Deployment, fleet: Fleet, size: numb
 }
 
 /** Restarts one member after the other, which includes a leader change. @returns the longest time to stop, ms */
-async function restartEach({ members }: Deployment, restMs: number): Promise<number> {
+async function restartEach({ members }: ProcessCluster, restMs: number): Promise<number> {
   let stopMs = 0;
   for (const member of members) {
     const startedMs = performance.now();

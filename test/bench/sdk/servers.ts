@@ -1,8 +1,9 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { ServerKind } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { startRedis } from "../../support/redis-process.ts";
-import { Deployment, type ServerKind } from "../../support/server-process.ts";
 import { redisServer, type Tool } from "../../support/tools.ts";
 import type { BenchServer } from "./row.ts";
 
@@ -10,7 +11,7 @@ import type { BenchServer } from "./row.ts";
 export function member(kind: ServerKind, tool: Tool, members: 1 | 3 = 1) {
   return async (): Promise<BenchServer | null> => {
     if (!tool.present) return null;
-    const deployment = await Deployment.start({ kind, members, dataPlace: tmpdir() });
+    const deployment = await ProcessCluster.start({ kind, members, dataPlace: tmpdir() });
     return {
       address: deployment.endpoints.join(),
       pids: deployment.members.map(({ pid }) => pid),

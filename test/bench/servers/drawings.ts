@@ -1,4 +1,4 @@
-import type { ServerKind } from "../../support/server-process.ts";
+import type { ServerKind } from "../../support/member-process.ts";
 import { figureText, median } from "../statistics.ts";
 import { lineChart } from "../svg/line-chart.ts";
 import { type Ratio, ratioChart } from "../svg/ratio-chart.ts";

@@ -1,8 +1,8 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { ProcessCluster } from "../../support/process-cluster.ts";
 import { runCommand } from "../../support/run-command.ts";
-import type { Deployment } from "../../support/server-process.ts";
 import { h2load } from "../../support/tools.ts";
 import { residentMiB, serverCpuMicros } from "./cost.ts";
 
@@ -43,7 +43,7 @@ const JSON_ARGUMENTS = ["--h1", "-H", "content-type: application/json"];
 
 /** @throws Error if a request failed or its status was not 200 */
 export async function runH2load(
-  deployment: Deployment,
+  deployment: ProcessCluster,
   settings: H2loadSettings,
 ): Promise<H2loadReport> {
   const { endpoints } = deployment;

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
+import type { ServerKind } from "../../support/member-process.ts";
 import { dayAndMachine } from "../../support/page-section.ts";
-import type { ServerKind } from "../../support/server-process.ts";
 import { etcdServer } from "../../support/tools.ts";
 import type { Order } from "../section.ts";
 import { ascending, figureText, median } from "../statistics.ts";

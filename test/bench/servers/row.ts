@@ -1,4 +1,4 @@
-import type { Deployment } from "../../support/server-process.ts";
+import type { ProcessCluster } from "../../support/process-cluster.ts";
 import type { Tool } from "../../support/tools.ts";
 import type { Effort } from "../section.ts";
 import type { Quantiles } from "./load-process.ts";
@@ -37,6 +37,6 @@ export interface ServerRow {
   /** Multiplies the number of rounds, for noisy rows. Default 1. */
   readonly roundsFactor?: number;
   /** Runs on each server before the first round. */
-  prepare?(deployment: Deployment, effort: Effort): Promise<void>;
-  measure(deployment: Deployment, effort: Effort): Promise<Sample>;
+  prepare?(deployment: ProcessCluster, effort: Effort): Promise<void>;
+  measure(deployment: ProcessCluster, effort: Effort): Promise<Sample>;
 }

@@ -1,5 +1,6 @@
 import { tmpdir } from "node:os";
-import { Deployment, type ServerKind } from "../../support/server-process.ts";
+import type { ServerKind } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { conclaveServer, etcdServer } from "../../support/tools.ts";
 import type { Effort } from "../section.ts";
 import { figureText } from "../statistics.ts";
@@ -30,7 +31,7 @@ export async function runRow(
   progress: (line: string) => void,
 ): Promise<RowResult> {
   const samples = new Map(installedServers().map((kind) => [kind, [] as Sample[]]));
-  const shared = row.isFresh === true ? new Map<ServerKind, Deployment>() : await startAll(row);
+  const shared = row.isFresh === true ? new Map<ServerKind, ProcessCluster>() : await startAll(row);
   try {
     for (const deployment of shared.values()) await row.prepare?.(deployment, effort);
     const rounds = effort.rounds * (effort.isQuick ? 1 : (row.roundsFactor ?? 1));
@@ -50,7 +51,7 @@ export async function runRow(
 async function measure(
   row: ServerRow,
   kind: ServerKind,
-  shared: Deployment | undefined,
+  shared: ProcessCluster | undefined,
   effort: Effort,
 ): Promise<Sample> {
   if (shared !== undefined) return row.measure(shared, effort);
@@ -61,15 +62,17 @@ async function measure(
 export function start(
   { members }: Pick<ServerRow, "members">,
   kind: ServerKind,
-): Promise<Deployment> {
-  return Deployment.start({ kind, members, flags: FLAGS, dataPlace: tmpdir() });
+): Promise<ProcessCluster> {
+  return ProcessCluster.start({ kind, members, flags: FLAGS, dataPlace: tmpdir() });
 }
 
 /** Starts a deployment of each installed server. If one fails, stops the others. */
-async function startAll(shape: Pick<ServerRow, "members">): Promise<Map<ServerKind, Deployment>> {
+async function startAll(
+  shape: Pick<ServerRow, "members">,
+): Promise<Map<ServerKind, ProcessCluster>> {
   const kinds = installedServers();
   const starts = await Promise.allSettled(kinds.map((kind) => start(shape, kind)));
-  const running = new Map<ServerKind, Deployment>();
+  const running = new Map<ServerKind, ProcessCluster>();
   for (const [at, started] of starts.entries()) {
     if (started.status === "fulfilled") running.set(kinds[at]!, started.value);
   }

@@ -7,8 +7,9 @@ import { connect } from "@conclave/client";
 import { Redis } from "ioredis";
 import Redlock from "redlock";
 import { freePorts } from "../../support/free-ports.ts";
+import type { ServerKind } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RunningCommand } from "../../support/run-command.ts";
-import { Deployment, type ServerKind } from "../../support/server-process.ts";
 import {
   conclaveServer,
   etcdServer,
@@ -47,7 +48,7 @@ export function cluster(kind: ServerKind, members: 1 | 3, mode: "fast" | "lease"
     tool: kind === "etcd" ? etcdServer : conclaveServer,
     isSlow: mode === "lease",
     async start() {
-      const deployment = await Deployment.start({ kind, members, dataPlace: tmpdir() });
+      const deployment = await ProcessCluster.start({ kind, members, dataPlace: tmpdir() });
       const client = await connect(deployment.endpoints);
       return {
         startHolder: holder(mode, deployment.endpoints.join()),

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Deployment } from "../../support/server-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { conclaveServer, etcdServer, missingOf } from "../../support/tools.ts";
 import { HTTP_REQUESTS, type HttpRequest } from "./http-requests.ts";
 
@@ -49,8 +49,8 @@ test.skipIf(missing !== "")(
   `the JSON gateway returns the same response as etcd's for each request${missing}`,
   { timeout: 120_000 },
   async () => {
-    await using ours = await Deployment.start({ kind: "conclave" });
-    await using theirs = await Deployment.start({ kind: "etcd" });
+    await using ours = await ProcessCluster.start({ kind: "conclave" });
+    await using theirs = await ProcessCluster.start({ kind: "etcd" });
     for (const request of HTTP_REQUESTS) {
       const [our, their] = await Promise.all(
         [ours, theirs].map(({ endpoints }) => ask(endpoints[0]!, request)),

@@ -19,7 +19,7 @@ import {
 } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Deployment } from "../../support/server-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { etcdServer, missingOf } from "../../support/tools.ts";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
@@ -243,7 +243,7 @@ describe.skipIf(missing !== "")(
     const closing: (() => Promise<void>)[] = [];
 
     beforeAll(async () => {
-      const etcd = await Deployment.start({ kind: "etcd" });
+      const etcd = await ProcessCluster.start({ kind: "etcd" });
       closing.push(() => etcd[Symbol.asyncDispose]());
       const conclave = await startServer({
         dataDirectory: { inMemory: true },

@@ -14,7 +14,7 @@ import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { readJson, root, run } from "../../../scripts/commands.mjs";
 import { EXAMPLE_ADDRESS, guideExamples, SCOPE } from "../../docs/examples.ts";
-import { Deployment } from "../../support/server-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { bun, deno, missingOf, node26, npm, type Tool } from "../../support/tools.ts";
 import {
   COMPUTING_HOLDER,
@@ -44,7 +44,7 @@ let folder = "";
 let tarball = "";
 /** A project in which npm has installed only the tarball. */
 let project = "";
-let server: Deployment;
+let server: ProcessCluster;
 let endpoint = "";
 
 async function newProject(): Promise<string> {
@@ -65,7 +65,7 @@ beforeAll(async () => {
   tarball = await packRoot(folder);
   project = await newProject();
   await succeed(project, ["npm", "install", "--no-audit", tarball]);
-  server = await Deployment.start({ kind: "conclave" });
+  server = await ProcessCluster.start({ kind: "conclave" });
   endpoint = server.endpoints[0]!;
 }, timeout);
 

@@ -3,11 +3,10 @@ import { ClusterAdmin } from "../../support/cluster-admin.ts";
 import { freePorts } from "../../support/free-ports.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 import { runCommand } from "../../support/run-command.ts";
-import { Deployment } from "../../support/server-process.ts";
 import { conclaveServer, etcdctl, etcdServer, missingOf } from "../../support/tools.ts";
 import { STEP_MS, TEST_MS, until } from "./processes.ts";
 
-function commandsOf({ endpoints }: Pick<Deployment, "endpoints">) {
+function commandsOf({ endpoints }: Pick<ProcessCluster, "endpoints">) {
   const env = { ...process.env, ETCDCTL_ENDPOINTS: endpoints.join() };
   const run = (path: string) => (line: string) =>
     runCommand(path, line.split(" "), { env, timeoutMs: STEP_MS });
@@ -20,7 +19,7 @@ for (const kind of ["conclave", "etcd"] as const) {
   test.skipIf(missing !== "")(
     `member lists, adds, updates and removes members of ${kind}${missing}`,
     async () => {
-      await using deployment = await Deployment.start({ kind });
+      await using deployment = await ProcessCluster.start({ kind });
       const { conclave, etcdctl } = commandsOf(deployment);
       const [first, second] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
       const added = await conclave(`member add m2 --learner --peer-urls ${first}`);
@@ -70,7 +69,7 @@ for (const kind of ["conclave", "etcd"] as const) {
 test.skipIf(!conclaveServer.present)(
   `status reports each member, also without a quorum${missingOf([conclaveServer])}`,
   async () => {
-    await using deployment = await Deployment.start({ kind: "conclave", members: 3 });
+    await using deployment = await ProcessCluster.start({ kind: "conclave", members: 3 });
     const { conclave } = commandsOf(deployment);
     const [survivor, ...others] = deployment.members;
     await until(async () => {

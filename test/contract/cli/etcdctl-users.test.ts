@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { serverKinds } from "../../support/each-server.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { runCommand } from "../../support/run-command.ts";
-import { Deployment } from "../../support/server-process.ts";
 import { conclaveServer, etcdctl, etcdServer, missingOf } from "../../support/tools.ts";
 
 const ROOT = ["--user", "root:toor"];
@@ -43,9 +43,9 @@ const SESSION: readonly (readonly [args: readonly string[], printed: string])[] 
 
 describe.each(serverKinds)("etcdctl's auth, user and role, against %s", (kind) => {
   const missing = missingOf([etcdctl, kind === "etcd" ? etcdServer : conclaveServer]);
-  let server: Deployment;
+  let server: ProcessCluster;
   beforeAll(async () => {
-    if (missing === "") server = await Deployment.start({ kind, members: 3 });
+    if (missing === "") server = await ProcessCluster.start({ kind, members: 3 });
   }, 60_000);
   afterAll(() => server?.[Symbol.asyncDispose]());
 

@@ -5,7 +5,7 @@ import { type ClusterMember, connect } from "@conclave/client";
 import { describe, expect, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
-import { Deployment } from "../../support/server-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { etcdServer, missingOf } from "../../support/tools.ts";
 
 describeEachServer(
@@ -149,7 +149,7 @@ describeEachServer(
 const missing = missingOf([etcdServer]);
 describe.skipIf(missing !== "")(`SDK users and roles, against etcd${missing}`, () => {
   test("users are limited to their roles' permissions while authentication is enabled", async () => {
-    await using deployment = await Deployment.start({ kind: "etcd" });
+    await using deployment = await ProcessCluster.start({ kind: "etcd" });
     const { endpoints } = deployment;
     await using open = await connect(endpoints, { namespace: "shop/" });
     const { users } = open;

@@ -4,18 +4,18 @@ import { grpcTransport } from "@conclave/client/grpc-js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { freePorts } from "../../support/free-ports.ts";
-import { Deployment } from "../../support/server-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { etcdServer, missingOf } from "../../support/tools.ts";
 
 const missing = missingOf([etcdServer]);
 
 describe.skipIf(missing !== "")(`SDK through etcd grpc-proxy${missing}`, () => {
-  let deployment: Deployment | undefined;
+  let deployment: ProcessCluster | undefined;
   let proxy: ChildProcess | undefined;
   let endpoint = "";
 
   beforeAll(async () => {
-    deployment = await Deployment.start({ kind: "etcd" });
+    deployment = await ProcessCluster.start({ kind: "etcd" });
     const [port] = await freePorts(1);
     endpoint = `127.0.0.1:${port}`;
     const members = deployment.endpoints.join();

@@ -3,15 +3,15 @@ import { connect } from "@conclave/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ALLOWED_PREFIX, AuthServer, PASSWORD, USER } from "../../support/auth-server.ts";
 import type { RangeRequest, RangeResponse } from "../../support/etcd-messages.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { type CallOptions, RawClient } from "../../support/raw-client.ts";
-import { Deployment } from "../../support/server-process.ts";
 
 const ALL = { key: "k", range_end: "l" };
-let deployment: Deployment;
+let deployment: ProcessCluster;
 let client: RawClient;
 
 beforeAll(async () => {
-  deployment = await Deployment.start({
+  deployment = await ProcessCluster.start({
     kind: "conclave",
     flags: ["--max-response-bytes=4194304"],
   });

@@ -1,4 +1,4 @@
-import type { ServerKind } from "../../support/server-process.ts";
+import type { ServerKind } from "../../support/member-process.ts";
 
 /**
  * Where etcd versions differ, each server is checked against its own version. Conclave emulates 3.6.14. The reference etcd is whichever is

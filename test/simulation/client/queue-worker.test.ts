@@ -4,7 +4,7 @@ import { type Simulation, simulate } from "@conclave/testing";
 import { expect, test } from "vitest";
 import { aborted } from "../../support/client-support.ts";
 import { eventually } from "../../support/eventually.ts";
-import { Deployment } from "../../support/server-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 
 const ONE_MEMBER = { members: 1, seed: 1 };
 const never = (): Promise<never> => new Promise(() => {});
@@ -114,7 +114,7 @@ test.each(["job.kv", "job.guard", "transact"])(
 );
 
 test("a worker reports a denied permission to onError, and works once it is granted", async () => {
-  await using deployment = await Deployment.start({ kind: "conclave" });
+  await using deployment = await ProcessCluster.start({ kind: "conclave" });
   const connectAs = (username: string) =>
     connect(deployment.endpoints, { auth: { username, password: "secret" } });
   await using anonymous = await connect(deployment.endpoints);

@@ -13,7 +13,7 @@ import {
 import { clientsOf, renewals } from "../../support/client-support.ts";
 import { describeEachServer, serverKinds } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
-import type { ServerKind } from "../../support/server-process.ts";
+import type { ServerKind } from "../../support/member-process.ts";
 import { conclaveServer, etcdServer, missingOf } from "../../support/tools.ts";
 
 const kinds = serverKinds.map((kind) => {

@@ -5,7 +5,7 @@ import { connect } from "@conclave/client";
 import { startServer } from "@conclave/server";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../support/free-ports.ts";
-import { Deployment } from "../../support/server-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { chromium, missingOf } from "../../support/tools.ts";
 import { accessibilityProblems, browserOfSuite, openPage, takeScreenshots } from "./browser.ts";
 import { addEntry, at, startMember } from "./shop.ts";
@@ -106,7 +106,7 @@ describe.skipIf(!chromium.present)(`access to the console${missingOf([chromium])
   test(
     "a user transfers the leadership, and every member's page shows it",
     async () => {
-      await using cluster = await Deployment.start({ kind: "conclave", members: 3 });
+      await using cluster = await ProcessCluster.start({ kind: "conclave", members: 3 });
       const leaderOf = async (endpoint: string) => {
         const page = await openPage(browser(), `http://${endpoint.replace(/^http:\/\//, "")}/ui/`);
         await page.getByText("leader", { exact: true }).waitFor();

@@ -17,7 +17,6 @@ import { eventually } from "../../support/eventually.ts";
 import { freePorts } from "../../support/free-ports.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RunningCommand } from "../../support/run-command.ts";
-import { Deployment } from "../../support/server-process.ts";
 import { sourceProgram } from "../../support/source-program.ts";
 import {
   conclaveServer,
@@ -33,11 +32,11 @@ const FAST = { ttl: "10m", fastFailover: true } as const;
 const WAIT_MS = 30_000;
 
 let program: Awaited<ReturnType<typeof sourceProgram>>;
-let cluster: Deployment;
+let cluster: ProcessCluster;
 let namespaces = 0;
 beforeAll(async () => {
   program = await sourceProgram(fileURLToPath(new URL("holder-program.ts", import.meta.url)));
-  cluster = await Deployment.start({ kind: "conclave", members: 3 });
+  cluster = await ProcessCluster.start({ kind: "conclave", members: 3 });
 }, 60_000);
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
@@ -301,7 +300,7 @@ describe("a living holder keeps its lock", { timeout: 120_000 }, () => {
 
 describe("a session falls back to its lease", { timeout: 60_000 }, () => {
   test.skipIf(!etcdServer.present)(`on etcd${missingOf([etcdServer])}`, async () => {
-    await using etcd = await Deployment.start({ kind: "etcd" });
+    await using etcd = await ProcessCluster.start({ kind: "etcd" });
     const setup = { direct: etcd.endpoints, reason: "unsupported" };
     await (await startHolder(etcd.endpoints, setup)).expectHeld();
   });

@@ -2,12 +2,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFailed, test } from "vitest";
 import { ClusterWorkload } from "../../support/cluster-workload.ts";
 import { eventually } from "../../support/eventually.ts";
+import type { MemberProcess, ServerKind } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RawClient } from "../../support/raw-client.ts";
-import { Deployment, type MemberProcess, type ServerKind } from "../../support/server-process.ts";
 import { conclaveServer, etcdServer, missingOf } from "../../support/tools.ts";
 
 /** The members by their reported role. @throws Error while they do not agree on a leader. */
-async function rolesOf(cluster: Deployment) {
+async function rolesOf(cluster: ProcessCluster) {
   const views = await Promise.all(
     cluster.members.map(async (member) => {
       using client = new RawClient(member.endpoint);
@@ -33,7 +34,10 @@ async function killAndRestart(
 }
 
 /** Checks every guarantee given to the workload's clients, on every member. */
-async function expectNothingLost(cluster: Deployment, workload: ClusterWorkload): Promise<void> {
+async function expectNothingLost(
+  cluster: ProcessCluster,
+  workload: ClusterWorkload,
+): Promise<void> {
   expect(workload.violations).toEqual([]);
   const seen = new Map(workload.events.map(({ kv }) => [kv.key, kv]));
   expect(seen.size).toBe(workload.events.length); // every key is written once: no event twice
@@ -65,7 +69,7 @@ describe.each(["conclave", "etcd"] as const)("durability of %s", (kind) => {
   const options = { timeout: 150_000, skip: missing !== "" };
 
   test(`three processes lose nothing to kill -9${missing}`, options, async () => {
-    await using cluster = await Deployment.start({ kind, members: 3 });
+    await using cluster = await ProcessCluster.start({ kind, members: 3 });
     onTestFailed(() => console.error(cluster.logTail()));
     await using workload = new ClusterWorkload(cluster.endpoints);
     await workload.start();
@@ -96,7 +100,7 @@ describe.each(["conclave", "etcd"] as const)("durability of %s", (kind) => {
   });
 
   test(`a single member keeps acknowledged writes across kill -9${missing}`, options, async () => {
-    await using single = await Deployment.start({ kind });
+    await using single = await ProcessCluster.start({ kind });
     onTestFailed(() => console.error(single.logTail()));
     await using workload = new ClusterWorkload(single.endpoints);
     await workload.start();
@@ -110,7 +114,7 @@ describe.each(["conclave", "etcd"] as const)("durability of %s", (kind) => {
   });
 
   test(`a leader that was paused serves no stale reads${missing}`, options, async () => {
-    await using cluster = await Deployment.start({ kind, members: 3 });
+    await using cluster = await ProcessCluster.start({ kind, members: 3 });
     onTestFailed(() => console.error(cluster.logTail()));
     const { leader, followers } = await eventually(() => rolesOf(cluster));
     using paused = new RawClient(leader.endpoint);
@@ -131,7 +135,7 @@ describe.each(["conclave", "etcd"] as const)("durability of %s", (kind) => {
     `after SIGTERM the leader exits with code 0, and the others continue${missing}`,
     options,
     async () => {
-      await using cluster = await Deployment.start({ kind, members: 3 });
+      await using cluster = await ProcessCluster.start({ kind, members: 3 });
       onTestFailed(() => console.error(cluster.logTail()));
       await using workload = new ClusterWorkload(cluster.endpoints);
       await workload.start();

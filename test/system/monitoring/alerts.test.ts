@@ -4,8 +4,8 @@ import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
+import { type ClusterOptions, ProcessCluster } from "../../support/process-cluster.ts";
 import { RawClient } from "../../support/raw-client.ts";
-import { Deployment, type DeploymentOptions } from "../../support/server-process.ts";
 import { conclaveServer, missingOf, promtool } from "../../support/tools.ts";
 import { compileFaultyIo, FaultyIo } from "../disks/faulty-io.ts";
 import { ETCD_ALERTS } from "./etcd-alerts.ts";
@@ -52,13 +52,13 @@ async function firing(
   return (await allFiring(recording, values)).filter((name) => !LATENCY_ALERTS.has(name));
 }
 
-async function started(options: Omit<DeploymentOptions, "kind"> = {}): Promise<Deployment> {
-  const deployment = await Deployment.start({ kind: "conclave", ...options });
+async function started(options: Omit<ClusterOptions, "kind"> = {}): Promise<ProcessCluster> {
+  const deployment = await ProcessCluster.start({ kind: "conclave", ...options });
   onTestFinished(() => deployment[Symbol.asyncDispose]());
   return deployment;
 }
 
-function clientOf({ members }: Deployment, at = 0): RawClient {
+function clientOf({ members }: ProcessCluster, at = 0): RawClient {
   const client = new RawClient(members[at]!.endpoint);
   onTestFinished(() => client[Symbol.dispose]());
   return client;

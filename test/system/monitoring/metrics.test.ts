@@ -1,8 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RawClient } from "../../support/raw-client.ts";
 import { runCommand } from "../../support/run-command.ts";
-import { Deployment } from "../../support/server-process.ts";
 import { conclaveServer, etcdServer, missingOf, promtool } from "../../support/tools.ts";
 import { MIXIN_QUERIES, OLD_SAMPLE_QUERIES, SAMPLE_QUERIES } from "./etcd-dashboards.ts";
 import { Evaluation } from "./evaluate.ts";
@@ -32,10 +32,10 @@ interface Panel {
 }
 
 describe.skipIf(missing !== "")(`metrics${missing}`, () => {
-  let deployment: Deployment;
+  let deployment: ProcessCluster;
   let client: RawClient;
   beforeAll(async () => {
-    deployment = await Deployment.start({ kind: "conclave", members: 3 });
+    deployment = await ProcessCluster.start({ kind: "conclave", members: 3 });
     client = new RawClient(deployment.members[0]!.endpoint);
   }, 60_000);
   afterAll(async () => {
@@ -90,7 +90,7 @@ describe.skipIf(missing !== "")(`metrics${missing}`, () => {
   test.skipIf(!etcdServer.present)(
     `every applicable etcd metric exists, with the same type and labels${missingOf([etcdServer])}`,
     async () => {
-      await using etcd = await Deployment.start({ kind: "etcd" });
+      await using etcd = await ProcessCluster.start({ kind: "etcd" });
       using etcdClient = new RawClient(etcd.members[0]!.endpoint);
       for (const each of [etcdClient, client]) await each.call("KV.Put", { key: "a", value: "b" });
       const theirs = describedIn((await textOf(etcd.members[0]!.endpoint)) ?? "");

@@ -1,7 +1,7 @@
 import * as current from "@conclave/client";
 import { expect, test } from "vitest";
 import { recordedSdks } from "../../compat/golden/releases.ts";
-import { Deployment } from "../../support/server-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 
 const JOBS = 400;
 const released = recordedSdks().find(({ commit }) => commit === "7c6e8af")!;
@@ -9,7 +9,7 @@ const released = recordedSdks().find(({ commit }) => commit === "7c6e8af")!;
 test("queues of the current and the released SDK remember more ids than one lease may hold", {
   timeout: 180_000,
 }, async () => {
-  await using deployment = await Deployment.start({
+  await using deployment = await ProcessCluster.start({
     kind: "conclave",
     flags: ["--max-request-keys=100"],
   });
@@ -44,7 +44,7 @@ test("a latch with more names than one request may delete is removed", {
   timeout: 180_000,
 }, async () => {
   const flags = ["--max-request-keys=1000"];
-  await using deployment = await Deployment.start({ kind: "conclave", flags });
+  await using deployment = await ProcessCluster.start({ kind: "conclave", flags });
   await using client = await current.connect(deployment.endpoints, { timeout: "120s" });
   const keyCount = async () =>
     (await client.kv.getAll("conclave.transact/latch/", { countOnly: true })).count;

@@ -7,8 +7,8 @@ import { connect, op } from "@conclave/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { methodOf } from "../../support/etcd-protocol.ts";
 import { eventually } from "../../support/eventually.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RawClient, refusalOf } from "../../support/raw-client.ts";
-import { Deployment } from "../../support/server-process.ts";
 import { conclaveServer, missingOf, prlimit } from "../../support/tools.ts";
 
 const LONG_TIMEOUT = { timeoutMs: 120_000 };
@@ -22,11 +22,11 @@ describe.skipIf(!prlimit.present)(
   `members with 1 GB${missingOf([prlimit])}`,
   { timeout: 240_000 },
   () => {
-    let deployment: Deployment;
+    let deployment: ProcessCluster;
     let client: RawClient;
 
     beforeAll(async () => {
-      deployment = await Deployment.start({
+      deployment = await ProcessCluster.start({
         kind: "conclave",
         members: 3,
         command: [

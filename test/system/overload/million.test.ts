@@ -1,7 +1,7 @@
 import { expect, onTestFailed, test } from "vitest";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RawClient } from "../../support/raw-client.ts";
 import { scaled } from "../../support/scale.ts";
-import { Deployment } from "../../support/server-process.ts";
 import { conclaveServer, missingOf } from "../../support/tools.ts";
 
 const KEYS = scaled(1_000_000);
@@ -63,7 +63,7 @@ test.skipIf(missing !== "")(
   `${KEYS} keys are stored and recovered after kill -9, and memory is reported${missing}`,
   { timeout: 300_000 },
   async () => {
-    await using server = await Deployment.start({ kind: "conclave" });
+    await using server = await ProcessCluster.start({ kind: "conclave" });
     onTestFailed(() => console.error(server.logTail()));
     const [member] = server.members;
     if (member === undefined) throw new Error("no member");

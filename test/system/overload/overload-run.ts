@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MemberProcess } from "../../support/member-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { RawClient } from "../../support/raw-client.ts";
-import { Deployment } from "../../support/server-process.ts";
 import { LatencyProbe, type Measurements } from "./latency-probe.ts";
 
 const RSS_EVERY_MS = 50;
@@ -21,12 +21,12 @@ export interface Figures {
 /** A dedicated server for one kind of overload, with a latency probe and continuous memory sampling. */
 export class OverloadRun implements AsyncDisposable {
   readonly member: MemberProcess;
-  readonly #deployment: Deployment;
+  readonly #deployment: ProcessCluster;
   readonly #probe: LatencyProbe;
   readonly #sampling: NodeJS.Timeout;
   #residentBytesMax = 0;
 
-  private constructor(deployment: Deployment, probe: LatencyProbe) {
+  private constructor(deployment: ProcessCluster, probe: LatencyProbe) {
     this.#deployment = deployment;
     this.#probe = probe;
     this.member = deployment.members[0]!;
@@ -34,7 +34,7 @@ export class OverloadRun implements AsyncDisposable {
   }
 
   static async begin(options: { members?: 1 | 3; flags?: readonly string[] } = {}) {
-    const deployment = await Deployment.start({
+    const deployment = await ProcessCluster.start({
       kind: "conclave",
       members: options.members ?? 1,
       flags: options.flags ?? [],

@@ -2,7 +2,7 @@ import { type Client, connect, type Instance, type PublishOptions } from "@concl
 import { simulate } from "@conclave/testing";
 import { describe, expect, test } from "vitest";
 import { until } from "../../contract/cli/processes.ts";
-import { Deployment } from "../../support/server-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
 import { conclaveServer, missingOf } from "../../support/tools.ts";
 import { setStatus, startRegistry, statusOf } from "./support.ts";
 
@@ -273,7 +273,7 @@ describe("a drain from the console", { timeout: 120_000 }, () => {
   test.skipIf(!conclaveServer.present)(
     `outlasts an outage that ends the session${missingOf([conclaveServer])}`,
     async () => {
-      await using deployment = await Deployment.start({ kind: "conclave" });
+      await using deployment = await ProcessCluster.start({ kind: "conclave" });
       const [member] = deployment.members;
       await using client = await connect(deployment.endpoints, {
         session: { ttl: "3s" },

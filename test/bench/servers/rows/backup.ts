@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { ProcessCluster } from "../../../support/process-cluster.ts";
 import { runCommand } from "../../../support/run-command.ts";
-import type { Deployment } from "../../../support/server-process.ts";
 import { etcdctl } from "../../../support/tools.ts";
 import type { Effort } from "../../section.ts";
 import { fillQuickly, loadTimes, measureLoad, quantileMs } from "../measure-load.ts";
@@ -74,13 +74,13 @@ function figuresOf(suffix: string, title: string): Figure[] {
 }
 
 /** Nothing is compacted, so each put is a pair in the backup. */
-async function putsSoFar({ endpoints }: Deployment): Promise<number> {
+async function putsSoFar({ endpoints }: ProcessCluster): Promise<number> {
   const metrics = await (await fetch(`http://${endpoints[0]}/metrics`)).text();
   return Number(/^etcd_mvcc_put_total (\S+)$/m.exec(metrics)?.[1]);
 }
 
 /** How long `etcdctl` takes for a snapshot, its own `fsync` included. */
-async function saveMsOf({ endpoints }: Deployment, niceness: number): Promise<number> {
+async function saveMsOf({ endpoints }: ProcessCluster, niceness: number): Promise<number> {
   const directory = await mkdtemp(join(tmpdir(), "bench-backup-"));
   try {
     const args = ["--endpoints", endpoints[0]!, "snapshot", "save", join(directory, "saved.db")];

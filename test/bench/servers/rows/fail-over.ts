@@ -1,6 +1,7 @@
 import { eventually } from "../../../support/eventually.ts";
+import type { MemberProcess } from "../../../support/member-process.ts";
+import type { ProcessCluster } from "../../../support/process-cluster.ts";
 import { RawClient } from "../../../support/raw-client.ts";
-import type { Deployment, MemberProcess } from "../../../support/server-process.ts";
 import { LoadProcess } from "../load-process.ts";
 import type { ServerRow } from "../row.ts";
 
@@ -45,7 +46,7 @@ export const failOver: ServerRow = {
 
 /** Stops the leader during writes, and restarts it once writes succeed again. */
 async function disturbed(
-  deployment: Deployment,
+  deployment: ProcessCluster,
   end: (leader: MemberProcess) => Promise<unknown>,
 ): Promise<Disturbance> {
   await using writers = new LoadProcess("writers", deployment.endpoints, WRITERS);
@@ -60,7 +61,7 @@ async function disturbed(
   return seen;
 }
 
-async function leaderOf(deployment: Deployment): Promise<MemberProcess> {
+async function leaderOf(deployment: ProcessCluster): Promise<MemberProcess> {
   for (const member of deployment.members) {
     using client = new RawClient(member.endpoint);
     const status = await client.call("Maintenance.Status", {});

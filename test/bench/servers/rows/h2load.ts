@@ -1,6 +1,6 @@
 import { methodOf } from "../../../support/etcd-protocol.ts";
+import type { ProcessCluster } from "../../../support/process-cluster.ts";
 import { RawClient } from "../../../support/raw-client.ts";
-import type { Deployment } from "../../../support/server-process.ts";
 import { h2load } from "../../../support/tools.ts";
 import type { Effort } from "../../section.ts";
 import { type H2loadReport, type H2loadSettings, runH2load } from "../h2load.ts";
@@ -166,7 +166,7 @@ function sampleOf(report: H2loadReport): Sample {
   };
 }
 
-async function revisionOf({ endpoints }: Deployment): Promise<number> {
+async function revisionOf({ endpoints }: ProcessCluster): Promise<number> {
   using client = new RawClient(endpoints[0]!);
   const { header } = await client.call("KV.Range", { key: "nothing" });
   return header.revision;

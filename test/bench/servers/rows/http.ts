@@ -1,6 +1,6 @@
 import { methodOf } from "../../../support/etcd-protocol.ts";
+import type { ProcessCluster } from "../../../support/process-cluster.ts";
 import { RawClient } from "../../../support/raw-client.ts";
-import type { Deployment } from "../../../support/server-process.ts";
 import { h2load } from "../../../support/tools.ts";
 import { type H2loadSettings, runH2load } from "../h2load.ts";
 import type { ServerRow } from "../row.ts";
@@ -57,7 +57,7 @@ function httpRow(
 }
 
 async function run(
-  deployment: Deployment,
+  deployment: ProcessCluster,
   request: Pick<H2loadSettings, "path" | "message">,
   amount: H2loadSettings["amount"],
 ): Promise<{ readonly perSecond: number; readonly cpuEach: number }> {

@@ -1,4 +1,4 @@
-import type { Deployment } from "../../../support/server-process.ts";
+import type { ProcessCluster } from "../../../support/process-cluster.ts";
 import { residentMiB } from "../cost.ts";
 import { LoadProcess } from "../load-process.ts";
 import { measureLoad, quantileMs } from "../measure-load.ts";
@@ -55,7 +55,7 @@ export const million: ServerRow = {
 };
 
 /** The time from process start until a linearizable read succeeds. */
-async function restartSeconds(deployment: Deployment, keys: number): Promise<number> {
+async function restartSeconds(deployment: ProcessCluster, keys: number): Promise<number> {
   const member = deployment.nextMember();
   await member.terminate();
   await using reader = new LoadProcess("first-read", [member.endpoint], { keys });
