@@ -1,9 +1,9 @@
 import type { Client } from "@conclave/client";
 import { expect, test } from "vitest";
-import { separateHosts } from "./hosts/network.ts";
-import { SdkProcess } from "./hosts/sdk-process.ts";
-import { ProcessCluster } from "./process-cluster.ts";
-import { builtClient, conclaveServer, etcdServer, missingOf } from "./tools.ts";
+import { separateHosts } from "../../support/hosts/network.ts";
+import { SdkProcess } from "../../support/hosts/sdk-process.ts";
+import { ProcessCluster } from "../../support/process-cluster.ts";
+import { builtClient, conclaveServer, etcdServer, missingOf } from "../../support/tools.ts";
 
 for (const [kind, server] of [
   ["conclave", conclaveServer],

@@ -2,10 +2,10 @@ import { existsSync, readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { fileURLToPath } from "node:url";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { RunningCommand } from "../run-command.ts";
-import { sourceProgram } from "../source-program.ts";
-import { missingOf, python } from "../tools.ts";
-import { Network, separateHosts } from "./network.ts";
+import { Network, separateHosts } from "../../support/hosts/network.ts";
+import { RunningCommand } from "../../support/run-command.ts";
+import { sourceProgram } from "../../support/source-program.ts";
+import { missingOf, python } from "../../support/tools.ts";
 
 /** Answers each message with the host's name. */
 const SERVER = `require("node:net")

@@ -1,5 +1,5 @@
 /** Starts a background process on a host, prints its id and the network's directory, and waits to be killed. */
-import { Network } from "./network.ts";
+import { Network } from "../../support/hosts/network.ts";
 
 const network = await Network.create("a");
 const shell = network.spawn("a", ["sh", "-c", "setsid sleep 600 & echo $!; wait"]);
