@@ -33,5 +33,6 @@ export { PROBE_INTERVAL_TRAILER } from "./probe-interval.ts";
 export { PROCESS_HEADER } from "./process-header.ts";
 export { quarantined } from "./quarantine-error.ts";
 export * from "./registration.ts";
+export { SERVER_TRAILER } from "./server-trailer.ts";
 export { WatchCancelReasons } from "./watch-cancel-reasons.ts";
 export { watchIdOf } from "./watch-id.ts";

@@ -8,7 +8,7 @@ const { signal } = new AbortController();
 const part: TxnRequestInit = { success: [] };
 
 /** `sizes` are the parts of each request; 0 for one that was sent alone. */
-function rig(errorOf: (size: number) => ConclaveError | null = () => null) {
+function rig(errorOf: (size: number) => ConclaveError | null = () => null, isConclave = true) {
   const sizes: number[] = [];
   const call = async (_: unknown, { success = [] }: TxnRequestInit) => {
     sizes.push(success.length);
@@ -19,7 +19,7 @@ function rig(errorOf: (size: number) => ConclaveError | null = () => null) {
       TxnResponse.encode({ header: { revision: sizes.length }, responses }),
     );
   };
-  const batcher = new TxnBatcher({ call } as Pick<Transport, "call">);
+  const batcher = new TxnBatcher({ call, isConclave } as Pick<Transport, "call" | "isConclave">);
   const send = (...prefixes: (string | null)[]) =>
     Promise.all(prefixes.map((prefix) => batcher.send(part, prefix, signal)));
   return { sizes, batcher, send };
@@ -55,4 +55,10 @@ test("a request with an unknown outcome is not repeated", async () => {
   const { sizes, send } = rig(() => lost);
   await expect(send(null, null)).rejects.toBe(lost);
   expect(sizes).toEqual([2]);
+});
+
+test("transactions are not nested unless the server is known to be Conclave", async () => {
+  const { sizes, send } = rig(undefined, false);
+  await send(null, null);
+  expect(sizes).toEqual([0, 0]);
 });

@@ -19,14 +19,14 @@ interface Part {
 /**
  * Sends the writing transactions that concurrent tasks start at the same time as the nested transactions of one request. Nothing
  * waits for a timer: the request is sent by a microtask. The parts take effect at one revision, in order, and their conditions
- * see the store as it was before the first.
+ * see the store as it was before the first. etcd 3.4 does not check permissions in nested transactions, so only Conclave gets batches.
  */
 export class TxnBatcher {
-  readonly #transport: Pick<Transport, "call">;
+  readonly #transport: Pick<Transport, "call" | "isConclave">;
   #parts: Part[] = [];
   #signal: AbortSignal | undefined;
 
-  constructor(transport: Pick<Transport, "call">) {
+  constructor(transport: Pick<Transport, "call" | "isConclave">) {
     this.#transport = transport;
   }
 
@@ -61,8 +61,9 @@ export class TxnBatcher {
     const parts = this.#parts;
     if (parts.length === 0) return;
     this.#parts = [];
-    if (parts.length === 1) this.#sendAlone(parts[0]!, this.#signal);
-    else void this.#sendTogether(parts, this.#signal);
+    if (parts.length > 1 && this.#transport.isConclave)
+      void this.#sendTogether(parts, this.#signal);
+    else for (const part of parts) this.#sendAlone(part, this.#signal);
   };
 
   #sendAlone({ request, resolve, reject }: Part, signal: AbortSignal | undefined): void {

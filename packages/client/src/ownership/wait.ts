@@ -58,8 +58,20 @@ export async function waitUntilGranted(
     return await findAllKeys(context, entry, code, signal);
   } catch (error) {
     releaseLater(context, entry);
+    if (error instanceof LockLostError) await checkLease(context, entry, signal);
     throw signal.aborted ? signal.reason : error;
   }
+}
+
+/** Ends the session if the entry went with its lease, so that the caller can queue again on a new one. Never rejects. */
+async function checkLease(
+  { runtime, leases }: ClientContext,
+  { session, leaseId }: QueueEntry,
+  signal: AbortSignal,
+): Promise<void> {
+  const read = () => leases.timeToLive(leaseId, { signal });
+  const lease = await retry(runtime, { signal }, read).catch(() => undefined);
+  if (lease === null) session.onLeaseNotFound();
 }
 
 async function waitInQueue(
@@ -87,7 +99,8 @@ async function waitInQueue(
         view,
         signal,
       );
-      if (grantRevision !== null) return grantRevision;
+      // A watch on etcd that falls behind a compaction can miss the deletion of the own key, so there the grant is read.
+      if (grantRevision !== null && context.transport.isConclave) return grantRevision;
     } else if (inTheWay.length > WATCHED_MAX) {
       const hasRoom = await untilPermits(context, entry, view, signal);
       if (hasRoom) return await findAllKeys(context, entry, code, signal);

@@ -12,7 +12,7 @@ import { Watch, type WatchOptions } from "../watch/watch.ts";
 import { WatchHub } from "../watch/watch-hub.ts";
 import { ScriptedCaller, settle } from "./scripted-caller.ts";
 
-/** The watch side of a client, with the test acting as the server. */
+/** The watch side of a client, with the test acting as a Conclave server. */
 export class WatchRig {
   readonly clock = new VirtualClock();
   readonly caller = new ScriptedCaller();
@@ -22,6 +22,7 @@ export class WatchRig {
     const retry = { retriesMax: 0, delayMinMs: 1, delayMaxMs: 1 };
     const runtime = { clock: this.clock, prng: seededPrng(1) };
     const transport = new Transport(this.caller, runtime, { timeoutMs: 5_000, retry });
+    Object.defineProperty(transport, "isConclave", { value: true });
     this.hub = new WatchHub(transport, runtime);
   }
 

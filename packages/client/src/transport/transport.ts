@@ -7,7 +7,14 @@ import {
   SENT_GOAWAY,
   type TlsClientOptions as TlsOptions,
 } from "@conclave/rpc";
-import { KV, Lease, type MethodDescriptor, PROCESS_HEADER } from "@conclave/wire";
+import {
+  KV,
+  Lease,
+  type MethodDescriptor,
+  PROCESS_HEADER,
+  type ResponseHeader,
+  SERVER_TRAILER,
+} from "@conclave/wire";
 import { endedBy } from "../abort.ts";
 import { ConclaveError } from "../errors.ts";
 import { BACKGROUND_DELAY, Backoff, isOutage, type RetryPlan, retryAfter } from "../retry.ts";
@@ -157,6 +164,8 @@ export class Transport {
   readonly #defaults: TransportDefaults;
   readonly #probe: MemberProbe;
   #closed = false;
+  #isConclave = false;
+  #revision = 0;
   /** The member that last reported that it has no leader. */
   #leaderless: { readonly endpoint: string; readonly untilMs: number } | null = null;
   /** Spaces the connections that are opened because a single endpoint has no leader. */
@@ -189,6 +198,16 @@ export class Transport {
   /** If the members have many clients, the time over which those spread work that can wait; otherwise 0. ms */
   get fleetSpreadMs(): number {
     return this.#probe.intervalMs;
+  }
+
+  /** Whether the server is known to be Conclave. Shortcuts that are not safe on etcd require it. */
+  get isConclave(): boolean {
+    return this.#isConclave;
+  }
+
+  /** A revision that the store has reached: the latest that this client has seen. */
+  get revision(): number {
+    return Math.max(this.#revision, this.restores.mark.revision);
   }
 
   get isSignedIn(): boolean {
@@ -316,6 +335,7 @@ export class Transport {
         }
         try {
           const message = method.response.decode(response);
+          this.#learn(method.path, status, message);
           if (effect !== "read") this.restores.observe(message);
           else this.restores.observeRead(message, method.path, attempt.request);
           resolve(message);
@@ -335,6 +355,14 @@ export class Transport {
     if (nowMs > this.#redialFromMs + BACKGROUND_DELAY.maxMs) this.#redials.reset();
     this.#redialFromMs = nowMs + this.#redials.nextDelayMs();
     this.#caller.members?.redial(endpoint);
+  }
+
+  #learn(path: string, { trailers }: CallStatus, response: unknown): void {
+    // Every session starts again, because the cluster behind an address can be replaced.
+    if (path === Lease.LeaseGrant.path) [this.#isConclave, this.#revision] = [false, 0];
+    this.#isConclave ||= trailers.get(SERVER_TRAILER) !== undefined;
+    const { header } = response as { readonly header?: ResponseHeader | null };
+    this.#revision = Math.max(this.#revision, header?.revision ?? 0);
   }
 
   stream<Request, Response, RequestInit, ResponseInit>(

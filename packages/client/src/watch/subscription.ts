@@ -11,6 +11,8 @@ export interface WatchSpec extends KeyRange {
   readonly prevKv?: boolean;
   /** Cluster that `startRevision` belongs to, if known. Default: whichever answers first. */
   readonly clusterId?: bigint;
+  /** Whether the first request may start at the compacted revision, as in etcd's API. Default false. */
+  readonly isExactStart?: boolean;
 }
 
 /** Receives the events. Called from the stream's callback, never after `close`. */
@@ -48,6 +50,9 @@ export class Subscription {
   stream: SubscriptionStream | null = null;
   /** Its ID on that stream; null until the create request is sent. */
   watchId: number | null = null;
+  /** Whether it is requested from one revision before its cursor: see {@link maybeOverlap}. */
+  overlaps = false;
+  #wasCreated = false;
   #clusterId: bigint | null;
   #wanted: "on" | "paused" | "closed" = "on";
 
@@ -67,6 +72,23 @@ export class Subscription {
     if (clusterId === 0n) return true;
     this.#clusterId ??= clusterId;
     return this.#clusterId === clusterId;
+  }
+
+  /**
+   * etcd accepts a watch that starts at the compacted revision, but omits the deletions of that revision. A watch that has history
+   * to replay is therefore created again one revision earlier, where it fails with COMPACTED instead. Other watches are left
+   * alone, because etcd delays a replay by up to 100 ms.
+   * @returns whether it is being created again
+   */
+  maybeOverlap(storeRevision: number): boolean {
+    const isExact = this.spec.isExactStart === true && !this.#wasCreated;
+    const { next } = this.cursor;
+    this.#wasCreated = true;
+    if (isExact || this.overlaps || next === null || next < 2 || storeRevision < next) return false;
+    this.overlaps = true;
+    this.pause();
+    this.resume();
+    return true;
   }
 
   /** Whether it belongs on the stream. */

@@ -207,6 +207,7 @@ export class WatchHub implements WatchStreamOwner {
       return;
     }
     this.#refusedTokens = 0;
+    if (!this.#transport.isConclave && subscription.maybeOverlap(storeRevision)) return;
     subscription.cursor.onCreated(storeRevision);
     if (storeRevision < subscription.cursor.next! - 1) this.#suspectRegression(subscription);
     subscription.sink.onCreated?.(storeRevision);

@@ -127,7 +127,7 @@ export class WatchStream {
         filters,
         prevKv,
         watchId,
-        startRevision: subscription.cursor.next ?? 0,
+        startRevision: (subscription.cursor.next ?? 0) - Number(subscription.overlaps),
         progressNotify: true,
         fragment: true,
       },

@@ -206,6 +206,7 @@ export class Watch implements AsyncIterableIterator<WatchEvent>, AsyncDisposable
       {
         ...namespace.rangeOf(target),
         startRevision: from ?? null,
+        isExactStart: true,
         filters: only === undefined ? [] : left,
         prevKv: options.previous ?? false,
       },

@@ -19,6 +19,7 @@ import {
   PutRequestView,
   PutResponse,
   RangeRequest,
+  SERVER_TRAILER,
   TxnRequestView,
   TxnResponse,
 } from "@conclave/wire";
@@ -112,6 +113,8 @@ class KvService {
       return;
     }
     if (answerIfRefused(call, checkRangeRequest(request))) return;
+    // The SDK connects with such a request.
+    if (request.serializable && request.countOnly) call.addTrailingMetadata(SERVER_TRAILER, "1");
     const { answerRange } = this.#reads;
     if (request.serializable && this.#state.machine.isLoaded) answerRange(call, request);
     else {

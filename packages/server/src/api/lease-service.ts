@@ -22,6 +22,7 @@ import {
   LeaseTimeToLiveRequest,
   LeaseTimeToLiveResponse,
   PROCESS_HEADER,
+  SERVER_TRAILER,
 } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import type { Member } from "../member/member.ts";
@@ -57,6 +58,7 @@ function registerGrantAndRevoke(register: Register, member: Member, writes: Writ
     Lease.LeaseGrant,
     decoding(LeaseGrantRequest, (call, request) => {
       if (request.TTL > LEASE_TTL_SECONDS_MAX) return failWith(call, EtcdErrors.leaseTtlTooLarge);
+      call.addTrailingMetadata(SERVER_TRAILER, "1");
       const processHeader = call.metadata.get(PROCESS_HEADER);
       const waiter = new CommandCall(call, "lease-grant", ({ id, ttlSeconds, revision }) => {
         member.leases.processes.record(id, processHeader);
