@@ -40,7 +40,7 @@ export async function resumeTerm(
     }
     const { entry, revision, value } = taken;
     session.assert();
-    return new Term(context, { ...entry, names: [name] }, revision, value, closeOwn, revision);
+    return new Term(context, { ...entry, names: [name] }, revision, value, closeOwn);
   } catch (error) {
     const reason = givenUp(context, place, session, attempt, error);
     await closeOwn();

@@ -167,9 +167,6 @@ function refusal(name: string, why: string): ConclaveError {
 export class Term extends Hold {
   readonly #leaseId: bigint;
   #value: Uint8Array;
-  /** Proclamations are sequential, because each is guarded by the previous one. */
-  #proclaiming: Promise<unknown> = Promise.resolve();
-  #modRevision: number;
 
   /** @internal */
   constructor(
@@ -178,12 +175,10 @@ export class Term extends Hold {
     revision: number,
     value: ElectionValue,
     onOver: () => Promise<void>,
-    modRevision = entry.createRevision,
   ) {
     super(context, entry, { code: "LEADERSHIP_LOST", revision, onOver });
     this.#leaseId = entry.leaseId;
     this.#value = electionBytes(value);
-    this.#modRevision = modRevision;
   }
 
   /** The value that observers see: the one of the campaign, or the last one proclaimed. */
@@ -202,9 +197,10 @@ export class Term extends Hold {
    */
   async proclaim(value: ElectionValue, options: CallOptions = {}): Promise<void> {
     const bytes = electionBytes(value);
-    const done = this.#proclaiming.then(() => this.#proclaim(bytes, options));
-    this.#proclaiming = done.catch(() => {});
-    return done;
+    this.assert();
+    const put = op.put(this.key, bytes, { leaseId: this.#leaseId });
+    await this.kv.writes.rewrite(put, limitsOf(options));
+    this.#value = bytes;
   }
 
   /** Gives up the leadership. Never throws; calling it again returns the same result. */
@@ -245,37 +241,5 @@ export class Term extends Hold {
     return new Promise((resolve) => {
       onAbort(this.signal, () => resolve());
     });
-  }
-
-  async #proclaim(bytes: Uint8Array, options: CallOptions): Promise<void> {
-    this.assert();
-    try {
-      await this.#write(bytes, options);
-    } catch (error) {
-      if (!(error instanceof ConclaveError) || error.outcome !== "unknown") throw error;
-      if (!(await this.#wasWritten(options))) await this.#write(bytes, options);
-    }
-    this.#value = bytes;
-  }
-
-  /** Guarded by the previous write, so a repeated or delayed request takes effect at most once. */
-  async #write(bytes: Uint8Array, options: CallOptions): Promise<void> {
-    const { succeeded, revision } = await this.context
-      .txn()
-      .if(this.guard, compare({ key: this.key }).modRevision.eq(this.#modRevision))
-      .then(op.put(this.key, bytes, { leaseId: this.#leaseId }))
-      .commitAs("once", limitsOf(options));
-    if (succeeded) this.#modRevision = revision;
-    else throw this.onGuardFailed();
-  }
-
-  /** Resolves an unknown outcome. No other client writes this key while it is on our lease. */
-  async #wasWritten(options: CallOptions): Promise<boolean> {
-    const own = await this.context.kv.get(this.key, options);
-    const isOurs = own?.createRevision === this.fence.revision && own.leaseId === this.#leaseId;
-    if (!isOurs) throw this.onGuardFailed();
-    const wasWritten = own.modRevision > this.#modRevision;
-    this.#modRevision = own.modRevision;
-    return wasWritten;
   }
 }

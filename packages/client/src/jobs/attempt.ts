@@ -12,7 +12,7 @@ import { Locks } from "../locks/locks.ts";
 import type { Lock } from "../locks/options.ts";
 import { runHeld } from "../locks/task-holds.ts";
 import { OwnershipSignal } from "../ownership-signal.ts";
-import { Backoff } from "../retry.ts";
+import { Backoff, retry } from "../retry.ts";
 import { wallNowMs } from "../runtime.ts";
 import { DUE, type RunRecord } from "./format.ts";
 import { jobRun, type ScheduledRun } from "./job-run.ts";
@@ -159,6 +159,10 @@ export async function runAttempt<Result>(
       ? finish({ ...failure, state: "failed" }, finalWrite, { kind: "failed", error })
       : finish({ ...failure, state: "due" }, { signal }, { kind: "retry", error }));
   }
+  // The job's last writes must not be undone by an earlier one. The result is recorded even if this is refused.
+  const cancelAbandoned = () => lock.kv.writes.cancelAbandoned({ signal });
+  if (committed.length > 0)
+    await retry(context.runtime, { signal }, cancelAbandoned).catch(() => {});
   const write = { ...finalWrite, ops: [...(finalWrite.ops ?? []), ...committed] };
   return await finish({ state: "done", ...attempt.codec.encode(value) }, write, { kind: "done" });
 }

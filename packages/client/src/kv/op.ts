@@ -159,6 +159,8 @@ export interface DeleteResult {
 export interface Op<Result> {
   /** @internal */
   readonly isRead: boolean;
+  /** Whether it is a put or a delete. @internal */
+  readonly isPlainWrite?: boolean;
   /** The key that a put writes. @internal */
   readonly written?: Bytes;
   /** @internal */
@@ -326,6 +328,7 @@ export const op = {
     checkOptions(options, WRITE_RULES);
     return {
       isRead: false,
+      isPlainWrite: true,
       request: (namespace) => ({ requestDeleteRange: deleteRequest(namespace, target, options) }),
       result: (namespace, response, revision) =>
         deleteResult(namespace, ofKind(response.responseDeleteRange), revision),
@@ -357,6 +360,7 @@ function putOp<T, Key extends Bytes | TypedKey<unknown> = TypedKey<T>>(
   checkOptions(options, WRITE_RULES);
   return {
     isRead: false,
+    isPlainWrite: true,
     written: targetOf(key).key,
     request: (namespace) => ({ requestPut: putRequest(namespace, key, value, options) }),
     result: (namespace, response, revision) =>

@@ -1,4 +1,4 @@
-import type { Comparison } from "../kv/compare.ts";
+import type { ClientContext } from "../context.ts";
 import type { Bytes, Target } from "../kv/keys.ts";
 import {
   type DeleteOptions,
@@ -7,26 +7,19 @@ import {
   op,
   type PutOptions,
   type PutResult,
+  WRITE_RULES,
 } from "../kv/op.ts";
-import type { Results, Txn } from "../kv/txn.ts";
-import type { CallOptions } from "../limits.ts";
-import { isUncertain } from "../retry.ts";
+import type { Results } from "../kv/txn.ts";
+import { type CallOptions, limitsOf } from "../limits.ts";
+import { type Guarded, OrderedWrites } from "./ordered-writes.ts";
 import { warnOfKeysBelow } from "./warnings.ts";
-
-/** The parts of a hold that guarded writes use. */
-interface Guarded {
-  /** The held names. */
-  readonly names: readonly string[];
-  guards(ops: readonly Op<unknown>[]): readonly Comparison[];
-  /** @throws LockLostError if it is known to be lost */
-  assert(): void;
-  /** The server refused a guarded write: the hold is gone. Returns the error to throw. */
-  onGuardFailed(): Error;
-}
 
 /**
  * Writes that commit only while the server still has the hold. Each is one transaction guarded by the fence, so a holder
  * that was paused for too long cannot write after its successor.
+ *
+ * Writes take effect in order: one that has failed or was cancelled is never applied after a later one. Puts and deletes continue on
+ * another member if theirs is slow or fails. Concurrent writes may be applied in any order.
  *
  * Do not write keys below the name of the hold, such as `order/42/state` under the lock `order/42`: other etcd clients treat
  * such a key as a waiter and wait for it for ever. A process warning reports the first such write.
@@ -47,20 +40,14 @@ interface Guarded {
  * ```
  */
 export class GuardedKv {
-  readonly #newTxn: () => Txn;
+  /** @internal */
+  readonly writes: OrderedWrites;
   readonly #hold: Guarded;
-  /** Commits with an unknown outcome. */
-  #open = 0;
 
   /** @internal */
-  constructor(newTxn: () => Txn, hold: Guarded) {
-    this.#newTxn = newTxn;
+  constructor(context: ClientContext, hold: Guarded) {
+    this.writes = new OrderedWrites(context, hold);
     this.#hold = hold;
-  }
-
-  /** Whether the outcome of every write is known. @internal */
-  get isSettled(): boolean {
-    return this.#open === 0;
   }
 
   /** Writes one pair if the hold is still valid. @throws LockLostError if not; ConclaveError */
@@ -93,17 +80,6 @@ export class GuardedKv {
   ): Promise<Results<Ops>> {
     this.#hold.assert();
     warnOfKeysBelow(this.#hold.names, ops);
-    const committing = this.#newTxn()
-      .if(...this.#hold.guards(ops))
-      .then(...ops)
-      .commit(options);
-    this.#open += 1;
-    const done = await committing.catch((error: unknown) => {
-      if (!isUncertain(error)) this.#open -= 1;
-      throw error;
-    });
-    this.#open -= 1;
-    if (!done.succeeded) throw this.#hold.onGuardFailed();
-    return done.results;
+    return (await this.writes.commit(ops, limitsOf(options, WRITE_RULES))) as Results<Ops>;
   }
 }

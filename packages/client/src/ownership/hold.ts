@@ -108,8 +108,10 @@ export class Hold implements AsyncDisposable {
     this.#terms = terms;
     const { lifecycle } = context;
     this.#leaveShutdown = lifecycle.enter(() => this.#stopped.abort(() => lifecycle.signal.reason));
-    this.kv = new GuardedKv(() => context.txn(), {
+    this.kv = new GuardedKv(context, {
       names: this.names,
+      key: this.key,
+      revision: terms.revision,
       guards: () => {
         this.#isObserved = true;
         return entryGuards(this.#entry);
@@ -309,7 +311,7 @@ export class Hold implements AsyncDisposable {
     }
     return this.#end(() => {
       const removed = removeEntry(this.context, this.#entry);
-      this.#terms.onLeaving?.(!this.#guardsAreOut && this.kv.isSettled);
+      this.#terms.onLeaving?.(!this.#guardsAreOut && this.kv.writes.isSettled);
       return removed;
     });
   }

@@ -104,8 +104,10 @@ export class Job<T> {
 
   /** Writes that commit only while this worker owns the job. At most one commit with {@link done} succeeds. */
   get kv(): GuardedKv {
-    this.#kv ??= new GuardedKv(() => this.#owner.queue.context.txn(), {
+    this.#kv ??= new GuardedKv(this.#owner.queue.context, {
       names: [],
+      key: this.#owner.registration.key,
+      revision: this.#claimed.fence,
       guards: (ops) => [this.#done && ops.includes(this.#done) ? this.guard : this.#isOwned()],
       assert: () => this.assert(),
       onGuardFailed: () => this.#lostError("deleted"),

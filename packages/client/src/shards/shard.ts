@@ -69,8 +69,10 @@ export class Shard {
     this.count = claim.count;
     this.fence = new Fence(claim.revision);
     this.guard = compare({ key }).createRevision.eq(claim.revision);
-    this.kv = new GuardedKv(() => context.txn(), {
+    this.kv = new GuardedKv(context, {
       names: [],
+      key,
+      revision: claim.revision,
       guards: () => [this.guard],
       assert: () => this.assert(),
       onGuardFailed: () => {

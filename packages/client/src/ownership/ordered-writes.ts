@@ -1,0 +1,151 @@
+/**
+ * Keeps the writes of one hold in order. Each write requires that the hold's key has not been written since the last response.
+ * After an unknown outcome, the key is rewritten unchanged, so the abandoned request fails however late it arrives.
+ */
+import { inDoubt, OperationLimit, onAbort, orAborted } from "../abort.ts";
+import type { ClientContext } from "../context.ts";
+import { LockLostError } from "../errors.ts";
+import { type Comparison, compare } from "../kv/compare.ts";
+import { type Op, op } from "../kv/op.ts";
+import { isOutage, isUncertain, retryAfter } from "../retry.ts";
+import { isFull } from "../session/full-store.ts";
+import type { CallLimits } from "../transport/transport.ts";
+import { findApplied } from "./find-applied.ts";
+
+type Ops = readonly Op<unknown>[];
+
+/** The parts of a hold that guarded writes use. */
+export interface Guarded {
+  /** The held names. */
+  readonly names: readonly string[];
+  /** A key that exists while the guards are true. */
+  readonly key: string;
+  /** The revision of the grant. */
+  readonly revision: number;
+  /** Requires: once false, they stay false. */
+  guards(ops: Ops): readonly Comparison[];
+  /** @throws LockLostError if it is known to be lost */
+  assert(): void;
+  /** The server refused a guarded write: the hold is gone. Returns the error to throw. */
+  onGuardFailed(): Error;
+}
+
+export class OrderedWrites {
+  readonly #context: ClientContext;
+  readonly #hold: Guarded;
+  readonly #inProgress = new Set<Promise<unknown>>();
+  /** A new write requires that the key is no newer than this. Never decreases. */
+  #revision: number;
+  /** The highest such revision of an abandoned request that may still be applied; 0 if there is none. */
+  #abandoned = 0;
+
+  constructor(context: ClientContext, hold: Guarded) {
+    this.#context = context;
+    this.#hold = hold;
+    this.#revision = hold.revision;
+  }
+
+  /** Whether no write can still be applied. */
+  get isSettled(): boolean {
+    return this.#inProgress.size === 0 && this.#abandoned === 0;
+  }
+
+  /** @returns the results of `ops` */
+  commit(ops: Ops, limits: CallLimits): Promise<readonly unknown[]> {
+    return this.#track(this.#commit(ops, limits));
+  }
+
+  /** Writes the hold's own key. It waits for the writes in progress, which would otherwise have to be sent again. */
+  async rewrite(put: Op<unknown>, limits: CallLimits): Promise<void> {
+    using limit = new OperationLimit(this.#context.runtime.clock, "the write", limits);
+    const earlier = orAborted(Promise.allSettled(this.#inProgress), limit.signal);
+    await this.#track(earlier.then(() => this.#commit([put], { ...limits, signal: limit.signal })));
+  }
+
+  #track<Result>(write: Promise<Result>): Promise<Result> {
+    this.#inProgress.add(write);
+    return write.finally(() => this.#inProgress.delete(write));
+  }
+
+  async #commit(ops: Ops, limits: CallLimits): Promise<readonly unknown[]> {
+    const { runtime, transport } = this.#context;
+    const { signal, timeoutMs = transport.timeoutMs } = limits;
+    const deadlineMs = runtime.clock.nowMs() + timeoutMs;
+    const rest = () => ({ signal, timeoutMs: Math.ceil(deadlineMs - runtime.clock.nowMs()) });
+    const sentAfter = Math.max(this.#revision, transport.revision);
+    // The results of reads and nested transactions cannot be recovered, so they wait for their member.
+    const isMovable = ops.every((each) => each.isPlainWrite);
+    try {
+      return await this.#send(ops, { ...limits, isMovable }, rest);
+    } catch (error) {
+      if (!isMovable || !isUncertain(error) || !isOutage(error)) throw error;
+      const repeat = async (): Promise<readonly unknown[]> => {
+        if (this.#mustCancelBefore(ops)) await this.cancelAbandoned(rest());
+        const results = await findApplied(this.#context, ops, sentAfter, rest);
+        return results ?? (await this.#send(ops, rest(), rest));
+      };
+      return await retryAfter(error, runtime, { signal, deadlineMs }, repeat).catch((last) => {
+        // A successor may have overwritten the write, so a loss does not prove that it was not applied.
+        if (last instanceof LockLostError) throw Object.assign(last, { outcome: "unknown" });
+        throw signal?.aborted ? inDoubt(last) : error;
+      });
+    }
+  }
+
+  /** Sends the write, and sends it again if it was refused only because the key had been rewritten. */
+  async #send(ops: Ops, first: CallLimits, rest: () => CallLimits): Promise<readonly unknown[]> {
+    const effect = ops.every((each) => each.isRead) ? "read" : "once";
+    for (let limits = first; ; limits = { ...first, ...rest() }) {
+      if (this.#mustCancelBefore(ops)) await this.cancelAbandoned(limits);
+      this.#hold.assert();
+      const revision = this.#revision;
+      const abandon = (): void => {
+        if (effect === "once") this.#abandoned = Math.max(this.#abandoned, revision);
+      };
+      const sending = this.#ifUnchanged(ops, revision)
+        .then(...ops)
+        .else(op.getAll({ key: this.#hold.key }, { keysOnly: true }))
+        .commitAs(effect, limits);
+      // Immediately, because the caller may start the next write before this one rejects.
+      const stopListening = onAbort(limits.signal, abandon);
+      const done = await sending.finally(stopListening).catch((error: unknown) => {
+        if (isUncertain(error) && !isFull(error)) abandon(); // A full store has responded.
+        throw error;
+      });
+      this.#revision = Math.max(this.#revision, done.revision);
+      if (done.succeeded) return done.results;
+      const wasRewritten = (done.results[0].items[0]?.modRevision ?? 0) > revision;
+      if (!wasRewritten) throw this.#hold.onGuardFailed();
+    }
+  }
+
+  /** A write of the hold's own key cancels the abandoned requests by itself. */
+  #mustCancelBefore(ops: Ops): boolean {
+    return this.#abandoned > 0 && !(ops.length === 1 && ops[0]!.written === this.#hold.key);
+  }
+
+  /** Ensures: no request that was abandoned before this call can be applied. If the conditions fail, so do theirs. */
+  async cancelAbandoned(limits: CallLimits): Promise<void> {
+    const abandoned = this.#abandoned;
+    if (abandoned === 0) return;
+    const txn = this.#ifUnchanged([], abandoned).then(touch(this.#hold.key));
+    const { revision } = await txn.commitAs("idempotent", limits);
+    this.#revision = Math.max(this.#revision, revision);
+    if (this.#abandoned === abandoned) this.#abandoned = 0;
+  }
+
+  #ifUnchanged(ops: Ops, revision: number) {
+    const isUnchanged = compare({ key: this.#hold.key }).modRevision.lt(revision + 1);
+    return this.#context.txn().if(...this.#hold.guards(ops), isUnchanged);
+  }
+}
+
+/** Writes a key with its current value and lease. */
+function touch(key: string): Op<null> {
+  const unchanged = { ignoreValue: true, ignoreLease: true };
+  return {
+    isRead: false,
+    request: (namespace) => ({ requestPut: { key: namespace.keyOf(key), ...unchanged } }),
+    result: () => null,
+  };
+}
