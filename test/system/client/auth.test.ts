@@ -59,6 +59,41 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     await term.resign();
   });
 
+  // etcd 3.4 does not check permissions in nested transactions.
+  test("a forbidden lock or term is denied beside allowed ones, and the session goes on", async () => {
+    const client = await server.connect({ auth, namespace: "", session: { ttl: "3s" } });
+    await client.session.open();
+    const [allowed, ...forbidden] = await Promise.allSettled([
+      client.locks.acquire(`${ALLOWED_PREFIX}job`),
+      client.locks.acquire("bob/job"),
+      client.election("bob/boss").campaign(),
+      client.locks.try("bob/other"),
+      client.services.register("bob/web", { addr: "10.0.0.1:80" }),
+    ]);
+    expect(allowed.status).toBe("fulfilled");
+    expect(forbidden).toMatchObject(Array(4).fill({ reason: { code: "PERMISSION_DENIED" } }));
+    await renewals(client, 3); // Longer than a session outlasts a refused deletion.
+    expect(client.session.state).not.toBe("lost");
+    await client.close();
+    const count = (prefix: string) => server.running.asRoot(({ kv }) => kv.count({ prefix }));
+    expect([await count("bob/"), await count(`${ALLOWED_PREFIX}job/`)]).toEqual([0, 0]);
+  });
+
+  test("a lock whose release is refused after a password change comes free", async () => {
+    const client = await server.connect({ auth, session: { ttl: "2s" } });
+    const lock = await client.locks.acquire("refused");
+    await server.running.changePassword("changed");
+    try {
+      expect(await lock.release()).toBe("unknown");
+      const options = { timeout: "15s" } as const;
+      await server.running.asRoot(({ locks }) =>
+        locks.request(`${ALLOWED_PREFIX}refused`, options, () => {}),
+      );
+    } finally {
+      await server.running.changePassword(PASSWORD);
+    }
+  });
+
   test("barriers, transactions, mirrors and discovery stay within a user's prefix", async () => {
     const client = await server.connect();
     const other = await server.connect();

@@ -7,7 +7,7 @@ import { KeyValue } from "../kv/key-value.ts";
 import { Namespace } from "../kv/keys.ts";
 import { type DeleteResult, op } from "../kv/op.ts";
 import { Txn } from "../kv/txn.ts";
-import { isUncertain } from "../retry.ts";
+import { isKind, isUncertain } from "../retry.ts";
 import type { Session } from "../session/session.ts";
 import type { Sessions } from "../session/sessions.ts";
 import type { Subscription } from "../watch/subscription.ts";
@@ -93,10 +93,17 @@ export class RegistrationKey {
 
   /** @throws ConclaveError; after an unknown outcome calling it again is safe */
   async put(claim: Claim, leaseId: bigint, signal: AbortSignal): Promise<PutOutcome> {
+    const mayHaveExisted = this.#mayExist;
     this.#mayExist = true;
     this.#leaseId = leaseId;
+    const onError = (error: unknown): never => {
+      // Its deletion would be denied too, and that ends the session.
+      if (isKind(error, "denied")) this.#mayExist = mayHaveExisted;
+      throw error;
+    };
     for (;;) {
-      const { succeeded, revision, results } = await this.#putOver(claim.desired(), signal);
+      const writing = this.#putOver(claim.desired(), signal);
+      const { succeeded, revision, results } = await writing.catch(onError);
       if (succeeded) {
         this.#knownModRevision = revision;
         return { revision, isOurs: true };

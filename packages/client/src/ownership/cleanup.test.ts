@@ -9,13 +9,19 @@ import { PendingReleases, WATCHED_FOR_MS, WATCHED_KEYS_MAX } from "./cleanup.ts"
 /** Pending releases over a set of keys, on a clock that the test moves. */
 function rig() {
   const clock = new VirtualClock();
-  const lost = new AbortController();
+  const controller = new AbortController();
+  const abort = () => controller.abort();
+  const lost = { signal: controller.signal, ttlMs: 9_000, abort, stopRenewing: vi.fn(abort) };
+  const store: { error: ConclaveError | null } = { error: null };
   const keys = new Set<string>();
   const watches = new Map<string, { onWritten(): void; onFailed(error: ConclaveError): void }>();
   const releases = new PendingReleases(
     { runtime: { ...systemRuntime(), clock } } as unknown as ClientContext,
     {
-      delete: async (key) => ({ revision: 1, deleted: Number(keys.delete(key)) }),
+      delete: async (key) => {
+        if (store.error !== null) throw store.error;
+        return { revision: 1, deleted: Number(keys.delete(key)) };
+      },
       onWritten(key, _, onWritten, onFailed) {
         watches.set(key, { onWritten, onFailed });
         return { close: () => watches.delete(key) };
@@ -32,7 +38,7 @@ function rig() {
     clock.advance(ms);
     await turn();
   };
-  return { releases, lost, keys, watches, arrive, pass };
+  return { releases, store, lost, keys, watches, arrive, pass };
 }
 
 test("a key is deleted whenever a late request creates it, for an hour", async () => {
@@ -115,4 +121,29 @@ test("the oldest watch ends when too many keys are watched", async () => {
     false,
     true,
   ]);
+});
+
+test.each([
+  { code: "UNAUTHENTICATED", limitMs: 3_000 },
+  { code: "TOO_MANY_REQUESTS", limitMs: 9_000 },
+] as const)(
+  "a session stops renewing after a deletion has failed with $code for $limitMs ms",
+  async (row) => {
+    const { releases, store, lost, pass } = rig();
+    store.error = new ConclaveError(row.code, "not-applied", "refused");
+    releases.add(lost, "a", { again: false });
+    for (let ms = 100; ms < row.limitMs; ms += 100) await pass(100);
+    expect(lost.stopRenewing).not.toHaveBeenCalled();
+    for (let ms = 0; ms <= 5_000; ms += 100) await pass(100);
+    expect(lost.stopRenewing).toHaveBeenCalledExactlyOnceWith(store.error);
+  },
+);
+
+test("a key whose creation was denied is not deleted, and does not end the session", async () => {
+  const { releases, store, lost, pass } = rig();
+  store.error = new ConclaveError("PERMISSION_DENIED", "not-applied", "denied");
+  const inFlight = Promise.reject(store.error);
+  releases.add(lost, "a", { again: true, isOneRequest: true, inFlight });
+  for (let round = 0; round < 10; round += 1) await pass(5_000);
+  expect(lost.stopRenewing).not.toHaveBeenCalled();
 });

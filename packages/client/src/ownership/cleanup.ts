@@ -2,12 +2,13 @@
  * Background deletion of keys that nothing owns any more. A session that is renewed for other holds would keep such a key,
  * and block every waiter behind it, for ever (failure mode 8).
  */
+import { KV } from "@conclave/wire";
 import { JointSignal, OperationLimit, pause } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import type { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { type DeleteResult, op } from "../kv/op.ts";
-import { BACKGROUND_DELAY, isUncertain, retry } from "../retry.ts";
+import { BACKGROUND_DELAY, isOutage, isUncertain, retry } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
 import { OutageGate } from "../transport/outage-gate.ts";
@@ -23,6 +24,10 @@ export const WATCHED_KEYS_MAX = 10_000;
 /** How long the deletion of a lost session's entry is retried, ms. After that it is left to expire with its lease. */
 const LOST_FOR_MS = 60_000;
 
+/** The part of its TTL for which a session is still renewed while a deletion is refused. The credentials may be renewed meanwhile. */
+const REFUSED_PART = 1 / 3;
+
+type KeySession = Pick<Session, "signal" | "ttlMs" | "stopRenewing">;
 type Deleted = Pick<DeleteResult, "revision" | "deleted">;
 
 /** The store, as the cleanup uses it. */
@@ -49,7 +54,7 @@ export interface ReleaseOptions {
   readonly onLost?: () => void;
 }
 
-/** Deletes keys in the background, until that succeeds or their session is lost. */
+/** Deletes keys in the background, until that succeeds or their session is lost. If it keeps failing, the session is given up. */
 export class PendingReleases {
   readonly #runtime: Runtime;
   readonly #keys: ReleasedKeys;
@@ -61,24 +66,31 @@ export class PendingReleases {
     this.#keys = keys;
   }
 
-  add(session: Pick<Session, "signal">, key: string, options: ReleaseOptions): void {
-    this.#clear(session.signal, key, options).catch(() => options.onLost?.());
+  add(session: KeySession, key: string, options: ReleaseOptions): void {
+    this.#clear(session, key, options).catch(() => options.onLost?.());
   }
 
-  async #clear(lost: AbortSignal, key: string, options: ReleaseOptions): Promise<void> {
-    const isGoneForGood = ({ deleted }: Deleted): boolean =>
-      !options.again || (options.isOneRequest === true && deleted > 0);
-    const plan = { signal: lost, retryIf: () => true, delay: BACKGROUND_DELAY };
-    const remove = () => retry(this.#runtime, plan, () => this.#keys.delete(key, lost));
-    let last = await remove();
-    if (isGoneForGood(last)) return;
-    const watching = this.#register();
+  async #clear(session: KeySession, key: string, options: ReleaseOptions): Promise<void> {
+    const lost = session.signal;
+    const watching = new AbortController();
     let isAnswered = false;
+    let wasRefused = false;
     const onAnswered = (error?: unknown): void => {
       isAnswered = !isUncertain(error);
+      wasRefused = isAnswered && error !== undefined;
       if (isAnswered) watching.abort();
     };
     options.inFlight?.then(() => onAnswered(), onAnswered);
+    const isGoneForGood = ({ deleted }: Deleted): boolean =>
+      !options.again || wasRefused || (options.isOneRequest === true && deleted > 0);
+    // A user who may not create the key may not delete it either.
+    const remove = () =>
+      this.#persist(session, async () =>
+        wasRefused ? { revision: 0, deleted: 0 } : await this.#keys.delete(key, lost),
+      );
+    let last = await remove();
+    if (isGoneForGood(last)) return;
+    this.#register(watching);
     try {
       const limits = { signal: lost, timeoutMs: WATCHED_FOR_MS };
       using limit = new OperationLimit(this.#runtime.clock, "watching", limits);
@@ -93,14 +105,29 @@ export class PendingReleases {
     lost.throwIfAborted();
   }
 
-  #register(): AbortController {
-    const controller = new AbortController();
-    const [oldest] = this.#watched.add(controller);
+  /** Retries a deletion. If it keeps failing while renewals succeed, only the expiry of the lease can free the key. */
+  #persist(session: KeySession, remove: () => Promise<Deleted>): Promise<Deleted> {
+    let failingSinceMs: number | undefined;
+    const retryIf = (error: unknown): boolean => {
+      const nowMs = this.#runtime.clock.nowMs();
+      failingSinceMs ??= nowMs;
+      const limitMs = session.ttlMs * (isOutage(error) ? 1 : REFUSED_PART);
+      if (nowMs - failingSinceMs >= limitMs) session.stopRenewing(error);
+      return true;
+    };
+    return retry(
+      this.#runtime,
+      { signal: session.signal, retryIf, delay: BACKGROUND_DELAY },
+      remove,
+    );
+  }
+
+  #register(watching: AbortController): void {
+    const [oldest] = this.#watched.add(watching);
     if (this.#watched.size > WATCHED_KEYS_MAX) {
       this.#watched.delete(oldest!);
       oldest!.abort();
     }
-    return controller;
   }
 
   /** Waits until the key is written after `revision`; polls if it cannot be watched. @returns false if `over` aborts first */
@@ -119,7 +146,17 @@ export class PendingReleases {
 
 function keysOf(context: ClientContext): ReleasedKeys {
   return {
-    delete: (key, signal) => context.kv.delete(key, { signal }),
+    delete: async (key, signal) => {
+      const request = { key: context.namespace.keyOf(key) };
+      const limits = { signal, isMovable: true };
+      const { header, deleted } = await context.transport.call(
+        KV.DeleteRange,
+        request,
+        "once",
+        limits,
+      );
+      return { revision: header?.revision ?? 0, deleted };
+    },
     onWritten: (...watch) => onFirst(context, "put", ...watch),
   };
 }

@@ -3,6 +3,7 @@ import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
+import { PendingReleases } from "../ownership/cleanup.ts";
 import { OwnershipSignal } from "../ownership-signal.ts";
 import { BACKGROUND_DELAY, isKind, retry } from "../retry.ts";
 import { drawNonce, wallNowMs } from "../runtime.ts";
@@ -73,8 +74,9 @@ export class WorkerRegistration implements LedgerOwner, AsyncDisposable {
     this.#lost.abort(() => new ConclaveError("SESSION_LOST", "unknown", message));
   }
 
-  /** Retries `attempt` after any error. @throws once `signal` has aborted */
-  persist<Result>(attempt: () => Promise<Result>, signal = this.lost): Promise<Result> {
+  /** Retries `attempt` after any error. @throws once the registration is lost */
+  persist<Result>(attempt: () => Promise<Result>): Promise<Result> {
+    const signal = this.lost;
     const retryIf = (error: unknown): boolean => {
       this.report(error);
       return true;
@@ -87,7 +89,9 @@ export class WorkerRegistration implements LedgerOwner, AsyncDisposable {
     this.#lost[Symbol.dispose]();
     const { signal } = this.#session;
     if (!this.#mayExist || signal.aborted) return;
-    const deleteKey = () => this.#context.kv.delete(this.key, { signal });
-    await deleteKey().catch(() => void this.persist(deleteKey, signal).catch(() => {}));
+    await this.#context.kv.delete(this.key, { signal }).catch((error: unknown) => {
+      this.report(error);
+      this.#context.shared(PendingReleases).add(this.#session, this.key, { again: false });
+    });
   }
 }

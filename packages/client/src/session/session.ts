@@ -320,6 +320,12 @@ export class Session implements AsyncDisposable {
     this.#onGone();
   }
 
+  /** Lets the lease expire, because a released key on it cannot be deleted. Other holders get the margin to stop. @internal */
+  stopRenewing(cause: unknown): void {
+    const message = `a released key could not be deleted: ${(cause as Error).message}`;
+    this.#lose("expired", new ConclaveError("ABORTED", "not-applied", message, { cause }));
+  }
+
   /**
    * The cluster was restored. If the lease is in the backup, it may carry keys that were released since, and renewing it would
    * keep them forever. Holders get the margin to stop before it is revoked, as they do before it expires.
@@ -395,7 +401,8 @@ export class Session implements AsyncDisposable {
     }
     const { keepalive, stallLimitMs } = this.#options;
     const isWorkerStall = reason === "stalled" && keepalive === "worker";
-    const failure = phase.kind === "live" && reason === "expired" ? phase.failure : knownCause;
+    const failure =
+      knownCause ?? (phase.kind === "live" && reason === "expired" ? phase.failure : null);
     const cause = isWorkerStall ? new MainThreadStall(stallLimitMs) : failure;
     const error = new SessionLostError(reason, cause === null ? {} : { cause });
     this.#phase = { kind: "lost", error };
