@@ -404,23 +404,30 @@ describeEachServer(
         expect(await a.kv.count("l/")).toBe(0);
       });
 
-      test("a steal that is interrupted after evicting the holder leaves nothing in the queue", async () => {
-        const holder = await clients.connect();
-        const held = await holder.locks.acquire("l");
-        const { client, faults } = await clients.connectFaulty();
-        await client.session.open();
-        let txns = 0;
-        // The third transaction deletes what the second attached to the stealer's lease.
-        faults.faultOf = (path) => {
-          if (path.endsWith("/Txn")) txns += 1;
-          return txns >= 3 ? "drop-request" : undefined;
-        };
-        const stealing = client.locks.acquire("l", { steal: true, timeout: 200 });
-        await expect(stealing).rejects.toThrow();
-        faults.faultOf = () => undefined;
-        await eventually(async () => expect(await holder.kv.count("l/")).toBe(0));
-        expect(await held.release()).toBe("already-lost");
-      });
+      test.each([2, 3])(
+        "a steal that is interrupted at its transaction %i leaves nothing in the queue",
+        async (last) => {
+          const holder = await clients.connect();
+          const held = await holder.locks.acquire("l");
+          const { client, faults } = await clients.connectFaulty();
+          await client.session.open();
+          let txns = 0;
+          const interrupt = new AbortController();
+          // The third transaction deletes what the second attached to the stealer's lease.
+          faults.faultOf = (path) => {
+            if (path.endsWith("/Txn")) txns += 1;
+            if (txns < last) return undefined;
+            if (txns === 2) return "drop-answer";
+            interrupt.abort();
+            return "drop-request";
+          };
+          const stealing = client.locks.acquire("l", { steal: true, signal: interrupt.signal });
+          await expect(stealing).rejects.toThrow();
+          faults.faultOf = () => undefined;
+          await eventually(async () => expect(await holder.kv.count("l/")).toBe(0));
+          expect(await held.release()).toBe("already-lost");
+        },
+      );
 
       test("a steal that is cancelled midway leaves nothing in the queue", async () => {
         const holder = await clients.connect();

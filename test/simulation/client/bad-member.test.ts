@@ -128,6 +128,15 @@ class Workload {
       });
       this.#repeat("add", 700, () => writer.queue("unread").add("job"));
     }
+    const holder = await clientAt(this.#badMember);
+    this.#repeat("try", 300, async () => (await holder.locks.try("free"))!.release());
+    const term = await holder.election("leader").campaign();
+    let count = 0;
+    this.#repeat("guarded write", 300, async () => {
+      count += 1;
+      const { previous } = await term.kv.put("count", `${count}`, { previous: true });
+      expect(previous?.text ?? "0").toBe(`${count - 1}`);
+    });
     sim.heal();
     sim.partition(this.#reliable, this.#badMember);
   }
@@ -181,7 +190,7 @@ async function checkStalls(seed: number, fault: Fault, role: "follower" | "leade
     if (process.env.SHOW)
       console.log(seed, fault, role, electionMs, JSON.stringify(workload.longestMs));
     const longest = Object.entries(workload.longestMs);
-    expect(longest).toHaveLength(7);
+    expect(longest).toHaveLength(9);
     const limitMs = (work: string) => (work === "put" ? TIMEOUT_MS : STALL_MS_MAX + electionMs);
     expect(longest.filter(([work, ms]) => ms > limitMs(work))).toEqual([]);
     expect(workload.clients.filter(({ session }) => session.state !== "held")).toEqual([]);

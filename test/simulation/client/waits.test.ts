@@ -63,7 +63,47 @@ describe.each(waits)("%s", (_title, wait) => {
       await lock.release();
       expect(await forever).toMatchObject({ name: "x" });
     }));
+
+  test("whose lease is revoked loses its session without a timeout, and waits on with FOREVER", () =>
+    inSimulation(async (sim) => {
+      const [holder, ...clients] = [sim.client(), sim.client(), sim.client()];
+      const lock = await holder.locks.acquire("x");
+      const plain = wait(clients[0]!, {}).catch((error: unknown) => error);
+      const forever = wait(clients[1]!, { timeout: FOREVER });
+      await sim.sleep("1s");
+      for (const { session } of clients) await holder.leases.revoke(await session.open());
+      expect(await plain).toMatchObject({ code: "SESSION_LOST", reason: "revoked" });
+      await sim.sleep("1s");
+      await lock.release();
+      expect(await forever).toMatchObject({ name: "x" });
+    }));
 });
+
+test.each([1, 9])("%i dead waiters of a semaphore of 10 block only their own permits", (dead) =>
+  inSimulation(async (sim) => {
+    const claim = { permits: 1, of: 10 };
+    const gate = await sim.client().locks.acquire("pool");
+    let grants = 0;
+    const work = async ({ locks }: Client): Promise<void> => {
+      while (grants < 100) {
+        await locks.request("pool", claim, async () => {
+          grants += 1;
+          await sim.sleep(50);
+        });
+      }
+    };
+    const workers = Array.from({ length: 30 }, () => work(sim.client()));
+    await sim.sleep("1s");
+    const victims = Array.from({ length: dead }, () => sim.client({ session: { ttl: "10m" } }));
+    for (const { locks } of victims) locks.acquire("pool", claim).catch(() => {});
+    await sim.sleep("1s");
+    for (const victim of victims) sim.partition(victim, "all");
+    await gate.release();
+    const sinceMs = sim.nowMs;
+    await Promise.all(workers);
+    expect(sim.nowMs - sinceMs).toBeLessThan(15_000);
+  }),
+);
 
 test("a single call with FOREVER outlasts an outage", () =>
   inSimulation(async (sim) => {

@@ -6,7 +6,6 @@ import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { textOf } from "../kv/keys.ts";
 import { type Op, op, type RangeResult } from "../kv/op.ts";
-import type { CallOptions } from "../limits.ts";
 import { discardEntry } from "../ownership/cleanup.ts";
 import { abandon, type Creation, entryKey, sendCreation } from "../ownership/entry.ts";
 import { disagreementError, queuePrefix } from "../ownership/order.ts";
@@ -14,6 +13,7 @@ import { isOutage, isUncertain, retry } from "../retry.ts";
 import { drawNonce } from "../runtime.ts";
 import { assertHadSpace, isFull } from "../session/full-store.ts";
 import type { Session } from "../session/session.ts";
+import type { CallLimits } from "../transport/transport.ts";
 import { onFirst, untilEvent } from "../watch/until-event.ts";
 import {
   type Arrival,
@@ -120,7 +120,9 @@ export class Party {
         const txn = isFull(lastError)
           ? this.#context.txn().then(...reads)
           : ifCurrent.then(put, ...reads).else(...reads);
-        const commit = async (options: CallOptions) => (await txn.commit(options)).results;
+        const effect = isFull(lastError) ? "read" : "once";
+        const commit = async (limits: CallLimits) =>
+          (await txn.commitAs(effect, { ...limits, isMovable: true })).results;
         this.#view = this.#viewOf(await sendCreation(creation, commit, signal));
         if (this.#view.own !== null) return this.#view.own.createRevision;
         assertHadSpace(lastError); // Otherwise a round ended in the meantime.
@@ -223,7 +225,7 @@ export class Party {
   async #endRound(step: Exclude<Step, { kind: "wait" }>, signal: AbortSignal): Promise<void> {
     const text = this.rounds.with(step.upTo, step.kind === "trip").toText();
     const put = op.put(roundsKey(this.#name), text);
-    await ignoreOutage(this.#ifSameRounds().then(put).commit({ signal }));
+    await ignoreOutage(this.#ifSameRounds().then(put).commitAs("idempotent", { signal }));
   }
 
   #ownRound(): Round | null {

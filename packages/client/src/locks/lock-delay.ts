@@ -3,6 +3,7 @@ import type { ClientContext } from "../context.ts";
 import { entryKey } from "../ownership/entry.ts";
 import type { Companion } from "../ownership/entry-requests.ts";
 import { drawLeaseId, drawNonce } from "../runtime.ts";
+import { revokeLease } from "../session/leases.ts";
 import type { Session } from "../session/session.ts";
 
 /** Renewals of the companion lease per session TTL. */
@@ -58,7 +59,7 @@ export class LockDelay {
   async close(isClean: boolean): Promise<void> {
     this.#isOver = true;
     this.#timer?.cancel();
-    if (isClean) await this.#context.leases.revoke(this.#leaseId).catch(() => {});
+    if (isClean) await revokeLease(this.#context.transport, this.#leaseId);
   }
 
   #renewLater(): void {

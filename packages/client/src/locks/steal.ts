@@ -1,9 +1,9 @@
 import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
-import { op } from "../kv/op.ts";
+import { type Op, op } from "../kv/op.ts";
 import { type QueueEntry, releaseLater, STOLEN } from "../ownership/entry.ts";
 import { isEntry, queuePrefix } from "../ownership/order.ts";
-import { retry } from "../retry.ts";
+import { isUncertain, retry } from "../retry.ts";
 
 /** Entries removed in one transaction. Each takes two of its 128 conditions and operations. */
 const VICTIMS_AT_A_TIME = 60;
@@ -46,25 +46,21 @@ async function removeSome(
   const stillThere = victims.map(({ key, createRevision }) =>
     compare({ key }).createRevision.eq(createRevision),
   );
-  const marked = await context
-    .txn()
-    .if(...stillThere)
-    .then(...victims.map(({ key }) => op.put(key, STOLEN, { leaseId: entry.leaseId })))
-    .commit({ signal });
-  if (!marked.succeeded) return true;
-  try {
-    await context
+  const commit = (ops: readonly Op<unknown>[]) =>
+    context
       .txn()
       .if(...stillThere)
-      .then(...victims.map(({ key }) => op.delete(key)))
-      .commit({ signal });
+      .then(...ops)
+      .commitAs("idempotent", { signal });
+  let isMarked = false;
+  try {
+    const marks = victims.map(({ key }) => op.put(key, STOLEN, { leaseId: entry.leaseId }));
+    isMarked = (await commit(marks)).succeeded;
+    if (isMarked) await commit(victims.map(({ key }) => op.delete(key)));
   } catch (error) {
-    // The keys are on our lease now, and would block the name for as long as it lives.
-    releaseLater(
-      context,
-      entry,
-      victims.map(({ keyText }) => keyText),
-    );
+    // The keys may be on our lease now, and would block the name for as long as it lives.
+    const keys = victims.map(({ keyText }) => keyText);
+    if (isMarked || isUncertain(error)) releaseLater(context, entry, keys);
     throw error;
   }
   return true;

@@ -22,8 +22,8 @@ import {
   queuePrefix,
 } from "../ownership/order.ts";
 import { Backoff, isUncertain } from "../retry.ts";
-import { assertHadSpace } from "../session/full-store.ts";
-import type { CallLimits } from "../transport/transport.ts";
+import { assertHadSpace, isFull } from "../session/full-store.ts";
+import type { Effect } from "../transport/status-errors.ts";
 
 /** Attempts on a queue that keeps changing, before the lock counts as taken. */
 const ATTEMPTS_MAX = 50;
@@ -87,7 +87,7 @@ async function checkQueues(
 
 /**
  * Creates the entry if the conditions hold.
- * @returns `"taken"` if a contender was seen or the attempt failed; `"unclear"` if other keys, such as registrations, may be the cause
+ * @returns `"taken"` if a contender was seen; `"unclear"` if other keys, such as registrations, may be the cause
  */
 async function enterIf(
   context: ClientContext,
@@ -99,11 +99,6 @@ async function enterIf(
   const nonce = context.shared(EntryNonces).take(session);
   const keys = names.map((name) => entryKey(name, leaseId, nonce));
   const companionKeys = companions.map(({ key }) => key);
-  const entryOf = (createRevision: number, wasUncertain: boolean): QueueEntry => {
-    local?.markQueued(createRevision);
-    const entry = { names, claim, keys, companionKeys, session, leaseId, nonce, local };
-    return { ...entry, createRevision, wasUncertain, wasGranted: true, ahead: null };
-  };
   const txn = context
     .txn()
     .if(...conditions)
@@ -111,25 +106,41 @@ async function enterIf(
       ...keys.map((key) => op.put(key, value, { leaseId })),
       ...companions.map((each) => op.put(each.key, each.value, { leaseId: each.leaseId })),
     )
-    .else(...names.map((name) => op.getAll({ prefix: queuePrefix(name) }, ONE_KEY)));
+    .else(
+      op.get(keys[0]!),
+      ...names.map((name) => op.getAll({ prefix: queuePrefix(name) }, ONE_KEY)),
+    );
   const creation: Creation = { session, leaseId, wasUncertain: false, inFlight: null };
   const giveUp = (error: unknown) =>
     abandon(context, creation, [...keys, ...companionKeys], signal, error);
   local?.send(keys[0]!, context.runtime.clock.nowMs());
-  try {
-    const send = (limits: CallLimits) => txn.commitAs("once", { ...limits, isMovable: true });
-    const done = await sendCreation(creation, send, signal);
-    if (done.succeeded) return entryOf(done.revision, false);
-    context.shared(EntryNonces).giveBack(session, nonce);
-    return done.results.some(({ items }) => items.some(isContenderKey)) ? "taken" : "unclear";
-  } catch (error) {
-    if (!isUncertain(error) || signal.aborted) throw giveUp(error);
-    const found = await context.kv.get(keys[0]!, { signal }).catch((failure: unknown) => {
-      throw giveUp(failure);
+  const send = (effect: Effect) =>
+    sendCreation(
+      creation,
+      (limits) => txn.commitAs(effect, { ...limits, isMovable: true }),
+      signal,
+    );
+  const repeat = (error: unknown) => {
+    if (!isUncertain(error) || isFull(error) || signal.aborted) throw error;
+    creation.wasUncertain = true;
+    return send("idempotent"); // It finds the key if an earlier request has created it.
+  };
+  const done = await send("once")
+    .catch(repeat)
+    .catch((error: unknown) => {
+      const reason = giveUp(error);
+      assertHadSpace(reason);
+      throw reason;
     });
-    if (found !== null) return entryOf(found.createRevision, true);
-    giveUp(error);
-    assertHadSpace(error);
-    return "taken";
+  const { wasUncertain } = creation;
+  const [own, ...queues] = done.succeeded ? [{ createRevision: done.revision }] : done.results;
+  if (own !== null) {
+    const { createRevision } = own;
+    local?.markQueued(createRevision);
+    const entry = { names, claim, keys, companionKeys, session, leaseId, nonce, local };
+    return { ...entry, createRevision, wasUncertain, wasGranted: true, ahead: null };
   }
+  if (wasUncertain) giveUp(null);
+  else context.shared(EntryNonces).giveBack(session, nonce);
+  return queues.some(({ items }) => items.some(isContenderKey)) ? "taken" : "unclear";
 }

@@ -9,10 +9,13 @@ import { onFirst, untilEvent } from "../watch/until-event.ts";
 import { NOTIFYING_SUFFIX, type QueueEntry } from "./entry.ts";
 import { NEXT_MAX, obstacles, type Place, queuePrefix, type View, waitersIn } from "./order.ts";
 
+/** How long a waiter relies on a single entry ahead of it, whose process may be dead, ms. */
+const ONE_NOTIFIER_MS = 500;
+
 /**
  * Waits for permits of a large semaphore. Any holder may free one, so the first {@link NEXT_MAX} waiters watch the whole
- * queue. Each later waiter watches the entry that many places ahead, which is rewritten when it is granted. A release
- * therefore wakes only a few waiters, however many there are.
+ * queue. Each later waiter watches the entry that many places ahead, which is rewritten when it is granted, and after a while
+ * those in between too. A release therefore wakes only a few waiters, however many there are.
  * @returns true if the entry is granted provided that it still exists; false if the caller has to read again
  * @throws the signal's reason
  */
@@ -25,19 +28,29 @@ export async function untilPermits(
   const startRevision = view.revision + 1;
   const waiters = waitersIn(view.ahead);
   // Older versions of this SDK do not rewrite their entries.
-  const notifier =
-    waiters.length < NEXT_MAX ? undefined : waiters.slice(-NEXT_MAX).find(isNotifying);
-  if (notifier === undefined) {
+  const notifiers = waiters.slice(-NEXT_MAX).filter(isNotifying);
+  if (waiters.length < NEXT_MAX || notifiers.length === 0) {
     return (await untilEnoughAreGone(context, entry, view, signal)) && view.isWhole;
   }
-  const { hub, namespace } = context;
-  await untilEvent(signal, (resolve, onFailed) => [
-    hub.open(
-      { ...namespace.rangeOf({ key: bytesOf(notifier.key) }), startRevision },
-      { onEvents: resolve, onFailed },
-    ),
-    onFirst(context, "delete", entry.keys[0]!, startRevision, resolve, onFailed),
-  ]);
+  const { hub, namespace, runtime } = context;
+  await untilEvent(signal, (onEvents, onFailed) => {
+    const watch = ({ key }: Place) =>
+      hub.open(
+        { ...namespace.rangeOf({ key: bytesOf(key) }), startRevision },
+        { onEvents, onFailed },
+      );
+    const watches = [
+      watch(notifiers[0]!),
+      onFirst(context, "delete", entry.keys[0]!, startRevision, onEvents, onFailed),
+    ];
+    const widen = () => watches.push(...notifiers.slice(1).map(watch));
+    const timer = runtime.clock.setTimer(ONE_NOTIFIER_MS, widen);
+    const close = (): void => {
+      timer.cancel();
+      for (const each of watches) each.close();
+    };
+    return [{ close }];
+  });
   return false;
 }
 
@@ -84,7 +97,7 @@ export function notifyGranted(context: ClientContext, entry: QueueEntry): void {
       .txn()
       .if(compare({ key: keys[0]! }).modRevision.eq(createRevision))
       .then(op.put(keys[0]!, value!, { leaseId }))
-      .commit({ signal });
+      .commitAs("idempotent", { signal });
   // If this fails, the waiters behind it wake at its release.
   retry(context.runtime, { signal }, write).catch(() => {});
 }

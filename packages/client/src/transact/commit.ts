@@ -194,7 +194,7 @@ async function send(
     .if(...conditions, markerCondition(marker))
     .then(...writes, markerPut(marker, nonce))
     .else(op.get(marker.key), ...refresh)
-    .commit({ signal });
+    .commitAs("once", { signal, isMovable: true });
   const { succeeded, revision } = done;
   if (succeeded) {
     marker.modRevision = revision;
