@@ -10,7 +10,7 @@ import * as sdk from "@conclave/client";
 import { Watch, WatchRequest } from "@conclave/wire";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { freePorts } from "../support/free-ports.ts";
-import { Deployment } from "../support/server-process.ts";
+import { ProcessCluster } from "../support/process-cluster.ts";
 import { conclaveServer } from "../support/tools.ts";
 import { RawConnection } from "./overload/raw-connection.ts";
 
@@ -18,7 +18,7 @@ const PATIENT = { timeout: "60s" } as const;
 const LONG = { timeout: 180_000 };
 
 /** Starts a member after a shell command that limits its process. */
-function startAfter(limit: string, flags: readonly string[] = []): Promise<Deployment> {
+function startAfter(limit: string, flags: readonly string[] = []): Promise<ProcessCluster> {
   const command = [
     "sh",
     "-c",
@@ -29,7 +29,7 @@ function startAfter(limit: string, flags: readonly string[] = []): Promise<Deplo
     "serve",
   ];
   // Files in memory would count toward a memory limit.
-  return Deployment.start({ kind: "conclave", command, flags, dataPlace: tmpdir() });
+  return ProcessCluster.start({ kind: "conclave", command, flags, dataPlace: tmpdir() });
 }
 
 async function leak(port: number, count: number): Promise<Socket[]> {
@@ -143,7 +143,8 @@ test(
       const connection = await RawConnection.open(clientPort, { onEnd });
       onTestFinished(() => connection[Symbol.dispose]());
       connection.socket.cork();
-      for (let n = 0; n < 1_000; n += 1) connection.send(connection.open(Watch.Watch.path), create);
+      for (let n = 0; n < 1_000; n += 1)
+        connection.sendMessages(connection.open(Watch.Watch.path), create);
       connection.socket.uncork();
     }
     await expect

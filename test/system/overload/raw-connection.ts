@@ -31,6 +31,7 @@ export interface RawEvents {
 
 /** A raw peer that floods a member over a socket. It acknowledges settings and pings, and reports statuses instead of recording frames. */
 export class RawConnection extends RawPeer implements Disposable {
+  readonly socket: Socket;
   #nextId = 1;
   #unreturnedBytes = 0;
   readonly #events: RawEvents;
@@ -40,6 +41,7 @@ export class RawConnection extends RawPeer implements Disposable {
 
   private constructor(socket: Socket, events: RawEvents) {
     super(new SocketLink(socket), { isServer: false });
+    this.socket = socket;
     this.#events = events;
   }
 
