@@ -22,12 +22,7 @@ import { type Logger, silentLogger } from "./observe/logger.ts";
 import { MetricsRegistry } from "./observe/metrics.ts";
 import { forceNewCluster, markForced } from "./offline/force-new-cluster.ts";
 import { checkRecoveryFinished } from "./offline/single-member-recovery.ts";
-import {
-  PEER_SERVER_LIMITS,
-  type PeerTls,
-  peerChannels,
-  peerDial,
-} from "./peer/peer-connections.ts";
+import { PEER_SERVER_LIMITS, type PeerTls, peerChannels, peerDial } from "./peer/peer-channels.ts";
 import { RoundTrips } from "./peer/round-trips.ts";
 import { prepareDisk } from "./prepare-disk.ts";
 import {

@@ -96,6 +96,14 @@ export const NETWORK_FAULTS = {
     cluster.note(`late reset ${from.name} > ${to.name} by ${lateMs} ms`);
     return cluster.network.resetLate(from.name, to.name, lateMs) > 0;
   },
+  /** A firewall forgets the connections from one member to another. */
+  forgetConnections: (world, prng) => {
+    const pair = world.drawPair(prng);
+    if (pair === null) return false;
+    const [from, to] = pair;
+    world.cluster.note(`connections ${from.name} > ${to.name} are forgotten`);
+    return world.cluster.network.silence(from.name, to.name) > 0;
+  },
   delaySpike: (world, prng) =>
     spell(world, prng, { delayMs: nextBelow(prng, SPIKE_MS_MAX), lossProbability: 0 }),
   packetLoss: (world, prng) =>

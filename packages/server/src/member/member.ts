@@ -76,6 +76,7 @@ export class Member {
   }
 
   start(): void {
+    this.peers.start();
     this.membership.start();
     this.consensus.start();
     this.state.start();

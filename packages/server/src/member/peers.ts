@@ -1,14 +1,17 @@
+import type { Timer } from "@conclave/base";
 import type { MemberId, Message, Raft } from "@conclave/raft";
 import { memberIdOf } from "../config/initial-cluster.ts";
 import type { Logger } from "../observe/logger.ts";
+import { OpenLinks } from "../peer/open-links.ts";
 import { DamagedFrames } from "../peer/peer-frame.ts";
 import {
   encodeIntroductionRequest,
   formatId,
   type IntroductionRequest,
+  LINK_KEEP_ALIVE_MS,
   PeerPath,
 } from "../peer/peer-protocol.ts";
-import { type LinkCaller, OpenLinks } from "../peer/peer-service.ts";
+import type { LinkCaller } from "../peer/peer-service.ts";
 import { PeerTraffics } from "../peer/peer-traffic.ts";
 import { PeerTransport } from "../peer/peer-transport.ts";
 import { SnapshotReceiver, SnapshotSender } from "../peer/snapshot-transfer.ts";
@@ -62,6 +65,7 @@ export class Peers {
   #isAdmitted = false;
   #others: ReadonlySet<MemberId> = new Set();
   #listener: PeersListener | null = null;
+  #keepAliveTimer: Timer | null = null;
 
   constructor(
     options: MemberOptions,
@@ -151,7 +155,17 @@ export class Peers {
     this.#introduction.begin();
   }
 
+  /** Starts to send keep-alives on the incoming links, and to monitor the outgoing ones. */
+  start(): void {
+    this.#keepAliveTimer = this.#o.clock.setTimer(LINK_KEEP_ALIVE_MS, () => {
+      this.start();
+      this.openLinks.sendKeepAlives();
+      this.links.onInterval();
+    });
+  }
+
   stop(): void {
+    this.#keepAliveTimer?.cancel();
     this.#introduction?.stop();
     this.links.close();
   }
@@ -272,6 +286,7 @@ export class Peers {
       },
       onRemoved: () => this.#listener?.onRemoved(),
       callTimeoutMs: this.timeoutMs,
+      silenceMsMax: 2 * this.#o.electionTimeoutMs,
       damagedFrames: this.damagedFrames,
       traffic: this.traffic,
     });

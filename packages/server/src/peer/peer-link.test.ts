@@ -11,7 +11,7 @@ import {
 import { expect, test } from "vitest";
 import { createLogger } from "../observe/logger.ts";
 import { rateLimited } from "../observe/rate-limited.ts";
-import { PEER_LINK_LIMITS } from "./peer-connections.ts";
+import { PEER_LINK_LIMITS } from "./peer-channels.ts";
 import { openFrame } from "./peer-frame.ts";
 import { PeerLink } from "./peer-link.ts";
 import { PeerPath } from "./peer-protocol.ts";
@@ -64,6 +64,8 @@ function linkTo(limits: { readonly streamHighWaterBytes?: number } = {}) {
     describe: () => ({ name: "m2", urls: ["http://10.0.0.2:2380"] }),
     caller,
     identity: {},
+    silenceMsMax: 2_000,
+    onResponse() {},
     traffic: new PeerTraffic(),
     clock,
     logger: rateLimited(

@@ -3,19 +3,24 @@ import { encodeMessage, type MemberId, type Message } from "@conclave/raft";
 import type { Caller, CallStatus, ClientStream } from "@conclave/rpc";
 import type { Logger } from "../observe/logger.ts";
 import { FRAME_CHECK_BYTES, sealInPlace } from "./peer-frame.ts";
-import { formatId, PeerPath, REMOVED_STATUS } from "./peer-protocol.ts";
+import { formatId, LINK_KEEP_ALIVE_MS, PeerPath, REMOVED_STATUS } from "./peer-protocol.ts";
 import type { PeerTraffic } from "./peer-traffic.ts";
 
 /** How long a link waits before it is opened again after it ended. Milliseconds. */
 const REOPEN_DELAY_MS = 100;
 
-interface PeerLinkOptions {
+/** A link is silent after this many keep-alive intervals without a response. Count. */
+const SILENT_INTERVALS = 3;
+
+export interface PeerLinkOptions {
   readonly to: MemberId;
   /** The peer's name, if known, and the URLs that are dialed. */
   readonly describe: () => { readonly name: string; readonly urls: readonly string[] };
   readonly caller: Caller;
   readonly identity: Readonly<Record<string, string>>;
   readonly clock: Clock;
+  /** A link that stays silent for this long counts as closed, until the peer responds. Milliseconds. */
+  readonly silenceMsMax: number;
   /** Must be rate-limited, because a failing link is reopened ten times per second. */
   readonly logger: Logger;
   readonly traffic: PeerTraffic;
@@ -23,6 +28,8 @@ interface PeerLinkOptions {
   readonly onUnreachable: (id: MemberId) => void;
   /** The peer reports that this member was removed from the cluster. */
   readonly onRemoved: () => void;
+  /** The link opened, or a keep-alive arrived. */
+  readonly onResponse: () => void;
 }
 
 /**
@@ -35,7 +42,11 @@ export class PeerLink {
   #reopenTimer: Timer | null = null;
   #closed = false;
   #isOpen = false;
-  /** Why the stream last ended; null if it never has. */
+  /** Whether the stream has delivered a keep-alive. Earlier releases send none, so their silence means nothing. */
+  #expectsKeepAlives = false;
+  /** Counted rather than timed, so that a pause of this process is not taken for silence of the peer. */
+  #intervalsSinceResponse = 0;
+  /** Why the link last closed; null if it never has. */
   endReason: string | null = null;
   /** When the link last opened or closed. */
   #sinceMs: number;
@@ -48,6 +59,11 @@ export class PeerLink {
 
   get isOpen(): boolean {
     return this.#isOpen;
+  }
+
+  /** Whether the link has been opening, or has delivered no keep-alive, for several intervals. */
+  get isSilent(): boolean {
+    return this.#intervalsSinceResponse >= SILENT_INTERVALS;
   }
 
   /** When the link opened, on the injected clock; null while it is closed. */
@@ -75,6 +91,21 @@ export class PeerLink {
     stream.send(frame);
   }
 
+  /** Called at every keep-alive interval. */
+  onInterval(): void {
+    if (this.#isOpen && !this.#expectsKeepAlives) return;
+    this.#intervalsSinceResponse += 1;
+    const silentMs = this.#intervalsSinceResponse * LINK_KEEP_ALIVE_MS;
+    if (this.#isOpen && this.isSilent && silentMs >= this.#o.silenceMsMax)
+      this.#onClosed(`no response for ${silentMs} ms`);
+  }
+
+  /** Reports that the link is being replaced, which loses the messages in flight. */
+  abandon(): void {
+    if (this.#isOpen) this.#onClosed("the peer responds only on a new connection");
+    else this.#o.onUnreachable(this.#o.to);
+  }
+
   close(): void {
     this.#closed = true;
     this.#reopenTimer?.cancel();
@@ -88,36 +119,51 @@ export class PeerLink {
       PeerPath.link,
       { metadata: this.#o.identity, waitForReady: true },
       {
-        onOpen: () => {
-          this.#isOpen = true;
-          this.#sinceMs = this.#o.clock.nowMs();
-          this.#o.logger.info("connected to a peer", {
-            peer: formatId(this.#o.to),
-            ...this.#o.describe(),
-          });
+        onOpen: () => this.#onResponse(),
+        onMessage: () => {
+          this.#expectsKeepAlives = true;
+          this.#onResponse();
         },
-        onMessage: () => {},
         onEnd: (status) => this.#onEnd(status),
       },
     );
   }
 
+  #onResponse(): void {
+    if (this.#closed) return;
+    this.#intervalsSinceResponse = 0;
+    if (!this.#isOpen) {
+      this.#isOpen = true;
+      this.#sinceMs = this.#o.clock.nowMs();
+      this.#o.logger.info("connected to a peer", {
+        peer: formatId(this.#o.to),
+        ...this.#o.describe(),
+      });
+    }
+    this.#o.onResponse();
+  }
+
   #onEnd(status: CallStatus): void {
     this.#stream = null;
+    this.#expectsKeepAlives = false;
+    if (this.#closed) return;
+    this.#onClosed(status.message, `${status.code} ${status.message}`);
+    if (status.code === REMOVED_STATUS) this.#o.onRemoved();
+    this.#reopenTimer = this.#o.clock.setTimer(REOPEN_DELAY_MS, () => this.#open());
+  }
+
+  #onClosed(reason: string, loggedReason = reason): void {
     if (this.#isOpen) {
       this.#sinceMs = this.#o.clock.nowMs();
       this.#o.traffic.disconnects += 1;
     }
     this.#isOpen = false;
-    if (this.#closed) return;
-    this.endReason = status.message;
+    this.endReason = reason;
     this.#o.onUnreachable(this.#o.to);
     this.#o.logger.warn("the connection to a peer ended; reconnecting", {
       peer: formatId(this.#o.to),
       ...this.#o.describe(),
-      reason: `${status.code} ${status.message}`,
+      reason: loggedReason,
     });
-    if (status.code === REMOVED_STATUS) this.#o.onRemoved();
-    this.#reopenTimer = this.#o.clock.setTimer(REOPEN_DELAY_MS, () => this.#open());
   }
 }

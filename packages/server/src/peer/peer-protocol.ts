@@ -8,7 +8,9 @@ import { isHexId, type KnownMember, knownMembers } from "../storage/identity.ts"
  * wrong cluster or member id with a descriptive error. Every message ends with a checksum (peer-frame.ts).
  */
 export const PeerPath = {
-  /** Client-streaming, kept open: each message is one encoded Raft message. */
+  /**
+   * Kept open. Each request is one encoded Raft message. Each response is empty, and is a keep-alive: see {@link LINK_KEEP_ALIVE_MS}.
+   */
   link: "/conclave.Peer/Link",
   /** Unary, sent first: identifies the caller's data directory and start. FAILED_PRECONDITION: the caller is rejected. */
   introduce: "/conclave.Peer/Introduce",
@@ -56,6 +58,12 @@ export const PeerHeader = {
 
 /** Incremented when the meaning of a message changes. Members with different versions reject each other. */
 export const PEER_PROTOCOL_VERSION = "2";
+
+/**
+ * Interval between the keep-alives that a member sends on each incoming link. They travel against the direction of the data, so unlike a
+ * ping they never wait behind appends or a snapshot. Releases up to 384c1d0a ignore them, and send none. Milliseconds.
+ */
+export const LINK_KEEP_ALIVE_MS = 250;
 
 /** The status with which a removed member is rejected. Used for nothing else. */
 export const REMOVED_STATUS = Status.NOT_FOUND;

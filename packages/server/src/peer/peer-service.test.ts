@@ -12,6 +12,7 @@ import {
 } from "@conclave/rpc";
 import { describe, expect, test } from "vitest";
 import { silentLogger } from "../observe/logger.ts";
+import { OpenLinks } from "./open-links.ts";
 import { DamagedFrames, openFrame, sealFrame } from "./peer-frame.ts";
 import {
   type ClusterDescription,
@@ -27,7 +28,6 @@ import {
   encodeLeaseId,
   encodeNumbers,
   type LinkCaller,
-  OpenLinks,
   registerPeerService,
   type StateReport,
 } from "./peer-service.ts";

@@ -16,6 +16,7 @@ import type {
 import type { StateCheckpoint } from "@conclave/state-machine";
 import { isPeerUrl } from "../config/values.ts";
 import type { Logger } from "../observe/logger.ts";
+import { type OpenLinks, removalText } from "./open-links.ts";
 import { type DamagedFrames, openFrame, sealFrame } from "./peer-frame.ts";
 import {
   type ClusterDescription,
@@ -457,35 +458,4 @@ export function decodeNumbers(bytes: Uint8Array, count: number): number[] | null
   if (bytes.length !== 8 * count) return null;
   const buffer = Buffer.from(bytes);
   return Array.from({ length: count }, (_, at) => buffer.readDoubleBE(8 * at));
-}
-
-function removalText(from: MemberId): string {
-  return `rejected member ${formatId(from)}: it was removed from this cluster`;
-}
-
-/** The incoming links. A removed member may never send or receive another message, so closing its link is how it learns of its removal. */
-export class OpenLinks {
-  readonly #fromByStream = new Map<ServerStream, MemberId>();
-
-  add(stream: ServerStream, from: MemberId): void {
-    this.#fromByStream.set(stream, from);
-  }
-
-  delete(stream: ServerStream): void {
-    this.#fromByStream.delete(stream);
-  }
-
-  get count(): number {
-    return this.#fromByStream.size;
-  }
-
-  /** Closes the links of removed members. */
-  endRemoved(removed: ReadonlySet<MemberId>): void {
-    if (removed.size === 0) return;
-    for (const [stream, from] of [...this.#fromByStream]) {
-      if (!removed.has(from)) continue;
-      this.#fromByStream.delete(stream);
-      stream.end(REMOVED_STATUS, removalText(from));
-    }
-  }
 }

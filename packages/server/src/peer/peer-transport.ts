@@ -1,10 +1,10 @@
 import { type Clock, Status } from "@conclave/base";
 import type { MemberId, Message, Term } from "@conclave/raft";
-import type { Caller, CallStatus, EndpointState } from "@conclave/rpc";
+import type { Caller, CallStatus } from "@conclave/rpc";
 import { COMMAND_BATCH_VERSION } from "@conclave/state-machine";
 import type { Logger } from "../observe/logger.ts";
+import { type PeerCaller, PeerConnection } from "./peer-connection.ts";
 import { type DamagedFrames, openFrame, sealFrame } from "./peer-frame.ts";
-import { PeerLink } from "./peer-link.ts";
 import {
   encodeForward,
   formatId,
@@ -13,13 +13,6 @@ import {
   PeerPath,
 } from "./peer-protocol.ts";
 import type { PeerTraffics } from "./peer-traffic.ts";
-
-/** A way to call one member, for instance an rpc channel to its peer URLs. */
-export interface PeerCaller extends Caller {
-  /** The connection state of each URL, if known. */
-  readonly endpoints?: readonly EndpointState[];
-  close(): void;
-}
 
 export type Dial = (to: MemberId, peerUrls: readonly string[], onRefused: () => void) => PeerCaller;
 
@@ -45,13 +38,14 @@ interface PeerTransportOptions {
   readonly onRemoved: () => void;
   /** How long the leader may take to answer a forwarded call. Milliseconds. */
   readonly callTimeoutMs: number;
+  /** How long a link may be silent before its member counts as unreachable. Milliseconds. */
+  readonly silenceMsMax: number;
   readonly damagedFrames: DamagedFrames;
   readonly traffic: PeerTraffics;
 }
 
 interface Peer {
-  readonly caller: PeerCaller;
-  readonly link: PeerLink;
+  readonly connection: PeerConnection;
   /** The identity headers of every call to this peer. */
   readonly identity: Readonly<Record<string, string>>;
   /** The URLs that are dialed. */
@@ -90,7 +84,7 @@ export class PeerTransport {
       const isKnown = peerUrlsById.has(id);
       if (isKnown || (peer.loggedUrls === null && !removed.has(id))) continue;
       this.#peers.delete(id);
-      closePeer(peer);
+      peer.connection.close();
     }
   }
 
@@ -102,7 +96,7 @@ export class PeerTransport {
     }
     const isMoved = peer.loggedUrls !== null && !sameUrls(peer.loggedUrls, loggedUrls);
     if (isMoved && !sameUrls(peer.peerUrls, loggedUrls)) {
-      closePeer(peer);
+      peer.connection.close();
       this.#peers.set(id, this.#connect(id, loggedUrls, loggedUrls));
     } else this.#peers.set(id, { ...peer, loggedUrls });
   }
@@ -113,45 +107,65 @@ export class PeerTransport {
    */
   onPeerSeen(id: MemberId, peerUrls: readonly string[]): void {
     const peer = this.#peers.get(id);
-    if (peer?.link.isOpen === true || peerUrls.length === 0) return;
+    peer?.connection.onPeerSeen();
+    if (peer?.connection.link.isOpen === true || peerUrls.length === 0) return;
     if (peer === undefined) {
       const unknown = [...this.#peers.values()].filter(({ loggedUrls }) => loggedUrls === null);
       if (unknown.length < UNKNOWN_PEERS_MAX)
         this.#peers.set(id, this.#connect(id, peerUrls, null));
     } else if (!sameUrls(peer.peerUrls, peerUrls)) {
-      closePeer(peer);
+      peer.connection.close();
       this.#peers.set(id, this.#connect(id, peerUrls, peer.loggedUrls));
     }
   }
 
   #connect(to: MemberId, peerUrls: readonly string[], loggedUrls: readonly string[] | null): Peer {
-    const { clock, logger, onUnreachable, onGone, onRemoved } = this.#o;
-    const caller = this.#o.dial(to, peerUrls, () => onGone(to));
+    const { clock, logger, silenceMsMax, onUnreachable, onGone, onRemoved } = this.#o;
+    const dial = () => this.#o.dial(to, peerUrls, () => onGone(to));
     const identity = this.#identity(to);
     const describe = () => ({ name: this.#o.nameOf(to), urls: peerUrls });
     const traffic = this.#o.traffic.of(to);
     const reports = { onUnreachable, onRemoved };
-    const options = { to, describe, caller, identity, clock, logger, traffic, ...reports };
-    return { caller, link: new PeerLink(options), identity, peerUrls, loggedUrls };
+    const options = {
+      to,
+      describe,
+      dial,
+      identity,
+      clock,
+      silenceMsMax,
+      logger,
+      traffic,
+      ...reports,
+    };
+    return { connection: new PeerConnection(options), identity, peerUrls, loggedUrls };
+  }
+
+  /** Called at every keep-alive interval. */
+  onInterval(): void {
+    for (const { connection } of this.#peers.values()) connection.onInterval();
   }
 
   /** When the link to a member opened; null while it is closed. */
   connectedSinceMs(id: MemberId): number | null {
-    return this.#peers.get(id)?.link.openSinceMs ?? null;
+    return this.#peers.get(id)?.connection.link.openSinceMs ?? null;
   }
 
   /** Whether a member has been unreachable for longer than a restart takes. */
   isLost(id: MemberId): boolean {
-    const closedForMs = this.#peers.get(id)?.link.closedForMs ?? Number.POSITIVE_INFINITY;
+    const closedForMs =
+      this.#peers.get(id)?.connection.link.closedForMs ?? Number.POSITIVE_INFINITY;
     return closedForMs > RESTART_MS_MAX;
   }
 
   /** Why a member is unreachable, or null if its link is open. */
   failureOf(id: MemberId): string | null {
     const peer = this.#peers.get(id);
-    if (peer?.link.isOpen === true) return null;
-    const failures = peer?.caller.endpoints?.flatMap(({ failure }) => failure ?? []) ?? [];
-    return failures.length > 0 ? failures.join("; ") : (peer?.link.endReason ?? "no response yet");
+    if (peer?.connection.link.isOpen === true) return null;
+    const failures =
+      peer?.connection.caller.endpoints?.flatMap(({ failure }) => failure ?? []) ?? [];
+    return failures.length > 0
+      ? failures.join("; ")
+      : (peer?.connection.link.endReason ?? "no response yet");
   }
 
   #identity(to: MemberId): Record<string, string> {
@@ -170,7 +184,7 @@ export class PeerTransport {
   send(messages: readonly Message[]): void {
     for (const message of messages) {
       if (message.type === "install-snapshot") this.#o.onSnapshotWanted(message.to, message);
-      else this.#peers.get(message.to)?.link.send(message);
+      else this.#peers.get(message.to)?.connection.link.send(message);
     }
   }
 
@@ -185,8 +199,9 @@ export class PeerTransport {
     batch: { readonly entryData: Uint8Array },
     onRefused: () => void,
   ): boolean {
-    const peer = this.#peers.get(leader);
-    if (peer === undefined || !peer.link.isOpen) return false;
+    const link = this.#peers.get(leader)?.connection.link;
+    // A batch that is sent on a silent link would have an unknown outcome.
+    if (link === undefined || !link.isOpen || link.isSilent) return false;
     this.call(leader, PeerPath.forward, encodeForward(term, batch.entryData), (status) => {
       // After any other failure the outcome is unknown, so the waiters wait until their deadline.
       const isCertainlyNotTaken =
@@ -217,7 +232,7 @@ export class PeerTransport {
     const frame = sealFrame(body);
     const traffic = this.#o.traffic.of(to);
     traffic.bytesSent += frame.length;
-    peer.caller.unary(path, frame, options, (status, answer) => {
+    peer.connection.caller.unary(path, frame, options, (status, answer) => {
       if (answer !== null) traffic.bytesReceived += answer.length;
       const opened = answer === null ? null : openFrame(answer);
       if (answer === null || opened !== null) return onAnswer(status, opened);
@@ -232,23 +247,18 @@ export class PeerTransport {
     to: MemberId,
   ): { readonly caller: Caller; readonly metadata: Readonly<Record<string, string>> } | null {
     const peer = this.#peers.get(to);
-    return peer === undefined ? null : { caller: peer.caller, metadata: peer.identity };
+    return peer === undefined ? null : { caller: peer.connection.caller, metadata: peer.identity };
   }
 
   /** Peers whose link is open, for Status and health. */
   get connected(): readonly MemberId[] {
-    return [...this.#peers].filter(([, peer]) => peer.link.isOpen).map(([id]) => id);
+    return [...this.#peers].filter(([, peer]) => peer.connection.link.isOpen).map(([id]) => id);
   }
 
   close(): void {
-    for (const peer of this.#peers.values()) closePeer(peer);
+    for (const peer of this.#peers.values()) peer.connection.close();
     this.#peers.clear();
   }
-}
-
-function closePeer(peer: Peer): void {
-  peer.link.close();
-  peer.caller.close();
 }
 
 function sameUrls(a: readonly string[], b: readonly string[]): boolean {

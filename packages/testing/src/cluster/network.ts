@@ -122,12 +122,20 @@ export class Network implements Wires {
     return count;
   }
 
-  /** Silences the open connections of one machine for good, as a firewall does that has lost its state. New connections work. */
-  silence(machine: string): void {
-    for (const connection of this.#connections) {
-      if (connection.ends.some(({ place }) => place.machine === machine))
-        connection.isSilenced = true;
-    }
+  /**
+   * Silences the open connections of a machine for good, as a firewall does that has lost its state. New connections work.
+   * @param to only the connections that `machine` opened to this one
+   * @returns the number of connections
+   */
+  silence(machine: string, to?: string): number {
+    const affected = [...this.#connections].filter(({ ends }) => {
+      const [near, far] = ends.map(({ place }) => place.machine);
+      return to === undefined
+        ? near === machine || far === machine
+        : near === machine && far === to;
+    });
+    for (const connection of affected) connection.isSilenced = true;
+    return affected.length;
   }
 
   /** Breaks every connection of one process. */

@@ -63,6 +63,9 @@ export class PeerSeam {
           callback(status, answer === null ? null : this.#maybeCorrupted(to, answer));
         });
       },
+      get endpoints() {
+        return caller.endpoints ?? [];
+      },
       close: () => caller.close(),
     };
   }

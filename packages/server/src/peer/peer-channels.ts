@@ -2,7 +2,7 @@ import type { TlsOptions } from "node:tls";
 import type { Clock } from "@conclave/base";
 import type { MemberId } from "@conclave/raft";
 import { type ChannelOptions, createChannel, type Dial, socketDial } from "@conclave/rpc";
-import type { PeerCaller } from "./peer-transport.ts";
+import type { PeerCaller } from "./peer-connection.ts";
 import { reportingRefusals } from "./refusal-dial.ts";
 
 const MIB = 1024 * 1024;
@@ -41,7 +41,7 @@ export function peerDial(tls: PeerTls): Dial {
     void tls().then(({ cert, key, ca, minVersion = "TLSv1.2", rejectUnauthorized = true }) => {
       if (isOver) return;
       const options = { cert, key, minVersion, rejectUnauthorized, ...(ca && { ca }) } as const;
-      giveUp = (target.tls === true ? socketDial(options) : socketDial(undefined))(target, result);
+      giveUp = socketDial(target.tls === true ? options : undefined)(target, result);
     });
     return () => {
       isOver = true;

@@ -1,0 +1,122 @@
+import type { Caller, EndpointState } from "@conclave/rpc";
+import { PeerLink, type PeerLinkOptions } from "./peer-link.ts";
+
+/** Interval between the dials of replacements. Count of keep-alive intervals. */
+const REDIAL_INTERVALS = 2;
+/** Replacements that are dialed concurrently. A further one closes the oldest. Count. */
+const REPLACEMENTS_MAX = 4;
+/** How long after a replacement has opened the old channel may still respond. Milliseconds. */
+const REPLACE_DELAY_MS = 50;
+
+/** A way to call one member, for instance an rpc channel to its peer URLs. */
+export interface PeerCaller extends Caller {
+  /** The connection state of each URL, if known. */
+  readonly endpoints?: readonly EndpointState[];
+  close(): void;
+}
+
+type PeerConnectionOptions = Omit<PeerLinkOptions, "caller" | "onResponse"> & {
+  /** Opens a new channel, which resolves the peer's name again. */
+  readonly dial: () => PeerCaller;
+};
+
+interface LinkedChannel {
+  readonly caller: PeerCaller;
+  readonly link: PeerLink;
+}
+
+/**
+ * The channel to one peer and the link on it. While the link is unresponsive, replacements are dialed beside it, because TCP retransmits at
+ * doubling intervals and never notices a new address. The channel is closed only once a replacement has opened. A peer that is paused or
+ * slow responds on the old channel first, so it keeps its calls and its snapshot transfer.
+ */
+export class PeerConnection {
+  readonly #o: PeerConnectionOptions;
+  #current: LinkedChannel;
+  /** Oldest first. Invariant: at most {@link REPLACEMENTS_MAX}. */
+  #replacements: LinkedChannel[] = [];
+  #intervalsSinceDial = 0;
+
+  constructor(options: PeerConnectionOptions) {
+    this.#o = options;
+    this.#current = this.#dial();
+  }
+
+  get caller(): PeerCaller {
+    return this.#current.caller;
+  }
+
+  get link(): PeerLink {
+    return this.#current.link;
+  }
+
+  /** Called at every keep-alive interval. */
+  onInterval(): void {
+    this.link.onInterval();
+    this.#intervalsSinceDial += 1;
+    if (!this.link.isSilent) return;
+    this.#closeReplacements(hasFailed);
+    if (this.#intervalsSinceDial >= REDIAL_INTERVALS) this.#dialReplacement();
+  }
+
+  /**
+   * The peer has connected to this member, so it is probably reachable again. At most one dial per interval, because the peer reacts to
+   * ours in the same way.
+   */
+  onPeerSeen(): void {
+    if (this.link.isSilent && this.#intervalsSinceDial > 0) this.#dialReplacement();
+  }
+
+  close(): void {
+    this.#closeReplacements(() => true);
+    closeChannel(this.#current);
+  }
+
+  #dial(): LinkedChannel {
+    const caller = this.#o.dial();
+    const link: PeerLink = new PeerLink({
+      ...this.#o,
+      caller,
+      onResponse: () => {
+        if (link === this.link) this.#closeReplacements(() => true);
+        else this.#o.clock.setTimer(REPLACE_DELAY_MS, () => this.#replaceWith(channel));
+      },
+    });
+    const channel = { caller, link };
+    return channel;
+  }
+
+  #dialReplacement(): void {
+    this.#intervalsSinceDial = 0;
+    if (this.#replacements.length === REPLACEMENTS_MAX)
+      this.#closeReplacements((_, at) => at === 0);
+    this.#replacements.push(this.#dial());
+  }
+
+  #replaceWith(channel: LinkedChannel): void {
+    if (!this.#replacements.includes(channel)) return;
+    this.#replacements = this.#replacements.filter((other) => other !== channel);
+    this.link.abandon();
+    this.close();
+    this.#current = channel;
+  }
+
+  #closeReplacements(shouldClose: (channel: LinkedChannel, at: number) => boolean): void {
+    if (this.#replacements.length === 0) return;
+    const closing = this.#replacements.filter(shouldClose);
+    this.#replacements = this.#replacements.filter((channel) => !closing.includes(channel));
+    for (const channel of closing) closeChannel(channel);
+  }
+}
+
+/** A replacement makes one attempt. The current channel does the retrying. */
+function hasFailed({ caller, link }: LinkedChannel): boolean {
+  return (
+    link.endReason !== null || caller.endpoints?.every(({ failure }) => failure !== null) === true
+  );
+}
+
+function closeChannel({ caller, link }: LinkedChannel): void {
+  link.close();
+  caller.close();
+}

@@ -1,0 +1,100 @@
+import { Status } from "@conclave/base";
+import { PeerPath } from "@conclave/server/simulation";
+import { expect, test } from "vitest";
+import { ThreeMembers } from "./three-members.ts";
+
+const SEEDS = [1, 2, 3, 4, 5];
+
+function forgetConnections({ cluster: { members, network } }: ThreeMembers): void {
+  for (const one of members) for (const other of members) network.silence(one.name, other.name);
+}
+
+function disconnects({ cluster: { members } }: ThreeMembers): number {
+  const links = members.flatMap(({ node }) => members.map(({ id }) => node?.peers.traffic.of(id)));
+  return links.reduce((sum, traffic) => sum + (traffic?.disconnects ?? 0), 0);
+}
+
+test.each(SEEDS)(
+  "links that a firewall forgets are replaced within 1.5 s (seed %i)",
+  async (seed) => {
+    const three = await ThreeMembers.start(seed);
+    await three.pass(1_000 + 50 * seed);
+    const before = disconnects(three);
+    forgetConnections(three);
+    await three.until(() => disconnects(three) === before + 6, 1_500);
+    await three.until(() => three.isWhole, 1_500);
+    for (const member of three.cluster.members) expect(await three.put(member)).toBe("ok");
+  },
+);
+
+test.each(SEEDS)("a cluster is whole within 3 s after a long partition (seed %i)", async (seed) => {
+  const three = await ThreeMembers.start(seed);
+  three.cutAll();
+  forgetConnections(three); // TCP would not retransmit for many seconds.
+  await three.pass(14_000 + 100 * seed);
+  three.cluster.network.heal();
+  expect(await three.until(() => three.isWhole)).toBeLessThan(3_000);
+});
+
+test("a silent member counts as unreachable after two election timeouts", async () => {
+  const three = await ThreeMembers.start(1);
+  await three.pass(1_000);
+  const { links } = three.leader.node!.peers;
+  const [follower] = three.followers;
+  follower!.pause(5_000);
+  const ms = await three.until(() => links.failureOf(follower!.id) !== null);
+  expect(ms).toBeGreaterThanOrEqual(1_500);
+  expect(ms).toBeLessThanOrEqual(2_250);
+  expect(links.failureOf(follower!.id)).toBe("no response for 2000 ms");
+  await three.until(() => links.failureOf(follower!.id) === null, 3_500);
+});
+
+test("a member that pauses, as on a slow disk, keeps its links", async () => {
+  const three = await ThreeMembers.start(1);
+  const before = disconnects(three);
+  for (let round = 0; round < 10; round += 1) {
+    three.followers[round % 2]?.pause(500 + 100 * round);
+    await three.pass(2_000);
+  }
+  expect(disconnects(three)).toBe(before);
+});
+
+test("a call to a member that pauses for 5 s is answered on the same connection", async () => {
+  const three = await ThreeMembers.start(1);
+  const { links } = three.leader.node!.peers;
+  const follower = three.followers[0]!;
+  const { caller } = links.callerTo(follower.id)!;
+  follower.pause(5_000);
+  const code = await three.result((done) =>
+    links.call(follower.id, PeerPath.ping, new Uint8Array(0), (status) => done(status.code)),
+  );
+  await three.pass(1_000);
+  expect(code).toBe(Status.OK);
+  expect(links.callerTo(follower.id)?.caller).toBe(caller);
+});
+
+test("links with a round trip of 200 ms stay open, and are replaced when they go silent", async () => {
+  const three = await ThreeMembers.start(1);
+  const before = disconnects(three);
+  for (const { name } of three.cluster.members) three.cluster.network.slowDown(name, 50);
+  await three.pass(20_000);
+  expect(disconnects(three)).toBe(before);
+  forgetConnections(three);
+  await three.until(() => disconnects(three) === before + 6, 2_000);
+  await three.until(() => three.isWhole, 4_000);
+});
+
+test("a link is kept while its data is queued for seconds, as behind a snapshot", async () => {
+  const three = await ThreeMembers.start(1);
+  await three.pass(1_000);
+  const { leader } = three;
+  const follower = three.followers[0]!;
+  const traffic = leader.node!.peers.traffic.of(follower.id);
+  const before = traffic.disconnects;
+  three.cluster.network.setWeather(leader.name, follower.name, {
+    delayMs: 8_000,
+    lossProbability: 0,
+  });
+  await three.pass(20_000);
+  expect(traffic.disconnects).toBe(before);
+});
