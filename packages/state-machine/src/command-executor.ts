@@ -18,6 +18,7 @@ import {
 import { WHOLE_CLUSTER } from "./alarms.ts";
 import type { KeysOfLease } from "./auth/rights.ts";
 import { CommandKind, type CommandReader, decodeLeaseExpire } from "./command.ts";
+import { leaseCheckpointOf } from "./lease-checkpoints.ts";
 import type { MembershipCommand } from "./member-directory.ts";
 import type { PendingResponse } from "./mvcc/pending-response.ts";
 import type { ResponseReader } from "./mvcc/response-reader.ts";
@@ -267,6 +268,8 @@ export class CommandExecutor {
   #expireLeases(body: Uint8Array, term: number): CommandResult {
     const { mvcc, lessor } = this.#state;
     const expire = decodeLeaseExpire(body);
+    const checkpoint = leaseCheckpointOf(expire);
+    if (checkpoint !== null) lessor.checkpoints.record(checkpoint, (id) => lessor.has(id));
     const expired: bigint[] = [];
     for (const id of expire.term === term ? expire.leases : []) {
       if (!lessor.has(id)) continue;

@@ -15,6 +15,7 @@ export {
 } from "./command.ts";
 export type { Footprint } from "./footprint.ts";
 export { HeaderEncoder, type HeaderFacts } from "./header-encoder.ts";
+export { encodeLeaseCheckpoint, RENEWED } from "./lease-checkpoints.ts";
 export { LeaseExpiry } from "./lease-expiry.ts";
 export { LEASE_TTL_SECONDS_MAX, type LeaseEnd, type LeaseObserver } from "./lessor.ts";
 export type { ClusterMember, Founder, MembershipCommand } from "./member-directory.ts";

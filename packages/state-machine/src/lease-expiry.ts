@@ -4,6 +4,8 @@ import type { LeaseObserver } from "./lessor.ts";
 interface TimedLease {
   readonly id: bigint;
   readonly ttlMs: number;
+  /** The part of the TTL that was used under earlier leaders. Valid only until the first renewal. */
+  inheritedMs: number;
   /** When the lease expires. */
   dueMs: number;
   /** When to check it next: `dueMs`, or later if proposing its expiry failed. */
@@ -23,7 +25,7 @@ const MOVED_MAX = 4_096;
 
 /**
  * Tracks lease deadlines. Only the leader does so, using its own monotonic clock, which is passed in as `nowMs`. A lease never expires
- * before its TTL has passed since the last grant, renewal or leader change (L1).
+ * before its TTL has passed since the last grant or renewal (L1).
  */
 export class LeaseExpiry implements LeaseObserver {
   readonly #leases = new Map<bigint, TimedLease>();
@@ -54,7 +56,7 @@ export class LeaseExpiry implements LeaseObserver {
   onLeaseGranted(id: bigint, ttlSeconds: number): void {
     const ttlMs = ttlSeconds * 1000;
     const times = { dueMs: 0, wakeMs: 0, queuedMs: NOT_QUEUED };
-    const lease = { id, ttlMs, ...times, isExpiring: false, isRevoked: false };
+    const lease = { id, ttlMs, inheritedMs: 0, ...times, isExpiring: false, isRevoked: false };
     this.#leases.set(id, lease);
     if (this.#isLeader) this.#schedule(lease, this.#nowMs + ttlMs);
   }
@@ -66,18 +68,31 @@ export class LeaseExpiry implements LeaseObserver {
   }
 
   /**
-   * Called when this member becomes the leader. The previous leader's renewals are unknown, so every lease restarts with its full TTL plus
+   * Called when this member becomes the leader. Every lease restarts with the part of its TTL that it is not known to have used, plus
    * `extendMs`, to cover the time in which renewals were impossible (etcd #14758).
    */
-  promote(nowMs: number, extendMs: number): void {
+  promote(nowMs: number, extendMs: number, inheritedMsOf: (id: bigint) => number = () => 0): void {
     this.advance(nowMs);
     this.#isLeader = true;
     this.#queue = newQueue();
     for (const lease of this.#leases.values()) {
       lease.isExpiring = false;
       lease.queuedMs = NOT_QUEUED;
-      this.#schedule(lease, nowMs + lease.ttlMs + extendMs);
+      lease.inheritedMs = Math.min(lease.ttlMs, inheritedMsOf(lease.id));
+      this.#schedule(lease, nowMs + lease.ttlMs - lease.inheritedMs + extendMs);
     }
+  }
+
+  /** All leases, the earliest deadline first. Requires: leader. */
+  byDeadline(): bigint[] {
+    return [...this.#leases.values()].sort((a, b) => a.dueMs - b.dueMs).map(({ id }) => id);
+  }
+
+  /** The used part of a lease's TTL in whole milliseconds; 0 for an unknown lease. Requires: leader, and no renewal in this term. */
+  usedMs(id: bigint, nowMs: number): number {
+    const lease = this.#leases.get(id);
+    if (lease === undefined) return 0;
+    return Math.max(lease.inheritedMs, Math.floor(lease.ttlMs - Math.max(0, lease.dueMs - nowMs)));
   }
 
   /** Called when this member stops being the leader. Leases no longer expire or renew here. */

@@ -7,6 +7,7 @@ import {
   Histogram,
 } from "@conclave/base";
 import type { KeysOnLease } from "./auth/rights.ts";
+import { LeaseCheckpoints } from "./lease-checkpoints.ts";
 import type { LeaseAttachments } from "./mvcc/store.ts";
 import { hashOfRecord, type StateDigest } from "./store/digest.ts";
 import { countAt, encodeCounts, idAt, leaseKey, TABLE } from "./store/records.ts";
@@ -84,6 +85,7 @@ export class Lessor implements LeaseAttachments {
   readonly counts = { granted: 0, ended: 0, expired: 0 };
   /** The TTLs granted since the process started. */
   readonly grantedSeconds = new Histogram(exponentialBounds(1, 2, 24));
+  readonly checkpoints = new LeaseCheckpoints();
   #observer: LeaseObserver | null = null;
   onEnd: ((end: LeaseEnd) => void) | null = null;
 
@@ -159,6 +161,7 @@ export class Lessor implements LeaseAttachments {
     this.grantedSeconds.observe(granted);
     this.#store.put(leaseKey(id), lease.record());
     this.#add(lease);
+    this.checkpoints.onGranted(id);
     return { ok: true, value: granted };
   }
 
@@ -193,6 +196,7 @@ export class Lessor implements LeaseAttachments {
     this.#store.delete(leaseKey(id));
     this.#countOwner(lease, -1);
     this.#digest.remove(hashOfLease(lease));
+    this.checkpoints.onRevoked(id);
     this.#observer?.onLeaseRevoked(id);
   }
 

@@ -246,6 +246,7 @@ export class StateMachine {
     mvcc.loadRevisions(this.#loadedRevision, this.#loadedCompactRevision);
     this.#sweep = new CompactionSweep(mvcc, this.#loadedSweptRevision);
     this.users.finishLoad();
+    this.#state.lessor.checkpoints.onLoaded(this.#appliedIndex, this.#appliedTerm);
     this.#isLoaded = true;
     this.watchHub.afterLoad();
   }
@@ -281,6 +282,7 @@ export class StateMachine {
       "entries must be applied in order, exactly once",
     );
     assert(entry.term >= this.#appliedTerm, "terms must not decrease");
+    this.#state.lessor.checkpoints.onEntry(entry.index, entry.term);
     if (entry.membership !== undefined) this.#executor.changeMembership(entry.membership);
     const reader = this.#reader;
     reader.reset(entry.data);
@@ -417,6 +419,11 @@ export class StateMachine {
   /** Reports all existing leases to the observer, and then each grant and revocation. */
   observeLeases(observer: LeaseObserver | null): void {
     this.#state.lessor.observe(observer);
+  }
+
+  /** The part of its TTL that a lease used under earlier leaders; 0 if unknown. Milliseconds. */
+  inheritedLeaseMs(id: bigint): number {
+    return this.#state.lessor.checkpoints.inheritedMs(id);
   }
 
   /** Calls back for each lease with keys that expires, or is revoked because its process exited. */

@@ -17,7 +17,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
       {
         file: "packages/state-machine/src/command-executor.ts",
         find: "for (const id of expire.term === term ? expire.leases : []) {",
-        replace: "for (const id of expire.leases) {",
+        replace: "for (const id of checkpoint === null ? expire.leases : []) {",
       },
     ],
   },
@@ -62,7 +62,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
       },
       {
         file: EXPIRY,
-        find: "this.#schedule(lease, nowMs + lease.ttlMs + extendMs);",
+        find: "this.#schedule(lease, nowMs + lease.ttlMs - lease.inheritedMs + extendMs);",
         replace: "this.#schedule(lease, Math.max(nowMs, lease.dueMs));",
       },
     ],

@@ -62,7 +62,7 @@ const ignored: readonly {
     values: ["compact-hash-check-time", "corrupt-check-time"],
   },
   {
-    reason: "a leader change resets every lease to its full TTL",
+    reason: "lease checkpoints are always on, and are kept in memory",
     switches: [
       "experimental-enable-lease-checkpoint",
       "experimental-enable-lease-checkpoint-persist",

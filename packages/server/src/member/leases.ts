@@ -2,9 +2,11 @@ import { nextUint64, Status } from "@conclave/base";
 import type { MemberId, Raft, Role, Term } from "@conclave/raft";
 import {
   CommandKind,
+  encodeLeaseCheckpoint,
   encodeLeaseExpire,
   LeaseExpiry,
   type LeaseObserver,
+  RENEWED,
   type StateMachine,
 } from "@conclave/state-machine";
 import { type EtcdError, LeaseGrantRequest } from "@conclave/wire";
@@ -13,6 +15,7 @@ import { PeerPath } from "../peer/peer-protocol.ts";
 import { decodeNumbers, encodeLeaseId } from "../peer/peer-service.ts";
 import type { PeerTransport } from "../peer/peer-transport.ts";
 import type { Consensus, ConsensusListener } from "./consensus.ts";
+import { LeaseCheckpointer } from "./lease-checkpointer.ts";
 import { LeaseProcesses } from "./lease-processes.ts";
 import type { MemberOptions } from "./member-options.ts";
 import type { Peers } from "./peers.ts";
@@ -62,6 +65,8 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
   /** For each request that waits for a remote leader: repeats it if that leader was replaced. Bounded by the calls of clients. */
   readonly #forwarded = new Set<() => void>();
   #term: Term = 0;
+  /** Replaced in every term that this member leads; null while it is not the leader. */
+  #checkpointer: LeaseCheckpointer | null = null;
   /** Renewals that this member granted as the leader. Count. */
   renewals = 0;
 
@@ -113,6 +118,7 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
 
   onLeaseRevoked(id: bigint): void {
     this.#expiry.onLeaseRevoked(id);
+    this.#checkpointer?.forget(id);
     this.processes.forget(id);
     const waiting = this.#awaitingEnd.get(id);
     if (waiting === undefined) return;
@@ -122,13 +128,20 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
 
   onLeading(term: Term): void {
     this.#term = term;
-    this.#expiry.promote(this.#o.clock.nowMs(), this.#o.electionTimeoutMs);
+    const { clock, electionTimeoutMs } = this.#o;
+    const nowMs = clock.nowMs();
+    this.#expiry.promote(nowMs, electionTimeoutMs, (id) => this.#machine.inheritedLeaseMs(id));
+    // Checkpoints are kept in memory, so only another member can use them.
+    const leases = this.#machine.members().size > 1 ? this.#expiry.byDeadline() : [];
+    this.#checkpointer = new LeaseCheckpointer(this.#expiry, leases, nowMs, electionTimeoutMs);
+    this.#maybeCheckpoint();
   }
 
   onRole(role: Role): void {
     for (const onLeaderChange of [...this.#forwarded]) onLeaderChange();
     if (role === "leader") return;
     this.#expiry.demote();
+    this.#checkpointer = null;
     const waiting = [...this.#awaitingEnd.values()];
     this.#awaitingEnd.clear();
     for (const answers of waiting) for (const answer of answers) answer(null);
@@ -139,9 +152,13 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     this.#expiry.advance(this.#o.clock.nowMs());
   }
 
-  /** Proposes the revocation of expired leases. The command is refused when applied if the leader has changed meanwhile. */
+  /**
+   * Proposes checkpoints, and the revocation of expired leases, which is refused when applied if the leader has changed meanwhile.
+   * Leadership is confirmed first: an entry that was appended during an outage could be committed after it.
+   */
   onTick(): void {
     if (!this.#expiry.isLeader || !this.#consensus.isHealthyLeader) return;
+    this.#maybeCheckpoint();
     const due = this.#expiry.takeDue(this.#o.clock.nowMs(), EXPIRE_BATCH_MAX, (id) =>
       Math.ceil((this.#machine.costs.ofRevoke(id) + 1) / KEYS_PER_EXPIRY),
     );
@@ -152,7 +169,41 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     };
     const body = encodeLeaseExpire({ term: this.#term, leases: due });
     const waiter = { onResult: retry, onRefused: retry };
+    this.#provingLeadership(retry, () =>
+      this.#consensus.propose(CommandKind.LEASE_EXPIRE, body, waiter, true),
+    );
+  }
+
+  #maybeCheckpoint(): void {
+    const checkpointer = this.#checkpointer;
+    if (checkpointer === null || !checkpointer.takeDue(this.#o.clock.nowMs())) return;
+    const measuredMs = this.#o.clock.nowMs();
+    this.#provingLeadership(ignore, () => {
+      if (checkpointer !== this.#checkpointer) return;
+      const usedMs = checkpointer.takeTimes(measuredMs);
+      if (usedMs.size > 0) this.#proposeCheckpoint(usedMs, { onResult: ignore, onRefused: ignore });
+    });
+  }
+
+  #proposeCheckpoint(usedMs: ReadonlyMap<bigint, number>, waiter: ProposalWaiter): void {
+    const body = encodeLeaseCheckpoint({ index: this.#machine.appliedIndex, usedMs });
     this.#consensus.propose(CommandKind.LEASE_EXPIRE, body, waiter, true);
+  }
+
+  /** Responds once no later leader can rely on a checkpoint from before this renewal. */
+  #acknowledgeRenewal(id: bigint, ttlSeconds: number, answer: RenewalAnswer): void {
+    const checkpointer = this.#checkpointer;
+    this.renewals += 1;
+    if (checkpointer?.onRenewed(id) !== true) {
+      answer(ttlSeconds);
+      return;
+    }
+    const onResult = (): void => {
+      checkpointer.forget(id);
+      // If the command was applied in a later term, that leader has already used the checkpoint.
+      answer(checkpointer === this.#checkpointer ? ttlSeconds : null);
+    };
+    this.#proposeCheckpoint(new Map([[id, RENEWED]]), { onResult, onRefused: () => answer(null) });
   }
 
   /** Renews a lease, here or at the leader. The answer is its TTL in seconds, 0 if there is no such lease. */
@@ -188,9 +239,9 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     this.#provingLeadership(answer, () => {
       const nowMs = this.#o.clock.nowMs();
       const ttlSeconds = this.#expiry.renew(id, nowMs);
-      if (ttlSeconds > 0) this.renewals += 1;
-      if (ttlSeconds > 0 || !this.#expiry.isExpiring(id, nowMs)) answer(ttlSeconds);
-      else this.#whenEnded(id, answer);
+      if (ttlSeconds > 0) this.#acknowledgeRenewal(id, ttlSeconds, answer);
+      else if (this.#expiry.isExpiring(id, nowMs)) this.#whenEnded(id, answer);
+      else answer(0);
     });
   }
 
@@ -285,3 +336,5 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     });
   }
 }
+
+function ignore(): void {}

@@ -1,0 +1,87 @@
+import { expect, test } from "vitest";
+import { ThreeMembers } from "./three-members.ts";
+
+const LEASE = 7n;
+const TTL_MS = 25_000;
+
+async function withLease(seed: number) {
+  const three = await ThreeMembers.start(seed);
+  await three.result<void>((done) =>
+    three.leader.node?.leases.grant(TTL_MS / 1_000, LEASE, {
+      onResult: () => done(),
+      onRefused: ({ message }) => expect.unreachable(message),
+    }),
+  );
+  const isExpired = (): boolean =>
+    three.cluster.running.some(({ node }) => (node?.state.machine.leaseCounts.expired ?? 0) > 0);
+  const renew = (): Promise<number | null> =>
+    three.result((done) => three.leader.node?.leases.renew(LEASE, done));
+  const transfer = async (): Promise<void> => {
+    const { leader } = three;
+    void leader.node?.consensus.handOver();
+    await three.until(() => three.isWhole && three.leader !== leader);
+  };
+  const killLeader = async (): Promise<void> => {
+    const { leader } = three;
+    leader.kill();
+    await three.pass(500);
+    leader.start();
+    await three.until(() => three.isWhole);
+  };
+  return { three, isExpired, renew, transfer, killLeader };
+}
+
+// etcd #9395
+test.each([
+  ["transfer", 1],
+  ["killLeader", 2],
+  ["killLeader", 3],
+] as const)("an abandoned lease expires despite a %s every 8 s (seed %i)", async (change, seed) => {
+  const world = await withLease(seed);
+  const { three, isExpired } = world;
+  const grantedMs = three.nowMs;
+  const { cluster } = three;
+  while (!(await cluster.run(three.nowMs + 8_000, { onEvent() {} }, isExpired))) {
+    expect(three.nowMs - grantedMs).toBeLessThan(2 * TTL_MS);
+    await world[change]();
+  }
+  expect(three.nowMs - grantedMs).toBeGreaterThanOrEqual(TTL_MS);
+});
+
+test("a renewal after a checkpoint is valid for the full TTL under the next leader", async () => {
+  const { three, isExpired, renew, transfer, killLeader } = await withLease(1);
+  await transfer();
+  await three.pass(20_000);
+  const renewedMs = three.nowMs;
+  expect(await renew()).toBe(25);
+  await killLeader();
+  await three.until(isExpired);
+  expect(three.nowMs - renewedMs).toBeGreaterThanOrEqual(TTL_MS);
+});
+
+test("time without a majority does not count against a lease", async () => {
+  const { three, renew, transfer } = await withLease(1);
+  await transfer();
+  await three.pass(5_000);
+  three.cutAll();
+  three.leader.pause(40_000);
+  await three.pass(45_000);
+  three.cluster.network.heal();
+  await three.until(() => three.isWhole);
+  await three.pass(18_000);
+  expect(await renew()).toBe(25);
+});
+
+test("a lease that is in use causes at most one write after a leader change", async () => {
+  const { three, renew, transfer } = await withLease(1);
+  await transfer();
+  await three.pass(3_000);
+  await renew();
+  const { machine } = three.leader.node!.state;
+  const { appliedIndex } = machine;
+  for (let round = 0; round < 5; round += 1) {
+    await three.pass(8_000);
+    expect(await renew()).toBe(25);
+  }
+  expect(machine.appliedIndex).toBe(appliedIndex);
+});
