@@ -55,6 +55,7 @@ const OPTIONS = {
 
 test.each([
   { how: "as it is", content: SAMPLE },
+  { how: "with CR as its line end", content: SAMPLE.replaceAll("\n", "\r") },
   {
     how: "with a mark of its encoding and line ends of Windows",
     content: `\uFEFF${SAMPLE.replaceAll("\n", "\r\n")}`,
@@ -198,6 +199,7 @@ test.each([
 
 test.each([
   ["name: a\nname: b\n", "more than once"],
+  ["", "is empty"],
   ["data-dir: ~/etcd\n", "used literally"],
 ])("%j causes a warning", async (content, warning) => {
   const { warnings } = await readConfigFile(await fileWith(content));

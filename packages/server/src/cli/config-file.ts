@@ -129,6 +129,7 @@ async function settingsIn(path: string, warnings: string[]): Promise<object> {
   if (typeof settings !== "object" || Array.isArray(settings)) {
     return refuse(`must contain ${LINES}`);
   }
+  if (settings === null) warnings.push(`${path} is empty, so all settings have their defaults`);
   return settings ?? {};
 }
 
@@ -166,8 +167,8 @@ function decoded(bytes: Uint8Array): string | null {
         : "utf-8";
   try {
     const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    // Examples copied from web pages contain non-breaking spaces.
-    return text.includes("\0") ? null : text.replaceAll("\u00a0", " ");
+    // Examples copied from web pages contain non-breaking spaces. The parser does not know CR alone as a line break.
+    return text.includes("\0") ? null : text.replaceAll("\u00a0", " ").replace(/\r\n?/g, "\n");
   } catch {
     return null;
   }
