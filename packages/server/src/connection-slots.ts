@@ -2,8 +2,8 @@ import type { Socket } from "node:net";
 import type { Capacity } from "./member/capacity.ts";
 
 /** Connections that only other members may use, and connections for health checks at the limit. Both come from the reserved files. */
-export const PEER_SLOTS = 16;
-export const PROBE_SLOTS = 24;
+const PEER_SLOTS = 16;
+const PROBE_SLOTS = 24;
 
 /** What an accepted connection may be used for. */
 export type Admission = "everything" | "probes";

@@ -5,7 +5,7 @@ import type { Logger } from "../observe/logger.ts";
 const KIB = 1024;
 
 /** Open files that client connections cannot take: for Node, storage, backups, peers and health checks. */
-export const RESERVED_FILES = 128;
+const RESERVED_FILES = 128;
 
 /** Upper estimates of the memory that one unit of each resource takes. */
 const UNIT_BYTES = {
