@@ -187,7 +187,7 @@ async function startListening(
         diskAlarmMark: await DiskAlarmMark.open(nodeDisk, join(location.path, MEMBER)),
         ...(disk && { ballast: disk.ballast }),
       }),
-      watchResponseBytesMax: config.maxBufferBytes,
+      watchResponseBytesMax: listeners.capacity.requestBufferBytes(config.maxBufferBytes),
       watchProgressIntervalMs: config.watchProgressNotifyIntervalMs,
       slowRequestMs: config.warningApplyDurationMs,
       onFatal: failure.report,

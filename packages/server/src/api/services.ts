@@ -40,7 +40,7 @@ export function registerServices(
     txnOpsMax: config.maxTxnOps,
     requestKeysMax: config.maxRequestKeys,
     responseBytesMax: config.maxResponseBytes,
-    bufferBytesMax: config.maxBufferBytes,
+    bufferBytesMax: member.capacity.requestBufferBytes(config.maxBufferBytes),
   };
   const { machine, defer } = member.state;
   const writes = new WriteQueue({

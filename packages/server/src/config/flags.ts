@@ -362,7 +362,7 @@ export const flags: readonly Flag[] = [
   ]),
   flag("Limits", "max-buffer-bytes", "maxBufferBytes", size, [
     String(d.maxBufferBytes),
-    "Maximum size of a range sorted by value, and of one revision's watch events, in bytes. 0: no limit.",
+    "Maximum size of a range sorted by value, and of one revision's watch events, in bytes. 0: three quarters of the memory.",
   ]),
   flag("Limits", "max-concurrent-streams", "maxConcurrentStreams", integer, [
     String(d.maxConcurrentStreams),

@@ -40,7 +40,7 @@ export const defaultHttpLimits: HttpLimits = {
   answerTimeoutMs: 7_000, // etcd's request timeout: 5 s and two election timeouts
   idleTimeoutMs: 60_000,
   headerBytesMax: 16 * 1024,
-  outputBytesMax: 128 * 1024 * 1024,
+  outputBytesMax: Infinity, // a member lowers it to a share of its memory
 };
 
 export interface HttpServiceOptions {

@@ -46,3 +46,9 @@ test("announced requests count before they take memory", () => {
   expect(capacity.admit("request_bytes", 30 * MIB)).toBe(true);
   expect(capacity.admit("request_bytes", 40 * MIB)).toBe(false);
 });
+
+test("one request may buffer three quarters of the memory, unless a flag sets the limit", () => {
+  const { capacity } = inContainer({});
+  const limits = [Infinity, 4 * MIB, 500 * MIB].map((flag) => capacity.requestBufferBytes(flag));
+  expect(limits).toEqual([384 * MIB, 4 * MIB, 500 * MIB]);
+});

@@ -76,6 +76,11 @@ export class Capacity {
     return Math.min(bytesMax, Math.floor(GUARANTEED_PART * this.memoryBytes));
   }
 
+  /** The most that one sort or one revision's events may take: the flag if it is set, or else what could still fit into the memory. */
+  requestBufferBytes(flagBytes: number): number {
+    return flagBytes === Infinity ? Math.floor(CRITICAL_PART * this.memoryBytes) : flagBytes;
+  }
+
   /**
    * Whether there is memory for `total` units of a resource.
    * @param own how many of them the requesting connection or stream already has
