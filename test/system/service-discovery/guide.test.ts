@@ -173,7 +173,7 @@ describe.skipIf(missing !== "")(
       await untilListed(2, 3);
     });
 
-    test("an SDK client with a namespace publishes its weights", async () => {
+    test("an SDK client with a namespace publishes its weights, and no other registration breaks its route", async () => {
       const { newClient, resolver, proxy, startTraefik, startCoreDns } = await setUp();
       const prod = await newClient({ namespace: "prod/" });
       await prod.kv.put("traefik/http/routers/web/rule", "PathPrefix(`/`)");
@@ -183,6 +183,12 @@ describe.skipIf(missing !== "")(
         const addr = await serve((_, response) => response.end(String(weight)));
         await prod.services.register("web/v2", { addr, weight }, { publish });
       }
+      await prod.services.register("traefik", { addr: "http://127.0.0.1:1" });
+      await prod.services.register(
+        "Web_v2",
+        { addr: "127.0.0.1:1" },
+        { publish: { traefik: true } },
+      );
       await prod.services.register(
         "db",
         { addr: "[::1]:5432" },

@@ -38,6 +38,8 @@ test("the instances of a service are target groups, and metadata sets only label
     "[::1]:443",
   ]);
   expect(await targetsOf(await get(url, "service=none"))).toEqual([]);
+  const head = await get(url, "service=web", { method: "HEAD" });
+  expect([head.status, await head.text()]).toEqual([200, ""]);
 });
 
 test.each(["remove", "mark"] as const)(

@@ -87,11 +87,6 @@ export class Balancer {
     return this.#choose(choices, avoid).endpoint;
   }
 
-  /** Whether there is an endpoint whose key is not in `than`. */
-  hasOther(than: ReadonlySet<string>): boolean {
-    return this.#tracks.size > [...than].filter((key) => this.#tracks.has(key)).length;
-  }
-
   /** Records the start of a call. Returns the function to call when it ends. */
   begin({ key }: Endpoint): () => void {
     const track = this.#tracks.get(key);

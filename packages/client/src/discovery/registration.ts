@@ -221,8 +221,8 @@ export class Registration implements AsyncDisposable {
       else if (isHopeless) waiter.reject(this.error);
       else if (phase === "ended") waiter.reject(endedError(this.error));
     }
-    // After a recovery, the record stays until the key is written, so that operators always see one of them.
-    if (health.kind === "unhealthy") {
+    // The registration gets its lease first, in case leases are limited. After a recovery, the record stays until the key is written.
+    if (health.kind === "unhealthy" && phase !== "opening") {
       this.#record.show(encodeEndpoint(instance, "unhealthy", instanceId), health.problem);
     } else if (outcome.state !== "unhealthy") void this.#record.hide();
     if (machine.version !== before.version) this.#writer.onChanged();

@@ -13,7 +13,7 @@ const KEYS_MAX = 100;
 
 /**
  * Finds a server of a service that already has the name in another spelling. Null if there is none, if our spelling has servers too, or
- * if the user may not read other services.
+ * if the cluster refuses the read, for example because the user may not read other services.
  */
 export async function findRival(
   { transport }: ClientContext,
@@ -45,7 +45,7 @@ export async function findRival(
         .startsWith(servers.toLowerCase());
     return ours!.count > 0 ? null : (theirs.flatMap(({ items }) => items).find(isServer) ?? null);
   } catch (error) {
-    if (isKind(error, "denied")) return null;
-    throw error;
+    if (isKind(error, "outage", "stopped")) throw error;
+    return null;
   }
 }

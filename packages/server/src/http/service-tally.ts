@@ -11,7 +11,7 @@ const NAME_MAX = 256;
 /** How a registration or a health record begins, both in Go's `naming/endpoints` and in the SDK. */
 const VALUE_START = Buffer.from('{"Op":');
 /** The SDK's other keys, which may be numerous, and whose values need not be read. */
-const NO_INSTANCE = /conclave\.(?!health\/)\w+\//;
+const NO_INSTANCE = /conclave\.(jobs|limits|queue|shards|transact|transfer)\//;
 
 /** Counts the instances of each service among leased keys. */
 export class ServiceTally {
