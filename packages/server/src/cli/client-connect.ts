@@ -60,7 +60,7 @@ export async function connectInTime(
 /** A rejected certificate is not retried, because it would be rejected again. */
 const isUnreachable = (error: unknown): error is ConclaveError =>
   error instanceof ConclaveError &&
-  ["UNAVAILABLE", "TIMEOUT"].includes(error.code) &&
+  ["UNAVAILABLE", "TIMEOUT", "NO_LEADER"].includes(error.code) &&
   !error.message.includes("certificate");
 
 /** Removes the method name from a message, and spells out system error codes. */
