@@ -1,5 +1,6 @@
 import { fleetSection } from "./fleet/section.ts";
 import { locksSection } from "./locks/section.ts";
+import { networkSection } from "./network/section.ts";
 import { tenfoldSection } from "./pairs/tenfold.ts";
 import { zookeeperSection } from "./pairs/zookeeper.ts";
 import { sdkSection } from "./sdk/section.ts";
@@ -17,6 +18,7 @@ export const sections: readonly Section[] = [
   millionSection,
   backupSection,
   failOverSection,
+  networkSection,
   fleetSection,
   tenfoldSection,
   zookeeperSection,

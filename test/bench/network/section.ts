@@ -1,0 +1,103 @@
+import { execFileSync } from "node:child_process";
+import { setTimeout as sleep } from "node:timers/promises";
+import { separateHosts } from "../../support/hosts/network.ts";
+import type { ServerKind } from "../../support/member-process.ts";
+import { dayAndMachine } from "../../support/page-section.ts";
+import { etcdServer } from "../../support/tools.ts";
+import type { Effort, Section } from "../section.ts";
+import { ascending, median } from "../statistics.ts";
+import { FAULTS, type NetworkFault } from "./faults.ts";
+import { CLIENTS, type Outcome, prepareTrial, RECOVERY_MS_MAX } from "./trial.ts";
+
+const TITLE = "Network faults";
+const ROW = { name: "recovery", title: "Time until writes succeed, and locks lost" };
+/** Trials spend most of their time waiting, so this many rounds run together. Their faults are spaced, so that they do not compete for CPU. */
+const ROUNDS_AT_ONCE = 5;
+const FAULT_SPACING_MS = 1_000;
+
+type Outcomes = readonly (Outcome & { readonly kind: ServerKind })[];
+
+async function measure(
+  fault: NetworkFault,
+  kinds: readonly ServerKind[],
+  { rounds, isQuick }: Effort,
+): Promise<Outcomes> {
+  const waiting = Array.from({ length: rounds }, () => kinds).flat();
+  const outcomes: Outcomes[] = [];
+  while (waiting.length > 0) {
+    const batch = waiting.splice(0, ROUNDS_AT_ONCE * kinds.length);
+    const trials = await Promise.all(batch.map((kind) => prepareTrial(kind, fault, isQuick)));
+    const running = trials.map(async (trial, at) => {
+      await using _ = trial;
+      await sleep(at * FAULT_SPACING_MS);
+      return { kind: batch[at]!, ...(await trial.run()) };
+    });
+    outcomes.push(await Promise.all(running));
+  }
+  return outcomes.flat();
+}
+
+function cellsOf(all: Outcomes, kind: ServerKind): readonly [time: string, locks: string] {
+  const outcomes = all.filter((outcome) => outcome.kind === kind);
+  if (outcomes.length === 0) return ["not installed", ""];
+  const text = (ms: number): string =>
+    ms > RECOVERY_MS_MAX ? `over ${RECOVERY_MS_MAX / 1_000}` : (ms / 1_000).toFixed(2);
+  const timesMs = ascending(outcomes.map(({ recoveryMs }) => recoveryMs));
+  const lost = outcomes.reduce((sum, { locksLost }) => sum + locksLost, 0);
+  return [
+    `**${text(median(timesMs))}** (${text(timesMs[0]!)} to ${text(timesMs.at(-1)!)})`,
+    `${lost} of ${outcomes.length * CLIENTS}`,
+  ];
+}
+
+async function tableOf(effort: Effort, progress: (line: string) => void): Promise<string[]> {
+  const installed: ServerKind[] = etcdServer.present ? ["conclave", "etcd"] : ["conclave"];
+  const lines = [
+    "| fault | Conclave, s | etcd, s | locks lost, Conclave | locks lost, etcd |",
+    "| --- | --: | --: | --: | --: |",
+  ];
+  for (const fault of effort.isQuick ? FAULTS.slice(0, 1) : FAULTS) {
+    progress(fault.title);
+    const outcomes = await measure(fault, installed, effort);
+    const [ours, theirs] = [cellsOf(outcomes, "conclave"), cellsOf(outcomes, "etcd")];
+    lines.push(`| ${fault.title} | ${ours[0]} | ${theirs[0]} | ${ours[1]} | ${theirs[1]} |`);
+    progress(lines.at(-1)!);
+  }
+  return lines;
+}
+
+function etcdVersion(): string {
+  if (!etcdServer.present) return "etcd is not installed";
+  const output = execFileSync(etcdServer.path, ["--version"], { encoding: "utf8" });
+  return `etcd ${/Version: (\S+)/.exec(output)?.[1]}`;
+}
+
+export const networkSection: Section = {
+  name: "network",
+  title: TITLE,
+  rows: [ROW],
+  async run({ effort, remark, progress }) {
+    const table = separateHosts.present
+      ? await tableOf(effort, progress)
+      : [
+          `Not measured: nft is not installed or not permitted; separate hosts need ${separateHosts.name}.`,
+        ];
+    const page = [
+      `## ${TITLE}`,
+      "",
+      `Three members with default settings run on separate hosts (network namespaces) behind a router that drops packets silently. ${CLIENTS} clients each`,
+      "hold a lock with the default session. The clients use this SDK with both systems, and list every member unless the row says otherwise.",
+      "",
+      "The time runs from the fault, or from the member's start or the end of the partition, until a write has succeeded for every client and through",
+      "every running member. A write is attempted every 100 ms, without waiting for earlier attempts.",
+      "",
+      `${dayAndMachine()}, ${etcdVersion()}${remark && `, ${remark}`}: \`npm run bench -- network\`. Median and range of ${effort.rounds} trials, each on a new cluster.`,
+      "",
+      `### ${ROW.title}`,
+      "",
+      ...table,
+      "",
+    ].join("\n");
+    return { page, details: page, drawings: new Map() };
+  },
+};
