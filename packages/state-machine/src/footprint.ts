@@ -1,5 +1,11 @@
 import { type ByteString, byteStringOf } from "@conclave/base";
-import type { PutRequest, RequestOp, TxnRequest } from "@conclave/wire";
+import {
+  type PutRequest,
+  type RequestOp,
+  type TxnRequest,
+  WRITE_PURPOSE_VERSIONS,
+  type WritePurpose,
+} from "@conclave/wire";
 import type { Rights } from "./auth/rights.ts";
 import { keyRangeOf, rangeContains } from "./mvcc/key-range.ts";
 import { NO_SLOT } from "./mvcc/revision.ts";
@@ -17,6 +23,8 @@ export interface Footprint {
   readonly hasDelete: boolean;
   /** It puts a key on a lease, or compares a key that is on one, as locks and queue workers do. */
   readonly usesLease: boolean;
+  /** The purpose that a transaction states, if any. */
+  readonly purpose: WritePurpose | null;
 }
 
 /** A record's key, and the usual size of its revisions, version, lease and field tags. Bytes. */
@@ -89,7 +97,15 @@ export function footprintOf(
     };
   };
   const sizes = "compare" in request ? ofTxn(request) : ofPut(request);
-  return { ...sizes, creditedKeys, hasDelete, usesLease };
+  return { ...sizes, creditedKeys, hasDelete, usesLease, purpose: purposeOf(request) };
+}
+
+function purposeOf(request: PutRequest | TxnRequest): WritePurpose | null {
+  for (const { version } of "compare" in request ? request.compare : []) {
+    if (version === WRITE_PURPOSE_VERSIONS.optional) return "optional";
+    if (version === WRITE_PURPOSE_VERSIONS.finishing) return "finishing";
+  }
+  return null;
 }
 
 type Sizes = Pick<Footprint, "putBytes" | "growthBytes">;

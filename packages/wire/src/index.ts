@@ -36,3 +36,4 @@ export * from "./registration.ts";
 export { SERVER_TRAILER } from "./server-trailer.ts";
 export { WatchCancelReasons } from "./watch-cancel-reasons.ts";
 export { watchIdOf } from "./watch-id.ts";
+export { WRITE_PURPOSE_VERSIONS, type WritePurpose } from "./write-purpose.ts";

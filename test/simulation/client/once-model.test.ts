@@ -128,6 +128,21 @@ test("a record lasts for the keep of its writer, with an allowance for a clock t
   });
 });
 
+test("a client whose clock is ahead frees neither other names nor the ids of finished jobs", async () => {
+  await simulate({ members: 1, seed: 1 }, async (sim) => {
+    const [correct, ahead] = [sim.client(), sim.client()];
+    await correct.once("job", () => "first", { keep: "1h" });
+    await correct.queue<string>("mail").add("", { id: "1" });
+    await using _worker = correct.queue<string>("mail").work(() => {});
+    await sim.sleep("5s");
+    sim.setTime(ahead, dayAt(1, 0));
+    await ahead.once("other", () => "other", { keep: "1h" });
+    expect(await ahead.queue<string>("mail").add("", { id: "1" })).toBe(false);
+    await sim.sleep("5s");
+    expect(await correct.once("job", () => "second", { keep: "1h" })).toBe("first");
+  });
+});
+
 test("a failed record expires with its keep", async () => {
   await simulate({ members: 1, seed: 1 }, async (sim) => {
     const client = sim.client();

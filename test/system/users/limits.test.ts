@@ -1,8 +1,16 @@
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { type ConnectOptions, connect, type Op, op, type UserLimits } from "@conclave/client";
+import { setTimeout as sleep } from "node:timers/promises";
+import {
+  type Client,
+  type ConnectOptions,
+  connect,
+  type Op,
+  op,
+  type UserLimits,
+} from "@conclave/client";
 import { type ServerOptions, startServer } from "@conclave/server";
-import { expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { dataPlace } from "../../support/data-place.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freePorts } from "../../support/free-ports.ts";
@@ -309,4 +317,127 @@ test("without limits, the log names the prefix and the user that filled the stor
       { prefix: "shop/", users: "shop" },
     ]);
   }, 30_000);
+});
+
+type Recipe = (client: Client, body: () => Promise<void>) => Promise<unknown>;
+
+/** Each runs `body` once, and resolves when the outcome is recorded and everything is released. */
+const RECIPES: Readonly<Record<string, Recipe>> = {
+  lock: (client, body) => client.locks.request("work", body),
+  async term(client, body) {
+    await using _term = await client.election("work").campaign();
+    await body();
+  },
+  async once(client, body) {
+    const run = () => client.once("work", () => body().then(() => VALUE), { keep: "1h" });
+    expect([await run(), await run()]).toEqual([VALUE, VALUE]);
+  },
+  async schedule(client, body) {
+    await using schedule = client.schedule("work", "0 0 1 1 *", body);
+    await schedule.runNow();
+  },
+  async job(client, body) {
+    const queue = client.queue<string>("work");
+    await queue.add("", { id: "1" });
+    await using _worker = queue.work(body, { onError() {} });
+    await eventually(async () => {
+      expect(await queue.counts()).toEqual({ waiting: 0, delayed: 0, running: 0, dead: 0 });
+    }, 30_000);
+    expect(await client.kv.count("conclave.queue/work/id/")).toBe(1);
+  },
+  async shard(client, body) {
+    const stop = new AbortController();
+    const work = () => body().then(() => stop.abort());
+    await client.shards("work", { count: 1 }).run(work, { signal: stop.signal });
+  },
+};
+
+describe.each(Object.entries(RECIPES))("a %s that has started", (_name, recipe) => {
+  async function expectFinished(bank: Client, reachLimit: () => Promise<unknown>) {
+    let runs = 0;
+    await recipe(bank, async () => {
+      runs += 1;
+      await reachLimit();
+    });
+    expect(runs).toBe(1);
+    const leaseId = await bank.session.open();
+    await eventually(async () => {
+      expect((await bank.leases.timeToLive(leaseId, { keys: true }))?.keys).toEqual([]);
+    }, 30_000);
+  }
+
+  test("finishes and releases after the user's data has filled the limit and its reserve", async () => {
+    const { bank } = await tenants({ storedBytes: 100_000 });
+    const { leaseId } = await bank.leases.grant("1h");
+    await expectFinished(bank, async () => {
+      for (const size of [20_000, 2_000, 200, 0])
+        await fill((count) => bank.kv.put(`${size}/${count}`, "x".repeat(size), { leaseId }));
+    });
+  });
+
+  test.each([{ leases: 1 }, { watches: 1 }, { requestsPerSecond: 5 }])(
+    "finishes and releases at the limit %o",
+    async (limit) => {
+      const { bank, root } = await tenants({ leases: 100 });
+      await expectFinished(bank, () => root.users.setLimits("bank", limit));
+    },
+  );
+
+  test("finishes and releases once a full store has space again", async () => {
+    const { bank, root } = await tenants(null, { quotaBackendBytes: 1e6 });
+    const makeSpace = async (): Promise<void> => {
+      const { revision } = await root.kv.deleteAll("filler/");
+      await root.kv.compact(revision);
+      for (const alarm of await root.admin.alarms()) await root.admin.disarm(alarm);
+    };
+    let freed: Promise<void> = Promise.resolve();
+    await expectFinished(bank, async () => {
+      await fill((count) => root.kv.put(`filler/${count}`, VALUE));
+      freed = sleep(300).then(makeSpace);
+    });
+    await freed;
+  });
+});
+
+test("a once does not start at the storage limit", async () => {
+  const { bank, root } = await tenants({ storedBytes: 1e6 });
+  await bank.kv.put("data", VALUE);
+  await root.users.setLimits("bank", { storedBytes: 1_000 });
+  await expect(bank.once("charge", () => expect.unreachable())).rejects.toThrow(STORAGE);
+});
+
+test("forgetting or repeating a once frees the lease of its record", async () => {
+  const { bank, root } = await tenants({ leases: 10 });
+  const failing = () => Promise.reject(new Error("no"));
+  await expect(bank.once("charge", failing, { keep: "1d" })).rejects.toThrow("no");
+  await bank.once("charge", () => 1, { keep: "1d" });
+  await bank.forgetOnce("charge");
+  await eventually(async () => expect((await root.users.usageOf("bank"))?.leases).toBe(1), 10_000);
+});
+
+test("records that were stored at the lease limit expire after their keep", async () => {
+  const { bank } = await tenants({ leases: 1 });
+  const queue = bank.queue<string>("mail", { keep: "1s" });
+  await using _worker = queue.work(() => {});
+  await queue.add("", { id: "1" });
+  expect(await bank.once("job", () => "first", { keep: "1s" })).toBe("first");
+  await eventually(
+    async () => expect(await bank.once("job", () => "second")).toBe("second"),
+    30_000,
+  );
+  await eventually(async () => expect(await queue.add("", { id: "1" })).toBe(true), 30_000);
+});
+
+test("a queue that filled while its jobs were failing drains when they succeed", async () => {
+  const { bank } = await tenants({ storedBytes: 30_000 });
+  const queue = bank.queue<string>("mail");
+  await fill(() => queue.add(""));
+  const { waiting } = await queue.counts();
+  let done = 0;
+  const handler = ({ attempt }: { attempt: number }): void => {
+    if (attempt === 1) throw new Error("x".repeat(2_000));
+    done += 1;
+  };
+  await using _worker = queue.work(handler, { concurrency: 10, retries: 1, backoff: "1s" });
+  await eventually(async () => expect(done).toBe(waiting), 30_000);
 });

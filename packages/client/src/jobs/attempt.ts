@@ -127,9 +127,15 @@ export async function runAttempt<Result>(
     fence: lock.fence.revision,
     startedAt: now(),
   };
-  if (!(await run.replace(started, { guards: lock.guards, signal }))) return { kind: "superseded" };
+  // A record without `keep` is permanent, so it must not take the reserve that the guards would give it.
+  const purpose = kind === "once" && finalWrite.keepMs === undefined ? "optional" : undefined;
+  if (!(await run.replace(started, { guards: lock.guards, signal, purpose })))
+    return { kind: "superseded" };
   const finish = async (changes: Partial<RunRecord>, write: WriteOptions, end: AttemptOutcome) =>
-    (await run.replace({ ...started, endedAt: now(), ...changes }, write))
+    (await run.replace(
+      { ...started, endedAt: now(), ...changes },
+      { ...write, purpose: "finishing" },
+    ))
       ? end
       : ({ kind: "superseded" } as const);
 

@@ -1,11 +1,10 @@
-/**
- * Expiry of `once` records that have a `keep`. Such a record is attached to a lease, but every server restart or leader change
- * gives a lease its full TTL again. Clients therefore revoke leases that are overdue by the wall clock.
- */
+/** Expiry of `once` records that have a `keep`, by the wall clock. See kept-lease.ts. */
 import type { ClientContext } from "../context.ts";
+import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
-import { isKind } from "../retry.ts";
+import { op } from "../kv/op.ts";
 import { wallNowMs } from "../runtime.ts";
+import { readKeptLease, revokeKeptLease } from "../session/kept-lease.ts";
 import { ONCE_PREFIX, runRecordOf } from "./format.ts";
 
 /** Allowance for the difference between two machines' clocks, ms. A shorter `keep` is its own allowance. */
@@ -15,26 +14,35 @@ const SWEEP_INTERVAL_MIN_MS = 3_600_000;
 /** Records read in one request. Count. */
 const SWEEP_PAGE = 50;
 
-/**
- * Deletes a record if the `keep` that it was written with has passed.
- * @param keepMs the caller's own `keep`: the server is not asked about a younger record
- * @returns whether the record is gone
- */
+interface ExpiryCheck {
+  /** The caller's own `keep`: the server is not asked about a younger record. */
+  readonly keepMs: number;
+  readonly signal: AbortSignal;
+  /** The record is another caller's, so it is left to its lease unless that may have been reset. */
+  readonly isForeign?: boolean;
+}
+
+/** Deletes a record if the `keep` that it was written with has passed. @returns whether the record is gone or has changed */
 export async function maybeExpire(
-  { runtime, leases }: ClientContext,
+  context: ClientContext,
   pair: KeyValue | null,
-  keepMs: number,
-  signal: AbortSignal,
+  { keepMs, signal, isForeign = false }: ExpiryCheck,
 ): Promise<boolean> {
-  if (pair === null || pair.leaseId === 0n) return false;
-  const ageMs = wallNowMs(runtime) - Date.parse(runRecordOf(pair.text).endedAt ?? "");
+  if (pair === null) return false;
+  const record = runRecordOf(pair.text);
+  const ageMs = wallNowMs(context.runtime) - Date.parse(record.endedAt ?? "");
   const isOlderThan = (ttlMs: number) => ageMs > ttlMs + Math.min(ttlMs, CLOCK_SKEW_MS);
+  if (pair.leaseId === 0n) {
+    if (record.keepMs === undefined || !isOlderThan(record.keepMs)) return false;
+    const isUnchanged = compare({ key: pair.key }).modRevision.eq(pair.modRevision);
+    await context.txn().if(isUnchanged).then(op.delete(pair.key)).commit({ signal });
+    return true;
+  }
   if (!isOlderThan(keepMs)) return false;
-  const lease = await leases.timeToLive(pair.leaseId, { signal });
-  if (lease === null || !isOlderThan(lease.grantedTtl)) return false;
-  await leases.revoke(pair.leaseId, { signal }).catch((error: unknown) => {
-    if (!isKind(error, "lost")) throw error; // Otherwise another client was faster.
-  });
+  const lease = await readKeptLease(context, pair.leaseId, signal);
+  if (lease === null || !isOlderThan(lease.ttlMs)) return false;
+  if (isForeign && lease.term === record.leaseTerm) return false;
+  await revokeKeptLease(context, pair.leaseId, signal);
   return true;
 }
 
@@ -49,7 +57,7 @@ export class OnceSweeper {
 
   /** Starts a sweep in the background, at most once in `keepMs`. A failed sweep leaves the records to the next one. */
   sweepIfDue(keepMs: number): void {
-    const nowMs = wallNowMs(this.#context.runtime);
+    const nowMs = this.#context.runtime.clock.nowMs();
     if (nowMs - this.#lastSweepMs < Math.max(keepMs, SWEEP_INTERVAL_MIN_MS)) return;
     this.#lastSweepMs = nowMs;
     this.#sweep(keepMs).catch(() => {});
@@ -57,10 +65,11 @@ export class OnceSweeper {
 
   async #sweep(keepMs: number): Promise<void> {
     const { kv, closed: signal } = this.#context;
+    const check = { keepMs, signal, isForeign: true };
     // Names are percent-encoded, so every key sorts below DEL.
     for (let from = ONCE_PREFIX, to = `${from}\x7f`; ; ) {
       const { items, more } = await kv.getAll({ from, to }, { signal, limit: SWEEP_PAGE });
-      await Promise.all(items.map((pair) => maybeExpire(this.#context, pair, keepMs, signal)));
+      await Promise.all(items.map((pair) => maybeExpire(this.#context, pair, check)));
       if (!more) return;
       from = `${items.at(-1)!.keyText}\0`;
     }

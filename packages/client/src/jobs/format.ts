@@ -74,6 +74,10 @@ export interface RunRecord {
   readonly result?: string;
   /** Why the run failed or was skipped, or why its result is absent. */
   readonly error?: string;
+  /** The Raft term in which the record's lease was granted. */
+  readonly leaseTerm?: number;
+  /** How long the record is kept, if it has no lease because the user was at its lease limit. */
+  readonly keepMs?: number;
 }
 
 export const DUE: RunRecord = { state: "due", attempt: 0, failures: 0, crashes: 0 };
@@ -115,6 +119,7 @@ export function runRecordOf(text: string): RunRecord {
     state: (field) => STATES.includes(field),
     isManual: (field) => field === true,
     ...{ attempt: isCount, failures: isCount, crashes: isCount, pid: isCount, fence: isCount },
+    ...{ leaseTerm: isCount, keepMs: isCount },
     ...{ host: isText, startedAt: isText, endedAt: isText, result: isText, error: isText },
   });
 }

@@ -7,6 +7,7 @@ import { CALL_RULES, type CallOptions, type Duration, leaseTtlMs, limitsOf } fro
 import { Locks } from "../locks/locks.ts";
 import type { Lock } from "../locks/options.ts";
 import { retry } from "../retry.ts";
+import { revokeKeptLease } from "../session/kept-lease.ts";
 import { acquireRunLock, CRASHES_MAX, jobRetries, runAttempt, waitBeforeRetry } from "./attempt.ts";
 import { maybeExpire, OnceSweeper } from "./expiry.ts";
 import { onceKeys } from "./format.ts";
@@ -74,7 +75,7 @@ export async function once<Result>(
   const { signal } = limit;
   const run = new StoredRun(context, keys.record);
   await run.read(signal);
-  const expire = () => maybeExpire(context, run.pair, keepMs ?? 0, signal);
+  const expire = () => maybeExpire(context, run.pair, { keepMs: keepMs ?? 0, signal });
   if (await retry(runtime, { signal }, expire)) await run.read(signal);
   const calledAt = run.revision;
   // A failure counts only for the callers that waited for it. A later call tries again.
@@ -142,6 +143,8 @@ export async function forgetOnce(
     const message = `${JSON.stringify(name)} is running; wait for it to finish, then forget it`;
     throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
   }
+  const { leaseId = 0n } = (await context.kv.get(keys.record, { signal })) ?? {};
   const { deleted } = await lock.kv.delete(keys.record, { signal });
+  if (leaseId !== 0n) await revokeKeptLease(context, leaseId, signal).catch(() => {});
   return deleted > 0;
 }

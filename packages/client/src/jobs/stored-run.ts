@@ -1,13 +1,15 @@
 /** Reads, writes and watches of run records. */
-import { type Event, EventType } from "@conclave/wire";
+import { type Event, EventType, type WritePurpose } from "@conclave/wire";
 import { inDoubt } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
-import { type Comparison, compare } from "../kv/compare.ts";
+import { type Comparison, compare, withPurpose } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { textOf } from "../kv/keys.ts";
 import { type Op, op } from "../kv/op.ts";
 import { isKind, isOutage, retry } from "../retry.ts";
-import type { ErrorReporter } from "../supervisor.ts";
+import { isFull } from "../session/full-store.ts";
+import { grantKeptLease, type KeptLease, revokeKeptLease } from "../session/kept-lease.ts";
+import { ErrorReporter } from "../supervisor.ts";
 import { untilEvent } from "../watch/until-event.ts";
 import { DUE, isFinal, type RunRecord, runRecordOf, type ScheduleKeys } from "./format.ts";
 
@@ -22,6 +24,8 @@ export interface WriteOptions {
   readonly ops?: readonly Op<unknown>[];
   /** Attaches the record to a new lease with this TTL. */
   readonly keepMs?: number | undefined;
+  /** A `finishing` write is retried while there is no space, because giving up would run the job again. */
+  readonly purpose?: WritePurpose | undefined;
   /** If given, a denied write is reported to it and retried. */
   readonly reporter?: ErrorReporter | undefined;
 }
@@ -61,33 +65,45 @@ export class StoredRun {
    * @throws ConclaveError with outcome `"unknown"`
    */
   async replace(record: RunRecord, options: WriteOptions): Promise<boolean> {
-    const { signal, guards = [], ops = [], keepMs, reporter } = options;
-    const { runtime, leases } = this.#context;
+    const { signal, guards = [], ops = [], keepMs, purpose, reporter } = options;
+    const { runtime } = this.#context;
     const key = this.#key;
-    const text = JSON.stringify(record);
+    const replacedLeaseId = this.pair?.leaseId ?? 0n;
+    const conditions = purpose === undefined ? guards : [...guards, withPurpose(key, purpose)];
+    const warnings = reporter ?? new ErrorReporter(`recording ${key}`, "CONCLAVE_JOB");
+    const sentTexts = new Set<string | undefined>();
     const deniedUntilMs = runtime.clock.nowMs() + DENIED_RETRY_MS;
     let attempts = 0;
-    let leaseId = 0n;
+    let lease: KeptLease | null = null;
     let leasesLeft = 2;
     const write = async (): Promise<boolean> => {
       attempts += 1;
-      if (keepMs !== undefined) leaseId ||= (await leases.grant(keepMs)).leaseId;
+      if (keepMs !== undefined) lease ??= await grantKeptLease(this.#context, keepMs);
+      const expiry = lease ? { leaseTerm: lease.term } : { keepMs: keepMs && Math.ceil(keepMs) };
+      const text = JSON.stringify({ ...record, ...expiry });
+      sentTexts.add(text);
       const done = await this.#context
         .txn()
-        .if(compare({ key }).modRevision.eq(this.modRevision), ...guards)
-        .then(op.put(key, text, { leaseId }), ...ops)
+        .if(compare({ key }).modRevision.eq(this.modRevision), ...conditions)
+        .then(op.put(key, text, { leaseId: lease?.leaseId ?? 0n }), ...ops)
         .else(op.get(key))
         .commit();
       this.#update(done.succeeded ? null : done.results[0], done.revision);
-      if (!done.succeeded) return attempts > 1 && this.pair?.text === text;
+      if (!done.succeeded) return attempts > 1 && sentTexts.has(this.pair?.text);
       this.record = record;
       this.modRevision = done.revision;
+      if (replacedLeaseId !== 0n)
+        revokeKeptLease(this.#context, replacedLeaseId, signal).catch(() => {});
       return true;
     };
     const retryIf = (error: unknown): boolean => {
       if (isOutage(error)) return true;
-      if (isKind(error, "lost") && leaseId !== 0n && leasesLeft-- > 0) {
-        leaseId = 0n; // It expired during an outage.
+      if (isKind(error, "lost") && lease !== null && leasesLeft-- > 0) {
+        lease = null; // It expired during an outage.
+        return true;
+      }
+      if (purpose === "finishing" && isFull(error)) {
+        warnings.report(error);
         return true;
       }
       if (reporter === undefined || !isKind(error, "denied")) return false;

@@ -1,4 +1,10 @@
-import { type CompareInit, CompareResult, CompareTarget } from "@conclave/wire";
+import {
+  type CompareInit,
+  CompareResult,
+  CompareTarget,
+  WRITE_PURPOSE_VERSIONS,
+  type WritePurpose,
+} from "@conclave/wire";
 import { must, mustCount } from "../arguments.ts";
 import { type Bytes, bytesToSend, type Namespace, type Target } from "./keys.ts";
 
@@ -166,4 +172,9 @@ export function comparable<Value>(
     absent: () => createRevision.eq(0),
     exists: () => createRevision.gt(0),
   };
+}
+
+/** A comparison that is always true, and tells Conclave how a storage limit applies to the transaction. Requires: `key` may be read. */
+export function withPurpose(key: string, purpose: WritePurpose): Comparison {
+  return compare({ key }).version.ne(WRITE_PURPOSE_VERSIONS[purpose]);
 }

@@ -136,11 +136,13 @@ export class AddBatcher {
       change[lane === null ? "delayed" : "waiting"] += 1;
       writes.push(...putJob(this.#keys, this.#keyOf(item), job));
     }
-    const result = await this.#ledger.commit({ conditions, writes, otherwise, change }, signal);
+    const purpose = batch.every(({ item }) => item.from !== undefined) ? "finishing" : undefined;
+    const txn = { conditions, writes, otherwise, change, purpose } as const;
+    const result = await this.#ledger.commit(txn, signal);
     if (!result.succeeded) {
       const [{ items }, ...reads] = result.results as [RangeResult, ...unknown[]];
       const expired = await retry(runtime, { signal }, () =>
-        expireIds(this.#context, items, signal),
+        expireIds(this.#context, this.#keys, items, signal),
       );
       return expired ? batch : this.#onConflict(batch, lanes, reads);
     }

@@ -1,6 +1,6 @@
 import { type Deferred, deferred } from "@conclave/base";
 
-/** Operations of the items in one transaction. A server accepts 128, and the batch as a whole needs up to 13. Count. */
+/** Operations of the items in one transaction. A server accepts 128, and the batch as a whole needs up to 14. Count. */
 const OPS_MAX = 112;
 /** Values in one transaction, unless a single one is larger. A server accepts 1.5 MiB. */
 const BYTES_MAX = 512 * 1024;

@@ -2,6 +2,7 @@ import { ConclaveError } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import { type Op, op, type RangeResult } from "../kv/op.ts";
 import { wallNowMs } from "../runtime.ts";
+import { isFull } from "../session/full-store.ts";
 import { putJob } from "./add-batcher.ts";
 import { Batcher, type Entry } from "./batcher.ts";
 import type { Claim, ClaimedJob } from "./claimer.ts";
@@ -12,6 +13,8 @@ import type { WorkerRegistration } from "./registration.ts";
 
 /** Characters of an error that are stored with a job. */
 const ERROR_CHARS_MAX = 2_000;
+/** Replaces an error that does not fit within the user's storage limit. */
+const ERROR_OMITTED = "omitted: no space";
 
 /** What happens to a job after an attempt. */
 export type AttemptResult =
@@ -77,20 +80,23 @@ export class Completions {
   }
 
   async #write(batch: Batch): Promise<void> {
+    let storesErrors = batch.some(({ item }) => item.result.kind !== "done");
     for (let left = batch; left.length > 0; ) {
       try {
-        left = await this.#commit(left);
+        left = await this.#commit(left, storesErrors);
       } catch (error) {
-        if (!(error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND")) throw error;
-        this.#queue.finishedIds.onLeaseNotFound();
+        if (storesErrors && isFull(error)) storesErrors = false;
+        else if (error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND")
+          this.#queue.finishedIds.onLeaseNotFound();
+        else throw error;
       }
     }
     for (const { settled } of batch) settled.resolve();
   }
 
   /** Returns the entries that need another transaction. */
-  async #commit(batch: Batch): Promise<Batch> {
-    const outcome = await this.#ledger.commit(await this.#txnOf(batch), this.#signal);
+  async #commit(batch: Batch, storesErrors: boolean): Promise<Batch> {
+    const outcome = await this.#ledger.commit(await this.#txnOf(batch, storesErrors), this.#signal);
     if (outcome.succeeded) {
       for (const { item, settled } of batch) {
         if (item.claim !== null) item.claim.left -= 1;
@@ -112,12 +118,13 @@ export class Completions {
     return hasGuardFailed ? [] : left;
   }
 
-  async #txnOf(batch: Batch): Promise<LedgerTxn> {
+  async #txnOf(batch: Batch, storesErrors: boolean): Promise<LedgerTxn> {
     const { keys, finishedIds } = this.#queue;
     const conditions = this.#guard === undefined ? [] : [this.#guard];
     const writes: Op<unknown>[] = [];
     const otherwise: Op<unknown>[] = [];
     const change = { ...NO_JOBS, running: -batch.length };
+    const doneIds: string[] = [];
     const countByClaim = new Map<Claim, number>();
     const requireCreatedAt = (key: string, revision: number): void => {
       conditions.push(compare({ key }).createRevision.eq(revision));
@@ -136,13 +143,22 @@ export class Completions {
         change.waiting += 1; // Both the removal and the claim subtracted it.
       } else if (result.kind !== "done") {
         change[result.kind === "dead" ? "dead" : "delayed"] += 1;
-        writes.push(...this.#putFailed(job, result));
-      } else if (job.header.id !== undefined) writes.push(await finishedIds.finish(job.header.id));
+        writes.push(
+          ...this.#putFailed(job, storesErrors ? result : { ...result, error: ERROR_OMITTED }),
+        );
+      } else if (job.header.id !== undefined) doneIds.push(job.header.id);
     }
+    writes.push(...(await finishedIds.finish(doneIds)));
     for (const [claim, count] of countByClaim) {
       if (claim.left === count) writes.push(op.delete(claim.key));
     }
-    return { conditions, writes, otherwise, change };
+    return {
+      conditions,
+      writes,
+      otherwise,
+      change,
+      purpose: storesErrors ? "optional" : "finishing",
+    };
   }
 
   #putFailed(job: StoredJob, result: Exclude<AttemptResult, { kind: "done" }>): Op<unknown>[] {

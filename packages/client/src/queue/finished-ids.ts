@@ -1,16 +1,23 @@
 import type { ClientContext } from "../context.ts";
+import { compare, withPurpose } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
-import { isKind } from "../retry.ts";
-import { wallNowMs } from "../runtime.ts";
-import type { QueueKeys } from "./format.ts";
+import { drawNonce, wallNowMs } from "../runtime.ts";
+import { grantKeptLease, readKeptLease, revokeKeptLease } from "../session/kept-lease.ts";
+import { jsonOf, type QueueKeys } from "./format.ts";
 
 /** Ids of jobs that finish within this fraction of `keep` share a lease. */
 const LEASE_SHARE = 1 / 4;
 
+/** The value of an `expiry/` key: the Raft term in which its lease was granted, or the ids if it has no lease. */
+interface Expiry {
+  readonly term?: number;
+  readonly ids?: readonly string[];
+}
+
 /**
- * Keeps the ids of finished jobs on leases that are never renewed. A restart or leader change resets the time to live of a lease,
- * so each lease also has a key `expiry/MS/LEASE`. Producers and the sweeper revoke the lease once that time has passed.
+ * Keeps the ids of finished jobs on leases that are never renewed (see kept-lease.ts). Each lease has a key `expiry/MS/LEASE`, and producers
+ * and the sweeper revoke the lease once that time has passed. At the lease limit, such a key lists the ids instead.
  */
 export class FinishedIds {
   readonly #context: ClientContext;
@@ -24,41 +31,64 @@ export class FinishedIds {
     this.#keepMs = keepMs;
   }
 
-  /** The operation that marks an id as finished. */
-  async finish(id: string): Promise<Op<unknown>> {
-    const key = this.#keys.id(id);
-    if (this.#keepMs === 0) return op.delete(key);
-    return op.put(key, "", { leaseId: await this.#leaseId() });
+  /** The operations that mark ids as finished. */
+  async finish(ids: readonly string[]): Promise<Op<unknown>[]> {
+    const keys = ids.map((id) => this.#keys.id(id));
+    if (this.#keepMs === 0 || ids.length === 0) return keys.map((key) => op.delete(key));
+    const leaseId = await this.#leaseId();
+    const puts = keys.map((key) => op.put(key, "", { leaseId }));
+    if (leaseId !== 0n) return puts;
+    const { runtime } = this.#context;
+    const dueMs = wallNowMs(runtime) + this.#keepMs;
+    const expiryKey = this.#keys.at("expiry", dueMs, drawNonce(runtime.prng));
+    return [...puts, op.put(expiryKey, JSON.stringify({ ids } satisfies Expiry))];
   }
 
   onLeaseNotFound(): void {
     this.#lease = null;
   }
 
+  /** @returns 0 at the lease limit */
   async #leaseId(): Promise<bigint> {
-    const { kv, leases, runtime } = this.#context;
-    const nowMs = runtime.clock.nowMs();
+    const context = this.#context;
+    const nowMs = context.runtime.clock.nowMs();
     if (this.#lease !== null && nowMs <= this.#lease.usableUntilMs) return this.#lease.id;
     const sharedMs = this.#keepMs * LEASE_SHARE;
-    const { leaseId, ttl } = await leases.grant(Math.max(1_000, this.#keepMs + sharedMs));
-    const expiryKey = this.#keys.at("expiry", wallNowMs(runtime) + ttl, leaseId.toString(16));
-    await kv.put(expiryKey, "", { leaseId });
+    const lease = await grantKeptLease(context, Math.max(1_000, this.#keepMs + sharedMs));
+    if (lease === null) return 0n;
+    const { leaseId, ttlMs, term } = lease;
+    const key = this.#keys.at("expiry", wallNowMs(context.runtime) + ttlMs, leaseId.toString(16));
+    const put = op.put(key, JSON.stringify({ term } satisfies Expiry), { leaseId });
+    await context.txn().if(withPurpose(key, "finishing")).then(put).commit();
     this.#lease = { id: leaseId, usableUntilMs: nowMs + sharedMs };
     return leaseId;
   }
 }
 
-/** Revokes the leases of these `expiry/` keys, which frees their ids. Returns whether any had a lease. @throws ConclaveError */
+/** Frees the ids of these overdue `expiry/` keys. Returns whether it freed any. @throws ConclaveError */
 export async function expireIds(
-  { leases }: ClientContext,
+  context: ClientContext,
+  keys: QueueKeys,
   expiries: readonly KeyValue[],
   signal: AbortSignal,
 ): Promise<boolean> {
-  const leased = expiries.filter(({ leaseId }) => leaseId !== 0n);
-  for (const { leaseId } of leased) {
-    await leases.revoke(leaseId, { signal }).catch((error: unknown) => {
-      if (!isKind(error, "lost")) throw error;
-    });
+  let hasFreed = false;
+  for (const pair of expiries) {
+    const { key, leaseId } = pair;
+    const { term, ids } = jsonOf<Expiry>(pair) ?? {};
+    if (leaseId !== 0n) {
+      const lease = await readKeptLease(context, leaseId, signal);
+      if (lease !== null && lease.term === term) continue;
+      await revokeKeptLease(context, leaseId, signal);
+    } else if (Array.isArray(ids)) {
+      const deletes = [key, ...ids.map((id) => keys.id(id))].map((each) => op.delete(each));
+      await context
+        .txn()
+        .if(compare({ key }).exists())
+        .then(...deletes)
+        .commit({ signal });
+    } else continue;
+    hasFreed = true;
   }
-  return leased.length > 0;
+  return hasFreed;
 }

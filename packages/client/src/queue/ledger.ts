@@ -1,6 +1,7 @@
+import type { WritePurpose } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
-import { type Comparison, compare } from "../kv/compare.ts";
+import { type Comparison, compare, withPurpose } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
 import type { Results } from "../kv/txn.ts";
@@ -33,6 +34,8 @@ export interface LedgerTxn {
   /** Reads that show which condition failed. */
   readonly otherwise?: readonly Op<unknown>[];
   readonly change?: Partial<QueueCounts>;
+  /** Default: `finishing` for a worker, which can only drain the queue; none for other writers. */
+  readonly purpose?: WritePurpose | undefined;
 }
 
 export type LedgerResult = { readonly revision: number } & (
@@ -76,13 +79,18 @@ export class Ledger {
    * @throws ConclaveError; with outcome `"unknown"` only if `signal` aborted, or the counter was deleted, before the outcome was known
    */
   async commit(txn: LedgerTxn, signal: AbortSignal): Promise<LedgerResult> {
+    const { purpose = this.#owner && "finishing" } = txn;
     for (;;) {
       const counts = addCounts(this.#counts, txn.change ?? null);
       const nonce = drawNonce(this.#context.runtime.prng);
       try {
         const { succeeded, revision, results } = await this.#context
           .txn()
-          .if(this.#isUnchanged(), ...txn.conditions)
+          .if(
+            this.#isUnchanged(),
+            ...txn.conditions,
+            ...(purpose ? [withPurpose(this.#key, purpose)] : []),
+          )
           .then(this.#put(nonce, counts), ...txn.writes)
           .else(op.get(this.#key), ...(txn.otherwise ?? []))
           .commitAs("once", { signal, isMovable: true });
@@ -134,7 +142,7 @@ export class Ledger {
   async #rewrite(nonce: string, signal: AbortSignal): Promise<KeyValue | null> {
     const { results } = await this.#context
       .txn()
-      .if(this.#isUnchanged())
+      .if(this.#isUnchanged(), withPurpose(this.#key, "finishing"))
       .then(this.#put(nonce, this.#counts), op.get(this.#key))
       .else(op.get(this.#key))
       .commitAs("idempotent", { signal });

@@ -4,7 +4,7 @@ import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
 import { isKind } from "../retry.ts";
-import { expireIds } from "./finished-ids.ts";
+import { revokeKeptLease } from "../session/kept-lease.ts";
 import { countsOf, decodeJob, encodeHead, encodeJob, parentOf, type QueueKeys } from "./format.ts";
 import { Ledger, type LedgerTxn, readAll } from "./ledger.ts";
 
@@ -84,6 +84,11 @@ export class Removals {
       }
       // Every change to the set of jobs or workers writes a key in one of these ranges.
       const ranges = ["count/", "in/", "worker/"].map(range);
+      const revokeLeases = async (): Promise<boolean> => {
+        const leased = expiries.items.filter(({ leaseId }) => leaseId !== 0n);
+        for (const { leaseId } of leased) await revokeKeptLease(this.#context, leaseId, signal);
+        return leased.length > 0;
+      };
       const result = await this.#context
         .txn()
         .if(...ranges.map((each) => compare(each).modRevision.lt(revision + 1)))
@@ -91,12 +96,11 @@ export class Removals {
         .commit({ signal })
         .catch(async (error: unknown) => {
           // The ids of finished jobs can be more keys than a server deletes at once. They also go with their leases.
-          if (isKind(error, "invalid") && (await expireIds(this.#context, expiries.items, signal)))
-            return null;
+          if (isKind(error, "invalid") && (await revokeLeases())) return null;
           throw error;
         });
       if (!result?.succeeded) continue;
-      await expireIds(this.#context, expiries.items, signal);
+      await revokeLeases();
       return result.results[0].deleted > 0;
     }
   }

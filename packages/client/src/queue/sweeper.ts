@@ -169,7 +169,7 @@ export class Sweeper {
       op.getAll(keys.of("count/")),
     );
     const [expiries, checkpoints, counters] = results;
-    await expireIds(context, expiries.items, signal);
+    await expireIds(context, keys, expiries.items, signal);
     const idleBefore = checkpoints.items.at(-1)?.modRevision ?? 0;
     const merged = await this.#mergeCounters(counters.items, idleBefore, signal);
     if (idleBefore > 0) await context.kv.deleteAll(oldCheckpoints, { signal });

@@ -10,7 +10,14 @@ test("a token bucket admits its rate, and no more than one second's worth after 
 });
 
 const LIMIT = 1_000_000;
-const PLAIN = { putBytes: 1, growthBytes: 1, creditedKeys: [], hasDelete: false, usesLease: false };
+const PLAIN = {
+  putBytes: 1,
+  growthBytes: 1,
+  creditedKeys: [],
+  hasDelete: false,
+  usesLease: false,
+  purpose: null,
+};
 const LEASED = { ...PLAIN, usesLease: true };
 
 test("writes in flight count against a storage limit", () => {
@@ -32,3 +39,29 @@ test.each([LIMIT + 1, 5 * LIMIT])(
     expect(budget.fits(LIMIT, stored + LIMIT, 0, PLAIN)).toBe(false);
   },
 );
+
+const FINISHING = { ...PLAIN, purpose: "finishing" } as const;
+
+test("an optional write gets no reserve, even if it uses a lease", () => {
+  const budget = new StorageBudget();
+  expect(budget.fits(LIMIT, LIMIT, 1, { ...LEASED, purpose: "optional" })).toBe(false);
+  expect(budget.fits(LIMIT, LIMIT, 1, LEASED)).toBe(true);
+});
+
+test("finishing writes have a finite reserve that other writes cannot use up", () => {
+  const budget = new StorageBudget();
+  let stored = LIMIT + 1;
+  while (budget.fits(LIMIT, stored, 1_000, LEASED)) stored += 1_000;
+  const full = stored;
+  while (budget.fits(LIMIT, stored, 1_000, FINISHING)) stored += 1_000;
+  expect(stored - full).toBeGreaterThan(2e6);
+  expect(stored - full).toBeLessThan(2.3e6);
+});
+
+test("finishing writes do not use up the reserve of locks", () => {
+  const budget = new StorageBudget();
+  expect(budget.fits(LIMIT, LIMIT + 1, 500_000, FINISHING)).toBe(true);
+  budget.onFinishing(500_000);
+  expect(budget.fits(LIMIT, LIMIT + 500_001, LIMIT / 10, LEASED)).toBe(true);
+  expect(budget.fits(LIMIT, LIMIT + 500_001, LIMIT / 10 + 1, LEASED)).toBe(false);
+});

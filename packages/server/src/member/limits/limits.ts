@@ -164,6 +164,10 @@ export class Limits {
     const write = this.#machine.footprintOf(account.rights, request, account.creditedKeys);
     if (write.putBytes === 0) return waiter;
     if (unlessRefused(waiter, this.#storageRefusal(account, write)) === null) return null;
+    if (write.purpose === "finishing") {
+      account.live.onFinishing(write.growthBytes);
+      account.total.onFinishing(write.putBytes);
+    }
     return pending(waiter, (sign) => {
       account.live.pendingBytes += sign * Math.max(0, write.growthBytes);
       account.total.pendingBytes += sign * write.putBytes;

@@ -1,0 +1,9 @@
+/**
+ * A transaction states its purpose with the comparison `version != N` on any key that it may read. No key has a negative version, so the
+ * comparison is true on every server. Conclave uses the purpose only for a user's storage limit.
+ * - `optional`: it starts work, or stores what can be omitted, and must fit within the limit
+ * - `finishing`: it records the progress or the end of work that has started, and may use a reserve of its own
+ */
+export const WRITE_PURPOSE_VERSIONS = { optional: -101, finishing: -102 } as const;
+
+export type WritePurpose = keyof typeof WRITE_PURPOSE_VERSIONS;
