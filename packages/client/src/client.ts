@@ -47,8 +47,8 @@ import type { TransactOptions } from "./transact/options.ts";
 import type { TransactBody, Transacted } from "./transact/transact.ts";
 import { transact } from "./transact/transact.ts";
 import { signIn } from "./transport/auth-caller.ts";
-import { checkedTls } from "./transport/check-tls.ts";
 import { openChannel } from "./transport/h2.ts";
+import { loadedTls } from "./transport/tls-files.ts";
 import { type ClosableCaller, closedError } from "./transport/transport.ts";
 import { Watch, type WatchOptions } from "./watch/watch.ts";
 
@@ -434,9 +434,9 @@ export async function connect(
     endpoints,
   );
   checkOptions(options, CONNECT_RULES);
-  const worker = options.transport === undefined ? { endpoints: list, tls: options.tls } : null;
   const open = options.transport ?? openChannel;
-  const tls = options.tls && checkedTls(options.tls);
+  const tls = options.tls && loadedTls(options.tls);
+  const worker = options.transport === undefined ? { endpoints: list, tls } : null;
   const checked = { ...options, ...(tls && { tls }) };
   const { CONCLAVE_CHAOS: chaos } = process.env;
   const system = systemRuntime();

@@ -60,6 +60,11 @@ export function isKind(error: unknown, ...kinds: readonly ErrorKind[]): boolean 
 
 export const isOutage = (error: unknown): boolean => isKind(error, "outage");
 
+/** Whether connections fail because of a certificate. The code is that of an outage, but the failure lasts until someone acts. */
+export function isCertificateFailure(error: unknown): boolean {
+  return isOutage(error) && /certificate|tls\.cert/.test((error as Error).message);
+}
+
 /** Whether the failed request may have taken effect, or still may. */
 export function isUncertain(error: unknown): boolean {
   return error instanceof ConclaveError && error.outcome === "unknown";

@@ -2,7 +2,13 @@
 import { inspect } from "node:util";
 import { JointSignal, pause } from "./abort.ts";
 import { ConclaveError } from "./errors.ts";
-import { BACKGROUND_DELAY, Backoff, type DelayRange, isKind } from "./retry.ts";
+import {
+  BACKGROUND_DELAY,
+  Backoff,
+  type DelayRange,
+  isCertificateFailure,
+  isKind,
+} from "./retry.ts";
 import type { Runtime } from "./runtime.ts";
 
 /** Distinct errors that one reporter warns about. Count. Further ones are dropped. */
@@ -84,7 +90,7 @@ export async function supervise(
     } catch (error) {
       if (isFatal?.(error)) throw error;
       if (isStopped()) return;
-      if (!isKind(error, "outage", "lost")) reporter.report(error);
+      if (!isKind(error, "outage", "lost") || isCertificateFailure(error)) reporter.report(error);
       if (clock.nowMs() - startedMs > 2 * delay.maxMs) backoff.reset(); // It had worked for a while.
       delayMs = backoff.nextDelayMs();
     }

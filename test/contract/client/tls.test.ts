@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { copyFile, mkdtemp, readFile, rm } from "node:fs/promises";
 import { get } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,6 +10,7 @@ import { CertificateAuthority, pemOf } from "../../support/certificates.ts";
 import { renewals } from "../../support/client-support.ts";
 import { CuttingProxy } from "../../support/cutting-proxy.ts";
 import { describeEachServer, serverKinds } from "../../support/each-server.ts";
+import { eventually } from "../../support/eventually.ts";
 import { freePorts } from "../../support/free-ports.ts";
 import type { ServerKind } from "../../support/member-process.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
@@ -59,6 +60,43 @@ function suite(kind: ServerKind): void {
     await cluster[Symbol.asyncDispose]();
     await authority[Symbol.asyncDispose]();
     await stranger[Symbol.asyncDispose]();
+  });
+
+  test("background work reports a rejected certificate, and uses the renewed files", async () => {
+    const [keyFile, certFile] = ["key", "crt"].map((end) =>
+      join(authority.directory, `own.${end}`),
+    );
+    const install = async (issuer: CertificateAuthority): Promise<void> => {
+      const pair = await issuer.issue("alice");
+      await copyFile(pair.keyFile, keyFile!);
+      await copyFile(pair.certFile, certFile!);
+    };
+    await install(authority);
+    await using proxy = await CuttingProxy.start(new URL(endpoint).host);
+    const files = { caFile: authority.ca.certFile, keyFile: keyFile!, certFile: certFile! };
+    const options = { tls: { ...files, servername: SERVER_NAME }, timeout: "2s" } as const;
+    await using client = await connect(`https://${proxy.endpoint}`, options);
+    const errors: unknown[] = [];
+    const done: string[] = [];
+    const queue = client.queue<string>("renewal");
+    await using _worker = queue.work((job) => void done.push(job.value), {
+      onError: (error) => void errors.push(error),
+    });
+    await queue.add("before");
+
+    await install(stranger);
+    proxy.resetAll();
+    await expect.poll(() => String(errors[0]), { timeout: 30_000 }).toMatch(/issuer of tls\.cert/);
+
+    await install(authority);
+    await eventually(() => queue.add("after", { id: "after" }), 30_000);
+    await expect.poll(() => done, { timeout: 30_000 }).toContain("after");
+  }, 90_000);
+
+  test("a file that cannot be read is named", async () => {
+    await expect(connect(endpoint, { tls: { caFile: "missing.crt" } })).rejects.toThrow(
+      /tls\.caFile cannot be read: ENOENT/,
+    );
   });
 
   describe.each(transports)("%s", (_name, transport) => {

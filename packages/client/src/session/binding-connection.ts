@@ -1,16 +1,10 @@
 import { isMainThread } from "node:worker_threads";
-import {
-  type CallStatus,
-  Channel,
-  type Dial,
-  type Route,
-  routeText,
-  socketDial,
-} from "@conclave/rpc";
+import { type CallStatus, Channel, type Dial, type Route, routeText } from "@conclave/rpc";
 import { FailoverBind, Lease, PROCESS_ID_HEADER } from "@conclave/wire";
 import { onAbort } from "../abort.ts";
 import { isOutage } from "../retry.ts";
 import type { BindingNetwork, Runtime } from "../runtime.ts";
+import { tlsDial } from "../transport/tls-files.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { WorkerConnection } from "./shared-cells.ts";
 
@@ -24,7 +18,7 @@ export function systemNetwork(
   // Windows resets the connections of a dead process. Bun and Deno have sockets of their own.
   const { bun, deno } = process.versions;
   if (process.platform === "win32" || bun !== undefined || deno !== undefined) return "platform";
-  const dial = socketDial(connection.tls, { announcesClose: true });
+  const dial = tlsDial(connection.tls, { announcesClose: true });
   return {
     endpoints: [...new Set(connection.endpoints)],
     dial,

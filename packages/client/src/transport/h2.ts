@@ -1,8 +1,8 @@
-import { createChannel, systemResolve, type TlsClientOptions } from "@conclave/rpc";
+import { createChannel, systemResolve } from "@conclave/rpc";
+import { type TlsOptions, tlsDial } from "./tls-files.ts";
 import type { ClosableCaller } from "./transport.ts";
 
-/** The trusted certificate authorities and the client certificate for `https:` endpoints. */
-export type TlsOptions = TlsClientOptions;
+export type { TlsOptions };
 
 /**
  * The connection to an unresponsive member is dropped after ten seconds, so that its watches move to another member instead of looking idle.
@@ -24,5 +24,5 @@ export function openChannel(
   endpoints: readonly string[],
   tls: TlsOptions | undefined,
 ): ClosableCaller {
-  return createChannel({ endpoints, limits: LIMITS, resolve: systemResolve, ...(tls && { tls }) });
+  return createChannel({ endpoints, limits: LIMITS, resolve: systemResolve, dial: tlsDial(tls) });
 }

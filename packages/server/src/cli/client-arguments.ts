@@ -1,4 +1,5 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
+import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import type { ConnectOptions, UserLimits } from "@conclave/client";
 import {
@@ -505,10 +506,12 @@ function tlsOf(paths: TlsPaths): Pick<ConnectOptions, "tls"> {
   if (given.length === 0) return {};
   const read = ([name, path = ""]: readonly [string, string | undefined]) => {
     try {
-      return [name, readFileSync(path, "utf8")];
+      const content = [name, readFileSync(path, "utf8")];
+      // A pipe, such as that of a process substitution, can be read only once.
+      return statSync(path).isFile() ? [content, [`${name}File`, resolve(path)]] : [content];
     } catch (error) {
       throw new UsageError((error as Error).message);
     }
   };
-  return { tls: Object.fromEntries(given.map(read)) };
+  return { tls: Object.fromEntries(given.flatMap(read)) };
 }

@@ -1,0 +1,56 @@
+/** Certificates that are given as files, and read again for every connection. */
+import { readFileSync } from "node:fs";
+import { type Dial, socketDial, type TlsClientOptions } from "@conclave/rpc";
+import { must } from "../arguments.ts";
+import { ErrorReporter } from "../supervisor.ts";
+import { checkedTls } from "./check-tls.ts";
+
+/** The trusted certificate authorities and the client certificate for `https:` endpoints. */
+export interface TlsOptions extends TlsClientOptions {
+  /** The path of a file that replaces `ca`. It is read for every new connection, so it can be renewed without a restart. */
+  readonly caFile?: string;
+  /** Like {@link caFile}, for `cert`. */
+  readonly certFile?: string;
+  /** Like {@link caFile}, for `key`. */
+  readonly keyFile?: string;
+}
+
+const NAMES = ["ca", "cert", "key"] as const;
+
+/** Reads the files into `ca`, `cert` and `key`, and checks the result. @throws TypeError naming the invalid option */
+export function loadedTls(given: TlsOptions): TlsOptions {
+  let tls = given;
+  for (const name of NAMES) {
+    const path = given[`${name}File`];
+    if (path === undefined) continue;
+    must(typeof path === "string", `tls.${name}File`, "the path of a PEM file", path);
+    try {
+      tls = { ...tls, [name]: readFileSync(path) };
+    } catch (cause) {
+      throw new TypeError(`tls.${name}File cannot be read: ${(cause as Error).message}`, { cause });
+    }
+  }
+  return checkedTls(tls);
+}
+
+/**
+ * Connects with the current contents of the files. While they cannot be used, for example in the middle of a renewal, the previous
+ * contents are.
+ * @param loaded a result of {@link loadedTls}
+ */
+export function tlsDial(
+  loaded: TlsOptions | undefined,
+  options?: Parameters<typeof socketDial>[1],
+): Dial {
+  if (!NAMES.some((name) => loaded?.[`${name}File`])) return socketDial(loaded, options);
+  const reporter = new ErrorReporter("reloading the TLS files", "CONCLAVE_TLS");
+  let current = loaded!;
+  return (target, result) => {
+    try {
+      current = loadedTls(current);
+    } catch (error) {
+      reporter.report(error);
+    }
+    return socketDial(current, options)(target, result);
+  };
+}
