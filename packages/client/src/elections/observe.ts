@@ -4,7 +4,7 @@ import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import type { CallOptions } from "../limits.ts";
 import { isEntry, queuePrefix } from "../ownership/order.ts";
-import { BACKGROUND_DELAY, isKind, retry } from "../retry.ts";
+import { BACKGROUND_DELAY, isCertificateFailure, isKind, retry } from "../retry.ts";
 import { ErrorReporter } from "../supervisor.ts";
 import { untilEvent } from "../watch/until-event.ts";
 import { Leader } from "./leader.ts";
@@ -59,7 +59,7 @@ export async function* observeLeader(
   let watchFrom: number | null = null;
   const retryIf = (error: unknown): boolean => {
     if (isKind(error, "invalid") || (shown === undefined && isKind(error, "denied"))) return false;
-    if (!isKind(error, "outage", "lost")) reporter.report(error);
+    if (!isKind(error, "outage", "lost") || isCertificateFailure(error)) reporter.report(error);
     return true;
   };
   const readChange = async (): Promise<KeyValue | null> => {

@@ -2,7 +2,7 @@ import { nextBelow } from "@conclave/base";
 import { Lease } from "@conclave/wire";
 import { pause } from "../abort.ts";
 import { ConclaveError } from "../errors.ts";
-import { BACKGROUND_DELAY } from "../retry.ts";
+import { BACKGROUND_DELAY, isCertificateFailure } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Transport } from "./transport.ts";
 
@@ -10,6 +10,8 @@ import type { Transport } from "./transport.ts";
 const SAME_OUTAGE_MS = 2 * BACKGROUND_DELAY.maxMs;
 /** A step that fails sooner has not polled: its client is set to fail fast. */
 const POLLED_MIN_MS = 1_000;
+/** The timeout of a call that only fetches the reason why there is no connection. */
+const FAIL_FAST_MS = 50;
 /** Members hold calls until they have a leader, and then answer a whole fleet at once. Its next steps are spread over this time. */
 const SPREAD_MS = 1_000;
 
@@ -38,7 +40,7 @@ export class OutageGate {
     this.#failure = null;
     try {
       if (failure !== null && startedMs < failure.atMs + SAME_OUTAGE_MS) {
-        if (await this.#staysSilent(signal)) throw failure.error;
+        if (await this.#staysSilent(signal)) throw await this.#currentCause(failure.error, signal);
         await pause(clock, nextBelow(prng, SPREAD_MS), signal);
       }
       return await step();
@@ -48,6 +50,17 @@ export class OutageGate {
       if (isUnreachable && atMs - startedMs >= POLLED_MIN_MS) this.#failure = { error, atMs };
       throw error;
     }
+  }
+
+  /** A member that has returned may be rejecting a certificate. Only a call that does not wait for a connection reports that. */
+  async #currentCause(previous: ConclaveError, signal: AbortSignal): Promise<ConclaveError> {
+    if (!this.#transport.usesTls) return previous;
+    const limits = { signal, timeoutMs: FAIL_FAST_MS };
+    const error: unknown = await this.#transport
+      .call(Lease.LeaseTimeToLive, {}, "once", limits)
+      .catch((failure) => failure);
+    if (!isCertificateFailure(error)) return previous;
+    return new ConclaveError("UNAVAILABLE", previous.outcome, (error as Error).message);
   }
 
   async #staysSilent(signal: AbortSignal): Promise<boolean> {

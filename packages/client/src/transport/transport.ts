@@ -210,6 +210,10 @@ export class Transport {
     return Math.max(this.#revision, this.restores.mark.revision);
   }
 
+  get usesTls(): boolean {
+    return this.#defaults.tls !== undefined || /(https|unixs):/.test(this.where);
+  }
+
   get isSignedIn(): boolean {
     return this.#defaults.isSignedIn === true;
   }
