@@ -49,6 +49,7 @@ async function fetchEntry(feed, position) {
 
 await client.shards("feeds").run(follow, {
   name,
+  settle: "250ms", // keeps this example short; the default is one TTL
   onError(error) {
     if (error instanceof StaleFenceError) process.send("refused");
     else console.error(error);

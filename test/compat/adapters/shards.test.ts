@@ -11,6 +11,10 @@ import { startWorker } from "../../simulation/client/shards-support.ts";
 import { clientsOf } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 
+class Config {
+  readonly settle = 0;
+}
+
 async function startApp(client: Client, options: Parameters<typeof OnShard>[1]) {
   class Feeds {
     readonly owned = new Set<string>();
@@ -24,7 +28,7 @@ async function startApp(client: Client, options: Parameters<typeof OnShard>[1]) 
   const descriptor = Object.getOwnPropertyDescriptor(Feeds.prototype, "follow")!;
   OnShard("feeds", options)(Feeds.prototype, "follow", descriptor);
   class App {}
-  Module({ imports: [ConclaveModule.forRoot({ client })], providers: [Feeds] })(App);
+  Module({ imports: [ConclaveModule.forRoot({ client })], providers: [Feeds, Config] })(App);
   const settings = { logger: false, abortOnError: false } as const;
   const app = await NestFactory.createApplicationContext(App, settings);
   onTestFinished(() => app.close());
@@ -36,15 +40,23 @@ describeEachServer(
   (server) => {
     const clients = clientsOf(server);
 
-    test("spreads shards over applications, and hands them over when one closes", async () => {
+    test("spreads shards over applications, hands them over when one closes, and reports a resize", async () => {
       const client = await clients.connect();
-      const [one, two] = [await startApp(client, { count: 4 }), await startApp(client, {})];
+      const errors: unknown[] = [];
+      const onError = (error: unknown) => void errors.push(error);
+      const useFactory = ({ settle }: Config) => ({ settle, count: 4, onError });
+      const injected = { inject: [Config], useFactory };
+      const [one, two] = [await startApp(client, { count: 4 }), await startApp(client, injected)];
       const sizes = () => [one.owned.size, two.owned.size];
       await expect.poll(sizes, { timeout: 30_000 }).toEqual([2, 2]);
       await expect(startApp(client, { count: 5 })).rejects.toThrow("has count 4");
       await expect(startApp(client, { weight: 0 })).rejects.toThrow("weight must be");
       await one.app.close();
       await expect.poll(sizes, { timeout: 30_000 }).toEqual([0, 4]);
+      await client.shards("feeds").resize(8);
+      await expect
+        .poll(() => errors[0], { timeout: 30_000 })
+        .toMatchObject({ code: "FAILED_PRECONDITION" });
     }, 90_000);
   },
   { kinds: ["conclave"], sizes: [1] },

@@ -47,7 +47,7 @@ test("a worker stores the documented keys", () =>
     };
     void client.shards("eu/feeds", { count: 1 }).run((shard) => shard.until(), options);
     await sim.advance("1s");
-    const own = { count: 1, host: hostname(), pid: process.pid, failing: [] };
+    const own = { count: 1, host: hostname(), pid: process.pid, failing: [], stage: "new" };
     const stored = (await client.kv.getAll(FEEDS)).items.map(({ keyText, text, leaseId }) => [
       keyText.slice(FEEDS.length).replace(/\/[0-9a-f]+-[0-9a-f]{16}.*$/, "/ENTRY"),
       text,
@@ -56,6 +56,7 @@ test("a worker stores the documented keys", () =>
     expect(stored).toEqual([
       ["group/assignment/w%2F0", '{"count":1,"rejoinDelayMs":30000,"shards":["0"]}', false],
       ["group/config", '{"count":1}', false],
+      ["group/plan", '{"settleFactor":1}', false],
       ["group/worker/w%2F0/ENTRY", JSON.stringify({ ...JSON.parse(REGISTRATION), ...own }), true],
       ["owner/0", "w/0", true],
       ["planner/ENTRY", "w/0", true],
@@ -75,3 +76,30 @@ test.each([
   );
   expect(page).toContain(`| \`"${key}"\` | \`${digest}\` | ${of64} | ${of1000} |`);
 });
+
+test("a stored change of the ids is applied by the next one", () =>
+  simulate({ members: 1, seed: 1 }, async (sim) => {
+    const client = sim.client();
+    const feeds = client.shards("eu/feeds");
+    await feeds.setIds(["a", "b"]);
+    await client.kv.put(`${FEEDS}change/0123456789abcdef`, '{"add":["c"],"remove":["a"]}');
+    await feeds.addIds(["d"]);
+    expect((await client.kv.get(`${FEEDS}group/ids`))?.text).toBe('{"ids":["b","c","d"]}');
+  }));
+
+test("a stored settle factor delays a new worker, and a stored ping is answered", () =>
+  simulate({ members: 1, seed: 1 }, async (sim) => {
+    const client = sim.client();
+    const registration = async () => (await client.kv.getAll(`${FEEDS}group/worker/`)).items[0]!;
+    await client.kv.put(`${FEEDS}group/plan`, '{"settleFactor":4}');
+    void client.shards("eu/feeds", { ids: [] }).run(() => {}, { name: "w" });
+    await sim.advance("39s");
+    const { modRevision } = await registration();
+    const assignment = `{"count":null,"rejoinDelayMs":0,"shards":[],"ping":${modRevision}}`;
+    await client.kv.put(`${FEEDS}group/assignment/w`, assignment);
+    await sim.advance(100);
+    expect((await registration()).modRevision).toBeGreaterThan(modRevision);
+    expect((await registration()).json()).toMatchObject({ stage: "new" });
+    await sim.advance("2s");
+    expect((await registration()).json()).toMatchObject({ stage: "trial", trialSize: 1 });
+  }));

@@ -119,7 +119,7 @@ test.each(testSeeds(1, 5))(
           await shard.until();
           await sim.sleep(200);
         };
-        return startWorker(sim.client(), { count: COUNT }, { name, body });
+        return startWorker(sim.client(), { count: COUNT }, { name, body, settle: 0 });
       };
       const workers = [start("a"), start("b")];
       await sim.advance("1s");

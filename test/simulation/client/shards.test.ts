@@ -17,7 +17,7 @@ function simulated(title: string, body: (sim: Simulation) => Promise<void>): voi
   test(title, () => simulate({ members: 1 }, body));
 }
 
-/** Starts one worker for each set of options, and lets them settle. The first is the planner. */
+/** Starts one worker for each set of options, which gets its share without a settling time. The first is the planner. */
 async function fleet<const All extends readonly TestWorkerOptions[]>(
   sim: Simulation,
   count: number,
@@ -25,7 +25,7 @@ async function fleet<const All extends readonly TestWorkerOptions[]>(
 ): Promise<{ [At in keyof All]: TestWorker }> {
   const workers: TestWorker[] = [];
   for (const options of all) {
-    workers.push(startWorker(sim.client(), { count }, options));
+    workers.push(startWorker(sim.client(), { count }, { settle: 0, ...options }));
     if (workers.length === 1) await sim.advance(90);
   }
   await sim.advance("2s");
@@ -81,8 +81,8 @@ describe("balance", () => {
     await sim.advance("1m");
     expect(changes.length).toBe(settled);
     await fleet(sim, 220, {});
-    // A registration, a candidacy, 11 assignments, and a release and a claim for each of 20 shards.
-    expect(changes.length - settled).toBe(2 + 11 + 2 * 20);
+    // A registration, a candidacy, two responses, 11 assignments, and a release and a claim for each of 20 shards.
+    expect(changes.length - settled).toBe(2 + 2 + 11 + 2 * 20);
   });
 
   simulated("more workers and shards than one transaction holds are planned", async (sim) => {
@@ -206,7 +206,9 @@ describe("handover", () => {
     async (sim) => {
       const [worker] = await fleet(sim, 2, {});
       const [first, second] = [worker.shards.get("0")!, worker.shards.get("1")!];
+      await first.verify();
       await sim.client().kv.delete(`${PREFIX}owner/0`);
+      await expect(first.verify()).rejects.toMatchObject({ code: "LOCK_LOST" });
       await sim.advance("1s");
       expect(first.lost.reason).toMatchObject({ code: "LOCK_LOST", reason: "deleted" });
       expect(worker.shards.get("0")!.fence > first.fence).toBe(true);
@@ -426,6 +428,219 @@ describe("failures", () => {
   });
 });
 
+describe("settling", () => {
+  /** The seconds until a new worker with default options has its first shard, and until it has `share`. */
+  async function join(sim: Simulation, count: number, share: number) {
+    const worker = startWorker(sim.client(), { count });
+    const startMs = sim.nowMs;
+    const seconds: number[] = [];
+    for (const size of [1, share]) {
+      while (worker.shards.size < size) await sim.advance(250);
+      seconds.push(Math.floor((sim.nowMs - startMs) / 1_000));
+    }
+    return { worker, seconds };
+  }
+
+  simulated(
+    "a new worker gets one shard after a TTL, and its share when that one works",
+    async (sim) => {
+      await fleet(sim, 8, {});
+      expect((await join(sim, 8, 4)).seconds).toEqual([10, 13]);
+    },
+  );
+
+  simulated("the settling time grows after each short stay, and is forgotten", async (sim) => {
+    await fleet(sim, 8, {});
+    const firsts: unknown[] = [];
+    for (const pause of [0, 0, 0, "11m"] as const) {
+      await sim.advance(pause);
+      const { worker, seconds } = await join(sim, 8, 4);
+      firsts.push(seconds[0]);
+      sim.crash(worker.client);
+      await sim.advance("11s");
+    }
+    expect(firsts).toEqual([10, 40, 80, 10]);
+  });
+
+  simulated("shards without an owner go to a new worker at once", async (sim) => {
+    const [old] = await fleet(sim, 8, {});
+    const next = startWorker(sim.client(), {});
+    await sim.advance("1s");
+    await old.stop();
+    await sim.advance(500);
+    expect(next.shards.size).toBe(8);
+  });
+
+  simulated("a new worker whose bodies fail interrupts one shard at a time", async (sim) => {
+    const [healthy] = await fleet(sim, 20, {});
+    startWorker(sim.client(), {}, { body: () => Promise.reject(new Error("wrong password")) });
+    for (let tick = 0; tick < 400; tick += 1) {
+      await sim.advance(250);
+      expect(healthy.shards.size).toBeGreaterThanOrEqual(19);
+    }
+  });
+
+  simulated("a broken worker loses all its shards, however many fail", async (sim) => {
+    const [, healthy] = await fleet(sim, 600, { body: () => Promise.reject(new Error("no")) }, {});
+    await sim.advance("3s");
+    expect(healthy.shards.size).toBe(600);
+  });
+
+  simulated("shards move while the planner is blocked, and none waits for it", async (sim) => {
+    const blocked = sim.client({ session: { ttl: "5m" } });
+    startWorker(blocked, { count: 12 });
+    await sim.advance(90);
+    const [stops, stays] = [startWorker(sim.client(), {}), startWorker(sim.client(), {})];
+    await sim.advance("15s");
+    await sim.pause(blocked);
+    await stops.stop();
+    await sim.advance("8s");
+    expect(stays.shards.size).toBe(8);
+    sim.resume(blocked);
+    await sim.advance("3s");
+    checkSettled(sim, 12, 2);
+  });
+});
+
+describe("restarts", () => {
+  const named = { name: "w", rejoinDelay: "30s" } as const;
+
+  simulated("the rejoin delay passes while no worker runs", async (sim) => {
+    const workers = await fleet(sim, 6, named, { ...named, name: "other" });
+    await Promise.all(workers.map((worker) => worker.stop()));
+    await sim.advance("32s");
+    await fleet(sim, 6, named);
+    checkSettled(sim, 6, 1);
+  });
+
+  simulated("a reservation that has ended leaves no lease", async (sim) => {
+    let [other, worker] = await fleet(sim, 4, {}, named);
+    for (let restart = 0; restart < 3; restart += 1) {
+      await worker.client.close({ grace: "1s" });
+      [worker] = await fleet(sim, 4, named);
+    }
+    expect(await other.client.leases.list()).toHaveLength(2);
+  });
+
+  simulated(
+    "a restarted worker starts no removed id, and nothing while it is drained",
+    async (sim) => {
+      const feeds = sim.client().shards("feeds");
+      const runOnce = async () => {
+        const worker = startWorker(sim.client(), { ids: [] }, named);
+        await sim.advance("2s");
+        await worker.stop();
+        return worker.started.map(({ id }) => id);
+      };
+      await feeds.addIds(["acme", "globex"]);
+      expect(await runOnce()).toEqual(["acme", "globex"]);
+      await feeds.removeIds(["globex"]);
+      expect(await runOnce()).toEqual(["acme"]);
+      await feeds.drain("w");
+      expect(await runOnce()).toEqual([]);
+    },
+  );
+
+  simulated("released shards do not wait for a process with the same name", async (sim) => {
+    const body = (shard: Shard) =>
+      shard.until().then(() => (shard === slow ? sim.sleep("20s") : null));
+    let slow: Shard | undefined;
+    const [old, other] = await fleet(sim, 8, { name: "w", body }, {}, { name: "w" });
+    [slow] = old.shards.values();
+    void old.stop();
+    await sim.advance("1s");
+    expect(other.shards.size).toBe(7);
+  });
+
+  simulated("after an outage, shards do not wait for the leases of lost sessions", async (sim) => {
+    await fleet(sim, 4, {}, {});
+    sim.kill(0);
+    await sim.advance("12s");
+    await sim.restart(0);
+    await sim.advance("6s");
+    checkSettled(sim, 4, 2);
+  });
+});
+
+describe("tenants", () => {
+  simulated("concurrent additions and removals write the list a few times", async (sim) => {
+    const groups = Array.from({ length: 10 }, () => sim.client().shards("feeds"));
+    const ids = Array.from({ length: 100 }, (_, at) => `t${at}`);
+    await groups[0]!.addIds(["old", "kept"]);
+    const additions = ids.map((id, at) => groups[at % 10]!.addIds([id]));
+    await Promise.all([...additions, groups[0]!.removeIds(["old", "unknown"])]);
+    expect((await groups[0]!.status()).unowned.toSorted()).toEqual(["kept", ...ids].sort());
+    const { kv } = sim.client();
+    expect((await kv.get(`${PREFIX}group/ids`))!.version).toBeLessThan(12);
+    expect(await kv.count(`${PREFIX}change/`)).toBe(0);
+  });
+
+  simulated("an addition that does not fit is refused, and others are not", async (sim) => {
+    const feeds = sim.client().shards("feeds");
+    const long = (prefix: string) =>
+      Array.from({ length: 2_500 }, (_, at) => `${prefix}${at}`.padEnd(250));
+    await feeds.addIds(long("a"));
+    const results = await Promise.allSettled([feeds.addIds(long("b")), feeds.addIds(["small"])]);
+    expect(results).toMatchObject([{ reason: { name: "RangeError" } }, { status: "fulfilled" }]);
+    expect((await feeds.status()).total).toBe(2_501);
+    expect(await sim.client().kv.count(`${PREFIX}change/`)).toBe(0);
+  });
+
+  simulated("a removal can wait until the bodies have ended", async (sim) => {
+    const body = (shard: Shard) => shard.until().then(() => sim.sleep("5s"));
+    const worker = startWorker(sim.client(), { ids: ["a", "b", "c", "d"] }, { body });
+    await sim.advance("1s");
+    const feeds = sim.client().shards("feeds");
+    await feeds.removeIds(["a", "b"], { wait: true });
+    expect(idsOf(worker)).toEqual(["c", "d"]);
+    const impatient = feeds.removeIds(["c"], { wait: true, timeout: "1s" });
+    await expect(impatient).rejects.toMatchObject({ code: "TIMEOUT" });
+    await feeds.removeIds(["c"], { wait: true });
+    expect(idsOf(worker)).toEqual(["d"]);
+  });
+
+  simulated("a router learns when the worker has joined, and who owns an id", async (sim) => {
+    const client = sim.client();
+    const feeds = client.shards("feeds");
+    await using owners = await feeds.owners();
+    await expect(feeds.joined({ timeout: "1s" })).rejects.toMatchObject({ code: "TIMEOUT" });
+    await expect(owners.waitFor("a", { timeout: "1s" })).rejects.toMatchObject({ code: "TIMEOUT" });
+    const worker = startWorker(client, { ids: ["a"] }, { name: "w" });
+    await feeds.joined();
+    expect((await feeds.status()).workers).toMatchObject([{ name: "w" }]);
+    expect(await owners.waitFor("a")).toMatchObject({ worker: "w" });
+    await sim.advance(50);
+    expect([feeds.owns("a"), feeds.owns("b"), sim.client().shards("feeds").owns("a")]).toEqual([
+      true,
+      false,
+      false,
+    ]);
+    await worker.stop();
+    expect(feeds.owns("a")).toBe(false);
+    const waiting = expect(owners.waitFor("b")).rejects.toMatchObject({ code: "CLOSED" });
+    await owners.close();
+    await waiting;
+  });
+
+  test.each([30, 3_000])(
+    "six groups of one shard spread over workers that start %i ms apart",
+    (gapMs) =>
+      simulate({ members: 1 }, async (sim) => {
+        const names = ["a", "b", "c", "d", "e", "f"];
+        const clients = [sim.client(), sim.client(), sim.client()];
+        for (const client of clients) {
+          for (const name of names)
+            void client.shards(name, { count: 1 }).run((shard) => shard.until());
+          await sim.advance(gapMs);
+        }
+        await sim.advance("20s");
+        const owned = (client: (typeof clients)[0]) =>
+          names.filter((name) => client.shards(name).owns("0"));
+        expect(clients.map((client) => owned(client).length)).toEqual([2, 2, 2]);
+      }),
+  );
+});
+
 describe("definition", () => {
   simulated("a worker that disagrees with the stored group is refused", async (sim) => {
     const client = sim.client();
@@ -447,7 +662,7 @@ describe("definition", () => {
     async (sim) => {
       const body = (shard: Shard) => shard.until().then(() => sim.sleep("5s"));
       const [fixed] = await fleet(sim, 4, { body });
-      const following = startWorker(sim.client(), {});
+      const following = startWorker(sim.client(), {}, { settle: 0 });
       await sim.advance("7s");
       await sim.client().shards("feeds").resize(6);
       await sim.advance("4s");

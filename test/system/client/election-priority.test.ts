@@ -26,7 +26,9 @@ describeEachServer(
         await term.kv.put("state", value); // The term is still valid.
         log.push(`-${value}`);
       };
-      const done = client.election("e", { value, priority }).lead(body, { signal: stop.signal });
+      const done = client
+        .election("e", { value, priority })
+        .lead(body, { signal: stop.signal, settle: 0 });
       return () => {
         stop.abort();
         return done;
@@ -110,7 +112,7 @@ describeEachServer(
         await mayEnd.promise;
       };
       const first = client.election(name, { value: "first" });
-      const leading = first.lead(body, { signal: stop.signal });
+      const leading = first.lead(body, { signal: stop.signal, settle: "100ms" });
       await hasStarted.promise;
       await using observer = new Etcdctl(server).start("elect", "--listen", name);
       await observer.waitForOutput(/^first$/m);

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@conclave/client";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { clientsOf } from "../../support/client-support.ts";
@@ -26,8 +27,14 @@ beforeAll(async () => {
 }, 60_000);
 afterAll(() => program[Symbol.asyncDispose]());
 
-function startProcess(server: ServerUnderTest, namespace: string, name: string): ChildProcess {
-  const args = [program.file, server.deployment.endpoints.join(), namespace, name];
+/** @param settleMs empty for the default */
+function startProcess(
+  server: ServerUnderTest,
+  namespace: string,
+  name: string,
+  settleMs = "250",
+): ChildProcess {
+  const args = [program.file, server.deployment.endpoints.join(), namespace, name, settleMs];
   const child = spawn(process.execPath, args, { stdio: ["ignore", "ignore", "inherit"] });
   onTestFinished(() => void child.kill("SIGKILL"));
   return child;
@@ -88,6 +95,40 @@ describeEachServer(
     );
 
     if (server.kind !== "conclave") return;
+    test(
+      "a worker in a crash loop interrupts no shard once its first process has expired",
+      async () => {
+        const client = await clients.connect();
+        const feeds = client.shards("feeds", { count: COUNT });
+        const start = (name: string) => startProcess(server, clients.namespace, name, "");
+        const healthy = ["a", "b"].map(start);
+        let sick = start("sick");
+        await untilWorking(client, "a", "b", "sick");
+        await using owners = await feeds.owners();
+        const fences = () =>
+          Array.from({ length: COUNT }, (_, id) => owners.get(`${id}`)?.fence.revision);
+        const crash = async (round: number) => {
+          sick.kill("SIGKILL");
+          sick = start(`sick-${round}`);
+          const names = () => owners.status().workers.map(({ name }) => name);
+          await expect.poll(names, PATIENCE).toContain(`sick-${round}`);
+          await sleep(500);
+        };
+        const isTakenOver = () =>
+          owners
+            .status()
+            .workers.slice(0, 2)
+            .flatMap(({ shards }) => shards).length === COUNT;
+        let round = 0;
+        while (!isTakenOver()) await crash(round++);
+        const before = fences();
+        for (let more = 0; more < 4; more += 1) await crash(round++);
+        expect(fences()).toEqual(before);
+        expect(healthy.map(({ exitCode }) => exitCode)).toEqual([null, null]);
+      },
+      TIMEOUT_MS,
+    );
+
     test(
       "workers that run through a restore continue with higher fences",
       async () => {

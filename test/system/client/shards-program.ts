@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@conclave/client";
 
-const [endpoints = "", namespace = "", name = ""] = process.argv.slice(2);
+const [endpoints = "", namespace = "", name = "", settle] = process.argv.slice(2);
 const client = await connect(endpoints.split(","), { namespace, session: { ttl: "3s" } });
 process.once("SIGTERM", () => void client.close({ grace: "20s" }));
 
@@ -16,5 +16,5 @@ await client.shards("feeds", { count: 6 }).run(
       await sleep(100);
     }
   },
-  { name, meta: { pid: process.pid } },
+  { name, ...(settle && { settle: Number(settle) }), meta: { pid: process.pid } },
 );

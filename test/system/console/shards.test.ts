@@ -22,7 +22,7 @@ describe.skipIf(!chromium.present)(`shards${missingOf([chromium])}`, () => {
         onTestFinished(() => worker.close());
         const follow = ({ signal }: { signal: AbortSignal }) =>
           new Promise((resolve) => signal.addEventListener("abort", resolve));
-        void worker.shards("feeds", { ids }).run(follow, { name });
+        void worker.shards("feeds", { ids }).run(follow, { name, settle: 0 });
       }
       const fail = () => Promise.reject(new Error("the source is unreachable"));
       void client

@@ -35,10 +35,31 @@ export interface ConclaveModuleAsyncOptions<Given extends readonly unknown[]> {
   readonly useFactory: (...given: Given) => ConclaveModuleOptions | Promise<ConclaveModuleOptions>;
 }
 
+/**
+ * Builds the options of a decorator from providers, such as Nest's `ConfigService`. Pass it in place of the options.
+ * @example
+ * ```typescript
+ * class Feeds {
+ *   @OnShard("feeds", { inject: [Config], useFactory: (config: Config) => ({ name: config.podName }) })
+ *   async follow(shard: Shard) {}
+ * }
+ * ```
+ */
+export interface InjectedOptions<Options> {
+  /** The tokens of the providers to pass to `useFactory`. They may belong to any module, and must not be request-scoped. */
+  readonly inject?: readonly unknown[];
+  /** Returns the options. It is called once in each application. */
+  readonly useFactory: (...given: never[]) => Options | Promise<Options>;
+}
+
 type Method = (this: object, ...args: unknown[]) => unknown;
 
 /** Starts the background work of a decorated method. `name` is unique to the decorator. */
-type Start = (client: Client, call: (argument: unknown) => unknown, name: string) => Started;
+type Start = (
+  application: ClientLifecycle,
+  call: (argument: unknown) => unknown,
+  name: string,
+) => Promise<Started>;
 
 interface Started {
   /** Rejects if the decorator's arguments are invalid. */
@@ -58,9 +79,9 @@ interface MarkMethod {
 /** Decorators by method, which survives copying to another class, and by prototype and name, which survives wrapping. */
 const startsByMethod = new WeakMap<object, readonly Start[]>();
 const startsByPrototype = new WeakMap<object, { key: PropertyKey; start: Start }[]>();
-/** The clients of running applications, in the order in which they started. */
-const running = new Map<ClientLifecycle, Client>();
-const clientsOfInstances = new WeakMap<object, Client>();
+/** The running applications, in the order in which they started. */
+const running = new Set<ClientLifecycle>();
+const applicationsOfInstances = new WeakMap<object, ClientLifecycle>();
 
 /** Replaces a method, as a standard or an experimental decorator. */
 function methodDecorator(change: (method: Method) => Method): MarkMethod {
@@ -130,19 +151,20 @@ function startsWithApplication(start: Start): MarkMethod {
  */
 export function Lock(
   name: LockName | ((...args: string[]) => LockName),
-  options: RequestOptions = {},
+  options: RequestOptions | InjectedOptions<RequestOptions> = {},
 ): MarkMethod {
   return methodDecorator(
     (method) =>
       async function (...args) {
-        const client = clientsOfInstances.get(this) ?? [...running.values()].at(-1);
-        if (client === undefined) {
+        const application = applicationsOfInstances.get(this) ?? [...running].at(-1);
+        if (application === undefined) {
           throw new Error(
             "@Lock() requires a running application that imports ConclaveModule.forRoot()",
           );
         }
         const lockName = typeof name === "function" ? name(...(args as string[])) : name;
-        return client.locks.request(lockName, options, () => method.apply(this, args));
+        const resolved = isInjected(options) ? await application.resolve(options) : options;
+        return application.client.locks.request(lockName, resolved, () => method.apply(this, args));
       },
   );
 }
@@ -159,28 +181,43 @@ export function Lock(
  * }
  * ```
  */
-export function OnLeader(election: string, options: ElectionOptions = {}): MarkMethod {
-  return startsWithApplication((client, call) => {
-    const stopping = new AbortController();
-    const { signal } = stopping;
+export function OnLeader(
+  election: string,
+  options: ElectionOptions | InjectedOptions<ElectionOptions> = {},
+): MarkMethod {
+  return startsWithApplication(async (application, call) => {
+    const { client } = application;
+    const candidate = client.election(election, await application.resolve(options));
     const reporter = new ErrorReporter(`@OnLeader(${JSON.stringify(election)})`, "CONCLAVE_NEST");
-    const candidate = client.election(election, options);
-    const leading = supervise(client.context, { signal, reporter }, async () => {
-      await candidate.lead(async (term: Term) => void (await call(term)), { signal });
-      return "done";
-    });
-    return {
-      stop: () => {
-        stopping.abort();
-        return leading;
-      },
-    };
+    const body = async (term: Term) => void (await call(term));
+    return keepRunning(client, reporter, (signal) => candidate.lead(body, { signal }));
   });
 }
 
+/** Runs `work` again whenever it rejects, until it is stopped. */
+function keepRunning(
+  client: Client,
+  reporter: ErrorReporter,
+  work: (signal: AbortSignal) => Promise<void>,
+): Started {
+  const stopping = new AbortController();
+  const { signal } = stopping;
+  const working = supervise(client.context, { signal, reporter }, () =>
+    work(signal).then(() => "done"),
+  );
+  const stop = () => {
+    stopping.abort();
+    return working;
+  };
+  return { stop };
+}
+
+type OnShardOptions = ShardsOptions & Omit<ShardRunOptions, "signal">;
+
 /**
  * Runs a method for every shard that this process owns, with the `Shard`: see `Shards.run`. The application does not
- * start if the stored group has another count.
+ * start if the stored group has another count. If the group is resized to another count later, the worker stops, and
+ * `onError` receives FAILED_PRECONDITION every few seconds.
  * @example
  * ```typescript
  * class Feeds {
@@ -193,34 +230,24 @@ export function OnLeader(election: string, options: ElectionOptions = {}): MarkM
  */
 export function OnShard(
   name: string,
-  options: ShardsOptions & Omit<ShardRunOptions, "signal"> = {},
+  options: OnShardOptions | InjectedOptions<OnShardOptions> = {},
 ): MarkMethod {
-  const { count, ids, ...runOptions } = options;
-  const declared = { ...(count !== undefined && { count }), ...(ids !== undefined && { ids }) };
-  return startsWithApplication((client, call) => {
-    const stopping = new AbortController();
-    const { signal } = stopping;
+  return startsWithApplication(async (application, call) => {
+    const { client } = application;
+    const { count, ids, ...runOptions } = await application.resolve(options);
+    const declared = { ...(count !== undefined && { count }), ...(ids !== undefined && { ids }) };
     const shards = client.shards(name, declared);
     const keys = new ShardKeys(name);
-    resolveRun(runOptions);
-    const ready = openGroup(client, keys, declared, { signal }).then((stored) => {
-      const error = disagreement(keys, declared, stored.count);
-      if (error !== null) throw error;
-    });
-    const reporter = new ErrorReporter(`@OnShard(${JSON.stringify(name)})`, "CONCLAVE_NEST");
-    const work = () =>
-      supervise(client.context, { signal, reporter }, async () => {
-        await shards.run(call, { ...runOptions, signal });
-        return "done";
-      });
-    const working = ready.then(work, () => {});
-    return {
-      ready,
-      stop: () => {
-        stopping.abort();
-        return working;
-      },
-    };
+    const { onError } = resolveRun(runOptions, client.session.ttlMs);
+    const error = disagreement(keys, declared, (await openGroup(client, keys, declared, {})).count);
+    if (error !== null) throw error;
+    const subject = `@OnShard(${JSON.stringify(name)})`;
+    const reporter = new ErrorReporter(
+      subject,
+      "CONCLAVE_NEST",
+      onError && ((each) => onError(each, null)),
+    );
+    return keepRunning(client, reporter, (signal) => shards.run(call, { ...runOptions, signal }));
   });
 }
 
@@ -243,9 +270,13 @@ export interface ClusterCronOptions extends ScheduleOptions {
  * }
  * ```
  */
-export function ClusterCron(pattern: string, options: ClusterCronOptions = {}): MarkMethod {
-  const { name, ...more } = options;
-  return startsWithApplication((client, call, defaultName) => {
+export function ClusterCron(
+  pattern: string,
+  options: ClusterCronOptions | InjectedOptions<ClusterCronOptions> = {},
+): MarkMethod {
+  return startsWithApplication(async (application, call, defaultName) => {
+    const { client } = application;
+    const { name, ...more } = await application.resolve(options);
     const job = async (run: ScheduledRun) => call(run);
     const schedule = client.schedule(name ?? defaultName, withRanges(pattern), job, more);
     return { ready: schedule.next(), stop: () => schedule[Symbol.asyncDispose]() };
@@ -269,6 +300,11 @@ function withRanges(pattern: string): string {
 interface NestCore {
   readonly DiscoveryModule: unknown;
   readonly DiscoveryService: unknown;
+  readonly ModuleRef: unknown;
+}
+
+interface Providers {
+  get(token: unknown, options: { readonly strict: boolean }): unknown;
 }
 
 interface Discovery {
@@ -357,7 +393,7 @@ export class ConclaveModule {
   ): Promise<DynamicModule> {
     const { imports = [], inject = [], useFactory } = options;
     const nestCore = "@nestjs/core"; // A variable, so that the declarations do not depend on Nest.
-    const { DiscoveryModule, DiscoveryService }: NestCore = await import(nestCore);
+    const { DiscoveryModule, DiscoveryService, ModuleRef }: NestCore = await import(nestCore);
     return {
       module: ConclaveModule,
       global: true,
@@ -367,9 +403,9 @@ export class ConclaveModule {
         { provide: CONCLAVE, inject: [OPTIONS], useFactory: connected },
         {
           provide: ClientLifecycle,
-          inject: [CONCLAVE, OPTIONS, DiscoveryService],
-          useFactory: (client: Client, given: ConclaveModuleOptions, discovery: Discovery) =>
-            new ClientLifecycle(client, given, discovery),
+          inject: [CONCLAVE, OPTIONS, DiscoveryService, ModuleRef],
+          useFactory: (...given: ConstructorParameters<typeof ClientLifecycle>) =>
+            new ClientLifecycle(...given),
         },
       ],
       exports: [CONCLAVE],
@@ -386,24 +422,45 @@ async function connected(options: ConclaveModuleOptions): Promise<Client> {
 
 /** Starts the decorated methods once the application has started, and stops them when it closes. */
 class ClientLifecycle {
-  readonly #client: Client;
+  readonly client: Client;
   readonly #options: ConclaveModuleOptions;
   readonly #discovery: Discovery;
+  readonly #providers: Providers;
+  /** The result of each `useFactory` of a decorator. */
+  readonly #resolved = new Map<object, unknown>();
   readonly #started: Started[] = [];
   /** The remaining grace period. */
   #graceMs: number;
 
-  constructor(client: Client, options: ConclaveModuleOptions, discovery: Discovery) {
-    this.#client = client;
+  constructor(
+    client: Client,
+    options: ConclaveModuleOptions,
+    discovery: Discovery,
+    providers: Providers,
+  ) {
+    this.#providers = providers;
+    this.client = client;
     this.#options = options;
     this.#discovery = discovery;
     this.#graceMs = durationMs(options.grace ?? GRACE_DEFAULT, "grace");
-    running.set(this, client);
+    running.add(this);
+  }
+
+  /** The options of a decorator. */
+  async resolve<Options extends object>(
+    options: Options | InjectedOptions<Options>,
+  ): Promise<Options> {
+    if (!isInjected(options)) return options;
+    if (!this.#resolved.has(options)) {
+      const given = options.inject?.map((token) => this.#providers.get(token, { strict: false }));
+      this.#resolved.set(options, options.useFactory(...((given ?? []) as never[])));
+    }
+    return this.#resolved.get(options) as Options;
   }
 
   /** Called by Nest before the first request and the first job. */
   onModuleInit(): void {
-    for (const instance of this.#instances().keys()) clientsOfInstances.set(instance, this.#client);
+    for (const instance of this.#instances().keys()) applicationsOfInstances.set(instance, this);
   }
 
   /** Called by Nest. An invalid decorator fails the start of the application. */
@@ -419,7 +476,7 @@ class ClientLifecycle {
 
   /** Nest's first shutdown hook: leaders and jobs have to end while the providers that they use still work. */
   async onModuleDestroy(): Promise<void> {
-    const { clock } = this.#client.context.runtime;
+    const { clock } = this.client.context.runtime;
     const deadlineMs = clock.nowMs() + this.#graceMs;
     const stopped = new AbortController();
     const stops = this.#started.splice(0).map((started) => started.stop());
@@ -431,7 +488,7 @@ class ClientLifecycle {
   /** Called by Nest after the last request. */
   async onApplicationShutdown(): Promise<void> {
     running.delete(this);
-    if (this.#options.client === undefined) await this.#client.close({ grace: this.#graceMs });
+    if (this.#options.client === undefined) await this.client.close({ grace: this.#graceMs });
   }
 
   async #start(instance: object, isStatic: boolean): Promise<void> {
@@ -445,7 +502,7 @@ class ClientLifecycle {
         continue;
       }
       for (const [at, start] of starts.entries()) {
-        const started = start(this.#client, call, at === 0 ? name : `${name}#${at + 1}`);
+        const started = await start(this, call, at === 0 ? name : `${name}#${at + 1}`);
         this.#started.push(started);
         await started.ready;
       }
@@ -462,6 +519,12 @@ class ClientLifecycle {
     }
     return instances;
   }
+}
+
+function isInjected<Options>(
+  options: Options | InjectedOptions<Options>,
+): options is InjectedOptions<Options> {
+  return typeof (options as Partial<InjectedOptions<Options>>)?.useFactory === "function";
 }
 
 function prototypesOf(instance: object): object[] {

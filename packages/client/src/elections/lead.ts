@@ -1,11 +1,11 @@
-import type { Timer } from "@conclave/base";
-import { JointSignal, onAbort } from "../abort.ts";
+import { JointSignal } from "../abort.ts";
 import { checkOptions, type Rules } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError, LockLostError } from "../errors.ts";
+import { ConclaveError } from "../errors.ts";
 import { type Duration, durationMs } from "../limits.ts";
 import { isKind, isOutage } from "../retry.ts";
-import type { Runtime } from "../runtime.ts";
+import { runCallback } from "../run-callback.ts";
+import { settleMsOf } from "../settling.ts";
 import { ErrorReporter, type Supervision, supervise } from "../supervisor.ts";
 import { campaign } from "./campaign.ts";
 import type { ElectionValue } from "./leader.ts";
@@ -28,6 +28,7 @@ import type { Term } from "./term.ts";
  *   {
  *     signal: shutdown.signal,
  *     grace: "5s",
+ *     settle: "30s", // before a candidate with a higher priority takes over
  *     onOverrun: "exit", // exit if the body does not stop in time, so that two leaders never overlap
  *     onError: (error) => console.error("the term failed", error), // then the default handling applies
  *   },
@@ -40,8 +41,14 @@ export interface LeadOptions {
   /** How long `body` may take to end after its term's signal aborts. Default: no limit is enforced. */
   readonly grace?: Duration;
   /**
-   * What to do when `body` exceeds the grace period: keep waiting, because a second term must not overlap it (`"wait"`, the
-   * default); exit the process with code 70 (`"exit"`), which guarantees that it stops; or call a function.
+   * How long a candidate with a higher priority must have been alive before this leader steps down for it. It grows when such
+   * candidates lead only briefly. With 0, the leader steps down at once. Default: the session's TTL, or 10 seconds if that is less.
+   */
+  readonly settle?: Duration;
+  /**
+   * What to do when `body` exceeds the grace period: give up the term, and campaign again only when `body` has ended (`"wait"`,
+   * the default); exit the process with code 70 (`"exit"`), which guarantees that it stops; or call a function, after which the
+   * term is given up only if a candidate with a higher priority is waiting for it.
    */
   readonly onOverrun?: "wait" | "exit" | ((term: Term) => void);
   /**
@@ -56,7 +63,13 @@ export interface LeadOptions {
   readonly onError?: AfterError | ((error: unknown) => AfterError) | ((error: unknown) => void);
 }
 
-const RULES: Rules<LeadOptions> = { signal: "signal", grace: 0, onOverrun: 0, onError: 0 };
+const RULES: Rules<LeadOptions> = {
+  signal: "signal",
+  grace: 0,
+  settle: 0,
+  onOverrun: 0,
+  onError: 0,
+};
 
 /** What {@link Election.lead} does when its body throws. */
 export type AfterError = "stand-again" | "throw";
@@ -77,7 +90,8 @@ export async function lead(
   options: LeadOptions,
 ): Promise<void> {
   checkOptions(options, RULES);
-  if (options.grace !== undefined) durationMs(options.grace, "grace"); // Fail now, not when a term ends.
+  const graceMs = options.grace === undefined ? null : durationMs(options.grace, "grace");
+  const settleMs = settleMsOf(options.settle, context.sessions.shared.ttlMs);
   const { signal } = options;
   using stop = new JointSignal(context.lifecycle.signal, ...(signal ? [signal] : []));
   const warnings = new ErrorReporter(`leading ${JSON.stringify(name)}`, "CONCLAVE_LEAD");
@@ -103,55 +117,28 @@ export async function lead(
       hasStarted = true;
     });
     if (signal) term.endWith(signal);
-    const preemption = new Preemption(context, term);
+    const preemption = new Preemption(context, term, settleMs);
     await preemption.start(warnings);
-    await runTerm(term, context.runtime, body, options, preemption, (error) => {
+    const giveUp = () => preemption.handOver().then(() => term.resign());
+    try {
+      if (term.ending.aborted) return "again";
+      let end = await runCallback(context.runtime.clock, () => body(term), term.ending, graceMs);
+      if (end.kind === "overran") {
+        const { onOverrun = "wait" } = options;
+        if (onOverrun === "exit") process.exit(EXIT_CODE_OVERRUN);
+        // What the function throws is an uncaught exception.
+        if (typeof onOverrun === "function") queueMicrotask(() => onOverrun(term));
+        if (onOverrun === "wait" || preemption.isPreempted) await giveUp();
+        end = await end.ended;
+      }
+      if (end.kind !== "threw") return "again";
       afterBody = "throw"; // In case onError itself throws.
-      afterBody = afterError(error, options);
-    });
-    return "again";
+      afterBody = afterError(end.error, options);
+      throw end.error;
+    } finally {
+      await giveUp();
+    }
   });
-}
-
-/**
- * Runs the body and resigns. The body of a term that has already ended is not run.
- * @throws what the body threw, after `onFailed`, unless it threw because the term ended
- */
-async function runTerm(
-  term: Term,
-  runtime: Runtime,
-  body: Body,
-  options: LeadOptions,
-  preemption: Preemption,
-  onFailed: (error: unknown) => void,
-): Promise<void> {
-  let overrun: Timer | null = null;
-  const guardOverrun = () => {
-    if (options.grace === undefined) return;
-    const graceMs = durationMs(options.grace, "grace");
-    overrun = runtime.clock.setTimer(graceMs, () => onOverrun(term, options));
-  };
-  let stopWatching = () => {};
-  try {
-    if (term.ending.aborted) return;
-    stopWatching = onAbort(term.ending, guardOverrun);
-    await body(term);
-  } catch (error) {
-    if (isCausedBy(term.ending, error)) return;
-    onFailed(error);
-    throw error;
-  } finally {
-    stopWatching();
-    (overrun as Timer | null)?.cancel();
-    await preemption.handOver();
-    await term.resign();
-  }
-}
-
-function onOverrun(term: Term, options: LeadOptions): void {
-  const { onOverrun: action = "wait" } = options;
-  if (action === "exit") process.exit(EXIT_CODE_OVERRUN);
-  if (typeof action === "function") action(term);
 }
 
 function afterError(error: unknown, { onError }: LeadOptions): AfterError {
@@ -159,12 +146,4 @@ function afterError(error: unknown, { onError }: LeadOptions): AfterError {
   if (chosen === "stand-again" || chosen === "throw") return chosen;
   const isSignInPending = error instanceof ConclaveError && error.code === "UNAUTHENTICATED";
   return isOutage(error) || isSignInPending ? "stand-again" : "throw";
-}
-
-/** Whether a body ended with an error only because its term did. */
-function isCausedBy(signal: AbortSignal, error: unknown): boolean {
-  if (!signal.aborted) return false;
-  if (error === signal.reason || error instanceof LockLostError || isKind(error, "stopped"))
-    return true;
-  return error instanceof Error && error.name === "AbortError";
 }

@@ -35,22 +35,22 @@ const rangeAbove = (name: string, priority: number) => ({
   to: `${queuePrefix(name)}1`,
 });
 
-/** The oldest candidate of the highest priority above `priority`, if any, and the revision of the read. @throws ConclaveError */
+/** The candidates above `priority`, highest first and then oldest first, and the revision of the read. @throws ConclaveError */
 export async function readPreferred(
   { kv, runtime }: ClientContext,
   name: string,
   priority: number,
   signal: AbortSignal,
-): Promise<{ readonly key: string | null; readonly revision: number }> {
+): Promise<{ readonly candidates: readonly KeyValue[]; readonly revision: number }> {
   const { items, revision } = await retry(runtime, { signal }, () =>
     kv.getAll(rangeAbove(name, priority), { keysOnly: true, signal }),
   );
   const rankOf = ({ keyText }: KeyValue): number =>
     keyText.lastIndexOf("/") === name.length ? priorityOfKey(keyText) : 0;
-  const [best] = items
+  const candidates = items
     .filter((item) => rankOf(item) > priority)
     .sort((a, b) => rankOf(b) - rankOf(a) || a.createRevision - b.createRevision);
-  return { key: best?.keyText ?? null, revision };
+  return { candidates, revision };
 }
 
 /** Resolves when a candidate above `priority` may have joined after `revision`. @throws the signal's reason; ConclaveError */

@@ -1,4 +1,4 @@
-import { inDoubt, OperationLimit, onAbort } from "../abort.ts";
+import { inDoubt, OperationLimit } from "../abort.ts";
 import { must } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
@@ -234,12 +234,5 @@ export class Term extends Hold {
     must(typeof key === "string", "to", "a candidate or its key", to);
     if (key === this.key) throw new TypeError("to must not be the current leader");
     await this.giveUpBy(() => transferLead(this.context, this, key, options));
-  }
-
-  /** Resolves when the term is over, for whatever reason. Never rejects. */
-  until(): Promise<void> {
-    return new Promise((resolve) => {
-      onAbort(this.signal, () => resolve());
-    });
   }
 }

@@ -1,11 +1,9 @@
 /** One attempt of a job under its lock: the part that `once` and schedules share. */
 import { hostname } from "node:os";
-import { deferred } from "@conclave/base";
 import { JointSignal, pause } from "../abort.ts";
 import { mustCount } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { type ObservedJob, runObserved } from "../diagnostics.ts";
-import { ConclaveError } from "../errors.ts";
 import type { Op } from "../kv/op.ts";
 import { type Duration, durationMs, FOREVER } from "../limits.ts";
 import { Locks } from "../locks/locks.ts";
@@ -13,6 +11,7 @@ import type { Lock } from "../locks/options.ts";
 import { runHeld } from "../locks/task-holds.ts";
 import { OwnershipSignal } from "../ownership-signal.ts";
 import { Backoff, retry } from "../retry.ts";
+import { runCallback, startTimeout } from "../run-callback.ts";
 import { wallNowMs } from "../runtime.ts";
 import { DUE, type RunRecord } from "./format.ts";
 import { jobRun, type ScheduledRun } from "./job-run.ts";
@@ -139,22 +138,33 @@ export async function runAttempt<Result>(
       ? end
       : ({ kind: "superseded" } as const);
 
-  const timeout = new AbortController();
+  const { clock } = context.runtime;
+  const { timeoutMs = Number.POSITIVE_INFINITY } = attempt;
+  const late = () =>
+    `${JSON.stringify(name)} ran for longer than its timeout of ${Math.round(timeoutMs)} ms`;
+  const timeout = attempt.timeoutMs === undefined ? null : startTimeout(clock, timeoutMs, late);
   const cancel = attempt.cancel ?? context.closed;
-  using stop = OwnershipSignal.following(lock.signal, cancel, timeout.signal);
+  using stop = OwnershipSignal.following(lock.signal, cancel, timeout?.signal ?? cancel);
   const committed: Op<unknown>[] = [];
   const facts = { name, attempt: started.attempt };
   const current = jobRun({ ...facts, moment, lock, signal: stop.signal }, committed);
   const job = () => runObserved({ ...facts, kind }, () => attempt.job(current));
-  let value: Result;
-  try {
+  const held = () => {
     lock.assert(); // The response to the write may have been late.
-    value = await withTimeout(context, attempt, timeout, () => runHeld(context, lock, job));
-  } catch (thrown) {
-    const error: unknown = timeout.signal.aborted ? timeout.signal.reason : thrown;
+    return runHeld(context, lock, job);
+  };
+  const end = await runCallback(clock, held, timeout?.signal ?? null, OVERRUN_MS);
+  timeout?.cancel();
+  if (end.kind === "overran") {
+    const warning = `${late()} and did not stop within ${OVERRUN_MS / 1_000} s; it may still be running`;
+    process.emitWarning(warning, { code: "CONCLAVE_JOB" });
+  }
+  if (end.kind !== "returned") {
+    const isLate = timeout?.signal.aborted ?? false;
+    const error: unknown = isLate || end.kind === "overran" ? timeout?.signal.reason : end.error;
     // The record stays "running", so that the next process counts a crash.
-    if (!timeout.signal.aborted && lock.loss() !== null) return { kind: "interrupted", error };
-    const wasStopped = !timeout.signal.aborted && stop.signal.aborted;
+    if (!isLate && lock.loss() !== null) return { kind: "interrupted", error };
+    const wasStopped = !isLate && stop.signal.aborted;
     if (wasStopped && attempt.isRestartable) {
       await run.replace({ ...started, state: "due", endedAt: now() }, { signal }).catch(() => {});
       return { kind: "interrupted", error };
@@ -170,31 +180,6 @@ export async function runAttempt<Result>(
   if (committed.length > 0)
     await retry(context.runtime, { signal }, cancelAbandoned).catch(() => {});
   const write = { ...finalWrite, ops: [...(finalWrite.ops ?? []), ...committed] };
-  return await finish({ state: "done", ...attempt.codec.encode(value) }, write, { kind: "done" });
-}
-
-/** Aborts `timeout` when the time is up, and rejects if the job has not settled {@link OVERRUN_MS} later. */
-async function withTimeout<Result>(
-  { runtime: { clock } }: ClientContext,
-  { name, timeoutMs }: Attempt<Result>,
-  timeout: AbortController,
-  job: () => Promise<Result>,
-): Promise<Result> {
-  if (timeoutMs === undefined) return await job();
-  const abandoned = deferred<never>();
-  const message = `${JSON.stringify(name)} ran for longer than its timeout of ${Math.round(timeoutMs)} ms`;
-  let timer = clock.setTimer(timeoutMs, () => {
-    timeout.abort(new ConclaveError("TIMEOUT", "unknown", message));
-    timer = clock.setTimer(OVERRUN_MS, () => {
-      const warning = `${message} and did not stop within ${OVERRUN_MS / 1_000} s; it may still be running`;
-      process.emitWarning(warning, { code: "CONCLAVE_JOB" });
-      abandoned.reject(timeout.signal.reason);
-    });
-  });
-  try {
-    // Deadlock detection follows the async stack trace, which passes through Promise.race.
-    return await Promise.race([job(), abandoned.promise]);
-  } finally {
-    timer.cancel();
-  }
+  const result = attempt.codec.encode(end.value);
+  return await finish({ state: "done", ...result }, write, { kind: "done" });
 }

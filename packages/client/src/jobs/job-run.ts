@@ -24,6 +24,7 @@ const OPS_MAX = 100;
  *     run.signal.throwIfAborted();
  *     await run.kv.put("state/last-invoice", `${invoice}`); // refused once another process has taken over
  *   }
+ *   run.lost.throwIfAborted(); // before an irreversible step
  *   run.commitWith(op.put("state/invoices", "sent")); // exactly once, together with the result
  *   return 3;
  * });
@@ -42,6 +43,8 @@ export interface JobRun {
    * lock's signal, it checks the lease deadline whenever it is read.
    */
   readonly signal: AbortSignal;
+  /** Aborts only when the attempt's lock is lost or released. Use it for calls that a shutdown or a timeout must not interrupt. */
+  readonly lost: AbortSignal;
   /** Writes that commit only while this attempt is the current one. */
   readonly kv: GuardedKv;
   /** The lock that is held during the attempt, for `tx.require` and your own conditions. */
@@ -61,7 +64,7 @@ export interface ScheduledRun extends JobRun {
 
 /** @param ops collects the operations given to `commitWith` */
 export function jobRun(
-  run: Omit<ScheduledRun, "fence" | "kv" | "commitWith">,
+  run: Omit<ScheduledRun, "fence" | "lost" | "kv" | "commitWith">,
   ops: Op<unknown>[],
 ): ScheduledRun {
   const commitWith = (...added: readonly Op<unknown>[]): void => {
@@ -69,5 +72,6 @@ export function jobRun(
     mustCount(count <= OPS_MAX, "ops", `at most ${OPS_MAX} in all`, count);
     ops.push(...added);
   };
-  return { ...run, fence: run.lock.fence, kv: run.lock.kv, commitWith };
+  const { fence, lost, kv } = run.lock;
+  return { ...run, fence, lost, kv, commitWith };
 }

@@ -288,6 +288,16 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     return this.#ready.promise;
   }
 
+  /** @internal Resolves with the first result of `find` that is not null. It is called after every change. */
+  async until<Found>(find: () => Found | null, signal: AbortSignal): Promise<Found> {
+    for (;;) {
+      if (this.#over !== null) throw this.#over.error ?? disposedError();
+      const found = find();
+      if (found !== null) return found;
+      await orAborted(this.#advanced.promise, signal);
+    }
+  }
+
   /** @internal {@link changes} for a view of the latest value. Such a loop misses nothing by ending, so it ends with any close. */
   async *changesUntilClosed(): AsyncGenerator<MirrorBatch<T>, void, undefined> {
     try {

@@ -2,14 +2,18 @@ import { endedBy, onAbort } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { recognizeCopies } from "../copies.ts";
 import { beginHold } from "../diagnostics.ts";
-import { ConclaveError, LockLostError, type LossReason, SessionLostError } from "../errors.ts";
+import {
+  ConclaveError,
+  LockLostError,
+  type LossReason,
+  type Outcome,
+  SessionLostError,
+} from "../errors.ts";
 import type { Comparison } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
-import { OwnershipSignal } from "../ownership-signal.ts";
 import { printed } from "../printed.ts";
-import type { Session } from "../session/session.ts";
 import { untilContended } from "./contention.ts";
 import type { LossCode, QueueEntry } from "./entry.ts";
 import { entryGuards, type ReleaseResult, releaseLater, removeEntry } from "./entry.ts";
@@ -17,6 +21,7 @@ import { Fence } from "./fence.ts";
 import { GuardedKv } from "./guarded-kv.ts";
 import { HoldScope } from "./hold-scope.ts";
 import { OwnKeyWatch } from "./own-key-watch.ts";
+import { Ownership } from "./ownership.ts";
 import { isDevelopment, warnOfBlindHold } from "./warnings.ts";
 
 /**
@@ -66,7 +71,7 @@ export interface HoldSettings {
  * await client.txn().if(lock.guard).commit(); // guards your own transaction
  * ```
  */
-export class Hold implements AsyncDisposable {
+export class Hold extends Ownership implements AsyncDisposable {
   /** The names that are held: one, unless several were locked together. */
   readonly names: readonly string[];
   /** The keys of its queue entries, one for each name, within the client's namespace. */
@@ -74,12 +79,9 @@ export class Hold implements AsyncDisposable {
   /** Writes that commit only while the lock or term is held. */
   readonly kv: GuardedKv;
   protected readonly context: ClientContext;
-  protected readonly session: Session;
   readonly #fence: Fence;
   readonly #entry: QueueEntry;
   readonly #terms: HoldSettings;
-  readonly #stopped = new OwnershipSignal(() => this.session.remaining());
-  readonly #over = new OwnershipSignal(() => this.session.remaining());
   /** Tells the client's lifecycle that the hold is over. */
   readonly #leaveShutdown: () => void;
   /** Functions that stop its timers and watches. */
@@ -94,26 +96,24 @@ export class Hold implements AsyncDisposable {
   /** Whether the deletion of a lost session's entry has been started. */
   #isDiscarded = false;
   #state: HoldState = { kind: "held" };
-  /** Whether the holder has read the fence or anything that reveals a loss. */
-  #isObserved = false;
 
   /** @internal */
   constructor(context: ClientContext, entry: QueueEntry, terms: HoldSettings) {
+    super(entry.session);
     this.context = context;
-    this.session = entry.session;
     this.names = entry.names;
     this.keys = entry.keys;
     this.#fence = new Fence(entry.createRevision);
     this.#entry = entry;
     this.#terms = terms;
     const { lifecycle } = context;
-    this.#leaveShutdown = lifecycle.enter(() => this.#stopped.abort(() => lifecycle.signal.reason));
+    this.#leaveShutdown = lifecycle.enter(() => this.askToStop(() => lifecycle.signal.reason));
     this.kv = new GuardedKv(context, {
       names: this.names,
       key: this.key,
       revision: terms.revision,
       guards: () => {
-        this.#isObserved = true;
+        this.isObserved = true;
         return entryGuards(this.#entry);
       },
       assert: () => this.assert(),
@@ -130,7 +130,7 @@ export class Hold implements AsyncDisposable {
 
   /** Increases with every holder of the name. Pass it to the resource that the hold protects. */
   get fence(): Fence {
-    this.#isObserved = true;
+    this.isObserved = true;
     return this.#fence;
   }
 
@@ -161,77 +161,13 @@ export class Hold implements AsyncDisposable {
     return this.keys[0]!;
   }
 
-  /**
-   * Tells the work to stop. It aborts when the hold is lost, like {@link lost}. It also aborts earlier, while the hold is
-   * still valid, when the client starts to close ({@link Client.close} with a `grace`) or the `signal` of {@link
-   * Election.lead} aborts.
-   */
-  get signal(): AbortSignal {
-    this.#isObserved = true;
-    return this.#stopped.signal;
-  }
-
-  /** {@link signal} for internal use: reading it does not suppress the development warning. @internal */
-  get ending(): AbortSignal {
-    return this.#stopped.internalSignal;
-  }
-
-  /**
-   * Aborts only when the hold is over: with a {@link LockLostError} when it is lost, before the server can grant it to
-   * another client, or with a {@link ConclaveError} CLOSED when it is released. Use it for calls that must not be
-   * interrupted, such as a payment: during a deploy, {@link signal} aborts while they are still protected.
-   *
-   * @example
-   * ```ts
-   * const pay = async (order: string, options: { signal: AbortSignal; headers: Record<string, string> }) => {
-   *   console.log(`paying for ${order}`, options.headers); // fetch("https://…", options)
-   * };
-   * await client.locks.request("order/42", async (lock) => {
-   *   // The key lets the service recognise the second attempt of a holder that crashed after the first.
-   *   await pay("order/42", { signal: lock.lost, headers: { "Idempotency-Key": "order/42" } });
-   *   await lock.kv.put("state/order/42", "paid");
-   * });
-   * ```
-   */
-  get lost(): AbortSignal {
-    this.#isObserved = true;
-    return this.#over.signal;
-  }
-
   /** Whether it is a term, whose entry's value belongs to the user. @internal */
   get isTerm(): boolean {
     return this.#terms.code === "LEADERSHIP_LOST";
   }
 
-  /** Whether it was released or lost. @internal */
-  get isOver(): boolean {
-    this.session.remaining();
-    return this.#state.kind !== "held";
-  }
-
-  /** Returns the number of milliseconds for which the hold is still known to be valid, or 0. Reads the clock on each call. */
-  remaining(): number {
-    this.#isObserved = true;
-    return this.#state.kind === "held" ? this.session.remaining() : 0;
-  }
-
-  /**
-   * Checks the hold against the local clock, without a request.
-   * @throws LockLostError if it is lost; ConclaveError CLOSED if it was released
-   */
-  assert(): void {
-    this.#isObserved = true;
-    this.session.remaining();
-    if (this.#state.kind === "lost") throw this.#lossError("not-applied");
-    if (this.#state.kind === "released") throw this.#releasedError();
-  }
-
-  /**
-   * Checks with a linearizable read that the lock or term is still held.
-   * @throws LockLostError if it is not; ConclaveError if the server cannot be reached
-   */
-  async verify(options: CallOptions = {}): Promise<void> {
-    this.assert();
+  /** @internal */
+  protected async isStored(options: CallOptions): Promise<boolean> {
     const { results } = await this.context
       .txn()
       .then(...this.keys.map((key) => op.get(key)))
@@ -239,8 +175,7 @@ export class Hold implements AsyncDisposable {
     const { leaseId } = this.#entry;
     const isOurs = (own: KeyValue | null) =>
       own?.createRevision === this.fence.revision && own.leaseId === leaseId;
-    if (this.#state.kind === "held" && !results.every(isOurs)) this.#lose("deleted");
-    this.assert();
+    return results.every(isOurs);
   }
 
   /**
@@ -262,7 +197,7 @@ export class Hold implements AsyncDisposable {
    */
   get guards(): readonly Comparison[] {
     this.#guardsAreOut = true;
-    this.#isObserved = true;
+    this.isObserved = true;
     return entryGuards(this.#entry);
   }
 
@@ -363,7 +298,7 @@ export class Hold implements AsyncDisposable {
 
   /** Aborts {@link signal} when `stop` aborts. The hold itself continues until it is released. @internal */
   endWith(stop: AbortSignal): void {
-    const abort = () => this.#stopped.abort(() => endedBy(stop, "not-applied"));
+    const abort = () => this.askToStop(() => endedBy(stop, "not-applied"));
     this.#stops.push(onAbort(stop, abort));
   }
 
@@ -391,7 +326,7 @@ export class Hold implements AsyncDisposable {
   #watchOwnKeys(): void {
     const { ttlMs } = this.session;
     if (isDevelopment()) {
-      this.#after(ttlMs, () => this.#isObserved || warnOfBlindHold(this.name, ttlMs));
+      this.#after(ttlMs, () => this.isObserved || warnOfBlindHold(this.name, ttlMs));
     }
     const terms = {
       startRevision: this.#terms.revision + 1,
@@ -412,7 +347,7 @@ export class Hold implements AsyncDisposable {
   /** The server refused a guarded write, so the hold is lost or released. */
   protected onGuardFailed(): Error {
     if (this.#state.kind === "held") this.#lose("deleted");
-    return this.#state.kind === "released" ? this.#releasedError() : this.#lossError("not-applied");
+    return this.endError("not-applied");
   }
 
   #lose(reason: LossReason, cause?: unknown): void {
@@ -441,9 +376,7 @@ export class Hold implements AsyncDisposable {
     const removed = typeof ending === "function" ? ending() : Promise.resolve(ALREADY_LOST);
     const over = this.#untilOver(removed);
     this.#state = lost ?? { kind: "released", removed, over };
-    const reason = () => (lost === null ? this.#releasedError() : this.#lossError("unknown"));
-    this.#stopped.abort(reason);
-    this.#over.abort(reason);
+    this.markEnded();
     if (lost !== null) this.#removeRest(lost.reason);
     this.#observed?.(lost?.reason ?? "released");
     return over;
@@ -464,17 +397,16 @@ export class Hold implements AsyncDisposable {
     }
   }
 
-  #lossError(outcome: "unknown" | "not-applied"): LockLostError {
-    const { reason, cause } = this.#state as Lost;
-    return new LockLostError(this.#terms.code, outcome, this.name, reason, { cause });
+  /** @internal */
+  protected endError(outcome: Outcome): ConclaveError {
+    if (this.#state.kind === "lost") return this.#lossError(outcome);
+    const message = `${JSON.stringify(this.name)} was released; is every call that uses it awaited?`;
+    return new ConclaveError("CLOSED", "not-applied", message);
   }
 
-  #releasedError(): ConclaveError {
-    return new ConclaveError(
-      "CLOSED",
-      "not-applied",
-      `${JSON.stringify(this.name)} was released; is every call that uses it awaited?`,
-    );
+  #lossError(outcome: Outcome): LockLostError {
+    const { reason, cause } = this.#state as Lost;
+    return new LockLostError(this.#terms.code, outcome, this.name, reason, { cause });
   }
 }
 

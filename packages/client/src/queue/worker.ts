@@ -1,14 +1,14 @@
 import { format } from "node:util";
-import { deferred, type Timer } from "@conclave/base";
-import { JointSignal, orAborted } from "../abort.ts";
+import { deferred } from "@conclave/base";
+import { JointSignal } from "../abort.ts";
 import { runObserved } from "../diagnostics.ts";
 import { ConclaveError } from "../errors.ts";
-import { OwnershipSignal } from "../ownership-signal.ts";
 import { BACKGROUND_DELAY } from "../retry.ts";
+import { runCallback, startTimeout } from "../run-callback.ts";
 import { ErrorReporter, type NextStep, supervise } from "../supervisor.ts";
 import { type ClaimedJob, JobClaimer } from "./claimer.ts";
 import { type AttemptResult, type Completion, Completions } from "./completions.ts";
-import type { Header, StoredJob } from "./format.ts";
+import type { Header } from "./format.ts";
 import { IsolationGate } from "./isolation-gate.ts";
 import { Job, type JobOwner } from "./job.ts";
 import type { ResolvedWorkOptions } from "./options.ts";
@@ -150,50 +150,43 @@ export class WorkerLoop<T> {
 
   /** Never rejects. */
   async #attempt(claimed: ClaimedJob, owner: JobOwner): Promise<Attempted> {
-    const { header, payload } = claimed.job;
+    const { uid, header, payload } = claimed.job;
     if (header.removed === true) return { result: { kind: "done" }, ...NOTHING_WRITTEN };
-    const timeout = this.#startTimeout(claimed.job);
+    const { clock } = this.#queue.context.runtime;
+    const { timeoutMs } = this.#options;
+    const late = () => `job ${header.id ?? uid}: its handler took longer than ${timeoutMs} ms`;
+    const timeout = timeoutMs === null ? null : startTimeout(clock, timeoutMs, late);
     let job: Job<T> | null = null;
     let result: AttemptResult = { kind: "done" };
     try {
       const value = this.#queue.codec.decode({ keyText: claimed.key, value: payload });
       const current = new Job(owner, claimed, value, timeout?.signal ?? null);
       job = current;
-      const handle = async (): Promise<unknown> => this.#handler(current);
-      // The handler starts after the timeout has its listener, so the attempt fails with TIMEOUT whatever the handler throws.
-      const handleInTime = () => orAborted(Promise.resolve().then(handle), timeout!.signal);
+      const handle = async (): Promise<unknown> => {
+        const end = await runCallback(
+          clock,
+          () => this.#handler(current),
+          timeout?.signal ?? null,
+          0,
+        );
+        timeout?.cancel();
+        timeout?.signal.throwIfAborted(); // Whatever the handler did afterwards.
+        if (end.kind === "threw") throw end.error;
+        return end.kind === "returned" ? end.value : undefined;
+      };
       const observed = {
         kind: "queue",
         name: owner.queue.keys.name,
         attempt: job.attempt,
         traceparent: header.traceparent,
       } as const;
-      await runObserved(observed, timeout === null ? handle : handleInTime);
+      await runObserved(observed, handle);
     } catch (error) {
       // A value that cannot be decoded now will not be decoded in a retry either.
       result = this.#resultOfError(error, header, job?.isAbortError(error) ?? true, owner);
     }
     timeout?.cancel();
     return { result, ...(job?.close() ?? NOTHING_WRITTEN) };
-  }
-
-  /** The signal also checks the clock when it is read, because a handler that computes keeps the timer from running. */
-  #startTimeout({ uid, header }: StoredJob): (Timer & { readonly signal: AbortSignal }) | null {
-    const { timeoutMs } = this.#options;
-    if (timeoutMs === null) return null;
-    const { clock } = this.#queue.context.runtime;
-    let deadlineMs = clock.nowMs() + timeoutMs;
-    const expire = (): void => {
-      const message = `job ${header.id ?? uid}: its handler took longer than ${timeoutMs} ms`;
-      source.abort(() => new ConclaveError("TIMEOUT", "unknown", message));
-    };
-    const source = new OwnershipSignal(() => clock.nowMs() >= deadlineMs && expire());
-    const timer = clock.setTimer(timeoutMs, expire);
-    const cancel = (): void => {
-      deadlineMs = Number.POSITIVE_INFINITY;
-      timer.cancel();
-    };
-    return { signal: source.internalSignal, cancel };
   }
 
   #resultOfError(

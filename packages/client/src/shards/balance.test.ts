@@ -8,12 +8,27 @@ const idsOf = (count: number) => Array.from({ length: count }, (_, at) => String
 const sum = (numbers: number[]) => numbers.reduce((a, b) => a + b, 0);
 
 function worker(name: string, more: Partial<BalancedWorker> = {}): BalancedWorker {
-  return { name, weight: 1, capacity: Infinity, shards: [], failing: new Set(), ...more };
+  const proven = { limit: Infinity, standing: "good", isShedding: false, elsewhere: 0 } as const;
+  return {
+    name,
+    weight: 1,
+    capacity: Infinity,
+    shards: [],
+    failing: new Set(),
+    ...proven,
+    ...more,
+  };
 }
 
-/** The workers with their new assignments. */
-function balanced(shards: string[], workers: BalancedWorker[]): BalancedWorker[] {
-  const result = balance(shards, workers);
+const isEven = (id: string) => Number(id) % 2 === 0;
+
+/** The workers with their new assignments. By default, every other shard is running. */
+function balanced(
+  shards: string[],
+  workers: BalancedWorker[],
+  isRunning = isEven,
+): BalancedWorker[] {
+  const result = balance(shards, workers, isRunning);
   return workers.map((each) => ({ ...each, shards: result.get(each.name)! }));
 }
 
@@ -36,7 +51,11 @@ const weighted = fleets({ weight: weights, capacity: capacities });
 const troubled = fleets({
   weight: weights,
   capacity: capacities,
-  failing: someIds(5).map((ids) => new Set(ids)),
+  failing: someIds(15).map((ids) => new Set(ids)),
+  limit: fc.constantFrom(0, 1, 4, Infinity, Infinity),
+  standing: fc.constantFrom("good", "good", "doubtful", "failing", "silent"),
+  isShedding: fc.nat(5).map((drawn) => drawn === 0),
+  elsewhere: fc.nat(2),
 });
 
 function holds(
@@ -46,7 +65,7 @@ function holds(
   const property = fc.property(fc.nat(40).map(idsOf), workers, (shards, before) =>
     check(shards, before, balanced(shards, before)),
   );
-  fc.assert(property, { seed: testSeed(1), numRuns: 100 });
+  fc.assert(property, { seed: testSeed(1), numRuns: 500 });
 }
 
 test("every shard is assigned once, unless all workers are full", () => {
@@ -108,12 +127,12 @@ test("a join moves shards only to the new worker, and a leave moves only those o
   });
 });
 
-test("a shard is not assigned where it fails if it has not failed on another worker", () => {
+test("an idle shard is not assigned where it fails if it has not failed on another worker", () => {
   holds(
     fleets({ weight: weights, failing: someIds(5).map((ids) => new Set(ids)) }),
     (_, __, after) => {
       for (const { shards, failing } of after) {
-        for (const id of shards.filter((each) => failing.has(each))) {
+        for (const id of shards.filter((each) => failing.has(each) && !isEven(each))) {
           assert(after.every((each) => each.failing.has(id)));
         }
       }
@@ -131,11 +150,51 @@ test("weights and capacities set the shares", () => {
 });
 
 test("a worker on which several shards fail gets no healthy shards in exchange", () => {
-  const broken = worker("a", { shards: ["0", "1", "2"], failing: new Set(["0", "1", "2"]) });
-  const after = balanced(idsOf(6), [broken, worker("b", { shards: ["3", "4", "5"] })]);
+  const shards = ["0", "1", "2"];
+  const broken = worker("a", { shards, failing: new Set(shards), standing: "failing", limit: 0 });
+  const after = balanced(
+    idsOf(6),
+    [broken, worker("b", { shards: ["3", "4", "5"] })],
+    (id) => id > "2",
+  );
   expect(sizes(after)).toEqual([0, 6]);
 });
 
 test("without workers nothing is assigned", () => {
-  expect(balance(idsOf(3), []).size).toBe(0);
+  expect(balance(idsOf(3), [], isEven).size).toBe(0);
+});
+
+test("a running shard moves only to a worker below its limit, on which it has not failed", () => {
+  holds(troubled, (shards, _, settled) => {
+    const joiners = [
+      worker("new", { limit: 0 }),
+      worker("trial", { limit: 1, failing: new Set(["0"]) }),
+    ];
+    const [untried, trial] = balanced(shards, [...settled, ...joiners]).slice(-2);
+    const assigned = settled.flatMap((each) => each.shards);
+    const taken = ({ shards }: BalancedWorker) =>
+      shards.filter((id) => isEven(id) && assigned.includes(id));
+    assert.deepEqual(taken(untried!), []);
+    assert(taken(trial!).length <= 1 && !taken(trial!).includes("0"));
+  });
+});
+
+test("past failures neither move nor pin running shards", () => {
+  const failing = new Set(idsOf(12));
+  const old = [
+    worker("a", { shards: idsOf(6), failing }),
+    worker("b", { shards: idsOf(12).slice(6), failing }),
+  ];
+  expect(sizes(balanced(idsOf(12), [...old, worker("new")], () => true))).toEqual([4, 4, 4]);
+});
+
+test("a shard that fails everywhere displaces no running shard", () => {
+  const workers = [
+    worker("a", { shards: ["0", "2"] }),
+    worker("b", { shards: ["1", "4"], failing: new Set(["1"]) }),
+  ];
+  expect(balanced(["0", "1", "2", "4"], workers).map(({ shards }) => shards)).toEqual([
+    ["0", "2", "1"],
+    ["4"],
+  ]);
 });

@@ -10,107 +10,146 @@ export interface BalancedWorker {
   readonly shards: readonly string[];
   /** The shards that keep failing on it. */
   readonly failing: ReadonlySet<string>;
+  /** Shards leave other workers for this one only while it has fewer than this. Infinity once it has proved itself. */
+  readonly limit: number;
+  /** How likely it is to start a shard that has no owner. */
+  readonly standing: Standing;
+  /** Whether it gives all its shards to workers that have proved themselves. */
+  readonly isShedding: boolean;
+  /** Its shards in other groups. Count. It decides between workers that are otherwise tied; after that, their order does. */
+  readonly elsewhere: number;
 }
 
-/** A worker on which this many shards fail is probably broken itself, and gets no more while a healthy one exists. Count. */
-const SUSPECT_FAILURES = 3;
+/** From best to worst. */
+const STANDINGS = ["good", "doubtful", "failing", "silent"] as const;
+export type Standing = (typeof STANDINGS)[number];
+const FAILING = STANDINGS.indexOf("failing");
 
 interface Load {
   readonly worker: BalancedWorker;
-  capacity: number;
-  /** Shards that were placed because of a failure. They do not move for balance. */
-  readonly pinned: string[];
-  /** Its other shards, oldest first. */
-  readonly movable: string[];
+  /** The index of its standing. */
+  readonly rank: number;
+  /** Oldest first. */
+  readonly healthy: string[];
+  /** Shards without an owner that have failed somewhere. They displace no healthy shard. */
+  readonly troubled: string[];
 }
 
-const sizeOf = ({ pinned, movable }: Load): number => pinned.length + movable.length;
+type Kind = "healthy" | "troubled";
 
 /**
- * Assigns the shards in proportion to weight and within capacity, moving as few as possible. Takes O(shards + workers) time
- * while no shard fails.
+ * Assigns the shards in proportion to weight and within capacity, moving as few as possible. Shares follow the Sainte-Laguë
+ * method, which never takes a shard from a worker because another worker left. Takes O(shards + moves × workers) time.
  *
- * Ensures: no shard is assigned twice; a shard is unassigned only if every worker is full; applying the function to its own
- * result changes nothing.
+ * Ensures: no shard is assigned twice; a shard is unassigned only if every worker is full; a running shard moves only within
+ * the receiver's `limit`, or to respect a capacity; applying the function to its own result changes nothing.
+ * @param isRunning whether a shard has an owner
  * @returns the shards of every worker, oldest first
  */
 export function balance(
   shards: readonly string[],
   workers: readonly BalancedWorker[],
+  isRunning: (id: string) => boolean,
 ): Map<string, string[]> {
+  const failed = new Set(workers.flatMap(({ failing }) => [...failing]));
+  const kindOf = (id: string): Kind => (failed.has(id) && !isRunning(id) ? "troubled" : "healthy");
   const free = new Set(shards);
   const loads = workers.map((worker): Load => {
-    const movable = worker.shards.filter((id) => free.delete(id));
-    for (const id of movable.splice(worker.capacity)) free.add(id);
-    return { worker, capacity: worker.capacity, pinned: [], movable };
+    const rank = STANDINGS.indexOf(worker.standing);
+    const load: Load = { worker, rank, healthy: [], troubled: [] };
+    for (const id of worker.shards) {
+      if (hasRoom(load) && free.delete(id)) load[kindOf(id)].push(id);
+    }
+    return load;
   });
-  const known = new Set(shards);
-  for (const id of new Set(workers.flatMap(({ failing }) => [...failing]))) {
-    if (known.has(id)) pin(id, loads, free);
+  for (const id of free) bestFor(id, loads)?.[kindOf(id)].push(id);
+  for (let hasMoved = true; hasMoved; ) {
+    const rescues = loads.map((load) => rescue(load, loads, isRunning));
+    const moves = [level("healthy", loads), level("troubled", loads)];
+    hasMoved = [...rescues, ...moves].includes(true);
   }
-  limitSuspects(loads, shards.length);
-  const quotas = quotasOf(loads, shards.length);
-  const room = loads.map((load, at) => quotas[at]! - load.pinned.length);
-  // The newest shards go first: their worker may not have started them yet.
-  const unplaced = [...free, ...loads.flatMap(({ movable }, at) => movable.splice(room[at]!))];
-  let next = 0;
-  return new Map(
-    loads.map(({ worker, pinned, movable }, at) => {
-      while (movable.length < room[at]! && next < unplaced.length) movable.push(unplaced[next++]!);
-      return [worker.name, [...pinned, ...movable]];
-    }),
-  );
+  return new Map(loads.map((load) => [load.worker.name, [...load.healthy, ...load.troubled]]));
 }
 
-/** Places a failing shard on a worker on which it has not failed. If there is none, it stays where it is. */
-function pin(id: string, loads: readonly Load[], free: Set<string>): void {
-  const current = loads.find(({ movable }) => movable.includes(id));
-  const share = (load: Load) => sizeOf(load) / load.worker.weight;
-  const open = loads
-    .filter(({ pinned, capacity }) => pinned.length < capacity)
-    .sort((a, b) => Number(b === current) - Number(a === current) || share(a) - share(b));
-  const target = open.find(({ worker }) => !worker.failing.has(id)) ?? open[0];
-  if (target === undefined) return;
-  current?.movable.splice(current.movable.indexOf(id), 1);
-  free.delete(id);
-  target.pinned.push(id);
+const sizeOf = ({ healthy, troubled }: Load): number => healthy.length + troubled.length;
+const hasRoom = (load: Load): boolean => sizeOf(load) < load.worker.capacity;
+
+/** Lower is better. */
+function rankFor(id: string, { rank, worker }: Load): number {
+  return rank < FAILING && worker.failing.has(id) ? FAILING : rank;
 }
 
-/** Keeps a broken worker from attracting, and interrupting, every healthy shard in turn. */
-function limitSuspects(loads: readonly Load[], total: number): void {
-  const limitOf = (load: Load) =>
-    load.worker.failing.size >= SUSPECT_FAILURES
-      ? Math.min(load.capacity, sizeOf(load))
-      : load.capacity;
-  const hasHealthy = loads.some(({ worker }) => worker.failing.size < SUSPECT_FAILURES);
-  if (!hasHealthy || sum(loads.map(limitOf)) < total) return;
-  for (const load of loads) load.capacity = limitOf(load);
+/** Negative if the next shard is due to `a` rather than to `b`. */
+function compareNext(a: Load, b: Load): number {
+  const difference = (sizeOf(a) + 0.5) / a.worker.weight - (sizeOf(b) + 0.5) / b.worker.weight;
+  return difference || a.worker.elsewhere - b.worker.elsewhere;
 }
 
-/**
- * How many shards each worker gets, by the Sainte-Laguë method: `weight × scale`, rounded, with the scale that gives the
- * total. Unlike the largest remainder method, it never takes a shard from a worker because another worker left.
- */
-function quotasOf(loads: readonly Load[], total: number): number[] {
-  const quotasAt = (scale: number) =>
-    loads.map(({ worker, capacity, pinned }) =>
-      Math.max(pinned.length, Math.min(capacity, Math.round(worker.weight * scale))),
-    );
-  let low = 0;
-  let high = (total + 1) / loads.reduce((least, { worker }) => Math.min(least, worker.weight), 1);
-  while (high - low > high * 1e-12) {
-    const middle = (low + high) / 2;
-    if (sum(quotasAt(middle)) <= total) low = middle;
-    else high = middle;
+/** Negative if `a` has to give up a shard before `b`. */
+function compareLast(a: Load, b: Load): number {
+  const difference = (sizeOf(b) - 0.5) / b.worker.weight - (sizeOf(a) - 0.5) / a.worker.weight;
+  const shedding = Number(b.worker.isShedding) - Number(a.worker.isShedding);
+  return shedding || difference || b.worker.elsewhere - a.worker.elsewhere;
+}
+
+function first(loads: Iterable<Load>, compare: (a: Load, b: Load) => number): Load | undefined {
+  let best: Load | undefined;
+  for (const load of loads) if (best === undefined || compare(load, best) < 0) best = load;
+  return best;
+}
+
+/** The worker for a shard that has no owner. */
+function bestFor(id: string, loads: readonly Load[]): Load | undefined {
+  const compare = (a: Load, b: Load) => rankFor(id, a) - rankFor(id, b) || compareNext(a, b);
+  return first(loads.filter(hasRoom), compare);
+}
+
+/** Moves the idle shards of a worker to workers that are more likely to start them. @returns whether any moved */
+function rescue(from: Load, loads: readonly Load[], isRunning: (id: string) => boolean): boolean {
+  const before = sizeOf(from);
+  for (const kind of ["healthy", "troubled"] as const) {
+    for (const id of from[kind].splice(0)) {
+      const rank = rankFor(id, from);
+      const isTrial = sizeOf(from) < from.worker.limit && !from.worker.failing.has(id);
+      const to = rank === 0 || isTrial || isRunning(id) ? undefined : bestFor(id, loads);
+      (to !== undefined && rankFor(id, to) < rank ? to : from)[kind].push(id);
+    }
   }
-  // The workers whose quota steps up at this scale are tied. Those that already have the extra shard keep it.
-  const quotas = quotasAt(low * (1 - 1e-9));
-  const above = quotasAt(high * (1 + 1e-9));
-  const tied = [...loads.keys()].filter((at) => above[at]! > quotas[at]!);
-  const hasExtra = (at: number) => sizeOf(loads[at]!) > quotas[at]!;
-  const ranked = [...tied.filter(hasExtra), ...tied.filter((at) => !hasExtra(at))];
-  for (const at of ranked.slice(0, total - sum(quotas))) quotas[at]! += 1;
-  return quotas;
+  return sizeOf(from) < before;
 }
 
-const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
+/** Moves shards of one kind from the fullest workers to the emptiest. @returns whether any moved */
+function level(kind: Kind, loads: readonly Load[]): boolean {
+  const mayReceive = (to: Load) =>
+    hasRoom(to) && (kind === "troubled" || sizeOf(to) < to.worker.limit);
+  const mayMove = (id: string, from: Load, to: Load) =>
+    kind === "troubled" ? rankFor(id, to) <= rankFor(id, from) : !to.worker.failing.has(id);
+  const receivers = new Map(loads.filter(mayReceive).map((load) => [load, new Set<Load>()]));
+  let hasMoved = false;
+  for (;;) {
+    const to = first(receivers.keys(), compareNext);
+    if (to === undefined) return hasMoved;
+    const exhausted = receivers.get(to)!;
+    const donors = loads.filter((from) => !exhausted.has(from) && isGain(kind, from, to));
+    const from = mayReceive(to) ? first(donors, compareLast) : undefined;
+    // The newest shards go first: their worker may not have started them yet.
+    const at = from?.[kind].findLastIndex((id) => mayMove(id, from, to)) ?? -1;
+    if (from === undefined) receivers.delete(to);
+    else if (at === -1) exhausted.add(from);
+    else to[kind].push(...from[kind].splice(at, 1));
+    hasMoved ||= at !== -1;
+  }
+}
+
+/** Whether moving a shard of this kind would bring two workers closer to their weights. */
+function isGain(kind: Kind, from: Load, to: Load): boolean {
+  if (from[kind].length === 0 || to.worker.isShedding) return false;
+  if (from.worker.isShedding) return true;
+  const isCloser = (fromSize: number, toSize: number) => {
+    const ratio = ((fromSize - 0.5) * to.worker.weight) / ((toSize + 0.5) * from.worker.weight);
+    const isTie = Math.abs(ratio - 1) < 1e-9;
+    return isTie ? from.worker.elsewhere > to.worker.elsewhere : ratio > 1;
+  };
+  if (!isCloser(sizeOf(from), sizeOf(to))) return false;
+  return kind === "troubled" || isCloser(from.healthy.length, to.healthy.length);
+}

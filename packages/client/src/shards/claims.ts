@@ -1,19 +1,21 @@
-import type { Timer } from "@conclave/base";
+import { deferred, type Timer } from "@conclave/base";
 import { FilterType, type Event as WireEvent } from "@conclave/wire";
-import { onAbort, pause } from "../abort.ts";
+import { JointSignal, onAbort } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import type { Term } from "../elections/term.ts";
-import { type ConclaveError, SessionLostError } from "../errors.ts";
-import { compare } from "../kv/compare.ts";
-import type { KeyValue } from "../kv/key-value.ts";
+import { SessionLostError } from "../errors.ts";
+import { type Comparison, compare } from "../kv/compare.ts";
 import { textOf } from "../kv/keys.ts";
-import { op } from "../kv/op.ts";
+import { type Op, op } from "../kv/op.ts";
 import { FOREGROUND_DELAY, isKind, isUncertain } from "../retry.ts";
 import type { Session } from "../session/session.ts";
 import { type NextStep, type Supervision, supervise } from "../supervisor.ts";
-import type { Subscription } from "../watch/subscription.ts";
+import { untilEvent } from "../watch/until-event.ts";
 import { ChangeFlag } from "./change-flag.ts";
+import { ClaimTable } from "./claim-table.ts";
 import type { ShardKeys, WorkerRecord } from "./format.ts";
+import type { Readiness } from "./readiness.ts";
+import { startReservation } from "./reservation.ts";
 import type { ShardRunner } from "./runner.ts";
 import { Shard } from "./shard.ts";
 
@@ -23,6 +25,8 @@ const BATCH_MAX = 100;
 const STALE_DELAY_MS = 100;
 /** The longest that a leaving worker keeps its bodies running while the planner finds new owners for them. */
 const REASSIGN_WAIT_MS = 250;
+/** How long the keys of a lost session are being deleted. After that they are left to expire with its lease. */
+const DISCARD_MS = 60_000;
 
 /** A registered worker. */
 export interface Membership {
@@ -32,17 +36,18 @@ export interface Membership {
   readonly term: Term;
   /** The value with which the registration was created. */
   readonly record: WorkerRecord;
-  /** The mod revision of the config key that `record.count` was read from. */
-  readonly configRevision: number;
   readonly session: Session;
   readonly leaseId: bigint;
   readonly runner: ShardRunner;
+  readonly readiness: Readiness;
   readonly reporter: Supervision["reporter"];
+  /** Conditions that hold while the definition of the group is as this worker knows it; null if it may claim nothing. */
+  conditions(): readonly Comparison[] | null;
 }
 
 /**
- * Creates and deletes the owner keys of one registration, so that they follow its assignment. One loop sends all requests,
- * one at a time.
+ * Creates and deletes the owner keys of one registration, so that they follow its assignment. Events move shards through the
+ * states of a {@link ClaimTable}, and one loop sends the requests that those states call for, one at a time.
  *
  * A request without a response can arrive at any later time, and must be harmless then. A claim is conditional on the mod
  * revision of the registration, which is rewritten after such a request. A release applies only to keys that were created
@@ -51,20 +56,23 @@ export interface Membership {
 export class Claims {
   readonly #context: ClientContext;
   readonly #member: Membership;
-  readonly #changed = new ChangeFlag();
+  readonly #changed: ChangeFlag;
+  readonly #table = new ClaimTable();
+  /** Ends the requests. It outlasts the session, whose lease may still exist. */
+  readonly #over = new AbortController();
   #assigned: ReadonlySet<string> = new Set();
+  /** The shards in the state `owned`. */
   readonly #owned = new Map<string, Shard>();
-  /** One for each shard that is assigned or owned. It reports the deletion of the owner key. */
-  readonly #watches = new Map<string, Subscription>();
-  /** Shards whose owner key has to be claimed or, if they are owned, read. */
-  readonly #toCheck = new Set<string>();
-  readonly #toRelease = new Set<string>();
-  /** Shards of a claim whose outcome is unknown. */
-  readonly #inDoubt = new Set<string>();
-  #isLeaving = false;
-  #reassignWait: Timer | null = null;
-  #mustPublish: boolean;
+  /** Owned shards whose deletion the watch may have missed. */
+  readonly #toVerify = new Set<string>();
+  /** The revision at which each key of the claim in flight was last deleted. */
+  readonly #deletedAt = new Map<string, number>();
+  #phase: "working" | "leaving" | "lost" = "working";
+  #isWatching = false;
   #mustSweep = false;
+  /** The value of the registration; null if it has to be rewritten in any case. */
+  #published: string | null;
+  #mustPublish = true;
   /** The mod revision of the registration. */
   #registeredAt: number;
   /** The revision of the last response. Every later claim has a higher one. */
@@ -73,127 +81,171 @@ export class Claims {
   constructor(context: ClientContext, member: Membership) {
     this.#context = context;
     this.#member = member;
+    this.#changed = new ChangeFlag(context.runtime.clock);
     this.#registeredAt = member.term.fence.revision;
     this.#revision = this.#registeredAt;
-    this.#mustPublish = member.runner.failing.length > 0;
-    member.runner.onReady = (id) => this.#check(id);
+    this.#published = JSON.stringify(member.record);
+    member.runner.onReady = (id) => this.#unblock(id);
     member.runner.onFailingChanged = () => this.#publishSoon();
+    member.readiness.onChanged = () => this.#publishSoon();
   }
 
   /** Follows a new assignment. Shards that stay are not interrupted. */
   assign(ids: readonly string[]): void {
-    const isKept = (id: string) => this.#assigned.has(id) && this.#owned.has(id);
-    this.#assigned = new Set(this.#isLeaving ? ids.filter(isKept) : ids);
-    const why = this.#isLeaving
-      ? "the worker is leaving"
-      : "it is no longer assigned to this worker";
-    for (const id of [...this.#watches.keys()]) {
+    const isWorking = this.#phase === "working";
+    const previous = this.#assigned;
+    const isKept = (id: string) => previous.has(id) && this.#owned.has(id);
+    this.#assigned = new Set(isWorking ? ids : ids.filter(isKept));
+    const why = isWorking ? "it is no longer assigned to this worker" : "the worker is leaving";
+    for (const id of previous) {
       if (this.#assigned.has(id)) continue;
       this.#owned.get(id)?.stop(why);
-      this.#unwatchIfIdle(id);
+      if (isWorking) this.#member.runner.cancelRestart(id);
+      if (this.#isUnclaimed(id)) this.#table.move(id, "none");
     }
-    for (const id of this.#assigned) if (!this.#watches.has(id)) this.#watch(id);
+    for (const id of this.#assigned) if (this.#table.stateOf(id) === "none") this.#reset(id);
+    this.#changed.raise();
+  }
+
+  /** Shows the planner that this worker is alive, unless it has since that revision. */
+  onPing(revision: number): void {
+    if (this.#registeredAt <= revision) this.#rewriteSoon();
   }
 
   /** The store may have been restored, with owner keys on our lease that were released after the backup. */
   onResync(): void {
     this.#mustSweep = true;
-    this.#publishSoon();
+    this.#rewriteSoon();
   }
 
   /** Resolves when the term has ended and every shard is released, or the session is lost. Never rejects. */
   async run(): Promise<void> {
+    const context = this.#context;
+    const { clock } = context.runtime;
     const { term, session, reporter } = this.#member;
-    const { signal } = session;
-    const stops = [
-      onAbort(signal, () => this.#leave()),
-      onAbort(term.signal, () => this.#leave()),
-      this.#context.lifecycle.enter(() => {}), // The shards outlast a registration that is deleted.
-    ];
-    const supervision = { signal, reporter, delay: FOREGROUND_DELAY };
-    await supervise(this.#context, supervision, () => this.#step());
-    this.#leave();
-    this.#reassignWait?.cancel();
-    for (const stop of stops) stop();
+    const lost = deferred<void>();
+    const timers: Timer[] = [];
+    const leaveShutdown = context.lifecycle.enter(() => {}); // The shards outlast a registration that is deleted.
+    const onLost = () => {
+      this.#onSessionLost();
+      timers.push(clock.setTimer(DISCARD_MS, () => this.#over.abort()));
+      lost.resolve();
+    };
+    const onEnding = () => {
+      if (session.signal.aborted) return;
+      this.#leave();
+      timers.push(clock.setTimer(REASSIGN_WAIT_MS, () => this.assign([])));
+    };
+    const stops = [onAbort(session.signal, onLost), onAbort(term.signal, onEnding)];
+    using active = new JointSignal(session.signal, this.#over.signal);
+    const supervision = { signal: active.signal, reporter, delay: FOREGROUND_DELAY };
+    void supervise(context, supervision, () => this.#watch(active.signal));
+    const stopClosing = onAbort(context.closed, () => this.#over.abort());
+    const steps = { ...supervision, signal: this.#over.signal };
+    const working = supervise(context, steps, () => this.#step()).then(() => {
+      if (context.closed.aborted) this.#onSessionLost();
+      this.#over.abort();
+      for (const stop of [...stops, stopClosing]) stop();
+      for (const timer of timers) timer.cancel();
+    });
+    await Promise.race([working, lost.promise]);
+    leaveShutdown();
   }
 
+  /** Reserved shards get no new owner. The others stop when theirs is already waiting, which shortens the gap. */
   #leave(): void {
-    const { closed, runtime } = this.#context;
-    const { session, record } = this.#member;
-    const isLost = session.signal.aborted || closed.aborted;
-    this.#isLeaving = true;
-    if (isLost) {
-      const cause: unknown = session.signal.reason;
-      const reason = cause instanceof SessionLostError ? cause.reason : "shutdown";
-      for (const shard of [...this.#owned.values()]) shard.end(reason, cause);
-    }
-    // Reserved shards get no new owner. The others stop when theirs is already waiting, which shortens the gap.
-    this.assign(isLost || record.rejoinDelayMs > 0 ? [] : [...this.#assigned]);
-    this.#reassignWait ??= runtime.clock.setTimer(REASSIGN_WAIT_MS, () => this.assign([]));
+    this.#phase = "leaving";
+    this.assign(this.#member.record.rejoinDelayMs > 0 ? [] : [...this.#assigned]);
     this.#publishSoon();
   }
 
+  #onSessionLost(): void {
+    const cause: unknown = this.#member.session.signal.reason;
+    const reason = cause instanceof SessionLostError ? cause.reason : "shutdown";
+    this.#phase = "lost";
+    for (const shard of [...this.#owned.values()]) shard.end(reason, cause);
+    this.assign([]);
+  }
+
   async #step(): Promise<NextStep> {
-    const { term, session } = this.#member;
-    if (this.#toRelease.size > 0) await this.#release();
-    else if (this.#isLeaving && this.#owned.size === 0) {
-      await term.resign();
-      if (this.#inDoubt.size === 0) return "done";
-      await this.#publish();
-    } else if (this.#mustPublish) await this.#publish();
-    else if (this.#mustSweep) await this.#sweep();
-    else {
-      const ids = this.#takeChecks();
-      if (ids.length > 0) return await this.#claim(ids);
-      await this.#changed.take(session.signal);
-    }
+    const table = this.#table;
+    const phase = this.#phase;
+    if (phase === "lost") for (const id of table.list("in-doubt")) table.move(id, "releasing");
+    if (table.count("releasing") > 0) await this.#release();
+    else if (phase === "lost" && table.count("lost") === 0) return "done";
+    else if (phase === "leaving" && this.#owned.size === 0) return await this.#resign();
+    else if (phase !== "lost" && this.#mustPublish) await this.#publish();
+    else if (phase !== "lost" && this.#mustSweep) await this.#sweep();
+    else if (this.#toVerify.size > 0) await this.#verify();
+    else if (table.count("wanted") > 0 && this.#room() > 0) return await this.#claim();
+    else await this.#changed.take(this.#over.signal);
     return 0;
   }
 
-  /** The watch starts at the current revision, and the key is read afterwards: etcd serves older revisions up to 100 ms late. */
-  #watch(id: string): void {
+  /** One watch reports the deletions of all owner keys. It starts at the current revision: etcd serves older ones up to 100 ms late. */
+  async #watch(signal: AbortSignal): Promise<NextStep> {
     const { hub, namespace } = this.#context;
-    const range = namespace.rangeOf({ key: this.#member.keys.owner(id) });
-    const watch = hub.open(
-      { ...range, startRevision: null, filters: [FilterType.NOPUT] },
-      {
-        onCreated: () => this.#check(id),
-        onEvents: (events) => this.#onDeleted(id, events.at(-1)!),
-        onFailed: (error) => void this.#onWatchFailed(id, error),
-      },
-    );
-    this.#watches.set(id, watch);
-  }
-
-  #unwatchIfIdle(id: string): void {
-    if (this.#assigned.has(id) || this.#owned.has(id)) return;
-    this.#watches.get(id)?.close();
-    this.#watches.delete(id);
-  }
-
-  #onDeleted(id: string, { kv }: WireEvent): void {
-    const shard = this.#owned.get(id);
-    if (shard === undefined) this.#check(id);
-    else if (kv!.modRevision > shard.fence.revision) shard.end("deleted");
-  }
-
-  async #onWatchFailed(id: string, error: ConclaveError): Promise<void> {
-    const { session, reporter } = this.#member;
-    const failed = this.#watches.get(id);
-    if (isKind(error, "stopped")) return;
-    // A store that went back in time may have given the shard to another worker.
-    if (error.code === "REVISION_REGRESSED") this.#owned.get(id)?.end("deleted", error);
-    if (!isKind(error, "lost")) {
-      reporter.report(error);
-      const { clock } = this.#context.runtime;
-      await pause(clock, FOREGROUND_DELAY.maxMs, session.signal).catch(() => {});
+    const range = namespace.rangeOf({ prefix: this.#member.keys.owners });
+    const spec = { ...range, startRevision: null, filters: [FilterType.NOPUT] };
+    const onCreated = () => {
+      this.#isWatching = true;
+      for (const id of this.#owned.keys()) this.#toVerify.add(id);
+      for (const id of this.#table.list("claiming")) this.#toVerify.add(id);
+      for (const id of this.#table.list("blocked")) this.#unblock(id);
+      this.#changed.raise();
+    };
+    const onEvents = (events: readonly WireEvent[]) => {
+      for (const { kv } of events)
+        this.#onDeleted(textOf(namespace.strip(kv!.key)), kv!.modRevision);
+    };
+    try {
+      await untilEvent(signal, (_, onFailed) => [
+        hub.open(spec, { onCreated, onEvents, onFailed }),
+      ]);
+    } catch (error) {
+      if (isKind(error, "stopped")) return "done";
+      // A store that went back in time may have given the shards to other workers.
+      if (isKind(error, "lost"))
+        for (const shard of [...this.#owned.values()]) shard.end("deleted", error);
+      throw error;
+    } finally {
+      this.#isWatching = false;
     }
-    if (failed !== undefined && this.#watches.get(id) === failed) this.#watch(id);
+    return "again";
   }
 
-  #check(id: string): void {
-    this.#toCheck.add(id);
+  #onDeleted(key: string, revision: number): void {
+    const { subject: id } = this.#member.keys.parse(key);
+    const shard = this.#owned.get(id);
+    if (shard !== undefined && revision > shard.fence.revision) shard.end("deleted");
+    else if (this.#table.stateOf(id) === "claiming") this.#deletedAt.set(id, revision);
+    else this.#unblock(id);
+  }
+
+  #isUnclaimed(id: string): boolean {
+    const state = this.#table.stateOf(id);
+    return state === "wanted" || state === "blocked";
+  }
+
+  #unblock(id: string): void {
+    if (this.#table.stateOf(id) === "blocked") this.#reset(id);
+  }
+
+  /** Requires: the shard has no key of ours. */
+  #reset(id: string): void {
+    this.#table.move(id, this.#isToRun(id) ? "wanted" : "none");
     this.#changed.raise();
+  }
+
+  #isToRun(id: string): boolean {
+    return this.#phase === "working" && this.#assigned.has(id);
+  }
+
+  /** The number of shards that may be claimed now. Those that exceed the capacity wait until others have been released. */
+  #room(): number {
+    const { record } = this.#member;
+    if (!this.#isWatching || this.#member.conditions() === null) return 0;
+    return Math.min(BATCH_MAX, (record.capacity ?? Number.POSITIVE_INFINITY) - this.#owned.size);
   }
 
   #publishSoon(): void {
@@ -201,141 +253,178 @@ export class Claims {
     this.#changed.raise();
   }
 
-  /** Shards that exceed the capacity stay queued until others have been released. */
-  #takeChecks(): string[] {
-    const { runner, record } = this.#member;
-    let room = (record.capacity ?? Number.POSITIVE_INFINITY) - this.#owned.size;
-    const ids: string[] = [];
-    for (const id of this.#toCheck) {
-      if (ids.length === BATCH_MAX) break;
-      const isClaim = !this.#isLeaving && this.#assigned.has(id) && runner.isReady(id);
-      if (isClaim && room <= 0) continue;
-      if (isClaim) room -= 1;
-      if (isClaim || this.#owned.has(id)) ids.push(id);
-      this.#toCheck.delete(id);
-    }
-    return ids;
+  #rewriteSoon(): void {
+    this.#published = null;
+    this.#publishSoon();
   }
 
-  async #claim(ids: readonly string[]): Promise<NextStep> {
-    const { keys, name, term, leaseId, session } = this.#member;
-    const owned = ids.map((id) => this.#owned.get(id));
-    const isCurrent = [
-      compare({ key: term.key }).modRevision.eq(this.#registeredAt),
-      compare({ key: keys.config }).modRevision.eq(this.#member.configRevision),
-    ];
-    const ops = ids.map((id, at) => {
-      const key = keys.owner(id);
-      const shard = owned[at];
-      const txn = this.#context.txn().else(op.get(key));
-      if (shard !== undefined) return txn.if(shard.guard).asOp();
-      const claim = txn.if(compare({ key }).absent(), ...isCurrent);
-      return claim.then(op.put(key, name, { leaseId })).asOp();
-    });
-    const sending = this.#context
+  #commit<Result>(ops: readonly Op<Result>[]) {
+    return this.#context
       .txn()
       .then(...ops)
-      .commit({ signal: session.signal });
-    const { results, revision } = await sending.catch((error: unknown) => {
-      for (const id of ids) this.#toCheck.add(id);
-      if (!isUncertain(error)) throw error;
-      for (const [at, id] of ids.entries()) if (owned[at] === undefined) this.#inDoubt.add(id);
-      this.#mustPublish = true;
-      throw error;
-    });
-    this.#revision = revision;
-    let next: NextStep = 0;
-    for (const [at, id] of ids.entries()) {
-      const result = results[at]!;
-      const pair = result.succeeded ? null : result.results[0];
-      const shard = owned[at];
-      if (shard !== undefined) {
-        if (!result.succeeded) shard.end("deleted");
-      } else if (result.succeeded) this.#start(id, revision);
-      else if (pair === null) {
-        // The registration or the count is not what this worker knows.
-        this.#check(id);
-        this.#mustPublish = true;
-        next = STALE_DELAY_MS;
-      } else if (this.#isOurs(pair)) this.#toRelease.add(id); // A new owner needs a new fence.
-    }
-    return next;
+      .commit({ signal: this.#over.signal });
   }
 
-  #isOurs({ leaseId, text }: KeyValue): boolean {
-    return leaseId === this.#member.leaseId && text === this.#member.name;
+  async #claim(): Promise<NextStep> {
+    const { keys, name, term, leaseId, runner } = this.#member;
+    const table = this.#table;
+    for (const id of table.list("wanted", this.#room())) {
+      table.move(id, runner.isReady(id) ? "claiming" : "blocked");
+    }
+    const ids = table.list("claiming");
+    if (ids.length === 0) return 0;
+    const claims = ids.map((id) => {
+      const key = keys.owner(id);
+      const txn = this.#context.txn().if(compare({ key }).absent());
+      return txn
+        .then(op.put(key, name, { leaseId }))
+        .else(op.get(key))
+        .asOp();
+    });
+    this.#deletedAt.clear();
+    const isRegistered = compare({ key: term.key }).modRevision.eq(this.#registeredAt);
+    const sending = this.#context
+      .txn()
+      .if(isRegistered, ...this.#member.conditions()!)
+      .then(...claims)
+      .commit({ signal: this.#over.signal });
+    const response = await sending.catch((error: unknown) => {
+      for (const id of ids) isUncertain(error) ? table.move(id, "in-doubt") : this.#reset(id);
+      if (isUncertain(error)) this.#rewriteSoon();
+      throw error;
+    });
+    const { revision } = response;
+    this.#revision = revision;
+    if (!response.succeeded) {
+      // The registration or the definition of the group is not what this worker knows.
+      for (const id of ids) this.#reset(id);
+      this.#rewriteSoon();
+      return STALE_DELAY_MS;
+    }
+    for (const [at, id] of ids.entries()) {
+      const result = response.results[at]!;
+      const other = result.succeeded ? null : result.results[0];
+      const mayBeDeleted = (this.#deletedAt.get(id) ?? 0) > revision || this.#toVerify.has(id);
+      // A key of ours that has no body is released first, because a new owner needs a new fence.
+      const isOurs = other === null || (other.leaseId === leaseId && other.text === name);
+      this.#toVerify.delete(id);
+      if (result.succeeded && this.#isToRun(id) && !mayBeDeleted) this.#start(id, revision);
+      else if (isOurs) table.move(id, "releasing");
+      else if (mayBeDeleted || !this.#isToRun(id)) this.#reset(id);
+      else table.move(id, "blocked");
+    }
+    return 0;
   }
 
   #start(id: string, revision: number): void {
     const { keys, record, session, runner } = this.#member;
+    const table = this.#table;
     const onOver = () => {
       this.#owned.delete(id);
-      this.#toRelease.add(id);
-      this.#unwatchIfIdle(id);
+      runner.onOver(id);
+      table.move(id, session.signal.aborted ? "lost" : "releasing");
       this.#changed.raise();
     };
-    if (session.signal.aborted || !this.#assigned.has(id)) {
-      onOver();
-      return;
-    }
-    const claim = { keys, id, count: record.count, session, revision, onOver };
-    const shard = new Shard(this.#context, claim);
+    const shard = new Shard(this.#context, {
+      keys,
+      id,
+      count: record.count,
+      session,
+      revision,
+      onOver,
+    });
+    table.move(id, "owned");
     this.#owned.set(id, shard);
-    void runner.run(shard);
+    void runner.run(shard).then(() => {
+      if (table.stateOf(id) === "lost") table.move(id, "releasing");
+      this.#changed.raise();
+    });
+  }
+
+  async #verify(): Promise<void> {
+    const shards: Shard[] = [];
+    for (const id of this.#toVerify) {
+      this.#toVerify.delete(id);
+      const shard = this.#owned.get(id);
+      if (shard !== undefined && shards.push(shard) === BATCH_MAX) break;
+    }
+    if (shards.length === 0) return;
+    const checks = shards.map(({ guard }) => this.#context.txn().if(guard).asOp());
+    const { results } = await this.#commit(checks).catch((error: unknown) => {
+      for (const { id } of shards) this.#toVerify.add(id);
+      throw error;
+    });
+    for (const [at, shard] of shards.entries()) if (!results[at]!.succeeded) shard.end("deleted");
   }
 
   async #release(): Promise<void> {
-    const { keys, name, leaseId, session } = this.#member;
-    const ids: string[] = [];
-    for (const id of this.#toRelease) if (ids.push(id) === BATCH_MAX) break;
-    const ops = ids.map((id) => {
+    const { keys, name, leaseId } = this.#member;
+    const ids = this.#table.list("releasing", BATCH_MAX);
+    // A lost lease gets no further keys, but may have one from a claim without a response.
+    const newest = this.#phase === "lost" ? Number.MAX_SAFE_INTEGER : this.#revision + 1;
+    const releases = ids.map((id) => {
       const key = keys.owner(id);
       const { value, leaseId: lease, createRevision } = compare({ key });
-      return this.#context
-        .txn()
-        .if(value.eq(name), lease.eq(leaseId), createRevision.lt(this.#revision + 1))
+      const txn = this.#context.txn();
+      return txn
+        .if(value.eq(name), lease.eq(leaseId), createRevision.lt(newest))
         .then(op.delete(key))
         .asOp();
     });
-    await this.#context
-      .txn()
-      .then(...ops)
-      .commit({ signal: session.signal });
-    for (const id of ids) this.#toRelease.delete(id);
+    await this.#commit(releases);
+    for (const id of ids) this.#reset(id);
+  }
+
+  async #resign(): Promise<NextStep> {
+    const { keys, name, term, record } = this.#member;
+    const { rejoinDelayMs } = record;
+    try {
+      await this.#publish();
+      const key = keys.assignment(name);
+      if (rejoinDelayMs > 0)
+        await startReservation(this.#context, key, rejoinDelayMs, this.#over.signal);
+    } catch {
+      // The planner takes the departure for a crash, and starts the reservation.
+    }
+    await term.resign();
+    if (this.#table.count("in-doubt") > 0) await this.#publish();
+    return this.#table.count("releasing") > 0 ? 0 : "done";
   }
 
   /** Rewrites the registration, or makes sure that it is gone. No earlier claim can take effect afterwards. */
   async #publish(): Promise<void> {
-    const { term, record, runner, leaseId, session } = this.#member;
-    const value = { ...record, isLeaving: this.#isLeaving, failing: runner.failing };
-    const write = term.lost.aborted
-      ? op.delete(term.key)
-      : op.put(term.key, JSON.stringify(value), { leaseId });
+    const { term, record, runner, readiness, leaseId } = this.#member;
+    const { trialSize: _, ...fixed } = record;
+    const current = { isLeaving: this.#phase !== "working", failing: runner.failing };
+    const value = JSON.stringify({ ...fixed, ...current, ...readiness.report });
     this.#mustPublish = false;
+    if (value === this.#published) return;
+    this.#published = value;
+    const write = term.lost.aborted ? op.delete(term.key) : op.put(term.key, value, { leaseId });
     try {
       const txn = this.#context.txn().if(compare({ key: term.key }).leaseId.eq(leaseId));
-      const { succeeded, revision } = await txn.then(write).commit({ signal: session.signal });
+      const { succeeded, revision } = await txn.then(write).commit({ signal: this.#over.signal });
       this.#registeredAt = revision;
       this.#revision = revision;
       if (!succeeded && !term.lost.aborted) await term.verify();
     } catch (error) {
-      this.#mustPublish = true;
+      this.#rewriteSoon();
       throw error;
     }
-    for (const id of this.#inDoubt) this.#toRelease.add(id);
-    this.#inDoubt.clear();
+    for (const id of this.#table.list("in-doubt")) this.#table.move(id, "releasing");
   }
 
   /** Releases the owner keys on our lease that no body belongs to. */
   async #sweep(): Promise<void> {
-    const { keys, leaseId, session } = this.#member;
-    const options = { keys: true, signal: session.signal };
+    const { keys, leaseId } = this.#member;
+    const options = { keys: true, signal: this.#over.signal };
     const lease = await this.#context.leases.timeToLive(leaseId, options);
     this.#mustSweep = false;
     for (const key of (lease?.keys ?? []).map(textOf)) {
       if (!key.startsWith(keys.owners)) continue;
       const { subject: id } = keys.parse(key);
-      if (!this.#owned.has(id)) this.#toRelease.add(id);
+      const hasNoKey = this.#table.stateOf(id) === "none" || this.#isUnclaimed(id);
+      if (hasNoKey) this.#table.move(id, "releasing");
     }
   }
 }

@@ -4,9 +4,9 @@ import { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
 import type { CallOptions } from "../limits.ts";
-import { configText, decodeConfig, decodeIds, type ShardCount, type ShardKeys } from "./format.ts";
+import { configText, decodeConfig, type ShardCount, type ShardKeys } from "./format.ts";
 import { GroupState } from "./group.ts";
-import { checkedIds, checkedName, type ShardsOptions } from "./options.ts";
+import { checkedName, type ShardsOptions } from "./options.ts";
 
 /** The part of a client that these requests need. */
 export type Store = Pick<ClientContext, "kv" | "txn">;
@@ -73,29 +73,6 @@ export async function resizeGroup(
       .if(compare({ key: keys.config }).modRevision.eq(stored.revision))
       .then(op.put(keys.config, configText(count)))
       .commit(options);
-  }
-}
-
-/** Replaces the list of ids atomically. `change` runs again if another client changes the list first. */
-export async function changeIds(
-  store: Store,
-  keys: ShardKeys,
-  initial: readonly string[],
-  change: (ids: readonly string[]) => readonly string[],
-  options: CallOptions,
-): Promise<void> {
-  const { count } = await openGroup(store, keys, { ids: initial }, options);
-  if (count !== null) throw disagreement(keys, { ids: initial }, count);
-  for (;;) {
-    const pair = await store.kv.get(keys.ids, options);
-    const text = JSON.stringify({ ids: checkedIds(change(pair ? decodeIds(pair) : [])) });
-    if (text === pair?.text) return;
-    const { succeeded } = await store
-      .txn()
-      .if(compare({ key: keys.ids }).modRevision.eq(pair?.modRevision ?? 0))
-      .then(op.put(keys.ids, text))
-      .commit(options);
-    if (succeeded) return;
   }
 }
 

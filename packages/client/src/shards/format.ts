@@ -8,6 +8,7 @@ import type { Json } from "../discovery/endpoint.ts";
 import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Bytes, checkBytes } from "../kv/keys.ts";
+import { settleFactorOf } from "../settling.ts";
 
 /** The prefix of the keys of all groups. */
 export const SHARDS_PREFIX = "conclave.shards/";
@@ -19,10 +20,16 @@ export class ShardKeys {
   readonly name: string;
   /** The prefix of all its keys. */
   readonly prefix: string;
-  /** The prefix of the keys that the planner reads. */
+  /** The prefix of the keys that describe the group. */
   readonly group: string;
+  /** The keys of {@link group} that every worker follows: all but the assignments, which sort first. */
+  readonly shared: { readonly from: string; readonly to: string };
   readonly config: string;
   readonly ids: string;
+  /** The planner's response to the latest change. */
+  readonly plan: string;
+  /** The prefix of the changes that are waiting to be applied to the list of ids. */
+  readonly changes: string;
   /** The name of the planner's election. */
   readonly planner: string;
   /** The prefix of the owner keys. */
@@ -34,6 +41,9 @@ export class ShardKeys {
     this.group = `${this.prefix}group/`;
     this.config = `${this.group}config`;
     this.ids = `${this.group}ids`;
+    this.plan = `${this.group}plan`;
+    this.shared = { from: this.config, to: `${this.prefix}group0` };
+    this.changes = `${this.prefix}change/`;
     this.planner = `${this.prefix}planner`;
     this.owners = `${this.prefix}owner/`;
   }
@@ -55,6 +65,11 @@ export class ShardKeys {
     return `${this.owners}${encodeURIComponent(id)}`;
   }
 
+  /** Whether the planner has to rewrite {@link plan} when this key changes. */
+  needsResponse(key: string): boolean {
+    return key >= this.shared.from && key < this.shared.to && key !== this.plan;
+  }
+
   /** The kind of one of its keys, such as `owner`, and the worker name or shard id in it. */
   parse(key: string): { readonly kind: string; readonly subject: string } {
     const { length } = key.startsWith(this.group) ? this.group : this.prefix;
@@ -69,6 +84,17 @@ export class ShardKeys {
 
 /** The number of shards, or null for a group with a list of ids. */
 export type ShardCount = number | null;
+
+/**
+ * How far a worker has proved itself.
+ * - `new`: it has not been alive for the settling time, or is still busy with shards that it has lost
+ * - `trial`: it has settled, and has yet to show that a body works
+ * - `proven`: it gets its full share
+ * - `failing`: most of its bodies fail
+ * - `retrial`: it was failing, and asks for one more shard to find out whether it still is
+ * - `stalled`: its process was recently blocked for long enough to endanger its session
+ */
+export type Stage = "new" | "trial" | "proven" | "failing" | "retrial" | "stalled";
 
 /** The value of a registration. */
 export interface WorkerRecord {
@@ -85,6 +111,10 @@ export interface WorkerRecord {
   readonly meta: Json;
   /** The shards that keep failing on this worker, each with its last error. */
   readonly failing: readonly (readonly [id: string, error: string])[];
+  /** Absent in workers of earlier releases, which also ignore {@link Assignment.ping} and do not write the plan key. */
+  readonly stage?: Stage;
+  /** In a `trial` or `retrial`, the number of shards that it asks for in all. */
+  readonly trialSize?: number;
 }
 
 /** The shards that the planner wants a worker to own, oldest first. */
@@ -94,6 +124,14 @@ export interface Assignment {
   /** Copied from the registration, because it is needed once that is gone. */
   readonly rejoinDelayMs: number;
   readonly shards: readonly string[];
+  /** Asks the worker for a sign of life: it rewrites its registration unless that has a higher mod revision. Absent: 0. */
+  readonly ping?: number;
+}
+
+/** A call of `addIds` or `removeIds`. */
+export interface IdsChange {
+  readonly add: readonly string[];
+  readonly remove: readonly string[];
 }
 
 export const configText = (count: ShardCount): string => JSON.stringify({ count });
@@ -123,13 +161,14 @@ export function decodeIds(pair: KeyValue): readonly string[] {
 /** @throws ConclaveError INVALID_VALUE */
 export function decodeWorker(pair: KeyValue): WorkerRecord {
   const record = fieldsOf(pair);
-  const { weight, capacity, rejoinDelayMs, failing } = record;
+  const { weight, capacity, rejoinDelayMs, failing, trialSize = 0 } = record;
   const isValid =
     pair.leaseId !== 0n &&
     typeof weight === "number" &&
     weight > 0 &&
     (capacity === null || isWhole(capacity)) &&
     isWhole(rejoinDelayMs) &&
+    isWhole(trialSize) &&
     Array.isArray(failing) &&
     failing.every(isTextList);
   if (isValid) return record as unknown as WorkerRecord;
@@ -138,12 +177,25 @@ export function decodeWorker(pair: KeyValue): WorkerRecord {
 
 /** An invalid value counts as an empty assignment, which the planner replaces. */
 export function decodeAssignment(pair: KeyValue): Assignment {
-  const { count, rejoinDelayMs, shards } = fieldsOf(pair);
+  const { count, rejoinDelayMs, shards, ping } = fieldsOf(pair);
   return {
     count: isShardCount(count) ? count : null,
     rejoinDelayMs: isWhole(rejoinDelayMs) ? rejoinDelayMs : 0,
     shards: isTextList(shards) ? shards : [],
+    ...(isWhole(ping) && { ping }),
   };
+}
+
+/** The multiple of the settling time that applies to new workers. */
+export function decodePlan(pair: KeyValue): number {
+  const { settleFactor } = fieldsOf(pair);
+  return settleFactorOf(settleFactor);
+}
+
+/** An invalid value changes nothing. */
+export function decodeChange(pair: KeyValue): IdsChange {
+  const { add, remove } = fieldsOf(pair);
+  return { add: isTextList(add) ? add : [], remove: isTextList(remove) ? remove : [] };
 }
 
 function fieldsOf(pair: KeyValue): Readonly<Record<string, unknown>> {

@@ -1,13 +1,16 @@
 import type { ClientContext } from "../context.ts";
 import type { Json } from "../discovery/endpoint.ts";
 import type { KeyValue } from "../kv/key-value.ts";
+import type { Target } from "../kv/keys.ts";
 import { Mirror, type MirrorOptions } from "../mirror/mirror.ts";
+import type { MirrorBatch } from "../mirror/mirror-state.ts";
 import { Fence } from "../ownership/fence.ts";
 import {
   type Assignment,
   decodeAssignment,
   decodeConfig,
   decodeIds,
+  decodePlan,
   decodeWorker,
   type ShardCount,
   type ShardKeys,
@@ -64,12 +67,15 @@ export interface ShardsStatus {
 export interface Registration extends WorkerRecord {
   readonly leaseId: bigint;
   readonly createRevision: number;
+  readonly modRevision: number;
 }
 
 /** The decoded keys of a group, updated one key at a time. */
 export class GroupState {
   /** Undefined while the group does not exist. */
   count: ShardCount | undefined;
+  /** The multiple of the settling time that applies to new workers. */
+  settleFactor = 1;
   /** By worker name. The lease is 0 unless the worker is away. */
   readonly assignments: Map<string, Assignment & { readonly leaseId: bigint }> = new Map();
   readonly drained: Set<string> = new Set();
@@ -92,14 +98,14 @@ export class GroupState {
     if (kind === "owner") update(this.#owners, subject, pair);
     else if (kind === "config") this.count = pair === null ? undefined : decodeConfig(pair);
     else if (kind === "ids") this.#ids = pair === null ? [] : decodeIds(pair);
+    else if (kind === "plan") this.settleFactor = pair === null ? 1 : decodePlan(pair);
     else if (kind === "drain") this.drained[pair === null ? "delete" : "add"](subject);
     else if (kind === "assignment") {
       const assignment = pair && { ...decodeAssignment(pair), leaseId: pair.leaseId };
       update(this.assignments, subject, assignment);
     } else if (kind === "worker") {
       const entries = this.registrations.get(subject) ?? new Map<string, Registration>();
-      const place = pair && { leaseId: pair.leaseId, createRevision: pair.createRevision };
-      update(entries, key, pair && { ...decodeWorker(pair), ...place! });
+      update(entries, key, pair && registrationOf(pair));
       update(this.registrations, subject, entries.size > 0 ? entries : null);
     }
   }
@@ -111,10 +117,10 @@ export class GroupState {
     return Array.from({ length: count ?? 0 }, (_, at) => String(at));
   }
 
-  /** The oldest registration of a name that is not leaving; otherwise the one that is. */
+  /** The oldest registration of a name. Later ones cannot start a shard until it is gone. */
   worker(name: string): Registration | undefined {
     return [...(this.registrations.get(name)?.values() ?? [])].sort(
-      (a, b) => Number(a.isLeaving) - Number(b.isLeaving) || a.createRevision - b.createRevision,
+      (a, b) => a.createRevision - b.createRevision,
     )[0];
   }
 
@@ -124,6 +130,11 @@ export class GroupState {
     if (assignment === undefined || assignment.count !== this.count) return false;
     const isAbsent = this.worker(name)?.isLeaving ?? true;
     return isAbsent && assignment.rejoinDelayMs > 0 && !this.drained.has(name);
+  }
+
+  /** The name of the worker that owns a shard. */
+  ownerName(id: string): string | undefined {
+    return this.#owners.get(id)?.text;
   }
 
   owner(id: string): ShardOwner | null {
@@ -161,29 +172,34 @@ export class GroupState {
   }
 }
 
+function registrationOf(pair: KeyValue): Registration {
+  const { leaseId, createRevision, modRevision } = pair;
+  return { ...decodeWorker(pair), leaseId, createRevision, modRevision };
+}
+
 function update<Value>(map: Map<string, Value>, key: string, value: Value | null): void {
   if (value === null) map.delete(key);
   else map.set(key, value);
 }
 
-/** Keeps `state` up to date with the keys under `prefix`. An invalid value is reported, and the previous one stays. */
+/** Keeps `state` up to date with the keys of `target`. An invalid value is reported, and the previous one stays. */
 export function mirrorGroup(
   context: ClientContext,
-  prefix: string,
+  target: Target,
   state: GroupState,
   options: MirrorOptions & { readonly onError: (error: unknown) => void },
-  onChange: (written: Iterable<KeyValue>) => void = () => {},
+  onChange: (batch: MirrorBatch<KeyValue>) => void = () => {},
 ): Mirror<KeyValue> {
   const asIs = (pair: KeyValue) => pair;
-  return new Mirror(context, { prefix }, asIs, options, ({ puts, deletes }) => {
-    for (const key of deletes) state.apply(key, null);
-    for (const [key, pair] of puts) {
+  return new Mirror(context, target, asIs, options, (batch) => {
+    for (const key of batch.deletes) state.apply(key, null);
+    for (const [key, pair] of batch.puts) {
       try {
         state.apply(key, pair);
       } catch (error) {
         options.onError(error);
       }
     }
-    onChange(puts.values());
+    onChange(batch);
   });
 }

@@ -1,13 +1,14 @@
 import { checkOptions, jsonText, must, mustCount, nameOf, type Rules } from "../arguments.ts";
 import type { Json } from "../discovery/endpoint.ts";
-import { type Duration, durationMs } from "../limits.ts";
+import { type CallOptions, type Duration, durationMs } from "../limits.ts";
+import { settleMsOf } from "../settling.ts";
 import { checkShardCount, SHARDS_MAX } from "./format.ts";
 
 /** Options of {@link Client.shards}. Without `count` or `ids`, the client uses the group as it is stored. */
 export interface ShardsOptions {
   /** The number of shards, 1 to 100,000. Their ids are `"0"`, `"1"` and so on. It must equal the stored count: see {@link Shards.resize}. */
   readonly count?: number;
-  /** The ids with which the group is created if it does not exist. Change them with {@link Shards.setIds}. */
+  /** The ids with which the group is created if it does not exist. Change them with {@link Shards.addIds} and {@link Shards.removeIds}. */
   readonly ids?: readonly string[];
 }
 
@@ -25,6 +26,7 @@ export interface ShardsOptions {
  *   meta: { url: "http://10.0.0.7:8080" },
  *   grace: "5s",
  *   retries: 5,
+ *   settle: "3s",
  *   onError: (error, id) => console.error(`shard ${id} failed`, error),
  *   signal: stop.signal,
  * });
@@ -45,10 +47,21 @@ export interface ShardRunOptions {
   readonly meta?: Json;
   /** How long a body may take to end after its signal aborts. Then the shard is lost and moves anyway. Default `"30s"`. */
   readonly grace?: Duration;
-  /** How often a failing body is restarted here before the shard is tried on another worker. Default 3. */
+  /** How often a failing body is restarted here before the shard is tried on another worker. Default: 3, or 1 if most bodies fail slowly. */
   readonly retries?: number;
+  /**
+   * How long this worker must have been alive before other workers give up running shards to it. It is longer after crashes.
+   * With 0, the worker gets its share at once. Default: the session's TTL, or 10 seconds if that is less.
+   */
+  readonly settle?: Duration;
   /** Receives the errors of bodies with the shard's id, and those of the worker with null. Default: process warnings. */
   readonly onError?: (error: unknown, id: string | null) => void;
+}
+
+/** Options of {@link Shards.removeIds}. */
+export interface RemoveIdsOptions extends CallOptions {
+  /** Waits until the removed shards have no owner: their bodies have ended, or have lost their ownership. Default `false`. */
+  readonly wait?: boolean;
 }
 
 export interface ResolvedRunOptions {
@@ -59,7 +72,9 @@ export interface ResolvedRunOptions {
   readonly capacity: number | null;
   readonly meta: Json;
   readonly graceMs: number;
-  readonly retries: number;
+  /** Null: the default. */
+  readonly retries: number | null;
+  readonly settleMs: number;
   readonly onError: ShardRunOptions["onError"];
 }
 
@@ -79,6 +94,7 @@ const RUN_RULES: Rules<ShardRunOptions> = {
   meta: 0,
   grace: 0,
   retries: "number",
+  settle: 0,
   onError: "function",
 };
 
@@ -111,9 +127,9 @@ export function checkedName(given: unknown, what: string): string {
 }
 
 /** @throws TypeError, RangeError */
-export function resolveRun(options: ShardRunOptions): ResolvedRunOptions {
+export function resolveRun(options: ShardRunOptions, ttlMs: number): ResolvedRunOptions {
   checkOptions(options, RUN_RULES);
-  const { weight = 1, capacity = null, retries = 3 } = options;
+  const { weight = 1, capacity = null, retries = null } = options;
   const name = options.name === undefined ? null : checkedName(options.name, "name");
   const rejoinDelayMs = Math.ceil(durationMs(options.rejoinDelay ?? 0, "rejoinDelay"));
   if (rejoinDelayMs > 0 && name === null) {
@@ -123,7 +139,7 @@ export function resolveRun(options: ShardRunOptions): ResolvedRunOptions {
   const isWeight = typeof weight === "number" && weight >= 0.001 && weight <= 1e6;
   mustCount(isWeight, "weight", "a number from 0.001 to 1000000", weight);
   mustCount((capacity ?? 0) >= 0, "capacity", "at least 0", capacity);
-  mustCount(retries >= 0, "retries", "at least 0", retries);
+  mustCount((retries ?? 0) >= 0, "retries", "at least 0", retries);
   const meta = jsonText(options.meta ?? null, "meta");
   checkSize(meta, "meta", META_BYTES_MAX);
   return {
@@ -135,6 +151,7 @@ export function resolveRun(options: ShardRunOptions): ResolvedRunOptions {
     meta: JSON.parse(meta),
     graceMs: durationMs(options.grace ?? "30s", "grace"),
     retries,
+    settleMs: settleMsOf(options.settle, ttlMs),
     onError: options.onError ?? undefined,
   };
 }

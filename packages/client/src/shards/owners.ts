@@ -1,6 +1,9 @@
+import type { Clock } from "@conclave/base";
+import { OperationLimit } from "../abort.ts";
 import { nameOf } from "../arguments.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import type { Bytes } from "../kv/keys.ts";
+import { type CallOptions, limitsOf } from "../limits.ts";
 import type { Mirror } from "../mirror/mirror.ts";
 import { refusal } from "./definition.ts";
 import { type ShardKeys, shardOf } from "./format.ts";
@@ -21,6 +24,7 @@ import type { GroupState, ShardOwner, ShardsStatus } from "./group.ts";
  * ```
  */
 export class ShardOwners implements AsyncDisposable {
+  readonly #clock: Clock;
   readonly #keys: ShardKeys;
   readonly #group: GroupState;
   readonly #mirror: Mirror<KeyValue>;
@@ -28,11 +32,13 @@ export class ShardOwners implements AsyncDisposable {
 
   /** @internal */
   constructor(
+    clock: Clock,
     keys: ShardKeys,
     group: GroupState,
     mirror: Mirror<KeyValue>,
     declaredCount: number | undefined,
   ) {
+    this.#clock = clock;
     this.#keys = keys;
     this.#group = group;
     this.#mirror = mirror;
@@ -58,6 +64,24 @@ export class ShardOwners implements AsyncDisposable {
   /** The owner of a shard; null while it has none. */
   get(id: string): ShardOwner | null {
     return this.#group.owner(nameOf(id, "id"));
+  }
+
+  /**
+   * Resolves with the owner of a shard as soon as it has one. There is no default timeout.
+   * @throws ConclaveError TIMEOUT, CANCELLED; CLOSED if the copy or the client is closed
+   * @example
+   * ```ts
+   * const tenants = client.shards("tenants", { ids: ["acme"] });
+   * void tenants.run((shard) => shard.until(), { name: "worker-0" });
+   * await using owners = await tenants.owners();
+   * const { worker } = await owners.waitFor("acme", { timeout: "30s" });
+   * console.log(worker); // worker-0
+   * ```
+   */
+  async waitFor(id: string, options: CallOptions = {}): Promise<ShardOwner> {
+    const what = `waiting for an owner of shard ${JSON.stringify(`${this.#keys.name}/${nameOf(id, "id")}`)}`;
+    using limit = new OperationLimit(this.#clock, what, limitsOf(options));
+    return await this.#mirror.until(() => this.get(id), limit.signal);
   }
 
   /** The workers and their shards, from the copy. */

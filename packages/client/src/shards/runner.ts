@@ -1,8 +1,8 @@
 import { inspect } from "node:util";
-import { deferred, type Timer } from "@conclave/base";
-import { onAbort } from "../abort.ts";
+import type { Timer } from "@conclave/base";
 import { ConclaveError } from "../errors.ts";
-import { Backoff, isKind, isOutage } from "../retry.ts";
+import { Backoff, isOutage } from "../retry.ts";
+import { type CallbackEnd, runCallback } from "../run-callback.ts";
 import type { Runtime } from "../runtime.ts";
 import type { WorkerRecord } from "./format.ts";
 import type { ResolvedRunOptions } from "./options.ts";
@@ -19,16 +19,24 @@ const BACKOFF_MAX_MS = 30_000;
 const RECOVERED_AFTER_MS = 60_000;
 /** Failures are forgotten after this long, so that a shard that fails everywhere is tried here again. */
 const FORGET_AFTER_MS = 300_000;
+const RETRIES_DEFAULT = 3;
+/** By default, a worker on which most shards have been failing for this long does not wait for their remaining retries. */
+const WIDESPREAD_AFTER_MS = 4_000;
+/** The fewest failing shards that suggest a problem of the worker. Count. */
+const WIDESPREAD_MIN = 3;
 /** Outage errors of a shard that are ignored until it recovers. Count. */
 const OUTAGES_IGNORED = 3;
-/** Failing shards in a registration. Count. Further ones stay on this worker and keep backing off. */
+/** Failing shards in a registration. Count. With more, the worker as a whole is failing. */
 const FAILING_MAX = 256;
 const ERROR_LENGTH_MAX = 200;
 
 interface Failures {
+  readonly sinceMs: number;
   count: number;
   outages: number;
   readonly backoff: Backoff;
+  /** Forgets them. */
+  timer: Timer | null;
 }
 
 /** Runs the bodies of one worker, across its sessions: their grace period, their backoff and their failures. */
@@ -37,18 +45,26 @@ export class ShardRunner implements AsyncDisposable {
   onReady: (id: string) => void = () => {};
   /** Called when {@link failing} has changed. */
   onFailingChanged: () => void = () => {};
+  /** Called whenever a shard fails with no retries left, with the time for which its body ran. */
+  onExhausted: (ranMs: number) => void = () => {};
   readonly #runtime: Runtime;
   readonly #body: ShardBody;
   readonly #options: ResolvedRunOptions;
   readonly #report: (error: unknown, id: string) => void;
-  /** Shards whose body is running, even after a loss, or that wait for their restart. */
-  readonly #busy = new Set<string>();
+  /** The bodies that are running, unless they have exceeded their grace period. */
+  readonly #running = new Map<string, { readonly shard: Shard; readonly sinceMs: number }>();
+  /** Each resolves when a body leaves `#running`. */
+  readonly #runs = new Set<Promise<void>>();
+  /** The bodies that are running although their ownership is lost, within their grace period and after it. */
+  readonly #lost = new Set<string>();
+  readonly #overrun = new Set<string>();
+  /** The shards that wait for their restart. */
+  readonly #waiting = new Map<string, Timer>();
   readonly #failures = new Map<string, Failures>();
+  /** The shards without retries left, with their last errors. */
   readonly #failing = new Map<string, string>();
-  readonly #restartTimers = new Map<string, Timer>();
-  readonly #forgetTimers = new Map<string, Timer>();
-  /** One for each running body. It resolves when the body has ended or exceeded its grace period. */
-  readonly #running = new Set<Promise<void>>();
+  /** When the last body that returned by itself had started. */
+  #returnedSinceMs = Number.NEGATIVE_INFINITY;
   #isDisposed = false;
 
   constructor(
@@ -64,119 +80,177 @@ export class ShardRunner implements AsyncDisposable {
   }
 
   get failing(): WorkerRecord["failing"] {
-    return [...this.#failing];
+    return [...this.#failing].slice(0, FAILING_MAX);
+  }
+
+  /** The number of shards that run or wait for their restart. */
+  get size(): number {
+    return this.#running.size + this.#waiting.size;
+  }
+
+  /** Whether it cannot start some shards that {@link failing} does not name, because their previous bodies are still running. */
+  get isOccupied(): boolean {
+    return this.#lost.size > 0 || this.#overrun.size > FAILING_MAX;
+  }
+
+  get isMostlyFailing(): boolean {
+    if (this.#failing.size > FAILING_MAX) return true;
+    let working = 0;
+    for (const [id, { shard }] of this.#running) {
+      if (!this.#failures.has(id) && !shard.isOver) working += 1;
+      if (working >= this.#failing.size) return false;
+    }
+    return true;
+  }
+
+  /** Whether a body that started at `startMs` or later has returned, or is running and has been for `durationMs`. */
+  hasWorked(startMs: number, durationMs: number): boolean {
+    const latestMs = this.#runtime.clock.nowMs() - durationMs;
+    for (const { shard, sinceMs } of this.#running.values()) {
+      if (sinceMs >= startMs && sinceMs <= latestMs && !shard.isOver) return true;
+    }
+    return this.#returnedSinceMs >= startMs;
+  }
+
+  owns(id: string): boolean {
+    return this.#running.get(id)?.shard.signal.aborted === false;
   }
 
   /** One process never runs two bodies of a shard at once, however late the first one ends. */
   isReady(id: string): boolean {
-    return !this.#busy.has(id);
+    return !this.#running.has(id) && !this.#overrun.has(id) && !this.#waiting.has(id);
+  }
+
+  /** The shard has gone to another worker. If it returns, it starts without a delay. */
+  cancelRestart(id: string): void {
+    this.#waiting.get(id)?.cancel();
+    this.#waiting.delete(id);
+  }
+
+  /** Lets the shards that failed here and have moved away return. They have no retries left. */
+  forgiveAbsent(): void {
+    const absent = [...this.#failing.keys()].filter((id) => this.isReady(id));
+    for (const id of absent) this.#failing.delete(id);
+    if (absent.length > 0) this.onFailingChanged();
   }
 
   /** Runs the body, and then ends the ownership. Requires: the shard is ready. Never rejects. */
-  async run(shard: Shard): Promise<void> {
-    const { id, signal } = shard;
-    this.#busy.add(id);
-    if (this.#failures.has(id)) this.#forgetAfter(id, RECOVERED_AFTER_MS);
-    const over = deferred<void>();
-    this.#running.add(over.promise);
-    let grace: Timer | undefined;
-    let isOverrun = false;
-    const stopListening = onAbort(signal, () => {
-      grace = this.#runtime.clock.setTimer(this.#options.graceMs, () => {
-        isOverrun = true;
-        this.#onOverrun(shard);
-        over.resolve();
-      });
-    });
-    let delayMs = 0;
-    try {
-      await this.#body(shard);
-      if (!signal.aborted) {
-        delayMs = RESTART_DELAY_MS;
-        this.#forget(id);
-      }
-    } catch (error) {
-      if (!signal.aborted) delayMs = this.#onFailed(id, error);
-      else if (!isCausedBy(signal, error)) this.#report(error, id);
-    }
-    stopListening();
-    grace?.cancel();
-    shard.end("released");
-    this.#running.delete(over.promise);
-    over.resolve();
-    if (isOverrun) this.#forget(id);
-    const restart = () => {
-      this.#busy.delete(id);
-      this.onReady(id);
-    };
-    if (delayMs === 0) restart();
-    else this.#setTimer(this.#restartTimers, id, delayMs, restart);
+  run(shard: Shard): Promise<void> {
+    const run = this.#run(shard).then(() => void this.#runs.delete(run));
+    this.#runs.add(run);
+    return run;
+  }
+
+  /** Records that the ownership of a shard has ended, which may be before its body has. */
+  onOver(id: string): void {
+    if (this.#running.has(id)) this.#lost.add(id);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isDisposed = true;
-    for (const timer of this.#restartTimers.values()) timer.cancel();
-    for (const timer of this.#forgetTimers.values()) timer.cancel();
-    await Promise.all(this.#running);
+    for (const timer of this.#waiting.values()) timer.cancel();
+    for (const { timer } of this.#failures.values()) timer?.cancel();
+    await Promise.all(this.#runs);
   }
 
-  /** @returns the delay before the next attempt */
-  #onFailed(id: string, error: unknown): number {
+  async #run(shard: Shard): Promise<void> {
+    const { id, signal } = shard;
+    const { clock } = this.#runtime;
+    const sinceMs = clock.nowMs();
+    this.#running.set(id, { shard, sinceMs });
+    this.#forgetAfter(id, RECOVERED_AFTER_MS);
+    const end = await runCallback(clock, () => this.#body(shard), signal, this.#options.graceMs);
+    const wasStopped = signal.aborted;
+    this.#running.delete(id);
+    this.#lost.delete(id);
+    if (end.kind === "overran") return void this.#onOverrun(shard, end.ended);
+    if (wasStopped) {
+      if (end.kind === "threw") this.#report(end.error, id);
+      if (this.#failures.has(id)) this.#forgetAfter(id, FORGET_AFTER_MS);
+    } else if (end.kind === "returned") {
+      this.#returnedSinceMs = sinceMs;
+      this.#forget(id);
+      this.#restartAfter(id, RESTART_DELAY_MS);
+    } else this.#onFailed(id, end.error, clock.nowMs() - sinceMs);
+    shard.end("released");
+    if (wasStopped) this.onReady(id);
+  }
+
+  #onFailed(id: string, error: unknown, ranMs: number): void {
     const backoff = new Backoff(this.#runtime.prng, BACKOFF_MIN_MS, BACKOFF_MAX_MS);
-    const failures = this.#failures.get(id) ?? { count: 0, outages: 0, backoff };
+    const first = {
+      sinceMs: this.#runtime.clock.nowMs(),
+      count: 0,
+      outages: 0,
+      backoff,
+      timer: null,
+    };
+    const failures = this.#failures.get(id) ?? first;
     this.#failures.set(id, failures);
     this.#forgetAfter(id, FORGET_AFTER_MS);
+    this.#restartAfter(id, failures.backoff.nextDelayMs());
     // An outage says nothing about the shard or the worker. But every start follows a successful claim, so errors that keep
     // coming have another cause, such as a lock that is never granted.
     if (isOutage(error) && failures.outages < OUTAGES_IGNORED) failures.outages += 1;
     else {
       failures.count += 1;
-      if (failures.count > this.#options.retries) this.#markFailing(id, error);
+      if (this.#isExhausted(failures)) this.#markFailing(id, error, ranMs);
       this.#report(error, id);
     }
-    return failures.backoff.nextDelayMs();
+  }
+
+  #isExhausted({ count, sinceMs }: Failures): boolean {
+    const { retries } = this.#options;
+    if (retries !== null) return count > retries;
+    const isWidespread = this.#failures.size >= Math.max(WIDESPREAD_MIN, this.size / 2);
+    const hasLasted = count > 1 && this.#runtime.clock.nowMs() - sinceMs >= WIDESPREAD_AFTER_MS;
+    return count > RETRIES_DEFAULT || (isWidespread && hasLasted);
   }
 
   /** The shard counts as failing until its body ends, because it cannot be started here. */
-  #onOverrun(shard: Shard): void {
-    const message = `the body of shard ${JSON.stringify(shard.id)} did not end within ${this.#options.graceMs} ms after its signal aborted, and may overlap with the next owner; pass shard.signal to the work, or raise grace`;
+  async #onOverrun(shard: Shard, ended: Promise<CallbackEnd<unknown>>): Promise<void> {
+    const { id } = shard;
+    const message = `the body of shard ${JSON.stringify(id)} did not end within ${this.#options.graceMs} ms after its signal aborted, and may overlap with the next owner; pass shard.signal to the work, or raise grace`;
     const error = new ConclaveError("TIMEOUT", "unknown", message);
+    this.#overrun.add(id);
     shard.end("deleted", error);
-    this.#forgetTimers.get(shard.id)?.cancel();
-    this.#markFailing(shard.id, error);
-    this.#report(error, shard.id);
+    this.#failures.get(id)?.timer?.cancel();
+    this.#markFailing(id, error, 0);
+    this.#report(error, id);
+    const end = await ended;
+    if (end.kind === "threw") this.#report(end.error, id);
+    this.#overrun.delete(id);
+    this.#forget(id);
+    this.onReady(id);
   }
 
-  #markFailing(id: string, error: unknown): void {
-    if (!this.#failing.has(id) && this.#failing.size >= FAILING_MAX) return;
+  #markFailing(id: string, error: unknown, ranMs: number): void {
     const isNew = !this.#failing.has(id);
     const message = error instanceof Error ? String(error.message) : inspect(error);
     this.#failing.set(id, message.slice(0, ERROR_LENGTH_MAX));
-    if (isNew) this.onFailingChanged();
+    if (isNew && this.#failing.size <= FAILING_MAX) this.onFailingChanged();
+    this.onExhausted(ranMs);
+  }
+
+  #restartAfter(id: string, delayMs: number): void {
+    if (this.#isDisposed) return;
+    const restart = () => {
+      this.#waiting.delete(id);
+      this.onReady(id);
+    };
+    this.#waiting.set(id, this.#runtime.clock.setTimer(delayMs, restart));
   }
 
   #forgetAfter(id: string, delayMs: number): void {
-    this.#setTimer(this.#forgetTimers, id, delayMs, () => this.#forget(id));
+    const failures = this.#failures.get(id);
+    if (failures === undefined || this.#isDisposed) return;
+    failures.timer?.cancel();
+    failures.timer = this.#runtime.clock.setTimer(delayMs, () => this.#forget(id));
   }
 
   #forget(id: string): void {
+    this.#failures.get(id)?.timer?.cancel();
     this.#failures.delete(id);
     if (this.#failing.delete(id)) this.onFailingChanged();
   }
-
-  #setTimer(timers: Map<string, Timer>, id: string, delayMs: number, act: () => void): void {
-    timers.get(id)?.cancel();
-    if (this.#isDisposed) return;
-    const timer = this.#runtime.clock.setTimer(delayMs, () => {
-      timers.delete(id);
-      act();
-    });
-    timers.set(id, timer);
-  }
-}
-
-/** Whether a body threw only because its signal aborted. */
-function isCausedBy(signal: AbortSignal, error: unknown): boolean {
-  if (error === signal.reason || isKind(error, "stopped", "lost", "outage")) return true;
-  return error instanceof Error && error.name === "AbortError";
 }

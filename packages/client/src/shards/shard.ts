@@ -1,11 +1,12 @@
-import { onAbort } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { beginHold } from "../diagnostics.ts";
-import { ConclaveError, LockLostError, type LossReason } from "../errors.ts";
+import { ConclaveError, LockLostError, type LossReason, type Outcome } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
+import { op } from "../kv/op.ts";
+import { type CallOptions, limitsOf } from "../limits.ts";
 import { Fence } from "../ownership/fence.ts";
 import { GuardedKv } from "../ownership/guarded-kv.ts";
-import { OwnershipSignal } from "../ownership-signal.ts";
+import { Ownership } from "../ownership/ownership.ts";
 import { printed } from "../printed.ts";
 import type { Session } from "../session/session.ts";
 import type { ShardCount, ShardKeys } from "./format.ts";
@@ -43,7 +44,7 @@ interface ShardClaim {
  * );
  * ```
  */
-export class Shard {
+export class Shard extends Ownership {
   /** One of the group's `ids`, or a number from `"0"` to `count - 1`, as text. */
   readonly id: string;
   /** The number of shards, for {@link shardOf}; null in a group with `ids`. */
@@ -55,14 +56,15 @@ export class Shard {
   /** A condition for your own transactions that is true while the shard is owned. */
   readonly guard: Comparison;
   readonly #claim: ShardClaim;
-  readonly #stopped = new OwnershipSignal(() => this.#claim.session.remaining());
-  readonly #over = new OwnershipSignal(() => this.#claim.session.remaining());
+  readonly #context: ClientContext;
   readonly #observed: ((end: string) => void) | null;
   /** Null while it is owned. */
   #end: { readonly reason: LossReason | "released"; readonly cause: unknown } | null = null;
 
   /** @internal */
   constructor(context: ClientContext, claim: ShardClaim) {
+    super(claim.session);
+    this.#context = context;
     const key = claim.keys.owner(claim.id);
     this.#claim = claim;
     this.id = claim.id;
@@ -75,58 +77,25 @@ export class Shard {
       revision: claim.revision,
       guards: () => [this.guard],
       assert: () => this.assert(),
-      onGuardFailed: () => {
-        this.end("deleted");
-        return this.#error("not-applied");
-      },
+      onGuardFailed: () => this.onGuardFailed(),
     });
     const { fence } = this;
     context.runtime.onHold?.({ names: [key], fence, signal: this.signal, lost: this.lost });
     this.#observed = beginHold("shard", [this.#name], claim.revision);
   }
 
-  /**
-   * Tells the body to stop. It aborts when the shard is lost, and also earlier, while the shard is still owned: when it has
-   * to move to another worker, or this worker stops.
-   */
-  get signal(): AbortSignal {
-    return this.#stopped.signal;
-  }
-
-  /** Aborts only when the ownership is over: with a {@link LockLostError} if it was lost, or with CLOSED after the body has ended. */
-  get lost(): AbortSignal {
-    return this.#over.signal;
-  }
-
-  /** Returns the number of milliseconds for which the ownership is still known to be valid, or 0. */
-  remaining(): number {
-    return this.#end === null ? this.#claim.session.remaining() : 0;
-  }
-
-  /** @throws LockLostError if the clock shows that it is lost; ConclaveError CLOSED if it was released */
-  assert(): void {
-    this.#claim.session.remaining();
-    if (this.#end !== null) throw this.#error("not-applied");
-  }
-
-  /** Resolves when {@link signal} aborts. Never rejects. */
-  until(): Promise<void> {
-    return new Promise((resolve) => void onAbort(this.signal, () => resolve()));
-  }
-
   /** Asks the body to end. @internal */
   stop(why: string): void {
     const message = () => `shard ${JSON.stringify(this.#name)} must stop: ${why}`;
-    this.#stopped.abort(() => new ConclaveError("CANCELLED", "not-applied", message()));
+    this.askToStop(() => new ConclaveError("CANCELLED", "not-applied", message()));
   }
 
   /** Ends the ownership. Only the first call counts. @internal */
   end(reason: LossReason | "released", cause?: unknown): void {
-    this.#claim.session.remaining(); // After a pause, the expired session is the true reason.
+    this.session.remaining(); // After a pause, the expired session is the true reason.
     if (this.#end !== null) return;
     this.#end = { reason, cause };
-    this.#over.abort(() => this.#error("unknown"));
-    this.#stopped.abort(() => this.#error("unknown"));
+    this.markEnded();
     this.#observed?.(reason);
     this.#claim.onOver();
   }
@@ -135,7 +104,20 @@ export class Shard {
     return `${this.#claim.keys.name}/${this.id}`;
   }
 
-  #error(outcome: "unknown" | "not-applied"): ConclaveError {
+  /** @internal */
+  protected async isStored(options: CallOptions): Promise<boolean> {
+    const read = op.get(this.#claim.keys.owner(this.id));
+    const txn = this.#context.txn().if(this.guard).then(read);
+    return (await txn.commitAs("read", limitsOf(options))).succeeded;
+  }
+
+  protected onGuardFailed(): Error {
+    this.end("deleted");
+    return this.endError("not-applied");
+  }
+
+  /** @internal */
+  protected endError(outcome: Outcome): ConclaveError {
     const { reason, cause } = this.#end!;
     if (reason !== "released") {
       return new LockLostError("LOCK_LOST", outcome, this.#name, reason, { cause });

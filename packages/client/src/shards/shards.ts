@@ -1,14 +1,18 @@
 import { OperationLimit } from "../abort.ts";
-import { checkOptions, must, type Rules } from "../arguments.ts";
+import { checkOptions, must, nameOf, type Rules } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
-import { type CallOptions, limitsOf } from "../limits.ts";
+import { CALL_RULES, type CallOptions, limitsOf } from "../limits.ts";
 import type { MirrorOptions } from "../mirror/mirror.ts";
 import { ErrorReporter } from "../supervisor.ts";
-import { changeIds, disagreement, resizeGroup, setDrained } from "./definition.ts";
+import type { CallLimits } from "../transport/transport.ts";
+import { disagreement, resizeGroup, setDrained } from "./definition.ts";
 import { checkShardCount, ShardKeys } from "./format.ts";
 import { GroupState, mirrorGroup, type ShardsStatus } from "./group.ts";
+import { changeIds, replaceIds, untilUnowned } from "./ids.ts";
+import { LocalGroups } from "./local-groups.ts";
 import {
   checkedIds,
+  type RemoveIdsOptions,
   resolveRun,
   resolveShards,
   type ShardRunOptions,
@@ -19,6 +23,8 @@ import type { Shard } from "./shard.ts";
 import { ShardWorker } from "./worker.ts";
 
 type OwnersOptions = Pick<MirrorOptions, "signal" | "onError">;
+
+const REMOVE_RULES: Rules<RemoveIdsOptions> = { ...CALL_RULES, wait: 0 };
 
 /**
  * A group of shards that are spread over the running workers, with at most one owner each. Created by {@link Client.shards}.
@@ -62,8 +68,33 @@ export class Shards {
   async run(body: (shard: Shard) => unknown, options: ShardRunOptions = {}): Promise<void> {
     this.#context.sessions.assertOpen();
     must(typeof body === "function", "body", "a function", body);
-    const resolved = resolveRun(options);
+    const resolved = resolveRun(options, this.#context.sessions.shared.ttlMs);
     await new ShardWorker(this.#context, this.#keys, this.#declared, body, resolved).run();
+  }
+
+  /**
+   * Resolves when a worker of this client has joined the group, for example to report readiness. It may have no shards yet.
+   * There is no default timeout.
+   * @throws ConclaveError TIMEOUT, CANCELLED, CLOSED
+   * @example
+   * ```ts
+   * const feeds = client.shards("feeds", { count: 8 });
+   * void feeds.run((shard) => shard.until());
+   * await feeds.joined({ timeout: "30s" });
+   * console.log(feeds.owns("3") ? "handle the request here" : "forward the request");
+   * ```
+   */
+  async joined(options: CallOptions = {}): Promise<void> {
+    const { runtime, lifecycle } = this.#context;
+    const what = `joining the shards ${JSON.stringify(this.name)}`;
+    using limit = new OperationLimit(runtime.clock, what, limitsOf(options));
+    limit.alsoEndWith(lifecycle.signal);
+    await this.#context.shared(LocalGroups).untilJoined(this.name, limit.signal);
+  }
+
+  /** Whether a worker of this client owns the shard, and its body has not been asked to stop. It sends no request. */
+  owns(id: string): boolean {
+    return this.#context.shared(LocalGroups).owns(this.name, nameOf(id, "id"));
   }
 
   /**
@@ -153,7 +184,40 @@ export class Shards {
   ): Promise<void> {
     const isChange = typeof ids === "function";
     const initial = isChange ? (this.#declared.ids ?? []) : checkedIds(ids);
-    await changeIds(this.#context, this.#keys, initial, isChange ? ids : () => initial, options);
+    await replaceIds(this.#context, this.#keys, initial, isChange ? ids : () => initial, options);
+  }
+
+  /**
+   * Adds ids to the group, or creates the group. Ids that exist are ignored. Concurrent calls do not conflict.
+   * @throws TypeError, RangeError; ConclaveError FAILED_PRECONDITION for a group with a count; UNAVAILABLE, TIMEOUT, CANCELLED
+   */
+  async addIds(ids: readonly string[], options: CallOptions = {}): Promise<void> {
+    const change = { add: checkedIds(ids), remove: [] };
+    using limit = this.#limitOfChange(limitsOf(options));
+    await changeIds(this.#context, this.#keys, this.#declared.ids ?? [], change, limit.signal);
+  }
+
+  /**
+   * Removes ids from the group, which stops their bodies. Unknown ids are ignored. Concurrent calls do not conflict.
+   * @throws TypeError, RangeError; ConclaveError FAILED_PRECONDITION for a group with a count; UNAVAILABLE, TIMEOUT, CANCELLED
+   * @example
+   * ```ts
+   * const tenants = client.shards("tenants");
+   * await tenants.addIds(["acme", "globex"]);
+   * await tenants.removeIds(["globex"], { wait: true, timeout: "1m" });
+   * console.log((await tenants.status()).total); // 1
+   * ```
+   */
+  async removeIds(ids: readonly string[], options: RemoveIdsOptions = {}): Promise<void> {
+    const change = { add: [], remove: checkedIds(ids) };
+    using limit = this.#limitOfChange(limitsOf(options, REMOVE_RULES));
+    await changeIds(this.#context, this.#keys, this.#declared.ids ?? [], change, limit.signal);
+    if (options.wait) await untilUnowned(this.#context, this.#keys, change.remove, limit.signal);
+  }
+
+  #limitOfChange(limits: CallLimits): OperationLimit {
+    const what = `changing the ids of the shards ${JSON.stringify(this.name)}`;
+    return new OperationLimit(this.#context.runtime.clock, what, limits);
   }
 
   async #load({
@@ -165,13 +229,14 @@ export class Shards {
     const subject = `following the shards ${JSON.stringify(this.name)}`;
     const reporter = new ErrorReporter(subject, "CONCLAVE_SHARDS", onError ?? undefined);
     const options = { ...(signal && { signal }), onError: reporter.report.bind(reporter) };
-    const mirror = mirrorGroup(this.#context, keys.prefix, group, options);
+    const mirror = mirrorGroup(this.#context, { prefix: keys.prefix }, group, options);
     try {
       await mirror.ready();
     } catch (error) {
       await mirror.close();
       throw error;
     }
-    return { cache: new ShardOwners(keys, group, mirror, this.#declared.count), group };
+    const { clock } = this.#context.runtime;
+    return { cache: new ShardOwners(clock, keys, group, mirror, this.#declared.count), group };
   }
 }

@@ -3,18 +3,18 @@ import { JointSignal } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { Election } from "../elections/election.ts";
 import type { Term } from "../elections/term.ts";
-import type { KeyValue } from "../kv/key-value.ts";
-import { Mirror } from "../mirror/mirror.ts";
-import type { MirrorBatch } from "../mirror/mirror-state.ts";
 import { isKind } from "../retry.ts";
 import { drawNonce } from "../runtime.ts";
 import { ErrorReporter, type Supervision, supervise } from "../supervisor.ts";
 import { Claims } from "./claims.ts";
 import { disagreement, openGroup, refusal, type StoredConfig } from "./definition.ts";
-import { decodeAssignment, decodeIds, type ShardKeys, type WorkerRecord } from "./format.ts";
+import { decodeIds, type ShardKeys, type WorkerRecord } from "./format.ts";
+import { LocalGroups } from "./local-groups.ts";
 import type { ResolvedRunOptions, ShardsOptions } from "./options.ts";
 import { plan } from "./planner.ts";
+import { Readiness } from "./readiness.ts";
 import { type ShardBody, ShardRunner } from "./runner.ts";
+import { WorkerView } from "./worker-view.ts";
 
 const WARNING_CODE = "CONCLAVE_SHARDS";
 
@@ -61,24 +61,30 @@ export class ShardWorker {
     const { signal } = this.#options;
     using stop = new JointSignal(this.#context.lifecycle.signal, ...(signal ? [signal] : []));
     await using _ = this.#runner;
+    using readiness = new Readiness(this.#context, this.#runner, this.#options.settleMs);
     const isFatal = (error: unknown) =>
       error === this.#disagreement || (!this.#hasStarted && isKind(error, "denied", "invalid"));
     const supervision = { signal: stop.signal, reporter: this.#reporter, isFatal };
     await supervise(this.#context, supervision, async () => {
-      await this.#join(stop.signal);
+      await this.#join(readiness, stop.signal);
       return "again";
     });
   }
 
   /** Works for one registration. */
-  async #join(stopped: AbortSignal): Promise<void> {
+  async #join(readiness: Readiness, stopped: AbortSignal): Promise<void> {
     const config = await this.#agree(stopped);
-    const resized = new AbortController();
-    using stop = new JointSignal(stopped, resized.signal);
-    await using configKey = this.#follow(this.#keys.config, (pair) => {
-      if (pair?.modRevision !== config.revision) resized.abort();
-    });
-    await configKey.ready();
+    await using view = new WorkerView(
+      this.#context,
+      this.#keys,
+      this.#name,
+      config,
+      this.#reporter,
+    );
+    using stop = new JointSignal(stopped, view.resized);
+    await view.ready();
+    readiness.groupFactor = view.group.settleFactor;
+    readiness.onRegistering();
     const { weight, capacity, rejoinDelayMs, name, meta } = this.#options;
     const record: WorkerRecord = {
       count: config.count,
@@ -91,13 +97,14 @@ export class ShardWorker {
       pid: process.pid,
       meta,
       failing: [],
+      ...readiness.report,
     };
     try {
       await using term = await this.#register(record, stop.signal);
       term.endWith(stop.signal);
-      await this.#serve(term, record, config.revision);
+      await this.#serve(term, record, view, readiness);
     } catch (error) {
-      if (!resized.signal.aborted) throw error;
+      if (!view.resized.aborted) throw error;
     }
   }
 
@@ -146,29 +153,41 @@ export class ShardWorker {
   }
 
   /** Follows the assignment, and campaigns for the planner role, until the term ends. */
-  async #serve(term: Term, record: WorkerRecord, configRevision: number): Promise<void> {
+  async #serve(
+    term: Term,
+    record: WorkerRecord,
+    view: WorkerView,
+    readiness: Readiness,
+  ): Promise<void> {
     const context = this.#context;
     const keys = this.#keys;
     const session = context.sessions.shared;
     const leaseId = await session.open();
     term.assert(); // So the shared session is still that of the term.
-    const parts = { name: this.#name, runner: this.#runner, reporter: this.#reporter };
-    const member = { ...parts, keys, term, record, configRevision, session, leaseId };
-    const claims = new Claims(context, member);
-    let isFirst = true;
-    await using assignmentKey = this.#follow(keys.assignment(this.#name), (pair, resync) => {
-      if (resync && !isFirst) claims.onResync();
-      isFirst = false;
-      const assignment = pair && decodeAssignment(pair);
-      claims.assign(assignment?.count === record.count ? assignment.shards : []);
+    const reporter = this.#reporter;
+    const parts = { name: this.#name, runner: this.#runner, readiness, reporter };
+    const conditions = () => view.conditions();
+    const claims = new Claims(context, {
+      ...parts,
+      keys,
+      term,
+      record,
+      session,
+      leaseId,
+      conditions,
     });
-    await assignmentKey.ready();
+    // The shards of a predecessor that crashed are not for a process that has yet to prove itself, unless they are reserved.
+    const mayInherit = record.rejoinDelayMs > 0 || record.stage === "proven";
+    await view.follow(claims, readiness, mayInherit);
     this.#hasStarted = true;
+    using _ = context.shared(LocalGroups).join(keys.name, this.#runner);
     const released = new AbortController();
     const planning = this.#campaignForPlanner(term.signal, released.signal);
+    const watching = view.watchdog.run(view.group, this.#name, { signal: term.signal, reporter });
     await claims.run();
+    if (session.signal.aborted) readiness.onSessionLost();
     released.abort();
-    await planning;
+    await Promise.all([planning, watching]);
   }
 
   /** `signal` ends the campaign, and `released` ends a term that has begun. */
@@ -181,16 +200,5 @@ export class ShardWorker {
       await plan(context, this.#keys, term, released, reporter);
       return "again";
     });
-  }
-
-  /** Calls back with the value of a key, and again whenever it changes or is read again. */
-  #follow(
-    key: string,
-    onValue: (pair: KeyValue | undefined, resync: boolean) => void,
-  ): Mirror<KeyValue> {
-    const options = { onError: (error: unknown) => this.#reporter.report(error) };
-    const listener = ({ resync }: MirrorBatch<KeyValue>) => onValue(mirror.get(key), resync);
-    const mirror = new Mirror<KeyValue>(this.#context, { key }, (pair) => pair, options, listener);
-    return mirror;
   }
 }

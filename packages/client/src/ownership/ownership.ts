@@ -1,0 +1,139 @@
+import { onAbort } from "../abort.ts";
+import type { ConclaveError, Outcome } from "../errors.ts";
+import type { Comparison } from "../kv/compare.ts";
+import type { CallOptions } from "../limits.ts";
+import { OwnershipSignal } from "../ownership-signal.ts";
+import type { Session } from "../session/session.ts";
+import type { Fence } from "./fence.ts";
+import type { GuardedKv } from "./guarded-kv.ts";
+
+/**
+ * What a lock, a term and a shard have in common. Each lasts while its session is alive and its key exists.
+ *
+ * @example
+ * ```ts
+ * import type { Ownership } from "conclave/client";
+ *
+ * async function checkpoint(owned: Ownership): Promise<void> {
+ *   await owned.verify();
+ *   await client.txn().if(owned.guard).commit();
+ *   await owned.kv.put("state/fence", `${owned.fence}`);
+ *   void owned.until().then(() => console.log("stopping"));
+ * }
+ * await client.locks.request("import", checkpoint);
+ * ```
+ */
+export abstract class Ownership {
+  /** Increases with every owner. Pass it to the resource that the ownership protects. */
+  abstract readonly fence: Fence;
+  /** Writes that commit only while the ownership lasts. */
+  abstract readonly kv: GuardedKv;
+  /** A condition for your own transactions that is true while the ownership lasts. */
+  abstract readonly guard: Comparison;
+  protected readonly session: Session;
+  /** Whether the owner has read the fence or anything that reveals a loss. @internal */
+  protected isObserved = false;
+  readonly #stopped = new OwnershipSignal(() => this.session.remaining());
+  readonly #over = new OwnershipSignal(() => this.session.remaining());
+  #hasEnded = false;
+
+  /** @internal */
+  constructor(session: Session) {
+    this.session = session;
+  }
+
+  /**
+   * Tells the work to stop. It aborts when the ownership ends, like {@link lost}. It also aborts earlier, while the ownership
+   * is still valid: when the client starts to close ({@link Client.close} with a `grace`), when the `signal` of {@link
+   * Election.lead} or {@link Shards.run} aborts, or when a term or a shard has to move to another process.
+   */
+  get signal(): AbortSignal {
+    this.isObserved = true;
+    return this.#stopped.signal;
+  }
+
+  /** {@link signal} for internal use: reading it does not suppress the development warning. @internal */
+  get ending(): AbortSignal {
+    return this.#stopped.internalSignal;
+  }
+
+  /**
+   * Aborts only when the ownership is over: with a {@link LockLostError} when it is lost, before the server can grant it to
+   * another client, or with a {@link ConclaveError} CLOSED when it is released. Use it for calls that must not be
+   * interrupted, such as a payment: during a deploy, {@link signal} aborts while they are still protected.
+   *
+   * @example
+   * ```ts
+   * const pay = async (order: string, options: { signal: AbortSignal; headers: Record<string, string> }) => {
+   *   console.log(`paying for ${order}`, options.headers); // fetch("https://…", options)
+   * };
+   * await client.locks.request("order/42", async (lock) => {
+   *   // The key lets the service recognise the second attempt of a holder that crashed after the first.
+   *   await pay("order/42", { signal: lock.lost, headers: { "Idempotency-Key": "order/42" } });
+   *   await lock.kv.put("state/order/42", "paid");
+   * });
+   * ```
+   */
+  get lost(): AbortSignal {
+    this.isObserved = true;
+    return this.#over.signal;
+  }
+
+  /** Whether it was released or lost. @internal */
+  get isOver(): boolean {
+    this.session.remaining();
+    return this.#hasEnded;
+  }
+
+  /** Returns the number of milliseconds for which the ownership is still known to be valid, or 0. Reads the clock on each call. */
+  remaining(): number {
+    this.isObserved = true;
+    return this.#hasEnded ? 0 : this.session.remaining();
+  }
+
+  /**
+   * Checks the ownership against the local clock, without a request.
+   * @throws LockLostError if it is lost; ConclaveError CLOSED if it was released
+   */
+  assert(): void {
+    this.isObserved = true;
+    if (this.isOver) throw this.endError("not-applied");
+  }
+
+  /**
+   * Checks the ownership with a linearizable read.
+   * @throws LockLostError if it is lost; ConclaveError if the server cannot be reached
+   */
+  async verify(options: CallOptions = {}): Promise<void> {
+    this.assert();
+    if (!(await this.isStored(options))) throw this.onGuardFailed();
+    this.assert();
+  }
+
+  /** Resolves when {@link signal} aborts. Never rejects. */
+  until(): Promise<void> {
+    return new Promise((resolve) => void onAbort(this.signal, () => resolve()));
+  }
+
+  /** Aborts {@link signal}. The ownership continues. @internal */
+  protected askToStop(makeReason: () => unknown): void {
+    this.#stopped.abort(makeReason);
+  }
+
+  /** Aborts both signals. Requires: {@link endError} knows why. @internal */
+  protected markEnded(): void {
+    this.#hasEnded = true;
+    const makeReason = () => this.endError("unknown");
+    this.#stopped.abort(makeReason);
+    this.#over.abort(makeReason);
+  }
+
+  /** Whether the server still has its keys. @internal */
+  protected abstract isStored(options: CallOptions): Promise<boolean>;
+
+  /** The server no longer has its keys, so it is lost unless it was released. Returns the error to throw. */
+  protected abstract onGuardFailed(): Error;
+
+  /** Why it has ended. @internal */
+  protected abstract endError(outcome: Outcome): ConclaveError;
+}

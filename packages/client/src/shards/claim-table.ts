@@ -1,0 +1,64 @@
+/** The state of each owner key of one registration. It does no I/O. */
+import { assert } from "@conclave/base";
+
+/**
+ * - `wanted`: it is to be claimed
+ * - `claiming`: the claim is in flight
+ * - `blocked`: it is assigned, but another worker has the key or the body cannot start yet
+ * - `in-doubt`: the claim had no response, and may still take effect
+ * - `owned`: the body is running
+ * - `lost`: the session has ended, and the key is kept until the body has too
+ * - `releasing`: the key is to be deleted if it is ours
+ */
+export type ClaimState =
+  | "none"
+  | "wanted"
+  | "claiming"
+  | "blocked"
+  | "in-doubt"
+  | "owned"
+  | "lost"
+  | "releasing";
+
+/** The states that may follow each state. */
+const NEXT: Readonly<Record<ClaimState, readonly ClaimState[]>> = {
+  none: ["wanted", "releasing"],
+  wanted: ["claiming", "blocked", "releasing", "none"],
+  claiming: ["owned", "blocked", "wanted", "in-doubt", "releasing", "none"],
+  blocked: ["wanted", "releasing", "none"],
+  "in-doubt": ["releasing"],
+  owned: ["releasing", "lost"],
+  lost: ["releasing"],
+  releasing: ["wanted", "none"],
+};
+
+export class ClaimTable {
+  readonly #states = new Map<string, ClaimState>();
+  /** The shards in each state, in the order in which they entered it. */
+  readonly #ids = new Map(Object.keys(NEXT).map((state) => [state, new Set<string>()]));
+
+  stateOf(id: string): ClaimState {
+    return this.#states.get(id) ?? "none";
+  }
+
+  count(state: ClaimState): number {
+    return this.#ids.get(state)!.size;
+  }
+
+  /** The shards that have been in a state for the longest. */
+  list(state: ClaimState, countMax: number = Number.POSITIVE_INFINITY): string[] {
+    const ids: string[] = [];
+    for (const id of this.#ids.get(state)!) if (ids.push(id) >= countMax) break;
+    return ids;
+  }
+
+  /** Requires: `to` may follow the current state. */
+  move(id: string, to: ClaimState): void {
+    const from = this.stateOf(id);
+    assert(NEXT[from].includes(to), `a claim cannot go from ${from} to ${to}`);
+    this.#ids.get(from)!.delete(id);
+    if (to === "none") return void this.#states.delete(id);
+    this.#states.set(id, to);
+    this.#ids.get(to)!.add(id);
+  }
+}

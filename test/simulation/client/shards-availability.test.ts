@@ -1,0 +1,205 @@
+/** One sick worker does not harm the fleet: the promises of docs/guides/spread-work.md, with default options. */
+import { nextBelow, type Prng, seededPrng } from "@conclave/base";
+import { printReplayOnFailure, testSeeds } from "@conclave/base/testing";
+import type { Client, Shard } from "@conclave/client";
+import { exclusiveShards, type Simulation, simulate } from "@conclave/testing";
+import { describe, expect, test } from "vitest";
+import {
+  checkSettled,
+  startWorker,
+  type TestWorker,
+  type TestWorkerOptions,
+} from "./shards-support.ts";
+
+const COUNT = 24;
+/** The default TTL, and the time in which the cluster expires a lease and the next owner starts. */
+const FIRST_TTL_MS = 11_500;
+const LOOP_MS = 120_000;
+
+/** Four workers whose bodies need a database. It knows which shards are doing work. */
+class Fleet {
+  readonly workers: TestWorker[] = [];
+  /** The indexes of the workers that cannot reach the database, and how long a connection attempt takes to fail. */
+  readonly cutOff = new Set<number>();
+  failAfterMs = 0;
+  readonly #sim: Simulation;
+  readonly #working = new Map<Shard, Client>();
+  readonly #stopped = new Set<Client>();
+  readonly #onOutage = new Set<() => void>();
+
+  constructor(sim: Simulation) {
+    this.#sim = sim;
+  }
+
+  start(at: number, options: TestWorkerOptions = {}): void {
+    const client = this.#sim.client();
+    const body = async (shard: Shard) => {
+      if (this.cutOff.has(at)) await this.#sim.sleep(this.failAfterMs, client);
+      this.#working.set(shard, client);
+      while (!this.cutOff.has(at) && !shard.signal.aborted) {
+        await Promise.race([shard.until(), new Promise<void>((wake) => this.#onOutage.add(wake))]);
+      }
+      this.#working.delete(shard);
+      if (!shard.signal.aborted) throw new Error("connection refused");
+      await options.body?.(shard);
+    };
+    this.workers[at] = startWorker(client, { count: COUNT }, { ...options, body });
+  }
+
+  cutDatabase(...indexes: number[]): void {
+    for (const at of indexes) this.cutOff.add(at);
+    for (const wake of this.#onOutage) wake();
+    this.#onOutage.clear();
+  }
+
+  crash(at: number): void {
+    this.#stopped.add(this.workers[at]!.client);
+    this.#sim.crash(this.workers[at]!.client);
+  }
+
+  async pause(at: number, durationMs: number): Promise<void> {
+    const { client } = this.workers[at]!;
+    this.#stopped.add(client);
+    await this.#sim.pause(client, durationMs);
+    this.#stopped.delete(client);
+  }
+
+  get running(): number {
+    return [...this.#working.values()].filter((client) => !this.#stopped.has(client)).length;
+  }
+}
+
+/** Runs `body` on an even fleet. Any worker may be the planner, and the fleet may be young or old. */
+function withFleet(
+  seed: number,
+  members: number,
+  options: TestWorkerOptions,
+  body: (sim: Simulation, fleet: Fleet, prng: Prng) => Promise<void>,
+): Promise<void> {
+  printReplayOnFailure(seed);
+  return simulate({ members, seed }, async (sim) => {
+    const prng = seededPrng(seed);
+    const fleet = new Fleet(sim);
+    const planner = nextBelow(prng, 2);
+    for (const at of [planner, 1 - planner, 2, 3]) {
+      fleet.start(at, at === 0 ? options : {});
+      await sim.advance(10);
+    }
+    await sim.advance(1_000 + nextBelow(prng, 25_000));
+    checkSettled(sim, COUNT, 4);
+    await body(sim, fleet, prng);
+    sim.history.check(exclusiveShards("feeds"));
+  });
+}
+
+interface Sickness {
+  readonly title: string;
+  /** The options of worker 0, which is the sick one. */
+  readonly options?: TestWorkerOptions;
+  /** One round of the loop. `lifeMs` is from 0.3 to 40 s. */
+  round(sim: Simulation, fleet: Fleet, lifeMs: number, prng: Prng): Promise<void>;
+}
+
+const crashing = (title: string, options: TestWorkerOptions): Sickness => ({
+  title,
+  async round(sim, fleet, lifeMs) {
+    fleet.crash(0);
+    fleet.start(0, options);
+    await sim.sleep(lifeMs);
+  },
+  options,
+});
+
+const SICKNESSES: readonly Sickness[] = [
+  crashing("crashes", {}),
+  crashing("crashes under a stable name", { name: "sick" }),
+  {
+    title: "throws",
+    async round(sim, fleet, lifeMs) {
+      fleet.failAfterMs = lifeMs / 5;
+      fleet.cutDatabase(0);
+      await sim.sleep(LOOP_MS);
+    },
+  },
+  {
+    title: "is paused",
+    async round(sim, fleet, lifeMs, prng) {
+      await fleet.pause(0, 5_000 + nextBelow(prng, 15_000));
+      await sim.sleep(lifeMs);
+    },
+  },
+  {
+    title: "loses its session, and its bodies hang",
+    options: { body: () => new Promise(() => {}) },
+    async round(sim, fleet, lifeMs) {
+      await sim.expire(fleet.workers[0]!.client);
+      await sim.sleep(lifeMs + 40_000);
+    },
+  },
+];
+
+describe.each(SICKNESSES)("while one worker of four $title", ({ options = {}, round }) => {
+  test.each(testSeeds(1, 4))("90 percent of the shards run after the first TTL, seed %i", (seed) =>
+    withFleet(seed, 1, options, async (sim, fleet, prng) => {
+      const lifeMs = 300 + nextBelow(prng, [1_500, 8_000, 20_000, 39_700][seed % 4]!);
+      const startMs = sim.nowMs;
+      const loop = async () => {
+        while (sim.nowMs - startMs < LOOP_MS) await round(sim, fleet, lifeMs, prng);
+      };
+      const looping = loop();
+      await sim.sleep(FIRST_TTL_MS);
+      while (sim.nowMs - startMs < LOOP_MS) {
+        const when = `after ${sim.nowMs - startMs} ms, with a life of ${lifeMs} ms`;
+        // The shards of a handover are between two owners for a few round trips.
+        const before = fleet.running;
+        await sim.sleep(100);
+        expect(Math.max(before, fleet.running), when).toBeGreaterThanOrEqual(0.9 * COUNT);
+      }
+      await looping;
+    }),
+  );
+});
+
+const OUTAGES: Record<
+  string,
+  (sim: Simulation, fleet: Fleet, forMs: number, prng: Prng) => Promise<void>
+> = {
+  async "the cluster"(sim, _, forMs) {
+    for (const member of [0, 1, 2]) sim.kill(member);
+    await sim.advance(forMs);
+    await Promise.all([0, 1, 2].map((member) => sim.restart(member)));
+  },
+  async "the network of some workers"(sim, fleet, forMs, prng) {
+    for (const { client } of fleet.workers.slice(nextBelow(prng, 4))) sim.partition(client, "all");
+    await sim.advance(forMs);
+    sim.heal();
+  },
+  async "the database"(sim, fleet, forMs, prng) {
+    fleet.failAfterMs = [0, 100, 5_000][nextBelow(prng, 3)]!;
+    fleet.cutDatabase(...[0, 1, 2, 3].slice(nextBelow(prng, 2) * nextBelow(prng, 4)));
+    await sim.advance(2 * forMs);
+    fleet.cutOff.clear();
+  },
+  async "the database, which crashes the workers"(sim, fleet, forMs) {
+    for (let ms = 0; ms < forMs; ms += 4_000) {
+      for (const at of [0, 1, 2, 3]) {
+        fleet.crash(at);
+        fleet.start(at);
+        await sim.advance(1_000);
+      }
+    }
+  },
+};
+
+describe.each(Object.entries(OUTAGES))("after outages of %s", (title, outage) => {
+  test.each(testSeeds(1, 2))("the spread is even within a minute, seed %i", (seed) =>
+    withFleet(seed, title === "the cluster" ? 3 : 1, {}, async (sim, fleet, prng) => {
+      for (let left = 1 + nextBelow(prng, 3); left > 0; left -= 1) {
+        await outage(sim, fleet, 2_000 + nextBelow(prng, 40_000), prng);
+        await sim.advance(left > 1 ? nextBelow(prng, 20_000) : 60_000);
+      }
+      expect(fleet.running).toBe(COUNT);
+      checkSettled(sim, COUNT, 4);
+    }),
+  );
+});
