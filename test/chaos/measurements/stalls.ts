@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { deferred } from "@conclave/base";
-import { type Client, ConclaveError, connect } from "@conclave/client";
+import { type Client, connect } from "@conclave/client";
 import { check } from "../../simulation/checks/violation.ts";
 import { eventually } from "../../support/eventually.ts";
 import type { Impairment } from "../../support/hosts/router-rules.ts";
@@ -96,7 +96,7 @@ export const STALL_TRIALS: readonly Trial[] = [
 ];
 
 export interface Stall extends Trial {
-  /** The longest time taken by a put, the delivery of its event, a lock cycle, adding a job, or the delivery of the job. */
+  /** The longest time taken by a commit, the delivery of its event, a lock cycle, adding a job, or the delivery of the job. */
   readonly longestMs: number;
   readonly lostSessions: number;
 }
@@ -167,9 +167,10 @@ async function prepare(
     return result;
   };
   const round = async () => {
-    const written = await timed(() => client.kv.put(name, "x").catch(unknownAsNull));
+    // A plain put would wait for the member until its timeout, because repeating it is not safe.
+    const written = await timed(() => client.transact((tx) => tx.put(name, "x")));
     await timed(async () => {
-      while (written !== null && (await watch.next()).value?.revision !== written.revision);
+      while ((await watch.next()).value?.revision !== written.revision);
     });
     await timed(() => client.locks.request(`lock-${name}`, () => {}));
     jobRun = deferred<void>();
@@ -187,9 +188,4 @@ async function prepare(
     for (let count = 0; count < ROUNDS; count += 1) await round();
     return longestMs;
   };
-}
-
-function unknownAsNull(error: unknown): null {
-  if (error instanceof ConclaveError && error.outcome === "unknown") return null;
-  throw error;
 }

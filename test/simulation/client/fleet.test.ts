@@ -3,7 +3,7 @@
 import { testSeed } from "@conclave/base/testing";
 import { mutualExclusion, type Simulation, simulate } from "@conclave/testing";
 import { Watch } from "@conclave/wire";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { aborted } from "../../support/client-support.ts";
 import { scaled } from "../../support/scale.ts";
 
@@ -94,6 +94,24 @@ describe("clients of members that have 2,000 streams each", () => {
       expect(client!.session.state).toBe("held");
       expect([5, 6, 7]).toContain(leases.renewals - before);
     }),
+  );
+
+  test(
+    "open at most one connection to each member while all members stall",
+    { timeout: 60_000 },
+    () =>
+      simulate({ seed: 1 }, async (sim) => {
+        const clients = await joinBusyCluster(sim, 10);
+        const dialer = vi.spyOn(sim.network, "dialer");
+        for (const member of [0, 1, 2]) sim.member(member).pause(3_000);
+        const reads = Promise.all(clients.map((client) => client.kv.get("any")));
+        await sim.sleep("2900ms");
+        const routes = dialer.mock.calls.map(([from, , to]) => `${from} > ${to}`);
+        expect(routes.length).toBeGreaterThan(0);
+        expect(routes).toEqual([...new Set(routes)]);
+        await Promise.all([reads, sim.sleep("5s")]);
+        expect(clients.filter(({ session }) => session.state === "lost")).toEqual([]);
+      }),
   );
 
   test("spread their new bindings over two seconds", { timeout: 60_000 }, () =>

@@ -195,7 +195,7 @@ export class RegistrationKey {
       return await this.#ifAt(this.#knownModRevision)
         .then(op.put(this.#fullKey, value, lease), ...writes)
         .else(op.get(this.#fullKey))
-        .commit({ signal });
+        .commitAs("once", { signal, isMovable: true });
     } catch (error) {
       if (isUncertain(error)) this.#wasUncertain = true;
       throw error;
@@ -207,7 +207,7 @@ export class RegistrationKey {
     const published = this.#publishedKeys.map((key) => op.delete(key));
     const { succeeded, revision } = await this.#ifAt(found.modRevision)
       .then(op.delete(this.#fullKey), ...published)
-      .commit({ signal });
+      .commitAs("once", { signal, isMovable: true });
     return succeeded ? { revision, deleted: 1 } : null;
   }
 
@@ -223,7 +223,7 @@ export class RegistrationKey {
       await new Txn(this.#context.transport, NO_NAMESPACE)
         .if(compare({ key: pairs[0]!.key }).leaseId.eq(leaseId))
         .then(...pairs.map(({ key }) => op.delete(key)))
-        .commit({ signal });
+        .commitAs("once", { signal, isMovable: true });
     }
   }
 }
