@@ -2,6 +2,7 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { Client } from "@conclave/client";
 import { type Simulation, simulate } from "@conclave/testing";
+import { listingOf } from "@conclave/wire";
 import { expect, onTestFinished, test } from "vitest";
 
 const QUEUE = "conclave.queue/mails/";
@@ -83,4 +84,30 @@ test("a candidate's key holds its priority, and the candidate is listed with its
     const term = await client.election("mail", { priority: 7 }).campaign();
     const lease = (await client.session.open()).toString(16);
     expect(term.key).toMatch(new RegExp(`^mail/0007${lease}-[0-9a-f]{16}c$`));
+  }));
+
+test("a health record is written in its documented form, and read as an unhealthy instance", () =>
+  withClient(async (client, sim) => {
+    const key = "conclave.health/web/a:1/0123456789abcdef";
+    const value =
+      '{"Op":"unhealthy","reason":"the health check returned false","since":"2026-01-01T00:00:00.000Z",' +
+      '"registration":{"Op":0,"Addr":"a:1","Metadata":{"instance":"0123456789abcdef","status":"unhealthy","weight":1}}}';
+    expect(listingOf(`shop/${key}`, value)).toEqual({
+      endpoint: {
+        key: "shop/web/a:1",
+        addr: "a:1",
+        status: "unhealthy",
+        weight: 1,
+        zone: null,
+        meta: null,
+      },
+      isRegistered: false,
+      problem: { reason: "the health check returned false", since: "2026-01-01T00:00:00.000Z" },
+    });
+    await client.services.register("web", { addr: "a:1" }, { health: () => false });
+    await sim.sleep("1s");
+    const fixed = (text: string): string =>
+      text.replace(/[0-9a-f]{16}/, "0123456789abcdef").replace(/T[\d:.]{12}Z/, "T00:00:00.000Z");
+    const { items } = await client.kv.getAll({ prefix: "" });
+    expect(items.map(({ keyText, text }) => [fixed(keyText), fixed(text)])).toEqual([[key, value]]);
   }));
