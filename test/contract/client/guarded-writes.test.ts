@@ -102,6 +102,42 @@ describeEachServer(
       expect((await client.election("job").leader())?.text).toBe("10");
     });
 
+    test("to one key keep their order when they are repeated, although they are not awaited", async () => {
+      const { client, faults } = await clients.connectFaulty();
+      const { kv } = await client.locks.acquire("job");
+      const put = (value: number) => kv.put("offset", `${value}`);
+      faults.faultOf = (path) => (path === TXN ? "hold-request" : undefined);
+      const lost = [1, 2, 3, 4, 5].map(put);
+      faults.faultOf = () => undefined;
+      await new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
+      const revisions = (await Promise.all([...lost, put(6)])).map(({ revision }) => revision);
+      await faults.sendHeld();
+      expect(revisions).toEqual([...revisions].sort((a, b) => a - b));
+      expect(await client.kv.get("offset")).toMatchObject({ text: "6", version: 6 });
+    });
+
+    test("do not report success because the next holder wrote the same value", async () => {
+      const { client, faults } = await clients.connectFaulty();
+      const other = await clients.connect();
+      const { kv } = await client.locks.acquire("job");
+      faults.cutOffStreams();
+      faults.faultOf = (path) => (path === TXN ? "drop-request" : undefined);
+      const late = kv.put("state", "paid").catch((error) => error);
+      await (await other.locks.acquire("job", { steal: true })).kv.put("state", "paid");
+      faults.faultOf = () => undefined;
+      expect(await late).toMatchObject({ code: "LOCK_LOST", outcome: "unknown" });
+      faults.restoreStreams();
+    });
+
+    test("never return only some of the pairs that they deleted", async () => {
+      const { client, faults } = await clients.connectFaulty();
+      const { kv } = await client.locks.acquire("job");
+      await (await clients.connect()).kv.put("inbox/1", "unseen");
+      faults.failNext(TXN, "drop-answer");
+      const draining = kv.deleteAll("inbox/", { previous: true });
+      await expect(draining).rejects.toMatchObject({ outcome: "unknown" });
+    });
+
     test("with a nested transaction are not repeated, and never follow a later write", async () => {
       const { client, faults } = await clients.connectFaulty();
       const { kv } = await client.locks.acquire("job");

@@ -159,8 +159,8 @@ export interface DeleteResult {
 export interface Op<Result> {
   /** @internal */
   readonly isRead: boolean;
-  /** Whether it is a put or a delete. @internal */
-  readonly isPlainWrite?: boolean;
+  /** Undefined for a read or a nested transaction. @internal */
+  readonly write?: "put" | "delete" | "delete-with-previous";
   /** The key that a put writes. @internal */
   readonly written?: Bytes;
   /** @internal */
@@ -328,7 +328,7 @@ export const op = {
     checkOptions(options, WRITE_RULES);
     return {
       isRead: false,
-      isPlainWrite: true,
+      write: options.previous ? "delete-with-previous" : "delete",
       request: (namespace) => ({ requestDeleteRange: deleteRequest(namespace, target, options) }),
       result: (namespace, response, revision) =>
         deleteResult(namespace, ofKind(response.responseDeleteRange), revision),
@@ -360,7 +360,7 @@ function putOp<T, Key extends Bytes | TypedKey<unknown> = TypedKey<T>>(
   checkOptions(options, WRITE_RULES);
   return {
     isRead: false,
-    isPlainWrite: true,
+    write: "put",
     written: targetOf(key).key,
     request: (namespace) => ({ requestPut: putRequest(namespace, key, value, options) }),
     result: (namespace, response, revision) =>

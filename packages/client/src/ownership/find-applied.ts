@@ -3,9 +3,15 @@ import type { ClientContext } from "../context.ts";
 import type { Op } from "../kv/op.ts";
 import type { CallLimits } from "../transport/transport.ts";
 
+/** Whether the results can be recovered. Those of reads and nested transactions cannot, and deleted pairs only if a put gives their revision. */
+export function canFindApplied(ops: readonly Op<unknown>[]): boolean {
+  const hasPut = ops.some(({ write }) => write === "put");
+  return ops.every(({ write }) => (hasPut ? write !== undefined : write === "delete"));
+}
+
 /**
  * Reads the keys of a transaction of puts and deletes whose response was lost, and recovers its results from their history. A
- * deletion leaves no trace, so without a put the results describe the keys at `sentAfter`. Requires: it can no longer be applied.
+ * deletion leaves no trace, so without a put the counts describe the keys at `sentAfter`. Requires: it can no longer be applied.
  * @param sentAfter a revision that the store had reached before the transaction was sent
  * @returns null if the keys do not show its effect
  * @throws ConclaveError

@@ -2,6 +2,7 @@
  * Keeps the writes of one hold in order. Each write requires that the hold's key has not been written since the last response.
  * After an unknown outcome, the key is rewritten unchanged, so the abandoned request fails however late it arrives.
  */
+import { byteStringOf } from "@conclave/base";
 import { inDoubt, OperationLimit, onAbort, orAborted } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { LockLostError } from "../errors.ts";
@@ -10,7 +11,7 @@ import { type Op, op } from "../kv/op.ts";
 import { isOutage, isUncertain, retryAfter } from "../retry.ts";
 import { isFull } from "../session/full-store.ts";
 import type { CallLimits } from "../transport/transport.ts";
-import { findApplied } from "./find-applied.ts";
+import { canFindApplied, findApplied } from "./find-applied.ts";
 
 type Ops = readonly Op<unknown>[];
 
@@ -34,6 +35,8 @@ export class OrderedWrites {
   readonly #context: ClientContext;
   readonly #hold: Guarded;
   readonly #inProgress = new Set<Promise<unknown>>();
+  /** For each key, resolves when the writes to it that are being repeated have ended. A range counts as its first key. */
+  readonly #repeating = new Map<string, Promise<void>>();
   /** A new write requires that the key is no newer than this. Never decreases. */
   #revision: number;
   /** The highest such revision of an abandoned request that may still be applied; 0 if there is none. */
@@ -71,25 +74,63 @@ export class OrderedWrites {
     const { runtime, transport } = this.#context;
     const { signal, timeoutMs = transport.timeoutMs } = limits;
     const deadlineMs = runtime.clock.nowMs() + timeoutMs;
-    const rest = () => ({ signal, timeoutMs: Math.ceil(deadlineMs - runtime.clock.nowMs()) });
+    const rest = () => ({
+      signal,
+      timeoutMs: Math.max(1, Math.ceil(deadlineMs - runtime.clock.nowMs())),
+    });
+    const isDelayed = this.#repeating.size > 0;
+    if (isDelayed) await this.#waitFor(this.#repeatsOf(this.#keysOf(ops)), rest());
     const sentAfter = Math.max(this.#revision, transport.revision);
-    // The results of reads and nested transactions cannot be recovered, so they wait for their member.
-    const isMovable = ops.every((each) => each.isPlainWrite);
+    const isMovable = canFindApplied(ops);
     try {
-      return await this.#send(ops, { ...limits, isMovable }, rest);
+      return await this.#send(ops, { ...(isDelayed ? rest() : limits), isMovable }, rest);
     } catch (error) {
       if (!isMovable || !isUncertain(error) || !isOutage(error)) throw error;
       const repeat = async (): Promise<readonly unknown[]> => {
         if (this.#mustCancelBefore(ops)) await this.cancelAbandoned(rest());
         const results = await findApplied(this.#context, ops, sentAfter, rest);
-        return results ?? (await this.#send(ops, rest(), rest));
+        if (results === null) return await this.#send(ops, rest(), rest);
+        await this.#send([], rest(), rest); // Unless the hold is still valid, a successor may have written the same values.
+        return results;
       };
-      return await retryAfter(error, runtime, { signal, deadlineMs }, repeat).catch((last) => {
+      const repeated = this.#inTurn(ops, rest(), () =>
+        retryAfter(error, runtime, { signal, deadlineMs }, repeat),
+      );
+      return await repeated.catch((last) => {
         // A successor may have overwritten the write, so a loss does not prove that it was not applied.
         if (last instanceof LockLostError) throw Object.assign(last, { outcome: "unknown" });
         throw signal?.aborted ? inDoubt(last) : error;
       });
     }
+  }
+
+  /** Repeats a write after the earlier repetitions for its keys. Otherwise, writes that were not awaited could undo later ones. */
+  #inTurn<Result>(ops: Ops, limits: CallLimits, repeat: () => Promise<Result>): Promise<Result> {
+    const keys = this.#keysOf(ops);
+    const earlier = this.#repeatsOf(keys);
+    const repeated = this.#waitFor(earlier, limits).then(repeat);
+    const over = Promise.allSettled([...earlier, repeated]).then(() => {
+      for (const key of keys) if (this.#repeating.get(key) === over) this.#repeating.delete(key);
+    });
+    for (const key of keys) this.#repeating.set(key, over);
+    return repeated;
+  }
+
+  #keysOf(ops: Ops): readonly string[] {
+    return ops.flatMap((each) => {
+      const { requestPut, requestDeleteRange } = each.request(this.#context.namespace);
+      const key = (requestPut ?? requestDeleteRange)?.key;
+      return key === undefined ? [] : [byteStringOf(key)];
+    });
+  }
+
+  #repeatsOf(keys: readonly string[]): readonly Promise<void>[] {
+    return keys.flatMap((key) => this.#repeating.get(key) ?? []);
+  }
+
+  async #waitFor(writes: Iterable<Promise<unknown>>, limits: CallLimits): Promise<void> {
+    using limit = new OperationLimit(this.#context.runtime.clock, "the write", limits);
+    await orAborted(Promise.allSettled(writes), limit.signal);
   }
 
   /** Sends the write, and sends it again if it was refused only because the key had been rewritten. */
