@@ -262,7 +262,7 @@ export class Claims {
     return this.#context
       .txn()
       .then(...ops)
-      .commit({ signal: this.#over.signal });
+      .commitAs("once", { signal: this.#over.signal, isMovable: true });
   }
 
   async #claim(): Promise<NextStep> {
@@ -287,7 +287,7 @@ export class Claims {
       .txn()
       .if(isRegistered, ...this.#member.conditions()!)
       .then(...claims)
-      .commit({ signal: this.#over.signal });
+      .commitAs("once", { signal: this.#over.signal, isMovable: true });
     const response = await sending.catch((error: unknown) => {
       for (const id of ids) isUncertain(error) ? table.move(id, "in-doubt") : this.#reset(id);
       if (isUncertain(error)) this.#rewriteSoon();
@@ -403,7 +403,9 @@ export class Claims {
     const write = term.lost.aborted ? op.delete(term.key) : op.put(term.key, value, { leaseId });
     try {
       const txn = this.#context.txn().if(compare({ key: term.key }).leaseId.eq(leaseId));
-      const { succeeded, revision } = await txn.then(write).commit({ signal: this.#over.signal });
+      const { succeeded, revision } = await txn
+        .then(write)
+        .commitAs("once", { signal: this.#over.signal, isMovable: true });
       this.#registeredAt = revision;
       this.#revision = revision;
       if (!succeeded && !term.lost.aborted) await term.verify();

@@ -3,7 +3,7 @@ import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
-import type { CallOptions } from "../limits.ts";
+import { type CallOptions, limitsOf } from "../limits.ts";
 import { configText, decodeConfig, type ShardCount, type ShardKeys } from "./format.ts";
 import { GroupState } from "./group.ts";
 import { checkedName, type ShardsOptions } from "./options.ts";
@@ -38,7 +38,7 @@ export async function openGroup(
       .txn()
       .if(compare({ key: keys.config }).absent())
       .then(op.put(keys.config, configText(count ?? null)), list)
-      .commit(options);
+      .commitAs("idempotent", limitsOf(options));
   }
 }
 
