@@ -1,10 +1,10 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { connect, op } from "@conclave/client";
 import { startServer } from "@conclave/server";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -97,14 +97,29 @@ describe.skipIf(missing !== "")(`conclave register${missing}`, { timeout: TEST_M
     expect(await instance.status).toBe(137);
   });
 
-  test("drains and stops when the shell that npm started it with has exited", async () => {
+  test("drains and stops when npx receives SIGTERM", async () => {
     const { url, client } = await setUp();
-    const line = quoted([conclaveServer.path, "register", "web", ADDR, "--drain", "0", ...PROGRAM]);
-    const env = { ETCDCTL_ENDPOINTS: url, npm_lifecycle_script: "conclave" };
-    await using shell = new Started(["sh", "-c", `${line}; true`], { env });
-    const [, pid] = await shell.printed(/pid (\d+)/);
-    shell.child.kill("SIGTERM");
-    await shell.status; // Its output is closed when the last process has exited.
+    const project = dirname(await newFile());
+    await mkdir(join(project, "node_modules/.bin"), { recursive: true });
+    await symlink(conclaveServer.path, join(project, "node_modules/.bin/conclave"));
+    await writeFile(join(project, "package.json"), "{}");
+    const line = quoted([
+      "npx",
+      "--offline",
+      "--no",
+      "conclave",
+      "register",
+      "web",
+      ADDR,
+      "--drain",
+      "0",
+      ...PROGRAM,
+    ]);
+    const env = { ETCDCTL_ENDPOINTS: url, npm_config_local_prefix: project };
+    await using npx = new Started(["sh", "-c", `cd ${quoted([project])} && exec ${line}`], { env });
+    const [, pid] = await npx.printed(/pid (\d+)/);
+    npx.child.kill("SIGTERM");
+    await npx.status; // Its output is closed when the last process has exited.
     expect([isAlive(Number(pid)), await statusOf(client, KEY)]).toEqual([false, undefined]);
   });
 
