@@ -128,6 +128,19 @@ test("the leader proposes to revoke an expired lease in its term, and not earlie
   expect(expired).toEqual([{ term: TERM, leases: [5n] }]);
 });
 
+test("an expiry spares a lease that took over the id while leadership was being confirmed", () => {
+  const { cluster, lead, grant, revoke, tick, reads, expired } = keeper();
+  lead();
+  grant(5n, 10);
+  grant(6n, 10);
+  cluster.provesLeadership = false;
+  tick(10_000);
+  revoke(5n);
+  grant(5n, 10);
+  for (const read of reads) read.onReadable();
+  expect(expired).toEqual([{ term: TERM, leases: [6n] }]);
+});
+
 test("a renewal resets a lease to its full TTL", () => {
   const { lead, grant, tick, renew, expired, remaining } = keeper();
   lead();

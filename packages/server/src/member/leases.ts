@@ -167,11 +167,14 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
       const dueMs = this.#o.clock.nowMs() + EXPIRE_RETRY_MS;
       for (const id of due) this.#expiry.retry(id, dueMs);
     };
-    const body = encodeLeaseExpire({ term: this.#term, leases: due });
     const waiter = { onResult: retry, onRefused: retry };
-    this.#provingLeadership(retry, () =>
-      this.#consensus.propose(CommandKind.LEASE_EXPIRE, body, waiter, true),
-    );
+    this.#provingLeadership(retry, () => {
+      // Meanwhile, a lease may have been revoked and its id granted again.
+      const leases = due.filter((id) => this.#expiry.isExpiring(id, this.#o.clock.nowMs()));
+      if (leases.length === 0) return;
+      const body = encodeLeaseExpire({ term: this.#term, leases });
+      this.#consensus.propose(CommandKind.LEASE_EXPIRE, body, waiter, true);
+    });
   }
 
   #maybeCheckpoint(): void {
