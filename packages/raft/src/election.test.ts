@@ -322,6 +322,19 @@ test("a follower whose leader is reported gone grants pre-votes immediately, and
   expect(only(drain(raft).messages, "pre-vote")).toMatchObject([{ term: 4 }, { term: 4 }]);
 });
 
+test("a reconnection repeats a pre-vote early, and does not disturb a follower", () => {
+  const raft = followerOf2();
+  const preVotesAfterReconnection = () => {
+    drain(raft);
+    raft.reportReconnected();
+    for (let ticks = 0; ticks <= LEASE / 5; ticks += 1) raft.tick();
+    return only(drain(raft).messages, "pre-vote");
+  };
+  expect(preVotesAfterReconnection()).toEqual([]);
+  raft.campaign();
+  expect(preVotesAfterReconnection()).toMatchObject([{ term: 4 }, { term: 4 }]);
+});
+
 test("a heartbeat ends the suspicion that the leader is gone", () => {
   const raft = followerOf2();
   raft.reportGone(2n);

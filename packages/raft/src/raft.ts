@@ -31,7 +31,14 @@ import {
   snapshotMarkAt,
   takeRead,
 } from "./replication.ts";
-import { isSoleVoter, mayCampaign, RaftState, type Restored, suspectLeader } from "./state.ts";
+import {
+  campaignSoon,
+  isSoleVoter,
+  mayCampaign,
+  RaftState,
+  type Restored,
+  suspectLeader,
+} from "./state.ts";
 import { startTransfer, type TransferResult } from "./transfer.ts";
 
 export interface RaftOptions {
@@ -228,6 +235,11 @@ export class Raft {
   reportUnreachable(id: MemberId): void {
     const progress = this.#state.leadership?.progress.get(id);
     if (progress?.state === "replicate") progress.becomeProbe();
+  }
+
+  /** Reports that a link works again after it lost messages. A pre-vote, which disrupts nothing, is repeated early. */
+  reportReconnected(): void {
+    if (this.#state.role === "pre-candidate") campaignSoon(this.#state);
   }
 
   /** Reports that the process of `id` appears to have exited. The report may be wrong. See {@link suspectLeader}. */

@@ -18,7 +18,7 @@ import type { Role } from "./ready.ts";
 import { Outbox } from "./ready.ts";
 import { Recovery } from "./recovery.ts";
 
-/** Factor by which the election timeout is shortened when the leader is reported gone. */
+/** Factor by which the election timeout is shortened when the leader is reported gone, or a pre-vote was lost. */
 const SHORT_WAITS = 5;
 
 /** A leadership transfer in progress (thesis 3.10). */
@@ -216,6 +216,12 @@ export function restartElectionTimer(state: RaftState): void {
 export function suspectLeader(state: RaftState): void {
   const { electionTicks, preVote } = state.config;
   if (!preVote || !isPassive(state.role) || state.electionElapsed >= electionTicks) return;
+  campaignSoon(state);
+}
+
+/** Lets the election timer expire after a short random delay. */
+export function campaignSoon(state: RaftState): void {
+  const { electionTicks } = state.config;
   state.electionElapsed = electionTicks;
   const shortWaitTicks = Math.max(1, Math.floor(electionTicks / SHORT_WAITS));
   state.electionTimeout = electionTicks + 1 + nextBelow(state.prng, shortWaitTicks);

@@ -36,6 +36,22 @@ test.each(SEEDS)("a cluster is whole within 3 s after a long partition (seed %i)
   expect(await three.until(() => three.isWhole)).toBeLessThan(3_000);
 });
 
+test.each(SEEDS)(
+  "a leader is elected within 0.9 s after a short blackout (seed %i)",
+  async (seed) => {
+    const three = await ThreeMembers.start(seed);
+    await three.pass(1_000 + 50 * seed);
+    three.cutAll();
+    await three.pass(2_750);
+    forgetConnections(three);
+    three.cluster.network.heal();
+    await three.until(
+      () => three.cluster.running.some(({ node }) => node?.consensus.isLeading),
+      900,
+    );
+  },
+);
+
 test("a silent member counts as unreachable after two election timeouts", async () => {
   const three = await ThreeMembers.start(1);
   await three.pass(1_000);

@@ -285,6 +285,7 @@ export class Peers {
         this.#listener?.wake();
       },
       onRemoved: () => this.#listener?.onRemoved(),
+      onReplaced: () => this.#raft.reportReconnected(),
       callTimeoutMs: this.timeoutMs,
       silenceMsMax: 2 * this.#o.electionTimeoutMs,
       damagedFrames: this.damagedFrames,

@@ -18,6 +18,7 @@ export interface PeerCaller extends Caller {
 type PeerConnectionOptions = Omit<PeerLinkOptions, "caller" | "onResponse"> & {
   /** Opens a new channel, which resolves the peer's name again. */
   readonly dial: () => PeerCaller;
+  readonly onReplaced: () => void;
 };
 
 interface LinkedChannel {
@@ -99,6 +100,7 @@ export class PeerConnection {
     this.link.abandon();
     this.close();
     this.#current = channel;
+    this.#o.onReplaced();
   }
 
   #closeReplacements(shouldClose: (channel: LinkedChannel, at: number) => boolean): void {

@@ -36,6 +36,8 @@ interface PeerTransportOptions {
   readonly onGone: (id: MemberId) => void;
   /** A peer reports that this member was removed from the cluster. */
   readonly onRemoved: () => void;
+  /** A silent link was replaced by one that works. */
+  readonly onReplaced: () => void;
   /** How long the leader may take to answer a forwarded call. Milliseconds. */
   readonly callTimeoutMs: number;
   /** How long a link may be silent before its member counts as unreachable. Milliseconds. */
@@ -120,12 +122,12 @@ export class PeerTransport {
   }
 
   #connect(to: MemberId, peerUrls: readonly string[], loggedUrls: readonly string[] | null): Peer {
-    const { clock, logger, silenceMsMax, onUnreachable, onGone, onRemoved } = this.#o;
+    const { clock, logger, silenceMsMax, onUnreachable, onGone, onRemoved, onReplaced } = this.#o;
     const dial = () => this.#o.dial(to, peerUrls, () => onGone(to));
     const identity = this.#identity(to);
     const describe = () => ({ name: this.#o.nameOf(to), urls: peerUrls });
     const traffic = this.#o.traffic.of(to);
-    const reports = { onUnreachable, onRemoved };
+    const reports = { onUnreachable, onRemoved, onReplaced };
     const options = {
       to,
       describe,
