@@ -93,8 +93,8 @@ module.exports = {
     {
       name: "rpc-knows-only-sockets",
       severity: "error",
-      // route.ts asks the system which loopback interface a socket is on.
-      from: { path: "^packages/rpc/src", pathNot: "(\\.test|http2/route)\\.ts$" },
+      // route.ts asks the system which loopback interface a socket is on, and names.ts resolves host names.
+      from: { path: "^packages/rpc/src", pathNot: "(\\.test|http2/route|client/names)\\.ts$" },
       to: { dependencyTypes: ["core"], pathNot: "^(node:)?(net|tls)$" },
     },
     { name: "not-resolvable", severity: "error", from: {}, to: { couldNotResolve: true } },
