@@ -38,11 +38,24 @@ export interface ConclaveModuleAsyncOptions<Given extends readonly unknown[]> {
 /**
  * Builds the options of a decorator from providers, such as Nest's `ConfigService`. Pass it in place of the options.
  * @example
- * ```typescript
- * class Feeds {
- *   @OnShard("feeds", { inject: [Config], useFactory: (config: Config) => ({ name: config.podName }) })
- *   async follow(shard: Shard) {}
+ * ```ts
+ * import type { Shard } from "conclave/client";
+ * import { type InjectedOptions, OnShard } from "conclave/client/nestjs";
+ *
+ * class Config {
+ *   readonly podName = "worker-0";
  * }
+ * const options: InjectedOptions<{ name: string }> = {
+ *   inject: [Config],
+ *   useFactory: (config: Config) => ({ name: config.podName }),
+ * };
+ * class Feeds {
+ *   @OnShard("feeds", options)
+ *   async follow(shard: Shard) {
+ *     await shard.until();
+ *   }
+ * }
+ * console.log(Feeds.name); // Feeds
  * ```
  */
 export interface InjectedOptions<Options> {
