@@ -106,8 +106,9 @@ export class Responsiveness {
       const worker = group.worker(name);
       if (worker?.stage === undefined) continue;
       const isPinged = worker.modRevision <= ping;
-      if (!isPinged && !hasIdleShard(group, worker, shards)) continue;
-      const state = `${worker.modRevision} ${isPinged}`;
+      const idle = isPinged ? "pinged" : countIdle(group, worker, shards);
+      if (idle === 0) continue;
+      const state = `${worker.modRevision} ${idle}`;
       const known = previous.get(name);
       const sinceMs = known?.state === state ? known.sinceMs : nowMs;
       this.#waits.set(name, { sinceMs, state });
@@ -120,9 +121,9 @@ export class Responsiveness {
   }
 }
 
-/** Whether one of its shards has no owner, for no reason that the worker has reported. */
-function hasIdleShard(group: GroupState, worker: Registration, shards: readonly string[]): boolean {
-  if (worker.stage === "failing") return false;
+/** The number of its shards that have no owner, for no reason that the worker has reported. */
+function countIdle(group: GroupState, worker: Registration, shards: readonly string[]): number {
+  if (worker.stage === "failing") return 0;
   const failing = new Set(worker.failing.map(([id]) => id));
-  return shards.some((id) => group.ownerName(id) === undefined && !failing.has(id));
+  return shards.filter((id) => group.ownerName(id) === undefined && !failing.has(id)).length;
 }

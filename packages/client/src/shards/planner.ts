@@ -16,9 +16,11 @@ import { Responsiveness, Turnover } from "./observations.ts";
 import { planFor, type Write } from "./plan.ts";
 import { grantReservation } from "./reservation.ts";
 
-/** Changes of owners are collected for this long before the next plan, plus 1 ms for every {@link SHARDS_PER_MS} shards. */
+/** Changes of owners are collected for this long before the next plan. */
 const OWNERS_DELAY_MS = 200;
-const SHARDS_PER_MS = 50;
+/** Owners and timers also wait for this multiple of the time that the last plan took, so a large group leaves time for its claims. */
+const REST_FACTOR = 10;
+const REST_MAX_MS = 20_000;
 /** Assignments in one transaction. A server accepts 128 operations. Count. */
 const WRITES_MAX = 100;
 /** Assignments in one transaction, unless a single one is larger. A server accepts 1.5 MiB. */
@@ -49,6 +51,7 @@ export async function plan(
   using changed = new ChangeFlag(clock);
   /** Changes that the other workers expect a response to, and how many of them have had it. Counts. */
   let [requests, responses] = [1, 0];
+  let restMs = 0;
   const options = { signal, onError: (error: unknown) => reporter.report(error) };
   await using mirror = mirrorGroup(context, { prefix: keys.prefix }, group, options, (batch) => {
     const touched = [...batch.puts.keys(), ...batch.deletes];
@@ -57,7 +60,7 @@ export async function plan(
       turnover.observe(group, clock.nowMs());
     }
     if (batch.resync || touched.some((key) => key.startsWith(keys.group))) changed.raise();
-    else changed.raiseAt(clock.nowMs() + OWNERS_DELAY_MS + mirror.size / SHARDS_PER_MS);
+    else changed.raiseAt(clock.nowMs() + OWNERS_DELAY_MS + restMs);
   });
   await mirror.ready();
   await supervise(context, { signal, reporter, delay: FOREGROUND_DELAY }, async () => {
@@ -65,9 +68,6 @@ export async function plan(
     const nowMs = clock.nowMs();
     const settleFactor = turnover.settleFactor(nowMs);
     const { dueMs, ...observed } = responsiveness.observe(group, mirror.revision, nowMs);
-    for (const atMs of [dueMs, turnover.admissionMs, turnover.calmMs]) {
-      if (atMs > nowMs) changed.raiseAt(atMs);
-    }
     const { writes, sessions } = planFor(group, {
       ...observed,
       name,
@@ -76,6 +76,10 @@ export async function plan(
       elsewhere: local.plannedBesides(name),
     });
     local.setPlanned(name, sessions);
+    restMs = Math.min(REST_MAX_MS, REST_FACTOR * (clock.nowMs() - nowMs));
+    for (const atMs of [dueMs + restMs, turnover.admissionMs, turnover.calmMs]) {
+      if (atMs > nowMs) changed.raiseAt(atMs);
+    }
     const seen = requests;
     if (writes.length === 0 && seen === responses && settleFactor === group.settleFactor) return 0;
     try {
