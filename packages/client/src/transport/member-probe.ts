@@ -24,8 +24,8 @@ export class MemberProbe {
   constructor(caller: Caller) {
     this.#caller = caller;
     const probe: Prober = (endpoint, onResult) => this.#probe(endpoint, onResult);
-    this.movable = { isMovable: true, probe };
-    this.patient = { isMovable: false, probe };
+    this.movable = { kind: "repeatable", probe };
+    this.patient = { kind: "patient", probe };
   }
 
   /** The time between probes that members with many clients have asked for; otherwise 0. ms */

@@ -122,12 +122,12 @@ test("a read leaves an unresponsive member only once, because it may be what blo
   const { caller, clock, transport } = transportWithOneRetry();
   void read(transport);
   const first = caller.takeUnary();
-  expect(first.options.failover?.isMovable).toBe(true);
+  expect(first.options.failover?.kind).toBe("repeatable");
   first.fail(Status.UNAVAILABLE, `a:1 ${NOT_RESPONDING}`);
   await expect
     .poll(() => {
       clock.advance(0);
-      return caller.unaryCalls[0]?.options.failover?.isMovable;
+      return caller.unaryCalls[0]?.options.failover?.kind === "repeatable";
     })
     .toBe(false);
 });
@@ -160,6 +160,6 @@ test.each([
   ({ method, effect, limits, isMovable }) => {
     const { caller, transport } = transportWithOneRetry();
     void transport.call(method as typeof KV.Put, {}, effect, limits);
-    expect(caller.takeUnary().options.failover?.isMovable).toBe(isMovable);
+    expect(caller.takeUnary().options.failover?.kind).toBe(isMovable ? "repeatable" : "patient");
   },
 );

@@ -49,14 +49,14 @@ class Rig {
   call(kind: "repeatable" | "patient", requestBytes = 0): CallStatus & { readonly tookMs: number } {
     const sinceMs = this.clock.nowMs();
     const ends: CallStatus[] = [];
-    const options = { failover: { isMovable: kind === "repeatable", probe: this.#probe } };
+    const options = { failover: { kind, probe: this.#probe } };
     this.channel.unary("/t.S/Who", Buffer.alloc(requestBytes), options, (end) => ends.push(end));
     while (ends[0] === undefined) this.clock.advance(1);
     return { ...ends[0], tookMs: this.clock.nowMs() - sinceMs };
   }
 
   subscribe(isSubscribed: () => boolean): ClientStream {
-    const failover = { isMovable: true, probe: this.#probe, isSubscribed } as const;
+    const failover = { kind: "repeatable", probe: this.#probe, isSubscribed } as const;
     return this.channel.stream("/t.S/Chat", { failover }, { onMessage: () => {}, onEnd: () => {} });
   }
 

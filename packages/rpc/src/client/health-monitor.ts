@@ -142,7 +142,9 @@ export class HealthMonitor {
       const { connection } = subchannel;
       if (connection === null || connection.heardAtMs > sinceMs) continue;
       connection.challenge();
-      const movable = connection.calls.filter(({ options }) => options.failover?.isMovable);
+      const movable = connection.calls.filter(
+        ({ options }) => options.failover?.kind === "repeatable",
+      );
       const allowedMs = (1 + uploadRounds(movable)) * TICK_MS;
       if ((connection.unansweredMs ?? 0) >= allowedMs) subchannel.redial(false);
     }
@@ -225,7 +227,7 @@ export class HealthMonitor {
     inquiry.lostRounds += 1;
     if (inquiry.lostRounds < SUSPECT_ROUNDS) return;
     health.isSuspect = true;
-    const movable = calls.filter(({ options }) => options.failover?.isMovable);
+    const movable = calls.filter(({ options }) => options.failover?.kind === "repeatable");
     if (inquiry.lostRounds < SUSPECT_ROUNDS + uploadRounds(movable)) return;
     health.inquiry = null;
     const message = `${subchannel.target.endpoint} ${NOT_RESPONDING}`;

@@ -232,7 +232,8 @@ export class Subchannel {
     for (const call of connection.calls) {
       const { failover, isProbe } = call.options;
       const stays = !isDead && call.isAwaited && !failover?.isSubscribed;
-      if ((failover?.isMovable || isProbe) && !stays) call.abort(Status.UNAVAILABLE, message);
+      if ((failover?.kind === "repeatable" || isProbe) && !stays)
+        call.abort(Status.UNAVAILABLE, message);
     }
     this.health.inquiry = null;
     connection.retire();

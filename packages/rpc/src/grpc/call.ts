@@ -141,8 +141,8 @@ export interface CallOptions {
 
 /** How a call takes part in the detection of endpoints that have stopped responding. It ends there with UNAVAILABLE. */
 export interface Failover {
-  /** Whether the call is ended, so that its caller can repeat it elsewhere. Otherwise a slow response only triggers a probe. */
-  readonly isMovable?: boolean;
+  /** A `repeatable` call is ended, so that its caller can repeat it elsewhere. For the others, a slow response only triggers a probe. */
+  readonly kind: "repeatable" | "write" | "patient";
   readonly probe: Prober;
   /** For a stream: whether the server may send at any time. Silence proves nothing then, so the endpoint is probed regularly. */
   readonly isSubscribed?: (() => boolean) | undefined;
