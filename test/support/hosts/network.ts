@@ -87,7 +87,8 @@ export class Network implements AsyncDisposable {
       `address add ${ROUTER}/32 dev lo`,
       `route add blackhole ${SUBNET}`,
     );
-    const network = new Network(directory, router, await RouterSockets.open(router));
+    const sockets = await RouterSockets.open(router, join(directory, "relay"));
+    const network = new Network(directory, router, sockets);
     await network.#load();
     await network.addHosts(...hosts);
     return network;

@@ -1,62 +1,56 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import type { Socket as UdpSocket } from "node:dgram";
 import { once } from "node:events";
-import { createServer, type Server, type Socket } from "node:net";
+import { connect, createServer, type Server, type Socket } from "node:net";
 import { pipeline } from "node:stream";
 import { freePorts } from "../free-ports.ts";
 import type { Namespace } from "./namespace.ts";
 
-/** A socket stays in the namespace that created it, even when it is passed to another process. */
+/** Each relayed connection starts with `address port`, padded to this size. */
+const TARGET_BYTES = 32;
+
+/** Runs on the router. The UDP socket stays in that namespace when it is passed to this process. */
 const PROGRAM = `
-const names = require("node:dgram").createSocket("udp4");
-names.bind(53, () => process.send(0, names, () => names.close()));
-process.on("message", ({ id, host, port }) => {
-  const socket = require("node:net").connect(port, host).pause();
-  socket.on("connect", () => process.send(id, socket)).on("error", () => process.send(id));
-});`;
+const net = require("node:net"), names = require("node:dgram").createSocket("udp4");
+const relay = net.createServer((near) => near.on("error", () => {}).once("readable", () => {
+  const [host, port] = String(near.read(${TARGET_BYTES})).split(" ");
+  if (port === undefined) return near.destroy();
+  const far = net.connect({ host, port, noDelay: true });
+  require("node:stream").pipeline(near, far, near, () => far.destroy());
+}));
+relay.listen(process.argv[1], () => names.bind(53, () => process.send(0, names, () => names.close())));`;
 
 /** Gives this process sockets on the router, without a link between the namespaces and the machine's network. */
 export class RouterSockets implements Disposable {
   /** Receives the DNS queries of all hosts. */
   readonly names: UdpSocket;
-  readonly #child: ChildProcess;
-  readonly #waiting = new Map<number, (socket: Socket | undefined) => void>();
+  /** The Unix socket of the relay. */
+  readonly #path: string;
   readonly #servers: Server[] = [];
   /** The relayed connections, with the address that each leads to. */
   readonly #relayed = new Map<Socket, string>();
-  #lastId = 0;
 
-  private constructor(child: ChildProcess, names: UdpSocket) {
-    this.#child = child;
+  private constructor(path: string, names: UdpSocket) {
+    this.#path = path;
     this.names = names;
-    child.on("message", (id: number, socket: Socket | undefined) => {
-      this.#waiting.get(id)?.(socket);
-      this.#waiting.delete(id);
-    });
   }
 
-  static async open(router: Namespace): Promise<RouterSockets> {
-    const [file, ...args] = [...router.prefix, process.execPath, "-e", PROGRAM];
+  static async open(router: Namespace, path: string): Promise<RouterSockets> {
+    const [file, ...args] = [...router.prefix, process.execPath, "-e", PROGRAM, path];
     const child = spawn(file, args, { stdio: ["ignore", "ignore", "inherit", "ipc"] });
     const [, names] = await once(child, "message", { signal: AbortSignal.timeout(60_000) });
-    return new RouterSockets(child, names);
+    return new RouterSockets(path, names);
   }
 
   /** @returns a loopback port whose connections are relayed to `port` at the current `address()` */
   async forward(address: () => string, port: number): Promise<number> {
     const [local = 0] = await freePorts(1);
-    const server = createServer({ pauseOnConnect: true, noDelay: true }, (near) => {
-      near.on("error", () => {}); // the relay ends with either side
+    const server = createServer({ noDelay: true }, (near) => {
       this.#relayed.set(near, address());
       near.on("close", () => this.#relayed.delete(near));
-      this.#lastId += 1;
-      this.#waiting.set(this.#lastId, (far) => {
-        if (far === undefined) near.destroy();
-        else pipeline(near, far.setNoDelay(), near, () => far.destroy());
-      });
-      this.#child.send({ id: this.#lastId, host: address(), port }, (error) => {
-        if (error !== null) near.destroy();
-      });
+      const far = connect(this.#path);
+      far.write(`${address()} ${port}`.padEnd(TARGET_BYTES));
+      pipeline(near, far, near, () => far.destroy());
     });
     this.#servers.push(server);
     await once(server.listen(local, "127.0.0.1"), "listening");
