@@ -62,7 +62,7 @@ export const isOutage = (error: unknown): boolean => isKind(error, "outage");
 
 /** Whether connections fail because of a certificate. The code is that of an outage, but the failure lasts until someone acts. */
 export function isCertificateFailure(error: unknown): boolean {
-  return isOutage(error) && /certificate|tls\.cert/.test((error as Error).message);
+  return isOutage(error) && (error as Error).message.includes("certificate");
 }
 
 /** Whether the failed request may have taken effect, or still may. */

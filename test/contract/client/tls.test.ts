@@ -86,7 +86,7 @@ function suite(kind: ServerKind): void {
 
     await install(stranger);
     proxy.resetAll();
-    await expect.poll(() => String(errors[0]), { timeout: 30_000 }).toMatch(/issuer of tls\.cert/);
+    await expect.poll(() => String(errors[0]), { timeout: 30_000 }).toMatch(/client certificate/);
 
     await install(authority);
     await eventually(() => queue.add("after", { id: "after" }), 30_000);
@@ -153,7 +153,7 @@ function suite(kind: ServerKind): void {
       [
         "with a certificate from an unknown CA",
         async () => pemOf(await stranger.issue("mallory")),
-        "not trust the issuer of tls.cert",
+        "not trust the issuer of the client certificate, tls.cert",
       ],
       [
         "with an expired certificate",
@@ -162,7 +162,7 @@ function suite(kind: ServerKind): void {
           const terms = { commonName: "late", hosts: [], days: -1 };
           return issueCertificate({ cert: String(cert), key: String(key) }, terms);
         },
-        "tls.cert expired on ",
+        "the client certificate, tls.cert, expired on ",
       ],
     ] as const)("%s the server rejects the client", async (_title, own, problem) => {
       const { ca, servername } = tls;

@@ -169,6 +169,6 @@ function refusedCertificate({ tls = {} }: FailedCall): string {
   if (!cert || !key) return `${refused}it may require a client certificate, tls.cert with tls.key`;
   const ended = new X509Certificate(String(cert)).validTo;
   return Date.parse(ended) < Date.now()
-    ? `${refused}tls.cert expired on ${ended}; renew it`
-    : `${refused}it may not trust the issuer of tls.cert`;
+    ? `${refused}the client certificate, tls.cert, expired on ${ended}; renew it`
+    : `${refused}it may not trust the issuer of the client certificate, tls.cert`;
 }
