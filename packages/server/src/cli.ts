@@ -3,6 +3,7 @@ import { systemClock } from "@conclave/base";
 import { runCommandLine } from "./cli/command.ts";
 import { giveHeapRoom, isHeapGrowthSet, processHeap } from "./cli/heap-room.ts";
 import { processHost } from "./cli/process-host.ts";
+import { hostResources } from "./observe/host-resources.ts";
 import { startServer } from "./server.ts";
 import { findStartProblems } from "./start-problems.ts";
 
@@ -10,7 +11,9 @@ const isV8 = process.versions.bun === undefined;
 if (isV8 && !isHeapGrowthSet(process.execArgv, process.env.NODE_OPTIONS)) {
   giveHeapRoom(processHeap(), systemClock({ keepsProcessAlive: false }));
 }
-const exitCode = await runCommandLine(processHost(), startServer, findStartProblems);
+const start: typeof startServer = (options, services) =>
+  startServer(options, { ...services, resources: hostResources() });
+const exitCode = await runCommandLine(processHost(), start, findStartProblems);
 // Node waits for a name lookup even in process.exit, and a name server may take seconds to time out. Node 22.15 can skip that.
 if (process.getActiveResourcesInfo?.().includes("GetAddrInfoReqWrap")) {
   const { execve } = process as { execve?: (file: string, args: string[], env: object) => void };

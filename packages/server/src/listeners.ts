@@ -4,7 +4,7 @@ import { type EndpointUrl, isEncrypted } from "./config/values.ts";
 import { ConnectionSlots } from "./connection-slots.ts";
 import { Listener } from "./listener.ts";
 import { Capacity } from "./member/capacity.ts";
-import { hostResources } from "./observe/host-resources.ts";
+import type { HostResources } from "./observe/host-resources.ts";
 import type { Logger } from "./observe/logger.ts";
 import { rateLimited } from "./observe/rate-limited.ts";
 import { TlsCertificate } from "./tls/tls-certificate.ts";
@@ -37,11 +37,16 @@ export class Listeners {
   }
 
   /** @throws ConfigError for an unusable certificate, or the error from listen. Nothing is left open on failure. */
-  static async open(config: ServerConfig, clock: Clock, logger: Logger): Promise<Listeners> {
+  static async open(
+    config: ServerConfig,
+    clock: Clock,
+    logger: Logger,
+    resources: HostResources,
+  ): Promise<Listeners> {
     const { clientTls, peerTls, peerClientTls } = config;
     const log = rateLimited(logger, clock);
     const listeners = new Listeners(
-      new Capacity(hostResources(), clock, logger),
+      new Capacity(resources, clock, logger),
       clientTls && (await TlsCertificate.open(clientTls, log)),
       peerTls && (await TlsCertificate.open(peerTls, log)),
       peerClientTls && (await TlsCertificate.open(peerClientTls, log)),

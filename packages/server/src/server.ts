@@ -18,6 +18,7 @@ import { Listeners } from "./listeners.ts";
 import { CatchUp } from "./member/catch-up.ts";
 import { DEFAULT_LOG_LIMITS } from "./member/log-truncator.ts";
 import { Member } from "./member/member.ts";
+import { embeddedResources, type HostResources } from "./observe/host-resources.ts";
 import { type Logger, silentLogger } from "./observe/logger.ts";
 import { MetricsRegistry } from "./observe/metrics.ts";
 import { forceNewCluster, markForced } from "./offline/force-new-cluster.ts";
@@ -49,6 +50,8 @@ export type { RunningServer } from "./running-server.ts";
 export interface ServerServices {
   /** Receives the server's log. Default: the log is written to `logOutputs`, or discarded if that is not set either. */
   readonly logger?: Logger;
+  /** Given if the member has the process to itself. @internal */
+  readonly resources?: HostResources;
 }
 
 /**
@@ -69,8 +72,9 @@ export async function startServer(
   const { rejoinWithoutData, storage } = config;
   const isLogWanted = options.logOutputs !== undefined;
   const logger = services.logger ?? (isLogWanted ? embeddedLog(config) : silentLogger);
-  if (!rejoinWithoutData) return startMember(options, logger);
-  return RejoiningServer.start(options, storage, logger, startMember);
+  const start = startMember.bind(null, services.resources ?? embeddedResources());
+  if (!rejoinWithoutData) return start(options, logger);
+  return RejoiningServer.start(options, storage, logger, start);
 }
 
 /** The logger of an embedded member, which leaves the host program's output alone by default. */
@@ -86,13 +90,14 @@ function embeddedLog(config: ServerConfig): Logger {
 }
 
 async function startMember(
+  resources: HostResources,
   options: ServerOptions,
   logger: Logger,
   joining: Joining = {},
 ): Promise<Server> {
   const config = resolveServerConfig(options);
   const clock = systemClock({ keepsProcessAlive: true });
-  const listeners = await Listeners.open(config, clock, logger);
+  const listeners = await Listeners.open(config, clock, logger, resources);
   try {
     if (config.storage.kind === "directory") {
       await nameRestored(config.storage.path, config, options);

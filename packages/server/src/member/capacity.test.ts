@@ -1,6 +1,7 @@
 import { VirtualClock } from "@conclave/base";
 import { expect, test } from "vitest";
-import { createLogger } from "../observe/logger.ts";
+import { embeddedResources, hostResources } from "../observe/host-resources.ts";
+import { createLogger, silentLogger } from "../observe/logger.ts";
 import { Capacity } from "./capacity.ts";
 
 const MIB = 1024 * 1024;
@@ -51,4 +52,13 @@ test("one request may buffer three quarters of the memory, unless a flag sets th
   const { capacity } = inContainer({});
   const limits = [Infinity, 4 * MIB, 500 * MIB].map((flag) => capacity.requestBufferBytes(flag));
   expect(limits).toEqual([384 * MIB, 4 * MIB, 500 * MIB]);
+});
+
+test("the memory of an application does not count against a member that is embedded in it", () => {
+  const admitted = [hostResources(), embeddedResources()].map((host) => {
+    // This process is larger than that.
+    const small = { ...host, memoryBytes: 8 * MIB, heapBytesMax: 4 * MIB };
+    return new Capacity(small, new VirtualClock(), silentLogger).admit("connections", 100);
+  });
+  expect(admitted).toEqual([false, true]);
 });

@@ -30,6 +30,11 @@ export function hostResources(): HostResources {
   };
 }
 
+/** For a member inside another program, whose use of memory says nothing about the member's clients. */
+export function embeddedResources(): HostResources {
+  return { ...hostResources(), usedBytes: () => 0, heapBytes: () => 0 };
+}
+
 /** A number from a file in `/proc/self`, which never waits for a disk. Null on systems other than Linux. */
 export function procNumber(file: "limits" | "status", pattern: RegExp): number | null {
   try {
