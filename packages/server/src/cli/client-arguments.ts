@@ -352,7 +352,9 @@ export function parseClientArguments(
     if (given.forget !== true && toRun.length === 0) refuse("a command is missing");
   }
   const variable = (name: string) => variableOf(environment, `ETCDCTL_${name}`);
-  const lists = given.endpoints ?? [variable("ENDPOINTS") ?? "127.0.0.1:2379"];
+  // An empty option, as from an unset shell variable, may fall back to the environment, but not to this machine.
+  const fallback = variable("ENDPOINTS") ?? (given.endpoints ? "" : "127.0.0.1:2379");
+  const lists = given.endpoints?.some(Boolean) ? given.endpoints : [fallback];
   const endpoints = [...new Set(lists.flatMap(parseList))];
   if (endpoints.length === 0) refuse("--endpoints contains no address");
   for (const problem of endpoints.map(addressProblemOf)) {

@@ -456,8 +456,22 @@ describe("typed values", () => {
     expect(parse(args)).toMatchObject({ endpoints: ["a:1", "b:1", "c:1"], waitMs: 90_000 });
   });
 
+  test("the last value of a setting replaces a wrapper's, with a warning", async () => {
+    const warned = new Promise<Error>((resolve) => process.once("warning", resolve));
+    expect(parse(["--timeout=5", "--timeout=6"]).waitMs).toBe(6_000);
+    expect((await warned).message).toContain("--timeout is given twice");
+  });
+
+  test("a second health check of the same kind is refused", () => {
+    const args = ["web", "a:1", "--check-http=/a", "--check-http=/b"];
+    expect(() => parseClientArguments("register", args, {})).toThrow("--check-http is given twice");
+  });
+
+  test("an empty --endpoints falls back to its variable", () => {
+    expect(parse(["--endpoints="], { ETCDCTL_ENDPOINTS: "a:1" }).endpoints).toEqual(["a:1"]);
+  });
+
   test.each([
-    [["--ttl=5", "--ttl=6"], "--ttl is given twice"],
     [["--endpoints="], "contains no address"],
     [["--endpoints=010.0.0.5:2379"], "leading zeros"],
   ])("%j is refused", (args, problem) => expect(() => parse(args)).toThrow(problem));

@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -204,4 +204,13 @@ test.each([
 ])("%j causes a warning", async (content, warning) => {
   const { warnings } = await readConfigFile(await fileWith(content));
   expect(warnings).toEqual([expect.stringContaining(warning)]);
+});
+
+test("a template in a name or in an existing directory only causes a warning", async () => {
+  const directory = `${await fileWith("")}-{{ dir }}`;
+  await mkdir(directory);
+  const content = `data-dir: ${directory}\nname: "{{ name }}"\ninitial-cluster-token: {{ token }}\n`;
+  const { problems, warnings, options } = await readConfigFile(await fileWith(content));
+  expect([problems, options.dataDirectory]).toEqual([[], directory]);
+  expect(warnings).toEqual(Array(3).fill(expect.stringContaining("was not filled in")));
 });

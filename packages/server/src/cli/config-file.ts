@@ -94,7 +94,8 @@ function shapeProblemOf(name: string, value: unknown): string | null {
   const map = [value].flat().find((each) => each !== null && typeof each === "object");
   const [key] = Object.keys(map ?? {});
   if (key === undefined) return null;
-  return key.startsWith("{") ? UNFILLED : "must be a single value or a list, not name: value pairs";
+  if (key.startsWith("{")) return Array.isArray(value) ? UNFILLED : null;
+  return "must be a single value or a list, not name: value pairs";
 }
 
 /** Nested sections are flattened. Only `discovery-config` has them. */

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { nearestOf } from "@conclave/base";
 import { type Flag, flags, flagsByName } from "./flags.ts";
 import {
@@ -7,7 +8,7 @@ import {
   isForeignSwitch,
 } from "./foreign-flags.ts";
 import type { ServerOptions } from "./options.ts";
-import { type Environment, unquoted, variableOf } from "./typed-values.ts";
+import { type Environment, parseList, unquoted, variableOf } from "./typed-values.ts";
 import { ConfigError } from "./values.ts";
 
 /** The settings from flags and environment variables. */
@@ -90,9 +91,14 @@ export function readAssignments(
 export const repeatedText = (label: string): string =>
   `${label} is given more than once, and only its last value is used; separate the values of a list with commas`;
 
-/** A template that was not filled in would become the name of a directory or a member. */
-function checkFilledIn({ value, label }: Assignment, warnings: string[]): void {
-  if (/\{\{.*\}\}/.test(value)) throw new ConfigError(label, UNFILLED);
+/** A template that was not filled in must not create a file. A member that already runs with one must still start. */
+function checkFilledIn({ name, value, label }: Assignment, warnings: string[]): void {
+  // Without quotes, YAML reads {{ name }} as a map, which arrives here as JSON.
+  if (/\{"?\{.*\}.*\}/.test(value)) {
+    if (/-dir$|^log-outputs$/.test(name) && !parseList(value).every(existsSync))
+      throw new ConfigError(label, UNFILLED);
+    warnings.push(`${label} ${UNFILLED}`);
+  }
   const [shell] = /\$[{(]\w+[})]|^~(?=\/)/.exec(value) ?? [];
   if (shell !== undefined)
     warnings.push(`${label} contains ${shell}, which is used literally, not expanded`);

@@ -56,8 +56,8 @@ test("docs/reference/flags.md has every flag (npx vitest run THIS_FILE -u writes
 Numbers and durations use Go's syntax, for example \`0x10\`, \`1_000\`, \`100ms\` and \`1h30m\`. A duration can also be in days (\`7d\`), and a size can have a
 unit (\`500MB\`, \`8GiB\`).
 
-As in etcd, the last value of a repeated flag or key is used; the member logs a warning. A value that contains \`{{ }}\` is refused as an unfilled
-template. \`\${NAME}\` and \`~\` are not expanded, and cause a warning.
+As in etcd, the last value of a repeated flag or key is used; the member logs a warning. An unfilled template, \`{{ }}\`, causes a warning, and is
+refused in the path of a new directory or log file. \`\${NAME}\` and \`~\` are not expanded, and cause a warning.
 
 ${(["Member", "Cluster", "Limits", "Logging and HTTP"] as const).map(tableOf).join("\n")}
 ## etcd flags that have no effect
