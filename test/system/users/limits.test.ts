@@ -345,6 +345,25 @@ const RECIPES: Readonly<Record<string, Recipe>> = {
     }, 30_000);
     expect(await client.kv.count("conclave.queue/work/id/")).toBe(1);
   },
+  async phase(client, body) {
+    await using _phase = await client.barrier("work", { parties: 1 }).enter();
+    await body();
+  },
+  async hold(client, body) {
+    const gate = client.barrier("work");
+    await gate.hold();
+    await body();
+    await gate.release();
+    await gate.wait({ timeout: "10s" });
+  },
+  async registration(client, body) {
+    await using _instance = await client.services.register(
+      "work",
+      { addr: "10.0.0.5:80" },
+      { drain: 0 },
+    );
+    await body();
+  },
   async shard(client, body) {
     const stop = new AbortController();
     const work = () => body().then(() => stop.abort());
@@ -398,6 +417,18 @@ describe.each(Object.entries(RECIPES))("a %s that has started", (_name, recipe) 
     await freed;
   });
 });
+
+test.each([{ storedBytes: 1 }, { leases: 1 }, { watches: 1 }, { requestsPerSecond: 5 }])(
+  "a rate limiter that is in use keeps counting at the limit %o",
+  async (limit) => {
+    const { bank, root } = await tenants({ leases: 100 });
+    const logins = bank.limiter("logins", { rate: 3, per: "1h", exact: true });
+    const take = async () => (await logins.take("ada", { timeout: "30s" })).allowed;
+    expect(await take()).toBe(true);
+    await root.users.setLimits("bank", limit);
+    expect([await take(), await take(), await take()]).toEqual([true, true, false]);
+  },
+);
 
 test("a once does not start at the storage limit", async () => {
   const { bank, root } = await tenants({ storedBytes: 1e6 });
