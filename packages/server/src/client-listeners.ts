@@ -90,7 +90,7 @@ export class ClientListeners {
         },
       });
     this.#api = serverWith(limitsOf(config));
-    this.#guard = registerServices(this.#api, member, config, logger, options.auditLog);
+    this.#guard = registerServices(this.#api, member, config, logger, options.auditLog, Date.now);
     const isRefusing = (): boolean => member.health.refusal !== null;
     this.#gate = new StartupGate({ catchUp, isRefusing, clock, holdMsMax: member.peers.timeoutMs });
     this.#gate.guard(this.#api);

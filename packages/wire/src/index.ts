@@ -33,7 +33,7 @@ export { PROBE_INTERVAL_TRAILER } from "./probe-interval.ts";
 export { PROCESS_HEADER } from "./process-header.ts";
 export { quarantined } from "./quarantine-error.ts";
 export * from "./registration.ts";
-export { SERVER_TRAILER } from "./server-trailer.ts";
+export { SERVER_TRAILER, TIME_TRAILER } from "./server-trailer.ts";
 export { WatchCancelReasons } from "./watch-cancel-reasons.ts";
 export { watchIdOf } from "./watch-id.ts";
 export { WRITE_PURPOSE_VERSIONS, type WritePurpose } from "./write-purpose.ts";

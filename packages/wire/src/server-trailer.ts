@@ -1,2 +1,5 @@
 /** A trailer by which a client knows that the server is not etcd. It is sent for LeaseGrant and for a serializable count. */
 export const SERVER_TRAILER = "conclave-server";
+
+/** The member's wall clock, in ms since 1970. It is sent for a range with an explicit sort order by key, as schedules read their runs. */
+export const TIME_TRAILER = "conclave-time";

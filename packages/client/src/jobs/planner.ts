@@ -21,8 +21,8 @@ const PRUNED_MAX = 20;
  * Creates and prunes the run records of a schedule.
  *
  * Every process tries to create a record when its own clock reaches a moment, and the first transaction wins. Clocks are never
- * compared: a fast one starts runs early, and a slow one finds them recorded. The floor stands in for pruned records. A clock
- * that is ahead for more runs than the history holds moves the floor into the future, and a warning reports that.
+ * compared: a fast one starts runs early, and a slow one finds them recorded. The floor stands in for pruned records. It never
+ * goes down, so it is not raised beyond the member's time. If that is unknown or also wrong, a warning reports a floor in the future.
  */
 export class Planner<Result> {
   readonly #context: ClientContext;
@@ -51,13 +51,18 @@ export class Planner<Result> {
       const stored = definitionOf(definition?.text ?? "");
       const isSame = stored.cron === times.pattern && stored.timezone === times.timezone;
       const since = (isSame && stored.since) || now.toISOString();
+      const { memberTimeMs } = this.#context.transport;
+      const firstFloor = Number(now) > memberTimeMs + AHEAD_MS ? new Date(memberTimeMs) : now;
       const { succeeded } = await this.#context
         .txn()
         .if(
           compare({ key: keys.definition }).modRevision.eq(definition?.modRevision ?? 0),
           compare({ key: keys.floor }).modRevision.eq(floor?.modRevision ?? 0),
         )
-        .then(this.#putDefinition(since, now), op.put(keys.floor, floor?.text ?? now.toISOString()))
+        .then(
+          this.#putDefinition(since, now),
+          op.put(keys.floor, floor?.text ?? firstFloor.toISOString()),
+        )
         .commit({ signal });
       if (!succeeded) continue;
       this.#since = since;
@@ -92,8 +97,11 @@ export class Planner<Result> {
     const { keys, times, history } = this.#schedule;
     // Manual runs can be later than moments that are still to be recorded, and the floor must stay below those.
     const unrecorded = times.after(this.#cursor);
+    // Records that a fast clock has dated in the future are kept, and do not displace the history.
+    const horizon = new Date(this.#context.transport.memberTimeMs + AHEAD_MS);
+    const end = Number.isNaN(horizon.getTime()) ? "\x7f" : horizon.toISOString();
     const { items, count } = await this.#context.kv.getAll(
-      { prefix: keys.runs },
+      { from: keys.runs, to: keys.runs + end },
       { signal, keysOnly: true, limit: PRUNED_MAX, sort: { by: "key", order: "ascend" } },
     );
     const moments = items

@@ -14,6 +14,7 @@ import {
   PROCESS_HEADER,
   type ResponseHeader,
   SERVER_TRAILER,
+  TIME_TRAILER,
 } from "@conclave/wire";
 import { endedBy } from "../abort.ts";
 import { ConclaveError } from "../errors.ts";
@@ -165,6 +166,8 @@ export class Transport {
   readonly #probe: MemberProbe;
   #closed = false;
   #isConclave = false;
+  /** A member's wall clock minus the local monotonic clock, ms. */
+  #memberClockOffsetMs = Number.POSITIVE_INFINITY;
   #revision = 0;
   /** The member that last reported that it has no leader. */
   #leaderless: { readonly endpoint: string; readonly untilMs: number } | null = null;
@@ -208,6 +211,11 @@ export class Transport {
   /** A revision that the store has reached: the latest that this client has seen. */
   get revision(): number {
     return Math.max(this.#revision, this.restores.mark.revision);
+  }
+
+  /** The time by the wall clock of the member that last sent it, ms. Infinity if none has. */
+  get memberTimeMs(): number {
+    return this.#runtime.clock.nowMs() + this.#memberClockOffsetMs;
   }
 
   get usesTls(): boolean {
@@ -365,6 +373,8 @@ export class Transport {
     // Every session starts again, because the cluster behind an address can be replaced.
     if (path === Lease.LeaseGrant.path) [this.#isConclave, this.#revision] = [false, 0];
     this.#isConclave ||= trailers.get(SERVER_TRAILER) !== undefined;
+    const timeMs = Number(trailers.get(TIME_TRAILER));
+    if (timeMs > 0) this.#memberClockOffsetMs = timeMs - this.#runtime.clock.nowMs();
     const { header } = response as { readonly header?: ResponseHeader | null };
     this.#revision = Math.max(this.#revision, header?.revision ?? 0);
   }

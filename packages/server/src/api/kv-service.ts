@@ -20,6 +20,9 @@ import {
   PutResponse,
   RangeRequest,
   SERVER_TRAILER,
+  SortOrder,
+  SortTarget,
+  TIME_TRAILER,
   TxnRequestView,
   TxnResponse,
 } from "@conclave/wire";
@@ -56,10 +59,16 @@ export function registerKvService(
   guard: CallGuard,
   limits: RequestLimits & SizeLimits,
   writes: WriteQueue,
+  wallMs: (() => number) | null,
 ): void {
   const service = new KvService(member, limits, writes);
   const guarded = (handler: UnaryHandler): UnaryHandler => guard.guardUnary(handler);
-  const range = decoding(RangeRequest, (call, request, body) => service.range(call, request, body));
+  const range = decoding(RangeRequest, (call, request, body) => {
+    const isSortedByKey =
+      request.sortOrder !== SortOrder.NONE && request.sortTarget === SortTarget.KEY;
+    if (isSortedByKey && wallMs !== null) call.addTrailingMetadata(TIME_TRAILER, String(wallMs()));
+    service.range(call, request, body);
+  });
   server.unary(KV.Range.path, guard.guardUnary(range, true));
   server.stream(KV.RangeStream.path, guard.guardStream(streamingRange(range), false, true));
   server.unary(

@@ -27,6 +27,7 @@ export function registerServices(
   config: ServerConfig,
   logger: Logger = silentLogger,
   auditLog: AuditLog | null = null,
+  wallMs: (() => number) | null = null,
 ): CallGuard {
   const hasLeader = (): boolean => member.consensus.raft.leader !== 0n;
   const { electionTimeoutMs } = config;
@@ -52,7 +53,7 @@ export function registerServices(
   });
   const { callers, passwords, signIn } = authenticationOf(config, member, logger);
   const client = new MemberClient(member, limits);
-  registerKvService(server, member, guard, limits, writes);
+  registerKvService(server, member, guard, limits, writes, wallMs);
   registerWatchService(server, member, guard, callers);
   registerLeaseService(server, member, guard, writes);
   new FailoverService(member, logger).register(server, guard);

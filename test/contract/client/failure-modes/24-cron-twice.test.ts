@@ -26,3 +26,30 @@ describeEachServer(
   },
   { sizes: [1] },
 );
+
+describeEachServer(
+  "a schedule after a clock that was far ahead",
+  (server) => {
+    const clients = clientsOf(server);
+
+    test("runs on time, although that clock created it and outran its history", async () => {
+      let aheadMs = 86_400_000;
+      const runtime = { ...systemRuntime(), wallMs: () => Date.now() + aheadMs };
+      const { client } = await clients.connectThrough((channel) => channel, {}, runtime);
+      const ran: number[] = [];
+      const job = ({ moment }: ScheduledRun) => void ran.push(moment.getTime());
+      await using _schedule = client.schedule("fast", "* * * * * *", job, {
+        missed: "all",
+        history: 10,
+      });
+      await expect.poll(() => ran.length, { timeout: 15_000 }).toBeGreaterThan(0);
+      aheadMs += 15_000;
+      await expect.poll(() => ran.length, { timeout: 15_000 }).toBeGreaterThan(15);
+      aheadMs = 0;
+      const onTime = () => ran.filter((momentMs) => momentMs <= Date.now());
+      await expect.poll(() => onTime().length, { timeout: 15_000 }).toBeGreaterThan(0);
+      expect(ran).toEqual([...new Set(ran)]);
+    }, 60_000);
+  },
+  { sizes: [1], kinds: ["conclave"] },
+);
