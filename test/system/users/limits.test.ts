@@ -373,13 +373,13 @@ const RECIPES: Readonly<Record<string, Recipe>> = {
 
 describe.each(Object.entries(RECIPES))("a %s that has started", (_name, recipe) => {
   async function expectFinished(bank: Client, reachLimit: () => Promise<unknown>) {
+    const leaseId = await bank.session.open();
     let runs = 0;
     await recipe(bank, async () => {
       runs += 1;
       await reachLimit();
     });
     expect(runs).toBe(1);
-    const leaseId = await bank.session.open();
     await eventually(async () => {
       expect((await bank.leases.timeToLive(leaseId, { keys: true }))?.keys).toEqual([]);
     }, 30_000);
