@@ -180,11 +180,12 @@ function causeText(cause: unknown): string {
   return cause instanceof MainThreadStall ? `; ${cause.message}` : refusalText(cause);
 }
 
-/** Describes causes that a longer TTL would not have prevented: a restore, a failed release, or a rejected lease renewal. */
+/** Describes causes that a longer TTL would not have prevented: a restore, a failed release, or a rejected certificate or renewal. */
 function refusalText(cause: unknown): string {
   if (!(cause instanceof ConclaveError)) return "";
   const { code, message } = cause;
   if (code === "REVISION_REGRESSED" || code === "ABORTED") return `; ${message}`;
+  if (code === "UNAVAILABLE" && message.includes("certificate")) return `; ${message}`;
   if (code !== "PERMISSION_DENIED" && code !== "UNAUTHENTICATED") return "";
   const remedy =
     code === "PERMISSION_DENIED"

@@ -83,10 +83,19 @@ function suite(kind: ServerKind): void {
       onError: (error) => void errors.push(error),
     });
     await queue.add("before");
+    await using holder = await connect(`https://${proxy.endpoint}`, {
+      ...options,
+      session: { ttl: "5s" },
+    });
+    await holder.session.open();
+    const { signal } = holder.session;
 
     await install(stranger);
     proxy.resetAll();
     await expect.poll(() => String(errors[0]), { timeout: 30_000 }).toMatch(/client certificate/);
+    await expect
+      .poll(() => String(signal.reason), { timeout: 30_000 })
+      .toMatch(/client certificate/);
 
     await install(authority);
     await eventually(() => queue.add("after", { id: "after" }), 30_000);

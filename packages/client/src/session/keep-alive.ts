@@ -76,6 +76,7 @@ export class KeepAliveStream {
   ) {
     this.#leaseId = leaseId;
     let isFirst = true;
+    const onBroken = (error: ConclaveError): void => listener.onBroken(this, error);
     const handler: MessageHandler<LeaseKeepAliveResponse> = {
       onMessage: (answer) => {
         if (isFirst) void transport.restores.verify(answer.header);
@@ -83,7 +84,10 @@ export class KeepAliveStream {
         const sentAtMs = answer.ID === leaseId ? this.#sentAtMs.shift() : undefined;
         if (sentAtMs !== undefined) listener.onResponse(this, sentAtMs, answer.TTL);
       },
-      onEnd: (error) => listener.onBroken(this, error),
+      onEnd(error) {
+        const isConnection = error.code === "UNAVAILABLE";
+        onBroken(isConnection ? transport.explained(error, "Lease/LeaseKeepAlive", {}) : error);
+      },
     };
     this.#stream = transport.stream(Lease.LeaseKeepAlive, handler, { ...options, failover: {} });
   }
