@@ -422,8 +422,8 @@ test.each([{ storedBytes: 1 }, { leases: 1 }, { watches: 1 }, { requestsPerSecon
   "a rate limiter that is in use keeps counting at the limit %o",
   async (limit) => {
     const { bank, root } = await tenants({ leases: 100 });
-    const logins = bank.limiter("logins", { rate: 3, per: "1h", exact: true });
-    const take = async () => (await logins.take("ada", { timeout: "30s" })).allowed;
+    const logins = bank.limiter("logins", { rate: 3, per: "1h", exact: true, timeout: "30s" });
+    const take = async () => (await logins.take("ada")).allowed;
     expect(await take()).toBe(true);
     await root.users.setLimits("bank", limit);
     expect([await take(), await take(), await take()]).toEqual([true, true, false]);
