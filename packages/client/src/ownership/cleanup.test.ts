@@ -125,7 +125,9 @@ test("the oldest watch ends when too many keys are watched", async () => {
 
 test.each([
   { code: "UNAUTHENTICATED", limitMs: 3_000 },
-  { code: "TOO_MANY_REQUESTS", limitMs: 9_000 },
+  { code: "TOO_MANY_REQUESTS", limitMs: 60_000 },
+  { code: "TIMEOUT", limitMs: 60_000 },
+  { code: "UNKNOWN", limitMs: 60_000 },
 ] as const)(
   "a session stops renewing after a deletion has failed with $code for $limitMs ms",
   async (row) => {

@@ -8,7 +8,7 @@ import type { ClientContext } from "../context.ts";
 import type { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { type DeleteResult, op } from "../kv/op.ts";
-import { BACKGROUND_DELAY, isOutage, isUncertain, retry } from "../retry.ts";
+import { BACKGROUND_DELAY, isKind, isUncertain, retry } from "../retry.ts";
 import type { Runtime } from "../runtime.ts";
 import type { Session } from "../session/session.ts";
 import { OutageGate } from "../transport/outage-gate.ts";
@@ -26,6 +26,8 @@ const LOST_FOR_MS = 60_000;
 
 /** The part of its TTL for which a session is still renewed while a deletion is refused. The credentials may be renewed meanwhile. */
 const REFUSED_PART = 1 / 3;
+/** The same for other failures, ms. A few leader changes can fail deletions for longer than a TTL while renewals succeed. */
+const FAILING_FOR_MS = 60_000;
 
 type KeySession = Pick<Session, "signal" | "ttlMs" | "stopRenewing">;
 type Deleted = Pick<DeleteResult, "revision" | "deleted">;
@@ -111,7 +113,8 @@ export class PendingReleases {
     const retryIf = (error: unknown): boolean => {
       const nowMs = this.#runtime.clock.nowMs();
       failingSinceMs ??= nowMs;
-      const limitMs = session.ttlMs * (isOutage(error) ? 1 : REFUSED_PART);
+      const isRefused = !isKind(error, "outage", "fault");
+      const limitMs = isRefused ? session.ttlMs * REFUSED_PART : FAILING_FOR_MS;
       if (nowMs - failingSinceMs >= limitMs) session.stopRenewing(error);
       return true;
     };
