@@ -5,6 +5,7 @@ import { aborted, clientsOf, renewals } from "../../support/client-support.ts";
 import { describeEachServer } from "../../support/each-server.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freePorts } from "../../support/free-ports.ts";
+import { blockThread } from "./block-thread.ts";
 
 const BRISK = { session: { ttl: "2s", margin: "600ms" } } as const;
 const opened = async (client: Client) => client.leases.timeToLive(await client.session.open());
@@ -24,6 +25,21 @@ describeEachServer(
       expect(quiet.session.state).toBe("held");
       expect(disturbed.session.signal.aborted).toBe(false);
       for (const id of leases) expect(await quiet.leases.timeToLive(id)).not.toBeNull();
+    });
+
+    test("no shard starts after another one has blocked the process beyond the TTL", async () => {
+      const client = await clients.connect(BRISK);
+      const stop = new AbortController();
+      const wasLost: boolean[] = [];
+      await client.shards("blocked", { count: 2 }).run(
+        (shard) => {
+          if (wasLost.push(shard.lost.aborted) > 1) return;
+          blockThread(2_100);
+          setImmediate(() => stop.abort());
+        },
+        { signal: stop.signal },
+      );
+      expect(wasLost).toEqual([false]);
     });
 
     // Failure mode 25.

@@ -129,3 +129,24 @@ test.each([{ onOverrun: "wait" as const }, { onOverrun: () => {} }])(
       expect(await sim.client().election("e").candidates()).toHaveLength(1);
     }),
 );
+
+test("a stopped body that exceeds its grace period keeps its term until it ends", () =>
+  simulate({ members: 1 }, async (sim) => {
+    const stop = new AbortController();
+    const client = sim.client();
+    const leading = client.election("e").lead(
+      async (term) => {
+        await term.until();
+        await sim.sleep("5s");
+        await term.kv.put("checkpoint", "42");
+      },
+      { signal: stop.signal, grace: "1s" },
+    );
+    await sim.advance("1s");
+    const all = new Candidates(sim);
+    const next = all.start(0);
+    stop.abort();
+    expect(await all.secondsUntil(next)).toBeGreaterThanOrEqual(5);
+    await leading;
+    expect((await client.kv.get("checkpoint"))?.text).toBe("42");
+  }));

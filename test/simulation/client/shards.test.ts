@@ -243,6 +243,18 @@ describe("handover", () => {
     checkSettled(sim, 1, 1);
   });
 
+  simulated("a compaction while the worker is disconnected interrupts no shard", async (sim) => {
+    const [worker] = await fleet(sim, 3, {});
+    const other = sim.client();
+    sim.partition(worker.client, 0);
+    for (const value of ["1", "2", "3"]) await other.kv.put("k", value);
+    await sim.compact();
+    await sim.advance("3s");
+    sim.heal();
+    await sim.advance("15s");
+    expect([worker.shards.size, interruptions([worker])]).toEqual([3, 0]);
+  });
+
   simulated("a claim whose response is lost leaves no key behind", async (sim) => {
     const operator = sim.client();
     const client = sim.client({ timeout: "1s", session: { ttl: "60s" } });

@@ -94,6 +94,46 @@ describe.each(kinds)("auth with the tokens of %s", (_, kind, missing) => {
     }
   });
 
+  test("a shard whose release is refused after a password change comes free", async () => {
+    const client = await server.connect({ auth, session: { ttl: "2s" } });
+    const stop = new AbortController();
+    const shards = client.shards("refused", { count: 1 });
+    const running = shards.run((shard) => shard.until(), { signal: stop.signal, onError() {} });
+    await eventually(async () => expect((await shards.status()).unowned).toEqual([]));
+    await server.running.changePassword("changed");
+    try {
+      stop.abort();
+      const prefix = `${ALLOWED_PREFIX}conclave.shards/refused/owner/`;
+      await server.running.asRoot(({ kv }) =>
+        eventually(async () => expect(await kv.count({ prefix })).toBe(0)),
+      );
+      await running;
+    } finally {
+      await server.running.changePassword(PASSWORD);
+    }
+  });
+
+  test("a worker that may only read the owner keys starts no shard", async () => {
+    const group = "conclave.shards/forbidden/";
+    await server.running.asRoot(async ({ users }) => {
+      await users.addRole("planner");
+      await users.grantPermission("planner", "read", { prefix: group });
+      await users.grantPermission("planner", "readwrite", { prefix: `${group}group/` });
+      await users.grantPermission("planner", "readwrite", { prefix: `${group}planner/` });
+      await users.grantRole(USER, "planner");
+    });
+    const client = await server.connect({ auth, namespace: "" });
+    const stop = new AbortController();
+    const seen: unknown[] = [];
+    const record = (event: unknown) => {
+      seen.push(event);
+      stop.abort();
+    };
+    const options = { signal: stop.signal, onError: record };
+    await client.shards("forbidden", { count: 1 }).run(({ id }) => record(id), options);
+    expect(seen[0]).toMatchObject({ code: "PERMISSION_DENIED" });
+  });
+
   test("barriers, transactions, mirrors and discovery stay within a user's prefix", async () => {
     const client = await server.connect();
     const other = await server.connect();

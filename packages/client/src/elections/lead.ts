@@ -46,9 +46,9 @@ export interface LeadOptions {
    */
   readonly settle?: Duration;
   /**
-   * What to do when `body` exceeds the grace period: give up the term, and campaign again only when `body` has ended (`"wait"`,
-   * the default); exit the process with code 70 (`"exit"`), which guarantees that it stops; or call a function, after which the
-   * term is given up only if a candidate with a higher priority is waiting for it.
+   * What to do when `body` exceeds the grace period: keep waiting, because a second term must not overlap it (`"wait"`, the
+   * default); exit the process with code 70 (`"exit"`), which guarantees that it stops; or call a function. If the term was
+   * stopped for a candidate with a higher priority, that candidate takes over without waiting any longer.
    */
   readonly onOverrun?: "wait" | "exit" | ((term: Term) => void);
   /**
@@ -128,7 +128,7 @@ export async function lead(
         if (onOverrun === "exit") process.exit(EXIT_CODE_OVERRUN);
         // What the function throws is an uncaught exception.
         if (typeof onOverrun === "function") queueMicrotask(() => onOverrun(term));
-        if (onOverrun === "wait" || preemption.isPreempted) await giveUp();
+        if (preemption.isPreempted) await giveUp();
         end = await end.ended;
       }
       if (end.kind !== "threw") return "again";

@@ -56,6 +56,12 @@ export interface ReleaseOptions {
   readonly onLost?: () => void;
 }
 
+/** If a deletion keeps failing while renewals succeed, only the expiry of the lease can free the key. */
+export function onReleaseFailed(session: KeySession, error: unknown, failingForMs: number): void {
+  const limitMs = isKind(error, "outage", "fault") ? FAILING_FOR_MS : session.ttlMs * REFUSED_PART;
+  if (failingForMs >= limitMs) session.stopRenewing(error);
+}
+
 /** Deletes keys in the background, until that succeeds or their session is lost. If it keeps failing, the session is given up. */
 export class PendingReleases {
   readonly #runtime: Runtime;
@@ -107,15 +113,13 @@ export class PendingReleases {
     lost.throwIfAborted();
   }
 
-  /** Retries a deletion. If it keeps failing while renewals succeed, only the expiry of the lease can free the key. */
+  /** Retries a deletion until it succeeds or the session is lost. */
   #persist(session: KeySession, remove: () => Promise<Deleted>): Promise<Deleted> {
     let failingSinceMs: number | undefined;
     const retryIf = (error: unknown): boolean => {
       const nowMs = this.#runtime.clock.nowMs();
       failingSinceMs ??= nowMs;
-      const isRefused = !isKind(error, "outage", "fault");
-      const limitMs = isRefused ? session.ttlMs * REFUSED_PART : FAILING_FOR_MS;
-      if (nowMs - failingSinceMs >= limitMs) session.stopRenewing(error);
+      onReleaseFailed(session, error, nowMs - failingSinceMs);
       return true;
     };
     return retry(

@@ -7,6 +7,7 @@ import { SessionLostError } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import { textOf } from "../kv/keys.ts";
 import { type Op, op } from "../kv/op.ts";
+import { onReleaseFailed } from "../ownership/cleanup.ts";
 import { FOREGROUND_DELAY, isKind, isUncertain } from "../retry.ts";
 import type { Session } from "../session/session.ts";
 import { type NextStep, type Supervision, supervise } from "../supervisor.ts";
@@ -77,6 +78,8 @@ export class Claims {
   #registeredAt: number;
   /** The revision of the last response. Every later claim has a higher one. */
   #revision: number;
+  /** When releases began to fail; null if the last one succeeded. */
+  #failingSinceMs: number | null = null;
 
   constructor(context: ClientContext, member: Membership) {
     this.#context = context;
@@ -265,8 +268,13 @@ export class Claims {
       .commitAs("once", { signal: this.#over.signal, isMovable: true });
   }
 
+  /** Deletes a key that never exists, so that the request needs write permission: etcd 3.4 does not check nested transactions. */
+  #permissionCheck() {
+    return op.delete(this.#member.keys.owners);
+  }
+
   async #claim(): Promise<NextStep> {
-    const { keys, name, term, leaseId, runner } = this.#member;
+    const { keys, name, term, session, leaseId, runner } = this.#member;
     const table = this.#table;
     for (const id of table.list("wanted", this.#room())) {
       table.move(id, runner.isReady(id) ? "claiming" : "blocked");
@@ -286,7 +294,7 @@ export class Claims {
     const sending = this.#context
       .txn()
       .if(isRegistered, ...this.#member.conditions()!)
-      .then(...claims)
+      .then(this.#permissionCheck(), ...claims)
       .commitAs("once", { signal: this.#over.signal, isMovable: true });
     const response = await sending.catch((error: unknown) => {
       for (const id of ids) isUncertain(error) ? table.move(id, "in-doubt") : this.#reset(id);
@@ -301,8 +309,10 @@ export class Claims {
       this.#rewriteSoon();
       return STALE_DELAY_MS;
     }
+    const [, ...results] = response.results;
     for (const [at, id] of ids.entries()) {
-      const result = response.results[at]!;
+      session.remaining(); // The session may have expired during a pause, or while the previous body was computing.
+      const result = results[at]!;
       const other = result.succeeded ? null : result.results[0];
       const mayBeDeleted = (this.#deletedAt.get(id) ?? 0) > revision || this.#toVerify.has(id);
       // A key of ours that has no body is released first, because a new owner needs a new fence.
@@ -358,7 +368,7 @@ export class Claims {
   }
 
   async #release(): Promise<void> {
-    const { keys, name, leaseId } = this.#member;
+    const { keys, name, leaseId, session } = this.#member;
     const ids = this.#table.list("releasing", BATCH_MAX);
     // A lost lease gets no further keys, but may have one from a claim without a response.
     const newest = this.#phase === "lost" ? Number.MAX_SAFE_INTEGER : this.#revision + 1;
@@ -371,7 +381,13 @@ export class Claims {
         .then(op.delete(key))
         .asOp();
     });
-    await this.#commit(releases);
+    await this.#commit<unknown>([this.#permissionCheck(), ...releases]).catch((error: unknown) => {
+      const nowMs = this.#context.runtime.clock.nowMs();
+      this.#failingSinceMs ??= nowMs;
+      onReleaseFailed(session, error, nowMs - this.#failingSinceMs);
+      throw error;
+    });
+    this.#failingSinceMs = null;
     for (const id of ids) this.#reset(id);
   }
 
