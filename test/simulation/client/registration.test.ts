@@ -140,6 +140,35 @@ describe("close waits for as long as requests may arrive", () => {
     }));
 });
 
+describe("a registration that is closing", () => {
+  test("is not listed again when its check recovers, because Go's resolver ignores the status", () =>
+    simulate(ONE_MEMBER, async (sim) => {
+      const client = sim.client();
+      const { me, check } = await checkedInstance(client, { drain: "10s" });
+      check.problem = "down";
+      await sim.sleep("2s");
+      void me.close();
+      check.problem = null;
+      await sim.sleep("3s");
+      expect([me.state, await keysOf(client, "web/")]).toEqual(["unhealthy", []]);
+    }));
+
+  test("leaves the key to its successor after an outage", () =>
+    simulate(ONE_MEMBER, async (sim) => {
+      const [client, other] = [sim.client(), sim.client()];
+      const options = { replace: true, drain: "1m" };
+      const me = await client.services.register("web", { addr }, options);
+      sim.partition(client, "all");
+      await sim.sleep("30s");
+      await other.services.register("web", { addr }, options);
+      const { modRevision } = (await other.kv.get(KEY))!;
+      const closing = me.close();
+      sim.heal();
+      await closing;
+      expect((await other.kv.get(KEY))?.modRevision).toBe(modRevision);
+    }));
+});
+
 describe("a registration that would harm Traefik, or cannot be reached", () => {
   test.each([
     ["web", "Web"],

@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { createServer } from "node:https";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, connect as connectTcp, createServer as createTcpServer } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { connect, op } from "@conclave/client";
@@ -121,6 +121,49 @@ describe.skipIf(missing !== "")(`conclave register${missing}`, { timeout: TEST_M
     npx.child.kill("SIGTERM");
     await npx.status; // Its output is closed when the last process has exited.
     expect([isAlive(Number(pid)), await statusOf(client, KEY)]).toEqual([false, undefined]);
+  });
+
+  test("drains in full when one signal also ends the shell that npm started it with", async () => {
+    const { url } = await setUp();
+    const line = quoted([
+      conclaveServer.path,
+      "register",
+      "web",
+      ADDR,
+      "--drain",
+      "2s",
+      ...PROGRAM,
+    ]);
+    const env = { ETCDCTL_ENDPOINTS: url, npm_lifecycle_script: "conclave" };
+    await using shell = new Started(["sh", "-c", `${line}; true`], { env });
+    await shell.printed(/pid/);
+    const startMs = performance.now();
+    shell.signalGroup("SIGTERM");
+    await shell.status;
+    expect(performance.now() - startMs).toBeGreaterThanOrEqual(2_000);
+  });
+
+  test("signals the command soon after the drain, although the cluster does not respond", async () => {
+    const { url } = await setUp();
+    let isSilent = false;
+    const proxy = createTcpServer((near) => {
+      const far = connectTcp(Number(new URL(url).port), "127.0.0.1");
+      for (const socket of [near, far]) socket.on("error", () => {});
+      near.on("data", (bytes) => isSilent || far.write(bytes)).on("close", () => far.destroy());
+      far.pipe(near);
+    });
+    await once(proxy.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => void proxy.close());
+    const env = { ETCDCTL_ENDPOINTS: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` };
+    const program = 'trap "echo stopped; exit" TERM; echo ready; while :; do sleep 0.1; done';
+    const args = ["register", "web", ADDR, "--drain", "0", "--", "sh", "-c", program];
+    await using instance = new Started([conclaveServer.path, ...args], { env });
+    await instance.printed(/ready/);
+    isSilent = true;
+    const startMs = performance.now();
+    instance.child.kill("SIGTERM");
+    await instance.printed(/stopped/);
+    expect(performance.now() - startMs).toBeLessThan(5_000); // The timeout of one request.
   });
 
   test("with --no-wait, starts the command while the cluster is down, and registers it later", async () => {

@@ -89,6 +89,8 @@ function changeOf(machine: Machine, event: RegistrationEvent): Partial<Machine> 
     case "checked": {
       const { health } = event;
       if (health.kind === machine.health.kind) return { health };
+      // Go's resolver ignores the status, and would return to an instance that is about to stop.
+      if (health.kind === "healthy" && isClosing(machine)) return {};
       return { version, health, isClaiming: machine.isClaiming || health.kind === "healthy" };
     }
     case "found": {
@@ -147,6 +149,7 @@ export function mayOverwrite(machine: Machine, holder: Holder | null): boolean {
   if (!isSibling(machine, holder)) {
     return machine.isReplacing || holder?.instanceId === machine.instanceId;
   }
+  if (isClosing(machine)) return false;
   return machine.isClaiming || (holder?.status !== "up" && statusOf(machine) === "up");
 }
 

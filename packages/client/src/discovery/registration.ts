@@ -154,16 +154,17 @@ export class Registration implements AsyncDisposable {
     return this.#close(0);
   }
 
+  /** @internal Closes, and resolves after the drain. The deletion continues, and can take as long as an outage. */
+  drain(): Promise<void> {
+    void this.close();
+    return this.#drained.promise;
+  }
+
   /** @internal Starts registering. `signal` closes the registration. */
   start(signal: AbortSignal | undefined): void {
     const { closed, lifecycle, runtime } = this.#context;
-    // A shutdown does not wait for the deletion, which could take as long as an outage: the key also ends with its session.
-    const drain = async () => {
-      void this.close();
-      await this.#drained.promise;
-    };
     this.#stops.push(
-      lifecycle.onDrain(drain),
+      lifecycle.onDrain(() => this.drain()), // The key also ends with its session.
       onAbort(signal, () => void this.close()),
       onAbort(closed, () => void this.abandon()),
     );

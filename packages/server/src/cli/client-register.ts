@@ -17,6 +17,8 @@ const GRACE_MS = 10_000;
 const NEVER_MS = 1e12;
 /** The pause between two attempts to register with `--no-wait`. */
 const RETRY_MS = 1_000;
+/** How long a signal waits for the removal after the drain. In an outage, the command still needs time to stop before it is killed. */
+const REMOVAL_WAIT_MS = 2_000;
 /** How often the parent process is checked under npm. */
 const PARENT_CHECK_MS = 250;
 
@@ -124,10 +126,16 @@ class RegisteredInstance implements AsyncDisposable {
     return null;
   }
 
+  get isLeaving(): boolean {
+    return this.#leave.signal.aborted;
+  }
+
   async drain(): Promise<void> {
     if (this.#registration?.state === "registered") this.#log("is draining");
     this.#leave.abort();
-    await this.#registration?.close();
+    await this.#registration?.drain();
+    const timeout = sleep(REMOVAL_WAIT_MS, undefined, { ref: false });
+    await Promise.race([this.#registration?.close(), timeout]);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -172,7 +180,7 @@ export async function runRegistered(
   await using instance = new RegisteredInstance(args, host);
   process.removeAllListeners("warning"); // Node's own listener adds advice for programmers.
   process.on("warning", (warning) => host.printError(`conclave: warning: ${messageOf(warning)}\n`));
-  endWithNpm(host);
+  endWithNpm(host, instance);
   const signalled = once(signals.signal, "abort").then(() => null);
   const opening = register.isStartedFirst ? instance.openEventually() : instance.open();
   signals.drain = () => instance.drain();
@@ -201,13 +209,14 @@ export async function runRegistered(
 }
 
 /** npm and npx forward SIGTERM only to the shell between them and this process, which exits. That exit is taken as the signal. */
-function endWithNpm({ environment }: ProcessHost): void {
+function endWithNpm({ environment }: ProcessHost, instance: RegisteredInstance): void {
   if (!/^['"]?conclave['"]?( [^&]*)?$/.test(environment.npm_lifecycle_script ?? "")) return;
   const parent = process.ppid;
   const timer = setInterval(() => {
     if (process.ppid === parent) return;
     clearInterval(timer);
-    process.kill(process.pid, "SIGTERM");
+    // A signal to the process group reaches this process too, and a second one would end the drain. It may still be queued.
+    setImmediate(() => instance.isLeaving || process.kill(process.pid, "SIGTERM"));
   }, PARENT_CHECK_MS).unref();
 }
 
