@@ -156,7 +156,7 @@ describe("a registration that is closing", () => {
   test("leaves the key to its successor after an outage", () =>
     simulate(ONE_MEMBER, async (sim) => {
       const [client, other] = [sim.client(), sim.client()];
-      const options = { replace: true, drain: "1m" };
+      const options = { replace: true, drain: "1m" } as const;
       const me = await client.services.register("web", { addr }, options);
       sim.partition(client, "all");
       await sim.sleep("30s");
