@@ -77,7 +77,7 @@ async function writeDeclarations() {
 }
 
 /** Loaded on demand, because it imports TypeScript, which may not be installed yet. */
-const declarationEditor = () => import("./published-declarations.mjs");
+const declarationEditor = () => import("./after-install/published-declarations.mjs");
 
 /** @param {string} name */
 async function finishDeclarations(name) {
