@@ -39,8 +39,7 @@ export interface ConclaveModuleAsyncOptions<Given extends readonly unknown[]> {
  * Builds the options of a decorator from providers, such as Nest's `ConfigService`. Pass it in place of the options.
  * @example
  * ```ts
- * import type { Shard } from "conclave/client";
- * import { type InjectedOptions, OnShard } from "conclave/client/nestjs";
+ * import type { InjectedOptions } from "conclave/client/nestjs";
  *
  * class Config {
  *   readonly podName = "worker-0";
@@ -49,13 +48,7 @@ export interface ConclaveModuleAsyncOptions<Given extends readonly unknown[]> {
  *   inject: [Config],
  *   useFactory: (config: Config) => ({ name: config.podName }),
  * };
- * class Feeds {
- *   @OnShard("feeds", options)
- *   async follow(shard: Shard) {
- *     await shard.until();
- *   }
- * }
- * console.log(Feeds.name); // Feeds
+ * console.log(options.inject?.length); // 1
  * ```
  */
 export interface InjectedOptions<Options> {
