@@ -61,10 +61,14 @@ const REDIAL_MS = 250;
  */
 const REACHED_ATTEMPTS_MAX = 5;
 
+/** How long a silent connection may still respond after its replacement is ready: as long as that took, within these bounds. ms */
+const LATE_RESPONSE_MS = { min: 20, max: 500 } as const;
+
 /** An attempt to connect, until the server's SETTINGS arrive. */
 interface Attempt {
   /** Whether it replaces even a connection that responds. */
   readonly isForced: boolean;
+  readonly startedMs: number;
   isReached: boolean;
   stop(): void;
 }
@@ -154,7 +158,12 @@ export class Subchannel {
   #dial(isForced: boolean): void {
     const { clock, connectTimeoutMs, dial } = this.#context;
     this.#dialledAtMs = clock.nowMs();
-    const attempt: Attempt = { isForced, isReached: false, stop: () => {} };
+    const attempt: Attempt = {
+      isForced,
+      startedMs: this.#dialledAtMs,
+      isReached: false,
+      stop: () => {},
+    };
     this.#attempts.add(attempt);
     const timer = clock.setTimer(connectTimeoutMs, () => {
       this.#onAttemptFailed(attempt, `not connected within ${connectTimeoutMs} ms`);
@@ -209,7 +218,19 @@ export class Subchannel {
     this.#limits = { ...this.#limits, keepaliveTimeMs: this.#limits.keepaliveTimeMs * 2 };
   }
 
+  /** A server that resumes, or that has become distant, can answer on the new connection just before the old one. */
   #onReady(attempt: Attempt, connection: ClientConnection): void {
+    if (this.#connection === null || attempt.isForced) {
+      this.#adopt(attempt, connection);
+      return;
+    }
+    const { clock } = this.#context;
+    const { min, max } = LATE_RESPONSE_MS;
+    const waitMs = Math.min(max, Math.max(min, clock.nowMs() - attempt.startedMs));
+    clock.setTimer(waitMs, () => this.#adopt(attempt, connection));
+  }
+
+  #adopt(attempt: Attempt, connection: ClientConnection): void {
     if (!this.#attempts.delete(attempt)) return;
     this.#stopConnecting();
     const previous = this.#connection;
