@@ -5,7 +5,17 @@ import { must } from "../arguments.ts";
 import { ErrorReporter } from "../supervisor.ts";
 import { checkedTls } from "./check-tls.ts";
 
-/** The trusted certificate authorities and the client certificate for `https:` endpoints. */
+/**
+ * The trusted certificate authorities and the client certificate for `https:` endpoints.
+ *
+ * @example
+ * ```ts
+ * import type { TlsOptions } from "conclave/client";
+ *
+ * const tls: TlsOptions = { caFile: "ca.crt", certFile: "app.crt", keyFile: "app.key" };
+ * console.log(tls.certFile); // app.crt
+ * ```
+ */
 export interface TlsOptions extends TlsClientOptions {
   /** The path of a file that replaces `ca`. It is read for every new connection, so it can be renewed without a restart. */
   readonly caFile?: string;
