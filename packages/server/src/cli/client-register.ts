@@ -103,7 +103,6 @@ class RegisteredInstance implements AsyncDisposable {
       await registration.checkAccess(deadlineMs - this.#host.nowMs(), signal);
     }
     this.#registration = registration;
-    void logStates(registration, (text) => this.#log(text));
     return registration.key;
   }
 
@@ -124,6 +123,17 @@ class RegisteredInstance implements AsyncDisposable {
       await sleep(RETRY_MS, undefined, { signal }).catch(() => {});
     }
     return null;
+  }
+
+  /** Logs the current state and each change, until the registration ends. */
+  async logStates(): Promise<void> {
+    const registration = this.#registration;
+    if (registration === null) return;
+    for await (const state of registration.changes()) {
+      if (state === "registered") this.#log("is registered");
+      else if (state === "blocked" || state === "healing")
+        this.#log(`is not registered: ${messageOf(registration.error)}`);
+    }
   }
 
   get isLeaving(): boolean {
@@ -189,6 +199,7 @@ export async function runRegistered(
     if (key === null || signals.first !== null) return signals.exitCode;
     if (command.length === 0) await print(key);
   }
+  void opening.then(() => instance.logStates());
   if (command.length === 0) {
     await signalled;
     const again = new Promise((resolve) => host.onStopSignal(resolve));
@@ -218,14 +229,6 @@ function endWithNpm({ environment }: ProcessHost, instance: RegisteredInstance):
     // A signal to the process group reaches this process too, and a second one would end the drain. It may still be queued.
     setImmediate(() => instance.isLeaving || process.kill(process.pid, "SIGTERM"));
   }, PARENT_CHECK_MS).unref();
-}
-
-async function logStates(registration: Registration, log: (text: string) => void): Promise<void> {
-  for await (const state of registration.changes()) {
-    if (state === "registered") log("is registered");
-    else if (state === "blocked" || state === "healing")
-      log(`is not registered: ${messageOf(registration.error)}`);
-  }
 }
 
 const messageOf = (error: unknown): string =>

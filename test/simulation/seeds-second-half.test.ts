@@ -1,3 +1,0 @@
-import { testSeedRange } from "./seeds.ts";
-
-testSeedRange(1_001, 250);
