@@ -7,7 +7,7 @@ import { RunningCommand } from "../../support/run-command.ts";
 import type { Servers } from "../servers/cost.ts";
 import type { Keep } from "./section.ts";
 
-/** Starts a server on a free port, with a data directory on disk. The load generator waits until it is listening. */
+/** Starts a server on a free port, with a data directory on disk. */
 export async function startOther(
   keep: Keep,
   commandFor: (port: number, directory: string) => readonly string[],

@@ -1,5 +1,8 @@
 import { writeFileSync } from "node:fs";
+import { connect } from "node:net";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { eventually } from "../../support/eventually.ts";
 import { zookeeper } from "../../support/tools.ts";
 import type { LoadSettings } from "../servers/load-process.ts";
 import { start } from "../servers/runner.ts";
@@ -9,6 +12,7 @@ import { type PairRow, pairSection } from "./section.ts";
 
 /** The JVM needs a longer warm-up than Node, by this factor. */
 const JAVA_WARM_UPS = 4;
+const START_MS_MAX = 120_000;
 
 /** By default, ZooKeeper syncs its log before it responds (`forceSync`). */
 function commandFor(port: number, directory: string): string[] {
@@ -18,12 +22,22 @@ function commandFor(port: number, directory: string): string[] {
   return ["java", "-cp", zookeeper.path, "org.apache.zookeeper.server.ZooKeeperServerMain", file];
 }
 
+/** ZooKeeper listens before it serves, and may never answer a session request that arrives in between. */
+async function checkServing(endpoint: string): Promise<void> {
+  const { hostname: host, port } = new URL(`tcp://${endpoint}`);
+  const socket = connect({ host, port: Number(port), signal: AbortSignal.timeout(2_000) });
+  socket.write("srvr");
+  const answer = await text(socket);
+  if (!answer.includes("Mode: standalone")) throw new Error(`ZooKeeper is not serving: ${answer}`);
+}
+
 function row(name: string, title: string, workload: string, load: LoadSettings): PairRow {
   return {
     name,
     title,
     async open(effort, keep) {
       const theirs = await startOther(keep, commandFor);
+      await eventually(() => checkServing(theirs.endpoints[0] ?? ""), START_MS_MAX, 200);
       const ours = keep(await start({ members: 1 }, "conclave"));
       return [
         await loadRun(ours, workload, load, effort),
