@@ -21,7 +21,7 @@ function conclaveAccepts(flag: string): boolean {
 }
 
 const NUMBERS = ["5000", "0x1388", "011610", "0b1001110001000", "0o11610", "5_000", "", " 5000"];
-const INVALID_NUMBERS = ["1e3", "5.0", "09", "0x", "5k", "_5000", "5__000"];
+const INVALID_NUMBERS = ["1e3", "5.0", "09", "0x", "5x", "_5000", "5__000"];
 const DURATIONS = [
   "5s",
   "1h30m",
@@ -39,7 +39,7 @@ const SWITCHES = ["1", "t", "T", "TRUE", "true", "True", "0", "f", "F", "FALSE",
 const INVALID_SWITCHES = ["yes", "on", "tRUE", "2", ""];
 
 const VALUES: readonly (readonly [flag: string, values: readonly string[]])[] = [
-  ["election-timeout", [...NUMBERS, ...INVALID_NUMBERS]],
+  ["election-timeout", [...NUMBERS, ...INVALID_NUMBERS, "5k"]],
   ["quota-backend-bytes", [...NUMBERS, ...INVALID_NUMBERS, "-1", "+7"]],
   ["grpc-keepalive-timeout", DURATIONS],
   ["pre-vote", [...SWITCHES, ...INVALID_SWITCHES]],
@@ -66,6 +66,11 @@ describe.skipIf(missing !== "")(`flag parsing, compared with etcd${missing}`, ()
     },
     60_000,
   );
+
+  test("a size may also have a unit, which etcd refuses", async () => {
+    const flag = "--quota-backend-bytes=5k";
+    expect([conclaveAccepts(flag), await etcdAccepts(flag)]).toEqual([true, false]);
+  });
 
   test("every flag in the installed etcd's help is recognized", async () => {
     const { stdout, stderr } = await runCommand(etcdServer.path, ["--help"]);

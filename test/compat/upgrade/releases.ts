@@ -1,11 +1,11 @@
 import { spawnSync } from "node:child_process";
-import { mkdtemp, rm } from "node:fs/promises";
-import { join } from "node:path";
+import { existsSync } from "node:fs";
+import { mkdir, mkdtemp, rename, rm } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished } from "vitest";
 import { run } from "../../../scripts/commands.mjs";
 import { packageManagerEnvironment } from "../../../scripts/install.mjs";
-import { dataPlace } from "../../support/data-place.ts";
 import { recordedOffers } from "../golden/releases.ts";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
@@ -18,24 +18,25 @@ export const RELEASES = recordedOffers().map(({ commit }) => ({
   title: isHere(commit) ? commit : `${commit} (not in this clone's history)`,
 }));
 
-/** It is removed when the test ends. */
-export async function temporaryDirectory(): Promise<string> {
-  const directory = await mkdtemp(join(await dataPlace(), "upgrade-"));
-  onTestFinished(() => rm(directory, { recursive: true, force: true }));
-  return directory;
-}
-
 async function succeed(cwd: string, command: string, ...args: readonly string[]): Promise<void> {
   const options = { cwd, env: packageManagerEnvironment(), isQuiet: true };
   const { code, output } = await run(command, args, options);
   expect(code, output).toBe(0);
 }
 
-/** The CLI of a release, built as its users built it. */
+/** The CLI of a release, built as its users built it. The build is kept for other tests and later runs. */
 export async function builtRelease(commit: string): Promise<string> {
-  const directory = await temporaryDirectory();
+  const kept = join(root, ".cache/releases", commit);
+  const cli = join(kept, "packages/server/dist/cli.js");
+  if (existsSync(cli)) return cli;
+  await mkdir(dirname(kept), { recursive: true });
+  const directory = await mkdtemp(`${kept}-`);
+  onTestFinished(() => rm(directory, { recursive: true, force: true }));
   await succeed(directory, "git", "clone", "--quiet", "--no-checkout", root, ".");
   await succeed(directory, "git", "checkout", "--quiet", commit);
   await succeed(directory, "npm", "start", "--", "--help");
-  return join(directory, "packages/server/dist/cli.js");
+  await rename(directory, kept).catch((error: unknown) => {
+    if (!existsSync(cli)) throw error; // otherwise a concurrent test has built it
+  });
+  return cli;
 }

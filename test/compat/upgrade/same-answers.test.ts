@@ -17,7 +17,7 @@ const UNKNOWN_FIELDS = ["7801", "7a0178", "7b08017c"].map((hex) => Buffer.from(h
 /** Explanations of malformed requests that are worded differently today. The status, the cause and the position must still agree. */
 const REWORDED: readonly (readonly [released: RegExp, today: string])[] = [
   [/field number beyond/, "field number exceeds"],
-  [/field number 0/, "invalid field number 0"],
+  [/(?<!invalid )field number 0/, "invalid field number 0"],
   [/has wire type/, "has unexpected wire type"],
   [/wire type (\d) where a field begins/, "invalid wire type $1"],
   [/a group ends that did not begin/, "end-group tag without a matching start"],
