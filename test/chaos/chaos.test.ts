@@ -17,7 +17,7 @@ import { settings } from "./settings.ts";
 import { summaryOf } from "./summary.ts";
 
 /** Enough runs to include every kind of fault. */
-const DEFAULT_RUNS = 20;
+const DEFAULT_RUNS = 6;
 /** Allows for a concurrent run and a busy machine. */
 const RUN_TIMEOUT_MS = 60_000;
 
@@ -76,7 +76,7 @@ describe.skipIf(missing !== null)(`member processes on an unreliable network${be
           `seed ${seed}: npm run chaos -- --seed ${seed} --runs 1 --faults ${faults} --hold ${holdMsMax} --trials ${trials}\n${reason}`,
       );
       expect(failures).toEqual([]);
-      if (seeds.length < DEFAULT_RUNS) return;
+      if (seeds.length * Math.ceil(faults / 2) < FAULT_KINDS.length) return;
       // Every kind of fault must have occurred.
       const kinds = FAULT_KINDS.filter((kind) => kind !== "clock-step" || hasFaketime());
       const totals = faultTotals(reports);

@@ -30,7 +30,7 @@ export async function run(options: RunOptions, losesData = false): Promise<RunRe
       (kind) => options.hasFaketime || kind !== "clock-step",
     ),
   };
-  const plan = drawPlan(prng, limits);
+  const plan = drawPlan(options.seed, prng, limits);
   const hasClocks = plan.some(({ kind }) => kind === "clock-step");
   const hasSpare = plan.some(({ kind }) => kind === "replace");
   await using cluster = await ChaosCluster.start({ ...options, ...drawn, hasClocks, hasSpare });

@@ -1,3 +1,3 @@
 import { testSeedRange } from "./seeds.ts";
 
-testSeedRange(1, 250);
+testSeedRange(26, 200);

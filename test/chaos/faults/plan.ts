@@ -47,12 +47,17 @@ export interface PlanLimits {
   readonly kinds: readonly FaultKind[];
 }
 
-export function drawPlan(prng: Prng, limits: PlanLimits): readonly PlannedFault[] {
-  return Array.from({ length: limits.faults }, () => drawFault(prng, limits));
+/** Every other fault is the next kind in turn, so that a few consecutive seeds include every kind. The others are drawn by weight. */
+export function drawPlan(seed: number, prng: Prng, limits: PlanLimits): readonly PlannedFault[] {
+  const { faults, kinds } = limits;
+  const firstTurn = seed * Math.ceil(faults / 2);
+  return Array.from({ length: faults }, (_, at) => {
+    const inTurn = at % 2 === 0 ? kinds[(firstTurn + at / 2) % kinds.length] : undefined;
+    return drawFault(prng, inTurn ?? drawKind(prng, kinds), limits);
+  });
 }
 
-function drawFault(prng: Prng, limits: PlanLimits): PlannedFault {
-  const kind = drawKind(prng, limits.kinds);
+function drawFault(prng: Prng, kind: FaultKind, limits: PlanLimits): PlannedFault {
   const [least, most] = KINDS[kind].holdMs;
   const holdMs = Math.round(
     drawBetween(prng, least, Math.max(least, Math.min(most, limits.holdMsMax))),
