@@ -4,13 +4,18 @@ import { expect, test } from "vitest";
 
 const root = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 
-const page = readFileSync(root("docs/reference/threats.md"), "utf8");
-const [proven = ""] = page.split("## Known limitations");
-const rows = proven.split("\n").filter((line) => /^\| (?!threat|---)/.test(line));
+/** The rows of the first table of a page. */
+function rowsOf(path: string): readonly string[] {
+  const [firstSection = ""] = readFileSync(root(path), "utf8").split("\n## ");
+  return firstSection.split("\n").filter((line) => /^\| (?!threat|---)/.test(line));
+}
+
+const threatOf = (row: string): string => row.split("|")[1]!.trim();
+const rows = rowsOf("test/docs/threat-tests.md");
 
 /** The parsed `` `file`: "title"; "another" `` of each row. */
 const proofs = rows.flatMap((row) => {
-  const threat = row.split("|")[1]!.trim();
+  const threat = threatOf(row);
   const cell = row.split("|").at(-2)!;
   return [...cell.matchAll(/`([^`]+)`((?:[:;] "[^"]+")*)/g)].map(([, file = "", titles = ""]) => ({
     threat,
@@ -21,6 +26,7 @@ const proofs = rows.flatMap((row) => {
 
 test("every mitigated threat names its test", () => {
   expect(rows.length).toBeGreaterThan(20);
+  expect(rows.map(threatOf)).toEqual(rowsOf("docs/reference/threats.md").map(threatOf));
   for (const row of rows) expect(row, "a row without a test").toMatch(/`[^`]+\.test\.ts`/);
 });
 
