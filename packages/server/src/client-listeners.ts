@@ -150,7 +150,9 @@ export class ClientListeners {
       logger,
     });
     const web = {
-      answer: (request: WebRequest) => page.answer(request) || gateway.answer(request),
+      // The console reads the state directly, so the startup gate does not protect it.
+      answer: (request: WebRequest) =>
+        (!catchUp.lacksUsers && page.answer(request)) || gateway.answer(request),
     };
     this.#console = page;
     this.#http = new HttpService({ ...httpOptions, ...(enableGrpcGateway && { gateway: web }) });

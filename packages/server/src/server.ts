@@ -4,6 +4,7 @@ import { type Clock, seededPrng, systemClock } from "@conclave/base";
 import type { MemberId } from "@conclave/raft";
 import { createRpcServer, eventLoopTurn, type RpcServer } from "@conclave/rpc";
 import { AuditLog } from "./auth/audit-log.ts";
+import { initialUsersOf } from "./auth/initial-users.ts";
 import { backupWriterFor } from "./backup/backup-writer.ts";
 import { saveBackup } from "./backup/member-backup.ts";
 import { nameRestored } from "./backup/restored-member.ts";
@@ -199,6 +200,7 @@ async function startListening(
       onRemoved: failure.reportRemoval,
     });
     const member = await Promise.race([creating, failure.raised]);
+    const users = await initialUsersOf(config, member, logger);
     const peerServer = createRpcServer({
       clock,
       atTurnEnd,
@@ -220,7 +222,7 @@ async function startListening(
       for (const certificate of listeners.certificates) certificate.checkExpiry();
     });
     const auditLog = await openAuditLog(config, clock, logger, metrics);
-    const catchUp = new CatchUp(member.consensus, member.state.machine.appliedIndex > 0);
+    const catchUp = new CatchUp(member.consensus, member.state.machine.appliedIndex > 0, users);
     member.onTick(() => catchUp.check());
     const backups = await scheduleBackups(config, member, catchUp, logger, metrics);
     const clientListeners = new ClientListeners({

@@ -1,6 +1,7 @@
 import { assert } from "@conclave/base";
 import { fenceRevision } from "../../../packages/client/src/fencing/fence-token.ts";
 import { durationMs } from "../../../packages/client/src/limits.ts";
+import { parseInitialUsers } from "../../../packages/server/src/auth/initial-users-file.ts";
 import { parseCommandLine } from "../../../packages/server/src/config/command-line.ts";
 import { parseInitialCluster } from "../../../packages/server/src/config/initial-cluster.ts";
 import { resolveServerConfig } from "../../../packages/server/src/config/resolve.ts";
@@ -48,6 +49,12 @@ export const textTargets: readonly FuzzTarget[] = [
     name: "--initial-cluster",
     corpus: textInputs("m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380", "a=http://[::1]:1"),
     run: (input) => void parseInitialCluster(textOf(input)),
+    refusals: [ConfigError],
+  },
+  {
+    name: "--initial-users",
+    corpus: textInputs("root,password-file=root\n# comment\napp,prefix=app/,no-password=true"),
+    run: (input) => void parseInitialUsers(textOf(input)),
     refusals: [ConfigError],
   },
   {

@@ -42,8 +42,10 @@ const RETRY_ELSEWHERE: EtcdError = {
 const pathsOf = (methods: readonly { readonly path: string }[]): ReadonlySet<string> =>
   new Set(methods.map(({ path }) => path));
 
+/** Methods that need no authentication. */
+const ALWAYS_SERVED = pathsOf([Health.Check, Health.Watch]);
 /** Methods that describe the member, not its keys. */
-const ALWAYS_SERVED = pathsOf([Health.Check, Health.Watch, Maintenance.Status, Cluster.MemberList]);
+const SERVED_WITHOUT_STATE = pathsOf([Maintenance.Status, Cluster.MemberList]);
 /** Methods that operators need without a majority, such as Snapshot. */
 const SERVED_FROM_OWN_STATE = pathsOf(Object.values(Maintenance));
 
@@ -58,7 +60,7 @@ interface HeldCall {
 }
 
 export interface StartupGateOptions {
-  readonly catchUp: Pick<CatchUp, "done" | "isDone" | "hasState" | "check">;
+  readonly catchUp: Pick<CatchUp, "done" | "isDone" | "hasState" | "lacksUsers" | "check">;
   /** Whether the member refuses all calls for another reason, which clients should see. */
   readonly isRefusing: () => boolean;
   readonly clock: Clock;
@@ -131,7 +133,9 @@ export class StartupGate {
 
   #admits(path: string, message: Uint8Array | null): boolean {
     const { catchUp, isRefusing } = this.#o;
-    if (catchUp.isDone || isRefusing()) return true;
+    if (catchUp.isDone) return true;
+    if (catchUp.lacksUsers) return false;
+    if (isRefusing() || SERVED_WITHOUT_STATE.has(path)) return true;
     if (!catchUp.hasState) return false;
     return SERVED_FROM_OWN_STATE.has(path) || (message !== null && isSerializable(path, message));
   }

@@ -9,7 +9,7 @@ import type { PasswordRequest, PasswordResponse } from "./password-messages.ts";
 import script from "./password-thread.ts?script";
 
 /** bcrypt's input limit. */
-const PASSWORD_BYTES_MAX = 72;
+export const PASSWORD_BYTES_MAX = 72;
 /** Requests that may wait for the thread before further ones are refused. Each takes about 0.1 s. Count. */
 const PENDING_MAX = 500;
 /** Users whose verified password is cached. Count. */

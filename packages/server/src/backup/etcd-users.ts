@@ -58,8 +58,9 @@ export function* usersIn(reader: BackupReader, revisionMin: number): Generator<S
   const revisionBytes = settings.get(AUTH_REVISION);
   const revision = revisionBytes?.length === 8 ? readMain(revisionBytes) : 1;
   const isEnabled = settings.get(AUTH_ENABLED)?.[0] === 1;
-  if (settings.size > 0)
-    yield [TABLE.auth, encodeCounts(isEnabled ? 1 : 0, Math.max(revision, revisionMin))];
+  // The first revision shows that there has never been a user, which `--initial-users` relies on.
+  const raised = revision > 1 ? Math.max(revision, revisionMin) : revision;
+  if (settings.size > 0) yield [TABLE.auth, encodeCounts(isEnabled ? 1 : 0, raised)];
   for (const [name, user] of recordsOf(reader, Bucket.authUsers)) {
     yield [TABLE.user + byteStringOf(name), Buffer.concat([encodeCounts(revision), user])];
     const limits = settings.get(`${LIMITS_PREFIX}${name}`);

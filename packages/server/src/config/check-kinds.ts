@@ -85,6 +85,7 @@ const KIND_OF: Readonly<Record<keyof ServerOptions, keyof typeof KINDS | null>> 
   authToken: "text",
   authTokenTtlSeconds: null,
   authJwks: "text",
+  initialUsers: "text",
   bcryptCost: null,
   auditLog: "text",
   emulateVersion: null,

@@ -292,6 +292,10 @@ export const flags: readonly Flag[] = [
     d.initialClusterToken,
     "Token of a new cluster; distinguishes clusters that were formed from the same URLs.",
   ]),
+  flag("Cluster", "initial-users", "initialUsers", text, [
+    "none",
+    "File with the users of a new cluster, which then requires authentication from its first request.",
+  ]),
   flag("Cluster", "discovery-srv", "discoverySrv", emptyIsNone(text), [
     "none",
     "Domain whose DNS SRV records name the members of a new cluster, instead of --initial-cluster.",

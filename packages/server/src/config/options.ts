@@ -161,6 +161,8 @@ export interface ServerOptions {
    * "https://id.example/jwks.json,issuer=https://id.example,audience=conclave". The option `claim`, by default `sub`, names the user.
    */
   readonly authJwks?: string | undefined;
+  /** A file with the users of a new cluster, which then requires authentication from its first request. Ignored once the cluster has had a user. */
+  readonly initialUsers?: string | undefined;
   /** The idle time after which a simple token expires, in seconds. Default 300. */
   readonly authTokenTtlSeconds?: number | undefined;
   /** The bcrypt cost factor for password hashes. Each increment doubles the work. Default 10. */
@@ -281,6 +283,7 @@ export interface ServerConfig {
   readonly tokens: TokenSettings;
   /** Null: no provider. */
   readonly identityProvider: ProviderSettings | null;
+  readonly initialUsersFile: string | null;
   readonly bcryptCost: number;
   readonly auditLogFile: string | null;
   readonly emulatedVersion: EtcdVersion;

@@ -362,13 +362,17 @@ function limitsOf(options: ServerOptions): Limits {
 
 function authOf(
   options: ServerOptions,
-): Pick<ServerConfig, "tokens" | "identityProvider" | "bcryptCost" | "auditLogFile"> {
+): Pick<
+  ServerConfig,
+  "tokens" | "identityProvider" | "initialUsersFile" | "bcryptCost" | "auditLogFile"
+> {
   const ttlSeconds = integerOf(options, "authTokenTtlSeconds", { min: 1, max: 2 ** 31 });
   const text = options.authToken ?? serverDefaults.authToken;
   const bcryptCost = integerOf(options, "bcryptCost", { min: 0 });
   return {
     tokens: parseTokenSettings(text, 1_000 * ttlSeconds),
     identityProvider: options.authJwks ? parseProviderSettings(options.authJwks) : null,
+    initialUsersFile: options.initialUsers ?? null,
     // As in etcd, a cost outside bcrypt's range selects the default.
     bcryptCost: bcryptCost >= 4 && bcryptCost <= 31 ? bcryptCost : serverDefaults.bcryptCost,
     auditLogFile: options.auditLog || null,

@@ -3,18 +3,28 @@ import type { Consensus } from "./consensus.ts";
 
 type Reader = Pick<Consensus, "readLinearizable"> & { readonly raft: { readonly leader: bigint } };
 
+/** Users that must exist before the member serves any client. */
+export interface InitialUsers {
+  areMissing(): boolean;
+  /** Makes one attempt. */
+  create(onDone: () => void): void;
+}
+
 /**
  * Whether this member has caught up with its cluster since it started. The proof is one linearizable read: it completes only when a
- * leader is known and everything that the cluster had committed is applied here.
+ * leader is known and everything that the cluster had committed is applied here. Only then is it known whether the initial users
+ * have to be created.
  */
 export class CatchUp {
   readonly #consensus: Reader;
   readonly #startedWithState: boolean;
+  readonly #users: InitialUsers | null;
   readonly #done = deferred<void>();
   #phase: "waiting" | "reading" | "done" = "waiting";
 
   /** @param startedWithState whether the member had applied any entry before this start */
-  constructor(consensus: Reader, startedWithState: boolean) {
+  constructor(consensus: Reader, startedWithState: boolean, users: InitialUsers | null = null) {
+    this.#users = users;
     this.#consensus = consensus;
     this.#startedWithState = startedWithState;
   }
@@ -28,6 +38,11 @@ export class CatchUp {
     return this.#phase === "done";
   }
 
+  /** While this is true, authentication is not enabled yet, and clients must be kept away. */
+  get lacksUsers(): boolean {
+    return this.#users?.areMissing() === true;
+  }
+
   /** False while a new member is receiving its data. Any other member has a valid, though possibly stale, state. */
   get hasState(): boolean {
     return this.#startedWithState || this.isDone;
@@ -37,13 +52,17 @@ export class CatchUp {
   check(): void {
     if (this.#phase !== "waiting" || this.#consensus.raft.leader === 0n) return;
     this.#phase = "reading";
+    const retry = (): void => {
+      this.#phase = "waiting";
+    };
     const onReadable = (): void => {
+      if (this.#users?.areMissing()) {
+        this.#users.create(retry);
+        return;
+      }
       this.#phase = "done";
       this.#done.resolve();
     };
-    const onRefused = (): void => {
-      this.#phase = "waiting";
-    };
-    this.#consensus.readLinearizable({ onReadable, onRefused }, true);
+    this.#consensus.readLinearizable({ onReadable, onRefused: retry }, true);
   }
 }

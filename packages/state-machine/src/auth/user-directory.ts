@@ -87,6 +87,11 @@ export class UserDirectory {
     return this.#revision;
   }
 
+  /** Whether there has never been a user or a role. */
+  get isUnused(): boolean {
+    return this.#revision <= FIRST_REVISION;
+  }
+
   /** `onDisable` is called when authentication is disabled, which invalidates all tokens, as in etcd. */
   observeSignIns(observer: SignInObserver, onDisable: () => void = () => {}): void {
     this.#onSignIn = observer;

@@ -1,0 +1,70 @@
+import { AuthChange, CommandKind, encodeAuthChange } from "@conclave/state-machine";
+import { Auth, type EtcdError, PermissionType } from "@conclave/wire";
+import type { ServerConfig } from "../config/options.ts";
+import type { InitialUsers } from "../member/catch-up.ts";
+import type { Member } from "../member/member.ts";
+import type { Logger } from "../observe/logger.ts";
+import { type InitialUser, readInitialUsers } from "./initial-users-file.ts";
+import { Passwords } from "./passwords.ts";
+
+/**
+ * Creates the users of `--initial-users` and enables authentication, if the cluster has never had a user or a role.
+ *
+ * The commands are proposed in one turn, so they share a log entry and take effect together. They have no user, so the entries of other
+ * members that do the same are refused: by then, authentication is enabled.
+ * @returns null if there is nothing to do
+ * @throws ConfigError
+ */
+export async function initialUsersOf(
+  { initialUsersFile, bcryptCost }: ServerConfig,
+  { state, consensus }: Member,
+  logger: Logger,
+): Promise<InitialUsers | null> {
+  const areMissing = (): boolean => state.machine.users.isUnused;
+  if (initialUsersFile === null || !areMissing()) return null;
+  const users = await readInitialUsers(initialUsersFile, new Passwords(bcryptCost));
+  const changes = users.flatMap(changesFor);
+  const enable = encodeAuthChange(AuthChange.ENABLE, new Uint8Array(0));
+  let lastReason = "";
+  const create = (onDone: () => void): void => {
+    for (const change of changes) {
+      consensus.propose(CommandKind.AUTH, change, { onResult() {}, onRefused() {} });
+    }
+    consensus.propose(CommandKind.AUTH, enable, {
+      onResult: ({ kind }) => {
+        const names = users.map(({ name }) => name);
+        if (kind === "auth") logger.info("created users and enabled authentication", { names });
+        onDone();
+      },
+      onRefused: ({ message: reason }: EtcdError) => {
+        if (reason !== lastReason) logger.warn("cannot create the initial users yet", { reason });
+        lastReason = reason;
+        onDone();
+      },
+    });
+  };
+  return { areMissing, create };
+}
+
+/** The changes that `conclave user add` makes. */
+function changesFor({ name, prefix, passwordHash }: InitialUser): Uint8Array[] {
+  const hashedPassword = Buffer.from(passwordHash ?? "").toString("base64");
+  const user = { name, hashedPassword, options: { noPassword: passwordHash === null } };
+  const grant = { user: name, role: name };
+  return [
+    ...(prefix === null ? [] : roleChangesFor(name, prefix)),
+    encodeAuthChange(AuthChange.USER_ADD, Auth.UserAdd.request.encode(user)),
+    encodeAuthChange(AuthChange.USER_GRANT_ROLE, Auth.UserGrantRole.request.encode(grant)),
+  ];
+}
+
+function roleChangesFor(name: string, prefix: string): Uint8Array[] {
+  const rangeEnd = Buffer.from(prefix);
+  rangeEnd[rangeEnd.length - 1]! += 1; // No text in UTF-8 ends with 0xff.
+  const perm = { permType: PermissionType.READWRITE, key: Buffer.from(prefix), rangeEnd };
+  const permission = Auth.RoleGrantPermission.request.encode({ name, perm });
+  return [
+    encodeAuthChange(AuthChange.ROLE_ADD, Auth.RoleAdd.request.encode({ name })),
+    encodeAuthChange(AuthChange.ROLE_GRANT_PERMISSION, permission),
+  ];
+}
