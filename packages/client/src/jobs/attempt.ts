@@ -12,7 +12,7 @@ import { runHeld } from "../locks/task-holds.ts";
 import { OwnershipSignal } from "../ownership-signal.ts";
 import { Backoff, retry } from "../retry.ts";
 import { runCallback, startTimeout } from "../run-callback.ts";
-import { wallNowMs } from "../runtime.ts";
+import { AgreedClock } from "../session/agreed-clock.ts";
 import { DUE, type RunRecord } from "./format.ts";
 import { jobRun, type ScheduledRun } from "./job-run.ts";
 import type { ResultCodec } from "./result-codec.ts";
@@ -113,7 +113,7 @@ export async function runAttempt<Result>(
 ): Promise<AttemptOutcome> {
   const { kind, name, moment, finalWrite } = attempt;
   const { signal } = finalWrite;
-  const now = () => new Date(wallNowMs(context.runtime)).toISOString();
+  const now = () => new Date(context.shared(AgreedClock).nowMs()).toISOString();
   const previous = run.record ?? DUE;
   const started: RunRecord = {
     state: "running",

@@ -3,7 +3,7 @@ import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
-import { wallNowMs } from "../runtime.ts";
+import { AgreedClock } from "../session/agreed-clock.ts";
 import { readKeptLease, revokeKeptLease } from "../session/kept-lease.ts";
 import { ONCE_PREFIX, runRecordOf } from "./format.ts";
 
@@ -30,10 +30,12 @@ export async function maybeExpire(
 ): Promise<boolean> {
   if (pair === null) return false;
   const record = runRecordOf(pair.text);
-  const ageMs = wallNowMs(context.runtime) - Date.parse(record.endedAt ?? "");
+  if (pair.leaseId === 0n && record.keepMs === undefined) return false;
+  const nowMs = await context.shared(AgreedClock).check(pair.keyText, signal);
+  const ageMs = nowMs - Date.parse(record.endedAt ?? "");
   const isOlderThan = (ttlMs: number) => ageMs > ttlMs + Math.min(ttlMs, CLOCK_SKEW_MS);
   if (pair.leaseId === 0n) {
-    if (record.keepMs === undefined || !isOlderThan(record.keepMs)) return false;
+    if (!isOlderThan(record.keepMs ?? 0)) return false;
     const isUnchanged = compare({ key: pair.key }).modRevision.eq(pair.modRevision);
     await context.txn().if(isUnchanged).then(op.delete(pair.key)).commit({ signal });
     return true;

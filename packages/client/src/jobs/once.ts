@@ -7,6 +7,7 @@ import { CALL_RULES, type CallOptions, type Duration, leaseTtlMs, limitsOf } fro
 import { Locks } from "../locks/locks.ts";
 import type { Lock } from "../locks/options.ts";
 import { retry } from "../retry.ts";
+import { AgreedClock } from "../session/agreed-clock.ts";
 import { revokeKeptLease } from "../session/kept-lease.ts";
 import { acquireRunLock, CRASHES_MAX, jobRetries, runAttempt, waitBeforeRetry } from "./attempt.ts";
 import { maybeExpire, OnceSweeper } from "./expiry.ts";
@@ -77,6 +78,10 @@ export async function once<Result>(
   await run.read(signal);
   const expire = () => maybeExpire(context, run.pair, { keepMs: keepMs ?? 0, signal });
   if (await retry(runtime, { signal }, expire)) await run.read(signal);
+  if (keepMs !== undefined && run.record?.state !== "done") {
+    // Other callers judge the record's age by the time that this one writes.
+    await retry(runtime, { signal }, () => context.shared(AgreedClock).check(keys.record, signal));
+  }
   const calledAt = run.revision;
   // A failure counts only for the callers that waited for it. A later call tries again.
   const isSettled = ({ record, modRevision } = run) =>

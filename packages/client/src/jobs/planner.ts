@@ -1,7 +1,7 @@
 import type { ClientContext } from "../context.ts";
 import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
-import { wallNowMs } from "../runtime.ts";
+import { AgreedClock } from "../session/agreed-clock.ts";
 import { type Definition, DUE, definitionOf, momentIn, runRecordOf } from "./format.ts";
 import type { ResolvedSchedule } from "./schedule-options.ts";
 import { createRun, StoredRun } from "./stored-run.ts";
@@ -20,8 +20,8 @@ const PRUNED_MAX = 20;
 /**
  * Creates and prunes the run records of a schedule.
  *
- * Every process tries to create a record when its own clock reaches a moment, and the first transaction wins. Clocks are never
- * compared: a fast one starts runs early, and a slow one finds them recorded. The floor stands in for pruned records. It never
+ * Every process tries to create a record when its own clock reaches a moment, and the first transaction wins. Unless the members
+ * outvote it, a fast clock starts runs early, and a slow one finds them recorded. The floor stands in for pruned records. It never
  * goes down, so it is not raised beyond the member's time. If that is unknown or also wrong, a warning reports a floor in the future.
  */
 export class Planner<Result> {
@@ -42,7 +42,7 @@ export class Planner<Result> {
     const { kv } = this.#context;
     const { keys, times } = this.#schedule;
     for (;;) {
-      const now = this.#now();
+      const now = await this.#checkedNow(signal);
       const [definition, floor, last] = await Promise.all([
         kv.get(keys.definition, { signal }),
         kv.get(keys.floor, { signal }),
@@ -86,6 +86,7 @@ export class Planner<Result> {
       return Math.min(CLOCK_CHECK_MS, Number(times.after(now) ?? Infinity) - now.getTime());
     }
     if (openCount >= OPEN_MAX) return 1_000;
+    if (due > (await this.#checkedNow(signal))) return 0;
     const shouldStart = !this.#isTooLate(due) && (await this.#record(due, signal));
     this.#cursor = due;
     return shouldStart ? due.toISOString() : 0;
@@ -196,7 +197,12 @@ export class Planner<Result> {
     process.emitWarning(`${event}: ${cause}. ${remedy}`, { code: "CONCLAVE_JOB" });
   }
 
+  async #checkedNow(signal: AbortSignal): Promise<Date> {
+    const clock = this.#context.shared(AgreedClock);
+    return new Date(await clock.check(this.#schedule.keys.floor, signal));
+  }
+
   #now(): Date {
-    return new Date(wallNowMs(this.#context.runtime));
+    return new Date(this.#context.shared(AgreedClock).nowMs());
   }
 }

@@ -3,7 +3,7 @@ import type { ClientContext } from "../context.ts";
 import { op } from "../kv/op.ts";
 import type { Lock } from "../locks/options.ts";
 import { openMirror } from "../mirror/mirror.ts";
-import { wallNowMs } from "../runtime.ts";
+import { AgreedClock } from "../session/agreed-clock.ts";
 import { ErrorReporter, type NextStep, supervise } from "../supervisor.ts";
 import { acquireRunLock, CRASHES_MAX, runAttempt, waitBeforeRetry } from "./attempt.ts";
 import { isFinal, momentIn } from "./format.ts";
@@ -51,7 +51,10 @@ export class Runner<Result> {
     this.schedule = schedule;
     this.#context = context;
     this.#planner = new Planner(context, schedule);
-    this.#reporter = this.#reporterFor(onError, () => new Date(wallNowMs(context.runtime)));
+    this.#reporter = this.#reporterFor(
+      onError,
+      () => new Date(context.shared(AgreedClock).nowMs()),
+    );
     const stops = [this.#close.signal, context.lifecycle.signal, context.closed, cancel];
     this.#stopped = new JointSignal(...stops).signal;
     this.#spawn(() => this.#followOpenRuns());
@@ -66,7 +69,7 @@ export class Runner<Result> {
   /** Creates a manual run. @returns its moment */
   async request(signal: AbortSignal): Promise<string> {
     for (;;) {
-      const nowMs = wallNowMs(this.#context.runtime);
+      const nowMs = this.#context.shared(AgreedClock).nowMs();
       const moment = await requestRun(this.#context, this.schedule.keys, { nowMs, signal });
       if (moment !== null) return this.#startNow(moment);
       await this.#planner.register(signal);

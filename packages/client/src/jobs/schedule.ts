@@ -4,7 +4,7 @@ import { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
-import { wallNowMs } from "../runtime.ts";
+import { AgreedClock } from "../session/agreed-clock.ts";
 import { isFinal, type RunReport, reportOf, scheduleKeys } from "./format.ts";
 import { Runner } from "./runner.ts";
 import type { ResolvedSchedule } from "./schedule-options.ts";
@@ -49,7 +49,7 @@ export class Schedule implements AsyncDisposable {
    */
   async next(): Promise<Date | null> {
     const { times } = (await this.#runner).schedule;
-    return times.after(new Date(wallNowMs(this.#context.runtime)));
+    return times.after(new Date(this.#context.shared(AgreedClock).nowMs()));
   }
 
   /**

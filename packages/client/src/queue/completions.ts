@@ -1,7 +1,7 @@
 import { ConclaveError } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import { type Op, op, type RangeResult } from "../kv/op.ts";
-import { wallNowMs } from "../runtime.ts";
+import { AgreedClock } from "../session/agreed-clock.ts";
 import { isFull } from "../session/full-store.ts";
 import { putJob } from "./add-batcher.ts";
 import { Batcher, type Entry } from "./batcher.ts";
@@ -119,7 +119,12 @@ export class Completions {
   }
 
   async #txnOf(batch: Batch, storesErrors: boolean): Promise<LedgerTxn> {
-    const { keys, finishedIds } = this.#queue;
+    const { context, keys, finishedIds } = this.#queue;
+    // Retries and finished ids are dated. A failed check must not keep a result from being recorded.
+    if (batch.some(({ item }) => item.result.kind !== "done" || item.job.header.id !== undefined)) {
+      const clock = context.shared(AgreedClock);
+      await clock.check(keys.of("paused"), this.#signal).catch(() => {});
+    }
     const conditions = this.#guard === undefined ? [] : [this.#guard];
     const writes: Op<unknown>[] = [];
     const otherwise: Op<unknown>[] = [];
@@ -163,7 +168,7 @@ export class Completions {
 
   #putFailed(job: StoredJob, result: Exclude<AttemptResult, { kind: "done" }>): Op<unknown>[] {
     const { context, keys } = this.#queue;
-    const nowMs = wallNowMs(context.runtime);
+    const nowMs = context.shared(AgreedClock).nowMs();
     const isSpared = result.kind === "retry" && result.isSpared === true;
     const spared = (job.header.spared ?? 0) + Number(isSpared);
     const header: Header = {

@@ -2,9 +2,10 @@ import type { ClientContext } from "../context.ts";
 import { compare, withPurpose } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
-import { drawNonce, wallNowMs } from "../runtime.ts";
+import { drawNonce } from "../runtime.ts";
+import { AgreedClock } from "../session/agreed-clock.ts";
 import { grantKeptLease, readKeptLease, revokeKeptLease } from "../session/kept-lease.ts";
-import { jsonOf, type QueueKeys } from "./format.ts";
+import { jsonOf, parentOf, type QueueKeys } from "./format.ts";
 
 /** Ids of jobs that finish within this fraction of `keep` share a lease. */
 const LEASE_SHARE = 1 / 4;
@@ -39,7 +40,7 @@ export class FinishedIds {
     const puts = keys.map((key) => op.put(key, "", { leaseId }));
     if (leaseId !== 0n) return puts;
     const { runtime } = this.#context;
-    const dueMs = wallNowMs(runtime) + this.#keepMs;
+    const dueMs = this.#context.shared(AgreedClock).nowMs() + this.#keepMs;
     const expiryKey = this.#keys.at("expiry", dueMs, drawNonce(runtime.prng));
     return [...puts, op.put(expiryKey, JSON.stringify({ ids } satisfies Expiry))];
   }
@@ -57,7 +58,8 @@ export class FinishedIds {
     const lease = await grantKeptLease(context, Math.max(1_000, this.#keepMs + sharedMs));
     if (lease === null) return 0n;
     const { leaseId, ttlMs, term } = lease;
-    const key = this.#keys.at("expiry", wallNowMs(context.runtime) + ttlMs, leaseId.toString(16));
+    const dueMs = context.shared(AgreedClock).nowMs() + ttlMs;
+    const key = this.#keys.at("expiry", dueMs, leaseId.toString(16));
     const put = op.put(key, JSON.stringify({ term } satisfies Expiry), { leaseId });
     await context.txn().if(withPurpose(key, "finishing")).then(put).commit();
     this.#lease = { id: leaseId, usableUntilMs: nowMs + sharedMs };
@@ -74,7 +76,9 @@ export async function expireIds(
 ): Promise<boolean> {
   let hasFreed = false;
   for (const pair of expiries) {
-    const { key, leaseId } = pair;
+    const { key, keyText, leaseId } = pair;
+    const nowMs = await context.shared(AgreedClock).check(keyText, signal);
+    if (Number(parentOf(keyText)) > nowMs) continue;
     const { term, ids } = jsonOf<Expiry>(pair) ?? {};
     if (leaseId !== 0n) {
       const lease = await readKeptLease(context, leaseId, signal);

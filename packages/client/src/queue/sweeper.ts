@@ -4,7 +4,7 @@ import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op, type RangeResult } from "../kv/op.ts";
 import { Locks } from "../locks/locks.ts";
-import { wallNowMs } from "../runtime.ts";
+import { AgreedClock } from "../session/agreed-clock.ts";
 import { type AttemptResult, Completions } from "./completions.ts";
 import { expireIds } from "./finished-ids.ts";
 import {
@@ -89,7 +89,7 @@ export class Sweeper {
   /** Returns whether more work may be ready at once. */
   async #sweep(completions: Completions, signal: AbortSignal): Promise<boolean> {
     const { context, keys } = this.#queue;
-    const nowMs = wallNowMs(context.runtime);
+    const nowMs = await context.shared(AgreedClock).check(keys.of("paused"), signal);
     const isFull = context.runtime.clock.nowMs() - this.#fullSweepAtMs >= FULL_SWEEP_INTERVAL_MS;
     if (isFull) this.#fullSweepAtMs = context.runtime.clock.nowMs();
     const toMs = isFull ? nowMs : Math.min(nowMs, this.#movedUntilMs + this.#spanMs);
@@ -159,7 +159,7 @@ export class Sweeper {
     const { context, keys } = this.#queue;
     if (context.runtime.clock.nowMs() - this.#cleanupAtMs < CLEANUP_INTERVAL_MS) return;
     this.#cleanupAtMs = context.runtime.clock.nowMs();
-    const nowMs = wallNowMs(context.runtime);
+    const nowMs = context.shared(AgreedClock).nowMs();
     const oldCheckpoints = keys.upTo("checkpoint", Math.max(0, nowMs - COUNTER_IDLE_MS));
     const { results } = await readAll(
       context,

@@ -1,0 +1,82 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect, test } from "vitest";
+import { systemRuntime } from "../../../packages/client/src/runtime.ts";
+import { clientsOf } from "../../support/client-support.ts";
+import { describeEachServer } from "../../support/each-server.ts";
+
+const DAY_MS = 86_400_000;
+
+describeEachServer(
+  "a process whose clock is wrong by a day",
+  (server) => {
+    const clients = clientsOf(server);
+
+    async function connectSkewed(aheadMs: () => number) {
+      const runtime = { ...systemRuntime(), wallMs: () => Date.now() + aheadMs() };
+      return (await clients.connectThrough((channel) => channel, {}, runtime)).client;
+    }
+
+    test.each([DAY_MS, -DAY_MS])(
+      "runs delayed jobs and retries when they are due (%i ms)",
+      async (skewMs) => {
+        const jobs = (await clients.connect()).queue<string>("jobs");
+        await jobs.add("later", { delay: "1h" });
+        await jobs.add("soon", { delay: "300ms" });
+        const ran: string[] = [];
+        const skewed = await connectSkewed(() => skewMs);
+        const failing = skewed.queue<string>("jobs").work(
+          (job) => {
+            ran.push(job.value);
+            throw new Error("try again");
+          },
+          { retries: 1, backoff: "2s", onError: () => {} },
+        );
+        await expect.poll(() => ran.length, { timeout: 15_000 }).toBeGreaterThan(0);
+        await failing.close();
+        await using _worker = jobs.work((job) => void ran.push(job.value));
+        await expect.poll(() => ran, { timeout: 30_000 }).toEqual(["soon", "soon"]);
+      },
+      60_000,
+    );
+
+    test("starts no delayed job when its clock is set while it works", async () => {
+      let skewMs = 0;
+      const jobs = (await clients.connect()).queue<string>("jobs");
+      const ran: string[] = [];
+      const skewed = await connectSkewed(() => skewMs);
+      await using _worker = skewed.queue<string>("jobs").work((job) => void ran.push(job.value));
+      await jobs.add("later", { delay: "1h" });
+      await jobs.add("first", { delay: "100ms" });
+      await expect.poll(() => ran, { timeout: 15_000 }).toEqual(["first"]);
+      skewMs = DAY_MS;
+      await jobs.add("second", { delay: "1s" });
+      await expect.poll(() => ran, { timeout: 15_000 }).toEqual(["first", "second"]);
+    }, 60_000);
+
+    test.each([
+      { who: "writer", writerMs: -DAY_MS, callerMs: 0 },
+      { who: "second caller", writerMs: 0, callerMs: DAY_MS },
+    ])("does not make once run again as the $who", async ({ writerMs, callerMs }) => {
+      const writer = await connectSkewed(() => writerMs);
+      const caller = await connectSkewed(() => callerMs);
+      expect(await writer.once("digest", () => "first", { keep: "1h" })).toBe("first");
+      expect(await caller.once("digest", () => "second", { keep: "1h" })).toBe("first");
+    });
+
+    test("starts no scheduled run early, before or after its clock is set", async () => {
+      let skewMs = DAY_MS;
+      const skewed = await connectSkewed(() => skewMs);
+      const earlyMs: number[] = [];
+      await using _schedule = skewed.schedule("report", "* * * * * *", ({ moment }) => {
+        earlyMs.push(moment.getTime() - Date.now());
+      });
+      await expect.poll(() => earlyMs.length, { timeout: 15_000 }).toBeGreaterThan(0);
+      skewMs = 2 * DAY_MS;
+      await sleep(1_000);
+      const before = earlyMs.length;
+      await expect.poll(() => earlyMs.length, { timeout: 15_000 }).toBeGreaterThan(before);
+      expect(Math.max(...earlyMs)).toBeLessThan(1_000);
+    }, 60_000);
+  },
+  { sizes: [3], kinds: ["conclave"], isLong: true },
+);
