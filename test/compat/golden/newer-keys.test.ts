@@ -16,6 +16,8 @@ async function withClient(body: (client: Client, sim: Simulation) => Promise<voi
 const keysBelow = async (client: Client, prefix: string): Promise<string[]> =>
   (await client.kv.getAll({ prefix })).items.map(({ keyText }) => keyText.slice(prefix.length));
 
+const termOf = async (client: Client): Promise<number> => (await client.admin.status()).raftTerm;
+
 test("an expiry key of a queue frees the ids on its lease", () =>
   withClient(async (client) => {
     const { leaseId } = await client.leases.grant("1h");
@@ -23,6 +25,38 @@ test("an expiry key of a queue frees the ids on its lease", () =>
     expect(await client.queue("mails").add("ada", { id: "a" })).toBe(false);
     await client.kv.put(`${QUEUE}expiry/${YESTERDAY}/${leaseId.toString(16)}`, "", { leaseId });
     expect(await client.queue("mails").add("ada", { id: "a" })).toBe(true);
+  }));
+
+test("an expiry key of a queue leaves its ids to a lease of the current term, and frees listed ids", () =>
+  withClient(async (client) => {
+    const { leaseId } = await client.leases.grant("1h");
+    const key = `${QUEUE}expiry/${YESTERDAY}/${leaseId.toString(16)}`;
+    await client.kv.put(`${QUEUE}id/a`, "", { leaseId });
+    await client.kv.put(key, `{"term":${await termOf(client)}}`, { leaseId });
+    await client.kv.put(`${QUEUE}id/b`, "");
+    await client.kv.put(`${QUEUE}expiry/${YESTERDAY}/0123456789abcdef`, '{"ids":["b"]}');
+    expect(await client.queue("mails").add("ada", { id: "a" })).toBe(false);
+    expect(await client.queue("mails").add("ada", { id: "b" })).toBe(true);
+  }));
+
+test("a record of once expires by its keepMs, or is left to a lease of its leaseTerm", () =>
+  withClient(async (client, sim) => {
+    const { leaseId } = await client.leases.grant("1h");
+    const term = await termOf(client);
+    const put = (name: string, expiry: string, options = {}) =>
+      client.kv.put(
+        `conclave.jobs/once/${name}`,
+        `{"state":"done","attempt":1,"failures":0,"crashes":0,"endedAt":"2025-12-31T00:00:00.000Z","result":"1",${expiry}}`,
+        options,
+      );
+    await put("due", '"keepMs":3600000');
+    await put("kept", '"keepMs":172800000');
+    await put("leased", `"leaseTerm":${term}`, { leaseId });
+    const reset = await client.leases.grant("1h");
+    await put("reset", `"leaseTerm":${term + 1}`, { leaseId: reset.leaseId });
+    await client.once("sweeper", () => 2, { keep: "1m" });
+    await sim.sleep("1s");
+    expect(await keysBelow(client, "conclave.jobs/once/")).toEqual(["kept", "leased", "sweeper"]);
   }));
 
 test("a checkpoint of a queue marks the counters before it as idle", () =>
