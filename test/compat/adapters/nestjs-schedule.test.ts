@@ -1,7 +1,7 @@
 import "reflect-metadata";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Term } from "@conclave/client";
-import { ClusterCron, ConclaveModule, OnLeader } from "@conclave/client/nestjs";
+import { ClusterCron, ConclaveModule, Lock, OnLeader } from "@conclave/client/nestjs";
 import { Injectable, Module, type Provider, Scope } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
 import { Cron, CronExpression, ScheduleModule, SchedulerRegistry } from "@nestjs/schedule";
@@ -165,6 +165,51 @@ describeEachServer(
       decorate(Jobs, "run", ClusterCron(EVERY_SECOND), ClusterCron("*/1 * * * * *"));
       await start([await conclave()], [Jobs]);
       await expect.poll(() => [...names].sort(), PATIENT).toEqual(["Jobs.run", "Jobs.run#2"]);
+    });
+
+    test("@Lock, @OnLeader and @ClusterCron build their options from providers, once each", async () => {
+      class Config {
+        readonly podName = "worker-0";
+      }
+      let factoryCalls = 0;
+      const injected = <Options>(optionsOf: (podName: string) => Options) => ({
+        inject: [Config],
+        useFactory: async ({ podName }: Config) => {
+          factoryCalls += 1;
+          return optionsOf(podName);
+        },
+      });
+      const client = await clients.connect();
+      const scheduleNames = new Set<string>();
+      class Orders {
+        async ship() {
+          const { held } = await client.locks.query("shipping");
+          return held.map(({ owner }) => owner?.label);
+        }
+        work(term: Term) {
+          return term.until();
+        }
+        report({ name }: { name: string }) {
+          scheduleNames.add(name);
+        }
+      }
+      const lockOptions = injected((label) => ({ label }));
+      const electionOptions = injected((value) => ({ value }));
+      const cronOptions = injected((podName) => ({ name: `report of ${podName}` }));
+      decorate(Orders, "ship", Lock("shipping", lockOptions));
+      decorate(Orders, "work", OnLeader("orders", electionOptions));
+      decorate(Orders, "report", ClusterCron(EVERY_SECOND, cronOptions));
+      const app = await start([ConclaveModule.forRoot({ client })], [Orders, Config]);
+
+      const orders = app.get(Orders);
+      expect(await Promise.all([orders.ship(), orders.ship()])).toEqual([
+        ["worker-0"],
+        ["worker-0"],
+      ]);
+      const leader = async () => (await client.election("orders").leader())?.text;
+      await expect.poll(leader, PATIENT).toBe("worker-0");
+      await expect.poll(() => [...scheduleNames], PATIENT).toEqual(["report of worker-0"]);
+      expect(factoryCalls).toBe(3);
     });
 
     test("@OnLeader campaigns again after an error, and ends before the providers are shut down", async () => {

@@ -1,0 +1,147 @@
+import { pause } from "../abort.ts";
+import type { Client } from "../client.ts";
+import { type Duration, durationMs } from "../limits.ts";
+import type { ConnectOptions } from "../options.ts";
+import {
+  type Application,
+  type InjectedOptions,
+  isInjected,
+  type Started,
+  startsOf,
+} from "./nestjs-methods.ts";
+
+/** Options of {@link ConclaveModule}: the endpoints and the options of {@link connect}, or a client. */
+export interface ConclaveModuleOptions extends ConnectOptions {
+  /** The client URLs of the members. */
+  readonly endpoints?: string | readonly string[];
+  /** An existing client to use. It is not closed with the application. */
+  readonly client?: Client;
+  /** The time that lock holders, leaders and jobs are given to finish when the application closes. Default `"10s"`. */
+  readonly grace?: Duration;
+}
+
+interface Providers {
+  get(token: unknown, options: { readonly strict: boolean }): unknown;
+}
+
+interface Discovery {
+  getProviders(): readonly InstanceWrapper[];
+  getControllers(): readonly InstanceWrapper[];
+}
+
+interface InstanceWrapper {
+  readonly instance?: unknown;
+  /** False for a provider that is request-scoped, or depends on one. Its `instance` was never constructed. */
+  isDependencyTreeStatic(): boolean;
+}
+
+const GRACE_DEFAULT: Duration = "10s";
+
+/** The running applications, in the order in which they started. */
+const running = new Set<ClientLifecycle>();
+const applicationsOfInstances = new WeakMap<object, ClientLifecycle>();
+
+/** The application that created a provider or controller. For any other object, the one that started last. */
+export function applicationOf(instance: object): Application | undefined {
+  return applicationsOfInstances.get(instance) ?? [...running].at(-1);
+}
+
+/** Starts the decorated methods once the application has started, and stops them when it closes. */
+export class ClientLifecycle implements Application {
+  readonly client: Client;
+  readonly #options: ConclaveModuleOptions;
+  readonly #discovery: Discovery;
+  readonly #providers: Providers;
+  /** The result of each `useFactory` of a decorator. */
+  readonly #resolved = new Map<object, unknown>();
+  readonly #started: Started[] = [];
+  /** The remaining grace period. */
+  #graceMs: number;
+
+  constructor(
+    client: Client,
+    options: ConclaveModuleOptions,
+    discovery: Discovery,
+    providers: Providers,
+  ) {
+    this.#providers = providers;
+    this.client = client;
+    this.#options = options;
+    this.#discovery = discovery;
+    this.#graceMs = durationMs(options.grace ?? GRACE_DEFAULT, "grace");
+    running.add(this);
+  }
+
+  async resolve<Options extends object>(
+    options: Options | InjectedOptions<Options>,
+  ): Promise<Options> {
+    if (!isInjected(options)) return options;
+    if (!this.#resolved.has(options)) {
+      const given = options.inject?.map((token) => this.#providers.get(token, { strict: false }));
+      this.#resolved.set(options, options.useFactory(...((given ?? []) as never[])));
+    }
+    return this.#resolved.get(options) as Options;
+  }
+
+  /** Called by Nest before the first request and the first job. */
+  onModuleInit(): void {
+    for (const instance of this.#instances().keys()) applicationsOfInstances.set(instance, this);
+  }
+
+  /** Called by Nest. An invalid decorator fails the start of the application. */
+  async onApplicationBootstrap(): Promise<void> {
+    try {
+      for (const [instance, isStatic] of this.#instances()) await this.#start(instance, isStatic);
+    } catch (error) {
+      await this.onModuleDestroy();
+      await this.onApplicationShutdown();
+      throw error;
+    }
+  }
+
+  /** Nest's first shutdown hook: leaders and jobs have to end while the providers that they use still work. */
+  async onModuleDestroy(): Promise<void> {
+    const { clock } = this.client.context.runtime;
+    const deadlineMs = clock.nowMs() + this.#graceMs;
+    const stopped = new AbortController();
+    const stops = this.#started.splice(0).map((started) => started.stop());
+    void Promise.allSettled(stops).then(() => stopped.abort());
+    await pause(clock, this.#graceMs, stopped.signal).catch(() => {});
+    this.#graceMs = Math.max(0, deadlineMs - clock.nowMs());
+  }
+
+  /** Called by Nest after the last request. */
+  async onApplicationShutdown(): Promise<void> {
+    running.delete(this);
+    if (this.#options.client === undefined) await this.client.close({ grace: this.#graceMs });
+  }
+
+  async #start(instance: object, isStatic: boolean): Promise<void> {
+    for (const [key, starts] of startsOf(instance)) {
+      const name = `${instance.constructor.name}.${key}`;
+      const call = (argument: unknown): unknown =>
+        Reflect.get(instance, key).call(instance, argument);
+      if (!isStatic) {
+        const message = `${name} was not started: @OnLeader(), @OnShard() and @ClusterCron() need a provider that is not request-scoped`;
+        process.emitWarning(message, { code: "CONCLAVE_NEST" });
+        continue;
+      }
+      for (const [at, start] of starts.entries()) {
+        const started = await start(this, call, at === 0 ? name : `${name}#${at + 1}`);
+        this.#started.push(started);
+        await started.ready;
+      }
+    }
+  }
+
+  /** Every provider and controller, and whether it lives as long as the application. */
+  #instances(): Map<object, boolean> {
+    const instances = new Map<object, boolean>();
+    for (const each of [...this.#discovery.getProviders(), ...this.#discovery.getControllers()]) {
+      const { instance } = each;
+      if (typeof instance !== "object" || instance === null) continue;
+      instances.set(instance, each.isDependencyTreeStatic());
+    }
+    return instances;
+  }
+}
