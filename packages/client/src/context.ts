@@ -1,14 +1,21 @@
+import { OperationLimit } from "./abort.ts";
 import { must } from "./arguments.ts";
 import { Namespace } from "./kv/keys.ts";
 import { Kv } from "./kv/kv.ts";
-import { Txn } from "./kv/txn.ts";
+import type { Op } from "./kv/op.ts";
+import { type Results, Txn } from "./kv/txn.ts";
 import { Lifecycle } from "./lifecycle.ts";
 import type { ClientTerms } from "./options.ts";
 import type { Runtime } from "./runtime.ts";
 import { Leases } from "./session/leases.ts";
 import type { Session } from "./session/session.ts";
 import { Sessions } from "./session/sessions.ts";
-import { type ClosableCaller, closedError, Transport } from "./transport/transport.ts";
+import {
+  type CallLimits,
+  type ClosableCaller,
+  closedError,
+  Transport,
+} from "./transport/transport.ts";
 import { WatchHub } from "./watch/watch-hub.ts";
 
 /** Everything that the recipes of one client share. All per-client state is reachable from here. */
@@ -52,6 +59,21 @@ export class ClientContext {
 
   txn(): Txn {
     return new Txn(this.transport, this.namespace);
+  }
+
+  /** A linearizable read of several keys and ranges at one revision. @throws ConclaveError */
+  async readAll<const Ops extends readonly Op<unknown>[]>(
+    limits: CallLimits,
+    ...ops: Ops
+  ): Promise<{ readonly revision: number; readonly results: Results<Ops> }> {
+    const txn = this.txn().then(...ops);
+    const { revision, results } = await txn.commitAs("read", limits);
+    return { revision, results: results as Results<Ops> };
+  }
+
+  /** Starts the limits of an operation of several steps. `what` names it in the message of a timeout. */
+  limit(what: string, limits: CallLimits): OperationLimit {
+    return new OperationLimit(this.runtime.clock, what, limits);
   }
 
   /** Ends the sessions, the watches and the connections. Never rejects. */

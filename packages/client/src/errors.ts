@@ -86,6 +86,16 @@ export class ConclaveError extends Error {
   }
 }
 
+export function hasCode<Code extends ErrorCode>(
+  error: unknown,
+  code: Code,
+): error is ConclaveError & { readonly code: Code } {
+  return error instanceof ConclaveError && error.code === code;
+}
+
+export const messageOf = (thrown: unknown): string =>
+  thrown instanceof Error ? thrown.message : String(thrown);
+
 /**
  * The requested revision has been compacted. The code is `COMPACTED`.
  *

@@ -1,7 +1,7 @@
 import { deferred } from "@conclave/base";
 import { checkOptions, must, type Rules } from "./arguments.ts";
 import type { Client } from "./client.ts";
-import { ConclaveError, type ErrorCode, LockLostError, SessionLostError } from "./errors.ts";
+import { hasCode, LockLostError, SessionLostError } from "./errors.ts";
 import { waitAtMost } from "./lifecycle.ts";
 import { type Duration, durationMs } from "./limits.ts";
 import { systemRuntime } from "./runtime.ts";
@@ -166,8 +166,4 @@ function surviveShutdown(error: Error): void {
     return;
   }
   process.once("uncaughtException", () => {});
-}
-
-function hasCode(error: unknown, code: ErrorCode): boolean {
-  return error instanceof ConclaveError && error.code === code;
 }

@@ -1,6 +1,6 @@
 import { onAbort } from "./abort.ts";
 import type { Client } from "./client.ts";
-import { ConclaveError, LockLostError } from "./errors.ts";
+import { hasCode, LockLostError } from "./errors.ts";
 import type { Lock } from "./locks/locks.ts";
 import type { QueuedLock } from "./locks/query.ts";
 
@@ -233,8 +233,7 @@ async function take(
     } catch (error) {
       if (signal?.aborted) throw signal.reason;
       // Stealing a lock also removes its waiters, but a Web Locks request keeps waiting until it is granted.
-      const isOvertaken = error instanceof ConclaveError && error.code === "LOCK_LOST";
-      if (!isOvertaken) throw error;
+      if (!hasCode(error, "LOCK_LOST")) throw error;
     }
   }
 }

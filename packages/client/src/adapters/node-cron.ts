@@ -1,8 +1,8 @@
 import type { Client } from "../client.ts";
-import { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
 import { type Duration, durationMs } from "../limits.ts";
+import { isUncertain } from "../retry.ts";
 
 /** Options of {@link nodeCronCoordinator}. */
 export interface NodeCronOptions {
@@ -61,7 +61,7 @@ async function take(client: Client, key: string, leaseId: bigint): Promise<boole
       .commit();
     return taken.succeeded;
   } catch (error) {
-    if (!(error instanceof ConclaveError) || error.outcome !== "unknown") throw error;
+    if (!isUncertain(error)) throw error;
     // No other client writes with this lease.
     return (await client.kv.get(key))?.leaseId === leaseId;
   }

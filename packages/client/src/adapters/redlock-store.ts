@@ -156,8 +156,7 @@ export class RedlockStore {
     if (!Number.isSafeInteger(fence) || fence < 1) return [];
     const filter = { minCreateRevision: fence, maxCreateRevision: fence };
     const reads = names.map((name) => op.getAll({ prefix: `${name}/` }, filter));
-    const txn = this.#context.txn().then(...reads);
-    return (await txn.commit()).results.flatMap(({ items }) => items);
+    return (await this.#context.readAll({}, ...reads)).results.flatMap(({ items }) => items);
   }
 
   async #whileHeld(pairs: KeyValue[], ops: Op<unknown>[]): Promise<boolean> {

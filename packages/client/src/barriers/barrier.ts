@@ -2,7 +2,7 @@ import { type Event, EventType, OWN_PREFIX } from "@conclave/wire";
 import { orAborted } from "../abort.ts";
 import { checkOptions, nameOf, type Rules } from "../arguments.ts";
 import { type ClientContext, sessionFor } from "../context.ts";
-import { ConclaveError, type Outcome } from "../errors.ts";
+import { ConclaveError, hasCode, type Outcome } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { textOf } from "../kv/keys.ts";
@@ -95,7 +95,7 @@ class KeyBarrier implements Barrier {
       await this.#create(nonce, leaseId, signal);
     } catch (error) {
       await orAborted(this.#deleteTicket(), signal).catch(() => {});
-      if (error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND" && session !== null) {
+      if (hasCode(error, "LEASE_NOT_FOUND") && session !== null) {
         session.onLeaseNotFound();
         throw session.signal.reason;
       }

@@ -1,5 +1,6 @@
 /** The stored value of a latch, and the keys of the names that no longer fit in it. */
 import { OWN_PREFIX } from "@conclave/wire";
+import { jsonOrNull } from "../kv/key-value.ts";
 import type { Transaction } from "../transact/transaction.ts";
 
 /** Identifies a caller of `countDown`. */
@@ -22,13 +23,9 @@ const POINTER = "others below ";
 const OVERFLOW_PREFIX = `${OWN_PREFIX}latch/`;
 
 export function parseLatch(text: string): LatchState | null {
-  try {
-    const { count, left, by } = JSON.parse(text);
-    const isLatch = Number.isSafeInteger(count) && Number.isSafeInteger(left) && Array.isArray(by);
-    return isLatch ? { count, left, by } : null;
-  } catch {
-    return null;
-  }
+  const { count, left, by } = Object(jsonOrNull(text));
+  const isLatch = Number.isSafeInteger(count) && Number.isSafeInteger(left) && Array.isArray(by);
+  return isLatch ? { count, left, by } : null;
 }
 
 /** The prefix of the keys of older names; null if there are none. */

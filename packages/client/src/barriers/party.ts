@@ -1,5 +1,5 @@
 import { EventType, type Event as WireEvent } from "@conclave/wire";
-import { inDoubt, OperationLimit } from "../abort.ts";
+import { inDoubt } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError, type Outcome } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
@@ -14,7 +14,7 @@ import { drawNonce } from "../runtime.ts";
 import { assertHadSpace, isFull } from "../session/full-store.ts";
 import type { Session } from "../session/session.ts";
 import type { CallLimits } from "../transport/transport.ts";
-import { onFirst, untilEvent } from "../watch/until-event.ts";
+import { onFirst, untilEvent, untilFirst } from "../watch/until-event.ts";
 import {
   type Arrival,
   arrivalOf,
@@ -169,8 +169,7 @@ export class Party {
    * @throws that error, with outcome `"unknown"` if the barrier may have tripped
    */
   async giveUp(reason: unknown, explained: Promise<unknown>): Promise<Round> {
-    const { clock } = this.#context.runtime;
-    using limit = new OperationLimit(clock, "giving up", { timeoutMs: GIVE_UP_MS });
+    using limit = this.#context.limit("giving up", { timeoutMs: GIVE_UP_MS });
     limit.alsoEndWith(this.session.signal);
     let mayHaveTripped: boolean;
     try {
@@ -199,9 +198,7 @@ export class Party {
       const [remaining] = arrivalsAmong(this.#name, items);
       if (own !== null) await ignoreOutage(this.#context.kv.delete(this.#key, { signal }));
       else if (remaining !== undefined) {
-        await untilEvent(signal, (resolve, onFailed) => [
-          onFirst(this.#context, "delete", remaining.key, revision + 1, resolve, onFailed),
-        ]);
+        await untilFirst(this.#context, "delete", { key: remaining.key }, revision + 1, signal);
       } else if (more) limit *= 8;
       else return;
     }
@@ -335,9 +332,7 @@ export class Party {
   }
 
   async #read<const Ops extends readonly Op<unknown>[]>(signal: AbortSignal, ...ops: Ops) {
-    const txn = this.#context.txn().then(...ops);
-    const { results } = await this.#retry(signal, () => txn.commit({ signal }));
-    return results as { [At in keyof Ops]: Ops[At] extends Op<infer Result> ? Result : never };
+    return (await this.#retry(signal, () => this.#context.readAll({ signal }, ...ops))).results;
   }
 
   #retry<Result>(signal: AbortSignal, attempt: () => Promise<Result>): Promise<Result> {

@@ -1,6 +1,6 @@
 /** The stored state of a cyclic barrier, and the rules by which a party decides what to do. */
 import { hostname } from "node:os";
-import type { KeyValue } from "../kv/key-value.ts";
+import { jsonOrNull, type KeyValue } from "../kv/key-value.ts";
 import { invalidValueError } from "../kv/value-codec.ts";
 import { queuePrefix } from "../ownership/order.ts";
 
@@ -34,12 +34,9 @@ export class Rounds {
   /** @throws ConclaveError INVALID_VALUE unless the value was written by {@link toText} */
   static read(name: string, pair?: Pick<KeyValue, "text" | "modRevision"> | null): Rounds {
     if (!pair) return new Rounds([]);
-    try {
-      const kept: Round[] = JSON.parse(pair.text);
-      if (kept.length > 0 && kept.every(isRound)) return new Rounds(kept, pair.modRevision);
-    } catch {
-      // Reported below.
-    }
+    const kept = jsonOrNull(pair.text);
+    const isValid = Array.isArray(kept) && kept.length > 0 && kept.map(Object).every(isRound);
+    if (isValid) return new Rounds(kept, pair.modRevision);
     throw invalidValueError(roundsKey(name), "it does not hold the rounds of a barrier");
   }
 
@@ -107,13 +104,10 @@ export function arrivalOf(
   pair: Pick<KeyValue, "createRevision" | "leaseId" | "text">,
 ): Arrival | null {
   if (pair.leaseId === 0n || key.includes("/", queuePrefix(name).length)) return null;
-  try {
-    const { parties, who } = JSON.parse(pair.text);
-    const revision = pair.createRevision;
-    return Number.isSafeInteger(parties) ? { key, revision, parties, who } : null;
-  } catch {
-    return null;
-  }
+  const { parties, who } = Object(jsonOrNull(pair.text));
+  return Number.isSafeInteger(parties)
+    ? { key, revision: pair.createRevision, parties, who }
+    : null;
 }
 
 /** The parties among some keys, in order of arrival. */

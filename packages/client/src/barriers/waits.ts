@@ -1,6 +1,6 @@
 /** The limits and the waiting that barriers and latches share. */
 import type { Event } from "@conclave/wire";
-import { OperationLimit } from "../abort.ts";
+import type { OperationLimit } from "../abort.ts";
 import { mustCount, type RuleTable } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
@@ -16,13 +16,9 @@ export function positiveCount(value: number, what: string): number {
 }
 
 /** Returns the function that validates the options of a call on `name`, and starts its time limit. */
-export function limiterFor({ runtime }: ClientContext, name: string, rules: RuleTable) {
+export function limiterFor(context: ClientContext, name: string, rules: RuleTable) {
   return (action: string, options: CallOptions): OperationLimit =>
-    new OperationLimit(
-      runtime.clock,
-      `${action} ${JSON.stringify(name)}`,
-      limitsOf(options, rules),
-    );
+    context.limit(`${action} ${JSON.stringify(name)}`, limitsOf(options, rules));
 }
 
 export interface KeyWait {

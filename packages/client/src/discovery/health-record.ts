@@ -1,7 +1,7 @@
 import { encodeHealthRecord, type HealthProblem } from "@conclave/wire";
 import { JointSignal } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors.ts";
+import { hasCode } from "../errors.ts";
 import type { Session } from "../session/session.ts";
 import { ErrorReporter, supervise } from "../supervisor.ts";
 import { onFirst, untilEvent } from "../watch/until-event.ts";
@@ -60,7 +60,7 @@ export class HealthRecord {
         await this.#writeAndWait(session, signal);
         return "again";
       } catch (error) {
-        if (!(error instanceof ConclaveError) || error.code !== "PERMISSION_DENIED") throw error;
+        if (!hasCode(error, "PERMISSION_DENIED")) throw error;
         if (!this.#isClosed)
           warn(`operators cannot see why an instance is unhealthy: ${error.message}`);
         this.#isClosed = true; // The permission is optional, so it is not asked for again.

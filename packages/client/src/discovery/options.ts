@@ -208,8 +208,3 @@ export function resolveBalancerOptions(options: UseOptions): BalancerOptions {
   mustCount(zoneMin >= 1, "prefer.min", "at least 1", zoneMin);
   return { balance, zone, zoneMin };
 }
-
-/** @throws RangeError */
-export function waitMsOf({ wait }: UseOptions): number | null {
-  return wait === undefined ? null : timeoutMsOf(wait, "wait");
-}

@@ -1,6 +1,6 @@
 import { JointSignal } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors.ts";
+import { ConclaveError, hasCode } from "../errors.ts";
 import { PendingReleases } from "../ownership/cleanup.ts";
 import { BACKGROUND_DELAY, Backoff } from "../retry.ts";
 import type { Session } from "../session/session.ts";
@@ -212,8 +212,7 @@ export class RegistrationWriter {
       const [outcome] = await Promise.all([key.put(this.#claim, leaseId, signal), ...bound]);
       return outcome;
     } catch (error) {
-      const isLeaseGone = error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND";
-      if (isLeaseGone) session.onLeaseNotFound();
+      if (hasCode(error, "LEASE_NOT_FOUND")) session.onLeaseNotFound();
       throw error;
     }
   }

@@ -1,9 +1,9 @@
 import { type Deferred, deferred } from "@conclave/base";
 import { HEALTH_PREFIX } from "@conclave/wire";
-import { endedBy, OperationLimit, onAbort, orAborted, pause } from "../abort.ts";
+import { endedBy, onAbort, orAborted, pause } from "../abort.ts";
 import { Latest } from "../async-reader.ts";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors.ts";
+import { ConclaveError, hasCode, messageOf } from "../errors.ts";
 import { closingError } from "../lifecycle.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
 import { printed } from "../printed.ts";
@@ -133,7 +133,7 @@ export class Registration implements AsyncDisposable {
     this.#dispatch({ kind: "updated", instance });
     const { signal, timeoutMs = this.#context.transport.timeoutMs } = limitsOf(options);
     const what = `updating ${addr} for ${JSON.stringify(this.service)}`;
-    using limit = new OperationLimit(this.#context.runtime.clock, what, { signal, timeoutMs });
+    using limit = this.#context.limit(what, { signal, timeoutMs });
     await this.settled(limit.signal);
   }
 
@@ -192,8 +192,7 @@ export class Registration implements AsyncDisposable {
     try {
       await orAborted(waiter.promise, limit);
     } catch (error) {
-      const isTimeout = error instanceof ConclaveError && error.code === "TIMEOUT";
-      throw isTimeout ? this.#explainTimeout(error) : error;
+      throw hasCode(error, "TIMEOUT") ? this.#explainTimeout(error) : error;
     } finally {
       this.#waiters.delete(waiter);
     }
@@ -203,7 +202,7 @@ export class Registration implements AsyncDisposable {
     const cause = this.error;
     if (this.state === "blocked") return cause;
     if (cause === null) return timeout;
-    const message = `${timeout.message}; before that, ${cause instanceof Error ? cause.message : cause}`;
+    const message = `${timeout.message}; before that, ${messageOf(cause)}`;
     return new ConclaveError("TIMEOUT", "not-applied", message, { cause });
   }
 
@@ -280,10 +279,7 @@ export async function openRegistration(
   if (context.lifecycle.isShuttingDown) throw closingError();
   const registration = new Registration(context, service, checked, terms);
   const what = `registering ${checked.addr} for ${JSON.stringify(service)}`;
-  using limit = new OperationLimit(context.runtime.clock, what, {
-    signal,
-    timeoutMs: terms.timeoutMs,
-  });
+  using limit = context.limit(what, { signal, timeoutMs: terms.timeoutMs });
   registration.start(signal);
   try {
     await registration.settled(limit.signal);

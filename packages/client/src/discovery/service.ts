@@ -1,8 +1,8 @@
 import { isInstanceOf } from "@conclave/wire";
-import { inDoubt, OperationLimit, orAborted } from "../abort.ts";
+import { inDoubt, orAborted } from "../abort.ts";
 import { Latest } from "../async-reader.ts";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors.ts";
+import { type ConclaveError, hasCode } from "../errors.ts";
 import { decoderOf } from "../kv/value-codec.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
 import { Mirror } from "../mirror/mirror.ts";
@@ -12,12 +12,7 @@ import { Balancer } from "./balancer.ts";
 import { decodeEndpoint, type Endpoint, noEndpointError, servicePrefix } from "./endpoint.ts";
 import { EndpointList } from "./endpoint-list.ts";
 import { type FetchOptions, fetchFrom, isTimeout } from "./fetch.ts";
-import {
-  type BalancerOptions,
-  resolveBalancerOptions,
-  type UseOptions,
-  waitMsOf,
-} from "./options.ts";
+import { type BalancerOptions, resolveBalancerOptions, type UseOptions } from "./options.ts";
 
 /**
  * An up-to-date view of the instances of a service, with client-side load balancing. Created by {@link Services.use}.
@@ -128,7 +123,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
   ): Promise<T> {
     const endpoint = this.pick();
     const what = `calling ${endpoint.addr} of ${JSON.stringify(this.name)}`;
-    using limit = new OperationLimit(this.#context.runtime.clock, what, limitsOf(options));
+    using limit = this.#context.limit(what, limitsOf(options));
     const { signal } = limit;
     signal.throwIfAborted();
     const end = this.#balancer.begin(endpoint);
@@ -176,9 +171,8 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
    * ```
    */
   async ready(options: CallOptions = {}): Promise<void> {
-    const { runtime, transport } = this.#context;
-    const { signal, timeoutMs = transport.timeoutMs } = limitsOf(options);
-    using limit = new OperationLimit(runtime.clock, "ready", { signal, timeoutMs });
+    const { signal, timeoutMs = this.#context.transport.timeoutMs } = limitsOf(options);
+    using limit = this.#context.limit("ready", { signal, timeoutMs });
     const reader = this[Symbol.asyncIterator]();
     try {
       for (;;) {
@@ -187,8 +181,7 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
         if (value.length > 0) return;
       }
     } catch (error) {
-      const isLate = error instanceof ConclaveError && error.code === "TIMEOUT";
-      throw isLate ? noEndpointError(this.name, error) : error;
+      throw hasCode(error, "TIMEOUT") ? noEndpointError(this.name, error) : error;
     } finally {
       void reader.return?.();
     }
@@ -249,22 +242,3 @@ export class Service implements AsyncDisposable, AsyncIterable<readonly Endpoint
 }
 
 printed(Service.prototype, ({ name, endpoints }) => ({ name, endpoints }));
-
-/** Creates a view, and waits for the initial load. */
-export async function openService(
-  context: ClientContext,
-  name: string,
-  options: UseOptions,
-): Promise<Service> {
-  const waitMs = waitMsOf(options);
-  const { signal } = options;
-  const service = new Service(context, name, options);
-  try {
-    await service.start();
-    if (waitMs !== null) await service.ready({ timeout: waitMs, ...(signal && { signal }) });
-    return service;
-  } catch (error) {
-    await service[Symbol.asyncDispose]();
-    throw error;
-  }
-}

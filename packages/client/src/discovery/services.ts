@@ -1,10 +1,11 @@
 import type { ClientContext } from "../context.ts";
+import { timeoutMsOf } from "../limits.ts";
+import { opened } from "../mirror/mirror.ts";
 import type { Instance } from "./endpoint.ts";
 import type { RegisterOptions, UseOptions } from "./options.ts";
 import type { Registration } from "./registration.ts";
 import { openRegistration } from "./registration.ts";
 import type { Service } from "./service.ts";
-import { openService } from "./service.ts";
 
 /**
  * Service discovery: instances register under a service name, and callers pick among them. The keys and values are compatible with Go's
@@ -62,6 +63,11 @@ export class Services {
    * ```
    */
   async use(service: string, options: UseOptions = {}): Promise<Service> {
-    return openService(this.#context, service, options);
+    const { wait, signal } = options;
+    const timeout = wait === undefined ? null : timeoutMsOf(wait, "wait");
+    return opened(new Service(this.#context, service, options), async (view) => {
+      await view.start();
+      if (timeout !== null) await view.ready({ timeout, ...(signal && { signal }) });
+    });
   }
 }

@@ -57,13 +57,10 @@ async function campaignOnce(
     const mark = priorityMark(options.priority);
     const kind = { claim: EXCLUSIVE, mark, suffix: CANDIDATE_SUFFIX };
     const entering = { names: [name], ...kind, value: electionBytes(value), session };
-    let entry = await enterQueue(context, entering, signal);
-    let revision = entry.createRevision;
-    acquisition.queuedAt = revision;
+    const first = await enterQueue(context, entering, signal);
+    acquisition.queuedAt = first.createRevision;
     onQueued?.();
-    if (!entry.wasGranted) {
-      ({ entry, revision } = await waitUntilElected(context, entering, entry, signal));
-    }
+    const { entry, revision } = await waitUntilElected(context, entering, first, signal);
     session.assert();
     return new Term(context, entry, revision, value, closeOwn);
   } catch (error) {

@@ -1,11 +1,10 @@
-import { OperationLimit } from "../abort.ts";
 import { checkOptions, must, nameOf, type Rules } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import type { CallOptions } from "../limits.ts";
 import { campaign } from "./campaign.ts";
 import type { LeadOptions } from "./lead.ts";
 import { lead } from "./lead.ts";
-import type { CampaignOptions, ElectionValue, Leader, ResumeOptions } from "./leader.ts";
+import { type CampaignOptions, type ElectionValue, Leader, type ResumeOptions } from "./leader.ts";
 import { observeLeader, readCandidates, readFirst } from "./observe.ts";
 import { checkedPriority } from "./priority.ts";
 import { resumeTerm } from "./resume.ts";
@@ -131,7 +130,7 @@ export class Election {
    * @throws ConclaveError UNAVAILABLE, TIMEOUT, CANCELLED
    */
   async candidates(options: CallOptions = {}): Promise<readonly Leader[]> {
-    return readCandidates(this.#context, this.name, options);
+    return (await readCandidates(this.#context, this.name, options)).map((kv) => new Leader(kv));
   }
 
   /**
@@ -146,11 +145,7 @@ export class Election {
   ): AsyncGenerator<Leader | null, void, undefined> {
     checkOptions(options, { signal: "signal" });
     this.#context.sessions.assertOpen();
-    using limit = new OperationLimit(
-      this.#context.runtime.clock,
-      `observing ${JSON.stringify(this.name)}`,
-      options,
-    );
+    using limit = this.#context.limit(`observing ${JSON.stringify(this.name)}`, options);
     limit.alsoEndWith(this.#context.closed);
     yield* observeLeader(this.#context, this.name, limit.signal);
   }

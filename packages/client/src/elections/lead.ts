@@ -1,7 +1,7 @@
 import { JointSignal } from "../abort.ts";
 import { checkOptions, type Rules } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors.ts";
+import { hasCode } from "../errors.ts";
 import { type Duration, durationMs } from "../limits.ts";
 import { isKind, isOutage } from "../retry.ts";
 import { runCallback } from "../run-callback.ts";
@@ -144,6 +144,5 @@ export async function lead(
 function afterError(error: unknown, { onError }: LeadOptions): AfterError {
   const chosen = typeof onError === "function" ? onError(error) : onError;
   if (chosen === "stand-again" || chosen === "throw") return chosen;
-  const isSignInPending = error instanceof ConclaveError && error.code === "UNAUTHENTICATED";
-  return isOutage(error) || isSignInPending ? "stand-again" : "throw";
+  return isOutage(error) || hasCode(error, "UNAUTHENTICATED") ? "stand-again" : "throw";
 }

@@ -1,12 +1,12 @@
 import { byteStringOf } from "@conclave/base";
-import { FilterType } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
+import type { RangeOptions } from "../kv/op.ts";
 import type { CallOptions } from "../limits.ts";
 import { isEntry, queuePrefix } from "../ownership/order.ts";
 import { BACKGROUND_DELAY, isCertificateFailure, isKind, retry } from "../retry.ts";
 import { ErrorReporter } from "../supervisor.ts";
-import { untilEvent } from "../watch/until-event.ts";
+import { untilFirst } from "../watch/until-event.ts";
 import { Leader } from "./leader.ts";
 
 /** The first candidate in the queue. */
@@ -19,17 +19,18 @@ export async function readFirst(
   return leader && new Leader(leader);
 }
 
+/** The keys below the name, oldest first. Those that {@link isEntry} accepts are the candidates. */
+function readQueue({ kv }: ClientContext, name: string, options: CallOptions & RangeOptions) {
+  return kv.getAll({ prefix: queuePrefix(name) }, { ...options, sort: { by: "create" } });
+}
+
 /** All candidates, in order. */
 export async function readCandidates(
   context: ClientContext,
   name: string,
   options: CallOptions,
-): Promise<readonly Leader[]> {
-  const { items } = await context.kv.getAll(
-    { prefix: queuePrefix(name) },
-    { ...options, sort: { by: "create", order: "ascend" } },
-  );
-  return items.filter(isEntry).map((candidate) => new Leader(candidate));
+): Promise<readonly KeyValue[]> {
+  return (await readQueue(context, name, options)).items.filter(isEntry);
 }
 
 /** The first candidate in the queue, and the revision at which that was read. */
@@ -38,13 +39,8 @@ export async function readLeader(
   name: string,
   options: CallOptions,
 ): Promise<{ readonly leader: KeyValue | null; readonly revision: number }> {
-  const look = (most: { readonly limit?: number }) =>
-    context.kv.getAll(
-      { prefix: queuePrefix(name) },
-      { ...options, ...most, sort: { by: "create", order: "ascend" } },
-    );
-  let { items, revision } = await look({ limit: 1 });
-  if (!items.every(isEntry)) ({ items, revision } = await look({}));
+  let { items, revision } = await readQueue(context, name, { ...options, limit: 1 });
+  if (!items.every(isEntry)) ({ items, revision } = await readQueue(context, name, options));
   return { leader: items.find(isEntry) ?? null, revision };
 }
 
@@ -62,12 +58,16 @@ export async function* observeLeader(
     if (!isKind(error, "outage", "lost") || isCertificateFailure(error)) reporter.report(error);
     return true;
   };
+  const plan = { signal, retryIf, delay: BACKGROUND_DELAY };
   const readChange = async (): Promise<KeyValue | null> => {
     for (;;) {
       // A failed watch is replaced from a fresh read, because its revision may be gone.
       const from = watchFrom;
       watchFrom = null;
-      if (from !== null) await leaderChange(context, name, shown ?? null, from, signal);
+      if (from !== null) {
+        if (shown) await untilFirst(context, "any", { key: shown.key }, from, signal);
+        else await untilFirst(context, "put", { prefix: queuePrefix(name) }, from, signal);
+      }
       const { leader, revision } = await readLeader(context, name, { signal });
       watchFrom = revision + 1;
       const isNew = shown === undefined || hasChanged(shown, leader);
@@ -78,11 +78,7 @@ export async function* observeLeader(
   for (;;) {
     let leader: KeyValue | null;
     try {
-      leader = await retry(
-        context.runtime,
-        { signal, retryIf, delay: BACKGROUND_DELAY },
-        readChange,
-      );
+      leader = await retry(context.runtime, plan, readChange);
     } catch (error) {
       if (context.closed.aborted) return;
       throw signal.aborted ? signal.reason : error;
@@ -98,22 +94,4 @@ function hasChanged(shown: KeyValue | null, leader: KeyValue | null): boolean {
   const isResumed =
     shown.createRevision === leader.createRevision && shown.leaseId !== leader.leaseId;
   return !isResumed || byteStringOf(shown.value) !== byteStringOf(leader.value);
-}
-
-/** Resolves when the leader's key changes or is deleted, or, if there is no leader, when a candidate joins. */
-function leaderChange(
-  context: ClientContext,
-  name: string,
-  leader: KeyValue | null,
-  startRevision: number,
-  signal: AbortSignal,
-): Promise<void> {
-  const { hub, namespace } = context;
-  const watched =
-    leader === null
-      ? { ...namespace.rangeOf({ prefix: queuePrefix(name) }), filters: [FilterType.NODELETE] }
-      : namespace.rangeOf({ key: leader.key });
-  return untilEvent(signal, (resolve, onFailed) => [
-    hub.open({ ...watched, startRevision }, { onEvents: resolve, onFailed }),
-  ]);
 }

@@ -1,11 +1,12 @@
-import { JointSignal, OperationLimit, pause } from "../abort.ts";
+import { JointSignal, pause } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { BACKGROUND_DELAY } from "../retry.ts";
 import { SETTLE_GROWTH, settleFactorOf } from "../settling.ts";
 import { type Supervision, supervise } from "../supervisor.ts";
-import { PRIORITY_MAX, priorityOfKey, readPreferred, untilPreferredJoins } from "./priority.ts";
+import { untilFirst } from "../watch/until-event.ts";
+import { PRIORITY_MAX, priorityOfKey, rangeAbove, readPreferred } from "./priority.ts";
 import { mayTransfer, type Term, transferMark } from "./term.ts";
 
 /** A candidate that has to take over again within this time of a takeover has had a short stay. */
@@ -68,7 +69,7 @@ export class Preemption {
     this.#seenMs = new Map(candidates.map(({ keyText }) => [keyText, seenMs(keyText)]));
     if (candidates.length === 0) {
       onChecked();
-      await untilPreferredJoins(context, term.name, { priority, revision }, signal);
+      await untilFirst(context, "put", rangeAbove(term.name, priority), revision + 1, signal);
       return "again";
     }
     const last = await this.#readTakeover(signal);
@@ -149,7 +150,7 @@ export class Preemption {
   async handOver(): Promise<void> {
     const [context, term, successor] = [this.#context, this.#term, this.#successor];
     if (successor === null || term.isOver) return;
-    using limit = new OperationLimit(context.runtime.clock, "transferring", {
+    using limit = context.limit("transferring", {
       signal: context.lifecycle.signal,
       timeoutMs: context.transport.timeoutMs,
     });

@@ -1,15 +1,9 @@
-/**
- * Priorities in an election. The queue keeps its order, so that all etcd clients agree on the leader: a leader that finds a
- * candidate with a higher priority transfers the term to it. The priority is part of the key, `<name>/0<three digits><lease>-…`.
- * Lease ids have no leading zero, so the candidates above any priority are one range of keys.
- */
-import { FilterType } from "@conclave/wire";
 import { mustCount } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
+import type { Target } from "../kv/keys.ts";
 import { queuePrefix } from "../ownership/order.ts";
 import { retry } from "../retry.ts";
-import { untilEvent } from "../watch/until-event.ts";
 
 export const PRIORITY_MAX = 999;
 const PRIORITIZED = /\/0(\d{3})[0-9a-f]+-[0-9a-f]{16}c$/;
@@ -30,7 +24,7 @@ export function priorityOfKey(key: string): number {
   return Number(PRIORITIZED.exec(key)?.[1] ?? 0);
 }
 
-const rangeAbove = (name: string, priority: number) => ({
+export const rangeAbove = (name: string, priority: number): Target => ({
   from: queuePrefix(name) + priorityMark(priority + 1),
   to: `${queuePrefix(name)}1`,
 });
@@ -51,16 +45,4 @@ export async function readPreferred(
     .filter((item) => rankOf(item) > priority)
     .sort((a, b) => rankOf(b) - rankOf(a) || a.createRevision - b.createRevision);
   return { candidates, revision };
-}
-
-/** Resolves when a candidate above `priority` may have joined after `revision`. @throws the signal's reason; ConclaveError */
-export function untilPreferredJoins(
-  { hub, namespace }: ClientContext,
-  name: string,
-  { priority, revision }: { readonly priority: number; readonly revision: number },
-  signal: AbortSignal,
-): Promise<void> {
-  const range = namespace.rangeOf(rangeAbove(name, priority));
-  const spec = { ...range, startRevision: revision + 1, filters: [FilterType.NODELETE] };
-  return untilEvent(signal, (onEvents, onFailed) => [hub.open(spec, { onEvents, onFailed })]);
 }

@@ -1,7 +1,7 @@
 import { EXCLUSIVE } from "@conclave/wire";
 import { inDoubt } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors.ts";
+import { ConclaveError, hasCode } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { op } from "../kv/op.ts";
@@ -12,7 +12,6 @@ import type { QueueEntry } from "../ownership/entry.ts";
 import { queuePrefix } from "../ownership/order.ts";
 import { isUncertain } from "../retry.ts";
 import { assertHadSpace, isFull } from "../session/full-store.ts";
-import type { Session } from "../session/session.ts";
 import { CAMPAIGN_RULES, type ResumeOptions } from "./leader.ts";
 import { Term } from "./term.ts";
 
@@ -33,37 +32,41 @@ export async function resumeTerm(
   limit.bindTo(session);
   const attempt: Attempt = { wasUncertain: false };
   try {
-    const taken = await takeOver(context, place, session, attempt, limit.signal);
+    const { signal } = limit;
+    const leaseId = await session.open({ signal });
+    const taken = await takeOver(context, place, leaseId, attempt, signal);
     if (taken === null) {
       await closeOwn();
       return null;
     }
-    const { entry, revision, value } = taken;
     session.assert();
-    return new Term(context, { ...entry, names: [name] }, revision, value, closeOwn);
+    const entry: QueueEntry = {
+      names: [name],
+      claim: EXCLUSIVE,
+      keys: [place.key],
+      companionKeys: [],
+      session,
+      leaseId,
+      nonce: null,
+      createRevision: place.createRevision,
+      wasUncertain: false,
+      wasGranted: true,
+      local: null,
+      ahead: null,
+    };
+    return new Term(context, entry, taken.revision, taken.value, closeOwn);
   } catch (error) {
-    const reason = givenUp(context, place, session, attempt, error);
+    // A key that may have moved to the session, or still may, would have no leader for as long as the session lives. Once it
+    // is gone, a request in flight moves nothing.
+    if (attempt.wasUncertain)
+      context.shared(PendingReleases).add(session, place.key, { again: false });
+    const isLeaseGone = hasCode(error, "LEASE_NOT_FOUND");
+    if (isLeaseGone) session.onLeaseNotFound();
+    const reason = isLeaseGone ? session.signal.reason : error;
     await closeOwn();
     const thrown = limit.signal.aborted ? limit.signal.reason : reason;
     throw attempt.wasUncertain ? inDoubt(thrown) : thrown;
   }
-}
-
-/**
- * Deletes the term's key if it may have moved to the session, or still may: otherwise it would have no leader for as long as
- * the session lives. Once the key is gone, a request in flight moves nothing.
- */
-function givenUp(
-  context: ClientContext,
-  { key }: Place,
-  session: Session,
-  { wasUncertain }: Attempt,
-  error: unknown,
-): unknown {
-  if (wasUncertain) context.shared(PendingReleases).add(session, key, { again: false });
-  if (!(error instanceof ConclaveError) || error.code !== "LEASE_NOT_FOUND") return error;
-  session.onLeaseNotFound();
-  return session.signal.reason;
 }
 
 /** A takeover in progress. */
@@ -83,7 +86,7 @@ function placeIn(name: string, token: string): Place {
   try {
     decoded = JSON.parse(Buffer.from(token, "base64url").toString());
   } catch {
-    throw new TypeError("token must be the token of a term");
+    // Reported below.
   }
   const [key, createRevision] = Array.isArray(decoded) ? decoded : [];
   if (typeof key !== "string" || !Number.isSafeInteger(createRevision) || createRevision < 1) {
@@ -99,31 +102,10 @@ function placeIn(name: string, token: string): Place {
 async function takeOver(
   context: ClientContext,
   { key, createRevision }: Place,
-  session: Session,
+  leaseId: bigint,
   attempt: Attempt,
   signal: AbortSignal,
-): Promise<{
-  readonly entry: Omit<QueueEntry, "names">;
-  readonly revision: number;
-  readonly value: Uint8Array;
-} | null> {
-  const leaseId = await session.open({ signal });
-  const claimed = {
-    claim: EXCLUSIVE,
-    keys: [key],
-    companionKeys: [],
-    session,
-    leaseId,
-    nonce: null,
-  };
-  const entry = {
-    ...claimed,
-    createRevision,
-    wasUncertain: false,
-    wasGranted: true,
-    local: null,
-    ahead: null,
-  };
+): Promise<{ readonly revision: number; readonly value: Uint8Array } | null> {
   let refusal: unknown = null;
   let wasSilent = false;
   for (;;) {
@@ -131,7 +113,7 @@ async function takeOver(
     if (own?.createRevision !== createRevision) return null;
     const { modRevision, value } = own;
     if (own.leaseId === leaseId) {
-      if (attempt.wasUncertain) return { entry, revision: modRevision, value };
+      if (attempt.wasUncertain) return { revision: modRevision, value };
       const message = "the term is still held by the session on which it would be resumed";
       throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
     }
@@ -143,7 +125,7 @@ async function takeOver(
         .if(compare({ key }).modRevision.eq(modRevision))
         .then(op.put(key, value, { leaseId }))
         .commit({ signal });
-      if (succeeded) return { entry, revision, value };
+      if (succeeded) return { revision, value };
     } catch (error) {
       if (!isUncertain(error)) throw error;
       attempt.wasUncertain = true;

@@ -1,4 +1,4 @@
-import { inDoubt, OperationLimit } from "../abort.ts";
+import { inDoubt } from "../abort.ts";
 import { must } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
@@ -8,10 +8,11 @@ import { op } from "../kv/op.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
 import { CANDIDATE_SUFFIX, type QueueEntry, type ReleaseResult } from "../ownership/entry.ts";
 import { Hold } from "../ownership/hold.ts";
-import { isEntry, queuePrefix } from "../ownership/order.ts";
+import { queuePrefix } from "../ownership/order.ts";
 import { isUncertain } from "../retry.ts";
 import { assertHadSpace } from "../session/full-store.ts";
 import { type ElectionValue, electionBytes, type Leader } from "./leader.ts";
+import { readCandidates } from "./observe.ts";
 
 /** Candidates that can step back in one transaction. Each takes three of its 128 operations and conditions. */
 const STEP_BACK_MAX = 40;
@@ -22,13 +23,6 @@ const CANDIDATE = new RegExp(`^[0-9a-f]+-[0-9a-f]{16}${CANDIDATE_SUFFIX}$`);
 /** The key that tells a candidate that its entry was deleted for a transfer, so that it queues again. */
 export const transferMark = (key: string): string => `conclave.transfer/${key}`;
 
-/** The term that is handed over. */
-interface Outgoing {
-  readonly name: string;
-  readonly key: string;
-  readonly guard: Comparison;
-}
-
 /**
  * Transfers a term to one candidate, at one revision: deletes the keys of the leader and of the candidates ahead of the
  * successor, which queue again. No other candidate leads in between.
@@ -37,75 +31,62 @@ interface Outgoing {
  */
 async function transferLead(
   context: ClientContext,
-  outgoing: Outgoing,
+  term: Term,
   to: string,
   options: CallOptions,
 ): Promise<boolean> {
-  const { clock } = context.runtime;
-  const what = `transferring ${JSON.stringify(outgoing.name)}`;
-  using limit = new OperationLimit(clock, what, limitsOf(options));
+  using limit = context.limit(`transferring ${JSON.stringify(term.name)}`, limitsOf(options));
   const { signal } = limit;
-  const attempt = { wasUncertain: false };
+  /** The last error of a transaction with an unknown outcome. */
+  let uncertain: unknown = null;
+  const onError = (error: unknown): null => {
+    if (!isUncertain(error)) throw error;
+    uncertain = error;
+    if (signal.aborted) throw error;
+    return null;
+  };
   try {
-    return await handOver(context, outgoing, to, attempt, signal);
+    for (;;) {
+      const queue = await readCandidates(context, term.name, { signal });
+      if (!queue.some(({ keyText }) => keyText === term.key)) {
+        // After an unknown outcome, the transfer succeeded if the successor is first now.
+        return uncertain !== null && queue[0]?.keyText === to;
+      }
+      assertHadSpace(uncertain);
+      const { inBetween: all, named } = planOf(queue, term, to);
+      // If there are more, they step back first, while the leader stays.
+      const inBetween = all.slice(0, STEP_BACK_MAX);
+      const isLast = inBetween.length === all.length;
+      const result = await context
+        .txn()
+        .if(term.guard, ...[...inBetween, named].map(isStillQueued))
+        .then(
+          ...(isLast ? [op.delete(term.key)] : []),
+          ...inBetween.map(({ key }) => op.delete(key)),
+          ...inBetween.map((each) => markOf(each, named)),
+        )
+        .commit({ signal })
+        .catch(onError);
+      if (result?.succeeded && isLast) return true;
+    }
   } catch (error) {
-    throw attempt.wasUncertain ? inDoubt(error) : error;
+    throw uncertain === null ? error : inDoubt(error);
   }
 }
 
 /** Whether a transfer to the candidate would be accepted now. @throws ConclaveError if the queue cannot be read */
 export async function mayTransfer(
   context: ClientContext,
-  outgoing: Pick<Outgoing, "name" | "key">,
+  term: Term,
   to: string,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const queue = await candidatesOf(context, outgoing.name, signal);
+  const queue = await readCandidates(context, term.name, { signal });
   try {
-    planOf(queue, outgoing, to);
+    planOf(queue, term, to);
     return true;
   } catch {
     return false;
-  }
-}
-
-async function handOver(
-  context: ClientContext,
-  outgoing: Outgoing,
-  to: string,
-  attempt: { wasUncertain: boolean },
-  signal: AbortSignal,
-): Promise<boolean> {
-  let refusal: unknown = null;
-  for (;;) {
-    const queue = await candidatesOf(context, outgoing.name, signal);
-    if (!queue.some(({ keyText }) => keyText === outgoing.key)) {
-      // After an unknown outcome, the transfer succeeded if the successor is first now.
-      return attempt.wasUncertain && queue[0]?.keyText === to;
-    }
-    assertHadSpace(refusal);
-    const { inBetween: all, named } = planOf(queue, outgoing, to);
-    // If there are more, they step back first, while the leader stays.
-    const inBetween = all.slice(0, STEP_BACK_MAX);
-    const isLast = inBetween.length === all.length;
-    const places = [...inBetween, named];
-    try {
-      const { succeeded } = await context
-        .txn()
-        .if(outgoing.guard, ...places.map(isStillQueued))
-        .then(
-          ...(isLast ? [op.delete(outgoing.key)] : []),
-          ...inBetween.map(({ key }) => op.delete(key)),
-          ...inBetween.map((each) => markOf(each, named)),
-        )
-        .commit({ signal });
-      if (succeeded && isLast) return true;
-    } catch (error) {
-      if (!isUncertain(error)) throw error;
-      attempt.wasUncertain = true;
-      refusal = error;
-      if (signal.aborted) throw error;
-    }
   }
 }
 
@@ -116,23 +97,7 @@ const markOf = ({ keyText, leaseId }: KeyValue, named: KeyValue) =>
 const isStillQueued = ({ key, createRevision }: KeyValue): Comparison =>
   compare({ key }).createRevision.eq(createRevision);
 
-async function candidatesOf(
-  { kv }: ClientContext,
-  name: string,
-  signal: AbortSignal,
-): Promise<readonly KeyValue[]> {
-  const { items } = await kv.getAll(
-    { prefix: queuePrefix(name) },
-    { signal, sort: { by: "create", order: "ascend" } },
-  );
-  return items.filter(isEntry);
-}
-
-function planOf(
-  queue: readonly KeyValue[],
-  { name, key }: Pick<Outgoing, "name" | "key">,
-  to: string,
-) {
+function planOf(queue: readonly KeyValue[], { name, key }: Term, to: string) {
   const named = queue.find(({ keyText }) => keyText === to);
   if (named === undefined) throw refusal(name, `${to} is not a candidate`);
   const at = (text: string) => queue.findIndex(({ keyText }) => keyText === text);

@@ -7,6 +7,7 @@ import {
   type UseOptions,
 } from "../discovery/options.ts";
 import type { Service } from "../discovery/service.ts";
+import { messageOf } from "../errors.ts";
 import { copiesOfGrpc } from "./grpc-copies.ts";
 import { POLICY_NAME, Policy, PolicyConfig, type ResolvedInstance } from "./policy.ts";
 
@@ -119,7 +120,7 @@ class ServiceResolver implements experimental.Resolver {
     this.#follow(following.signal)
       .catch((error: unknown) => {
         if (following.signal.aborted) return;
-        const details = `${this.#service}: ${error instanceof Error ? error.message : error}`;
+        const details = `${this.#service}: ${messageOf(error)}`;
         const failure = experimental.statusOrFromError<never>({
           code: status.UNAVAILABLE,
           details,

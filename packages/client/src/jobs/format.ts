@@ -3,7 +3,7 @@
  * docs/reference/job-keys.md describes them.
  */
 import { nameOf } from "../arguments.ts";
-import type { KeyValue } from "../kv/key-value.ts";
+import { jsonOrNull, type KeyValue } from "../kv/key-value.ts";
 import { Fence } from "../ownership/fence.ts";
 
 const PREFIX = "conclave.jobs/";
@@ -104,14 +104,10 @@ const isCount = (field: unknown): boolean => Number.isSafeInteger(field) && Numb
 
 /** Other programs may write these values, so a field that is missing or invalid gets its default. */
 function parse<Value>(text: string, defaults: Value, checks: FieldChecks<Value>): Value {
-  try {
-    const valid = Object.entries(JSON.parse(text)).filter(
-      ([name, field]) => Object.hasOwn(checks, name) && checks[name as keyof Value](field),
-    );
-    return { ...defaults, ...Object.fromEntries(valid) };
-  } catch {
-    return defaults;
-  }
+  const valid = Object.entries(jsonOrNull(text) ?? {}).filter(
+    ([name, field]) => Object.hasOwn(checks, name) && checks[name as keyof Value](field),
+  );
+  return { ...defaults, ...Object.fromEntries(valid) };
 }
 
 export function runRecordOf(text: string): RunRecord {

@@ -1,4 +1,3 @@
-import { OperationLimit } from "../abort.ts";
 import { must, type Rules } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
@@ -72,7 +71,7 @@ export async function once<Result>(
   const keepMs = options.keep === undefined ? undefined : leaseTtlMs(options.keep, "keep");
   const keys = onceKeys(name);
   const deadlineMs = limits.timeoutMs === undefined ? null : clock.nowMs() + limits.timeoutMs;
-  using limit = new OperationLimit(clock, `once ${JSON.stringify(name)}`, limits);
+  using limit = context.limit(`once ${JSON.stringify(name)}`, limits);
   const { signal } = limit;
   const run = new StoredRun(context, keys.record);
   await run.read(signal);
@@ -139,8 +138,7 @@ export async function forgetOnce(
   name: string,
   options: CallOptions,
 ): Promise<boolean> {
-  const { clock } = context.runtime;
-  using limit = new OperationLimit(clock, `forgetting ${JSON.stringify(name)}`, limitsOf(options));
+  using limit = context.limit(`forgetting ${JSON.stringify(name)}`, limitsOf(options));
   const { signal } = limit;
   const keys = onceKeys(name);
   await using lock = await new Locks(context).try(keys.lock, { signal, label: name });

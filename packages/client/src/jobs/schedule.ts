@@ -1,4 +1,3 @@
-import { OperationLimit } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
@@ -80,7 +79,7 @@ export class Schedule implements AsyncDisposable {
    */
   async runNow(options: CallOptions = {}): Promise<RunReport> {
     const runner = await this.#runner;
-    using limit = new OperationLimit(this.#context.runtime.clock, "the run", limitsOf(options));
+    using limit = this.#context.limit("the run", limitsOf(options));
     const key = runner.schedule.keys.runs + (await runner.request(limit.signal));
     const run = new StoredRun(this.#context, key);
     while ((await run.read(limit.signal)) !== null) {

@@ -56,6 +56,20 @@ export class KeyValue {
   }
 }
 
+/** Parses a stored value, which another program may have written. Null if it is not JSON. */
+export function jsonOrNull(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return null;
+  }
+}
+
+/** The JSON value of a pair, as {@link KeyValue.json} reads it. Null if there is no pair, or its value is not JSON. */
+export function jsonIn<Value>(pair: KeyValue | null | undefined): Value | null {
+  return pair ? (jsonOrNull(withoutBom(pair.text)) as Value | null) : null;
+}
+
 type Numbers = Pick<KeyValue, "version" | "createRevision" | "modRevision" | "leaseId">;
 
 type Shown = Numbers & { readonly key: Uint8Array; readonly value: unknown };

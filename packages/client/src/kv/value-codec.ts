@@ -1,5 +1,5 @@
 import { jsonText, must } from "../arguments.ts";
-import { ConclaveError } from "../errors.ts";
+import { ConclaveError, messageOf } from "../errors.ts";
 import type { KeyValue } from "./key-value.ts";
 import { textOf, withoutBom } from "./keys.ts";
 
@@ -109,8 +109,4 @@ function valueOfJson(text: string): unknown {
   return JSON.parse(withoutBom(text), (_, part) =>
     typeof part?.$bigint === "string" ? BigInt(part.$bigint) : part,
   );
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

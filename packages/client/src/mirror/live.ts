@@ -1,11 +1,11 @@
 import { readFile } from "node:fs/promises";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors.ts";
+import { ConclaveError, hasCode, messageOf } from "../errors.ts";
 import { KeyValue } from "../kv/key-value.ts";
 import { type Bytes, bytesFrom, Namespace, textOf } from "../kv/keys.ts";
 import { decoderOf, type ValueCodec } from "../kv/value-codec.ts";
 import { printed } from "../printed.ts";
-import { Mirror, type MirrorOptions } from "./mirror.ts";
+import { Mirror, type MirrorOptions, opened } from "./mirror.ts";
 import type { MirrorBatch } from "./mirror-state.ts";
 
 /**
@@ -31,8 +31,7 @@ export async function readFallbackFile<T>(
   try {
     return decoderOf(codec)(pair);
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause);
-    const message = `fallbackFile ${path}: ${why}`;
+    const message = `fallbackFile ${path}: ${messageOf(cause)}`;
     throw new ConclaveError("INVALID_VALUE", "not-applied", message, { cause });
   }
 }
@@ -145,7 +144,7 @@ export class Live<T> implements AsyncDisposable {
   /** The latest valid value, with its revision and source. @throws the same errors as `value` */
   get current(): LiveValue<T> {
     const { failure } = this.#mirror;
-    if (failure instanceof ConclaveError && failure.code === "INVALID_VALUE") throw failure;
+    if (hasCode(failure, "INVALID_VALUE")) throw failure;
     if (this.#shown === null) throw absentError(this.#key);
     return this.#shown;
   }
@@ -227,11 +226,9 @@ export class Live<T> implements AsyncDisposable {
       this.#shown = { value, revision, source: "store" };
     }
     if (deletes.size > 0 && this.#fallback !== null) this.#shown = this.#fallback;
-    else if (deletes.size + invalid.size > 0) this.#showLastGood();
-  }
-
-  #showLastGood(): void {
-    if (this.#shown?.source === "store") this.#shown = { ...this.#shown, source: "last-good" };
+    else if (deletes.size + invalid.size > 0 && this.#shown?.source === "store") {
+      this.#shown = { ...this.#shown, source: "last-good" };
+    }
   }
 }
 
@@ -245,31 +242,17 @@ export async function openLive<T>(
   codec: ValueCodec<T>,
   options: LiveOptions<T>,
 ): Promise<Live<T>> {
-  const live = new Live(context, key, codec, await withFallback(key, codec, options));
-  try {
-    await live.start();
-    return live;
-  } catch (error) {
-    await live[Symbol.asyncDispose]();
-    throw error;
-  }
-}
-
-async function withFallback<T>(
-  key: Bytes,
-  codec: ValueCodec<T>,
-  options: LiveOptions<T>,
-): Promise<LiveOptions<T>> {
   const { fallbackFile } = options;
-  if (fallbackFile === undefined) return options;
-  if ("fallback" in options) throw new TypeError("pass either fallback or fallbackFile, not both");
-  return { ...options, fallback: await readFallbackFile(fallbackFile, key, codec) };
+  let all = options;
+  if (fallbackFile !== undefined) {
+    if ("fallback" in options)
+      throw new TypeError("pass either fallback or fallbackFile, not both");
+    all = { ...options, fallback: await readFallbackFile(fallbackFile, key, codec) };
+  }
+  return opened(new Live(context, key, codec, all), (live) => live.start());
 }
 
 function absentError(key: string): ConclaveError {
-  return new ConclaveError(
-    "KEY_NOT_FOUND",
-    "not-applied",
-    `the key ${JSON.stringify(key)} does not exist`,
-  );
+  const message = `the key ${JSON.stringify(key)} does not exist`;
+  return new ConclaveError("KEY_NOT_FOUND", "not-applied", message);
 }

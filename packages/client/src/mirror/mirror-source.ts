@@ -1,7 +1,7 @@
 import { KV, type Event as WireEvent, type KeyValue as WireKeyValue } from "@conclave/wire";
 import { onAbort } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors.ts";
+import { type ConclaveError, hasCode } from "../errors.ts";
 import type { KeyRange } from "../kv/keys.ts";
 import { isKind } from "../retry.ts";
 import { type ErrorReporter, type NextStep, supervise } from "../supervisor.ts";
@@ -100,8 +100,7 @@ export class MirrorSource {
     const isFirstRead = () => attempts === 1 && this.#last === null;
     // The caller is still awaiting the first read, so a configuration error can reject its call.
     const isFatal = (error: unknown) =>
-      (isFirstRead() && isKind(error, "denied", "invalid")) ||
-      (error instanceof ConclaveError && error.code === "INVALID_VALUE");
+      (isFirstRead() && isKind(error, "denied", "invalid")) || hasCode(error, "INVALID_VALUE");
     supervise(this.#context, { signal: this.#stop.signal, reporter, isFatal }, async () => {
       attempts += 1;
       try {

@@ -1,6 +1,6 @@
 import { type Deferred, deferred } from "@conclave/base";
 import { KV, type RangeResponse } from "@conclave/wire";
-import { endedBy, OperationLimit, onAbort, orAborted, pause } from "../abort.ts";
+import { endedBy, onAbort, orAborted, pause } from "../abort.ts";
 import { checkOptions, mustCount, type Rules } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
@@ -245,10 +245,7 @@ export class Mirror<T> implements ReadonlyMap<string, T>, AsyncDisposable {
     const { timeoutMs = transport.timeoutMs, signal } = limitsOf(options);
     const epoch = this.#storeEpoch;
     const patience = new Backoff(runtime.prng, EVENT_WAIT_MIN_MS, EVENT_WAIT_MAX_MS);
-    using limit = new OperationLimit(runtime.clock, `waiting for revision ${revision}`, {
-      timeoutMs,
-      signal,
-    });
+    using limit = this.#context.limit(`waiting for revision ${revision}`, { timeoutMs, signal });
     for (;;) {
       if (epoch !== this.#storeEpoch) throw regressedError(revision);
       if (this.revision >= revision) return;
@@ -399,19 +396,26 @@ printed(
   (mirror: Mirror<unknown>) => new Map(mirror),
 );
 
+/** Returns a new view once it has started. If that fails, the view is disposed of. */
+export async function opened<View extends AsyncDisposable>(
+  view: View,
+  start: (view: View) => Promise<void>,
+): Promise<View> {
+  try {
+    await start(view);
+    return view;
+  } catch (error) {
+    await view[Symbol.asyncDispose]();
+    throw error;
+  }
+}
+
 /** Creates a mirror, and waits for the initial load. */
-export async function openMirror<T>(
+export function openMirror<T>(
   context: ClientContext,
   target: Target,
   codec: ValueCodec<T>,
   options: MirrorOptions,
 ): Promise<Mirror<T>> {
-  const mirror = new Mirror(context, target, decoderOf(codec), options);
-  try {
-    await mirror.ready();
-    return mirror;
-  } catch (error) {
-    await mirror[Symbol.asyncDispose]();
-    throw error;
-  }
+  return opened(new Mirror(context, target, decoderOf(codec), options), (mirror) => mirror.ready());
 }

@@ -1,5 +1,5 @@
 import { nextChance } from "@conclave/base";
-import { inDoubt, OperationLimit, orAborted } from "../abort.ts";
+import { inDoubt, orAborted } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
@@ -93,9 +93,8 @@ export class AddBatcher {
   }
 
   async #write(batch: Batch): Promise<void> {
-    const { runtime, closed } = this.#context;
-    const limits = { signal: closed, timeoutMs: BATCH_TIMEOUT_MS };
-    using limit = new OperationLimit(runtime.clock, "adding jobs", limits);
+    const limits = { signal: this.#context.closed, timeoutMs: BATCH_TIMEOUT_MS };
+    using limit = this.#context.limit("adding jobs", limits);
     for (let left = batch; left.length > 0; ) left = await this.#commit(left, limit.signal);
   }
 

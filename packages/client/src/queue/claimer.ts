@@ -17,7 +17,6 @@ import {
   unclaimedIn,
 } from "./format.ts";
 import { IsolationGate } from "./isolation-gate.ts";
-import { readAll } from "./ledger.ts";
 import type { WorkerRegistration } from "./registration.ts";
 
 /** Jobs that one transaction claims. Count. */
@@ -109,8 +108,7 @@ export class JobClaimer {
   /** Returns null if a lane has jobs to claim. */
   async #readLanes(signal: AbortSignal): Promise<ClaimResult | null> {
     const exhausted = this.#lanes.filter((lane) => !hasJobs(lane));
-    const { revision, results } = await readAll(
-      this.#context,
+    const { revision, results } = await this.#context.readAll(
       { signal },
       op.getAll(this.#keys.of("tail/")),
       op.getAll(this.#keys.of("head/")),
@@ -144,8 +142,7 @@ export class JobClaimer {
   ): Promise<Lane> {
     let { head } = lane;
     for (let page = headPage; ; page = undefined) {
-      page ??= (await readAll(this.#context, { signal }, this.#getPage(lane.lane, head)))
-        .results[0];
+      page ??= (await this.#context.readAll({ signal }, this.#getPage(lane.lane, head))).results[0];
       const waiting = unclaimedIn(page.items, head);
       if (waiting.length > 0 || head.page >= lane.tailPage) return { ...lane, head, waiting };
       head = { ...NO_HEAD, page: head.page + 1 };
@@ -188,7 +185,7 @@ export class JobClaimer {
     const waiting = lane.waiting.slice(entries.length);
     const advanced: Lane = { ...lane, head, headRevision: revision, waiting };
     this.#lanes = this.#lanes.map((each) => (each === lane ? advanced : each));
-    const reread = () => readAll(this.#context, { signal }, ...reads);
+    const reread = () => this.#context.readAll({ signal }, ...reads);
     const read = results?.slice(2) ?? (await registration.persist(reread)).results;
     const pairs = read.filter((pair): pair is KeyValue => pair !== null);
     const claim: Claim = { key, left: pairs.length };

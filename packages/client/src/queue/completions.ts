@@ -1,4 +1,4 @@
-import { ConclaveError } from "../errors.ts";
+import { hasCode } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import { type Op, op, type RangeResult } from "../kv/op.ts";
 import { AgreedClock } from "../session/agreed-clock.ts";
@@ -86,8 +86,7 @@ export class Completions {
         left = await this.#commit(left, storesErrors);
       } catch (error) {
         if (storesErrors && isFull(error)) storesErrors = false;
-        else if (error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND")
-          this.#queue.finishedIds.onLeaseNotFound();
+        else if (hasCode(error, "LEASE_NOT_FOUND")) this.#queue.finishedIds.onLeaseNotFound();
         else throw error;
       }
     }

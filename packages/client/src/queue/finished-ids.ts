@@ -1,11 +1,11 @@
 import type { ClientContext } from "../context.ts";
 import { compare, withPurpose } from "../kv/compare.ts";
-import type { KeyValue } from "../kv/key-value.ts";
+import { jsonIn, type KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
 import { drawNonce } from "../runtime.ts";
 import { AgreedClock } from "../session/agreed-clock.ts";
 import { grantKeptLease, readKeptLease, revokeKeptLease } from "../session/kept-lease.ts";
-import { jsonOf, parentOf, type QueueKeys } from "./format.ts";
+import { parentOf, type QueueKeys } from "./format.ts";
 
 /** Ids of jobs that finish within this fraction of `keep` share a lease. */
 const LEASE_SHARE = 1 / 4;
@@ -79,7 +79,7 @@ export async function expireIds(
     const { key, keyText, leaseId } = pair;
     const nowMs = await context.shared(AgreedClock).check(keyText, signal);
     if (Number(parentOf(keyText)) > nowMs) continue;
-    const { term, ids } = jsonOf<Expiry>(pair) ?? {};
+    const { term, ids } = jsonIn<Expiry>(pair) ?? {};
     if (leaseId !== 0n) {
       const lease = await readKeptLease(context, leaseId, signal);
       if (lease !== null && lease.term === term) continue;

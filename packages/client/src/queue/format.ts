@@ -3,7 +3,7 @@
  * The parsers accept anything, because other programs can write to these keys.
  */
 import type { Json } from "../discovery/endpoint.ts";
-import type { KeyValue } from "../kv/key-value.ts";
+import { jsonIn, jsonOrNull, type KeyValue } from "../kv/key-value.ts";
 
 /** Priorities range from 1, the most urgent, to this. */
 export const PRIORITY_MAX = 9;
@@ -116,12 +116,9 @@ export function encodeJob(header: Header, payload: Uint8Array): Uint8Array {
 export function decodeJob({ keyText, value }: KeyValue): StoredJob {
   const uid = uidOf(keyText);
   const end = value.indexOf(NEWLINE);
-  try {
-    const header: Header = JSON.parse(Buffer.from(value.subarray(0, end)).toString());
-    if (isPriority(header.priority)) return { uid, header, payload: value.subarray(end + 1) };
-  } catch {
-    // Not written by this SDK.
-  }
+  const header = jsonOrNull(Buffer.from(value.subarray(0, end)).toString()) as Header | null;
+  if (header && isPriority(header.priority))
+    return { uid, header, payload: value.subarray(end + 1) };
   return { uid, header: { priority: PRIORITY_DEFAULT, at: 0 }, payload: value };
 }
 
@@ -194,7 +191,7 @@ export function addCounts(counts: QueueCounts, change: Partial<QueueCounts> | nu
 }
 
 export const sumCounters = (counters: readonly KeyValue[]): QueueCounts =>
-  counters.reduce((sum, pair) => addCounts(sum, jsonOf<Counter>(pair)), NO_JOBS);
+  counters.reduce((sum, pair) => addCounts(sum, jsonIn<Counter>(pair)), NO_JOBS);
 
 /** @param inboxCount jobs that transactions added and that are not in a lane yet */
 export function countsOf(counters: readonly KeyValue[], inboxCount: number): QueueCounts {
@@ -205,7 +202,7 @@ export function countsOf(counters: readonly KeyValue[], inboxCount: number): Que
 
 /** The keys of the jobs that a worker claimed in one transaction. */
 export function claimedKeys(claim: KeyValue, keys: QueueKeys): readonly string[] {
-  const paths = jsonOf(claim);
+  const paths = jsonIn(claim);
   return Array.isArray(paths) ? paths.map((path) => keys.of(`job/${path}`)) : [];
 }
 
@@ -233,19 +230,11 @@ export function runningJob(
   return {
     id: header.id ?? uid,
     attempt: (header.attempt ?? 0) + 1,
-    worker: jsonOf<RunningJob["worker"]>(worker),
-    progress: jsonOf<Json>(progress),
+    worker: jsonIn<RunningJob["worker"]>(worker),
+    progress: jsonIn<Json>(progress),
   };
 }
 
 /** The value of the key `paused`. */
 export const pausedText = (nowMs: number): string =>
   JSON.stringify({ since: new Date(nowMs).toISOString() });
-
-export function jsonOf<Value>(pair: KeyValue | null | undefined): Value | null {
-  try {
-    return (pair?.json() ?? null) as Value | null;
-  } catch {
-    return null;
-  }
-}

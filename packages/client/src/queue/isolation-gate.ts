@@ -1,5 +1,5 @@
 import { type Deferred, deferred } from "@conclave/base";
-import { OperationLimit, orAborted } from "../abort.ts";
+import { orAborted } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 
 /** The longest that an isolated job and the other jobs wait for each other, because a handler may hang. */
@@ -47,8 +47,7 @@ export class IsolationGate {
   /** Resolves when no job runs or `signal` aborts. Jobs that outlast the limit are not waited for again. */
   async untilIdle(signal: AbortSignal): Promise<void> {
     const jobs = [...this.#jobs];
-    const limits = { signal, timeoutMs: WAIT_MAX_MS };
-    using limit = new OperationLimit(this.#context.runtime.clock, "waiting for jobs", limits);
+    using limit = this.#context.limit("waiting for jobs", { signal, timeoutMs: WAIT_MAX_MS });
     await orAborted(Promise.all(jobs), limit.signal).catch(() => {
       if (!signal.aborted) for (const job of jobs) this.#jobs.delete(job);
     });

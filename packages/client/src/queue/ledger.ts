@@ -2,31 +2,11 @@ import type { WritePurpose } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { type Comparison, compare, withPurpose } from "../kv/compare.ts";
-import type { KeyValue } from "../kv/key-value.ts";
+import { jsonIn, type KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
-import type { Results } from "../kv/txn.ts";
 import { isUncertain, retry } from "../retry.ts";
 import { drawNonce } from "../runtime.ts";
-import type { CallLimits } from "../transport/transport.ts";
-import {
-  addCounts,
-  type Counter,
-  jsonOf,
-  NO_JOBS,
-  type QueueCounts,
-  type QueueKeys,
-} from "./format.ts";
-
-/** A linearizable read of several keys and ranges at one revision. @throws ConclaveError */
-export async function readAll<const Ops extends readonly Op<unknown>[]>(
-  context: ClientContext,
-  limits: CallLimits,
-  ...ops: Ops
-): Promise<{ readonly revision: number; readonly results: Results<Ops> }> {
-  const txn = context.txn().then(...ops);
-  const { revision, results } = await txn.commitAs("read", limits);
-  return { revision, results: results as Results<Ops> };
-}
+import { addCounts, type Counter, NO_JOBS, type QueueCounts, type QueueKeys } from "./format.ts";
 
 export interface LedgerTxn {
   readonly conditions: readonly Comparison[];
@@ -125,7 +105,7 @@ export class Ledger {
     const counter = await retry(runtime, { signal, retryIf }, () =>
       isFull ? kv.get(this.#key, { signal }) : this.#rewrite(voided, signal),
     ).catch(() => undefined);
-    const found = jsonOf<Counter>(counter)?.nonce;
+    const found = jsonIn<Counter>(counter)?.nonce;
     if (counter && (found === nonce || found === voided)) {
       this.#modRevision = counter.modRevision;
       return found === nonce;

@@ -1,4 +1,4 @@
-import { OperationLimit } from "../abort.ts";
+import type { OperationLimit } from "../abort.ts";
 import { must, nameOf } from "../arguments.ts";
 import { type Asked, asyncFacade } from "../async-facade.ts";
 import type { ClientContext } from "../context.ts";
@@ -22,7 +22,6 @@ import {
 } from "./format.ts";
 import type { Job } from "./job.ts";
 import { ADD_RULES, type AddOptions, checkSegment, JobFactory } from "./job-factory.ts";
-import { readAll } from "./ledger.ts";
 import { keepMsOf, type QueueOptions, resolveWorkOptions, type WorkOptions } from "./options.ts";
 import { type QueueParts, SharedWriters } from "./parts.ts";
 import { type Worker, WorkerLoop } from "./worker.ts";
@@ -85,7 +84,7 @@ export class Queue<T> {
     const placement = { job, lane: due === undefined ? priority : null, newId: id };
     const limits = limitsOf(options, ADD_RULES);
     if (limits.timeoutMs === undefined && limits.signal === undefined) return adds.place(placement);
-    using limit = new OperationLimit(context.runtime.clock, "adding a job", limits);
+    using limit = context.limit("adding a job", limits);
     return await adds.place(placement, limit.signal);
   }
 
@@ -185,8 +184,7 @@ export class Queue<T> {
   /** Counts the jobs in each state, in one read whose cost does not depend on their number. @throws ConclaveError */
   async counts(options: CallOptions = {}): Promise<QueueCounts> {
     const { context, keys } = this.#parts;
-    const { results } = await readAll(
-      context,
+    const { results } = await context.readAll(
       limitsOf(options),
       op.getAll(keys.of("count/")),
       op.getAll(keys.of("in/"), { countOnly: true }),
@@ -199,7 +197,7 @@ export class Queue<T> {
     const { context, keys } = this.#parts;
     const limits = limitsOf(options);
     const reads = ["run/", "worker/", "progress/"].map((path) => op.getAll(keys.of(path)));
-    const pairs = (await readAll(context, limits, ...reads)).results.map(({ items }) => items);
+    const pairs = (await context.readAll(limits, ...reads)).results.map(({ items }) => items);
     const byKey = new Map<string, KeyValue>(pairs.flat().map((pair) => [pair.keyText, pair]));
     const claimed = pairs[0]!.flatMap((claim) =>
       claimedKeys(claim, keys).map((key) => ({ claim, key })),
@@ -207,7 +205,7 @@ export class Queue<T> {
     const running: RunningJob[] = [];
     while (claimed.length > 0) {
       const some = claimed.splice(0, READ_MAX);
-      const { results } = await readAll(context, limits, ...some.map(({ key }) => op.get(key)));
+      const { results } = await context.readAll(limits, ...some.map(({ key }) => op.get(key)));
       for (const [index, { claim, key }] of some.entries()) {
         const pair = results[index];
         const worker = byKey.get(keys.of(`worker/${parentOf(claim.keyText)}`));
@@ -232,9 +230,9 @@ export class Queue<T> {
   }
 
   #limit(what: string, options: CallOptions): OperationLimit {
-    const { runtime, closed } = this.#parts.context;
-    const limit = new OperationLimit(runtime.clock, what, limitsOf(options));
-    limit.alsoEndWith(closed);
+    const { context } = this.#parts;
+    const limit = context.limit(what, limitsOf(options));
+    limit.alsoEndWith(context.closed);
     return limit;
   }
 }

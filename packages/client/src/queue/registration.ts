@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors.ts";
+import { ConclaveError, hasCode } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import { op } from "../kv/op.ts";
 import { PendingReleases } from "../ownership/cleanup.ts";
@@ -56,7 +56,7 @@ export class WorkerRegistration implements LedgerOwner, AsyncDisposable {
       await this.ledger.commit({ conditions: [], writes }, this.lost);
       this.#mayExist = true;
     } catch (error) {
-      if (error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND") {
+      if (hasCode(error, "LEASE_NOT_FOUND")) {
         this.#session.onLeaseNotFound();
       }
       throw this.lost.aborted ? this.lost.reason : error;

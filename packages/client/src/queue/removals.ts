@@ -6,7 +6,7 @@ import { op } from "../kv/op.ts";
 import { isKind } from "../retry.ts";
 import { revokeKeptLease } from "../session/kept-lease.ts";
 import { countsOf, decodeJob, encodeHead, encodeJob, parentOf, type QueueKeys } from "./format.ts";
-import { Ledger, type LedgerTxn, readAll } from "./ledger.ts";
+import { Ledger, type LedgerTxn } from "./ledger.ts";
 
 /** Jobs of the inbox that are searched in one read. Count. */
 const INBOX_READ_MAX = 100;
@@ -45,7 +45,7 @@ export class Removals {
   removeDeadLetters(keys: readonly string[], signal: AbortSignal): Promise<number> {
     return this.#serially(async () => {
       for (;;) {
-        const read = await readAll(this.#context, { signal }, ...keys.map((key) => op.get(key)));
+        const read = await this.#context.readAll({ signal }, ...keys.map((key) => op.get(key)));
         const letters = read.results.flatMap((pair) => pair ?? []);
         if (letters.length === 0) return 0;
         const ids = letters.flatMap((pair) => decodeJob(pair).header.id ?? []);
@@ -66,8 +66,7 @@ export class Removals {
   async removeQueue(signal: AbortSignal): Promise<boolean> {
     const range = (path: string) => ({ prefix: this.#keys.of(path) });
     for (;;) {
-      const { revision, results } = await readAll(
-        this.#context,
+      const { revision, results } = await this.#context.readAll(
         { signal },
         op.getAll(range("count/")),
         op.getAll(range("in/"), { countOnly: true }),
@@ -119,7 +118,7 @@ export class Removals {
     const key = this.#keys.of(idPair.text);
     const headKey = this.#keys.of(`head/${lane}`);
     const reads = [op.get(idPair.key), op.get(key), op.get(headKey)] as const;
-    const [current, pair, head] = (await readAll(this.#context, { signal }, ...reads)).results;
+    const [current, pair, head] = (await this.#context.readAll({ signal }, ...reads)).results;
     if (current?.modRevision !== idPair.modRevision) return "moved";
     if (pair === null) return null;
     const conditions = [compare({ key: idPair.key }).modRevision.eq(idPair.modRevision)];

@@ -18,7 +18,6 @@ import {
   sumCounters,
   uidOf,
 } from "./format.ts";
-import { readAll } from "./ledger.ts";
 import type { QueueParts } from "./parts.ts";
 
 /** The interval between sweeps. A shorter delay of a job may last this long. */
@@ -94,8 +93,7 @@ export class Sweeper {
     if (isFull) this.#fullSweepAtMs = context.runtime.clock.nowMs();
     const toMs = isFull ? nowMs : Math.min(nowMs, this.#movedUntilMs + this.#spanMs);
     const fromMs = isFull ? 0 : Math.max(0, Math.min(toMs, this.#movedUntilMs) - CLOCK_SKEW_MS);
-    const { results } = await readAll(
-      context,
+    const { results } = await context.readAll(
       { signal },
       op.getAll(keys.of("worker/"), { keysOnly: true }),
       op.getAll(keys.of("run/"), { keysOnly: true }),
@@ -138,7 +136,7 @@ export class Sweeper {
     const claim = await context.kv.get(claimKey, { signal });
     if (claim === null) return;
     const reads = claimedKeys(claim, keys).map((key) => op.get(key));
-    const completing = (await readAll(context, { signal }, ...reads)).results.map(async (pair) => {
+    const completing = (await context.readAll({ signal }, ...reads)).results.map(async (pair) => {
       // A key that is newer than the claim holds a retry of the job.
       if (pair === null || pair.createRevision > claim.createRevision) return;
       const { keyText: key, createRevision } = pair;
@@ -161,8 +159,7 @@ export class Sweeper {
     this.#cleanupAtMs = context.runtime.clock.nowMs();
     const nowMs = context.shared(AgreedClock).nowMs();
     const oldCheckpoints = keys.upTo("checkpoint", Math.max(0, nowMs - COUNTER_IDLE_MS));
-    const { results } = await readAll(
-      context,
+    const { results } = await context.readAll(
       { signal },
       op.getAll(keys.upTo("expiry", nowMs)),
       op.getAll(oldCheckpoints),

@@ -1,8 +1,7 @@
-import { FilterType } from "@conclave/wire";
 import { JointSignal } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { type Lock, Locks } from "../locks/locks.ts";
-import { untilEvent } from "../watch/until-event.ts";
+import { untilFirst } from "../watch/until-event.ts";
 import type { ClaimedJob, ClaimResult } from "./claimer.ts";
 import type { QueueKeys } from "./format.ts";
 
@@ -105,12 +104,9 @@ export class WakeUpLock implements AsyncDisposable {
     lock: Lock,
     signal: AbortSignal,
   ): Promise<void> {
-    const { hub, namespace } = this.#context;
-    const range = namespace.rangeOf(this.#keys.of(kind === "paused" ? "paused" : "job/"));
-    const filters = [kind === "paused" ? FilterType.NOPUT : FilterType.NODELETE];
     using stop = new JointSignal(signal, lock.lost);
-    await untilEvent(stop.signal, (onEvents, onFailed) => [
-      hub.open({ ...range, startRevision: revision + 1, filters }, { onEvents, onFailed }),
-    ]);
+    const [change, path] =
+      kind === "paused" ? (["delete", "paused"] as const) : (["put", "job/"] as const);
+    await untilFirst(this.#context, change, this.#keys.of(path), revision + 1, stop.signal);
   }
 }

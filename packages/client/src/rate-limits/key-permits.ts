@@ -1,5 +1,5 @@
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors.ts";
+import { ConclaveError, hasCode } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
@@ -341,7 +341,7 @@ export class KeyPermits {
       .else(op.get(this.#key));
     const onFailure = (error: unknown): null => {
       leases.forget(leaseId);
-      if (error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND") return null;
+      if (hasCode(error, "LEASE_NOT_FOUND")) return null;
       throw error;
     };
     const effect = fresh === undefined ? "once" : "idempotent";

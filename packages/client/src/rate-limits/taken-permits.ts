@@ -1,3 +1,4 @@
+import { jsonOrNull } from "../kv/key-value.ts";
 import { invalidValueError } from "../kv/value-codec.ts";
 
 /** Permits that were taken together. They count from the revision that wrote them, for `useMs` plus the limit's `per`. */
@@ -27,12 +28,7 @@ type Stored = readonly [
 
 /** @throws ConclaveError INVALID_VALUE if no limiter wrote the value */
 export function decodeTaken(key: string, text: string, modRevision: number): TakenPermits[] {
-  let stored: unknown;
-  try {
-    stored = JSON.parse(text);
-  } catch {
-    throw invalidValueError(key, "it was not written by a limiter");
-  }
+  const stored = jsonOrNull(text);
   if (!Array.isArray(stored) || !stored.every(isStored)) {
     throw invalidValueError(key, "it was not written by a limiter");
   }

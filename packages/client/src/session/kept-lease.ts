@@ -5,7 +5,7 @@
  */
 import { Lease } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors.ts";
+import { hasCode } from "../errors.ts";
 import { isKind } from "../retry.ts";
 import { drawLeaseId } from "../runtime.ts";
 
@@ -26,7 +26,7 @@ export async function grantKeptLease(
     const { ID, TTL, header } = await transport.call(Lease.LeaseGrant, request, "once", {});
     return { leaseId: ID, ttlMs: TTL * 1_000, term: Number(header?.raftTerm) };
   } catch (error) {
-    if (error instanceof ConclaveError && error.code === "FAILED_PRECONDITION") return null;
+    if (hasCode(error, "FAILED_PRECONDITION")) return null;
     throw error;
   }
 }

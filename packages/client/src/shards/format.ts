@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { mustCount, nameOf } from "../arguments.ts";
 import type { Json } from "../discovery/endpoint.ts";
 import { ConclaveError } from "../errors.ts";
-import type { KeyValue } from "../kv/key-value.ts";
+import { jsonIn, type KeyValue } from "../kv/key-value.ts";
 import { type Bytes, checkBytes } from "../kv/keys.ts";
 import { settleFactorOf } from "../settling.ts";
 
@@ -199,11 +199,7 @@ export function decodeChange(pair: KeyValue): IdsChange {
 }
 
 function fieldsOf(pair: KeyValue): Readonly<Record<string, unknown>> {
-  try {
-    return Object(pair.json());
-  } catch {
-    return {};
-  }
+  return Object(jsonIn(pair));
 }
 
 function isWhole(value: unknown): value is number {

@@ -1,8 +1,8 @@
-import { OperationLimit } from "../abort.ts";
+import type { OperationLimit } from "../abort.ts";
 import { checkOptions, must, nameOf, type Rules } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { CALL_RULES, type CallOptions, limitsOf } from "../limits.ts";
-import type { MirrorOptions } from "../mirror/mirror.ts";
+import { type MirrorOptions, opened } from "../mirror/mirror.ts";
 import { ErrorReporter } from "../supervisor.ts";
 import type { CallLimits } from "../transport/transport.ts";
 import { disagreement, resizeGroup, setDrained } from "./definition.ts";
@@ -85,10 +85,9 @@ export class Shards {
    * ```
    */
   async joined(options: CallOptions = {}): Promise<void> {
-    const { runtime, lifecycle } = this.#context;
     const what = `joining the shards ${JSON.stringify(this.name)}`;
-    using limit = new OperationLimit(runtime.clock, what, limitsOf(options));
-    limit.alsoEndWith(lifecycle.signal);
+    using limit = this.#context.limit(what, limitsOf(options));
+    limit.alsoEndWith(this.#context.lifecycle.signal);
     await this.#context.shared(LocalGroups).untilJoined(this.name, limit.signal);
   }
 
@@ -103,12 +102,20 @@ export class Shards {
    */
   async owners(options: OwnersOptions = {}): Promise<ShardOwners> {
     checkOptions(options, { signal: "signal", onError: "function" } satisfies Rules<OwnersOptions>);
-    const owners = await this.#load(options);
-    const { count } = owners.group;
-    const error = count === undefined ? null : disagreement(this.#keys, this.#declared, count);
-    if (error === null) return owners.cache;
-    await owners.cache.close();
-    throw error;
+    const group = new GroupState(this.#keys);
+    const mirror = await opened(this.#follow(group, options), async (each) => {
+      await each.ready();
+      const error =
+        group.count !== undefined && disagreement(this.#keys, this.#declared, group.count);
+      if (error) throw error;
+    });
+    return new ShardOwners(
+      this.#context.runtime.clock,
+      this.#keys,
+      group,
+      mirror,
+      this.#declared.count,
+    );
   }
 
   /**
@@ -126,9 +133,11 @@ export class Shards {
    */
   async status(options: CallOptions = {}): Promise<ShardsStatus> {
     const what = `reading the shards ${JSON.stringify(this.name)}`;
-    using limit = new OperationLimit(this.#context.runtime.clock, what, limitsOf(options));
-    await using cache = (await this.#load({ signal: limit.signal })).cache;
-    return cache.status();
+    using limit = this.#context.limit(what, limitsOf(options));
+    const group = new GroupState(this.#keys);
+    await using mirror = this.#follow(group, { signal: limit.signal });
+    await mirror.ready();
+    return group.status();
   }
 
   /**
@@ -216,27 +225,16 @@ export class Shards {
   }
 
   #limitOfChange(limits: CallLimits): OperationLimit {
-    const what = `changing the ids of the shards ${JSON.stringify(this.name)}`;
-    return new OperationLimit(this.#context.runtime.clock, what, limits);
+    return this.#context.limit(
+      `changing the ids of the shards ${JSON.stringify(this.name)}`,
+      limits,
+    );
   }
 
-  async #load({
-    signal,
-    onError,
-  }: OwnersOptions): Promise<{ cache: ShardOwners; group: GroupState }> {
-    const keys = this.#keys;
-    const group = new GroupState(keys);
+  #follow(group: GroupState, { signal, onError }: OwnersOptions) {
     const subject = `following the shards ${JSON.stringify(this.name)}`;
     const reporter = new ErrorReporter(subject, "CONCLAVE_SHARDS", onError ?? undefined);
     const options = { ...(signal && { signal }), onError: reporter.report.bind(reporter) };
-    const mirror = mirrorGroup(this.#context, { prefix: keys.prefix }, group, options);
-    try {
-      await mirror.ready();
-    } catch (error) {
-      await mirror.close();
-      throw error;
-    }
-    const { clock } = this.#context.runtime;
-    return { cache: new ShardOwners(clock, keys, group, mirror, this.#declared.count), group };
+    return mirrorGroup(this.#context, { prefix: this.#keys.prefix }, group, options);
   }
 }

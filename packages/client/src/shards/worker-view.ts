@@ -1,6 +1,6 @@
 import type { Timer } from "@conclave/base";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors.ts";
+import { hasCode } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { Mirror } from "../mirror/mirror.ts";
@@ -46,9 +46,8 @@ export class WorkerView implements AsyncDisposable {
     this.group = new GroupState(keys);
     this.watchdog = new PlannerWatchdog(context, keys);
     // The planner reports invalid values.
-    const isInvalid = (error: unknown) =>
-      error instanceof ConclaveError && error.code === "INVALID_VALUE";
-    this.#options = { onError: (error) => void (isInvalid(error) || reporter.report(error)) };
+    const onError = (error: unknown) => hasCode(error, "INVALID_VALUE") || reporter.report(error);
+    this.#options = { onError };
     this.#shared = mirrorGroup(context, keys.shared, this.group, this.#options, (batch) => {
       if (this.#shared.get(keys.config)?.modRevision !== config.revision) this.#resized.abort();
       this.watchdog.onChange(batch);

@@ -1,6 +1,6 @@
 import { MARKER_PREFIX, OWN_PREFIX } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors.ts";
+import { ConclaveError, hasCode } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import type { KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
@@ -156,7 +156,7 @@ export async function commit(
 
 /** Adds to PERMISSION_DENIED that a commit also needs the SDK's own keys. */
 export function withOwnKeys(error: unknown): unknown {
-  if (!(error instanceof ConclaveError) || error.code !== "PERMISSION_DENIED") return error;
+  if (!hasCode(error, "PERMISSION_DENIED")) return error;
   const message = `${error.message}: a transaction also needs permission to read and write ${JSON.stringify(OWN_PREFIX)}, within the client's namespace`;
   return new ConclaveError(error.code, error.outcome, message, { cause: error });
 }
@@ -233,7 +233,7 @@ async function hasLease(
     await settleMarker(context, marker, "", signal);
     return true;
   } catch (error) {
-    if (error instanceof ConclaveError && error.code === "LEASE_NOT_FOUND") return false;
+    if (hasCode(error, "LEASE_NOT_FOUND")) return false;
     throw error;
   }
 }

@@ -1,5 +1,5 @@
 import { type ByteString, bytesOf } from "@conclave/base";
-import { ConclaveError } from "../errors.ts";
+import { ConclaveError, hasCode } from "../errors.ts";
 import { textOf } from "../kv/keys.ts";
 
 /** Conflicts on a single key after which a warning is issued. Count. Ordinary contention is resolved sooner. */
@@ -38,7 +38,7 @@ export class ConflictRecord {
 
   /** Adds the number of attempts and the changed keys to a timeout. Returns other errors unchanged. */
   explain(error: unknown): unknown {
-    if (!(error instanceof ConclaveError) || error.code !== "TIMEOUT") return error;
+    if (!hasCode(error, "TIMEOUT")) return error;
     const { code, outcome, message, cause } = error;
     const text = `${message}, on attempt ${this.#count + 1}${this.keysText()}`;
     return new ConclaveError(code, outcome, text, { cause });

@@ -85,12 +85,8 @@ export class SnapshotReader {
     return (await sent).results;
   }
 
-  async #send<Result>(ops: readonly Op<Result>[]) {
-    const { revision, results } = await this.#context
-      .txn()
-      .then(...ops)
-      .commitAs("read", { signal: this.#signal });
-    return { revision, results: results as readonly Result[] };
+  #send<Result>(ops: readonly Op<Result>[]) {
+    return this.#context.readAll({ signal: this.#signal }, ...ops);
   }
 }
 

@@ -1,6 +1,6 @@
 import { type ByteString, bytesOf } from "@conclave/base";
 import { OWN_PREFIX } from "@conclave/wire";
-import { OperationLimit, orAborted, pause } from "../abort.ts";
+import { orAborted, pause } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError } from "../errors.ts";
 import { textOf } from "../kv/keys.ts";
@@ -100,7 +100,7 @@ export async function transact<Value>(
 ): Promise<Transacted<Value>> {
   const limits = limitsOf(options, TRANSACT_RULES);
   const terms = resolveTransactOptions(options);
-  using limit = new OperationLimit(context.runtime.clock, "the transaction", limits);
+  using limit = context.limit("the transaction", limits);
   await using contention = new Contention(context, terms);
   const conflicts = new ConflictRecord();
   try {

@@ -1,6 +1,6 @@
 import { type ByteString, byteStringOf, bytesOf } from "@conclave/base";
 import { must, requireAwait } from "../arguments.ts";
-import { ConclaveError } from "../errors.ts";
+import { ConclaveError, hasCode } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
 import { type Bytes, bytesFrom, Namespace, textOf } from "../kv/keys.ts";
 import { type Op, op, type PutOptions, targetOf } from "../kv/op.ts";
@@ -407,7 +407,7 @@ export class Transaction {
       return result;
     } catch (error) {
       // The attempt cannot continue, even if the body catches this error.
-      if (error instanceof ConclaveError && error.code === "COMPACTED") this.#isOutdated = true;
+      if (hasCode(error, "COMPACTED")) this.#isOutdated = true;
       throw error;
     }
   }

@@ -2,23 +2,28 @@
 import { FilterType } from "@conclave/wire";
 import { onAbort } from "../abort.ts";
 import type { ConclaveError } from "../errors.ts";
-import type { Bytes, Namespace } from "../kv/keys.ts";
+import type { Bytes, Namespace, Target } from "../kv/keys.ts";
 import type { Subscription } from "./subscription.ts";
 import type { WatchHub } from "./watch-hub.ts";
+
+type Store = { readonly hub: WatchHub; readonly namespace: Namespace };
+
+/** The filters that leave only this kind of change. */
+const FILTERS = { put: [FilterType.NODELETE], delete: [FilterType.NOPUT], any: [] } as const;
 
 /**
  * Calls `onEvent` once when `key` is deleted or written at `startRevision` or later. The caller read the key at the revision
  * before, so no change can be missed between the read and the watch (failure mode 10).
  */
 export function onFirst(
-  { hub, namespace }: { readonly hub: WatchHub; readonly namespace: Namespace },
+  { hub, namespace }: Store,
   change: "delete" | "put",
   key: Bytes,
   startRevision: number,
   onEvent: () => void,
   onFailed: (error: ConclaveError) => void,
 ): Subscription {
-  const filters = [change === "delete" ? FilterType.NOPUT : FilterType.NODELETE];
+  const filters = FILTERS[change];
   const subscription = hub.open(
     { ...namespace.rangeOf({ key }), startRevision, filters },
     {
@@ -60,4 +65,16 @@ export function untilEvent(
     stops = [stopListening, ...watches.map((watch) => () => watch.close())];
     if (isOver) for (const stop of stops) stop();
   });
+}
+
+/** {@link untilEvent} for the first change of `target` at `startRevision` or later. */
+export function untilFirst(
+  { hub, namespace }: Store,
+  change: keyof typeof FILTERS,
+  target: Target,
+  startRevision: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const spec = { ...namespace.rangeOf(target), startRevision, filters: FILTERS[change] };
+  return untilEvent(signal, (onEvents, onFailed) => [hub.open(spec, { onEvents, onFailed })]);
 }
