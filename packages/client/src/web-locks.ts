@@ -174,43 +174,33 @@ export interface WebLocksOptions {
  * ```
  */
 export function webLocks(client: Client, options: WebLocksOptions = {}): WebLockManager {
-  return new DistributedWebLocks(client, options.prefix ?? "web-locks/");
+  const prefix = options.prefix ?? "web-locks/";
+  return {
+    async request<Result>(
+      name: string,
+      ...rest: readonly [Body] | readonly [WebLockOptions | undefined, Body]
+    ): Promise<Result> {
+      const [given, callback] = rest.length === 1 ? [{}, rest[0]] : rest;
+      const request = checkedRequest(name, given, callback);
+      const lock = await take(client, `${prefix}${encodedName(request.name)}`, request);
+      if (lock === null) return (await request.callback(null)) as Result;
+      const granted = { name: request.name, mode: request.mode };
+      const body = () => request.callback(granted) as Result | Promise<Result>;
+      return Promise.race([client.locks.runUnder(lock, body), untilLost(lock)]).catch(
+        (error: unknown) => {
+          throw error instanceof LockLostError ? abortError("the lock was lost", error) : error;
+        },
+      );
+    },
+    async query() {
+      const { held, pending } = await client.locks.query(prefix);
+      const infoOf = (queued: QueuedLock) => lockInfo(prefix, queued);
+      return { held: held.map(infoOf), pending: pending.map(infoOf) };
+    },
+  };
 }
 
 type Body = (lock: never) => unknown;
-
-class DistributedWebLocks implements WebLockManager {
-  readonly #client: Client;
-  readonly #prefix: string;
-
-  constructor(client: Client, prefix: string) {
-    this.#client = client;
-    this.#prefix = prefix;
-  }
-
-  async request<Result>(
-    name: string,
-    ...rest: readonly [Body] | readonly [WebLockOptions | undefined, Body]
-  ): Promise<Result> {
-    const [options, callback] = rest.length === 1 ? [{}, rest[0]] : rest;
-    const request = checkedRequest(name, options, callback);
-    const lock = await take(this.#client, `${this.#prefix}${encodedName(request.name)}`, request);
-    if (lock === null) return (await request.callback(null)) as Result;
-    const granted = { name: request.name, mode: request.mode };
-    const body = () => request.callback(granted) as Result | Promise<Result>;
-    return Promise.race([this.#client.locks.runUnder(lock, body), untilLost(lock)]).catch(
-      (error: unknown) => {
-        throw error instanceof LockLostError ? abortError("the lock was lost", error) : error;
-      },
-    );
-  }
-
-  async query(): Promise<WebLockManagerSnapshot> {
-    const { held, pending } = await this.#client.locks.query(this.#prefix);
-    const infoOf = (queued: QueuedLock) => lockInfo(this.#prefix, queued);
-    return { held: held.map(infoOf), pending: pending.map(infoOf) };
-  }
-}
 
 /** Rejects when the lock is lost; stays pending after a release. */
 function untilLost(lock: Lock): Promise<never> {

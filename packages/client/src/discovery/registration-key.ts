@@ -4,7 +4,7 @@ import type { ClientContext } from "../context.ts";
 import type { ConclaveError } from "../errors.ts";
 import { compare } from "../kv/compare.ts";
 import { KeyValue } from "../kv/key-value.ts";
-import { Namespace } from "../kv/keys.ts";
+import { NO_NAMESPACE } from "../kv/keys.ts";
 import { type DeleteResult, op } from "../kv/op.ts";
 import { Txn } from "../kv/txn.ts";
 import { isKind, isUncertain } from "../retry.ts";
@@ -36,13 +36,10 @@ type PutOutcome = { readonly revision: number } & (
 
 type Removed = Pick<DeleteResult, "revision" | "deleted">;
 
-/** Published keys may be outside the client's namespace, so transactions here use whole keys. */
-export const NO_NAMESPACE = new Namespace("");
-
 /**
  * The key of one registration, and the keys that are published with it in the same transaction. Every write is conditional on
  * the last revision seen, so it never replaces another registration by accident, and a write whose response was lost is
- * settled by reading the key.
+ * settled by reading the key. Published keys may be outside the client's namespace, so transactions use whole keys.
  */
 export class RegistrationKey {
   readonly key: string;
@@ -232,14 +229,13 @@ export class RegistrationKey {
 export class SessionSource {
   readonly #sessions: Sessions;
   readonly #terms: ResolvedRegisterOptions;
-  readonly #given: Session | null;
+
   #own: Session | null = null;
   #last: Session | null = null;
 
   constructor(sessions: Sessions, terms: ResolvedRegisterOptions) {
     this.#sessions = sessions;
     this.#terms = terms;
-    this.#given = terms.session;
   }
 
   /** The most recently used session. Requires: there is one. */
@@ -256,12 +252,12 @@ export class SessionSource {
 
   #choose(): Session {
     if (this.#own !== null && this.#own.state !== "lost") return this.#own;
-    if (this.#given !== null) {
-      if (this.#given.state !== "lost") return this.#given;
-      this.#own = this.#given.fork();
+    const { session: given, ttl, publish } = this.#terms;
+    if (given !== null) {
+      if (given.state !== "lost") return given;
+      this.#own = given.fork();
       return this.#own;
     }
-    const { ttl, publish } = this.#terms;
     const shared = this.#sessions.usable();
     // When the process dies, published keys disappear in one revision with the registration only if a lease ends.
     const endsAtExit = Boolean(publish.traefik || publish.coredns) && shared.releasesRegistrations;
@@ -275,8 +271,8 @@ export class SessionSource {
 
   /** Returns a new session with the registration's TTL, which ends with the process if registrations do. */
   fork(): Session {
-    const { ttl } = this.#terms;
-    const parent = this.#given ?? this.#sessions.shared;
+    const { ttl, session } = this.#terms;
+    const parent = session ?? this.#sessions.shared;
     return parent.fork({
       ...(ttl !== null && { ttl }),
       fastFailover: parent.releasesRegistrations,

@@ -1,10 +1,10 @@
 import { type Deferred, deferred } from "@conclave/base";
 import { HEALTH_PREFIX } from "@conclave/wire";
-import { endedBy, onAbort, orAborted, pause } from "../abort.ts";
+import { onAbort, orAborted, pause } from "../abort.ts";
 import { Latest } from "../async-reader.ts";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError, hasCode, messageOf } from "../errors.ts";
-import { closingError } from "../lifecycle.ts";
+import { NO_NAMESPACE } from "../kv/keys.ts";
 import { type CallOptions, limitsOf } from "../limits.ts";
 import { printed } from "../printed.ts";
 import { isKind, retry } from "../retry.ts";
@@ -19,7 +19,7 @@ import {
   resolveRegisterOptions,
 } from "./options.ts";
 import { checkPublishedWeight, publicationsOf, registrationKeyOf } from "./publish.ts";
-import { NO_NAMESPACE, RegistrationKey, SessionSource } from "./registration-key.ts";
+import { RegistrationKey, SessionSource } from "./registration-key.ts";
 import {
   drainLeftMs,
   errorOf,
@@ -263,31 +263,6 @@ export function checkRegistration(
   checkPublishedWeight(publish, checkedInstance(instance).weight);
   servicePrefix(service);
   publicationsOf(NO_NAMESPACE, service, instance.addr, publish);
-}
-
-/** Creates a registration and waits for its first write. */
-export async function openRegistration(
-  context: ClientContext,
-  service: string,
-  instance: Instance,
-  options: RegisterOptions,
-): Promise<Registration> {
-  const terms = resolveRegisterOptions(options);
-  const { signal } = options;
-  const checked = checkedInstance(instance);
-  if (signal?.aborted) throw endedBy(signal, "not-applied");
-  if (context.lifecycle.isShuttingDown) throw closingError();
-  const registration = new Registration(context, service, checked, terms);
-  const what = `registering ${checked.addr} for ${JSON.stringify(service)}`;
-  using limit = context.limit(what, { signal, timeoutMs: terms.timeoutMs });
-  registration.start(signal);
-  try {
-    await registration.settled(limit.signal);
-    return registration;
-  } catch (error) {
-    await registration.abandon();
-    throw error;
-  }
 }
 
 function endedError(cause: unknown): ConclaveError {

@@ -1,11 +1,12 @@
+import { endedBy } from "../abort.ts";
 import type { ClientContext } from "../context.ts";
+import { closingError } from "../lifecycle.ts";
 import { timeoutMsOf } from "../limits.ts";
 import { opened } from "../mirror/mirror.ts";
-import type { Instance } from "./endpoint.ts";
-import type { RegisterOptions, UseOptions } from "./options.ts";
-import type { Registration } from "./registration.ts";
-import { openRegistration } from "./registration.ts";
-import type { Service } from "./service.ts";
+import { checkedInstance, type Instance } from "./endpoint.ts";
+import { type RegisterOptions, resolveRegisterOptions, type UseOptions } from "./options.ts";
+import { Registration } from "./registration.ts";
+import { Service } from "./service.ts";
 
 /**
  * Service discovery: instances register under a service name, and callers pick among them. The keys and values are compatible with Go's
@@ -47,7 +48,23 @@ export class Services {
     instance: Instance,
     options: RegisterOptions = {},
   ): Promise<Registration> {
-    return openRegistration(this.#context, service, instance, options);
+    const context = this.#context;
+    const terms = resolveRegisterOptions(options);
+    const { signal } = options;
+    const checked = checkedInstance(instance);
+    if (signal?.aborted) throw endedBy(signal, "not-applied");
+    if (context.lifecycle.isShuttingDown) throw closingError();
+    const registration = new Registration(context, service, checked, terms);
+    const what = `registering ${checked.addr} for ${JSON.stringify(service)}`;
+    using limit = context.limit(what, { signal, timeoutMs: terms.timeoutMs });
+    registration.start(signal);
+    try {
+      await registration.settled(limit.signal);
+      return registration;
+    } catch (error) {
+      await registration.abandon();
+      throw error;
+    }
   }
 
   /**

@@ -1,11 +1,11 @@
 /** Traefik merges services whose names differ only in case under one spelling, which breaks the routers of the other. */
 import type { ClientContext } from "../context.ts";
 import type { KeyValue } from "../kv/key-value.ts";
+import { NO_NAMESPACE } from "../kv/keys.ts";
 import { op, type RangeResult } from "../kv/op.ts";
 import { Txn } from "../kv/txn.ts";
 import { isKind } from "../retry.ts";
 import { type Publication, TRAEFIK_SERVERS } from "./publish.ts";
-import { NO_NAMESPACE } from "./registration-key.ts";
 
 /** Letters of a name that are compared, and keys that are read for each. Counts. */
 const LETTERS_MAX = 64;

@@ -179,3 +179,5 @@ export class Namespace {
     return { key: start.length === 0 ? NO_END : start, rangeEnd };
   }
 }
+
+export const NO_NAMESPACE: Namespace = new Namespace("");

@@ -76,11 +76,8 @@ export class Txn<
   if(...conditions: readonly Comparison[]): Txn<Then, Else> {
     const areMade = conditions.every((each) => typeof each?.requests === "function");
     must(areMade, "conditions", "created with compare()", conditions[0]);
-    return this.#with<Then, Else>(
-      [...this.#conditions, ...conditions],
-      this.#success,
-      this.#failure,
-    );
+    const all = [...this.#conditions, ...conditions];
+    return new Txn(this.#transport, this.#namespace, all, this.#success, this.#failure);
   }
 
   /**
@@ -95,13 +92,13 @@ export class Txn<
     } else {
       checkOps(ops);
     }
-    return this.#with<Ops, Else>(this.#conditions, ops, this.#failure);
+    return new Txn(this.#transport, this.#namespace, this.#conditions, ops, this.#failure);
   }
 
   /** Sets the operations to run if any condition is false. Replaces an earlier `else`. */
   else<const Ops extends readonly Op<unknown>[]>(...ops: Ops): Txn<Then, Ops> {
     checkOps(ops);
-    return this.#with<Then, Ops>(this.#conditions, this.#success, ops);
+    return new Txn(this.#transport, this.#namespace, this.#conditions, this.#success, ops);
   }
 
   /**
@@ -166,20 +163,6 @@ export class Txn<
 
   #isRead(): boolean {
     return this.#success.every((each) => each.isRead) && this.#failure.every((each) => each.isRead);
-  }
-
-  #with<NewThen extends readonly Op<unknown>[], NewElse extends readonly Op<unknown>[]>(
-    conditions: readonly Comparison[],
-    success: Branch,
-    failure: Branch,
-  ): Txn<NewThen, NewElse> {
-    return new Txn<NewThen, NewElse>(
-      this.#transport,
-      this.#namespace,
-      conditions,
-      success,
-      failure,
-    );
   }
 }
 

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import type { ClientContext } from "../context.ts";
 import { ConclaveError, hasCode, messageOf } from "../errors.ts";
 import { KeyValue } from "../kv/key-value.ts";
-import { type Bytes, bytesFrom, Namespace, textOf } from "../kv/keys.ts";
+import { type Bytes, bytesFrom, NO_NAMESPACE, textOf } from "../kv/keys.ts";
 import { decoderOf, type ValueCodec } from "../kv/value-codec.ts";
 import { printed } from "../printed.ts";
 import { Mirror, type MirrorOptions, opened } from "./mirror.ts";
@@ -20,7 +20,7 @@ export async function readFallbackFile<T>(
   const file = await readFile(path);
   const hasBom = file.toString("utf8", 0, 3) === "\uFEFF"; // Added by an editor; not part of the value.
   const value = new Uint8Array(file.subarray(hasBom ? 3 : 0));
-  const pair = new KeyValue(new Namespace(""), {
+  const pair = new KeyValue(NO_NAMESPACE, {
     key: bytesFrom(key),
     value,
     createRevision: 0,

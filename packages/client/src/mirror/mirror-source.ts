@@ -36,7 +36,8 @@ async function readSnapshot(
   const { revision = 0, clusterId = 0n } = page.header ?? {};
   const pairs = [...page.kvs];
   while (page.more) {
-    const key = keyAfter(pairs.at(-1)!.key);
+    const key = Buffer.concat([pairs.at(-1)!.key, Uint8Array.of(0)]); // The smallest greater key.
+
     const next = { ...range, key, revision, limit: pairsPerPage(page.kvs) };
     page = await transport.call(KV.Range, next, "read", { signal });
     for (const pair of page.kvs) pairs.push(pair);
@@ -49,13 +50,6 @@ function pairsPerPage(pairs: readonly WireKeyValue[]): number {
   const sizeBytes = pairs.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
   const fitting = Math.floor((PAGE_BYTES * pairs.length) / sizeBytes);
   return Math.min(PAGE_PAIRS_MAX, Math.max(PAGE_PAIRS_MIN, fitting));
-}
-
-/** The smallest key greater than `key`. */
-function keyAfter(key: Uint8Array): Uint8Array {
-  const after = new Uint8Array(key.length + 1);
-  after.set(key);
-  return after;
 }
 
 /** Receives what a {@link MirrorSource} reads. An INVALID_VALUE error thrown here ends the source. */

@@ -183,7 +183,8 @@ export class MirrorState<T> {
       value: new Uint8Array(wire.value),
     });
     try {
-      if (isNonUtf8(id)) throw invalidValueError(pair.keyText, "the key is not UTF-8");
+      if (id.startsWith(NON_UTF8_PREFIX))
+        throw invalidValueError(pair.keyText, "the key is not UTF-8");
       changes.values.set(id, { value: this.#decode(pair) });
     } catch (error) {
       if (this.#policy === "throw" || !(error instanceof ConclaveError)) throw error;
@@ -235,8 +236,4 @@ function keyId(key: Uint8Array): string {
   } catch {
     return NON_UTF8_PREFIX + key.join();
   }
-}
-
-function isNonUtf8(id: string): boolean {
-  return id.startsWith(NON_UTF8_PREFIX);
 }

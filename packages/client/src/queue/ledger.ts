@@ -1,11 +1,11 @@
 import type { WritePurpose } from "@conclave/wire";
 import type { ClientContext } from "../context.ts";
-import { ConclaveError } from "../errors.ts";
 import { type Comparison, compare, withPurpose } from "../kv/compare.ts";
 import { jsonIn, type KeyValue } from "../kv/key-value.ts";
 import { type Op, op } from "../kv/op.ts";
 import { isUncertain, retry } from "../retry.ts";
 import { drawNonce } from "../runtime.ts";
+import { assertHadSpace, isFull } from "../session/full-store.ts";
 import { addCounts, type Counter, NO_JOBS, type QueueCounts, type QueueKeys } from "./format.ts";
 
 export interface LedgerTxn {
@@ -85,7 +85,7 @@ export class Ledger {
         return { succeeded, revision, results: others };
       } catch (error) {
         if (!isUncertain(error)) throw error;
-        if (!(await this.#wasApplied(nonce, error as ConclaveError, signal))) continue;
+        if (!(await this.#wasApplied(nonce, error, signal))) continue;
         this.#counts = counts;
         return { succeeded: true, revision: this.#modRevision, results: null };
       }
@@ -93,26 +93,24 @@ export class Ledger {
   }
 
   /** Resolves the outcome of the transaction with `nonce`. Ensures: if false, it never will be applied. */
-  async #wasApplied(nonce: string, error: ConclaveError, signal: AbortSignal): Promise<boolean> {
+  async #wasApplied(nonce: string, error: unknown, signal: AbortSignal): Promise<boolean> {
     const { kv, runtime } = this.#context;
-    // A full store has responded, so no request is in flight; and it would refuse the rewrite.
-    const isFull = error.code === "NO_SPACE";
+
     const voided = `void ${nonce}`;
     const retryIf = (failure: unknown): boolean => {
       this.#owner?.report(failure);
       return true;
     };
+    // A full store has responded, so no request is in flight; and it would refuse the rewrite.
     const counter = await retry(runtime, { signal, retryIf }, () =>
-      isFull ? kv.get(this.#key, { signal }) : this.#rewrite(voided, signal),
+      isFull(error) ? kv.get(this.#key, { signal }) : this.#rewrite(voided, signal),
     ).catch(() => undefined);
     const found = jsonIn<Counter>(counter)?.nonce;
     if (counter && (found === nonce || found === voided)) {
       this.#modRevision = counter.modRevision;
       return found === nonce;
     }
-    if (isFull && counter !== undefined && this.#isCurrent(counter)) {
-      throw new ConclaveError("NO_SPACE", "not-applied", error.message, { cause: error });
-    }
+    if (counter !== undefined && this.#isCurrent(counter)) assertHadSpace(error);
     this.#startCounter();
     this.#owner?.abandon();
     throw error;

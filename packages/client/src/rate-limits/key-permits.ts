@@ -305,14 +305,9 @@ export class KeyPermits {
   }
 
   #see(pair: Pick<KeyValue, "modRevision" | "leaseId" | "text"> | null): void {
-    this.#seen =
-      pair === null
-        ? NOTHING
-        : {
-            modRevision: pair.modRevision,
-            leaseId: pair.leaseId,
-            taken: decodeTaken(this.#key, pair.text, pair.modRevision),
-          };
+    const { modRevision, leaseId } = pair ?? NOTHING;
+    const taken = pair === null ? [] : decodeTaken(this.#key, pair.text, modRevision);
+    this.#seen = { modRevision, leaseId, taken };
   }
 
   /**

@@ -7,6 +7,7 @@ import { type Op, op } from "../kv/op.ts";
 import { PendingReleases } from "../ownership/cleanup.ts";
 import { retry } from "../retry.ts";
 import { drawNonce } from "../runtime.ts";
+import { assertHadSpace, isFull } from "../session/full-store.ts";
 import type { Session } from "../session/session.ts";
 import type { ReadSet, Snapshot } from "./reads.ts";
 
@@ -27,7 +28,7 @@ interface CommitMarker {
 }
 
 /** The markers of one client: one for each commit in flight, and some for reuse. */
-export class CommitMarkers {
+class CommitMarkers {
   readonly #context: ClientContext;
   #idle: CommitMarker[] = [];
 
@@ -56,63 +57,11 @@ export class CommitMarkers {
   }
 }
 
-/** True if the marker is unchanged since this client last wrote it. */
-function markerCondition({ key, modRevision }: CommitMarker): Comparison {
-  return compare({ key }).modRevision.eq(modRevision);
-}
-
-function markerPut({ key, leaseId }: CommitMarker, nonce: string): Op<unknown> {
-  return op.put(key, nonce, { leaseId });
-}
-
 /** Whether a commit was applied, and at which revision. `unknown`: the marker expired, or was deleted or overwritten. */
 type Settled =
   | { readonly kind: "committed"; readonly revision: number }
   | { readonly kind: "not-committed" }
   | { readonly kind: "unknown" };
-
-/**
- * Determines whether the commit with `nonce` was applied and, if not, ensures that it never will be. Safe to repeat or to arrive late,
- * because it writes only if the marker is unchanged.
- */
-async function settleMarker(
-  context: ClientContext,
-  marker: CommitMarker,
-  nonce: string,
-  signal: AbortSignal,
-): Promise<Settled> {
-  const { succeeded, revision, results } = await context
-    .txn()
-    .if(markerCondition(marker))
-    .then(markerPut(marker, voided(nonce)))
-    .else(op.get(marker.key))
-    .commitAs("idempotent", { signal });
-  if (succeeded) {
-    marker.modRevision = revision;
-    return { kind: "not-committed" };
-  }
-  return settledBy(marker, nonce, results[0]);
-}
-
-/** Like {@link settleMarker} but read-only, for a commit that can no longer be in flight. */
-async function readMarker(
-  context: ClientContext,
-  marker: CommitMarker,
-  nonce: string,
-  signal: AbortSignal,
-): Promise<Settled> {
-  const pair = await context.kv.get(marker.key, { signal });
-  const isAsBefore = (pair?.modRevision ?? 0) === marker.modRevision;
-  return isAsBefore ? { kind: "not-committed" } : settledBy(marker, nonce, pair);
-}
-
-function settledBy(marker: CommitMarker, nonce: string, pair: KeyValue | null): Settled {
-  const text = pair?.text;
-  if (pair === null || (text !== nonce && text !== voided(nonce))) return { kind: "unknown" };
-  marker.modRevision = pair.modRevision;
-  if (text !== nonce) return { kind: "not-committed" };
-  return { kind: "committed", revision: pair.modRevision };
-}
 
 const voided = (nonce: string): string => `void ${nonce}`;
 
@@ -136,21 +85,17 @@ export type CommitResult =
  */
 export async function commit(
   context: ClientContext,
-  markers: CommitMarkers,
   request: CommitRequest,
   signal: AbortSignal,
 ): Promise<CommitResult> {
   assertFits(request);
-  const marker = await markers.take(signal);
-  const nonce = drawNonce(context.runtime.prng);
+  const marker = await context.shared(CommitMarkers).take(signal);
+  const marked = new MarkedCommit(context, marker, signal);
   try {
-    return await send(context, markers, marker, nonce, request, signal);
+    return await marked.send(request);
   } catch (error) {
     if (!(error instanceof ConclaveError)) throw error;
-    if (error.outcome === "not-applied") {
-      return await refused(context, markers, marker, error, signal);
-    }
-    return await settle(context, markers, marker, nonce, error, signal);
+    return await (error.outcome === "not-applied" ? marked.onRefused(error) : marked.settle(error));
   }
 }
 
@@ -180,86 +125,114 @@ export async function confirm(
   return { kind: "conflict", now: snapshotOf(reads, refresh, revision, results) };
 }
 
-async function send(
-  context: ClientContext,
-  markers: CommitMarkers,
-  marker: CommitMarker,
-  nonce: string,
-  { conditions, writes, reads, opsMax }: CommitRequest,
-  signal: AbortSignal,
-): Promise<CommitResult> {
-  const refresh = refreshOps(reads, opsMax - 1);
-  const done = await context
-    .txn()
-    .if(...conditions, markerCondition(marker))
-    .then(...writes, markerPut(marker, nonce))
-    .else(op.get(marker.key), ...refresh)
-    .commitAs("once", { signal, isMovable: true });
-  const { succeeded, revision } = done;
-  if (succeeded) {
-    marker.modRevision = revision;
-    markers.giveBack(marker);
-    return { kind: "committed", revision };
-  }
-  const [own, ...fresh] = done.results as [KeyValue | null, ...(readonly KeyValue[])[]];
-  // If another client has written or deleted the marker, the next attempt takes a new one.
-  if ((own?.modRevision ?? 0) === marker.modRevision) markers.giveBack(marker);
-  return { kind: "conflict", now: snapshotOf(reads, refresh, revision, fresh) };
-}
+/** One commit that writes a nonce to its marker. */
+class MarkedCommit {
+  readonly #context: ClientContext;
+  readonly #marker: CommitMarker;
+  readonly #signal: AbortSignal;
+  readonly #nonce: string;
 
-/** Handles a commit that was not applied. If the session's lease is gone, the next attempt uses a new session. */
-async function refused(
-  context: ClientContext,
-  markers: CommitMarkers,
-  marker: CommitMarker,
-  error: ConclaveError,
-  signal: AbortSignal,
-): Promise<CommitResult> {
-  if (error.code !== "LEASE_NOT_FOUND" || (await hasLease(context, marker, signal))) {
-    markers.giveBack(marker);
-    throw error;
+  constructor(context: ClientContext, marker: CommitMarker, signal: AbortSignal) {
+    this.#context = context;
+    this.#marker = marker;
+    this.#signal = signal;
+    this.#nonce = drawNonce(context.runtime.prng);
   }
-  marker.session.onLeaseNotFound();
-  return { kind: "conflict", now: null };
-}
 
-/** Whether the session's lease exists. If so, the missing lease is one that the caller passed. */
-async function hasLease(
-  context: ClientContext,
-  marker: CommitMarker,
-  signal: AbortSignal,
-): Promise<boolean> {
-  try {
-    await settleMarker(context, marker, "", signal);
-    return true;
-  } catch (error) {
-    if (hasCode(error, "LEASE_NOT_FOUND")) return false;
-    throw error;
+  async send({ conditions, writes, reads, opsMax }: CommitRequest): Promise<CommitResult> {
+    const marker = this.#marker;
+    const refresh = refreshOps(reads, opsMax - 1);
+    const { succeeded, revision, results } = await this.#marking(this.#nonce, conditions, writes)
+      .else(op.get(marker.key), ...refresh)
+      .commitAs("once", { signal: this.#signal, isMovable: true });
+    if (succeeded) {
+      marker.modRevision = revision;
+      this.#giveBack();
+      return { kind: "committed", revision };
+    }
+    const [own, ...fresh] = results;
+    // If another client has written or deleted the marker, the next attempt takes a new one.
+    if ((own?.modRevision ?? 0) === marker.modRevision) this.#giveBack();
+    return { kind: "conflict", now: snapshotOf(reads, refresh, revision, fresh) };
   }
-}
 
-async function settle(
-  context: ClientContext,
-  markers: CommitMarkers,
-  marker: CommitMarker,
-  nonce: string,
-  uncertain: ConclaveError,
-  signal: AbortSignal,
-): Promise<CommitResult> {
-  // A full store has answered: no commit is in flight, and the marker cannot be written.
-  const isFull = uncertain.code === "NO_SPACE";
-  const check = isFull ? readMarker : settleMarker;
-  const settled = await retry<Settled>(
-    context.runtime,
-    { signal, retryIf: () => true },
-    async () =>
-      marker.session.state === "lost" ? { kind: "unknown" } : check(context, marker, nonce, signal),
-  ).catch((): Settled => ({ kind: "unknown" }));
-  if (settled.kind === "unknown") throw uncertain;
-  markers.giveBack(marker);
-  if (settled.kind === "committed") return settled;
-  if (!isFull) return { kind: "conflict", now: null };
-  throw new ConclaveError("NO_SPACE", "not-applied", uncertain.message, { cause: uncertain });
+  /** Handles a commit that was not applied. If the session's lease is gone, the next attempt uses a new session. */
+  async onRefused(error: ConclaveError): Promise<CommitResult> {
+    if (error.code !== "LEASE_NOT_FOUND" || (await this.#hasLease())) {
+      this.#giveBack();
+      throw error;
+    }
+    this.#marker.session.onLeaseNotFound();
+    return { kind: "conflict", now: null };
+  }
+
+  /** Handles a commit with an unknown outcome. */
+  async settle(uncertain: ConclaveError): Promise<CommitResult> {
+    const check = async (): Promise<Settled> => {
+      if (this.#marker.session.state === "lost") return { kind: "unknown" };
+      // A full store has answered: no commit is in flight, and the marker cannot be written.
+      return isFull(uncertain) ? this.#read() : this.#void(this.#nonce);
+    };
+    const plan = { signal: this.#signal, retryIf: () => true };
+    const settled = await retry(this.#context.runtime, plan, check).catch(() => null);
+    if (settled === null || settled.kind === "unknown") throw uncertain;
+    this.#giveBack();
+    if (settled.kind === "committed") return settled;
+    assertHadSpace(uncertain);
+    return { kind: "conflict", now: null };
+  }
+
+  /** A transaction that writes `text` to the marker, if that is unchanged since this client last wrote it. */
+  #marking(text: string, conditions: readonly Comparison[], writes: readonly Op<unknown>[]) {
+    const { key, leaseId, modRevision } = this.#marker;
+    return this.#context
+      .txn()
+      .if(...conditions, compare({ key }).modRevision.eq(modRevision))
+      .then(...writes, op.put(key, text, { leaseId }));
+  }
+
+  /**
+   * Determines whether the commit with `nonce` was applied and, if not, ensures that it never will be. Safe to repeat or to arrive late,
+   * because it writes only if the marker is unchanged.
+   */
+  async #void(nonce: string): Promise<Settled> {
+    const { succeeded, revision, results } = await this.#marking(voided(nonce), [], [])
+      .else(op.get(this.#marker.key))
+      .commitAs("idempotent", { signal: this.#signal });
+    if (!succeeded) return this.#settledBy(nonce, results[0]);
+    this.#marker.modRevision = revision;
+    return { kind: "not-committed" };
+  }
+
+  /** Like {@link #void} but read-only, for a commit that can no longer be in flight. */
+  async #read(): Promise<Settled> {
+    const pair = await this.#context.kv.get(this.#marker.key, { signal: this.#signal });
+    const isAsBefore = (pair?.modRevision ?? 0) === this.#marker.modRevision;
+    return isAsBefore ? { kind: "not-committed" } : this.#settledBy(this.#nonce, pair);
+  }
+
+  #settledBy(nonce: string, pair: KeyValue | null): Settled {
+    const text = pair?.text;
+    if (pair === null || (text !== nonce && text !== voided(nonce))) return { kind: "unknown" };
+    this.#marker.modRevision = pair.modRevision;
+    if (text !== nonce) return { kind: "not-committed" };
+    return { kind: "committed", revision: pair.modRevision };
+  }
+
+  /** Whether the session's lease exists. If so, the missing lease is one that the caller passed. */
+  async #hasLease(): Promise<boolean> {
+    try {
+      await this.#void("");
+      return true;
+    } catch (error) {
+      if (hasCode(error, "LEASE_NOT_FOUND")) return false;
+      throw error;
+    }
+  }
+
+  #giveBack(): void {
+    this.#context.shared(CommitMarkers).giveBack(this.#marker);
+  }
 }
 
 /** The reads that refresh the read set if a condition fails; none if they would not fit into the request. */

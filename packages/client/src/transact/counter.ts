@@ -1,5 +1,4 @@
 import { type ByteString, utf8ByteString } from "@conclave/base";
-import { OperationLimit } from "../abort.ts";
 import { mustCount } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { invalidValueError } from "../kv/value-codec.ts";
@@ -80,14 +79,21 @@ export class CounterKey implements Counter {
       tx.put(this.#key, String(sum));
       return sum;
     };
-    const done = await this.#inTurn(options, (limits) =>
-      transact(this.#context, body, limits, this.#known),
-    );
-    if (done.revision > this.#known.revision) {
-      const value = new TextEncoder().encode(String(done.value));
-      this.#known = this.#snapshot(done.revision, { value, modRevision: done.revision });
+    using limit = this.#context.limit(`updating the counter ${this.#key}`, limitsOf(options));
+    const { signal } = limit;
+    // The additions of one client take turns, because they would conflict with each other.
+    const queue = this.#context.shared(LocalQueues).of(`conclave.counter/${this.#key}`);
+    const turn = await queue.enter(signal);
+    try {
+      const done = await transact(this.#context, body, { signal }, this.#known);
+      if (done.revision > this.#known.revision) {
+        const value = new TextEncoder().encode(String(done.value));
+        this.#known = this.#snapshot(done.revision, { value, modRevision: done.revision });
+      }
+      return done.value;
+    } finally {
+      turn.end();
     }
-    return done.value;
   }
 
   async get(options: CallOptions = {}): Promise<number> {
@@ -106,28 +112,6 @@ export class CounterKey implements Counter {
         for (let number = first; number <= last; number += 1) yield number;
       },
     };
-  }
-
-  /** Serializes the additions of one client, which would otherwise conflict with each other. */
-  async #inTurn<Result>(
-    options: CallOptions,
-    act: (limits: { readonly signal: AbortSignal }) => Promise<Result>,
-  ): Promise<Result> {
-    const { runtime } = this.#context;
-    using limit = new OperationLimit(
-      runtime.clock,
-      `updating the counter ${this.#key}`,
-      limitsOf(options),
-    );
-    const turn = await this.#context
-      .shared(LocalQueues)
-      .of(`conclave.counter/${this.#key}`)
-      .enter(limit.signal);
-    try {
-      return await act({ signal: limit.signal });
-    } finally {
-      turn.end();
-    }
   }
 
   #snapshot(revision: number, pair: Pick<Seen, "value" | "modRevision"> | null): Snapshot {

@@ -17,49 +17,21 @@ export type Isolation =
 
 /** The effect of an isolation level on reads and on the conditions of the commit. */
 interface IsolationRules {
-  /** All reads use the revision of the first. */
+  /** All reads use the revision of the first, and no key may have appeared in a range that was read. */
   readonly isSnapshot: boolean;
   /** Reads are recorded, and must be unchanged at commit. */
   readonly checksReads: boolean;
-  /** No key may have appeared in a range that was read. */
-  readonly checksPhantoms: boolean;
+
   /** Keys that are written without being read must be unchanged too. */
   readonly checksWrites: boolean;
 }
 
 const TERMS: Readonly<Record<Isolation, IsolationRules>> = {
-  "serializable-snapshot": {
-    isSnapshot: true,
-    checksReads: true,
-    checksPhantoms: true,
-    checksWrites: true,
-  },
-  serializable: {
-    isSnapshot: true,
-    checksReads: true,
-    checksPhantoms: true,
-    checksWrites: false,
-  },
-  "repeatable-reads": {
-    isSnapshot: false,
-    checksReads: true,
-    checksPhantoms: false,
-    checksWrites: false,
-  },
-  "read-committed": {
-    isSnapshot: false,
-    checksReads: false,
-    checksPhantoms: false,
-    checksWrites: false,
-  },
+  "serializable-snapshot": { isSnapshot: true, checksReads: true, checksWrites: true },
+  serializable: { isSnapshot: true, checksReads: true, checksWrites: false },
+  "repeatable-reads": { isSnapshot: false, checksReads: true, checksWrites: false },
+  "read-committed": { isSnapshot: false, checksReads: false, checksWrites: false },
 };
-
-/** @throws RangeError for an unknown isolation level */
-function isolationRules(isolation: Isolation): IsolationRules {
-  const terms = TERMS[isolation];
-  must(terms !== undefined, "isolation", `one of ${Object.keys(TERMS).join(", ")}`, isolation);
-  return terms;
-}
 
 /**
  * How a transaction is retried after a conflict.
@@ -186,8 +158,10 @@ export function resolveTransactOptions(options: TransactOptions): ResolvedTransa
   mustCount(attempts >= 1, "retry.attempts", "at least 1", attempts);
   mustCount(escalateAfter >= 1, "retry.escalateAfter", "at least 1", escalateAfter);
   mustCount(opsMax >= 2, "opsMax", "at least 2", opsMax);
+  const level = options.isolation ?? "serializable-snapshot";
+  must(TERMS[level] !== undefined, "isolation", `one of ${Object.keys(TERMS).join(", ")}`, level);
   return {
-    isolation: isolationRules(options.isolation ?? "serializable-snapshot"),
+    isolation: TERMS[level],
     isJittered: retry.jitter ?? true,
     pauseMaxMs: durationMs(retry.max ?? PAUSE_MAX_DEFAULT, "retry.max"),
     attemptsMax: attempts,

@@ -100,10 +100,6 @@ export class ReadSet {
     if (!this.pairs.has(key)) this.pairs.set(key, pair);
   }
 
-  addRange(prefix: string, keys: readonly ByteString[]): void {
-    this.ranges.set(prefix, keys);
-  }
-
   /** Conditions that every key read is unchanged, or still absent. */
   conditions(): Comparison[] {
     return [...this.pairs].map(([key, pair]) =>

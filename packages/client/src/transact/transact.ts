@@ -7,7 +7,7 @@ import { textOf } from "../kv/keys.ts";
 import { limitsOf } from "../limits.ts";
 import { type Lock, Locks } from "../locks/locks.ts";
 import { Backoff, isUncertain } from "../retry.ts";
-import { CommitMarkers, type CommitResult, commit, confirm, withOwnKeys } from "./commit.ts";
+import { type CommitResult, commit, confirm, withOwnKeys } from "./commit.ts";
 import { ConflictRecord } from "./conflict-record.ts";
 import {
   type ResolvedTransactOptions,
@@ -47,24 +47,22 @@ export class Contention implements AsyncDisposable {
   async afterConflict(key: ByteString | null, signal: AbortSignal): Promise<boolean> {
     this.#conflicts += 1;
     if (this.#conflicts === 1 || this.#lock !== null) return true;
-    if (this.#conflicts > this.#terms.escalateAfter) {
-      await this.#queueUp(key, signal);
-      return false;
-    }
-    await pause(this.#context.runtime.clock, this.#backoff.nextDelayMs(), signal);
+    const isLocked =
+      this.#conflicts > this.#terms.escalateAfter && (await this.#tryLock(key, signal));
+    if (!isLocked) await pause(this.#context.runtime.clock, this.#backoff.nextDelayMs(), signal);
     return false;
   }
 
-  async #queueUp(key: ByteString | null, signal: AbortSignal): Promise<void> {
+  async #tryLock(key: ByteString | null, signal: AbortSignal): Promise<boolean> {
     const name = this.#terms.lockName ?? `${LOCK_PREFIX}${key === null ? "" : nameOf(key)}`;
     const locks = new Locks(this.#context);
     try {
       this.#lock = await locks.acquire(name, { signal, timeout: LOCK_WAIT_MAX_MS });
       void this.#lock.fence; // Suppresses the warning about a lost lock, which only affects fairness here.
+      return true;
     } catch (error) {
       if (signal.aborted) throw error;
-      // The transaction is equally safe without the lock, so back off and continue.
-      await pause(this.#context.runtime.clock, this.#backoff.nextDelayMs(), signal);
+      return false; // The transaction is equally safe without the lock.
     }
   }
 
@@ -91,60 +89,49 @@ export interface Transacted<Value> {
   readonly attempts: number;
 }
 
-/** See {@link Client.transact}. `known` is a cached state of the store, which saves the first read. */
+/** See {@link Client.transact}. `firstKnown` is a cached state of the store, which saves the first read. */
 export async function transact<Value>(
   context: ClientContext,
   body: TransactBody<Value>,
   options: TransactOptions,
-  known: Snapshot | null = null,
+  firstKnown: Snapshot | null = null,
 ): Promise<Transacted<Value>> {
   const limits = limitsOf(options, TRANSACT_RULES);
   const terms = resolveTransactOptions(options);
   using limit = context.limit("the transaction", limits);
+  const { signal } = limit;
   await using contention = new Contention(context, terms);
   const conflicts = new ConflictRecord();
   try {
-    return await attempts(context, body, terms, contention, conflicts, limit.signal, known);
+    let known = firstKnown;
+    for (let attempt = 1; attempt <= terms.attemptsMax; attempt += 1) {
+      const { isSnapshot, checksReads: remembers } = terms.isolation;
+      const reader = new SnapshotReader(context, isSnapshot, terms.opsMax, signal, known);
+      const tx = new Transaction({ attempt, signal, reader, known, remembers });
+      const run = await runBody(tx, body, signal);
+      const result: CommitResult = run.isOutdated
+        ? { kind: "conflict", now: null }
+        : await finish(context, tx, reader, terms, signal);
+      if (result.kind === "committed") {
+        for (const callback of tx.callbacks) runCallback(() => callback(result.revision));
+        return { value: run.value as Value, revision: result.revision, attempts: attempt };
+      }
+      for (const hold of tx.required) await hold.verify({ signal });
+      const changed = result.now && tx.reads.changedIn(result.now);
+      conflicts.add(changed);
+      const isFresh =
+        attempt < terms.attemptsMax && (await contention.afterConflict(changed, signal));
+      known = isFresh ? result.now : null;
+    }
+    const message = `the transaction had a conflict on each of ${terms.attemptsMax} attempts`;
+    throw new ConclaveError("CONFLICT", "not-applied", `${message}${conflicts.keysText()}`);
   } catch (error) {
     // Prefer an uncertain commit, or an error that includes earlier failures, to the bare abort reason.
-    const { aborted, reason } = limit.signal;
+    const { aborted, reason } = signal;
     const includesReason = error instanceof ConclaveError && error.code === reason?.code;
     const reported = aborted && !isUncertain(error) && !includesReason ? reason : error;
     throw aborted ? conflicts.explain(reported) : reported;
   }
-}
-
-async function attempts<Value>(
-  context: ClientContext,
-  body: TransactBody<Value>,
-  terms: ResolvedTransactOptions,
-  contention: Contention,
-  conflicts: ConflictRecord,
-  signal: AbortSignal,
-  firstKnown: Snapshot | null,
-): Promise<Transacted<Value>> {
-  let known = firstKnown;
-  for (let attempt = 1; attempt <= terms.attemptsMax; attempt += 1) {
-    const { isSnapshot, checksReads: remembers } = terms.isolation;
-    const reader = new SnapshotReader(context, isSnapshot, terms.opsMax, signal, known);
-    const tx = new Transaction({ attempt, signal, reader, known, remembers });
-    const run = await runBody(tx, body, signal);
-    const result: CommitResult = run.isOutdated
-      ? { kind: "conflict", now: null }
-      : await finish(context, tx, reader, terms, signal);
-    if (result.kind === "committed") {
-      for (const callback of tx.callbacks) runCallback(() => callback(result.revision));
-      return { value: run.value as Value, revision: result.revision, attempts: attempt };
-    }
-    for (const hold of tx.required) await hold.verify({ signal });
-    const changed = result.now && tx.reads.changedIn(result.now);
-    conflicts.add(changed);
-    const isFresh =
-      attempt < terms.attemptsMax && (await contention.afterConflict(changed, signal));
-    known = isFresh ? result.now : null;
-  }
-  const message = `the transaction had a conflict on each of ${terms.attemptsMax} attempts`;
-  throw new ConclaveError("CONFLICT", "not-applied", `${message}${conflicts.keysText()}`);
 }
 
 /** Runs the body once. Its error is rethrown, unless the attempt's revision was compacted. */
@@ -183,7 +170,7 @@ async function finish(
   }
   const conditions = [...guards, ...reads.conditions()];
   if (snapshotRevision !== null) {
-    if (isolation.checksPhantoms) conditions.push(...reads.phantomConditions(snapshotRevision));
+    conditions.push(...reads.phantomConditions(snapshotRevision));
     if (isolation.checksWrites) {
       conditions.push(...writes.conditions(snapshotRevision, reads.pairs));
     }
@@ -191,7 +178,7 @@ async function finish(
   const request = { conditions, writes: writes.ops(), reads, opsMax };
   try {
     if (isReadOnly) return await confirm(context, request, signal);
-    return await commit(context, context.shared(CommitMarkers), request, signal);
+    return await commit(context, request, signal);
   } catch (error) {
     throw withOwnKeys(error);
   }

@@ -2,13 +2,11 @@ import { type ByteString, byteStringOf, bytesOf } from "@conclave/base";
 import { must, requireAwait } from "../arguments.ts";
 import { ConclaveError, hasCode } from "../errors.ts";
 import { type Comparison, compare } from "../kv/compare.ts";
-import { type Bytes, bytesFrom, Namespace, textOf } from "../kv/keys.ts";
+import { type Bytes, bytesFrom, NO_NAMESPACE, textOf } from "../kv/keys.ts";
 import { type Op, op, type PutOptions, targetOf } from "../kv/op.ts";
 import { isTypedKey, type TypedKey, type TypedKeys, type WrittenTo } from "../kv/typed-key.ts";
 import type { Encoded } from "../kv/value-codec.ts";
 import { ReadSet, type Seen, type Snapshot, type SnapshotReader } from "./reads.ts";
-
-const NO_NAMESPACE = new Namespace("");
 
 /** A pending write. `bytes` is null for a delete. */
 interface Write {
@@ -17,31 +15,9 @@ interface Write {
 }
 
 /** The pending writes of an attempt. The last write to each key wins. */
-class WriteSet {
-  readonly #writes = new Map<ByteString, Write>();
-
-  put(key: ByteString, bytes: Uint8Array, options: PutOptions): void {
-    this.#writes.set(key, { bytes, options });
-  }
-
-  delete(key: ByteString): void {
-    this.#writes.set(key, { bytes: null, options: {} });
-  }
-
-  get(key: ByteString): Write | undefined {
-    return this.#writes.get(key);
-  }
-
-  get size(): number {
-    return this.#writes.size;
-  }
-
-  entries(): IterableIterator<[ByteString, Write]> {
-    return this.#writes.entries();
-  }
-
+class WriteSet extends Map<ByteString, Write> {
   ops(): Op<unknown>[] {
-    return [...this.#writes].map(([byteString, { bytes, options }]) => {
+    return [...this].map(([byteString, { bytes, options }]) => {
       const key = bytesOf(byteString);
       return bytes === null ? op.delete(key) : op.put(key, bytes, options);
     });
@@ -49,7 +25,7 @@ class WriteSet {
 
   /** Conditions that the written keys are unchanged since the snapshot. Keys that were read already have a stricter condition. */
   conditions(snapshotRevision: number, read: ReadonlyMap<ByteString, unknown>): Comparison[] {
-    return [...this.#writes.keys()]
+    return [...this.keys()]
       .filter((key) => !read.has(key))
       .map((key) => compare({ key: bytesOf(key) }).modRevision.lt(snapshotRevision + 1));
   }
@@ -242,13 +218,13 @@ export class Transaction {
   ): void {
     this.#assertOpen();
     const encoded = isTypedKey(key) ? key.encode(value) : (value as Bytes);
-    this.writes.put(idOf(key), bytesFrom(encoded), options);
+    this.writes.set(idOf(key), { bytes: bytesFrom(encoded), options });
   }
 
   /** Deletes a key when the transaction commits. @throws ConclaveError CLOSED */
   delete(key: AnyKey): void {
     this.#assertOpen();
-    this.writes.delete(idOf(key));
+    this.writes.set(idOf(key), { bytes: null, options: {} });
   }
 
   /**
@@ -261,7 +237,8 @@ export class Transaction {
       typeof prepared?.request === "function" && prepared.request(NO_NAMESPACE).requestPut;
     must(!!put, "prepared", "a write created with op.put() or queue.op()", prepared);
     const { key, value, lease } = put as { key: Uint8Array; value: Uint8Array; lease?: bigint };
-    this.writes.put(idOf(key), bytesFrom(value), lease === undefined ? {} : { leaseId: lease });
+    const options = lease === undefined ? {} : { leaseId: lease };
+    this.writes.set(idOf(key), { bytes: bytesFrom(value), options });
   }
 
   /**
@@ -370,7 +347,7 @@ export class Transaction {
     const stored = await this.#rangeOf(prefix);
     const pairs = new Map<ByteString, Encoded>(stored);
     const start = byteStringOf(bytesFrom(prefix, "prefix"));
-    for (const [id, { bytes }] of this.writes.entries()) {
+    for (const [id, { bytes }] of this.writes) {
       if (!id.startsWith(start)) continue;
       if (bytes === null) pairs.delete(id);
       else pairs.set(id, encodedOf(id, bytes));
@@ -380,17 +357,15 @@ export class Transaction {
 
   async #rangeOf(prefix: string): Promise<readonly [ByteString, Seen][]> {
     const seen = this.#remembers ? this.reads.ranges.get(prefix) : undefined;
-    if (seen === undefined) {
-      const known = this.#remembers ? this.#known?.ranges.get(prefix) : undefined;
-      const read = known ?? (await this.#reading(this.#reader.range(prefix)));
-      const entries = read.map((pair): [ByteString, Seen] => [byteStringOf(pair.key), pair]);
-      if (!this.#remembers) return entries;
-      for (const [id, pair] of entries) this.reads.add(id, pair);
-      const keys = entries.map(([id]) => id);
-      this.reads.addRange(prefix, keys);
-      return this.#remembered(keys);
-    }
-    return this.#remembered(seen);
+    if (seen !== undefined) return this.#remembered(seen);
+    const known = this.#remembers ? this.#known?.ranges.get(prefix) : undefined;
+    const read = known ?? (await this.#reading(this.#reader.range(prefix)));
+    const entries = read.map((pair): [ByteString, Seen] => [byteStringOf(pair.key), pair]);
+    if (!this.#remembers) return entries;
+    for (const [id, pair] of entries) this.reads.add(id, pair);
+    const keys = entries.map(([id]) => id);
+    this.reads.ranges.set(prefix, keys);
+    return this.#remembered(keys);
   }
 
   #remembered(ids: readonly ByteString[]): readonly [ByteString, Seen][] {
