@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { access, readlink, rm, rmdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { systemClock } from "@conclave/base";
+import { deferred, systemClock } from "@conclave/base";
 import { type Entry, membershipOf } from "@conclave/raft";
 import { encodeCounts, leaseKey, META, revisionKey } from "@conclave/state-machine";
 import { KeyValue } from "@conclave/wire";
@@ -15,7 +15,7 @@ import {
   makeDirectories,
   UNFINISHED_RESTORE,
 } from "../storage/data-directory.ts";
-import { DataDirectoryError, errorCode } from "../storage/disk/errors.ts";
+import { DataDirectoryError, errorCode, textOf } from "../storage/disk/errors.ts";
 import { diskSpaceOf, nodeDisk } from "../storage/disk/node-disk.ts";
 import type { Identity } from "../storage/identity.ts";
 import { placeLog } from "../storage/log-place.ts";
@@ -149,7 +149,7 @@ async function checkEmpty(path: string): Promise<boolean> {
 
 function unusable(path: string, error: unknown): DataDirectoryError {
   if (error instanceof DataDirectoryError) return error;
-  const message = `${path} cannot be used: ${error instanceof Error ? error.message : error}`;
+  const message = `${path} cannot be used: ${textOf(error)}`;
   return new DataDirectoryError("UNWRITABLE", message, { cause: error });
 }
 
@@ -175,24 +175,22 @@ async function removeUnfinished(path: string): Promise<void> {
 }
 
 async function checkSpace(path: string, { contentBytes }: SnapshotSurvey): Promise<void> {
-  let existing = resolve(path);
-  for (;;) {
-    const space = await diskSpaceOf(existing).catch((error: unknown) => {
-      if (errorCode(error) !== "ENOENT" || dirname(existing) === existing) throw error;
-      return null;
-    });
-    if (space === null) {
-      existing = dirname(existing);
-      continue;
-    }
-    const neededBytes = contentBytes * STATE_FACTOR + LOG_BYTES + reserveOf(space.totalBytes);
-    if (space.availableBytes >= neededBytes) return;
-    const [needed, left] = [neededBytes, space.availableBytes].map((bytes) =>
-      Math.ceil(bytes / 1024 ** 2),
-    );
-    const message = `${path} requires ${needed} MiB for this snapshot, but its disk has only ${left} MiB free`;
-    throw new DataDirectoryError("UNWRITABLE", message);
-  }
+  const space = await spaceFor(resolve(path));
+  const neededBytes = contentBytes * STATE_FACTOR + LOG_BYTES + reserveOf(space.totalBytes);
+  if (space.availableBytes >= neededBytes) return;
+  const [needed, left] = [neededBytes, space.availableBytes].map((bytes) =>
+    Math.ceil(bytes / 1024 ** 2),
+  );
+  const message = `${path} requires ${needed} MiB for this snapshot, but its disk has only ${left} MiB free`;
+  throw new DataDirectoryError("UNWRITABLE", message);
+}
+
+/** The disk space of a directory, or of its nearest ancestor that exists. */
+function spaceFor(path: string): ReturnType<typeof diskSpaceOf> {
+  return diskSpaceOf(path).catch((error: unknown) => {
+    if (errorCode(error) !== "ENOENT" || dirname(path) === path) throw error;
+    return spaceFor(dirname(path));
+  });
 }
 
 async function writeMember(
@@ -202,10 +200,7 @@ async function writeMember(
   survey: SnapshotSurvey,
   options: RestoreOptions,
 ): Promise<void> {
-  let fail: (error: Error) => void = () => {};
-  const failed = new Promise<never>((_, reject) => {
-    fail = reject;
-  });
+  const { promise: failed, reject: fail } = deferred<never>();
   failed.catch(() => {}); // handled where it is awaited
   const clock = systemClock({ keepsProcessAlive: true });
   const { identity } = restored;

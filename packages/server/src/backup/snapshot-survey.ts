@@ -96,20 +96,16 @@ class VerifyingPass {
   /** The records of the `meta`, `auth` and `increment` buckets. */
   readonly settings = new Map<string, Buffer>();
   readonly leases = new Set<bigint>();
+  last: RevisionMark | null = null;
   readonly #content: BackupContent;
   readonly #visitorOf: ((bucket: string) => RecordPlaceVisitor) | undefined;
   #revision = 1;
   #revisionsHash = 0;
-  #last: RevisionMark | null = null;
 
   /** @param visitorOf called for each bucket; returns a visitor for its records */
   constructor(content: BackupContent, visitorOf?: (bucket: string) => RecordPlaceVisitor) {
     this.#content = content;
     this.#visitorOf = visitorOf;
-  }
-
-  get last(): RevisionMark | null {
-    return this.#last;
   }
 
   get revision(): number {
@@ -167,6 +163,6 @@ class VerifyingPass {
     const { main, sub } = stored;
     const hash = stored.pairHash();
     this.#revisionsHash = (this.#revisionsHash + hash) | 0;
-    this.#last = { main, sub, hash };
+    this.last = { main, sub, hash };
   };
 }

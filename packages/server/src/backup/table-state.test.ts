@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { LevelStore } from "../storage/state/level-store.ts";
 import { temporaryDirectory } from "../storage/testing/directory-run.ts";
 import type { StateSource } from "./etcd-file.ts";
-import { TableState } from "./table-state.ts";
+import { openTableState } from "./table-state.ts";
 
 async function contentOf(source: StateSource): Promise<string[]> {
   const lines = [`${source.get(META.applied)} ${source.get(META.compact)}`];
@@ -43,7 +43,7 @@ test.each(testSeeds(1, 4))(
       writeSome();
       await store.sync();
       await store.compactRange("", "\xff");
-      expect(await contentOf(await TableState.open(tables!))).toEqual(await contentOf(snapshot));
+      expect(await contentOf(await openTableState(tables!))).toEqual(await contentOf(snapshot));
       await tables!.release();
       await snapshot.close();
     }

@@ -5,47 +5,28 @@ import {
   type TableOnDisk,
   visitTables,
 } from "../storage/level-files/read-tables.ts";
-import type { TableSnapshot } from "../storage/state/state-store.ts";
 import { isMilestoneBytes } from "../storage/state/write-chain.ts";
 import type { StateSource } from "./etcd-file.ts";
+import type { BackupSource } from "./thread-messages.ts";
 
 type StateRecord = readonly [key: string, value: Uint8Array];
 
-/** Reads a state directly from LevelDB's table files. */
-export class TableState implements StateSource {
-  readonly #tables: readonly TableOnDisk[];
-  readonly #meta: ReadonlyMap<string, Uint8Array>;
-
-  private constructor(tables: readonly TableOnDisk[], meta: ReadonlyMap<string, Uint8Array>) {
-    this.#tables = tables;
-    this.#meta = meta;
+/** Reads a state directly from LevelDB's table files. Its `get` supports only the meta table. */
+export async function openTableState({
+  tables,
+  applied,
+}: BackupSource["state"]): Promise<StateSource> {
+  const meta = new Map<string, Uint8Array>();
+  for await (const chunk of scan(tables, "a", "b")) {
+    for (const [key, value] of chunk) meta.set(key, value);
   }
-
-  static async open({
-    tables,
-    applied,
-  }: Pick<TableSnapshot, "tables" | "applied">): Promise<TableState> {
-    const meta = new Map<string, Uint8Array>();
-    for await (const chunk of scan(tables, "a", "b")) {
-      for (const [key, value] of chunk) meta.set(key, value);
-    }
-    if (applied === null) meta.delete(META.applied);
-    else meta.set(META.applied, applied);
-    return new TableState(tables, meta);
-  }
-
-  /** Supports only the meta table. */
-  get(key: string): Uint8Array | undefined {
-    return this.#meta.get(key);
-  }
-
-  visit(from: string, to: string, visit: RecordVisitor): AsyncGenerator<void> {
-    return visitRange(this.#tables, from, to, visit);
-  }
-
-  scan(from: string, to: string): AsyncIterable<readonly StateRecord[]> {
-    return scan(this.#tables, from, to);
-  }
+  if (applied === null) meta.delete(META.applied);
+  else meta.set(META.applied, applied);
+  return {
+    get: (key) => meta.get(key),
+    visit: (from, to, visit) => visitRange(tables, from, to, visit),
+    scan: (from: string, to: string) => scan(tables, from, to),
+  };
 }
 
 async function* scan(

@@ -2,7 +2,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import { labelOf } from "./backup-label.ts";
 import { RingWriter } from "./byte-ring.ts";
 import { etcdFileOf } from "./etcd-file.ts";
-import { TableState } from "./table-state.ts";
+import { openTableState } from "./table-state.ts";
 import type { BackupSource, BackupTask, SaveReport, SendReport } from "./thread-messages.ts";
 import { lowerThreadPriority } from "./thread-priority.ts";
 import { checkFile, writeFile } from "./write-file.ts";
@@ -10,7 +10,7 @@ import { checkFile, writeFile } from "./write-file.ts";
 const port = parentPort!;
 
 const fileOf = async ({ state, facts }: BackupSource) =>
-  etcdFileOf(await TableState.open(state), facts);
+  etcdFileOf(await openTableState(state), facts);
 
 async function send(source: BackupSource, memory: SharedArrayBuffer): Promise<void> {
   const report = (message: SendReport): void => port.postMessage(message);

@@ -31,6 +31,10 @@ export class CallFailed extends Error {
   }
 }
 
+export function invalidArgument(problem: string): CallFailed {
+  return new CallFailed(Status.INVALID_ARGUMENT, problem);
+}
+
 export function clientDisconnected(): CallFailed {
   return new CallFailed(Status.CANCELLED, "the client disconnected");
 }

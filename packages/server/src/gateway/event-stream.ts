@@ -2,7 +2,7 @@ import { type Clock, Status, type Timer } from "@conclave/base";
 import { type Event, EventType, LIMIT_EXCEEDED, type WatchResponse } from "@conclave/wire";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { type OpenWatch, openWatch, refusalOf, type Watcher } from "./direct-client.ts";
-import { CallFailed, EVENT_HEADERS } from "./errors.ts";
+import { CallFailed, EVENT_HEADERS, invalidArgument } from "./errors.ts";
 import { aheadText, newestRevision } from "./newest-revision.ts";
 import {
   checkNames,
@@ -183,7 +183,7 @@ function rangeOf(query: URLSearchParams): { key: Uint8Array; rangeEnd?: Uint8Arr
   if (key === null) return prefixRange(Buffer.from(query.get("prefix") ?? ""));
   if (key !== "" && !query.has("prefix")) return { key: Buffer.from(key) };
   const problem = key === "" ? "key is empty" : "key and prefix are mutually exclusive";
-  throw new CallFailed(Status.INVALID_ARGUMENT, problem);
+  throw invalidArgument(problem);
 }
 
 /** Only the last event of a revision has an ID, so a client that disconnects in between receives the whole revision again. */

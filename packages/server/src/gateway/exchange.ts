@@ -1,7 +1,7 @@
 import { Status } from "@conclave/base";
 import type { DirectCall, DirectCaller, InputBudget, WebRequest } from "@conclave/rpc";
 import { bytesOfJson, JsonError, parseJson, ValueSplitter } from "@conclave/wire/json";
-import { CallFailed, type Headers } from "./errors.ts";
+import { CallFailed, type Headers, invalidArgument } from "./errors.ts";
 import type { Route } from "./routes.ts";
 
 /** The context for translating one HTTP request to a gRPC call and back. */
@@ -22,7 +22,7 @@ export function messageOf(route: Route, text: string): Buffer {
     return bytesOfJson(route.request, text === "" ? null : parseJson(text));
   } catch (error) {
     if (!(error instanceof SyntaxError || error instanceof JsonError)) throw error;
-    throw new CallFailed(Status.INVALID_ARGUMENT, error.message);
+    throw invalidArgument(error.message);
   }
 }
 

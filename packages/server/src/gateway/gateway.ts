@@ -8,6 +8,7 @@ import {
   CallFailed,
   type Headers,
   httpStatusOf,
+  invalidArgument,
   JSON_HEADERS,
   refuse,
   TEXT_HEADERS,
@@ -160,7 +161,7 @@ function refuseText(request: WebRequest, status: number, body: string, headers: 
  */
 function bytesOfPath(path: string): Buffer {
   if (/%(?![0-9a-fA-F]{2})/.test(path)) {
-    throw new CallFailed(Status.INVALID_ARGUMENT, "a % in a key must be written %25");
+    throw invalidArgument("a % in a key must be written %25");
   }
   const octet = (_: string, hex: string) => String.fromCharCode(Number.parseInt(hex, 16));
   return Buffer.from(path.replace(/%([0-9a-fA-F]{2})/g, octet), "latin1");

@@ -1,5 +1,5 @@
 import { enumSchemas, type FieldSchema, messageSchemas } from "@conclave/wire/json";
-import { type Route, routes } from "./routes.ts";
+import { type Route, routes, shortName } from "./routes.ts";
 
 type Json = string | number | boolean | readonly Json[] | { readonly [name: string]: Json };
 type JsonObject = { readonly [name: string]: Json };
@@ -10,8 +10,8 @@ export function openApi(version: string): string {
   const paths = described.map(([path, route]) => [path, { post: operationOf(path, route) }]);
   const messages = new Set<string>();
   for (const [, { request, response }] of described) {
-    collect(lastName(request.fullName), messages);
-    collect(lastName(response.fullName), messages);
+    collect(shortName(request.fullName), messages);
+    collect(shortName(response.fullName), messages);
   }
   return JSON.stringify({
     openapi: "3.0.3",
@@ -49,7 +49,7 @@ const ERROR: JsonObject = {
 };
 
 function operationOf(path: string, { request, response, requests, answers }: Route): JsonObject {
-  const answer = referenceTo(lastName(response.fullName));
+  const answer = referenceTo(shortName(response.fullName));
   const schema = answers === "one" ? answer : { type: "object", properties: { result: answer } };
   const isOne = answers === "one";
   return {
@@ -57,7 +57,7 @@ function operationOf(path: string, { request, response, requests, answers }: Rou
     tags: [path.split("/")[2]!],
     requestBody: {
       ...(requests === "many" && { description: "Any number of JSON objects in sequence." }),
-      content: { "application/json": { schema: referenceTo(lastName(request.fullName)) } },
+      content: { "application/json": { schema: referenceTo(shortName(request.fullName)) } },
     },
     responses: {
       "200": {
@@ -74,11 +74,6 @@ function operationOf(path: string, { request, response, requests, answers }: Rou
 
 function referenceTo(name: string): JsonObject {
   return { $ref: `#/components/schemas/${name}` };
-}
-
-/** `etcdserverpb.RangeRequest` without its package. */
-function lastName(fullName: string): string {
-  return fullName.slice(fullName.lastIndexOf(".") + 1);
 }
 
 /** Adds a message and all messages that it refers to. */

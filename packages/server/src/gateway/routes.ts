@@ -97,6 +97,7 @@ function routeOf({ path, request, response, requestStream, responseStream }: Any
   };
 }
 
-function shortName(typeName: string): string {
+/** `etcdserverpb.RangeRequest` without its package. */
+export function shortName(typeName: string): string {
   return typeName.slice(typeName.lastIndexOf(".") + 1);
 }

@@ -1,14 +1,18 @@
 import { Status, type StatusCode } from "@conclave/base";
 import type { BodyReader, DirectCall, DirectCaller } from "@conclave/rpc";
 import { jsonOfBytes, ValueSplitter } from "@conclave/wire/json";
-import { CallFailed, headersOfError, httpStatusOf, streamErrorText, UNBUFFERED } from "./errors.ts";
+import {
+  CallFailed,
+  headersOfError,
+  httpStatusOf,
+  invalidArgument,
+  streamErrorText,
+  UNBUFFERED,
+} from "./errors.ts";
 import { type ExchangeOptions, joined, messageOf, tooLarge } from "./exchange.ts";
 
-const NO_OBJECT = new CallFailed(
-  Status.INVALID_ARGUMENT,
-  "the body must contain only JSON objects",
-);
-const TRUNCATED = new CallFailed(Status.INVALID_ARGUMENT, "the body ends within a JSON object");
+const NO_OBJECT = invalidArgument("the body must contain only JSON objects");
+const TRUNCATED = invalidArgument("the body ends within a JSON object");
 
 /**
  * A streaming call: one or more JSON objects in, and one line per response out. An error before the first response sets the HTTP status. A

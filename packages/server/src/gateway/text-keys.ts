@@ -1,7 +1,7 @@
 import { Status } from "@conclave/base";
 import { type CompareInit, CompareResult, CompareTarget, type KeyValue, KV } from "@conclave/wire";
 import { ask, openWatch, refusalOf, streamPairs } from "./direct-client.ts";
-import { CallFailed, clientDisconnected, TEXT_HEADERS } from "./errors.ts";
+import { CallFailed, clientDisconnected, invalidArgument, TEXT_HEADERS } from "./errors.ts";
 import { aheadText, newestRevision } from "./newest-revision.ts";
 import { type BodyLimits, readWholeBody } from "./read-body.ts";
 import {
@@ -104,7 +104,7 @@ const NO_WAIT = "wait requires a single key; to watch a prefix, use /v3/text/wat
 /** A line for each pair: the key, a tab, the value. */
 async function list(text: TextRequest, prefix: Buffer): Promise<void> {
   const { request, open, cors, query } = text;
-  if (query.has("wait")) throw new CallFailed(Status.INVALID_ARGUMENT, NO_WAIT);
+  if (query.has("wait")) throw invalidArgument(NO_WAIT);
   const { rangeEnd, key } = prefixRange(prefix);
   // A stream names its revision only at the end.
   const { header } = await ask(request, open, KV.Range, { key, rangeEnd, countOnly: true });
@@ -148,7 +148,7 @@ async function remove(text: TextRequest, key: Buffer): Promise<void> {
   const isAll = isOn(text.query, "all");
   // An unset variable of a shell script leaves the key empty.
   if (isPrefix && key.length === 0 && !isAll) {
-    throw new CallFailed(Status.INVALID_ARGUMENT, EMPTY_PREFIX);
+    throw invalidArgument(EMPTY_PREFIX);
   }
   const range = isPrefix ? prefixRange(key) : { key };
   const txn = { compare: conditionOf(text, key), success: [{ requestDeleteRange: range }] };
@@ -171,10 +171,7 @@ function leaseOf(text: string | null): bigint {
   if (text === null) return 0n;
   if (/^-?\d{1,18}$|^\d{19}$/.test(text)) return BigInt.asIntN(64, BigInt(text));
   const problem = `lease must be a decimal number; received ${JSON.stringify(text)}`;
-  throw new CallFailed(
-    Status.INVALID_ARGUMENT,
-    `${problem} (etcdctl prints lease IDs in hexadecimal)`,
-  );
+  throw invalidArgument(`${problem} (etcdctl prints lease IDs in hexadecimal)`);
 }
 
 function etag(revision: number): readonly [string, string] {

@@ -4,7 +4,14 @@ import type { WebRequest } from "@conclave/rpc";
 import * as EtcdErrors from "@conclave/wire/etcd-errors";
 import { prefixEnd, toBytes, toText } from "../api/member-client.ts";
 import type { OpenCall } from "./direct-client.ts";
-import { CallFailed, type Headers, headersOfError, httpStatusOf, TEXT_HEADERS } from "./errors.ts";
+import {
+  CallFailed,
+  type Headers,
+  headersOfError,
+  httpStatusOf,
+  invalidArgument,
+  TEXT_HEADERS,
+} from "./errors.ts";
 
 /** A request to one of the plain-text endpoints. */
 export interface TextRequest {
@@ -52,9 +59,9 @@ export function queryOf(text: string): URLSearchParams {
     if (!isUtf8(bytes)) throw new URIError();
     decodeURIComponent(bytes.toString());
   } catch {
-    const problem =
-      "parameters must be UTF-8, with bytes other than letters and digits encoded as %XX";
-    throw new CallFailed(Status.INVALID_ARGUMENT, problem);
+    throw invalidArgument(
+      "parameters must be UTF-8, with bytes other than letters and digits encoded as %XX",
+    );
   }
   return new URLSearchParams(bytes.toString());
 }
@@ -64,8 +71,7 @@ export function checkNames(query: URLSearchParams, known: readonly string[]): vo
   for (const name of query.keys()) {
     if (known.includes(name)) continue;
     const may = known.length === 0 ? "none" : known.join(", ");
-    const problem = `unknown parameter ${JSON.stringify(name)}; this request takes ${may}`;
-    throw new CallFailed(Status.INVALID_ARGUMENT, problem);
+    throw invalidArgument(`unknown parameter ${JSON.stringify(name)}; this request takes ${may}`);
   }
 }
 
@@ -82,16 +88,14 @@ export function isOn(query: URLSearchParams, name: string): boolean {
   const value = query.get(name);
   if (value === null) return false;
   if (Object.hasOwn(SWITCH, value)) return SWITCH[value]!;
-  const problem = `${name} must be true or false; received ${JSON.stringify(value)}`;
-  throw new CallFailed(Status.INVALID_ARGUMENT, problem);
+  throw invalidArgument(`${name} must be true or false; received ${JSON.stringify(value)}`);
 }
 
 /** Parses a revision, with or without the quotes of an ETag. */
 export function revisionOf(text: string): number {
   const revision = Number(text.replace(/^"(.*)"$/, "$1"));
   if (Number.isSafeInteger(revision) && revision >= 0) return revision;
-  throw new CallFailed(
-    Status.INVALID_ARGUMENT,
+  throw invalidArgument(
     `a revision must be a non-negative integer; received ${JSON.stringify(text)}`,
   );
 }

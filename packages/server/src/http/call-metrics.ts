@@ -70,7 +70,7 @@ export function registerCallMetrics(registry: MetricsRegistry, server: RpcServer
         .map(({ labels, counts }): LabelledReading => [labels, counts.durations]),
   );
   const sum = (name: string, help: string, read: (counts: MethodCounts) => number): void => {
-    registry.add({ name, type: "counter", help }, () =>
+    registry.counter(name, help, () =>
       methods.reduce((total, { counts }) => total + read(counts), 0),
     );
   };
@@ -92,7 +92,7 @@ function registerLongCalls(registry: MetricsRegistry, { methods }: RpcServer): v
   const duration = (name: string, { path }: { readonly path: string }, help: string): void => {
     const counts = methods.get(path)?.counts;
     const durations = counts?.durations ?? new Histogram([]);
-    registry.add({ name, type: "histogram", help }, () => durations);
+    registry.histogram(name, help, () => durations);
   };
   const { Defragment, Snapshot, Hash, HashKV } = Maintenance;
   duration("etcd_disk_backend_defrag_duration_seconds", Defragment, "Time to defragment.");
@@ -100,7 +100,7 @@ function registerLongCalls(registry: MetricsRegistry, { methods }: RpcServer): v
   duration("etcd_mvcc_hash_duration_seconds", Hash, "Time to hash the store.");
   duration("etcd_mvcc_hash_rev_duration_seconds", HashKV, "Time to hash the keys.");
   const name = "etcd_disk_defrag_inflight";
-  registry.add({ name, type: "gauge", help: "Number of defragmentations in progress." }, () => {
+  registry.gauge(name, "Number of defragmentations in progress.", () => {
     const { started = 0, durations } = methods.get(Defragment.path)?.counts ?? {};
     return started - (durations?.count ?? 0);
   });

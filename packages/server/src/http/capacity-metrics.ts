@@ -6,20 +6,22 @@ export function registerCapacityMetrics(
   capacity: Capacity,
   used: { connections(): number; indexBytes(): number },
 ): void {
-  const gauge = (name: string, help: string, read: () => number): void =>
-    registry.add({ name, type: "gauge", help }, read);
-  gauge("conclave_client_connections", "Open client connections.", used.connections);
-  gauge(
+  registry.gauge("conclave_client_connections", "Open client connections.", used.connections);
+  registry.gauge(
     "conclave_client_connections_limit",
     "Client connections that the limit of open files allows.",
     () => capacity.connectionsMax,
   );
-  gauge(
+  registry.gauge(
     "conclave_memory_limit_bytes",
     "Memory of the container, or of the machine.",
     () => capacity.memoryBytes,
   );
-  gauge("conclave_index_bytes", "Memory that indexes the keys and their history.", used.indexBytes);
+  registry.gauge(
+    "conclave_index_bytes",
+    "Memory that indexes the keys and their history.",
+    used.indexBytes,
+  );
   const help = "Refusals for lack of open files or memory.";
   registry.addFamily(
     { name: "conclave_client_refusals_total", type: "counter", help, labels: ["resource"] },

@@ -2,6 +2,7 @@ import { WHOLE_CLUSTER } from "@conclave/state-machine";
 import { AlarmType } from "@conclave/wire";
 import type { CatchUp } from "../member/catch-up.ts";
 import type { Member } from "../member/member.ts";
+import { textOf } from "../storage/disk/errors.ts";
 import type { HttpCounts } from "./http-counts.ts";
 
 /** The request as a handler sees it. There is no body, because these endpoints are read with GET. */
@@ -78,13 +79,9 @@ async function failureReason(
   const alarm = source.activeAlarms().find((name) => !excluded.includes(name));
   if (alarm !== undefined) return `ALARM ${alarm}`;
   if (!isSerializable && !source.hasLeader()) return "RAFT NO LEADER";
-  try {
-    const read = isSerializable ? source.serializableRead(signal) : source.linearizableRead(signal);
-    await withinTime(read, signal);
-    return null;
-  } catch (error) {
-    return `RANGE ERROR:${messageOf(error)}`;
-  }
+  const read = isSerializable ? source.serializableRead(signal) : source.linearizableRead(signal);
+  const failure = await failureOf(read, signal);
+  return failure === null ? null : `RANGE ERROR:${failure}`;
 }
 
 function healthBody(reason: string): string {
@@ -149,7 +146,7 @@ export async function answerProbe(
   const asked = names.filter((name) => !excluded.includes(name));
   // The checks run concurrently, so that one that times out does not fail the others.
   const failures = await Promise.all(
-    asked.map((name) => failureOf(withinTime(checks[name]!(source, signal), signal))),
+    asked.map((name) => failureOf(checks[name]!(source, signal), signal)),
   );
   for (const [at, name] of asked.entries()) counts.onCheck(type, name, failures[at] === null);
   const hasFailed = failures.some((failure) => failure !== null);
@@ -163,36 +160,16 @@ export async function answerProbe(
   return textAnswer(200, query.has("verbose") ? `${lines}ok\n` : "ok\n");
 }
 
-/** The reason why a check failed, or null if it passed. */
-async function failureOf(check: Promise<void>): Promise<string | null> {
-  try {
-    await check;
-    return null;
-  } catch (error) {
-    return messageOf(error);
-  }
-}
-
 /** etcd's message, which comes from Go. */
 const DEADLINE = "context deadline exceeded";
 
-/** Rejects when the signal aborts. A probe that fails is more informative than one that hangs. */
-async function withinTime(check: Promise<void>, signal: AbortSignal): Promise<void> {
-  if (signal.aborted) throw new Error(DEADLINE);
-  let onAbort = () => {};
-  const aborted = new Promise<never>((_, reject) => {
-    onAbort = () => reject(new Error(DEADLINE));
-    signal.addEventListener("abort", onAbort);
+/** Why a check failed, or null if it passed. It fails when the signal aborts: a probe that fails is more informative than one that hangs. */
+function failureOf(check: Promise<void>, signal: AbortSignal): Promise<string | null> {
+  return new Promise((resolve) => {
+    if (signal.aborted) resolve(DEADLINE);
+    signal.addEventListener("abort", () => resolve(DEADLINE));
+    check.then(() => null, textOf).then(resolve);
   });
-  try {
-    await Promise.race([check, aborted]);
-  } finally {
-    signal.removeEventListener("abort", onAbort);
-  }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 /** The {@link HealthSource} of a member. */

@@ -48,15 +48,12 @@ export class HttpCounts {
 
   /** Uses etcd's metric names. In etcd, `etcd_http_…` counted requests to the v2 API. */
   register(registry: MetricsRegistry): void {
-    const counter = (name: string, help: string, read: () => number): void => {
-      registry.add({ name, type: "counter", help }, read);
-    };
-    counter(
+    registry.counter(
       "etcd_server_health_success",
       "Total number of successful /health checks.",
       () => this.health.passed,
     );
-    counter(
+    registry.counter(
       "etcd_server_health_failures",
       "Total number of failed /health checks.",
       () => this.health.failed,

@@ -185,10 +185,13 @@ export class HttpService {
 
   async #answer(request: WebRequest): Promise<void> {
     const startedMs = performance.now();
-    const waiting = new ResponseTimeout(this.#limits.answerTimeoutMs);
-    request.onCancel = () => waiting.end();
+    const waiting = new AbortController();
+    // The timer keeps the signal alive, whereas `AbortSignal.timeout` may be garbage-collected early.
+    const timer = setTimeout(() => waiting.abort(), this.#limits.answerTimeoutMs);
+    request.onCancel = () => waiting.abort();
     const { status, contentType, headers, body } = await this.#findAnswer(request, waiting.signal);
-    waiting.end();
+    clearTimeout(timer);
+    waiting.abort();
     this.#counts.onAnswer(request.method, status, performance.now() - startedMs);
     if (status === 503 && body !== this.#otherwise.body) {
       this.#logger.warn("health check failed", { path: request.path, reason: body });
@@ -228,25 +231,6 @@ export class HttpService {
       });
       return textAnswer(500, "Internal Server Error\n");
     }
-  }
-}
-
-/** The time limit of a response. The timer keeps the signal alive, whereas `AbortSignal.timeout` may be garbage-collected early. */
-class ResponseTimeout {
-  readonly #ended = new AbortController();
-  readonly #timer: NodeJS.Timeout;
-
-  constructor(timeoutMs: number) {
-    this.#timer = setTimeout(() => this.#ended.abort(), timeoutMs);
-  }
-
-  get signal(): AbortSignal {
-    return this.#ended.signal;
-  }
-
-  end(): void {
-    clearTimeout(this.#timer);
-    this.#ended.abort();
   }
 }
 

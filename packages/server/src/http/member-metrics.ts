@@ -301,7 +301,7 @@ export function registerMemberMetrics(
       const name = `${prefix}_${operation}_total`;
       const help = `${verb} by this member since it started.`;
       const { machine } = member.state;
-      registry.add({ name, type: "counter", help }, () => machine.operationCounts[count]);
+      registry.counter(name, help, () => machine.operationCounts[count]);
     }
   }
   registerSizes(registry, member, settings);
@@ -320,9 +320,6 @@ function registerSizes(
   registry.beforeScrape(async () => {
     sizes = await state.sizesBytes();
   });
-  const gauge = (name: string, help: string, read: () => number): void => {
-    registry.add({ name, type: "gauge", help }, read);
-  };
   // etcd's alerts compare the first two with the quota. Disk space of deleted data is reclaimed automatically, and must not trigger them.
   const limited = "Size of all revisions in the store, in bytes. The quota applies to this size.";
   for (const name of [
@@ -330,16 +327,16 @@ function registerSizes(
     "etcd_debugging_mvcc_db_total_size_in_bytes",
     "etcd_mvcc_db_total_size_in_use_in_bytes",
   ]) {
-    gauge(name, limited, () => sizes.inUse);
+    registry.gauge(name, limited, () => sizes.inUse);
   }
-  gauge(
+  registry.gauge(
     "conclave_store_disk_bytes",
     "Size of the state store on disk, in bytes.",
     () => sizes.total,
   );
   const quota =
     "Size of all revisions, in bytes, at which writes are refused; +Inf if there is no quota.";
-  gauge("etcd_server_quota_backend_bytes", quota, () => quotaBytes);
+  registry.gauge("etcd_server_quota_backend_bytes", quota, () => quotaBytes);
 }
 
 /** Info metrics: the value is always 1, and a label holds the text. */

@@ -155,7 +155,7 @@ export function registerOwnershipMetrics(registry: MetricsRegistry, member: Memb
   const survey = new OwnershipSurvey(member);
   registry.beforeScrape(() => survey.refresh());
   const gauge = (name: string, help: string, read: (found: Ownership) => number | null): void => {
-    registry.add({ name, type: "gauge", help }, () => read(survey.ownership));
+    registry.gauge(name, help, () => read(survey.ownership));
   };
   registry.addFamily(
     {

@@ -16,29 +16,26 @@ export function registerProcessMetrics(registry: MetricsRegistry): void {
     if (Math.abs(byClock - startSeconds) > 60) startSeconds = byClock;
     return startSeconds;
   };
-  const gauge = (name: string, help: string, read: () => number | null): void => {
-    registry.add({ name, type: "gauge", help }, read);
-  };
-  gauge("process_resident_memory_bytes", "Resident memory of the process.", () =>
+  registry.gauge("process_resident_memory_bytes", "Resident memory of the process.", () =>
     process.memoryUsage.rss(),
   );
-  gauge("process_virtual_memory_bytes", "Virtual memory of the process.", () => {
+  registry.gauge("process_virtual_memory_bytes", "Virtual memory of the process.", () => {
     const kibibytes = procNumber("status", /^VmSize:\s+(\d+) kB$/m);
     return kibibytes === null ? null : kibibytes * 1024;
   });
-  gauge(
+  registry.gauge(
     "process_start_time_seconds",
     "Start time of the process, in seconds since the Unix epoch.",
     startSecondsNow,
   );
   const openFiles = "Number of open file descriptors.";
   const openFilesMax = "Maximum number of open file descriptors.";
-  gauge("process_open_fds", openFiles, () => openCount);
-  gauge("process_max_fds", openFilesMax, openCountMax);
-  gauge("os_fd_used", openFiles, () => openCount);
-  gauge("os_fd_limit", openFilesMax, openCountMax);
+  registry.gauge("process_open_fds", openFiles, () => openCount);
+  registry.gauge("process_max_fds", openFilesMax, openCountMax);
+  registry.gauge("os_fd_used", openFiles, () => openCount);
+  registry.gauge("os_fd_limit", openFilesMax, openCountMax);
   const cpu = "Total user and system CPU time of the process.";
-  registry.add({ name: "process_cpu_seconds_total", type: "counter", help: cpu }, () => {
+  registry.counter("process_cpu_seconds_total", cpu, () => {
     const { user, system } = process.cpuUsage();
     return (user + system) / 1e6;
   });

@@ -54,6 +54,18 @@ export class MetricsRegistry {
     });
   }
 
+  gauge(name: string, help: string, read: () => number | null): void {
+    this.add({ name, type: "gauge", help }, read);
+  }
+
+  counter(name: string, help: string, read: () => number): void {
+    this.add({ name, type: "counter", help }, read);
+  }
+
+  histogram(name: string, help: string, read: () => Histogram): void {
+    this.add({ name, type: "histogram", help }, read);
+  }
+
   /** Adds a metric with several series, distinguished by labels. */
   addFamily(description: FamilyDescription, read: () => Iterable<LabelledReading>): void {
     const { name } = description;

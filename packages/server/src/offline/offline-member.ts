@@ -1,4 +1,4 @@
-import { systemClock } from "@conclave/base";
+import { deferred, systemClock } from "@conclave/base";
 import { type MemberId, type Membership, membershipOf } from "@conclave/raft";
 import { type ClusterMember, StateMachine } from "@conclave/state-machine";
 import { applyEntry } from "../member/apply-entry.ts";
@@ -48,10 +48,7 @@ export class OfflineMember {
       throw new DataDirectoryError("FOREIGN", `${path} contains no Conclave data`);
     }
     const clock = systemClock({ keepsProcessAlive: true });
-    let fail: (error: Error) => void = () => {};
-    const failed = new Promise<never>((_, reject) => {
-      fail = reject;
-    });
+    const { promise: failed, reject: fail } = deferred<never>();
     failed.catch(() => {}); // handled where it is awaited
     const storage = await Promise.race([
       openStorage(path, { identity, clock, onFatal: fail, isLastCopy: true, ...options }),
