@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { deferred } from "@conclave/base";
 import { type Client, connect } from "@conclave/client";
+import { Watch } from "@conclave/wire";
 import { check } from "../../simulation/checks/violation.ts";
 import { eventually } from "../../support/eventually.ts";
 import type { Impairment } from "../../support/hosts/router-rules.ts";
@@ -116,7 +117,7 @@ export async function stalls(options: MeasurementOptions): Promise<readonly Stal
       Array.from({ length: CLIENTS }, () => connect(cluster.endpoints)),
     );
     const rounds = await Promise.all(
-      clients.map((client, at) => prepare(client, `${trial}-${at}`, at)),
+      clients.map((client, at) => prepare(client, `${trial}-${at}`, cluster.endpoints[at])),
     );
     const leader = await cluster.awaitLeader();
     const member = cluster.members.find((each) => (each === leader) === (role === "leader"))!;
@@ -144,16 +145,20 @@ async function requireLargeSnapshot(cluster: ChaosCluster): Promise<void> {
 }
 
 /**
- * Opens a session, a watch and a queue worker. Calls go round-robin, so `skips` decides which member gets the watch.
+ * Opens a session, a watch and a queue worker. Watch streams take turns among the members, so the watch is on the one after `endpoint`.
  * @returns a function that works until ROUNDS rounds after the fault has started, and returns the longest step in ms
  */
 async function prepare(
   client: Client,
   name: string,
-  skips: number,
+  endpoint: string | undefined,
 ): Promise<(impaired: Promise<unknown>) => Promise<number>> {
   await client.session.open();
-  for (let call = 0; call < skips; call += 1) await client.kv.get(name);
+  for (let turn = 0; turn < CLIENTS; turn += 1) {
+    const stream = client.context.transport.stream(Watch.Watch, { onMessage() {}, onEnd() {} });
+    stream.cancel();
+    if (stream.endpoint === endpoint) break;
+  }
   const watch = client.watch(name);
   await watch.started();
   let jobRun = deferred<void>();

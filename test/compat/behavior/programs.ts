@@ -30,7 +30,7 @@ async function throughout(
   return count;
 }
 
-/** Calls take turns among the members, so one of three concurrent calls reaches the faulty member before the SDK avoids it. */
+/** In the releases, calls take turns among the members, so one of three concurrent calls reaches the faulty member before the SDK avoids it. */
 const thrice = (call: (lane: number) => Promise<unknown>) => Promise.all(range(3).map(call));
 
 /** Repeats a call whose outcome is unknown, as the error reference advises for calls that are safe to repeat. */

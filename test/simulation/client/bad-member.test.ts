@@ -308,6 +308,7 @@ describe("no write fails", () => {
   test("when its member is back before its timeout", () =>
     simulate({ seed: 1 }, async (sim) => {
       const client = sim.client();
+      sim.partition(client, sim.leader!); // so that the followers take turns
       await client.kv.get("any");
       await sim.sleep(100);
       sim.member(followerOf(sim)).pause(3_000);

@@ -12,9 +12,11 @@ import {
   Lease,
   type MethodDescriptor,
   PROCESS_HEADER,
+  type RangeRequestInit,
   type ResponseHeader,
   SERVER_TRAILER,
   TIME_TRAILER,
+  Watch,
 } from "@conclave/wire";
 import { endedBy } from "../abort.ts";
 import { ConclaveError } from "../errors.ts";
@@ -30,6 +32,7 @@ import {
   refusedStream,
 } from "./message-stream.ts";
 import { RestoreDetector } from "./restore-detector.ts";
+import { Routes } from "./routes.ts";
 import { type Effect, errorOfStatus, methodOf, protocolError } from "./status-errors.ts";
 
 /** The number of retries and the delays between them. Times in ms. */
@@ -164,6 +167,7 @@ export class Transport {
   readonly #runtime: Runtime;
   readonly #defaults: TransportDefaults;
   readonly #probe: MemberProbe;
+  readonly #routes: Routes;
   #closed = false;
   #isConclave = false;
   /** A member's wall clock minus the local monotonic clock, ms. */
@@ -180,6 +184,7 @@ export class Transport {
     this.#runtime = runtime;
     this.#defaults = defaults;
     this.#probe = new MemberProbe(caller);
+    this.#routes = new Routes(caller, runtime);
     this.#redials = new Backoff(runtime.prng, BACKGROUND_DELAY.minMs, BACKGROUND_DELAY.maxMs);
   }
 
@@ -317,8 +322,9 @@ export class Transport {
       const isOnly = effect === "once" || isSingle || !canMove;
       // A member that is cut off from its peers refuses the first attempt, so the second goes to another member. That one
       // does not ask for a leader: during an election it waits at the server, and is served as soon as there is one.
-      const needsLeader =
-        canMove && !endpoint && sent.endpoint === null && NEEDS_LEADER.test(method.path);
+      const isRouted = !endpoint && NEEDS_LEADER.test(method.path);
+      const needsLeader = canMove && isRouted && sent.endpoint === null;
+      const isForLeader = isRouted && !(attempt.request as RangeRequestInit).serializable;
       if (this.#leaderless !== null && nowMs >= this.#leaderless.untilMs) this.#leaderless = null;
       const avoidEndpoint = sent.endpoint ?? this.#leaderless?.endpoint;
       const timeoutMs = isOnly ? remainingMs : remainingMs * ATTEMPT_PART;
@@ -327,6 +333,7 @@ export class Transport {
       if (limits.waitForReady) options.waitForReady = true;
       if (endpoint) options.endpoint = endpoint;
       if (avoidEndpoint) options.avoidEndpoint = avoidEndpoint;
+      if (isRouted) options.preferredEndpoint = isForLeader ? this.#routes.leader : this.#near();
       if (needsLeader) options.metadata = REQUIRE_LEADER;
       if (method.path === Lease.LeaseGrant.path) this.#nameProcess(options);
       const moves = canMove && isMovable(method.path, attempt);
@@ -347,7 +354,9 @@ export class Transport {
         }
         try {
           const message = method.response.decode(response);
-          this.#learn(method.path, status, message);
+          const { header = null } = message as { readonly header?: ResponseHeader | null };
+          this.#learn(method.path, status, header);
+          if (isRouted && header !== null) this.#routes.observe(header, isForLeader);
           if (effect !== "read") this.restores.observe(message);
           else this.restores.observeRead(message, method.path, attempt.request);
           resolve(message);
@@ -356,6 +365,11 @@ export class Transport {
         }
       });
     });
+  }
+
+  /** A near member, unless the members have so many clients that all must share the load. */
+  #near(): string | undefined {
+    return this.fleetSpreadMs > 0 ? this.#routes.any() : this.#routes.near();
   }
 
   /** Steers the next calls away from a member that has no leader: to another endpoint, or else to a new connection. */
@@ -369,13 +383,12 @@ export class Transport {
     this.#caller.members?.redial(endpoint);
   }
 
-  #learn(path: string, { trailers }: CallStatus, response: unknown): void {
+  #learn(path: string, { trailers }: CallStatus, header: ResponseHeader | null): void {
     // Every session starts again, because the cluster behind an address can be replaced.
     if (path === Lease.LeaseGrant.path) [this.#isConclave, this.#revision] = [false, 0];
     this.#isConclave ||= trailers.get(SERVER_TRAILER) !== undefined;
     const timeMs = Number(trailers.get(TIME_TRAILER));
     if (timeMs > 0) this.#memberClockOffsetMs = timeMs - this.#runtime.clock.nowMs();
-    const { header } = response as { readonly header?: ResponseHeader | null };
     this.#revision = Math.max(this.#revision, header?.revision ?? 0);
   }
 
@@ -392,6 +405,7 @@ export class Transport {
   ): MessageStream<RequestInit> {
     if (this.#closed) return refusedStream(handler, closedError());
     const options = {
+      preferredEndpoint: method.path === Watch.Watch.path ? this.#near() : this.#routes.any(),
       ...(endpoint && { endpoint, waitForReady: true }),
       ...(needsLeader && { metadata: REQUIRE_LEADER }),
       ...(avoidEndpoint !== null && { avoidEndpoint }),

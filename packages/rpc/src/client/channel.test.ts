@@ -77,6 +77,17 @@ describe("balancing", () => {
     expect(cluster.names(6)).toContain("b");
   });
 
+  test("a call goes to its preferred endpoint, unless that is avoided, unknown or down", () => {
+    const cluster = new Cluster(["a", "b", "c"]);
+    cluster.who();
+    const preferredEndpoint = "b:1";
+    expect(cluster.names(3, { preferredEndpoint })).toBe("bbb");
+    expect(cluster.names(3, { preferredEndpoint, avoidEndpoint: "b:1" })).toMatch(/^[ac]{3}$/);
+    expect(cluster.names(3, { preferredEndpoint: "x:1" })).toMatch(/^[abc]{3}$/);
+    cluster.kill("b");
+    expect(cluster.names(3, { preferredEndpoint })).toMatch(/^[ac]{3}$/);
+  });
+
   test("a call may be pinned to an endpoint, or avoid one", () => {
     const cluster = new Cluster(["a", "b", "c"]);
     cluster.who();

@@ -61,8 +61,8 @@ export interface EndpointState {
 }
 
 /**
- * Balances calls round-robin over the connected endpoints. It connects to all of them on its first call and keeps them
- * connected. A call is sent only once; `mayHaveReachedServer` tells its caller whether a retry is safe.
+ * Balances calls round-robin over the connected endpoints, unless they prefer one. It connects to all of them on its first call
+ * and keeps them connected. A call is sent only once; `mayHaveReachedServer` tells its caller whether a retry is safe.
  */
 export class Channel implements Caller, CallOwner {
   readonly deadlines: DeadlineWheel;
@@ -232,7 +232,7 @@ export class Channel implements Caller, CallOwner {
     }
     this.#pending.add(call);
     if (hasEndpointPreference(call)) this.#pinnedPending += 1;
-    this.#balancer.probeStaleConnections();
+    this.#balancer.probeStaleConnections(call.options);
     return true;
   }
 
@@ -322,9 +322,14 @@ class Balancer {
   pick(options: CallOptions): ClientConnection | null {
     if (options.endpoint !== undefined) {
       const subchannel = this.find(options.endpoint);
-      subchannel?.hasten();
+      if (options.isProbe !== true) subchannel?.hasten();
       const connection = subchannel?.connection ?? null;
       return connection?.hasRoom === true ? connection : null;
+    }
+    const preferred = this.find(options.preferredEndpoint);
+    if (preferred?.connection?.hasRoom && options.preferredEndpoint !== options.avoidEndpoint) {
+      const { isSuspect, inquiry } = preferred.health;
+      if (!isSuspect && inquiry?.isOverdue !== true) return preferred.connection;
     }
     let best: ClientConnection | null = null;
     let bestRank = Number.POSITIVE_INFINITY;
@@ -354,8 +359,14 @@ class Balancer {
   }
 
   /** Pings the idle connections that must prove to be alive before they accept a pending call. */
-  probeStaleConnections(): void {
-    for (const { connection } of this.subchannels) connection?.probeIfStale();
+  probeStaleConnections(options: CallOptions): void {
+    for (const { connection } of this.#eligible(options)) connection?.probeIfStale();
+  }
+
+  #eligible({ endpoint }: CallOptions): readonly Subchannel[] {
+    return this.subchannels.filter(
+      ({ target }) => (endpoint ?? target.endpoint) === target.endpoint,
+    );
   }
 
   find(endpoint: string | undefined): Subchannel | undefined {
@@ -367,10 +378,7 @@ class Balancer {
    * first attempt.
    */
   failureOf(options: CallOptions): string | null {
-    const candidates =
-      options.endpoint === undefined
-        ? this.subchannels
-        : this.subchannels.filter(({ target }) => target.endpoint === options.endpoint);
+    const candidates = this.#eligible(options);
     if (candidates.length === 0) {
       return options.endpoint === undefined ? "no endpoints" : `no endpoint ${options.endpoint}`;
     }

@@ -60,6 +60,20 @@ class Rig {
     return this.channel.stream("/t.S/Chat", { failover }, { onMessage: () => {}, onEnd: () => {} });
   }
 
+  /** Starts a call that prefers an endpoint. @returns the endpoint that it is sent to */
+  sendPreferring(preferredEndpoint: string): string | null {
+    const options = {
+      preferredEndpoint,
+      failover: { kind: "patient", probe: this.#probe },
+    } as const;
+    const stream = this.channel.stream("/t.S/Chat", options, {
+      onMessage: () => {},
+      onEnd: () => {},
+    });
+    this.channel.unary("/t.S/Who", Buffer.alloc(0), options, () => {});
+    return stream.endpoint;
+  }
+
   /** Stops a server, and returns the function that starts it again. */
   stop(endpoint: string): () => void {
     this.#stopped.add(endpoint);
@@ -71,6 +85,18 @@ class Rig {
     return [...new Set([1, 2, 3].map(() => this.call("patient").endpoint))].sort();
   }
 }
+
+test("an endpoint is not preferred while its probe is overdue, even if no other one answers", () => {
+  const rig = new Rig();
+  Object.assign(rig.delaysMs, { "a:1": 2_000, "b:1": 2_000, "c:1": 2_000 });
+  const endpoints = () => new Set([1, 2, 3].map(() => rig.sendPreferring("a:1")));
+  expect(endpoints().size).toBe(1);
+  rig.clock.advance(450);
+  expect(endpoints().size).toBe(3);
+  Object.assign(rig.delaysMs, { "a:1": 1, "b:1": 1, "c:1": 1 });
+  rig.clock.advance(5_000);
+  expect(endpoints()).toEqual(new Set(["a:1"]));
+});
 
 test.each([
   { kind: "repeatable", requestBytes: 0, code: Status.UNAVAILABLE, tookMs: 751 },

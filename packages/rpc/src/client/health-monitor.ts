@@ -102,7 +102,8 @@ export class HealthMonitor {
     if (!canCompare && this.#isAnyCallSlow()) for (const each of subchannels) each.hasten();
     this.#replaceSilentConnections(nowMs);
     // Before new inquiries begin: most of them end with their first probe, and need no comparison.
-    const needsRound = subchannels.some((subchannel) => this.#needsRound(subchannel, nowMs));
+    const overdue = subchannels.filter((subchannel) => this.#needsRound(subchannel, nowMs));
+    for (const { health } of overdue) health.inquiry!.isOverdue = true;
     let delayMs = Number.POSITIVE_INFINITY;
     for (const subchannel of subchannels) {
       const { health, connection } = subchannel;
@@ -115,7 +116,7 @@ export class HealthMonitor {
         const hasLateCall = calls.some(isLate);
         const opens = health.inquiry === null && ((isSubscribed && isDue) || hasLateCall);
         // A probe that failed is not repeated before the interval has passed.
-        const isWitness = needsRound && (isDue || health.roundTripMs !== null);
+        const isWitness = overdue.length > 0 && (isDue || health.roundTripMs !== null);
         const mayRecover =
           health.isSuspect && sinceProbeMs >= RECOVERY_INTERVALS * this.#intervalMs;
         const compareFromMs = hasLateCall ? nowMs : nowMs + this.#patienceMs;

@@ -133,9 +133,11 @@ export interface CallOptions {
   readonly endpoint?: string;
   /** This endpoint may serve the call only if no other one is connected. */
   readonly avoidEndpoint?: string;
+  /** This endpoint serves the call if it can take it now, and is responding. Otherwise any other does. */
+  readonly preferredEndpoint?: string | undefined;
   /** Lets the channel end the call when its endpoint stops responding while another one responds. Default: it never does. */
   readonly failover?: Failover;
-  /** The call is made by a {@link Prober}: a refusal is a result, and not a reason to sign in again. Default false. */
+  /** The call only examines its endpoint, so it is no reason to reconnect sooner, or to sign in again. Default false. */
   readonly isProbe?: boolean;
 }
 
