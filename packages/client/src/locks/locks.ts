@@ -1,3 +1,4 @@
+import { orAborted } from "../abort.ts";
 import { must } from "../arguments.ts";
 import type { ClientContext } from "../context.ts";
 import { checkBytes } from "../kv/keys.ts";
@@ -51,6 +52,8 @@ export type { Lock, LockName } from "./options.ts";
  */
 export class Locks {
   readonly #context: ClientContext;
+  /** Locks whose release in the background has no response yet. */
+  readonly #releasing = new Set<Lock>();
 
   /** @internal */
   constructor(context: ClientContext) {
@@ -84,7 +87,7 @@ export class Locks {
     const options = (given ?? {}) as RequestOptions;
     must(typeof body === "function", "body", "a function (the last argument)", body);
     if (options.reentrant) return await this.#reenter(name, options, body as Body<Result>);
-    return await this.runUnder(await this.acquire(name, options), body as Body<Result>);
+    return await this.runUnder(await this.acquire(name, options), body as Body<Result>, options);
   }
 
   /**
@@ -120,6 +123,10 @@ export class Locks {
     const terms = resolveLockOptions(name, options);
     const { names, claim, steals, within } = terms;
     using acquisition = this.#begin(terms, options);
+    // The attempt could overtake this client's own release, and find the lock taken.
+    const isOwn = (lock: Lock) => lock.names.some((each) => names.includes(each));
+    const releases = [...this.#releasing].filter(isOwn).map((lock) => lock.release());
+    if (releases.length > 0) await orAborted(Promise.all(releases), acquisition.signal);
     // A shared lock may be available although another task of this client is about to request it too.
     const turns = steals || claim.kind !== "exclusive" ? [] : this.#tryTurns(terms);
     if (turns === null) return null;
@@ -155,12 +162,18 @@ export class Locks {
   }
 
   /** The second half of {@link request}: runs `body` under an acquired lock, and releases it. @internal */
-  async runUnder<Result>(lock: Lock, body: Body<Result>): Promise<Result> {
+  async runUnder<Result>(
+    lock: Lock,
+    body: Body<Result>,
+    options?: RequestOptions,
+  ): Promise<Result> {
+    const release = () =>
+      options?.releaseInBackground ? this.#releaseLater(lock) : lock.release();
     let result: Result;
     try {
       result = await runHeld(this.#context, lock, body);
     } catch (error) {
-      await lock.release();
+      await release();
       throw error;
     }
     const loss = lock.loss();
@@ -168,8 +181,13 @@ export class Locks {
       void lock.release(); // Others need not wait for the lease to expire.
       throw loss;
     }
-    if ((await lock.release()) === "already-lost") throw lock.lossFoundAtRelease();
+    if ((await release()) === "already-lost") throw lock.lossFoundAtRelease();
     return result;
+  }
+
+  #releaseLater(lock: Lock): void {
+    this.#releasing.add(lock);
+    void lock.release().then(() => this.#releasing.delete(lock));
   }
 
   async #reenter<Result>(
@@ -182,7 +200,7 @@ export class Locks {
     const outer = heldByThisTask(this.#context, names, claim);
     if (outer !== null) return await runInside(outer, body);
     const lock = await this.acquire(name, options);
-    return await this.runUnder(lock, () => runReentrant(this.#context, lock, claim, body));
+    return await this.runUnder(lock, () => runReentrant(this.#context, lock, claim, body), options);
   }
 
   #begin({ names }: ResolvedLockOptions, options: LockOptions): Acquisition {

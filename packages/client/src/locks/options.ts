@@ -112,6 +112,8 @@ export interface LockOptions {
  * const settle = (id: number) =>
  *   client.locks.request(`order/${id}`, { reentrant: true }, () => pay(id)); // inside, under the same lock
  * await settle(42);
+ *
+ * await client.locks.request("order/43", { releaseInBackground: true }, () => {}); // one round trip
  * ```
  */
 export interface RequestOptions extends LockOptions {
@@ -120,6 +122,12 @@ export interface RequestOptions extends LockOptions {
    * deadlocking. Requesting an exclusive lock inside a shared one throws.
    */
   readonly reentrant?: boolean;
+  /**
+   * Settles as soon as the body has, without waiting for the server to confirm the release. This saves one of the two round trips.
+   * Other clients may find the lock held for a moment longer, and a deletion of the lock that this client had not noticed when the
+   * body ended is not reported. Cannot be combined with `delay`. Default false.
+   */
+  readonly releaseInBackground?: boolean;
 }
 
 export const LOCK_RULES: Rules<RequestOptions> = {
@@ -134,6 +142,7 @@ export const LOCK_RULES: Rules<RequestOptions> = {
   within: 0,
   steal: 0,
   reentrant: 0,
+  releaseInBackground: 0,
 };
 
 /** The most names of one lock. Each takes three of a transaction's 128 operations, and companions need some too. */
@@ -158,7 +167,7 @@ export interface ResolvedLockOptions {
 /** @throws TypeError or RangeError naming what is wrong */
 export function resolveLockOptions(
   name: string | readonly string[],
-  options: LockOptions,
+  options: RequestOptions,
 ): ResolvedLockOptions {
   // With a body in place of the options, the lock would be held forever and the body would never run.
   must(
@@ -180,6 +189,9 @@ export function resolveLockOptions(
   if (steals && claim.kind === "permits")
     throw new TypeError("steal cannot be combined with permits");
   const delayMs = delay === undefined || delay === 0 ? 0 : leaseTtlMs(delay, "delay");
+  // Closing the client would cancel the release, and start the delay.
+  if (delayMs > 0 && options.releaseInBackground)
+    throw new TypeError("releaseInBackground cannot be combined with delay");
   const isPlain = delayMs === 0 && !steals && within.length === 0 && names.length === 1;
   return {
     names,
