@@ -1,3 +1,4 @@
+import { clusterSection } from "./cluster/section.ts";
 import { fleetSection } from "./fleet/section.ts";
 import { locksSection } from "./locks/section.ts";
 import { networkSection } from "./network/section.ts";
@@ -13,6 +14,7 @@ import { takeoverSection } from "./takeover/section.ts";
 
 /** All sections of `npm run bench`. */
 export const sections: readonly Section[] = [
+  clusterSection,
   locksSection,
   requestsSection,
   millionSection,

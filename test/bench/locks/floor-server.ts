@@ -1,29 +1,56 @@
 /**
  * The least that a durable lock server on Node can do: lines over TCP, a queue for each name, and one synced write for all requests
- * of an event loop turn. No leases, fences, history or replication. Arguments: port, file.
+ * of an event loop turn. The leader responds once it and one follower, if it has any, have synced them. No leases, fences, history
+ * or elections. Arguments: `leader` or `follower`, port, file, the ports of the followers.
  */
 import { constants, openSync, writeSync } from "node:fs";
-import { createServer, type Socket } from "node:net";
+import { connect, createServer, type Socket } from "node:net";
 
 const FILE_BYTES = 16 * 1024 * 1024;
-const [port, path = ""] = process.argv.slice(2);
+const [role, port, path = "", ...followerPorts] = process.argv.slice(2);
 const file = openSync(path, constants.O_CREAT | constants.O_WRONLY | constants.O_DSYNC);
 writeSync(file, Buffer.alloc(FILE_BYTES)); // So that a write changes no metadata.
 
 const queues = new Map<string, { readonly socket: Socket; readonly id: string }[]>();
-const responses = new Map<Socket, string>();
+let responses = new Map<Socket, string>();
 let log = "";
 let position = 0;
+/** The batches of requests that this process has synced, and the most that a follower has. */
+let synced = 0;
+let replicated = followerPorts.length === 0 ? Number.POSITIVE_INFINITY : 0;
+/** Responses that wait until `end` batches are replicated, in order. */
+const held: { readonly end: number; readonly responses: ReadonlyMap<Socket, string> }[] = [];
+
+/** A follower acknowledges each batch, a line, with one byte, so the leader needs no parser. */
+const followers = followerPorts.map((other) => {
+  let count = 0;
+  return connect({ host: "127.0.0.1", port: Number(other), noDelay: true }).on("data", (bytes) => {
+    count += bytes.length;
+    replicated = Math.max(replicated, count);
+    sendResponses();
+  });
+});
 
 function respond(socket: Socket, id: string): void {
   responses.set(socket, `${responses.get(socket) ?? ""}${id}\n`);
 }
 
+function sync(text: string): void {
+  position = (position + writeSync(file, text, position)) % (FILE_BYTES / 2);
+}
+
 function flush(): void {
-  position = (position + writeSync(file, log, position)) % (FILE_BYTES / 2);
-  log = "";
-  for (const [socket, text] of responses) socket.write(text);
-  responses.clear();
+  for (const follower of followers) follower.write(`${log}\n`);
+  sync(log);
+  synced += 1;
+  held.push({ end: synced, responses });
+  [log, responses] = ["", new Map()];
+  sendResponses();
+}
+
+function sendResponses(): void {
+  while (held[0] !== undefined && held[0].end <= replicated)
+    for (const [socket, text] of held.shift()!.responses) socket.write(text);
 }
 
 function onRequest(socket: Socket, line: string): void {
@@ -48,6 +75,10 @@ createServer({ noDelay: true }, (socket) => {
   socket.setEncoding("latin1").on("data", (text: string) => {
     const lines = (rest + text).split("\n");
     rest = lines.pop()!;
-    for (const line of lines) onRequest(socket, line);
+    if (role === "leader") for (const line of lines) onRequest(socket, line);
+    else {
+      sync(text);
+      socket.write(".".repeat(lines.length));
+    }
   });
 }).listen(Number(port), "127.0.0.1", () => console.log("ready"));

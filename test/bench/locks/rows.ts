@@ -1,20 +1,22 @@
 import { once } from "node:events";
 import { connect } from "node:net";
-import pg from "pg";
 import { conclave, loadOf, redlock, uniqueName } from "../sdk/libraries.ts";
 import type { Load, Row } from "../sdk/row.ts";
 
-const TTL_MS = 10_000;
-const body = async (): Promise<void> => {
+type Body = () => Promise<void>;
+
+export const TTL_MS = 10_000;
+const yieldOnce = async (): Promise<void> => {
   await null;
 };
 
 let count = 0;
-const newName = (): string => `${uniqueName("lock")}/${count++}`;
+export const newName = (): string => `${uniqueName("lock")}/${count++}`;
 
 /** Advisory locks belong to a connection, so each task has its own. */
-function postgres(tasks: number, nextName: () => string) {
+function postgres(tasks: number, nextName: () => string, body: Body) {
   return async (url: string): Promise<Load> => {
+    const { default: pg } = await import("pg");
     const clients = Array.from({ length: tasks }, () => new pg.Client(url));
     await Promise.all(clients.map((client) => client.connect()));
     const operate = async (task: number): Promise<void> => {
@@ -30,7 +32,7 @@ function postgres(tasks: number, nextName: () => string) {
 }
 
 /** The client of `floor-server.ts`. */
-function floor(nextName: () => string) {
+function floor(nextName: () => string, body: Body) {
   return async (address: string): Promise<Load> => {
     const socket = connect({ host: "127.0.0.1", port: Number(address), noDelay: true });
     await once(socket, "connect");
@@ -58,14 +60,18 @@ function floor(nextName: () => string) {
   };
 }
 
-function lockRow(shape: Omit<Row, "libraries">, nextName: () => string): Row {
+export function lockRow(
+  shape: Omit<Row, "libraries">,
+  nextName: () => string,
+  body: Body = yieldOnce,
+): Row {
   return {
     ...shape,
     libraries: {
       conclave: conclave((client) => () => client.locks.request(nextName(), body)),
       redlock: redlock((locks) => () => locks.using([nextName()], TTL_MS, body)),
-      postgres: postgres(shape.tasks, nextName),
-      floor: floor(nextName),
+      postgres: postgres(shape.tasks, nextName, body),
+      floor: floor(nextName, body),
     },
   };
 }

@@ -1,16 +1,10 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { freePorts } from "../../support/free-ports.ts";
 import { startPostgres } from "../../support/postgres-process.ts";
-import { RunningCommand } from "../../support/run-command.ts";
 import { conclaveServer, postgresql, redisServer } from "../../support/tools.ts";
 import { versionOf } from "../sdk/plan.ts";
 import { reportOf } from "../sdk/report.ts";
 import type { BenchServer, Plan } from "../sdk/row.ts";
 import { runPlan } from "../sdk/runner.ts";
-import { member, redis } from "../sdk/servers.ts";
+import { floor, member, redis } from "../sdk/servers.ts";
 import type { Section } from "../section.ts";
 import { lockRows } from "./rows.ts";
 
@@ -18,23 +12,6 @@ async function postgres(): Promise<BenchServer | null> {
   if (!postgresql.present) return null;
   const server = await startPostgres();
   return { address: server.url, pids: [], [Symbol.asyncDispose]: server[Symbol.asyncDispose] };
-}
-
-async function floor(): Promise<BenchServer> {
-  const directory = await mkdtemp(join(tmpdir(), "bench-floor-"));
-  const [port = 0] = await freePorts(1);
-  const program = fileURLToPath(new URL("./floor-server.mjs", import.meta.url));
-  const server = new RunningCommand(process.execPath, [program, `${port}`, join(directory, "log")]);
-  process.once("exit", () => server.kill("SIGKILL"));
-  await server.waitForOutput(/ready/, 60_000);
-  return {
-    address: `${port}`,
-    pids: [server.pid],
-    async [Symbol.asyncDispose]() {
-      await server[Symbol.asyncDispose]();
-      await rm(directory, { recursive: true, force: true });
-    },
-  };
 }
 
 const plan: Plan = {
@@ -50,7 +27,6 @@ const plan: Plan = {
   rows: lockRows,
   contestants: [
     { title: "Conclave, one member", library: "conclave", server: "one" },
-    { title: "Conclave, three members", library: "conclave", server: "three" },
     { title: "redlock, `always`", library: "redlock", server: "always" },
     { title: "redlock, `everysec`", library: "redlock", server: "everysec" },
     { title: "PostgreSQL", library: "postgres", server: "postgres" },
@@ -58,11 +34,10 @@ const plan: Plan = {
   ],
   servers: {
     one: member("conclave", conclaveServer),
-    three: member("conclave", conclaveServer, 3),
     always: redis("always"),
     everysec: redis("everysec"),
     postgres,
-    floor,
+    floor: floor(1),
   },
   versions: () => ({
     Node: process.versions.node,

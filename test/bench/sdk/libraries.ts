@@ -1,7 +1,7 @@
+/** Each worker process uses one library, so the others are imported on demand. */
 import { type Client, connect } from "@conclave/client";
-import { Etcd3 } from "etcd3";
-import { Redis } from "ioredis";
-import Redlock from "redlock";
+import type { Etcd3 } from "etcd3";
+import type Redlock from "redlock";
 import type { Load } from "./row.ts";
 
 /** The value that all rows write. */
@@ -37,17 +37,20 @@ export function conclave(prepare: Prepare<Client>) {
 
 export function etcd3(prepare: Prepare<Etcd3>) {
   return async (address: string): Promise<Load> => {
+    const { Etcd3 } = await import("etcd3");
     const client = new Etcd3({ hosts: address });
     return loadOf(await prepare(client), () => client.close());
   };
 }
 
 /** redlock retries every 10 ms under contention. Its default is 200 ms. */
-export function redlock(prepare: Prepare<Redlock>) {
+export function redlock(prepare: Prepare<Redlock>, retryCount = 100_000) {
   return async (address: string): Promise<Load> => {
-    const [host = "", port] = address.split(":");
-    const redis = new Redis(Number(port), host);
-    const settings = { retryCount: 100_000, retryDelay: 10, retryJitter: 5 };
-    return loadOf(await prepare(new Redlock([redis], settings)), () => redis.disconnect());
+    const { Redis } = await import("ioredis");
+    const { default: Redlock } = await import("redlock");
+    const servers = address.split(",").map((each) => new Redis(`redis://${each}`));
+    const settings = { retryCount, retryDelay: 10, retryJitter: 5 };
+    const close = () => servers.map((server) => server.disconnect());
+    return loadOf(await prepare(new Redlock(servers, settings)), close);
   };
 }

@@ -2,46 +2,55 @@ import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { cpuMicrosOf } from "../process-cost.ts";
-import type { Effort } from "../section.ts";
 import { ascending } from "../statistics.ts";
 import type { BenchServer, Measurement, Row } from "./row.ts";
-import type { Work } from "./worker.ts";
+import type { Shift, Work } from "./worker.ts";
 
 /** Relative to the bundled file. */
 const workerFile = fileURLToPath(new URL("./worker.mjs", import.meta.url));
 
-/** Runs one row with one library in separate processes, and measures the server's CPU time. */
-export async function measure(
-  row: Row,
-  library: string,
-  server: BenchServer,
-  { warmUpMs, durationMs }: Effort,
-): Promise<Measurement> {
-  const workers = Array.from({ length: row.processes ?? 1 }, () =>
-    fork(workerFile, [row.name, library, server.address], {
-      stdio: ["ignore", "inherit", "inherit", "ipc"],
-    }),
-  );
-  const exits = workers.map((worker) => once(worker, "exit"));
-  const exited = Promise.race(exits).then(([code]) => {
-    throw new Error(`${row.name} ${library}: a worker exited with ${code}`);
-  });
-  const responseOf = async (worker: ChildProcess) => (await once(worker, "message"))[0] as Work;
-  const responses = () => Promise.race([Promise.all(workers.map(responseOf)), exited]);
-  const work = (forMs: number) => {
-    for (const worker of workers) worker.send(forMs);
-    return responses();
-  };
-  const serverMicros = () => sum(server.pids.map(cpuMicrosOf));
-  try {
-    await responses();
-    await work(warmUpMs);
-    const before = serverMicros();
-    const done = await work(durationMs);
-    return measured(done, server.pids.length === 0 ? null : serverMicros() - before);
-  } finally {
-    for (const worker of workers) if (worker.connected) worker.disconnect();
-    await Promise.all(exits);
+/** The processes that run one row with one library. They serve all rounds, so they need only one warm-up. */
+export class Workers implements AsyncDisposable {
+  readonly #server: BenchServer;
+  readonly #workers: readonly ChildProcess[];
+  readonly #exits: readonly Promise<unknown[]>[];
+  readonly #name: string;
+  /** Resolves when all are connected. */
+  readonly connected: Promise<unknown>;
+
+  constructor(row: Row, library: string, server: BenchServer) {
+    this.#server = server;
+    this.#name = `${row.name} ${library}`;
+    this.#workers = Array.from({ length: row.processes ?? 1 }, () =>
+      fork(workerFile, [row.name, library, server.address], {
+        execArgv: [],
+        stdio: ["ignore", "inherit", "inherit", "ipc"],
+      }),
+    );
+    this.#exits = this.#workers.map((worker) => once(worker, "exit"));
+    this.connected = this.#responses();
+  }
+
+  /** Runs the row, and measures the server's CPU time. */
+  async work(shift: Shift): Promise<Measurement> {
+    const { pids } = this.#server;
+    const before = sum(pids.map(cpuMicrosOf));
+    for (const worker of this.#workers) worker.send(shift);
+    const done = await this.#responses();
+    return measured(done, pids.length === 0 ? null : sum(pids.map(cpuMicrosOf)) - before);
+  }
+
+  #responses(): Promise<Work[]> {
+    const exited = Promise.race(this.#exits).then(([code]) => {
+      throw new Error(`${this.#name}: a worker exited with ${code}`);
+    });
+    const responseOf = async (worker: ChildProcess) => (await once(worker, "message"))[0] as Work;
+    return Promise.race([Promise.all(this.#workers.map(responseOf)), exited]);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const worker of this.#workers) if (worker.connected) worker.disconnect();
+    await Promise.all(this.#exits);
   }
 }
 

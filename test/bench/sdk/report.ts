@@ -2,7 +2,7 @@ import { dayAndMachine } from "../../support/page-section.ts";
 import type { Effort, SectionReport } from "../section.ts";
 import { table } from "../servers/report.ts";
 import { figureText, median } from "../statistics.ts";
-import type { Measurement, Plan } from "./row.ts";
+import type { Measurement, Plan, Row } from "./row.ts";
 import type { Result } from "./runner.ts";
 
 /** Returns the section for the page, and the detailed report. */
@@ -12,10 +12,6 @@ export function reportOf(
   effort: Effort,
   remark: string,
 ): Pick<SectionReport, "page" | "details"> {
-  const rows = plan.rows.map((row) => {
-    const ofRow = results.filter((result) => result.row === row);
-    return `### ${row.title}\n\n${tableOf(ofRow)}`;
-  });
   const begin = [
     `## ${plan.title}\n`,
     ...plan.notes.map((note) => `${note}\n`),
@@ -23,8 +19,15 @@ export function reportOf(
   ];
   return {
     page: [...begin, pageTable(plan, results)].join("\n"),
-    details: [...begin, ...rows].join("\n"),
+    details: [...begin, ...rowTables(plan.rows, results)].join("\n"),
   };
+}
+
+/** A table for each row, with all figures. */
+export function rowTables(rows: readonly Row[], results: readonly Result[]): string[] {
+  return rows.map(
+    (row) => `### ${row.title}\n\n${tableOf(results.filter((each) => each.row === row))}`,
+  );
 }
 
 /** One line per workload, with each contestant's throughput and client CPU time per operation. */
@@ -42,11 +45,11 @@ export function pageTable({ rows, contestants }: Plan, results: readonly Result[
   return table([heading, ["---", ...contestants.map(() => "--:")], ...lines]);
 }
 
-function conditions(plan: Plan, effort: Effort, remark: string): string {
+export function conditions(plan: Plan, effort: Effort, remark: string): string {
   const versions = Object.entries(plan.versions()).map(([name, version]) => `${name} ${version}`);
   return [
     `${dayAndMachine()}${remark === "" ? "" : ` (${remark})`}; ${versions.join(", ")}.`,
-    `Client and server share the machine. ${effort.rounds} rounds of ${effort.durationMs / 1000} s each after ${effort.warmUpMs / 1000} s of warm-up, alternating;`,
+    `Client and server share the machine. ${effort.rounds} rounds of ${effort.durationMs / 1000} s after a warm-up of ${effort.warmUpMs / 1000} s, alternating;`,
     `medians.`,
   ].join("\n");
 }

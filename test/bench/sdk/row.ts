@@ -12,6 +12,12 @@ export interface Row {
   readonly tasks: number;
   /** How many processes run the row at once. Default 1. */
   readonly processes?: number;
+  /** Time between the starts of two units of work of a task, except in the warm-up. Default: no pause. ms */
+  readonly intervalMs?: number;
+  /** When the timed part of the last unit of work ended, by `performance.now()`. Default: all of it is timed. */
+  readonly timedUntilMs?: () => number;
+  /** Whether it runs without a warm-up. Default false. */
+  readonly isCold?: boolean;
   /** By library name, a function that connects to `address` and prepares the load. */
   readonly libraries: Readonly<Record<string, (address: string) => Promise<Load>>>;
 }

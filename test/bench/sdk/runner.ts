@@ -1,5 +1,5 @@
 import type { Effort } from "../section.ts";
-import { measure } from "./measure.ts";
+import { Workers } from "./measure.ts";
 import type { BenchServer, Contestant, Measurement, Plan, Row } from "./row.ts";
 
 /** The rounds of one contestant in one row, in run order. */
@@ -10,26 +10,34 @@ export interface Result {
 }
 
 /** Starts the plan's servers and runs its rows. Servers that are not installed are skipped. */
-export async function runPlan(
+export function runPlan(
   plan: Plan,
   effort: Effort,
   progress: (line: string) => void,
 ): Promise<Result[]> {
+  return withServers(plan.servers, progress, (running) => runRows(plan, running, effort, progress));
+}
+
+export async function withServers<Outcome>(
+  servers: Plan["servers"],
+  progress: (line: string) => void,
+  use: (running: ReadonlyMap<string, BenchServer>) => Promise<Outcome>,
+): Promise<Outcome> {
   const running = new Map<string, BenchServer>();
   try {
-    for (const [name, start] of Object.entries(plan.servers)) {
+    for (const [name, start] of Object.entries(servers)) {
       const server = await start();
       if (server === null) progress(`${name}: not installed, skipped`);
       else running.set(name, server);
     }
-    return await runRows(plan, running, effort, progress);
+    return await use(running);
   } finally {
     for (const server of running.values()) await server[Symbol.asyncDispose]();
   }
 }
 
 /** Within each row the contestants alternate (A B A B …), so that background load affects all of them equally. */
-async function runRows(
+export async function runRows(
   plan: Plan,
   running: ReadonlyMap<string, BenchServer>,
   effort: Effort,
@@ -40,15 +48,24 @@ async function runRows(
     const fields = plan.contestants.flatMap((contestant) => {
       const server = running.get(contestant.server);
       const takesPart = server !== undefined && contestant.library in row.libraries;
-      return takesPart ? [{ contestant, server, rounds: [] as Measurement[] }] : [];
+      if (!takesPart) return [];
+      const workers = new Workers(row, contestant.library, server);
+      return [{ contestant, workers, rounds: [] as Measurement[] }];
     });
-    for (let round = 1; round <= effort.rounds; round++) {
-      for (const { contestant, server, rounds } of fields) {
-        const measurement = await measure(row, contestant.library, server, effort);
-        rounds.push(measurement);
-        const rate = Math.round(measurement.operationsPerSecond);
-        progress(`${row.name} ${round}/${effort.rounds} ${contestant.title}: ${rate}/s`);
+    try {
+      await Promise.all(fields.map(({ workers }) => workers.connected));
+      for (const { workers } of row.isCold ? [] : fields)
+        await workers.work({ forMs: effort.warmUpMs, intervalMs: 0 });
+      const shift = { forMs: effort.durationMs, intervalMs: row.intervalMs ?? 0 };
+      for (let round = 1; round <= effort.rounds; round++) {
+        for (const { contestant, workers, rounds } of fields) {
+          rounds.push(await workers.work(shift));
+          const rate = Math.round(rounds.at(-1)!.operationsPerSecond);
+          progress(`${row.name} ${round}/${effort.rounds} ${contestant.title}: ${rate}/s`);
+        }
       }
+    } finally {
+      await Promise.all(fields.map(({ workers }) => workers[Symbol.asyncDispose]()));
     }
     results.push(...fields.map(({ contestant, rounds }) => ({ row, contestant, rounds })));
   }

@@ -1,10 +1,18 @@
 /**
  * A process that is measured. Arguments: row, library, address. It sends a message when it is connected, and responds to each
- * duration that it receives with the {@link Work} of that time.
+ * {@link Shift} that it receives with the {@link Work} of that time.
  */
 import { on } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
+import { clusterRows } from "../cluster/rows.ts";
 import { lockRows } from "../locks/rows.ts";
 import { plan } from "./plan.ts";
+
+export interface Shift {
+  readonly forMs: number;
+  /** Time between the starts of two units of work of a task; 0 for no pause. ms */
+  readonly intervalMs: number;
+}
 
 export interface Work {
   readonly operations: number;
@@ -15,12 +23,12 @@ export interface Work {
 }
 
 const [rowName, library = "", address = ""] = process.argv.slice(2);
-const row = [...plan.rows, ...lockRows].find(({ name }) => name === rowName);
+const row = [...plan.rows, ...lockRows, ...clusterRows].find(({ name }) => name === rowName);
 if (row === undefined) throw new Error(`unknown row ${rowName}`);
 const open = row.libraries[library];
 if (open === undefined) throw new Error(`${row.name} has no load for ${library}`);
 
-async function work(forMs: number): Promise<Work> {
+async function work({ forMs, intervalMs }: Shift): Promise<Work> {
   const [cpu, startedMs] = [process.cpuUsage(), performance.now()];
   const timesMs: number[] = [];
   let operations = 0;
@@ -29,8 +37,9 @@ async function work(forMs: number): Promise<Work> {
       const done = await load.operate(task);
       operations += done; // A single statement would read `operations` before the await.
       const after = performance.now();
-      timesMs.push(after - now);
-      now = after;
+      timesMs.push((row!.timedUntilMs?.() ?? after) - now);
+      if (now + intervalMs > after) await sleep(now + intervalMs - after);
+      now = performance.now();
     }
   };
   await Promise.all(Array.from({ length: row!.tasks }, (_, task) => run(task)));
@@ -40,6 +49,6 @@ async function work(forMs: number): Promise<Work> {
 }
 
 await using load = await open(address);
-const durations = on(process, "message", { close: ["disconnect"] });
+const shifts = on(process, "message", { close: ["disconnect"] });
 process.send!("connected");
-for await (const [forMs] of durations) process.send!(await work(forMs));
+for await (const [shift] of shifts) process.send!(await work(shift));

@@ -1,42 +1,9 @@
-import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, rename, rm } from "node:fs/promises";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { expect, onTestFinished } from "vitest";
-import { run } from "../../../scripts/commands.mjs";
-import { packageManagerEnvironment } from "../../../scripts/install.mjs";
+import { isInHistory } from "../../support/built-release.ts";
 import { recordedOffers } from "../golden/releases.ts";
 
-const root = fileURLToPath(new URL("../../..", import.meta.url));
-
-const isHere = (commit: string): boolean =>
-  spawnSync("git", ["cat-file", "-e", commit], { cwd: root, stdio: "ignore" }).status === 0;
+export { builtRelease } from "../../support/built-release.ts";
 
 export const RELEASES = recordedOffers().map(({ commit }) => ({
   commit,
-  title: isHere(commit) ? commit : `${commit} (not in this clone's history)`,
+  title: isInHistory(commit) ? commit : `${commit} (not in this clone's history)`,
 }));
-
-async function succeed(cwd: string, command: string, ...args: readonly string[]): Promise<void> {
-  const options = { cwd, env: packageManagerEnvironment(), isQuiet: true };
-  const { code, output } = await run(command, args, options);
-  expect(code, output).toBe(0);
-}
-
-/** The CLI of a release, built as its users built it. The build is kept for other tests and later runs. */
-export async function builtRelease(commit: string): Promise<string> {
-  const kept = join(root, ".cache/releases", commit);
-  const cli = join(kept, "packages/server/dist/cli.js");
-  if (existsSync(cli)) return cli;
-  await mkdir(dirname(kept), { recursive: true });
-  const directory = await mkdtemp(`${kept}-`);
-  onTestFinished(() => rm(directory, { recursive: true, force: true }));
-  await succeed(directory, "git", "clone", "--quiet", "--no-checkout", root, ".");
-  await succeed(directory, "git", "checkout", "--quiet", commit);
-  await succeed(directory, "npm", "start", "--", "--help");
-  await rename(directory, kept).catch((error: unknown) => {
-    if (!existsSync(cli)) throw error; // otherwise a concurrent test has built it
-  });
-  return cli;
-}

@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { EtcdLockFailedError } from "etcd3";
 import { conclave, etcd3, uniqueName } from "../libraries.ts";
 import type { Row } from "../row.ts";
 
@@ -13,18 +12,21 @@ export const lockContended: Row = {
   tasks: 8,
   libraries: {
     conclave: conclave((client) => () => client.locks.request(name, () => {})),
-    etcd3: etcd3((client) => async () => {
-      for (;;) {
-        try {
-          return await client
-            .lock(name)
-            .ttl(10)
-            .do(() => {});
-        } catch (error) {
-          if (!(error instanceof EtcdLockFailedError)) throw error;
-          await sleep(RETRY_MS);
+    etcd3: etcd3(async (client) => {
+      const { EtcdLockFailedError } = await import("etcd3");
+      return async () => {
+        for (;;) {
+          try {
+            return await client
+              .lock(name)
+              .ttl(10)
+              .do(() => {});
+          } catch (error) {
+            if (!(error instanceof EtcdLockFailedError)) throw error;
+            await sleep(RETRY_MS);
+          }
         }
-      }
+      };
     }),
   },
 };

@@ -1,0 +1,56 @@
+import { table } from "../servers/report.ts";
+import { ascending, figureText, median } from "../statistics.ts";
+
+/** By column, the figure of each round. */
+export type Figures = ReadonlyMap<string, readonly number[]>;
+
+/** A bound on Conclave's figure, or on its ratio to that of another column. */
+export interface Target {
+  readonly is: "≤" | "≥";
+  readonly bound: number;
+  readonly of?: string;
+}
+
+export interface Line {
+  readonly title: string;
+  readonly target?: Target;
+  readonly figures: Figures;
+  /** The program without which it has no figures. */
+  readonly needs?: string;
+}
+
+/** The medians. The first column is Conclave's. */
+export function summaryOf(columns: readonly string[], lines: readonly Line[]): string {
+  const cellsOf = (line: Line) =>
+    columns.map((column, at) => {
+      const rounds = line.figures.get(column);
+      if (rounds === undefined) return "–";
+      return at === 0 ? `**${figureText(median(rounds))}**` : figureText(median(rounds));
+    });
+  return table([
+    ["three members", ...columns, "target", "result"],
+    ["---", ...columns.map(() => "--:"), "---", "---"],
+    ...lines.map((line) => [line.title, ...cellsOf(line), ...verdictOf(line, columns[0]!)]),
+  ]);
+}
+
+function verdictOf({ target, figures }: Line, ours: string): readonly [string, string] {
+  if (target === undefined) return ["", ""];
+  const { is, bound, of } = target;
+  const text = `${is} ${bound}${of === undefined ? "" : ` × ${of}`}`;
+  const unit = of === undefined ? 1 : median(figures.get(of) ?? []);
+  const ratio = median(figures.get(ours) ?? []) / unit;
+  if (Number.isNaN(ratio)) return [text, "not measured"];
+  const isMet = is === "≤" ? ratio <= bound : ratio >= bound;
+  return [text, `${ratio.toFixed(2)}${of === undefined ? "" : " ×"}, ${isMet ? "met" : "missed"}`];
+}
+
+/** The median and the range of each column. */
+export function rangesOf({ title, figures, needs }: Line): string {
+  if (figures.size === 0) return `### ${title}\n\nNot measured: ${needs} is not installed.\n`;
+  const lines = [...figures].map(([column, rounds]) => {
+    const [least, most] = [ascending(rounds)[0]!, ascending(rounds).at(-1)!].map(figureText);
+    return [column, `**${figureText(median(rounds))}** (${least}–${most})`];
+  });
+  return `### ${title}\n\n${table([["", "median (range)"], ["---", "--:"], ...lines])}`;
+}

@@ -1,0 +1,138 @@
+import { builtRelease, isInHistory } from "../../support/built-release.ts";
+import { goWithEtcd } from "../../support/go-program.ts";
+import { separateHosts } from "../../support/hosts/network.ts";
+import { conclaveServer, etcdServer, python, redisServer } from "../../support/tools.ts";
+import { versionOf } from "../sdk/plan.ts";
+import { conditions, rowTables } from "../sdk/report.ts";
+import type { BenchServer, Plan } from "../sdk/row.ts";
+import { type Result, runRows, withServers } from "../sdk/runner.ts";
+import { floor, member, redis } from "../sdk/servers.ts";
+import type { Effort, Section } from "../section.ts";
+import { goPuts, ROUND_TRIP_MS, roundTrips } from "./measurements.ts";
+import { type Figures, type Line, rangesOf, summaryOf } from "./report.ts";
+import { type ClusterRow, clusterRows, RELEASE } from "./rows.ts";
+
+const KINDS = [
+  ["Conclave", "conclave"],
+  ["etcd", "etcd"],
+] as const;
+
+const GO_PUTS = {
+  name: "go-puts",
+  needs: "Go",
+  title: "Puts per second, one Go caller",
+  target: { is: "≥", bound: 1.2, of: "etcd" },
+} as const;
+const ROUND_TRIPS = {
+  name: "round-trips",
+  needs: "nft",
+  title: `Round trips for a lock, client beside the leader, ${ROUND_TRIP_MS} ms between hosts`,
+  target: { is: "≤", bound: 1.3 },
+} as const;
+
+const plan: Plan = {
+  title: "Locks on three members",
+  notes: [
+    [
+      "Every system has three servers, and syncs a grant to disk on a majority before it responds. Conclave and etcd are used through this SDK, with",
+      "all members as endpoints. redlock uses three Redis servers with `appendfsync always`, and retries after 10 ms; it has no queue and no fence, so",
+      "a holder often takes the lock again instead of handing it over. The floor is three bare Node processes that only queue the requests, replicate",
+      "them and sync them. A cycle acquires a lock, yields once and releases it. The Go caller uses each member for a third of the time.",
+    ].join("\n"),
+  ],
+  rows: clusterRows,
+  contestants: [
+    ...KINDS.map(([title, server]) => ({ title, library: "conclave", server })),
+    { title: "redlock", library: "redlock", server: "redis" },
+    { title: "floor", library: "floor", server: "floor" },
+    { title: RELEASE, library: "release", server: "release" },
+  ],
+  servers: {
+    conclave: member("conclave", conclaveServer, 3),
+    etcd: member("etcd", etcdServer, 3),
+    redis: redis("always", 3),
+    floor: floor(3),
+  },
+  versions: () => ({
+    Node: process.versions.node,
+    etcd: versionOf(etcdServer.path, /etcd Version: (\S+)/),
+    Redis: versionOf(redisServer.path, /v=(\S+)/),
+  }),
+};
+
+/** The first run builds the release. */
+async function release(): Promise<BenchServer | null> {
+  if (!isInHistory(RELEASE)) return null;
+  const command = [process.execPath, await builtRelease(RELEASE), "serve"];
+  return member("conclave", conclaveServer, 3, command)();
+}
+
+function lineOf(row: ClusterRow, results: readonly Result[]): Line {
+  const figure = row.intervalMs === undefined ? "operationsPerSecond" : "medianMs";
+  const columns = results
+    .filter((result) => result.row === row)
+    .map(
+      ({ contestant, rounds }) => [contestant.title, rounds.map((each) => each[figure])] as const,
+    );
+  return { ...row, figures: new Map(columns) };
+}
+
+async function goFigures(
+  running: ReadonlyMap<string, BenchServer>,
+  effort: Effort,
+): Promise<Figures> {
+  const figures = new Map<string, number[]>();
+  for (let round = 0; round < effort.rounds && goWithEtcd.present; round += 1) {
+    for (const [title, kind] of KINDS) {
+      const server = running.get(kind);
+      if (server) figures.set(title, [...(figures.get(title) ?? []), await goPuts(server, effort)]);
+    }
+  }
+  return figures;
+}
+
+async function roundTripFigures(effort: Effort): Promise<Figures> {
+  const figures = new Map<string, number[]>();
+  if (!separateHosts.present || !python.present) return figures;
+  for (const [title, kind] of etcdServer.present && !effort.isQuick ? KINDS : [KINDS[0]])
+    figures.set(title, await roundTrips(kind, effort));
+  return figures;
+}
+
+export const clusterSection: Section = {
+  name: "cluster",
+  title: plan.title,
+  rows: [...clusterRows, GO_PUTS, ROUND_TRIPS],
+  async run({ rows, effort: given, remark, progress }) {
+    // Short rounds, because there are many contestants.
+    const effort = { ...given, durationMs: given.durationMs / 2, warmUpMs: given.warmUpMs * 0.75 };
+    const chosen = clusterRows
+      .filter(({ name }) => rows.includes(name))
+      .map((row) => (effort.isQuick && row.processes ? { ...row, processes: 2 } : row));
+    const needsRelease = !effort.isQuick && chosen.some(({ libraries }) => "release" in libraries);
+    const servers = { ...(needsRelease && { release }), ...plan.servers };
+    const others: Line[] = [];
+    const results = await withServers(servers, progress, async (running) => {
+      const done = await runRows({ ...plan, rows: chosen }, running, effort, progress);
+      if (rows.includes(GO_PUTS.name))
+        others.push({ ...GO_PUTS, figures: await goFigures(running, effort) });
+      return done;
+    });
+    if (rows.includes(ROUND_TRIPS.name))
+      others.push({ ...ROUND_TRIPS, figures: await roundTripFigures(effort) });
+    // The two rows of the time to acquire belong together.
+    const isPaced = (row: ClusterRow) => Number(row.intervalMs !== undefined);
+    const ordered = chosen.toSorted((a, b) => isPaced(b) - isPaced(a));
+    const page = [
+      `## ${plan.title}\n`,
+      ...plan.notes.map((note) => `${note}\n`),
+      `${conditions(plan, effort, remark)}\n`,
+      summaryOf(
+        plan.contestants.map(({ title }) => title),
+        [...ordered.map((row) => lineOf(row, results)), ...others],
+      ),
+    ].join("\n");
+    const details = [page, ...rowTables(ordered, results), ...others.map(rangesOf)].join("\n");
+    return { page, details, drawings: new Map() };
+  },
+};

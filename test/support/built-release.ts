@@ -1,0 +1,41 @@
+import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { mkdir, mkdtemp, rename, rm } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { run } from "../../scripts/commands.mjs";
+import { packageManagerEnvironment } from "../../scripts/install.mjs";
+
+const root = fileURLToPath(new URL("../..", import.meta.url));
+
+export const isInHistory = (commit: string): boolean =>
+  spawnSync("git", ["cat-file", "-e", commit], { cwd: root, stdio: "ignore" }).status === 0;
+
+/** Where {@link builtRelease} keeps a release. */
+export const releaseFolder = (commit: string): string => join(root, ".cache/releases", commit);
+
+async function succeed(cwd: string, command: string, ...args: readonly string[]): Promise<void> {
+  const options = { cwd, env: packageManagerEnvironment(), isQuiet: true };
+  const { code, output } = await run(command, args, options);
+  if (code !== 0) throw new Error(`${command} ${args.join(" ")} exited with ${code}: ${output}`);
+}
+
+/** The CLI of a release, built as its users built it. The build is kept for other tests and later runs. */
+export async function builtRelease(commit: string): Promise<string> {
+  const kept = releaseFolder(commit);
+  const cli = join(kept, "packages/server/dist/cli.js");
+  if (existsSync(cli)) return cli;
+  await mkdir(dirname(kept), { recursive: true });
+  const directory = await mkdtemp(`${kept}-`);
+  try {
+    await succeed(directory, "git", "clone", "--quiet", "--no-checkout", root, ".");
+    await succeed(directory, "git", "checkout", "--quiet", commit);
+    await succeed(directory, "npm", "start", "--", "--help");
+    await rename(directory, kept).catch((error: unknown) => {
+      if (!existsSync(cli)) throw error; // otherwise a concurrent test has built it
+    });
+    return cli;
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
+}
