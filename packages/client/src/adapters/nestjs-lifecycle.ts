@@ -1,5 +1,5 @@
 import { pause } from "../abort.ts";
-import type { Client } from "../client.ts";
+import { type Client, connect } from "../client.ts";
 import { type Duration, durationMs } from "../limits.ts";
 import type { ConnectOptions } from "../options.ts";
 import {
@@ -44,6 +44,13 @@ const applicationsOfInstances = new WeakMap<object, ClientLifecycle>();
 /** The application that created a provider or controller. For any other object, the one that started last. */
 export function applicationOf(instance: object): Application | undefined {
   return applicationsOfInstances.get(instance) ?? [...running].at(-1);
+}
+
+export async function connected(options: ConclaveModuleOptions): Promise<Client> {
+  const { client, endpoints, grace: _, ...more } = options;
+  if (client !== undefined) return client;
+  if (endpoints !== undefined) return connect(endpoints, more);
+  throw new TypeError("ConclaveModule requires either endpoints or client");
 }
 
 /** Starts the decorated methods once the application has started, and stops them when it closes. */

@@ -1,5 +1,5 @@
-import { type Client, connect } from "../client.ts";
-import { ClientLifecycle, type ConclaveModuleOptions } from "./nestjs-lifecycle.ts";
+import type { Client } from "../client.ts";
+import { ClientLifecycle, type ConclaveModuleOptions, connected } from "./nestjs-lifecycle.ts";
 
 export {
   ClusterCron,
@@ -123,11 +123,4 @@ export class ConclaveModule {
       exports: [CONCLAVE],
     };
   }
-}
-
-async function connected(options: ConclaveModuleOptions): Promise<Client> {
-  const { client, endpoints, grace: _, ...more } = options;
-  if (client !== undefined) return client;
-  if (endpoints !== undefined) return connect(endpoints, more);
-  throw new TypeError("ConclaveModule requires either endpoints or client");
 }
