@@ -1,4 +1,4 @@
-import { useEffect } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { exact, span } from "./format.ts";
 import { connection, isSignInNeeded, latest } from "./live.ts";
 import { useNow } from "./now.ts";
@@ -12,11 +12,6 @@ import { useSignal } from "./signal.ts";
 export function App() {
   const isSignedOut = useSignal(isSignInNeeded);
   const { path } = usePlace();
-  useEffect(() => {
-    // On a narrow screen the list of pages scrolls.
-    const current = document.querySelector("nav [aria-current]");
-    current?.scrollIntoView({ block: "nearest", inline: "nearest" });
-  }, [path]);
   if (isSignedOut) return <SignIn />;
   const Shown = pages.find((page) => page.path === path)?.Page ?? NotFound;
   return (
@@ -29,13 +24,7 @@ export function App() {
           <img src="/ui/icon.svg" alt="" width="20" height="20" />
           Conclave
         </div>
-        <nav aria-label="Pages">
-          {pages.map(({ path: to, title }) => (
-            <Link key={to} to={addressOf(to)} isCurrent={to === path}>
-              {title}
-            </Link>
-          ))}
-        </nav>
+        <Tabs path={path} />
         <Status />
       </aside>
       <div class="content">
@@ -43,6 +32,29 @@ export function App() {
         <Shown />
       </div>
     </div>
+  );
+}
+
+/** On a narrow screen the tabs scroll sideways. The current one is centered when they appear, and whenever their width changes. */
+function Tabs({ path }: { readonly path: string }) {
+  const tabs = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    const nav = tabs.current!;
+    const observer = new ResizeObserver(() => {
+      const current = nav.querySelector("[aria-current]")?.getBoundingClientRect();
+      if (current) nav.scrollLeft += current.left - (innerWidth - current.width) / 2;
+    });
+    observer.observe(nav);
+    return () => observer.disconnect();
+  }, [path]);
+  return (
+    <nav aria-label="Pages" ref={tabs}>
+      {pages.map(({ path: to, title }) => (
+        <Link key={to} to={addressOf(to)} isCurrent={to === path}>
+          {title}
+        </Link>
+      ))}
+    </nav>
   );
 }
 

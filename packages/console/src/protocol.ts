@@ -131,7 +131,6 @@ export interface LockTotals {
 }
 
 export interface LongWait {
-  readonly kind: QueueKind;
   readonly name: string;
   /** Milliseconds since 1970, by the waiter's clock; null if unknown. */
   readonly sinceMs: number | null;

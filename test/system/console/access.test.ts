@@ -7,7 +7,13 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../support/free-ports.ts";
 import { ProcessCluster } from "../../support/process-cluster.ts";
 import { chromium, missingOf } from "../../support/tools.ts";
-import { accessibilityProblems, browserOfSuite, openPage, takeScreenshots } from "./browser.ts";
+import {
+  accessibilityProblems,
+  browserOfSuite,
+  isCurrentTabHidden,
+  openPage,
+  takeScreenshots,
+} from "./browser.ts";
 import { addEntry, at, startMember } from "./shop.ts";
 
 /** Allows for a busy machine. */
@@ -59,6 +65,25 @@ describe.skipIf(!chromium.present)(`access to the console${missingOf([chromium])
       await page.getByText("0 of 20 leases").waitFor();
       await takeScreenshots(page, "members");
       expect(await accessibilityProblems(page)).toEqual([]);
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
+    "the current tab is on a phone's screen after a sign-in",
+    async () => {
+      const { url, client } = await startMember({ bcryptCost: 4 });
+      await client.users.addRole("root");
+      await client.users.add("root", "root-password");
+      await client.users.grantRole("root", "root");
+      await client.users.enableAuth();
+      const page = await openPage(browser(), `${url}/ui/events`);
+      await page.setViewportSize({ width: 390, height: 800 });
+      await page.getByRole("textbox", { name: "User" }).fill("root");
+      await page.getByLabel("Password").fill("root-password");
+      await page.getByRole("button", { name: "Sign in" }).click();
+      await page.getByRole("link", { name: "Events" }).waitFor();
+      await expect.poll(() => isCurrentTabHidden(page), { timeout: 10_000 }).toBe(false);
     },
     TIMEOUT_MS,
   );

@@ -85,7 +85,14 @@ export async function takeScreenshot(page: Page, name: string): Promise<void> {
   await page.screenshot({ path: join(SCREENSHOTS, `${name}.png`) });
 }
 
-/** Saves light, dark, wide and narrow screenshots, and checks that the page does not overflow. */
+/** Whether a part of the current page's tab is off screen. */
+export function isCurrentTabHidden(page: Page): Promise<boolean> {
+  return page.evaluate(`[...document.querySelectorAll("aside nav [aria-current]")]
+    .map((tab) => tab.getBoundingClientRect())
+    .some(({ left, right }) => left < 0 || right > innerWidth)`);
+}
+
+/** Saves light, dark, wide and narrow screenshots, and checks that the page does not overflow or hide its tab. */
 export async function takeScreenshots(page: Page, name: string): Promise<void> {
   for (const colorScheme of ["light", "dark"] as const) {
     await page.emulateMedia({ colorScheme });
@@ -97,6 +104,7 @@ export async function takeScreenshots(page: Page, name: string): Promise<void> {
       await takeScreenshot(page, `${name}-${colorScheme}-${size}`);
       const beyond = "document.documentElement.scrollWidth - innerWidth";
       expect(await page.evaluate(beyond), `${name} is too wide for ${width} pixels`).toBe(0);
+      await expect.poll(() => isCurrentTabHidden(page), { timeout: 10_000 }).toBe(false);
     }
   }
   await page.emulateMedia({ colorScheme: "light" });

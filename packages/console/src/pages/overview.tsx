@@ -173,10 +173,10 @@ function LongestWaits({ locks }: Pick<Overview, "locks">) {
   return (
     <Section
       title="Longest waits"
-      about={waiting > 0 && `${plural(waiting, "waiter")} across all locks and elections`}
+      about={waiting > 0 && `${plural(waiting, "waiter")} across all locks`}
     >
       {longest.length === 0 ? (
-        <Empty title="No waiters">Contended locks and elections appear here.</Empty>
+        <Empty title="No waiters">Contended locks appear here.</Empty>
       ) : (
         <div class="table">
           <table>
@@ -190,10 +190,10 @@ function LongestWaits({ locks }: Pick<Overview, "locks">) {
               </tr>
             </thead>
             <tbody>
-              {longest.map(({ name, kind, holder, waiter, sinceMs, waiting: inLine }) => (
+              {longest.map(({ name, holder, waiter, sinceMs, waiting: inLine }) => (
                 <tr key={name}>
                   <td class="name">
-                    <Link to={addressOf(`${kind}s`, { name })}>{name}</Link>
+                    <Link to={addressOf("locks", { name })}>{name}</Link>
                   </td>
                   <td data-name="holder">
                     <Who owner={holder} />

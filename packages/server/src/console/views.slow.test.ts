@@ -136,6 +136,20 @@ describe("shards", { timeout: TIMEOUT_MS }, () => {
 });
 
 describe("keys and locks", { timeout: TIMEOUT_MS }, () => {
+  test("the overview counts neither leaders as holders nor standby candidates as waiters", async () => {
+    const { client, read } = await startConsole();
+    const election = client.election("billing");
+    await election.campaign();
+    election.campaign().catch(() => {}); // rejects when the client closes
+    await expect.poll(() => election.candidates()).toHaveLength(2);
+    for (const _ of ["holder", "waiter"]) {
+      const { leaseId } = await client.leases.grant("10m");
+      await client.kv.put(`till/${leaseId.toString(16)}`, "", { leaseId });
+    }
+    const { locks } = await read("overview", {}, ({ locks }) => locks !== null);
+    expect(locks).toMatchObject({ held: 1, waiting: 1, longest: [{ name: "till", waiting: 1 }] });
+  });
+
   test("internal keys and locks are hidden unless they are requested, in any namespace", async () => {
     const { client, read } = await startConsole();
     const { leaseId } = await client.leases.grant("10m");

@@ -1,5 +1,4 @@
-import type { KeyValue } from "@conclave/client/internal";
-import type { LockTotals, LongWait, MemberStatus, Overview } from "@conclave/console";
+import type { LockTotals, MemberStatus, Overview } from "@conclave/console";
 import { AlarmType } from "@conclave/wire";
 import type { Member } from "../../member/member.ts";
 import type { Queue } from "../feed/queue-feed.ts";
@@ -7,7 +6,7 @@ import type { ViewContext } from "../feed/view-context.ts";
 import { JOB_QUEUES } from "./job-queues.ts";
 import { failuresIn } from "./listed.ts";
 import { ONCES } from "./onces.ts";
-import { ownerOfCandidate, ownerOfEntry, sinceMsOf } from "./owner.ts";
+import { ownerOfEntry, sinceMsOf } from "./owner.ts";
 import { isReadable, readableQueues } from "./readable-queues.ts";
 import { SCHEDULES } from "./schedules.ts";
 import { unhealthyInstances } from "./services.ts";
@@ -43,7 +42,9 @@ export function readOverview(context: ViewContext): Overview {
       shardGroups: failuresIn(context, SHARD_GROUPS),
       instances: unhealthyInstances(context),
     },
-    locks: feed.isComplete ? totalsOf(context) : null,
+    locks: feed.isComplete
+      ? feed.cached(`totals ${context.rights}`, () => countLocks(context))
+      : null,
   };
 }
 
@@ -73,51 +74,31 @@ function roleOf(isLeader: boolean, isLearner: boolean): MemberStatus["role"] {
   return isLearner ? "learner" : "follower";
 }
 
-interface Contended {
-  readonly queue: Queue;
-  readonly holder: KeyValue | undefined;
-  readonly waiter: KeyValue;
-  readonly waiting: number;
-  readonly sinceMs: number | null;
-}
+/** Elections are left out: a standby candidate waits for as long as the leader is healthy. */
+const isUserLock = (queue: Queue): boolean => !queue.isInternal && !queue.isElection;
 
-/** Owners are not cached, because a candidate's process may become known later. */
-function totalsOf(context: ViewContext): LockTotals {
-  const totals = context.feed.cached(`totals ${context.rights}`, () => countLocks(context));
-  return { ...totals, longest: totals.longest.map((each) => longWaitOf(context, each)) };
-}
-
-function longWaitOf(context: ViewContext, contended: Contended): LongWait {
-  const { queue, holder, waiter, waiting, sinceMs } = contended;
-  const ownerOf = (kv: KeyValue) =>
-    queue.isElection ? ownerOfCandidate(context, kv) : ownerOfEntry(kv);
-  return {
-    kind: queue.isElection ? "election" : "lock",
-    name: queue.name,
-    sinceMs,
-    waiter: ownerOf(waiter),
-    holder: holder === undefined ? null : ownerOf(holder),
-    waiting,
-  };
-}
-
-function countLocks(context: ViewContext) {
+function countLocks(context: ViewContext): LockTotals {
   // Most queues have one entry, which holds the lock.
-  let held = readableQueues(context).filter(({ isInternal }) => !isInternal).length;
+  let held = readableQueues(context).filter(isUserLock).length;
   let waiting = 0;
-  const waits: Contended[] = [];
+  const waits = [];
   for (const queue of context.feed.shared) {
-    if (queue.isInternal || !isReadable(context, queue)) continue;
-    const { standing } = queue;
+    if (!isUserLock(queue) || !isReadable(context, queue)) continue;
+    const { name, standing } = queue;
     const waiters = standing.filter(({ isWaiting }) => isWaiting);
     if (waiters.length === standing.length) held -= 1;
     const waiter = waiters[0]?.kv;
     if (waiter === undefined) continue;
     waiting += waiters.length;
     const holder = standing.find(({ isWaiting }) => !isWaiting)?.kv;
-    waits.push({ queue, holder, waiter, waiting: waiters.length, sinceMs: sinceMsOf(waiter) });
+    waits.push({ name, holder, waiter, waiting: waiters.length, sinceMs: sinceMsOf(waiter) });
   }
   // Waiters without a request time come last.
-  const longest = waits.sort((a, b) => (a.sinceMs ?? Infinity) - (b.sinceMs ?? Infinity));
-  return { held, waiting, longest: longest.slice(0, LONGEST_MAX) };
+  waits.sort((a, b) => (a.sinceMs ?? Infinity) - (b.sinceMs ?? Infinity));
+  const longest = waits.slice(0, LONGEST_MAX).map((wait) => ({
+    ...wait,
+    holder: wait.holder === undefined ? null : ownerOfEntry(wait.holder),
+    waiter: ownerOfEntry(wait.waiter),
+  }));
+  return { held, waiting, longest };
 }
