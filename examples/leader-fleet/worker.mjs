@@ -1,5 +1,4 @@
 /** A worker that campaigns, works while it is the leader, and stops as soon as its term ends. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "conclave/client";
 
 const [name, ...endpoints] = process.argv.slice(2);
@@ -16,7 +15,7 @@ async function work(term) {
   for (let run = 1; !term.signal.aborted; run += 1) {
     // The write commits only during this term, so a paused leader cannot overwrite its successor's data.
     await term.kv.put("last-run", JSON.stringify({ by: name, run, fence: term.fence }));
-    await sleep(200, undefined, { signal: term.signal });
+    await client.sleep("200ms", { signal: term.signal });
   }
 }
 

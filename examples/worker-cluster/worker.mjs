@@ -1,5 +1,4 @@
 /** One of several workers that form their own cluster, without any other service. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "conclave/client";
 import { startServer } from "conclave/server";
 
@@ -35,7 +34,7 @@ async function work(term) {
   console.log(`${NAME} leads, fence ${term.fence}`);
   while (!term.signal.aborted) {
     await term.kv.put("last-run", NAME); // commits only while this term lasts
-    await sleep(500, undefined, { signal: term.signal });
+    await client.sleep("500ms", { signal: term.signal });
   }
 }
 

@@ -1,5 +1,5 @@
 import { KV } from "@conclave/wire";
-import { onAbort } from "./abort.ts";
+import { OperationLimit, onAbort, pause } from "./abort.ts";
 import { Admin } from "./admin/admin.ts";
 import { Users } from "./admin/users.ts";
 import { checkOptions, must, type Rules } from "./arguments.ts";
@@ -343,6 +343,25 @@ export class Client implements AsyncDisposable {
    */
   async live<T>(key: Bytes, codec: ValueCodec<T>, options: LiveOptions<T> = {}): Promise<Live<T>> {
     return openLive(this.#context, key, codec, options);
+  }
+
+  /**
+   * Waits on the client's clock. Unlike `setTimeout`, it follows virtual time in a simulation, so a loop that uses it can be tested there.
+   *
+   * @throws ConclaveError CANCELLED as soon as `signal` aborts, or CLOSED when the client has closed; RangeError for an invalid duration
+   * @example
+   * ```ts
+   * await client.locks.request("poller", async (lock) => {
+   *   await client.sleep("50ms", { signal: lock.signal });
+   * });
+   * ```
+   */
+  async sleep(duration: Duration, options: Pick<CallOptions, "signal"> = {}): Promise<void> {
+    checkOptions(options, { signal: "signal" });
+    const { runtime, closed } = this.#context;
+    using limit = new OperationLimit(runtime.clock, "sleep", options);
+    limit.alsoEndWith(closed);
+    await pause(runtime.clock, durationMs(duration, "duration"), limit.signal);
   }
 
   /**

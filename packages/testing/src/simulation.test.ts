@@ -39,6 +39,31 @@ test("a client paused beyond its lease finds its lock lost before any of its cod
     sim.history.check(mutualExclusion("order/42"), monotonicFences());
   }));
 
+test("a client sleeps in virtual time, and not while its process is paused", () =>
+  simulate({ members: 1, seed: 1 }, async (sim) => {
+    const client = sim.client();
+    const startMs = sim.nowMs;
+    await client.sleep("5s");
+    expect(sim.nowMs - startMs).toBeCloseTo(5_000, -1);
+    const woke = client.sleep("1s").then(() => sim.nowMs);
+    await sim.pause(client, "30s");
+    expect((await woke) - startMs).toBeCloseTo(35_000, -1);
+  }));
+
+test("a sleep ends when its signal aborts or its client closes, and rejects invalid arguments", () =>
+  simulate({ members: 1, seed: 1 }, async (sim) => {
+    const client = sim.client();
+    const stop = new AbortController();
+    const cancelled = client.sleep("1h", { signal: stop.signal });
+    stop.abort();
+    await expect(cancelled).rejects.toMatchObject({ code: "CANCELLED" });
+    await expect(client.sleep(-1)).rejects.toThrow(RangeError);
+    await expect(client.sleep(1, { signal: 1 as never })).rejects.toThrow(TypeError);
+    const closed = expect(client.sleep("1h")).rejects.toMatchObject({ code: "CLOSED" });
+    await client.close();
+    await closed;
+  }));
+
 async function story(sim: Simulation): Promise<void> {
   const [a, b] = [sim.client(), sim.client()];
   const read = (async () => {

@@ -53,7 +53,7 @@ export interface SimulateOptions {
   readonly networkDelay?: Duration;
   /** The maximum duration of a disk sync. Default 2 ms. */
   readonly diskDelay?: Duration;
-  /** The maximum virtual time that a wait may take before it fails, excluding explicit sleeps. Default `"10m"`. */
+  /** The maximum virtual time that a wait may take before it fails, excluding `sim.advance` and `sim.sleep`. Default `"10m"`. */
   readonly limit?: Duration;
 }
 
@@ -76,7 +76,7 @@ export type SimulatedClientOptions = Omit<ConnectOptions, "tls" | "auth" | "tran
  *
  * Time advances only inside {@link Simulation.run} and while a method of the simulation is awaited. It jumps to the next scheduled event as
  * soon as no promise can make progress. Inside `run`, await only simulated operations, such as client calls and `sim.sleep`: virtual time does
- * not wait for real sockets, files or timers.
+ * not wait for real sockets, files or timers. Code under test should wait with `client.sleep`.
  *
  * @example
  * ```ts
