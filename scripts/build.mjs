@@ -3,7 +3,7 @@
  * `node scripts/build.mjs [--install] [--types] [client] [server] [testing]`: builds the named packages, or all published ones, if their
  * sources have changed. --install installs dependencies first, and --types also generates declarations.
  */
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
@@ -132,6 +132,7 @@ async function finish(name, dist) {
   // The console is bundled separately, so the source maps do not list its dependency.
   const others = name === "server" ? [join(root, "node_modules/preact")] : [];
   writeLicenses(dist, bundled, others);
+  copyFileSync(join(root, "LICENSE"), join(dist, "LICENSE")); // for a package that is published alone
   if (name === "server") await copyLevel(join(dist, "level"));
 }
 

@@ -28,9 +28,11 @@ describe.each(PUBLISHED)("the package in %s as it is published", { timeout: 120_
     expect(messages.map((message) => formatMessage(message, manifest))).toEqual([]);
   });
 
-  test("every entry point has correct types for import, require and older compilers", async () => {
+  test("it has the license, and every entry point has correct types for import, require and older compilers", async () => {
     const args = ["pack", "--json", "--ignore-scripts", "--pack-destination", tarballs];
     const packed = JSON.parse(execFileSync("npm", args, { cwd: directory, encoding: "utf8" }));
+    const files = packed[0].files.map(({ path }: { path: string }) => path);
+    expect(files).toContain(folder === "." ? "LICENSE" : "dist/LICENSE");
     const tarball = readFileSync(join(tarballs, packed[0].filename));
     const analysis = await checkPackage(createPackageFromTarballData(new Uint8Array(tarball)));
     expect(analysis.types === false ? [{ kind: "Untyped" }] : analysis.problems).toEqual([]);

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import {
   mkdir,
   mkdtemp,
@@ -89,6 +90,14 @@ describe("a project that installed the tarball", { timeout }, () => {
     const file = join(project, "node_modules/conclave/packages", path, "LICENSES");
     const text = await readFile(file, "utf8");
     for (const name of names) expect(text).toContain(`# ${name}\n`);
+  });
+
+  test("has the pages and images that its README links to", async () => {
+    const installed = join(project, "node_modules/conclave");
+    const readme = await readFile(join(installed, "README.md"), "utf8");
+    const links = [...readme.matchAll(/\]\((?!\w+:)([^)#\s]+)/g)].map(([, link = ""]) => link);
+    expect(links).toContain("docs/console.png");
+    expect(links.filter((link) => !existsSync(join(installed, link)))).toEqual([]);
   });
 
   test("has no source maps, and no file that refers to one", async () => {
