@@ -6,10 +6,9 @@ import { CommandFailed, readJson, root, run } from "./commands.mjs";
 import { fingerprintOf, isStamped, writeStamp } from "./fingerprint.mjs";
 import { withLock } from "./lock.mjs";
 
-const STAMP = join(root, "node_modules/.conclave-installed");
-
-/** Covers every file that determines the contents of node_modules. */
-function installFingerprint() {
+/** Covers every file that determines the contents of node_modules. @param {string} folder */
+function installFingerprint(folder) {
+  if (folder !== ".") return fingerprintOf([`${folder}/package.json`, `${folder}/pnpm-lock.yaml`]);
   const packages = readdirSync(join(root, "packages")).map((name) => `packages/${name}`);
   const manifests = [".", "test", ...packages].map((name) => `${name}/package.json`);
   return fingerprintOf([...manifests, "pnpm-lock.yaml", "pnpm-workspace.yaml", ".npmrc"]);
@@ -27,20 +26,25 @@ export function packageManagerEnvironment() {
   return { ...Object.fromEntries(own), CI: "true" };
 }
 
-/** pnpm is run through npx, so that only Node and git are required. */
-export async function install() {
-  if (isStamped(STAMP, installFingerprint())) return;
+/**
+ * pnpm is run through npx, so that only Node and git are required.
+ * @param {"." | "site"} [folder] the site is a workspace of its own, so that only `npm run docs` installs its tools
+ */
+export async function install(folder = ".") {
+  const stamp = join(root, folder, "node_modules/.conclave-installed");
+  if (isStamped(stamp, installFingerprint(folder))) return;
   await withLock("install", async () => {
-    const fingerprint = installFingerprint();
-    if (isStamped(STAMP, fingerprint)) return;
+    const fingerprint = installFingerprint(folder);
+    if (isStamped(stamp, fingerprint)) return;
     const { packageManager } = readJson(join(root, "package.json"));
     process.stderr.write(`installing dependencies with ${packageManager} ...\n`);
     const args = ["--yes", packageManager, "install", "--frozen-lockfile", "--ignore-scripts"];
     const { code, output } = await run("npx", args, {
+      cwd: join(root, folder),
       env: packageManagerEnvironment(),
       isQuiet: true,
     });
     if (code !== 0) throw new CommandFailed("installing dependencies failed", output);
-    writeStamp(STAMP, fingerprint);
+    writeStamp(stamp, fingerprint);
   });
 }

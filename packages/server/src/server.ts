@@ -48,6 +48,7 @@ import { registerCertificateMetrics } from "./tls/certificate-metrics.ts";
 
 export type { RunningServer } from "./running-server.ts";
 
+/** What a program can supply to {@link startServer} besides its options. */
 export interface ServerServices {
   /** Receives the server's log. Default: the log is written to `logOutputs`, or discarded if that is not set either. */
   readonly logger?: Logger;

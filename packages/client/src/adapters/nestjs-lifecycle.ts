@@ -10,7 +10,7 @@ import {
   startsOf,
 } from "./nestjs-methods.ts";
 
-/** Options of {@link ConclaveModule}: the endpoints and the options of {@link connect}, or a client. */
+/** Options of {@link ConclaveModule}: the endpoints and the options of `connect`, or a client. */
 export interface ConclaveModuleOptions extends ConnectOptions {
   /** The client URLs of the members. */
   readonly endpoints?: string | readonly string[];

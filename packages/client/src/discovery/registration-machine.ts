@@ -3,6 +3,7 @@ import type { EndpointStatus, Holder, Instance } from "./endpoint.ts";
 import type { Health } from "./health.ts";
 
 /**
+ * The state of a registration.
  * - `starting`: not registered yet
  * - `registered`: the address is visible to callers, also while it drains or is listed by another worker on the same port
  * - `unhealthy`: removed or marked because of the health check

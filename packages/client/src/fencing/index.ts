@@ -1,6 +1,7 @@
 /**
  * Helpers that check fencing tokens at the protected resource. This entry has no dependencies, so services that hold no locks themselves can
  * use it.
+ * @module
  */
 export { type FenceGate, type FenceStore, fenceGate, memoryFenceStore } from "./fence-gate.ts";
 export { type FenceToken, fenceRevision, fenceText, StaleFenceError } from "./fence-token.ts";

@@ -1,6 +1,7 @@
 /**
  * Runs the SDK over `@grpc/grpc-js` instead of its built-in gRPC transport, for applications whose interceptors, proxies or tracing depend on
  * it. `@grpc/grpc-js` is a peer dependency, so the application's own copy is used.
+ * @module
  */
 import type { OpenTransport } from "../transport/h2.ts";
 import { GrpcCaller, type GrpcTransportOptions } from "./grpc-caller.ts";

@@ -1,5 +1,6 @@
 /** The log levels, named as in etcd's `--log-level`, from least to most severe. */
 export const logLevels = ["debug", "info", "warn", "error", "panic", "fatal"] as const;
+/** The severity of a log entry. */
 export type LogLevel = (typeof logLevels)[number];
 
 /** The log formats, named as in etcd's `--log-format`: "console" is human-readable text, and "json" is one object per line. */

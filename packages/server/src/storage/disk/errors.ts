@@ -38,6 +38,7 @@ export class StateCorruption extends Error {
   override readonly name = "StateCorruption";
 }
 
+/** Why a data directory cannot be used. */
 export type DataDirectoryErrorCode =
   /** The directory is not empty, and contains no Conclave data. */
   | "FOREIGN"

@@ -1,0 +1,84 @@
+import { dirname, relative } from "node:path";
+import { readJson, root } from "../../scripts/commands.mjs";
+import { anchorOf, Manual } from "../manual.mjs";
+import { TOPICS } from "../topics.mjs";
+
+const { description, version } = readJson(`${root}/package.json`);
+const topics = TOPICS.map(({ title }) => ({ text: title, link: `/api.md#${anchorOf(title)}` }));
+const api = [{ text: "API reference", link: "/api.md", items: topics }];
+const API_PATHS = ["api", "modules", "classes", "functions", "interfaces", "types", "variables"];
+
+/** Opened as a file, a page cannot load its modules or resolve paths from the site's root. This keeps its styles, images and links working. */
+const openedAsFile = (top) => `<script>
+if (location.protocol === "file:") for (const name of ["href", "src"]) for (const element of document.querySelectorAll(\`[\${name}^="/"]\`))
+  element.setAttribute(name, "${top}" + element.getAttribute(name).replace(/\\/(#|$)/, "/index.html$1"));
+</script>`;
+
+/**
+ * VitePress compiles each page as a Vue template, in which `<name>` and `{{` are syntax. These pages are written for GitHub, so they are passed
+ * through as HTML, which also builds much faster.
+ */
+function renderAsHtml(markdown) {
+  const render = markdown.render.bind(markdown);
+  markdown.render = (source, env) => {
+    const html = render(source, env);
+    if (env.realPath === undefined) return html; // for the search index
+    return `<div v-html="${markdown.utils.escapeHtml(JSON.stringify(html))}" />`;
+  };
+}
+
+/** Highlighting is the largest cost of a build, and each page is rendered again for the search index. */
+function highlightOnce({ options }) {
+  const { highlight } = options;
+  const known = new Map();
+  options.highlight = (...args) => {
+    const key = args.join("\0");
+    if (!known.has(key)) known.set(key, highlight(...args));
+    return known.get(key);
+  };
+}
+
+export default {
+  title: "Conclave",
+  description,
+  srcDir: ".cache/pages",
+  cacheDir: ".cache/vite",
+  head: [["link", { rel: "icon", href: "data:," }]],
+  metaChunk: true,
+  ignoreDeadLinks: [/^https?:/],
+  markdown: {
+    theme: "github-dark", // a second theme would double the time spent highlighting
+    attrs: { disable: true },
+    anchor: { slugify: anchorOf },
+    config(markdown) {
+      highlightOnce(markdown);
+      renderAsHtml(markdown);
+    },
+  },
+  vite: { build: { chunkSizeWarningLimit: 3_000 } }, // the search index is one file, loaded on demand
+  transformHtml: (html, _, { page }) =>
+    html.replace("</body>", () => `${openedAsFile(relative(dirname(page), ".") || ".")}</body>`),
+  themeConfig: {
+    nav: [
+      { text: "Manual", link: "/", activeMatch: "^/($|docs/|examples/)" },
+      { text: "API reference", link: "/api.md" },
+      { text: version, link: "/CHANGELOG.md" },
+    ],
+    sidebar: {
+      ...Object.fromEntries(API_PATHS.map((path) => [`/${path}`, api])),
+      "/": [{ text: "Quick start", link: "/" }, ...new Manual(root).navigation(), ...api],
+    },
+    outline: [2, 3],
+    search: {
+      provider: "local",
+      // Otherwise a word such as "fence" finds a dozen properties before the page that explains it.
+      options: {
+        miniSearch: {
+          searchOptions: {
+            boostDocument: (id) => (/^\/docs\/(?!inside|bench)/.test(id) ? 2.5 : 1),
+          },
+        },
+      },
+    },
+  },
+};

@@ -1,0 +1,19 @@
+/** Builds the site. scripts/docs.mjs loads this file once the tools are installed. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { build } from "vitepress";
+import { root } from "../scripts/commands.mjs";
+import { writeApiReference } from "./api.mjs";
+import { Manual } from "./manual.mjs";
+
+/** @param {string} outDir */
+export async function buildSite(outDir) {
+  const site = join(root, "site");
+  const sources = join(site, ".cache/pages");
+  await writeApiReference(sources);
+  for (const [path, contents] of new Manual(root).pages()) {
+    mkdirSync(dirname(join(sources, path)), { recursive: true });
+    writeFileSync(join(sources, path), contents);
+  }
+  await build(site, { outDir });
+}

@@ -1,0 +1,94 @@
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { succeed } from "../compat/published/project.ts";
+import { root } from "./public-api.ts";
+
+const TIMEOUT_MS = 600_000;
+
+let out = "";
+/** The HTML of each page, by its path from the site's root. */
+const pages = new Map<string, string>();
+
+beforeAll(async () => {
+  out = await mkdtemp(join(tmpdir(), "conclave-site-"));
+  await succeed(root, ["npm", "run", "docs", "--", out]);
+  for (const file of readdirSync(out, { recursive: true, encoding: "utf8" })) {
+    if (file.endsWith(".html")) pages.set(`/${file}`, readFileSync(join(out, file), "utf8"));
+  }
+}, TIMEOUT_MS);
+
+afterAll(() => rm(out, { recursive: true, force: true }));
+
+/** The files and anchors of the site that some HTML of `page` refers to. */
+function linksIn(page: string, html = pages.get(page)!) {
+  return [...html.matchAll(/<(?:a|img|link) [^>]*?(?:href|src)="(?!\w+:)([^"]+)"/g)].map(
+    ([, link = ""]) => {
+      const [path = "", anchor] = decodeURI(link).split("#");
+      const absolute = path.startsWith("/") ? path : join(dirname(page), path);
+      return { path: path === "" ? page : absolute.replace(/\/$/, "/index.html"), anchor };
+    },
+  );
+}
+
+test("every link and image leads to a file of the site, and every anchor to a heading", () => {
+  const broken = [...pages.keys()].flatMap((page) =>
+    linksIn(page)
+      .filter(({ path, anchor }) =>
+        anchor && pages.has(path)
+          ? !pages.get(path)!.includes(` id="${anchor}"`)
+          : !existsSync(join(out, path)),
+      )
+      .map(({ path, anchor }) => `${page}: ${path}#${anchor}`),
+  );
+  expect([...new Set(broken)]).toEqual([]);
+});
+
+test("every page of the manual is in the navigation", () => {
+  const [sidebar = ""] =
+    /<aside class="VPSidebar".*?<\/aside>/s.exec(pages.get("/index.html")!) ?? [];
+  const listed = linksIn("/index.html", sidebar).map(({ path }) => path);
+  const manual = readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
+    .filter((file) => file.endsWith(".md") && file !== "errors.md") // only points to its new place
+    .map((file) => `/docs/${file.replace(/\.md$/, ".html")}`);
+  expect(manual.length).toBeGreaterThan(40);
+  expect(listed).toEqual(expect.arrayContaining([...manual, "/api.html"]));
+});
+
+test("the API reference lists every export with a summary, and starts with the three uses", () => {
+  const index = pages.get("/api.html")!;
+  const topics = [...index.matchAll(/<h2 id="([^"]+)"/g)].map(([, id]) => id);
+  expect(topics.slice(0, 3)).toEqual([
+    "leaders-and-shards",
+    "critical-sections",
+    "service-discovery",
+  ]);
+  const rows = [...index.matchAll(/<td><a href="([^"]+)">.*?<\/td>\s*<td>(?!<\/td>)/g)];
+  const exported = [...pages.keys()].filter((page) => /^\/(?!modules)\w+\/conclave_/.test(page));
+  expect(rows.map(([, page]) => page).sort()).toEqual(exported.sort());
+});
+
+test("the API reference covers the public entries only, at the paths of earlier releases", () => {
+  const paths = [...pages.keys()];
+  expect(paths).toEqual(
+    expect.arrayContaining([
+      "/functions/conclave_client.connect.html",
+      "/functions/conclave_client_fencing.sqlFence.html",
+      "/functions/conclave_server.startServer.html",
+      "/functions/conclave_testing.simulate.html",
+    ]),
+  );
+  expect(paths.filter((page) => /^\/modules.*_(internal|simulation|cluster)/.test(page))).toEqual(
+    [],
+  );
+  const client = pages.get("/classes/conclave_client.Client.html");
+  expect(client).toContain('id="close"');
+  expect(client).not.toContain('id="context"'); // marked as internal
+});
+
+test("the site's tools are locked without a registry host, and are not in the repository's own lockfile", () => {
+  expect(readFileSync(join(root, "site/pnpm-lock.yaml"), "utf8")).not.toMatch(/https?:\/\//);
+  expect(readFileSync(join(root, "pnpm-lock.yaml"), "utf8")).not.toMatch(/vitepress|typedoc/);
+});
