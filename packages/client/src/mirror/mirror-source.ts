@@ -107,7 +107,9 @@ export class MirrorSource {
   }
 
   async #readAndFollow(): Promise<NextStep> {
-    const error = await this.#follow(await this.#takeSnapshot());
+    const snapshot = await this.#takeSnapshot();
+    this.#stop.signal.throwIfAborted(); // The sink, or a caller that waited for the snapshot, may have stopped the source.
+    const error = await this.#follow(snapshot);
     if (!isKind(error, "lost")) throw error;
     this.#isRegressed = (error as ConclaveError).code === "REVISION_REGRESSED";
     return "again";
@@ -126,11 +128,10 @@ export class MirrorSource {
     this.#sink.onSnapshot(snapshot, isSameStore);
     this.#last = { ...snapshot, pairs: [] };
     this.#isRegressed = false;
-    signal.throwIfAborted(); // The sink may have stopped the source.
     return snapshot;
   }
 
-  /** Watches from the snapshot on. Resolves with the error that ended the watch. */
+  /** Watches from the snapshot on. Resolves with the error that ended the watch. Requires: the source is not stopped. */
   #follow({ revision, clusterId }: Snapshot): Promise<unknown> {
     return new Promise((resolve) => {
       const end = (error: unknown) => {
