@@ -4,6 +4,8 @@ import type { Clock } from "@conclave/base";
 import { watchPeerExit } from "./peer-exit.ts";
 import { type Route, routeOf } from "./route.ts";
 
+const EMPTY = Buffer.alloc(0);
+
 /** Identifies the remote end of a call's connection. */
 export interface PeerAddress {
   readonly remoteAddress: string;
@@ -81,10 +83,12 @@ export class SocketLink implements ByteLink {
     const last = chunks.length - 1;
     if (last > 0) socket.cork();
     for (let at = 0; at < last; at += 1) socket.write(chunks[at]!);
-    socket.write(chunks[last]!, this.#onWritten);
+    // A callback costs a pass through Node's tick queue. Without TLS, the kernel usually accepts everything during write().
+    socket.write(chunks[last]!, this.encrypted ? this.#onWritten : undefined);
     if (last > 0) socket.uncork();
-    // Usually the kernel accepts everything during write(), and Node then reports no buffered bytes.
-    return socket.writableLength === 0;
+    if (socket.writableLength === 0) return true;
+    if (!this.encrypted) socket.write(EMPTY, this.#onWritten);
+    return false;
   }
 
   pause(): void {
