@@ -20,7 +20,7 @@ export interface LevelStoreOptions {
   readonly onFatal: (error: StorageFailure) => void;
   /** Sealed writes are flushed when they reach this size. Bytes. Default 1 MiB. */
   readonly flushBytes?: number;
-  /** Sealed writes wait no longer than this. Milliseconds. Default 100. */
+  /** Sealed writes wait no longer than this. Milliseconds. Default 1,000: each sync delays the writes of the Raft log. */
   readonly flushAfterMs?: number;
   /** Threshold for {@link DurableStateStore.isOverlayFull}. Bytes. Default 16 MiB; more does not improve throughput. */
   readonly overlayBytesMax?: number;
@@ -92,7 +92,7 @@ export class LevelStore implements DurableStateStore {
     this.#clock = options.clock;
     this.#onFatal = options.onFatal;
     this.#flushBytes = options.flushBytes ?? MIB;
-    this.#flushAfterMs = options.flushAfterMs ?? 100;
+    this.#flushAfterMs = options.flushAfterMs ?? 1_000;
     this.#overlayBytesMax = options.overlayBytesMax ?? 16 * MIB;
     this.#appliedIndex = chain.appliedIndex;
     this.#startedIndex = chain.appliedIndex;

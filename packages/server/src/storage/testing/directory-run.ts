@@ -111,6 +111,12 @@ export class DirectoryRun {
     };
   }
 
+  /** Usually about as long as the log waits to seal its tail, and sometimes long enough for the state to be flushed. */
+  #passTime(): void {
+    const draw = 1 + nextBelow(this.#prng, 120);
+    this.#clock.advance(draw < 80 ? draw : 1_000);
+  }
+
   async #step(): Promise<void> {
     const draw = nextBelow(this.#prng, 100);
     const [name, step] =
@@ -119,7 +125,7 @@ export class DirectoryRun {
         : draw < 75
           ? (["apply", () => this.#apply()] as const)
           : draw < 85
-            ? (["pass", () => this.#clock.advance(1 + nextBelow(this.#prng, 120))] as const)
+            ? (["pass", () => this.#passTime()] as const)
             : draw < 92
               ? (["cut", () => this.#cut()] as const)
               : draw < 94
