@@ -1,6 +1,8 @@
 #!/usr/bin/env node
+import { setFlagsFromString } from "node:v8";
 import { systemClock } from "@conclave/base";
 import { runCommandLine } from "./cli/command.ts";
+import { optimizeEarly } from "./cli/early-optimization.ts";
 import { giveHeapRoom, isHeapGrowthSet, processHeap } from "./cli/heap-room.ts";
 import { processHost } from "./cli/process-host.ts";
 import { hostResources } from "./observe/host-resources.ts";
@@ -11,8 +13,11 @@ const isV8 = process.versions.bun === undefined;
 if (isV8 && !isHeapGrowthSet(process.execArgv, process.env.NODE_OPTIONS)) {
   giveHeapRoom(processHeap(), systemClock({ keepsProcessAlive: false }));
 }
-const start: typeof startServer = (options, services) =>
-  startServer(options, { ...services, resources: hostResources() });
+const start: typeof startServer = (options, services) => {
+  const engine = { version: process.versions.v8, nodeFlags: process.execArgv };
+  if (isV8) optimizeEarly({ ...engine, setFlags: setFlagsFromString }, systemClock());
+  return startServer(options, { ...services, resources: hostResources() });
+};
 const exitCode = await runCommandLine(processHost(), start, findStartProblems);
 // Node waits for a name lookup even in process.exit, and a name server may take seconds to time out. Node 22.15 can skip that.
 if (process.getActiveResourcesInfo?.().includes("GetAddrInfoReqWrap")) {
