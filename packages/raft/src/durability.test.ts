@@ -74,10 +74,19 @@ test("a follower acknowledges an append only when it is durable", () => {
 
 test("a message that depends only on durable state is sent immediately", () => {
   const raft = solo({ log: [1, 1], term: 1 });
-  raft.step(append(1, [2, 1], [], 2));
+  raft.step(append(1, [2, 1]));
   const ready = raft.takeReady()!;
   expect(ready.messages).toMatchObject([{ type: "append-response", index: 2 }]);
   expect(ready.durableMessages).toEqual([]);
+});
+
+test("an append that only announces a commit is not acknowledged, but its repetition is", () => {
+  const raft = solo({ log: [1, 1], term: 1 });
+  raft.step(append(1, [2, 1], [], 2));
+  expect(raft.takeReady()).toMatchObject({ messages: [], durableMessages: [] });
+  expect(raft.commitIndex).toBe(2);
+  raft.step(append(1, [2, 1], [], 2));
+  expect(raft.takeReady()?.messages).toMatchObject([{ type: "append-response", index: 2 }]);
 });
 
 test("a leader sends entries while writing them to its own disk (thesis 10.2.1)", () => {

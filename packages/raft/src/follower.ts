@@ -37,7 +37,9 @@ export function onAppend(state: RaftState, message: MessageOf<"append">): void {
   takeEntries(state, message);
   const lastIndex = previousIndex + entries.length;
   // Commit only what this message covers, because later entries may still conflict (Raft Figure 2, rule 5).
-  advanceCommit(state, Math.min(message.commit, lastIndex));
+  const isCommitNews = advanceCommit(state, Math.min(message.commit, lastIndex));
+  // The leader needs no response to a new commit index. If it was probing for a lost response, its next probe is answered.
+  if (isCommitNews && entries.length === 0 && state.recovery === null) return;
   accept(state, message.from, lastIndex);
 }
 

@@ -73,6 +73,18 @@ export function tickLeader(state: RaftState): void {
   }
 }
 
+/** See `Raft.ticksUntilDue`. */
+export function leaderTicksUntilDue(state: RaftState): number {
+  const { progress, transfer, heartbeatElapsed } = leadershipOf(state);
+  const { heartbeatTicks, electionTicks } = state.config;
+  if (transfer !== null) return 1;
+  for (const member of progress.values()) {
+    // The next tick releases batched entries.
+    if (!member.isPaused && member.next <= state.log.lastIndex) return 1;
+  }
+  return Math.min(heartbeatTicks - heartbeatElapsed, electionTicks - state.electionElapsed);
+}
+
 /** Checks once per election timeout that a quorum is still responding (thesis 6.2) and that the disk is making progress. */
 function mayGoOnLeading(state: RaftState): boolean {
   const { progress } = leadershipOf(state);

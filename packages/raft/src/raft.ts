@@ -3,7 +3,7 @@ import { type RaftConfig, raftConfig } from "./config.ts";
 import { dispatch } from "./dispatch.ts";
 import { campaign, countOwnVote, isVoteUnderWay } from "./election.ts";
 import { forwardReads } from "./follower.ts";
-import { onLeaderDurable, tickLeader } from "./leader.ts";
+import { leaderTicksUntilDue, onLeaderDurable, tickLeader } from "./leader.ts";
 import { type MembershipChange, sameMembership } from "./membership.ts";
 import type {
   HardState,
@@ -25,6 +25,7 @@ import {
 import type { Ready, Role } from "./ready.ts";
 import { Outbox } from "./ready.ts";
 import {
+  isConfirmedBy,
   isReplicationDue,
   proveReads,
   replicate,
@@ -190,6 +191,17 @@ export class Raft {
     if (isAlone || state.electionElapsed >= state.electionTimeout) campaign(state);
   }
 
+  /**
+   * The number of ticks, at most `heartbeatTicks`, after which one may start an election or send a message. The caller may sleep until
+   * then, if it delivers the elapsed ticks before any other input.
+   */
+  get ticksUntilDue(): number {
+    const state = this.#state;
+    if (state.role === "leader") return leaderTicksUntilDue(state);
+    const leftTicks = isSoleVoter(state) ? 1 : state.electionTimeout - state.electionElapsed;
+    return Math.max(1, Math.min(leftTicks, state.config.heartbeatTicks));
+  }
+
   /** Processes a message from another member. Messages may be reordered or duplicated. */
   step(message: Message): void {
     assert(message.to === this.#state.id, "a message reached the wrong member");
@@ -224,6 +236,11 @@ export class Raft {
     else if (state.leader === 0n || forwardedReads.count >= config.pendingReadsMax) {
       state.outbox.refusedReads.push(readId);
     } else forwardedReads.add(readId);
+  }
+
+  /** See {@link isConfirmedBy}. If true, the request may be served once the current commit index is applied. */
+  isConfirmedBy(from: MemberId): boolean {
+    return this.#state.role === "leader" && isConfirmedBy(this.#state, from);
   }
 
   /** See {@link startTransfer}. */

@@ -118,8 +118,28 @@ test("local and forwarded reads beyond the limit are refused", () => {
   expect(refusedOf(drain(follower).readies)).toEqual([2]);
 });
 
-test("a leader that steps down refuses all local and forwarded reads", () => {
+test("a forwarded read needs no heartbeats if its sender and the leader are a quorum", () => {
   const raft = soloLeader();
+  raft.step({ type: "read-index", from: 2n, to: 1n, term: 1, readId: 7 });
+  expect(drain(raft).messages).toMatchObject([
+    { type: "read-index-response", to: 2n, readId: 7, index: 1 },
+  ]);
+});
+
+test.each([
+  { sender: "one of five voters", voters: [1n, 2n, 3n, 4n, 5n], learners: [] },
+  { sender: "one of four voters", voters: [1n, 2n, 3n, 4n], learners: [] },
+  { sender: "a learner", voters: [1n, 3n, 4n], learners: [2n] },
+  { sender: "not a member", voters: [1n, 3n, 4n], learners: [] },
+])("a forwarded read waits for heartbeats if its sender is $sender", ({ voters, learners }) => {
+  const raft = soloLeader({ voters, learners });
+  expect(raft.isConfirmedBy(2n)).toBe(false);
+  raft.step({ type: "read-index", from: 2n, to: 1n, term: 1, readId: 7 });
+  expect(new Set(drain(raft).messages.map(({ type }) => type))).toEqual(new Set(["heartbeat"]));
+});
+
+test("a leader that steps down refuses all local and forwarded reads", () => {
+  const raft = soloLeader({ voters: [1n, 2n, 3n, 4n, 5n] });
   raft.readIndex(1);
   raft.step({ type: "read-index", from: 2n, to: 1n, term: 1, readId: 7 });
   drain(raft);

@@ -307,3 +307,17 @@ test("compaction keeps the term and membership at its index, and refuses unappli
   expect(() => raft.compactLog(5)).toThrow(/applied/);
   expect(() => raft.snapshotMark(2)).toThrow(/compaction point|outside the log/);
 });
+
+test("a leader may sleep until its next heartbeat, unless entries are being batched", () => {
+  const raft = soloLeader({ config: { heartbeatTicks: 10, electionTicks: 100 } });
+  raft.tick();
+  expect(raft.ticksUntilDue).toBe(9);
+  for (const expected of [9, 9, 1]) {
+    raft.propose(Uint8Array.of(1));
+    drain(raft);
+    expect(raft.ticksUntilDue).toBe(expected);
+  }
+  raft.tick();
+  expect(only(drain(raft).messages, "append")).toHaveLength(2);
+  expect(raft.ticksUntilDue).toBe(8);
+});

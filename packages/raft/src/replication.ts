@@ -1,6 +1,6 @@
 import { assert } from "@conclave/base";
 import { entryBytes } from "./log.ts";
-import { isVoter, quorumValue } from "./membership.ts";
+import { hasQuorum, isVoter, quorumValue } from "./membership.ts";
 import type { Entry, LogIndex, MemberId, SnapshotMark } from "./message.ts";
 import { Progress } from "./progress.ts";
 import {
@@ -223,23 +223,30 @@ export function serveConfirmedReads(state: RaftState): void {
     id === state.id ? reads.sequence : (progress.get(id)?.readSequence ?? 0),
   );
   for (const { readId, from, index } of reads.takeConfirmed(confirmed)) {
-    if (from === state.id) state.outbox.reads.push({ readId, index });
-    else
-      send(state, {
-        type: "read-index-response",
-        from: state.id,
-        to: from,
-        term: state.term,
-        readId,
-        index,
-      });
+    serveRead(state, readId, from, index);
   }
 }
 
-/** Accepts a local or forwarded read: refuses it, holds it until the term's first commit, or queues it for the next round. */
+function serveRead(state: RaftState, readId: number, to: MemberId, index: LogIndex): void {
+  const { id, term } = state;
+  if (to === id) state.outbox.reads.push({ readId, index });
+  else send(state, { type: "read-index-response", from: id, to, term, readId, index });
+}
+
+/**
+ * Whether a request that `from` addressed to its leader confirms the leadership without a round of heartbeats. The request shows what a
+ * heartbeat response would: its sender had not entered a later term when the read began. With three voters, the two members are a quorum.
+ */
+export function isConfirmedBy(state: RaftState, from: MemberId): boolean {
+  if (from === state.id || !hasOwnTermCommit(state)) return false;
+  return hasQuorum(state.log.memberships.current, (id) => id === state.id || id === from);
+}
+
+/** Accepts a local or forwarded read: refuses it, serves it, holds it until the term's first commit, or queues it for the next round. */
 export function takeRead(state: RaftState, readId: number, from: MemberId): void {
   const { reads } = leadershipOf(state);
   if (reads.count >= state.config.pendingReadsMax) refuseRead(state, readId, from);
+  else if (isConfirmedBy(state, from)) serveRead(state, readId, from, state.commitIndex);
   else if (!hasOwnTermCommit(state)) reads.hold(readId, from);
   else reads.wait(readId, from, state.commitIndex);
 }

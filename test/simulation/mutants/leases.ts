@@ -30,9 +30,8 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: KEEPER,
-        find: "this.#provingLeadership(answer, () => {\n      const nowMs = this.#o.clock.nowMs();",
-        replace:
-          "const prove = (_: unknown, act: () => void) => (this.#expiry.isLeader ? act() : answer(null));\n    prove(answer, () => {\n      const nowMs = this.#o.clock.nowMs();",
+        find: "else this.#provingLeadership(answer, renew);",
+        replace: "else if (this.#expiry.isLeader) renew();\n    else answer(null);",
       },
     ],
   },

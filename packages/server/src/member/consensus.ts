@@ -294,8 +294,8 @@ export class Consensus {
   async #transferLeadership(to: MemberId): Promise<MemberId> {
     const { raft } = this;
     const { clock, electionTimeoutMs } = this.#o;
-    if (!raft.transferLeadership(to).ok) return raft.leader;
     this.#driver.wake();
+    if (!raft.transferLeadership(to).ok) return raft.leader;
     await new Promise<void>((resolve) => {
       const deadlineMs = clock.nowMs() + electionTimeoutMs;
       const poll = (): void => {

@@ -25,7 +25,13 @@ function keeper() {
   const clock = new VirtualClock();
   const machine = new StateMachine({ store: new MemoryStateStore(), leaseTtlSecondsMin: 1 });
   machine.finishLoad();
-  const cluster = { isLeading: false, leader: 0n, provesLeadership: true };
+  const cluster = {
+    isLeading: false,
+    leader: 0n,
+    provesLeadership: true,
+    commitIndex: 0,
+    isConfirmedBy: (from: bigint) => from === 2n,
+  };
   const asked: bigint[] = [];
   const unanswered: (() => void)[] = [];
   const expired: { term: number; leases: readonly bigint[] }[] = [];
@@ -139,6 +145,22 @@ test("an expiry spares a lease that took over the id while leadership was being 
   grant(5n, 10);
   for (const read of reads) read.onReadable();
   expect(expired).toEqual([{ term: TERM, leases: [6n] }]);
+});
+
+test.each([
+  { from: 2n, commitIndex: 1, isImmediate: true, when: "it completes a quorum" },
+  { from: 3n, commitIndex: 1, isImmediate: false, when: "it does not complete a quorum" },
+  { from: 2n, commitIndex: 2, isImmediate: false, when: "a committed entry is not applied" },
+])("a follower's renewal skips the heartbeats: $isImmediate if $when", (row) => {
+  const { cluster, leases, lead, grant, reads } = keeper();
+  lead();
+  grant(5n, 10);
+  Object.assign(cluster, { provesLeadership: false, commitIndex: row.commitIndex });
+  const answers: (number | null)[] = [];
+  leases.renewAsLeader(5n, (ttl) => answers.push(ttl), row.from);
+  expect(answers).toEqual(row.isImmediate ? [10] : []);
+  for (const read of reads) read.onReadable();
+  expect(answers).toEqual([10]);
 });
 
 test("a renewal resets a lease to its full TTL", () => {

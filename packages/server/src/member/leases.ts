@@ -40,7 +40,7 @@ export interface LeaseTime {
 
 type LeaseOptions = Pick<MemberOptions, "clock" | "prng" | "electionTimeoutMs">;
 type LeaseConsensus = Pick<Consensus, "isHealthyLeader" | "propose" | "readLinearizable"> & {
-  readonly raft: Pick<Raft, "leader">;
+  readonly raft: Pick<Raft, "leader" | "commitIndex" | "isConfirmedBy">;
 };
 type LeasePeers = Pick<Peers, "timeoutMs"> & { readonly links: Pick<PeerTransport, "call"> };
 
@@ -237,15 +237,17 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     );
   }
 
-  /** Serves this member's clients and followers. Responds with `null` if it cannot confirm its leadership. */
-  renewAsLeader(id: bigint, answer: RenewalAnswer): void {
-    this.#provingLeadership(answer, () => {
+  /** Serves this member's clients, or the follower `from`. Responds with `null` if it cannot confirm its leadership. */
+  renewAsLeader(id: bigint, answer: RenewalAnswer, from?: MemberId): void {
+    const renew = (): void => {
       const nowMs = this.#o.clock.nowMs();
       const ttlSeconds = this.#expiry.renew(id, nowMs);
       if (ttlSeconds > 0) this.#acknowledgeRenewal(id, ttlSeconds, answer);
       else if (this.#expiry.isExpiring(id, nowMs)) this.#whenEnded(id, answer);
       else answer(0);
-    });
+    };
+    if (from !== undefined && this.#isConfirmedBy(from)) renew();
+    else this.#provingLeadership(answer, renew);
   }
 
   remainingAsLeader(id: bigint, answer: (time: LeaseTime | null) => void): void {
@@ -273,6 +275,13 @@ export class Leases implements LeaseObserver, ConsensusListener, StateListener {
     const waiting = this.#awaitingEnd.get(id);
     if (waiting === undefined) this.#awaitingEnd.set(id, [answer]);
     else waiting.push(answer);
+  }
+
+  /** Whether a follower's request makes a round of heartbeats unnecessary, and the state contains every committed grant. */
+  #isConfirmedBy(from: MemberId): boolean {
+    const { raft, isHealthyLeader } = this.#consensus;
+    const isCurrent = this.#machine.isLoaded && this.#machine.appliedIndex >= raft.commitIndex;
+    return isHealthyLeader && this.#expiry.isLeader && isCurrent && raft.isConfirmedBy(from);
   }
 
   #provingLeadership(refuse: (nothing: null) => void, act: () => void): void {

@@ -35,7 +35,7 @@ const REQUEST_TIMEOUT_BASE_MS = 5_000;
 export interface PeersListener {
   /** A peer sent a message for the core. */
   step(message: Message): void;
-  /** The core received a report about a peer, and may have work to do. */
+  /** The core receives a report about a peer in this turn, and may have work to do. */
   wake(): void;
   /** A peer reports that this member was removed from the cluster. */
   onRemoved(): void;
@@ -281,11 +281,14 @@ export class Peers {
         this.#listener?.wake();
       },
       onGone: (peer) => {
-        this.#raft.reportGone(peer);
         this.#listener?.wake();
+        this.#raft.reportGone(peer);
       },
       onRemoved: () => this.#listener?.onRemoved(),
-      onReplaced: () => this.#raft.reportReconnected(),
+      onReplaced: () => {
+        this.#listener?.wake();
+        this.#raft.reportReconnected();
+      },
       callTimeoutMs: this.timeoutMs,
       silenceMsMax: 2 * this.#o.electionTimeoutMs,
       damagedFrames: this.damagedFrames,

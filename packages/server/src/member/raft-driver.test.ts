@@ -1,8 +1,15 @@
 import { seededPrng, VirtualClock } from "@conclave/base";
-import { type Entry, type LogIndex, type Message, membershipOf, Raft } from "@conclave/raft";
+import {
+  type Entry,
+  type LogIndex,
+  type Message,
+  membershipOf,
+  Raft,
+  type RaftConfig,
+} from "@conclave/raft";
 import { CommandKind, StateMachine } from "@conclave/state-machine";
 import { PutRequest } from "@conclave/wire";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { VolatileStore } from "../storage/state/state-store.ts";
 import { DEFAULT_PROPOSER_LIMITS, type ProposalBatch, Proposer } from "./proposer.ts";
 import { APPLY_QUEUE_BYTES_MAX, RaftDriver } from "./raft-driver.ts";
@@ -18,11 +25,12 @@ interface Forwarded {
 }
 
 /** Member 2 of two. The test sends the messages of member 1, the leader. */
-function follower() {
+function follower(config: Partial<RaftConfig> = {}) {
   const clock = new VirtualClock();
   const membership = membershipOf([1n, 2n], []);
   const raft = new Raft({
     id: 2n,
+    config,
     prng: seededPrng(1),
     restored: {
       hardState: { term: 0, vote: 0n, commit: 0 },
@@ -135,6 +143,47 @@ test("a batch that its leader refused is proposed again at the next tick", () =>
   expect(forwarded.map(({ term }) => term)).toEqual([1, 1]);
   append(1, 2, 1, forwarded[1]?.batch.entryData);
   expect(outcomes).toEqual(["a at 2"]);
+});
+
+/** The ratio of a real member. */
+const SHORT_TICKS = { heartbeatTicks: 10, electionTicks: 100 };
+
+test("an idle follower wakes once per heartbeat interval", () => {
+  const { append, clock, reads } = follower(SHORT_TICKS);
+  append(1, 1, 0);
+  clock.advance(TICK_MS);
+  const onTick = vi.spyOn(reads, "onTick");
+  clock.advance(50 * TICK_MS);
+  expect(onTick).toHaveBeenCalledTimes(5);
+});
+
+test.each([0, 3, 9])("an election starts on time after contact %i ticks into a sleep", (ticks) => {
+  const { append, clock, raft } = follower(SHORT_TICKS);
+  clock.advance((1 + ticks) * TICK_MS);
+  append(1, 1, 0);
+  clock.advance((raft.inner.electionTimeout - 1) * TICK_MS);
+  expect(raft.role).toBe("follower");
+  clock.advance(TICK_MS);
+  expect(raft.role).toBe("pre-candidate");
+});
+
+test("a refused batch or read ends the sleep at the next tick", () => {
+  const { put, append, forwarded, clock, driver, reads, sent } = follower(SHORT_TICKS);
+  append(1, 1, 0);
+  clock.advance(TICK_MS);
+  put("a");
+  forwarded[0]?.refuse();
+  clock.advance(TICK_MS);
+  expect(forwarded).toHaveLength(2);
+
+  const requests = () => sent.filter((message) => message.type === "read-index");
+  reads.submit({ onReadable() {}, onRefused() {} });
+  driver.wake();
+  clock.advance(1);
+  const { readId } = requests()[0]!;
+  driver.step({ type: "read-index-response", from: 1n, to: 2n, term: 1, readId, index: -1 });
+  clock.advance(TICK_MS);
+  expect(requests()).toHaveLength(2);
 });
 
 test("a batch that was lost in a term change is proposed again", () => {

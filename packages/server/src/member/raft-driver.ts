@@ -97,6 +97,11 @@ export class RaftDriver {
   #roundAgain = false;
   #stopped = false;
   #tickTimer: Timer | null = null;
+  /** The time of the last tick, and the ticks from then until the timer fires; 0 before the start. */
+  #tickedMs = 0;
+  #ticksLeft = 0;
+  /** Appends that only announce a commit. They follow the responses to this member's clients, which are waiting. */
+  readonly #commitNotices: Message[] = [];
   /** Readies without writes wait here for the writes taken before them. */
   #writesIssued = 0;
   #writesDurable = 0;
@@ -121,7 +126,8 @@ export class RaftDriver {
   }
 
   start(): void {
-    this.#scheduleTick();
+    this.#tickedMs = this.#o.clock.nowMs();
+    this.#scheduleTick(1);
     this.wake();
   }
 
@@ -145,14 +151,15 @@ export class RaftDriver {
     if (this.#stopped) return;
     const isTooMuch = this.#toApplyBytes >= APPLY_QUEUE_BYTES_MAX;
     if (isTooMuch && message.type === "append" && message.entries.length > 0) return;
-    this.#o.raft.step(message);
     this.wake();
+    this.#o.raft.step(message);
   }
 
-  /** Runs the loop once this turn of the event loop ends. */
+  /** Runs the loop once this turn of the event loop ends. Call it before an input that restarts a timer of the core. */
   wake(): void {
     if (this.#roundDeferred || this.#stopped) return;
     this.#roundDeferred = true;
+    this.#deliverElapsedTicks();
     this.#o.defer(() => {
       this.#roundDeferred = false;
       this.#round();
@@ -171,17 +178,39 @@ export class RaftDriver {
     return taken;
   }
 
-  #scheduleTick(): void {
-    this.#tickTimer = this.#o.clock.setTimer(this.#o.tickMs, () => {
+  /** Sleeps through the ticks that have no effect: at a low request rate, waking for each would cost more than the requests. */
+  #scheduleTick(ticks: number): void {
+    const { clock, tickMs, raft, proposer, reads } = this.#o;
+    this.#tickTimer?.cancel();
+    this.#ticksLeft = ticks;
+    const delayMs = Math.max(0, this.#tickedMs + ticks * tickMs - clock.nowMs());
+    this.#tickTimer = clock.setTimer(delayMs, () => {
       if (this.#stopped) return;
-      this.#scheduleTick();
-      this.#o.raft.tick();
-      const nowMs = this.#o.clock.nowMs();
-      const timeoutError = EtcdErrors.timeout;
-      this.#o.proposer.expire(nowMs, timeoutError);
-      this.#o.reads.onTick(nowMs, timeoutError);
-      this.wake();
+      // Ticks are counted, not timed, so a pause of this process is not taken for silence of the others.
+      for (; this.#ticksLeft > 0; this.#ticksLeft -= 1) raft.tick();
+      this.#tickedMs = clock.nowMs();
+      this.#scheduleTick(raft.ticksUntilDue);
+      proposer.expire(this.#tickedMs, EtcdErrors.timeout);
+      reads.onTick(this.#tickedMs, EtcdErrors.timeout);
+      this.#round();
     });
+  }
+
+  /** Advances the timer if the core needs an earlier tick, or a refused batch or read waits for its retry. */
+  #reviewTick(): void {
+    const { raft, proposer, reads } = this.#o;
+    const ticks = proposer.hasUnsent || reads.hasRefused ? 1 : raft.ticksUntilDue;
+    if (ticks < this.#ticksLeft) this.#scheduleTick(ticks);
+  }
+
+  /** The last tick is left to the timer. */
+  #deliverElapsedTicks(): void {
+    const { clock, tickMs, raft } = this.#o;
+    const nowMs = clock.nowMs();
+    for (; this.#ticksLeft > 1 && this.#tickedMs + tickMs <= nowMs; this.#ticksLeft -= 1) {
+      this.#tickedMs += tickMs;
+      raft.tick();
+    }
   }
 
   /** Runs until there is no more work. A write that completes during the round causes another iteration. */
@@ -199,10 +228,12 @@ export class RaftDriver {
         this.#o.reads.ask();
         this.#carryOutReadies();
         this.#applyCommitted();
+        if (this.#commitNotices.length > 0) this.#o.links.send(this.#commitNotices.splice(0));
       } while (this.#roundAgain || (this.#o.raft.hasReady() && !this.#installing));
       // A state that is being loaded may know its index already, but not yet its keys.
       const { machine } = this.#o;
       if (!this.#installing && machine.isLoaded) this.#o.reads.serve(machine.appliedIndex);
+      this.#reviewTick();
     } finally {
       this.#inRound = false;
     }
@@ -227,7 +258,11 @@ export class RaftDriver {
 
   #forward(sent: SentBatch): boolean {
     const { raft, links } = this.#o;
-    return links.forward(raft.leader, sent.term, sent.batch, () => this.#sent.onRefused(sent));
+    return links.forward(raft.leader, sent.term, sent.batch, () => {
+      this.#sent.onRefused(sent);
+      this.#deliverElapsedTicks();
+      this.#reviewTick();
+    });
   }
 
   #carryOutReadies(): void {
@@ -246,7 +281,8 @@ export class RaftDriver {
       if (role !== "leader") this.#leadingTerm = 0;
       events.onRoleChange(role, leader, term);
     }
-    if (ready.messages.length > 0) links.send(ready.messages);
+    if (ready.messages.every(isEmptyAppend)) this.#commitNotices.push(...ready.messages);
+    else links.send(ready.messages);
     for (const entry of ready.committed) {
       this.#toApply.push(entry);
       this.#toApplyBytes += entry.data.length;
@@ -290,6 +326,7 @@ export class RaftDriver {
       assert(write === this.#writesDurable + 1, "the log must report writes in order");
       this.#writesDurable = write;
       if (lastIndex !== undefined) this.times.onDurable(lastIndex, this.#o.clock.nowMs());
+      this.#deliverElapsedTicks();
       this.#releaseDurable();
       this.#round();
     });
@@ -388,4 +425,8 @@ export class RaftDriver {
     this.#leadingTerm = raft.term;
     events.onLeading(raft.term);
   }
+}
+
+function isEmptyAppend(message: Message): boolean {
+  return message.type === "append" && message.entries.length === 0;
 }

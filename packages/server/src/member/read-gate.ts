@@ -127,6 +127,11 @@ export class ReadGate {
     if (round?.readId === readId && this.#rounds.has(round)) this.#retryAtMs = this.#clock.nowMs();
   }
 
+  /** Whether a round waits for the next tick to be retried. */
+  get hasRefused(): boolean {
+    return this.#rounds.size > 0 && this.#retryAtMs <= this.#clock.nowMs();
+  }
+
   /** Serves every confirmed round whose index is applied. */
   serve(appliedIndex: number): void {
     if (this.#confirmed.length === 0) return;

@@ -16,7 +16,7 @@ export const PeerPath = {
   introduce: "/conclave.Peer/Introduce",
   /** Unary: a term and the data of one log entry for its leader to propose. OK: it is in the leader's log. */
   forward: "/conclave.Peer/Forward",
-  /** Unary: renews a lease at the leader. Returns its TTL. */
+  /** Unary: renews a lease and returns its TTL. Sent only to the caller's current leader, which counts the call as a confirmation. */
   leaseRenew: "/conclave.Peer/LeaseRenew",
   /** Unary: asks the leader for the remaining time of a lease. */
   leaseRemaining: "/conclave.Peer/LeaseRemaining",

@@ -12,6 +12,7 @@ import {
 } from "@conclave/rpc";
 import { describe, expect, test } from "vitest";
 import { silentLogger } from "../observe/logger.ts";
+import { DEFERRED_REPLIES_MAX, REPLY_DELAY_MS } from "./deferred-replies.ts";
 import { OpenLinks } from "./open-links.ts";
 import { DamagedFrames, openFrame, sealFrame } from "./peer-frame.ts";
 import {
@@ -74,6 +75,7 @@ function peerPort() {
   registerPeerService(server, {
     id: SELF,
     clusterId: CLUSTER,
+    clock,
     peers: {
       logger: silentLogger,
       damagedFrames,
@@ -366,6 +368,23 @@ describe("a forwarded batch", () => {
     const { status, forwarded } = forward(encodeForward(7, Buffer.from("batch")));
     expect(status).toMatchObject({ code: Status.OK });
     expect(forwarded).toEqual([{ data: "batch", term: 7 }]);
+  });
+
+  test("is acknowledged together with others, after a delay or at the limit", () => {
+    const { clock, channel, forwarded } = peerPort();
+    const codes: number[] = [];
+    const send = (term: number): void => {
+      const frame = sealFrame(encodeForward(term, Buffer.from("batch")));
+      channel.unary(PeerPath.forward, frame, { metadata: IDENTITY }, (s) => codes.push(s.code));
+    };
+    for (let count = 0; count <= DEFERRED_REPLIES_MAX; count += 1) send(7);
+    send(6);
+    clock.advance(REPLY_DELAY_MS - 1);
+    expect(forwarded).toHaveLength(DEFERRED_REPLIES_MAX + 1);
+    const full = new Array<number>(DEFERRED_REPLIES_MAX).fill(Status.OK);
+    expect(codes).toEqual([...full, Status.FAILED_PRECONDITION]);
+    clock.advance(REPLY_DELAY_MS);
+    expect(codes).toEqual([...full, Status.FAILED_PRECONDITION, Status.OK]);
   });
 
   test("for another term is refused, so that its sender can propose it elsewhere", () => {

@@ -1,4 +1,4 @@
-import { Status, type StatusCode } from "@conclave/base";
+import { type Clock, Status, type StatusCode } from "@conclave/base";
 import {
   decodeMessage,
   type LogIndex,
@@ -16,6 +16,7 @@ import type {
 import type { StateCheckpoint } from "@conclave/state-machine";
 import { isPeerUrl } from "../config/values.ts";
 import type { Logger } from "../observe/logger.ts";
+import { DeferredReplies } from "./deferred-replies.ts";
 import { type OpenLinks, removalText } from "./open-links.ts";
 import { type DamagedFrames, openFrame, sealFrame } from "./peer-frame.ts";
 import {
@@ -48,6 +49,7 @@ export interface LinkCaller {
 interface PeerServiceMember {
   readonly id: MemberId;
   readonly clusterId: bigint;
+  readonly clock: Clock;
   readonly peers: {
     /** Must be rate-limited, because a rejected peer retries ten times per second. */
     readonly logger: Logger;
@@ -85,7 +87,7 @@ interface PeerServiceMember {
   readonly leases: {
     readonly processes: { headerOf(id: bigint): string };
     /** Responds with the lease's TTL in seconds, 0 if it does not exist, or null if this member is not the leader. */
-    renewAsLeader(id: bigint, answer: (ttlSeconds: number | null) => void): void;
+    renewAsLeader(id: bigint, answer: (ttlSeconds: number | null) => void, from: MemberId): void;
     /** Remaining and granted TTL, in seconds; remaining is -1 if the lease does not exist; null: not leading. */
     remainingAsLeader(
       id: bigint,
@@ -202,10 +204,12 @@ export function registerPeerService(server: RpcServer, member: PeerServiceMember
         "this member is not the leader, or has not applied that index",
       );
   });
+  // A follower learns the outcome of an accepted batch from the log.
+  const accepted = new DeferredReplies(member.clock);
   unary(PeerPath.forward, (call, body) => {
     const forward = decodeForward(body);
     if (forward === null) call.fail(Status.INVALID_ARGUMENT, "malformed batch");
-    else if (consensus.proposeForwarded(forward.entryData, forward.term)) call.reply(NOTHING);
+    else if (consensus.proposeForwarded(forward.entryData, forward.term)) accepted.add(call);
     else call.fail(Status.FAILED_PRECONDITION, "this member is not the leader in that term");
   });
   unary(PeerPath.changeMembership, (call, body) => {
@@ -219,11 +223,12 @@ export function registerPeerService(server: RpcServer, member: PeerServiceMember
     if (body === null) call.fail(Status.DATA_LOSS, DAMAGED_TEXT);
     else membership.onReplacement(body, (outcome) => call.reply(sealFrame(outcome)));
   });
-  unary(PeerPath.leaseRenew, (call, body) => {
-    leases.renewAsLeader(decodeLeaseId(body), (ttl) => {
+  unary(PeerPath.leaseRenew, (call, body, from) => {
+    const answer = (ttl: number | null): void => {
       if (ttl === null) call.fail(Status.FAILED_PRECONDITION, "this member is not the leader");
       else call.reply(sealFrame(encodeNumbers(ttl)));
-    });
+    };
+    leases.renewAsLeader(decodeLeaseId(body), answer, from);
   });
   unary(PeerPath.leaseProcess, (call, body) => {
     call.reply(sealFrame(Buffer.from(leases.processes.headerOf(decodeLeaseId(body)))));
