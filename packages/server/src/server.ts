@@ -403,6 +403,7 @@ class Server implements RejoinableServer {
     clientListeners.close();
     listeners.close();
     peerServer.close();
+    await member.peers.written;
     await auditLog?.close();
     await held?.close();
     await storage.close();

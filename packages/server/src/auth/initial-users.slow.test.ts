@@ -46,8 +46,7 @@ test("neither a restart nor a member that lost its data undoes later changes", a
   await cluster.conclave(...asRoot, "user", "delete", "root");
   await cluster.stop();
   await cluster.erase(2);
-  await cluster.start([0, 1]);
-  await cluster.start([2]);
+  await cluster.start();
   expect((await cluster.callAt(2)(Auth.UserList, {})).users).toEqual([]);
 });
 

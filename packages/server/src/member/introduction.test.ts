@@ -253,6 +253,22 @@ describe("the check of an introduction", () => {
     expect(await leader.checkIntroduction(MEMBER, { ...REQUEST, log: short })).toBeNull();
   });
 
+  test("reports a write in progress, so that the directory is not released before it ends", async () => {
+    const events: string[] = [];
+    const write = async (): Promise<void> => {
+      await new Promise(setImmediate);
+      events.push("written");
+    };
+    const knownPeers = new KnownPeers(
+      { read: async () => new Map(), write },
+      new Map(),
+      () => null,
+    );
+    void knownPeers.checkIntroduction(MEMBER, REQUEST);
+    await knownPeers.written;
+    expect(events).toEqual(["written"]);
+  });
+
   test("fails if the start cannot be recorded, and the next attempt can succeed", async () => {
     let isFull = true;
     const file: KnownPeersFile = {

@@ -215,6 +215,11 @@ export class KnownPeers {
     return before.promise?.term === now.term ? before.promise : null;
   }
 
+  /** Resolves when no write is in progress. */
+  get written(): Promise<unknown> {
+    return this.#lastCheck;
+  }
+
   /** @returns null if the member may take part, once that is recorded durably; else the reason. Rejects if it cannot be recorded. */
   checkIntroduction(member: MemberId, request: IntroductionRequest): Promise<string | null> {
     const checked = this.#lastCheck.then(() => this.#checkIntroduction(member, request));

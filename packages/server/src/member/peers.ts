@@ -105,6 +105,11 @@ export class Peers {
     this.#known = new KnownPeers(knownPeers, known, (peer) => this.#promisedBy(peer));
   }
 
+  /** Resolves when the record of the other members is no longer being written. */
+  get written(): Promise<unknown> {
+    return this.#known.written;
+  }
+
   setListener(listener: PeersListener): void {
     this.#listener = listener;
   }
