@@ -31,6 +31,7 @@ export {
   uidOf,
   unclaimedIn,
 } from "./queue/format.ts";
+export { isCertificateFailure } from "./retry.ts";
 export { systemRuntime } from "./runtime.ts";
 export { setDrained } from "./shards/definition.ts";
 export { SHARDS_MAX, SHARDS_PREFIX, ShardKeys } from "./shards/format.ts";

@@ -61,6 +61,37 @@ describe.skipIf(missing !== "")(`conclave register${missing}`, { timeout: TEST_M
     expect(seen).toEqual(["up", "draining"]);
   });
 
+  test("names a certificate that the member no longer accepts", async () => {
+    const directory = dirname(await newFile());
+    const at = (path: string): string => join(directory, path);
+    for (const ca of ["old", "new"]) execFileSync(conclaveServer.path, ["certs", at(ca), "m1"]);
+    const [client, peer] = await freePorts(2);
+    const start = (ca: string) =>
+      startServer({
+        dataDirectory: at("data"),
+        listenClientUrls: [`https://127.0.0.1:${client}`],
+        listenPeerUrls: [`http://127.0.0.1:${peer}`],
+        certFile: at("old/m1.crt"),
+        keyFile: at("old/m1.key"),
+        trustedCaFile: at(`${ca}/ca.crt`),
+      });
+    await using trusting = await start("old");
+    const env = {
+      ETCDCTL_ENDPOINTS: `127.0.0.1:${client}`,
+      ETCDCTL_CACERT: at("old/ca.crt"),
+      ETCDCTL_CERT: at("old/m1.crt"),
+      ETCDCTL_KEY: at("old/m1.key"),
+    };
+    await using instance = new Started(
+      [conclaveServer.path, "register", "--ttl", "5", "web", ADDR],
+      { env },
+    );
+    await instance.printed(/web/);
+    await trusting.close();
+    await using _distrusting = await start("new");
+    await until(() => expect(instance.errors).toMatch(/(cannot connect|retrying): .*certificate/));
+  });
+
   test("forwards SIGHUP at once, and a second SIGTERM ends the drain", async () => {
     const { client, register, untilStatus } = await setUp();
     await using instance = register(ADDR, "--drain", "1h", ...PROGRAM);
@@ -451,6 +482,14 @@ describe.skipIf(missing !== "")(`the list commands${missing}`, { timeout: TEST_M
       errors: expect.stringContaining("is removed while it is unhealthy"),
     });
     expect(await run("services", "web", "other")).toMatchObject({ status: 2 });
+  });
+
+  test("locks omits the SDK's own entries unless they are asked for, and an unknown pid", async () => {
+    const { client, run } = await setUp();
+    await client.election("conclave.shards/orders/planner").campaign();
+    await client.election("billing", { value: '{"host":"h1"}' }).campaign();
+    expect((await run("locks")).output).toMatch(/^NAME.*\nbilling +exclusive +h1 +- .*\n$/);
+    expect((await run("locks", "conclave.shards/")).output).toContain("orders/planner");
   });
 
   test("locks prints holders and waiters, and no registrations", async () => {

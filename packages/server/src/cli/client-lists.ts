@@ -8,6 +8,7 @@ import {
   type QueuedLock,
 } from "@conclave/client";
 import { lockQueryOf, Namespace, servicePrefix } from "@conclave/client/internal";
+import { INTERNAL_PREFIX } from "@conclave/console";
 import {
   combinedListings,
   drainedValue,
@@ -141,18 +142,22 @@ export async function listLocks(
   for (const entry of held) lockOf(entry).holders.push(entryOf(entry));
   for (const entry of pending) lockOf(entry).waiters.push(entryOf(entry));
   if (isJson) return [JSON.stringify([...locks.values()])];
+  const isShown = (name: string): boolean =>
+    !INTERNAL_PREFIX.test(name) || prefix.includes("conclave.");
   return table(
     ["NAME", "MODE", "HOLDER", "REQUESTED", "FENCE", "WAITERS"],
-    [...locks.values()].flatMap(({ name, holders, waiters }) =>
-      holders.map((holder) => [
-        name,
-        holder.permits === null ? holder.mode : `${holder.permits} of ${holder.of}`,
-        holderText(holder),
-        holder.since,
-        String(holder.fence),
-        String(waiters.length),
-      ]),
-    ),
+    [...locks.values()]
+      .filter(({ name }) => isShown(name))
+      .flatMap(({ name, holders, waiters }) =>
+        holders.map((holder) => [
+          name,
+          holder.permits === null ? holder.mode : `${holder.permits} of ${holder.of}`,
+          holderText(holder),
+          holder.since,
+          String(holder.fence),
+          String(waiters.length),
+        ]),
+      ),
   );
 }
 
@@ -174,7 +179,8 @@ function entryOf({ mode, permits, of, owner, since, fence, key, leaseId }: Queue
 
 function holderText({ owner, lease }: Entry): string {
   if (owner?.host == null) return `lease ${lease}`;
-  return `${owner.label === null ? "" : `${owner.label}@`}${owner.host} (pid ${owner.pid})`;
+  const who = owner.label === null ? owner.host : `${owner.label}@${owner.host}`;
+  return owner.pid === null ? who : `${who} (pid ${owner.pid})`;
 }
 
 /** Hexadecimal, as etcdctl prints it. */

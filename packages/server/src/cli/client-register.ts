@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, ConclaveError, type Registration } from "@conclave/client";
-import { checkRegistration } from "@conclave/client/internal";
+import { checkRegistration, isCertificateFailure } from "@conclave/client/internal";
 import type { ClientArguments } from "./client-arguments.ts";
 import { type Check, checksOf } from "./client-checks.ts";
 import { connectInTime } from "./client-connect.ts";
@@ -19,6 +19,8 @@ const NEVER_MS = 1e12;
 const RETRY_MS = 1_000;
 /** How long a signal waits for the removal after the drain. In an outage, the command still needs time to stop before it is killed. */
 const REMOVAL_WAIT_MS = 2_000;
+/** The timeout of the request that finds out why a session was lost. */
+const PROBE_MS = 1_000;
 /** How often the parent process is checked under npm. */
 const PARENT_CHECK_MS = 250;
 
@@ -133,7 +135,15 @@ class RegisteredInstance implements AsyncDisposable {
       if (state === "registered") this.#log("is registered");
       else if (state === "blocked" || state === "healing")
         this.#log(`is not registered: ${messageOf(registration.error)}`);
+      if (state === "healing" && this.#args.connection.tls !== undefined) this.#checkCertificate();
     }
+  }
+
+  /** An expired session does not know why its renewals failed, and the next attempt to register takes several seconds to fail. */
+  #checkCertificate(): void {
+    this.#client?.admin.status({ timeout: PROBE_MS }).catch((error: unknown) => {
+      if (isCertificateFailure(error)) this.#log(`cannot connect: ${messageOf(error)}`);
+    });
   }
 
   get isLeaving(): boolean {
