@@ -1,8 +1,16 @@
-import { type Client, type ClusterMember, ConclaveError } from "@conclave/client";
+import {
+  type Client,
+  type ClusterMember,
+  ConclaveError,
+  type MemberStatus,
+} from "@conclave/client";
 import { idText } from "../config/initial-cluster.ts";
+import { isLocalUrl } from "../config/values.ts";
 import type { ClientArguments } from "./client-arguments.ts";
 import { connectInTime } from "./client-connect.ts";
 import type { ProcessHost } from "./process-host.ts";
+import { conclaveVersionIn, type Findings, warningsFor } from "./status-advice.ts";
+import { findingsOf, NO_FINDINGS } from "./status-findings.ts";
 import { sizeText } from "./texts.ts";
 import { tableLines, UsageError } from "./usage.ts";
 
@@ -10,6 +18,7 @@ import { tableLines, UsageError } from "./usage.ts";
 export async function runMemberAction(
   { admin }: Client,
   { words: [action, name = ""], peerUrls, isLearner, isJson }: ClientArguments,
+  host: ProcessHost,
 ): Promise<readonly string[]> {
   const members = await admin.members();
   if (action === "list") return isJson ? [jsonOf(members)] : members.map(memberLine);
@@ -23,6 +32,13 @@ export async function runMemberAction(
     const initialCluster = [...members, { ...added, name }].flatMap((member) =>
       member.peerUrls.map((url) => `${member.name}=${url}`),
     );
+    const urls = [...members, added].flatMap((member) => member.peerUrls);
+    const local = urls.find(isLocalUrl);
+    if (local !== undefined && !urls.every(isLocalUrl)) {
+      host.printError(
+        `conclave: warning: other machines cannot reach the peer URL ${local}; before you start ${name}, correct it with conclave member update, in that member's --listen-peer-urls, and in ETCD_INITIAL_CLUSTER\n`,
+      );
+    }
     return [
       `Member ${idText(added.id)} added to ${cluster}`,
       "",
@@ -60,19 +76,25 @@ function findMember(members: readonly ClusterMember[], word: string): ClusterMem
   throw new ConclaveError("FAILED_PRECONDITION", "not-applied", message);
 }
 
-type EndpointStatus = { readonly endpoint: string; readonly errors: readonly string[] } & Partial<
-  Awaited<ReturnType<Client["admin"]["status"]>>
->;
+interface EndpointStatus extends Partial<MemberStatus> {
+  readonly endpoint: string;
+  readonly errors: readonly string[];
+  readonly findings?: Findings;
+}
 
 /**
  * `conclave status`. Each endpoint is asked separately, so that it works without a quorum.
- * @returns the lines to print, and whether every member answered, has a leader and has no alarm
+ * @returns the lines and warnings to print, and whether every member answered, has a leader and has no alarm
  */
 export async function clusterStatus(
   args: ClientArguments,
   host: ProcessHost,
   stop: AbortSignal,
-): Promise<{ readonly lines: readonly string[]; readonly isHealthy: boolean }> {
+): Promise<{
+  readonly lines: readonly string[];
+  readonly warnings: readonly string[];
+  readonly isHealthy: boolean;
+}> {
   const connectTo = async (endpoints: readonly string[]): Promise<Client> =>
     (await connectInTime({ ...args, endpoints }, host, stop)).client;
   const ask = async (endpoint: string): Promise<EndpointStatus> => {
@@ -81,7 +103,8 @@ export async function clusterStatus(
       const status = await client.admin.status();
       const isUnreported = status.leaderId === 0n && !status.errors.join().includes("no leader");
       const errors = isUnreported ? [...status.errors, "no leader"] : status.errors;
-      return { endpoint, ...status, errors };
+      const findings = await findingsOf(client, endpoint, args.connection, status.leaderId !== 0n);
+      return { endpoint, ...status, errors, findings };
     } catch (error) {
       if (!(error instanceof ConclaveError)) throw error;
       return { endpoint, errors: [error.message] };
@@ -97,21 +120,30 @@ export async function clusterStatus(
   const statuses = await (args.isWholeCluster
     ? askMembers()
     : Promise.all(args.endpoints.map(ask)));
+  const all = statuses.map(({ findings = NO_FINDINGS }) => findings);
+  const rows = statuses.map(({ findings = NO_FINDINGS, ...status }) => ({
+    ...status,
+    conclaveVersion: conclaveVersionIn(findings.metrics),
+    warnings: warningsFor(status.endpoint, findings, all, host.now().getTime()),
+  }));
   return {
-    lines: args.isJson ? [jsonOf(statuses)] : tableLines([STATUS_HEADS, ...statuses.map(cellsOf)]),
+    lines: args.isJson ? [jsonOf(rows)] : tableLines([STATUS_HEADS, ...rows.map(cellsOf)]),
+    warnings: args.isJson ? [] : [...new Set(rows.flatMap(({ warnings }) => warnings))],
     isHealthy: statuses.every(({ errors }) => errors.length === 0),
   };
 }
 
 const STATUS_HEADS = ["ENDPOINT", "ID", "ROLE", "VERSION", "SIZE", "REVISION", "TERM", "HEALTH"];
 
-function cellsOf(status: EndpointStatus): string[] {
+function cellsOf(status: EndpointStatus & { readonly conclaveVersion: string | null }): string[] {
   const { endpoint, id, leaderId, isLearner, version, sizeBytes, revision, raftTerm } = status;
   const role = id === leaderId ? "leader" : isLearner ? "learner" : "follower";
+  // As SemVer build metadata, so that scripts find the same columns.
+  const release = status.conclaveVersion === null ? "" : `+conclave.${status.conclaveVersion}`;
   const facts =
     sizeBytes === undefined
       ? ["-", "-", "-", "-", "-"]
-      : [role, version, sizeText(sizeBytes), revision, raftTerm].map(String);
+      : [role, version + release, sizeText(sizeBytes), revision, raftTerm].map(String);
   return [
     endpoint,
     id === undefined ? "-" : idText(id),

@@ -79,8 +79,9 @@ export async function runClientCommand(
     const typed = parseClientArguments(name, args, host.environment);
     isObserver = name === "watch" || typed.isListening;
     if (name === "status") {
-      const { lines, isHealthy } = await clusterStatus(typed, host, stop.signal);
+      const { lines, warnings, isHealthy } = await clusterStatus(typed, host, stop.signal);
       await print(...lines);
+      for (const warning of warnings) host.printError(`conclave: warning: ${warning}\n`);
       return isHealthy ? exitCodes.stopped : exitCodes.failed;
     }
     if (name === "register") return await runRegistered(typed, host, print);
@@ -245,8 +246,8 @@ const COMMANDS: Readonly<
     return exitCodes.stopped;
   },
 
-  async member({ client, args, print }) {
-    await print(...(await runMemberAction(client, args)));
+  async member({ client, args, host, print }) {
+    await print(...(await runMemberAction(client, args, host)));
     return exitCodes.stopped;
   },
 

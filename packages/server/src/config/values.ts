@@ -50,6 +50,12 @@ export const isUnixSocket = ({ scheme }: EndpointUrl): boolean => scheme.startsW
 export const isEncrypted = ({ scheme }: EndpointUrl): boolean =>
   scheme === "https" || scheme === "unixs";
 
+export const isLoopback = (host: string): boolean => /^(localhost|127\.[\d.]+|::1)$/.test(host);
+
+/** Whether only programs on the same machine can reach a URL, or a `host:port` without a scheme. */
+export const isLocalUrl = (text: string): boolean =>
+  text.startsWith("unix") || isLoopback(text.replace(/^\w+:\/\/|:\d+\/?$|[[\]]/g, ""));
+
 const pattern = /^([a-z]+):\/\/(\[[0-9a-fA-F:.]+\]|[^/?#@[\]:\s]*):(\d{1,5})(.*)$/;
 
 /**

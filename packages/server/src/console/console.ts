@@ -3,7 +3,7 @@ import type { Sample, Update, Viewer, ViewName } from "@conclave/console";
 import { callDirectly, type Metadata, type RpcServer, type WebRequest } from "@conclave/rpc";
 import { Auth } from "@conclave/wire";
 import type { ServerConfig } from "../config/options.ts";
-import { isEncrypted, isUnixSocket } from "../config/values.ts";
+import { isEncrypted, isLoopback, isUnixSocket } from "../config/values.ts";
 import { ask, type OpenCall } from "../gateway/direct-client.ts";
 import { CallFailed, type Headers, httpStatusOf } from "../gateway/errors.ts";
 import { answerEvents } from "../gateway/event-stream.ts";
@@ -331,8 +331,4 @@ const NOTHING: Metadata = new Map();
 function asSentence(message: string): string {
   const text = message.replace(/^etcdserver: |^auth: /, "");
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`.replace(/\.\.$/, ".");
-}
-
-function isLoopback(host: string): boolean {
-  return host === "localhost" || host === "::1" || host.startsWith("127.");
 }

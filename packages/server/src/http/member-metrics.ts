@@ -1,3 +1,4 @@
+import { version as release } from "../../package.json";
 import type { EtcdVersion } from "../config/values.ts";
 import type { Member } from "../member/member.ts";
 import type { MetricDescription, MetricsRegistry, Reading } from "../observe/metrics.ts";
@@ -364,6 +365,7 @@ function registerFacts(
         .alarms()
         .map(({ memberID, alarm }) => [[formatId(memberID), alarmNameOf(alarm)], 1]),
   );
+  fact("conclave_version_info", "version", "The version of Conclave.", () => release);
   const ofServer = "The version of etcd whose API this member serves.";
   fact("etcd_server_version", "server_version", ofServer, () => version.text);
   const ofCluster = "The version of etcd that the members have agreed on.";
